@@ -61,6 +61,8 @@ database:
   #parked: {max: 10000}
   # How long a key is known, at least; a copy that comes later is new:
   #retention: {keep: 7d}
+  # How long RabbitMQ keeps messages for `inboxctl recover`, after a restore of the database:
+  #journal: off
   # Where a copy of each message goes that has failed for good; nowhere by default:
   #dead_letter: {exchange: shop.dlx, routing_key: orders}
 

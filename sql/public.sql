@@ -15,6 +15,8 @@ COMMENT ON VIEW @schema@.timeout_view IS 'the timeouts that wait';
 COMMENT ON VIEW @schema@.history_view IS 'the handled messages';
 COMMENT ON VIEW @schema@.replay_view IS 'the replays, with their progress';
 COMMENT ON VIEW @schema@.action_view IS 'what operators have done';
+COMMENT ON VIEW @schema@.gap_view IS 'the times whose commits the database has lost';
+COMMENT ON VIEW @schema@.lost_view IS 'the acknowledged messages that the database has lost';
 COMMENT ON VIEW @schema@.size_view IS 'the sizes of the inbox and the outbox';
 COMMENT ON VIEW @schema@.entry_view IS 'the queues of each consumer, by its id';
 COMMENT ON VIEW @schema@.routes_view IS 'the stored routes of each consumer';

@@ -35,7 +35,7 @@ CREATE TABLE commit_mark (
   backend integer,
   at      timestamptz NOT NULL,
   PRIMARY KEY (token, number)
-);
+) WITH (vacuum_truncate=false);
 
 -- consumers, with the properties that an operator must accept when they change
 -- Keys belong to a consumer by its name, independent of queue, host and handler.  Other tables have its id.
@@ -92,6 +92,20 @@ CREATE TABLE consumer_entry (
   FOREIGN KEY (consumer) REFERENCES consumer(id)
 );
 
+-- the daemons that have worked here, by the id in their witness file
+CREATE TABLE daemon (
+  id          bigint NOT NULL,
+  host        text NOT NULL,
+  -- the last one that the daemon has checked for lost commits
+  incarnation bigint NOT NULL,
+  -- its notes below this tick are checked
+  tick        bigint NOT NULL,
+  -- its rows in "witness" below this tick were deleted
+  pruned      bigint NOT NULL,
+  seen_at     timestamptz NOT NULL,
+  PRIMARY KEY (id)
+);
+
 -- parked messages that a worker has taken together, while they have these tokens
 CREATE TABLE due_batch (
   consumer integer NOT NULL,
@@ -105,7 +119,7 @@ CREATE TABLE due_batch (
   -- what each group has paid of a low rate for its one message
   spacing  interval,
   PRIMARY KEY (consumer, id)
-) WITH (toast_tuple_target=8160);
+) WITH (toast_tuple_target=8160, vacuum_truncate=false);
 
 -- the last committed version of each entity; never deleted by inboxd
 CREATE TABLE entity (
@@ -118,6 +132,49 @@ CREATE TABLE entity (
   PRIMARY KEY (consumer, entity)
 ) WITH (fillfactor=80);
 
+-- times whose commits the database has lost, by a failover or a restore
+CREATE TABLE gap (
+  id            integer NOT NULL,
+  incarnation   bigint NOT NULL,
+  -- the database has all commits up to this time
+  since         timestamptz NOT NULL,
+  -- the last commit that is known to be lost
+  until         timestamptz NOT NULL,
+  found_at      timestamptz NOT NULL DEFAULT clock_timestamp(),
+  -- the acknowledged messages that are known to be lost
+  messages      bigint NOT NULL DEFAULT 0,
+  -- the timeouts that were held
+  timeouts      bigint NOT NULL DEFAULT 0,
+  -- gap_key names every lost message
+  has_all_keys  boolean NOT NULL DEFAULT true,
+  -- it names every key whose outside call or program has run in the gap
+  has_all_calls boolean NOT NULL DEFAULT true,
+  -- a parked message may have run before its time in the gap
+  has_early_run boolean NOT NULL DEFAULT false,
+  -- settle_gap has seen the reports of the daemons
+  is_settled    boolean NOT NULL DEFAULT false,
+  -- from here on, values of parked.place are reserved for recovered messages
+  first_place   bigint NOT NULL,
+  -- how many of them are used
+  places        bigint NOT NULL DEFAULT 0,
+  resolved_at   timestamptz,
+  PRIMARY KEY (id)
+);
+
+-- the keys of lost commits
+CREATE TABLE gap_key (
+  gap             integer NOT NULL,
+  -- its name, because its row may be lost, too
+  consumer        text NOT NULL,
+  key             bytea NOT NULL,
+  at              timestamptz NOT NULL,
+  is_acknowledged boolean NOT NULL,
+  -- what has run for the key, and may have had an effect outside the database
+  outside         text,
+  PRIMARY KEY (gap, consumer, key),
+  CHECK (outside IN ('call', 'program'))
+) WITH (vacuum_truncate=false);
+
 -- groups that have used their rate, or that an endpoint has refused
 CREATE TABLE group_limit (
   consumer integer NOT NULL,
@@ -129,7 +186,7 @@ CREATE TABLE group_limit (
   -- the messages that have begun since that refusal
   begun    bigint,
   PRIMARY KEY (name, consumer)
-) WITH (fillfactor=80);
+) WITH (fillfactor=80, vacuum_truncate=false);
 
 -- when to look at a group again; the earliest row of a group counts
 -- Whoever changes a message only inserts here, so transactions never wait for each other because of a group.
@@ -137,7 +194,7 @@ CREATE TABLE group_turn (
   at    timestamptz NOT NULL,
   rules integer NOT NULL,
   name  bytea NOT NULL
-);
+) WITH (vacuum_truncate=false);
 ALTER TABLE group_turn REPLICA IDENTITY FULL;
 CREATE INDEX group_turn_due ON group_turn (rules, at);
 CREATE INDEX group_turn_name ON group_turn (name, rules);
@@ -174,7 +231,7 @@ CREATE TABLE history (
   properties  bytea,
   body        bytea,
   PRIMARY KEY (id)
-);
+) WITH (vacuum_truncate=false);
 CREATE INDEX history_at ON history (at);
 -- Each search reads the whole pending list of such an index, and a longer list would not make inserts cheaper.
 CREATE INDEX history_terms ON history USING gin (terms) WITH (gin_pending_list_limit='64');
@@ -194,7 +251,7 @@ CREATE TABLE history_count (
   -- the total duration of the last attempts of the done messages
   took       interval NOT NULL,
   PRIMARY KEY (step_s, at, consumer)
-);
+) WITH (vacuum_truncate=false);
 CREATE INDEX history_count_expiry ON history_count (expires_at);
 
 -- the rows of history up to this id are counted, except those in history_gap
@@ -212,7 +269,7 @@ CREATE TABLE history_gap (
   -- the virtual ids of the transactions that may still commit these rows
   writers text[] NOT NULL,
   PRIMARY KEY (after)
-);
+) WITH (vacuum_truncate=false);
 
 -- leases of keys whose effect lies outside the transaction
 -- Keys whose effect outside the database may have begun, and whose work is not committed.  They have no inbox row yet.
@@ -246,7 +303,7 @@ CREATE TABLE in_progress (
   is_undecided boolean NOT NULL DEFAULT false,
   PRIMARY KEY (consumer, key),
   CHECK (effect IN ('none', 'unknown', 'done', 'denied', 'failed'))
-);
+) WITH (vacuum_truncate=false);
 
 -- one row for each key whose work is committed
 CREATE TABLE inbox (
@@ -259,7 +316,38 @@ CREATE TABLE inbox (
   -- empty, or two bytes of the SHA-256 of the rule, then 15 bytes of the SHA-256 of the content
   fingerprint bytea NOT NULL,
   PRIMARY KEY (consumer, key)
-) WITH (autovacuum_vacuum_insert_scale_factor=0.05, autovacuum_vacuum_scale_factor=0.02);
+) WITH (autovacuum_vacuum_insert_scale_factor=0.05, autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false);
+
+-- the database in which daemons work; without a row, none has used the schema
+CREATE TABLE lineage (
+  is_only       boolean NOT NULL DEFAULT true,
+  -- it stays through failovers, restores and moves; an adopted copy gets another one
+  id            bigint NOT NULL,
+  -- when this database took the place of its predecessor
+  since         timestamptz NOT NULL,
+  -- from here to "relation": as server_identity returns them
+  system        bigint,
+  timeline      bigint,
+  port          integer NOT NULL,
+  database      oid NOT NULL,
+  database_name text NOT NULL,
+  relation      oid NOT NULL,
+  -- no janitor has deleted a key after this time
+  swept_at      timestamptz,
+  -- the traces in "witness" below this tick were deleted
+  pruned        bigint NOT NULL DEFAULT 0,
+  -- what the server's clock showed while it disagreed with that of a daemon
+  misdated      tstzrange,
+  -- when that was seen last, by the daemon's clock
+  misdated_at   timestamptz,
+  -- mend_times has run since
+  is_mended     boolean NOT NULL DEFAULT true,
+  -- a partition is dropped when the snapshots of all standbys are younger
+  drop_after    xid,
+  drop_asked_at timestamptz,
+  PRIMARY KEY (is_only),
+  CHECK (is_only)
+);
 
 -- versions of the schema that were applied, and by which program; 0: functions and views, as last created
 CREATE TABLE migration (
@@ -276,6 +364,17 @@ CREATE TABLE migration (
 CREATE UNLOGGED TABLE order_lock (
   hash bigint NOT NULL,
   PRIMARY KEY (hash)
+) WITH (vacuum_truncate=false);
+
+-- in an adopted copy: the queues of the original, which no daemon may consume here
+CREATE TABLE original_queue (
+  consumer integer NOT NULL,
+  entry    text NOT NULL,
+  cluster  text,
+  places   text[] NOT NULL,
+  vhost    text NOT NULL,
+  queue    text NOT NULL,
+  PRIMARY KEY (consumer, entry)
 );
 
 -- messages to be published, by the publisher of their broker
@@ -309,7 +408,7 @@ CREATE TABLE outbox (
   FOREIGN KEY (parked) REFERENCES parked(id) ON DELETE CASCADE,
   CHECK (parked IS NOT NULL OR broker IS NOT NULL AND exchange IS NOT NULL AND routing_key IS NOT NULL AND body IS
       NOT NULL)
-) WITH (autovacuum_vacuum_scale_factor=0.02);
+) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false);
 CREATE INDEX outbox_due ON outbox (broker, next_at, id);
 CREATE INDEX outbox_history ON outbox (history) WHERE history IS NOT NULL;
 CREATE INDEX outbox_order ON outbox (broker, order_key, id) WHERE order_key IS NOT NULL;
@@ -334,8 +433,10 @@ CREATE TABLE outbox_delayed (
   -- the name of a timeout; NULL for a message of the function publish
   name        text COLLATE "C",
   history     bigint,
+  -- due_at of a timeout that is held after a gap; that is infinite then
+  held_due_at timestamptz,
   PRIMARY KEY (broker, due_at, id)
-) WITH (autovacuum_vacuum_scale_factor=0.02);
+) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false);
 CREATE INDEX outbox_delayed_history ON outbox_delayed (history) WHERE history IS NOT NULL;
 CREATE UNIQUE INDEX outbox_delayed_name_key ON outbox_delayed (name) WHERE name IS NOT NULL;
 
@@ -346,7 +447,7 @@ CREATE TABLE outbox_lease (
   token  bigint NOT NULL,
   until  timestamptz NOT NULL,
   PRIMARY KEY (broker)
-);
+) WITH (vacuum_truncate=false);
 
 CREATE TABLE parked (
   id             bigint GENERATED ALWAYS AS IDENTITY,
@@ -429,7 +530,7 @@ CREATE TABLE parked (
   FOREIGN KEY (consumer) REFERENCES consumer(id),
   CHECK (CASE WHEN next_at IS NULL THEN state <> 'waiting' OR entity IS NOT NULL ELSE state = 'waiting' END),
   CHECK (state IN ('waiting', 'failed', 'mismatch', 'unresolved', 'discarded'))
-);
+) WITH (vacuum_truncate=false);
 CREATE INDEX parked_contents ON parked (consumer, key, id)
   WHERE key IS NOT NULL AND (state NOT IN ('mismatch', 'discarded'));
 CREATE INDEX parked_counted ON parked (consumer, state)
@@ -486,7 +587,7 @@ CREATE TABLE parked_chunk (
   data   bytea NOT NULL,
   PRIMARY KEY (parked, seq),
   FOREIGN KEY (parked) REFERENCES parked(id) ON DELETE CASCADE
-);
+) WITH (vacuum_truncate=false);
 ALTER TABLE parked_chunk ALTER data SET STORAGE EXTERNAL;
 
 CREATE TABLE replay (
@@ -519,7 +620,7 @@ CREATE TABLE replay_item (
   history bigint NOT NULL,
   PRIMARY KEY (replay, history),
   FOREIGN KEY (replay) REFERENCES replay(id) ON DELETE CASCADE
-);
+) WITH (vacuum_truncate=false);
 
 -- Results of handlers.
 CREATE TABLE result (
@@ -530,12 +631,12 @@ CREATE TABLE result (
   data         bytea NOT NULL,
   PRIMARY KEY (consumer, key),
   FOREIGN KEY (consumer, key) REFERENCES inbox(consumer, key) ON DELETE CASCADE
-);
+) WITH (vacuum_truncate=false);
 
 -- Written to and rolled back, to see whether the disk has room.
 CREATE UNLOGGED TABLE room (
   filler text NOT NULL
-);
+) WITH (vacuum_truncate=false);
 
 -- the options by which daemons read key, fingerprint, route, entity and time of a message
 CREATE TABLE rules (
@@ -571,7 +672,7 @@ CREATE TABLE started (
   life        bigint NOT NULL,
   at          timestamptz NOT NULL DEFAULT now(),
   PRIMARY KEY (consumer, key, fingerprint)
-) WITH (autovacuum_vacuum_scale_factor=0.02);
+) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false);
 
 -- where streams go on: each message before next_offset is done or parked
 CREATE TABLE stream (
@@ -586,3 +687,11 @@ CREATE TABLE stream (
   PRIMARY KEY (consumer, queue),
   CHECK (next_offset >= 0)
 );
+
+-- a row for each recent commit that matters and leaves no key in the inbox
+CREATE TABLE witness (
+  -- 0 for a trace, which an application or an operator has left: see leave_trace
+  daemon bigint NOT NULL,
+  tick   bigint NOT NULL,
+  PRIMARY KEY (daemon, tick)
+) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false);

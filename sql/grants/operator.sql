@@ -32,6 +32,8 @@ GRANT EXECUTE ON FUNCTION
   @schema@.plan_replay, @schema@.start_replay, @schema@.feed_replay, @schema@.stop_replay, @schema@.resume_replay,
   @schema@.select_matches, @schema@.unmatched_sources, @schema@.select_replayable,
   @schema@.history_chart, @schema@.message_chain, @schema@.chain_cause, @schema@.chain_effects,
+  @schema@.leave_trace, @schema@.describe_database, @schema@.pending_work, @schema@.adopt_database, @schema@.resolve_gaps,
+  @schema@.recovery_facts, @schema@.find_lacking, @schema@.recover_messages,
   @schema@.retry_message, @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),
   @schema@.accept_consumer(text, text, text, text, text, text)
   TO @role@;

@@ -36,6 +36,18 @@ BEGIN
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, '
       '@schema@.mark_first_commit, @schema@.end_attempt TO %s', v_role);
   END IF;
+  IF has_table_privilege(v_role, '@schema@.parked'::regclass, 'INSERT') OR
+    has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- Each process of a daemon needs these.
+    EXECUTE format('GRANT INSERT ON @schema@.witness TO %s', v_role);
+    EXECUTE format('GRANT SELECT ON @schema@.original_queue TO %s', v_role);
+    EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.find_lineage, @schema@.enter_lineage, @schema@.check_notes, '
+      '@schema@.check_programs, @schema@.end_report, @schema@.end_entry, @schema@.watch_lineage, @schema@.restore_doubts, '
+      '@schema@.note_sweep, @schema@.forget_witnesses, @schema@.note_misdated, @schema@.misdated_within, @schema@.mend_times, '
+      '@schema@.ran_in_gap, @schema@.describe_database TO %s', v_role);
+  END IF;
+  IF has_any_column_privilege(v_role, '@schema@.action'::regclass, 'INSERT') THEN -- record_action needs it.
+    EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.leave_trace TO %s', v_role);
+  END IF;
   IF has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- The role is a publisher.
     EXECUTE format('GRANT SELECT, UPDATE (name), DELETE ON @schema@.outbox_delayed TO %s', v_role); -- It locks rows.
   END IF;

@@ -6,7 +6,8 @@ GRANT SELECT ON
   @schema@.migration, @schema@.consumer_view, @schema@.inbox_view, @schema@.parked_view,
   @schema@.parked_group_view, @schema@.outbox_view, @schema@.parked_count_view, @schema@.size_view,
   @schema@.action_view, @schema@.entry_view, @schema@.outgoing_view, @schema@.routes_view,
-  @schema@.work_view, @schema@.group_view, @schema@.timeout_view, @schema@.history_view, @schema@.replay_view
+  @schema@.work_view, @schema@.group_view, @schema@.timeout_view, @schema@.history_view, @schema@.replay_view,
+  @schema@.gap_view, @schema@.lost_view
   TO @role@;
 GRANT EXECUTE ON FUNCTION
   @schema@.schema_serves, @schema@.key_text, @schema@.value_text, @schema@.key_of, @schema@.key_from_text,

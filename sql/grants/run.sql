@@ -13,6 +13,7 @@ GRANT INSERT, UPDATE, DELETE ON
   @schema@.outbox_delayed, @schema@.rules, @schema@.commit_mark,
   @schema@.due_batch, @schema@.group_turn, @schema@.group_limit
   TO @role@;
+GRANT INSERT ON @schema@.witness TO @role@;
 GRANT INSERT (person, action, consumer, key, parked, detail) ON @schema@.action TO @role@;
 GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;
 GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA @schema@ TO @role@;

@@ -35,6 +35,14 @@ BEGIN
       FOREACH v_relation IN ARRAY v_tables LOOP
         EXECUTE format('LOCK TABLE %s', v_relation);
       END LOOP;
+      -- Their storage parameters may change.  This lock conflicts with vacuum, but not with daemons.
+      FOR v_relation IN
+        SELECT c.oid FROM pg_class c WHERE c.relnamespace = '@schema@'::regnamespace AND c.relkind = 'r' AND v_tables <> '{}' AND
+          c.relowner = (SELECT m.relowner FROM pg_class m WHERE m.oid = '@schema@.migration'::regclass) AND
+          c.relname NOT LIKE 'history\_until\_%' ORDER BY c.oid
+      LOOP
+        EXECUTE format('LOCK TABLE ONLY %s IN SHARE UPDATE EXCLUSIVE MODE', v_relation);
+      END LOOP;
       PERFORM set_config('lock_timeout', '0', true);
       RETURN;
     EXCEPTION WHEN lock_not_available OR deadlock_detected THEN

@@ -37,4 +37,17 @@ static inline int clock_left_ms(uint64_t until_ms)
 	return until_ms > now_ms ? (int)(until_ms - now_ms) : 0;
 }
 
+/* Writes a Unix time as "2026-12-31T10:00:00Z", and the time 0 as "". */
+struct clock_text {
+	char s[32];
+};
+static inline struct clock_text clock_text(uint64_t at_s)
+{
+	struct clock_text t = {""};
+	struct tm tm;
+	if (at_s != 0 && gmtime_r(&(time_t){(time_t)at_s}, &tm) != NULL)
+		(void)strftime(t.s, sizeof t.s, "%FT%TZ", &tm);
+	return t;
+}
+
 #endif

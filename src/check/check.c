@@ -9,7 +9,7 @@
 #include "db/grants.h"
 #include "host/handlers.h"
 #include "inbox/inbox.h"
-#include "mq/mq.h"
+#include "mq/journal.h"
 #include "mq/uri.h"
 #include "supervisor/unit_list.h"
 #include "tracer/tracer.h"
@@ -166,6 +166,17 @@ static bool has_secret(struct findings *f, const char *path)
 	return true;
 }
 
+static enum rc check_journal(const struct config_consumer *c, size_t which, struct err *err)
+{
+	struct mq_conn *mq = NULL;
+	struct mq_place at;
+	enum rc rc = mq_conn_open(c->broker, which, "inboxd --check", -1, &mq, &at, err);
+	if (rc == RC_OK)
+		rc = mq_journal_check(mq, c, err);
+	mq_conn_close(mq, rc == RC_OK);
+	return rc;
+}
+
 /* Logs in to each address.  The queue is checked at the first one that accepts us; *ret, which is
  * that place, stays empty if there is none.  The error for a missing queue goes to ret_missing,
  * because an application may declare it. */
@@ -186,6 +197,8 @@ static void check_broker(struct findings *f, const struct config_consumer *c, st
 			rc = mq_check_queue(mq, c->queue, &c->topology, &err);
 		}
 		mq_conn_close(mq, rc == RC_OK);
+		if (rc == RC_OK && c->journal_s != 0)
+			rc = check_journal(c, i, &err);
 		AUTO(free) char *text = xasprintf("broker %s, vhost \"%s\", user \"%s\": %s",
 			at.address, at.vhost, at.user, rc == RC_OK ? "ready" : err.text);
 		if (rc == RC_REJECT)

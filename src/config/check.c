@@ -329,6 +329,27 @@ void check_stream_start(struct reading *r, struct config_consumer *c)
 			"must be first, end, or a time\nwrite a time like 2026-01-31T12:00:00Z");
 }
 
+/* A recovery knows by the inbox what is missing. */
+static void check_journal(struct reading *r, const struct config_consumer *c)
+{
+	const struct level *at = &c->origin->level;
+	if (c->journal_s == 0)
+		return;
+	refuse_if(r, at, c->dedup != DEDUP_INBOX, "journal",
+		"needs `dedup: inbox`, because only the keys show what the database lacks\n"
+		"write `journal: off` for this consumer");
+	refuse_if(r, at, c->stream, "journal",
+		"is not for a stream, which is read again by itself after a loss\n"
+		"write `journal: off` for this consumer");
+	refuse_if(r, at, c->keep_s != 0 && c->journal_s > c->keep_s, "journal",
+		"is longer than retention.keep, and a message whose key has expired cannot be "
+		"recovered\nmake retention.keep as long");
+	refuse_if(r, at, c->queue != NULL && strlen(c->queue) + strlen(CONFIG_JOURNAL_SUFFIX) > 255,
+		"journal",
+		"needs a shorter name of the queue\nits stream has that name, followed "
+		"by " CONFIG_JOURNAL_SUFFIX);
+}
+
 static void check_stream(struct reading *r, struct config_consumer *c)
 {
 	const struct level *at = &c->origin->level;
@@ -431,6 +452,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"say so there",
 		c->broker_name, most_ms / 1000);
 	check_keep(r, &c->defaults);
+	check_journal(r, c);
 	rate_check(r, c);
 }
 

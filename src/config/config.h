@@ -187,7 +187,8 @@ struct config_consumer {
 	uint32_t breaker_failures; /* parked in a row */
 	uint32_t breaker_pause_ms;
 	uint32_t parked_max;
-	uint32_t keep_s; /* how long a key is known at least; 0: for ever */
+	uint32_t keep_s;    /* how long a key is known at least; 0: for ever */
+	uint32_t journal_s; /* how long the broker keeps acknowledged messages; 0: it keeps none */
 	struct {
 		char *exchange;    /* NULL: nothing is sent */
 		char *routing_key; /* NULL: the message's own */
@@ -204,6 +205,9 @@ struct config_consumer {
 	size_t n_routes, n_exact_routes;
 	bool has_keys_by_route; /* some route has another rule for keys than the consumer */
 };
+
+/* The stream of a journal has the name of the queue, and this behind it. */
+#define CONFIG_JOURNAL_SUFFIX ".journal"
 
 /* Whether a message that is not finished holds back others. */
 static inline bool config_is_ordered(const struct config_consumer *c)
@@ -276,6 +280,7 @@ struct config {
 	char *path; /* main file, absolute; for messages */
 	struct string_list handler_directories;
 	char *runtime_directory; /* $RUNTIME_DIRECTORY or /run/SERVICE */
+	char *state_directory;   /* $STATE_DIRECTORY or runtime_directory */
 	enum log_level log_level;
 	enum log_format log_format;
 	uint32_t stop_timeout_ms;

@@ -74,7 +74,8 @@ void config_dev_apply(struct config *c, bool has_default_handlers)
 	struct flock lock = {.l_type = F_RDLCK};
 	if (fd < 0 || fcntl(fd, F_OFD_GETLK, &lock) != 0 || lock.l_type == F_UNLCK)
 		return;
-	c->runtime_directory = arena_printf(&c->source->memory, "%s", directory);
+	c->state_directory = c->runtime_directory =
+		arena_printf(&c->source->memory, "%s", directory);
 	if (has_default_handlers)
 		use_own_handlers(c);
 }

@@ -171,6 +171,9 @@ static void build_config(struct reading *r, struct yaml_node *root)
 	AUTO(free) char *service = service_name(root->place.file->directory);
 	AUTO(free) char *runtime = service_runtime_directory(service != NULL ? service : "inboxd");
 	read_computed(r, SECTION_TOP, r->config, "runtime_directory", runtime);
+	AUTO(free) char *state = service_state_directory(
+		c->runtime_directory != NULL ? c->runtime_directory : runtime);
+	read_computed(r, SECTION_TOP, r->config, "state_directory", state);
 	read_one_or_many(r, root, "broker", "brokers", SECTION_BROKER);
 	read_one_or_many(r, root, "database", "databases", SECTION_DATABASE);
 	check_web(r);

@@ -44,6 +44,13 @@ char *service_runtime_directory(const char *name)
 						: xasprintf("/run/%s", name);
 }
 
+char *service_state_directory(const char *runtime_directory)
+{
+	const char *given = getenv("STATE_DIRECTORY");
+	return given != NULL && given[0] == '/' ? xstrndup(given, strcspn(given, ":"))
+						: xstrdup(runtime_directory);
+}
+
 char *service_secret(const char *directory, const char *credential)
 {
 	AUTO(free) char *name = service_name(directory);

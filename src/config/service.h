@@ -12,6 +12,8 @@ char *service_name(const char *directory);
 
 /* The default of runtime_directory: RUNTIME_DIRECTORY of the environment, or /run/NAME; owned. */
 char *service_runtime_directory(const char *name);
+/* The default of state_directory: STATE_DIRECTORY of the environment, or the given one; owned. */
+char *service_state_directory(const char *runtime_directory);
 
 /* Where the unit takes a credential from: /etc/credstore/inboxd.broker-password; owned.  NULL: it
  * has none of that name, or there is no service. */

@@ -128,6 +128,9 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 	const struct schedule_facts facts = schedule_facts_of(c, NULL);
 	if (facts.workers.busy + facts.workers.calls != 0 || schedule_must_park_in_drain(&facts))
 		return false;
+	if (c->window.n_decided != 0 && c->window.entry > c->window.confirmed &&
+		c->journal_state.trouble[0] == '\0')
+		return false;
 	bool is_arriving = c->incoming.receive.state != RECEIVE_NONE ||
 		c->connection.state == CONNECTION_CANCELLING;
 	return !is_arriving || !facts.may_read;
@@ -149,6 +152,10 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	uint64_t next = to_workers_give_tasks(c, now_ms);
 	uint64_t hold_ms =
 		c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->schedule.dispatch.prefetch);
+	if (c->journal != NULL) {
+		journal_step(c->journal, &c->journal_state);
+		c->window.confirmed = c->journal_state.confirmed;
+	}
 	if (!c->resize.holds_acks)
 		next = earlier(next, deliveries_settle(c, now_ms, hold_ms));
 	next = earlier(next, if_future(now_ms, c->resize.next_ms));
@@ -156,7 +163,11 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	const struct limit_facts facts = limit_facts_of(c);
 	const struct limit limit = limits_strictest(&c->limits, &facts);
 	const struct status_facts shown = {
-		.reason = limit.reason,
+		.reason = limit.reason.text == NULL && facts.is_accepted &&
+				c->journal_state.trouble[0] != '\0'
+			? (struct limit_reason){.state = CONSUMER_NO_WORKER,
+				  .text = c->journal_state.trouble}
+			: limit.reason,
 		.is_draining = c->is_draining,
 		.n_queued = connection_queue_depth(&c->connection),
 		.running_us = workers_longest_task_us(&c->workers, c->now_us),
@@ -218,6 +229,7 @@ static bool begin(struct consumer *c)
 		return false;
 	watch_begin(&c->control, c->event, c->control_fd);
 	connection_init(&c->connection, config, c->slot, c->event);
+	c->journal = journal_begin(config, c->event);
 	return true;
 }
 
@@ -251,7 +263,7 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 	deliveries_give_back(&c, clock_ms());
 	log_event(L_INFO, "stopped", LU("delivered", stats_get(slot, STATS_delivered)),
 		LU("acked", stats_get(slot, STATS_acked)));
-	if (!connection_done(&c.connection))
+	if (!connection_done(&c.connection) || !journal_end(c.journal))
 		_exit(code);
 	end(&c);
 	return code;

@@ -19,6 +19,8 @@ enum {
 /* Bounds the memory of all held messages, and of a large body that passes through. */
 static bool may_read(const struct consumer *c)
 {
+	if (c->journal_state.pending_bytes > c->config->prefetch_bytes)
+		return false;
 	switch (c->incoming.receive.state) {
 	case RECEIVE_HELD:
 		return false;
@@ -78,10 +80,21 @@ struct schedule_facts schedule_facts_of(const struct consumer *c, const struct w
 
 /* ---- from the broker ------------------------------------------------------------------------- */
 
+/* A large body is never whole in memory, so it goes to the journal before its outcome is known. */
+static void keep_piece(struct consumer *c, struct bytes piece)
+{
+	const struct delivery_ref ref = {
+		.generation = c->window.generation, .tag = c->window.next_tag - 1};
+	const struct receive *r = &c->incoming.receive;
+	journal_add_piece(c->journal, &ref, r->size - r->left, piece);
+}
+
 static void take_event(struct consumer *c, const struct mq_event *ev)
 {
 	enum stream_problem problem = STREAM_OK;
 	if (ev->kind == MQ_BODY && c->incoming.receive.state == RECEIVE_PASSING) {
+		if (c->journal != NULL)
+			keep_piece(c, ev->piece);
 		large_pass(&c->large, ev->piece);
 	} else if (ev->kind == MQ_BODY) {
 		problem = incoming_piece(&c->incoming, ev->piece, c->now_us);

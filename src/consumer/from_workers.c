@@ -35,6 +35,13 @@ static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enu
 	}
 	if (outcome_traits[v].settles) {
 		slow_start_note_settled(&c->limits.slow_start, now_ms);
+		if (c->journal != NULL && v != OUTCOME_IGNORED)
+			c->window.entry = journal_add_message(c->journal, ref,
+				d->must_park && d->park_reason == PARK_UNDECODABLE
+					? JOURNAL_UNDECODABLE
+					: v == OUTCOME_DUPLICATE ? JOURNAL_DUPLICATE
+								 : JOURNAL_MESSAGE,
+				buf_bytes(&d->item));
 		if (d->offsets.to > c->stream.settled)
 			c->stream.settled = d->offsets.to;
 		if (d->is_large)

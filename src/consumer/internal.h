@@ -5,6 +5,7 @@
 #define INBOXD_CONSUMER_INTERNAL_H
 
 #include "consumer/broker/broker.h"
+#include "consumer/broker/journal.h"
 #include "consumer/broker/resize.h"
 
 /* ---- status.c -------------------------------------------------------------------------------- */
@@ -56,6 +57,8 @@ struct consumer {
 	struct incoming incoming;
 	struct large large;
 	struct stream stream;
+	struct journal *journal; /* `journal` is NULL without the option. */
+	struct journal_state journal_state;
 	struct window window;
 	struct workers workers;
 	struct schedule schedule;

@@ -30,7 +30,8 @@ static const char *const out_of_reach[] = {
 	"results whose history has expired, unless you select them by --key",
 	"keys, which stay so that copies are duplicates, and the names of entities and groups",
 	"your own tables, and what endpoints and programs have stored or logged",
-	"messages and dead letters that are in the broker",
+	"messages and dead letters that are in the broker, and the copies in a journal until they "
+	"expire",
 	"backups, dumps, the write-ahead log and the server's log; old row versions and planner "
 	"statistics until VACUUM ANALYZE",
 };

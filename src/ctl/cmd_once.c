@@ -239,6 +239,17 @@ static void require(struct once *o, enum rc rc, const struct err *err)
 	ctl_fail_err(&o->ctl, err);
 }
 
+/* Our transactions override the setting, and what they write would be left behind by a move. */
+static void refuse_read_only(struct once *o)
+{
+	struct err err;
+	bool is_read_only = false;
+	if (db_is_set_read_only(&o->login, &is_read_only, &err) == RC_OK && is_read_only)
+		ctl_fail(&o->ctl, EX_UNAVAILABLE,
+			"the database is read-only (default_transaction_read_only), so the job has "
+			"not run");
+}
+
 static void open_session(struct once *o)
 {
 	struct ctl *ctl = &o->ctl;
@@ -249,6 +260,7 @@ static void open_session(struct once *o)
 		ctl_fail(ctl, EX_CONFIG,
 			"a job needs a session of its own, which a pooler in transaction mode does "
 			"not give: connect directly, by --conninfo, or use --commit real");
+	refuse_read_only(o);
 	require(o,
 		db_conn_open(&o->login, "inboxctl once",
 			(struct db_limits){.is_for_programs = true}, &ctl->db, &err),

@@ -3,15 +3,14 @@
  * so the command may be killed at any time: see sql/functions/commands/replay.sql. */
 #include "ctl/selection.h"
 
-#include "base/clock.h"
 #include "base/fd.h"
+#include "ctl/progress.h"
 
 #include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/param.h>
 
-enum { STEP_MS = 200, LINE_MS = 5000, STALL_MS = 15000, BAR_WIDTH = 30, FAILURES_MAX = 100 };
+enum { STEP_MS = 200, FAILURES_MAX = 100 };
 
 struct replay {
 	struct selection selection;
@@ -223,29 +222,6 @@ static void interrupt(int signal_number)
 	(void)signal(signal_number, SIG_DFL);
 }
 
-struct progress {
-	uint64_t passed, moved_at_ms, line_at_ms;
-};
-
-/* A terminal gets a bar, and a file a line now and then. */
-static void show_progress(struct progress *p, const struct db_result *state)
-{
-	const uint64_t all = number(state, 0, MESSAGES), passed = all - number(state, 0, REMAINING);
-	const bool is_terminal = isatty(STDERR_FILENO) != 0, is_last = !has_state(state, "running");
-	char bar[BAR_WIDTH + 1] = "";
-	if (passed != p->passed)
-		p->moved_at_ms = clock_ms();
-	p->passed = passed;
-	if (!is_terminal && !is_last && clock_ms() < p->line_at_ms)
-		return;
-	p->line_at_ms = clock_ms() + LINE_MS;
-	memset(bar, '#', all != 0 ? BAR_WIDTH * MIN(passed, all) / all : BAR_WIDTH);
-	(void)fprintf(stderr, "%sreplay %s [%-*s] %" PRIu64 "/%" PRIu64 "%s%s",
-		is_terminal ? "\r\033[K" : "", ctl_text(state, 0, ID), BAR_WIDTH, bar, passed, all,
-		clock_ms() > p->moved_at_ms + STALL_MS ? " waits: see inboxctl status" : "",
-		is_terminal && !is_last ? "" : "\n");
-}
-
 static void stop(struct replay *r, uint64_t id)
 {
 	db_result_free(run(r, "SELECT @.stop_replay($1)", VALUES(VALUE_INT(id))));
@@ -253,7 +229,6 @@ static void stop(struct replay *r, uint64_t id)
 
 static void feed(struct replay *r, uint64_t id)
 {
-	struct progress progress = {.moved_at_ms = clock_ms()};
 	db_result_free(run(r,
 		"SELECT @.resume_replay($1, " EFFECTS_SQL(
 			"$2") ", nullif($3::float8, 0) * interval '1 us')",
@@ -262,6 +237,8 @@ static void feed(struct replay *r, uint64_t id)
 	(void)signal(SIGINT, interrupt);
 	(void)signal(SIGTERM, interrupt);
 	AUTO(result) struct db_result *first = read_state(r, id);
+	AUTO(free) char *name = xasprintf("replay %" PRIu64, id);
+	struct progress progress = progress_begin(name, number(first, 0, MESSAGES));
 	for (bool is_failing = false;;) {
 		if (is_failing)
 			(void)fprintf(stderr,
@@ -271,7 +248,8 @@ static void feed(struct replay *r, uint64_t id)
 			stop(r, id);
 		db_result_free(run(r, "SELECT @.feed_replay($1)", VALUES(VALUE_INT(id))));
 		AUTO(result) struct db_result *state = read_state(r, id);
-		show_progress(&progress, state);
+		progress_show(&progress, progress.all - number(state, 0, REMAINING),
+			!has_state(state, "running"));
 		if (!has_state(state, "running"))
 			return;
 		is_failing = number(state, 0, FAILED) >= number(first, 0, FAILED) + FAILURES_MAX;

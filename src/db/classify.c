@@ -169,6 +169,11 @@ bool db_error_is_intervention(const char *state)
 	return starts_with_any(state, "57P");
 }
 
+bool db_error_is_full_disk(const char *state)
+{
+	return starts_with_any(state, "53100");
+}
+
 bool db_error_is_handlers_loss(const char *state)
 {
 	/* A server becomes read-only (25006) only in a failover, and ends an idle (25P03) or long

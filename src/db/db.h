@@ -79,6 +79,11 @@ enum db_seen {
 };
 enum db_seen db_look_at(const struct config_database *database, const struct db_conn *c);
 
+/* Opens a session to ask whether the server or the database makes new sessions read-only.  A
+ * setting of the role or the conninfo does not count, but hides the others. */
+enum rc db_is_set_read_only(
+	const struct config_database *database, bool *ret, struct err *err) MUST_CHECK;
+
 /* Removes everything that handlers left in the session.  Outside a transaction, with nothing
  * queued. */
 enum rc db_conn_reset(struct db_conn *c, struct err *err) MUST_CHECK;
@@ -351,6 +356,7 @@ bool db_error_is_refusal(const char *sqlstate);       /* at login: waiting does 
 bool db_error_is_serialization(const char *sqlstate); /* 40001, 40P01, …: run again at once */
 #define DB_CONNECTION_FAILURE "08006"
 bool db_error_is_snapshot_conflict(const char *sqlstate); /* 40001, but no deadlock */
+bool db_error_is_full_disk(const char *sqlstate);
 bool db_error_is_lock_timeout(const char *sqlstate);
 bool db_error_is_cancel(const char *sqlstate); /* by statement_timeout, or by somebody */
 /* A shutdown, the crash of another session, or an operator has ended this session. */

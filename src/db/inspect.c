@@ -24,6 +24,28 @@ enum db_seen db_look_at(const struct config_database *database, const struct db_
 	return seen;
 }
 
+enum rc db_is_set_read_only(const struct config_database *database, bool *ret, struct err *err)
+{
+	static const char sql[] =
+		"SELECT FROM pg_catalog.pg_settings WHERE name = 'default_transaction_read_only' "
+		"AND setting = 'on' AND source NOT IN ('user', 'database user', 'client', "
+		"'session')";
+	AUTO(result) struct db_result *rows = NULL;
+	struct config_database any_schema = *database;
+	struct db_conn *bare = NULL;
+	any_schema.schema = UNCONST("public"); /* It need not be looked for. */
+	any_schema.connect_timeout_ms = 3000;  /* A full pool lets a new session wait. */
+	if (db_conn_open(&any_schema, "inboxd", (struct db_limits){.is_bare = true}, &bare, err) !=
+		RC_OK)
+		return err->rc;
+	bare->patience_ms = any_schema.connect_timeout_ms;
+	const enum rc rc = db_exec(bare, sql, 0, NULL, false, &rows, err);
+	db_conn_close(bare);
+	if (rc == RC_OK)
+		*ret = db_result_rows(rows) != 0;
+	return rc;
+}
+
 enum rc db_find_overrides(const struct config_database *database, struct db_limits limits,
 	void (*found)(void *arg, const char *name, const char *theirs, const char *ours), void *arg,
 	struct err *err)

@@ -352,7 +352,9 @@ static enum rc explain_check(struct db_conn *c, struct err *err)
 	if (cause == DB_CAUSE_NO_SCHEMA || cause == DB_CAUSE_NO_TABLE ||
 		cause == DB_CAUSE_NO_FUNCTION)
 		return err_set(err, RC_FATAL,
-			"schema %s: it is not there or not complete: run inboxctl migrate", schema);
+			"schema %s: it is not there or not complete: run inboxctl migrate, unless "
+			"a restore is running",
+			schema);
 	return err->rc == RC_UNAVAILABLE ? err->rc : err_ctx(err, "schema %s", schema);
 }
 
@@ -368,7 +370,12 @@ enum rc migrate_check(struct db_conn *c, struct err *err)
 	AUTO(result) struct db_result *res = NULL;
 	if (db_exec(c, sql, 0, NULL, true, &res, err) != RC_OK)
 		return explain_check(c, err);
-	int64_t version = db_result_rows(res) != 0 ? db_result_int(res, 0, 4) : 0;
+	if (db_result_rows(res) == 0)
+		return err_set(err, RC_FATAL,
+			"schema %s has its tables, but not their rows: wait until the restore has "
+			"ended",
+			schema);
+	const int64_t version = db_result_int(res, 0, 4);
 	if (version < (int64_t)migrations_newest())
 		return err_set(err, RC_FATAL,
 			"schema %s is at version %d, this program needs %u: run inboxctl migrate",

@@ -99,15 +99,17 @@ int32_t lend_lost(struct inboxd_call *call, const char *sqlstate, const char *te
 	return queue_fail_call(call, &err);
 }
 
-/* An SQLSTATE that means an outage may come from a function's RAISE, or from the program itself (a
- * write in a read-only transaction).  So it fails the message only, and does not pause the
- * consumer. */
+/* An SQLSTATE that means an outage may come from a function's RAISE, or from the handler itself (a
+ * write in a read-only transaction).  So it fails the message only, unless the server's routine
+ * shows that the disk is full. */
 static int32_t fail(struct inboxd_call *call, const char *sqlstate, const char *routine,
 	const char *reason, bool is_raised)
 {
 	struct err err;
 	const enum rc rc = db_error_class_of_statement(sqlstate, routine);
-	(void)err_set(&err, rc == RC_REJECT ? RC_REJECT : RC_RETRY, "%s, SQLSTATE %.5s",
+	const bool is_outage =
+		rc == RC_UNAVAILABLE && routine != NULL && db_error_is_full_disk(sqlstate);
+	(void)err_set(&err, rc == RC_REJECT || is_outage ? rc : RC_RETRY, "%s, SQLSTATE %.5s",
 		db_error_name(sqlstate), sqlstate);
 	utf8_clean(bytes_str(reason != NULL ? reason : ""), err.said, sizeof err.said);
 	(void)snprintf(err.sqlstate, sizeof err.sqlstate, "%s", sqlstate);

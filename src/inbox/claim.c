@@ -175,8 +175,10 @@ enum rc inbox_commit(struct inbox *x, struct tx *tx, enum rc (*before)(void *arg
 	/* COMMIT may have reached the server, and nobody knows whether it was executed. */
 	if (rc == RC_UNAVAILABLE || rc == RC_UNKNOWN)
 		return err->rc = RC_UNKNOWN;
-	if (rc == RC_OK)
+	if (rc == RC_OK) {
 		read_commit(x, tx, &own);
+		notes_add_transaction(x, tx);
+	}
 	if (rc == RC_OK && next != NULL)
 		read_next(x, next, &of_next);
 	else
@@ -188,5 +190,9 @@ enum rc inbox_flush(struct inbox *x, struct err *err)
 {
 	FAULT("before-flush");
 	inbox_send(x, END_SAFE, INBOX_WRITE_WAL_SQL, 0, NULL, NULL);
-	return inbox_wait(x, "flushing commits", err);
+	if (inbox_wait(x, "flushing commits", err) != RC_OK)
+		return err->rc;
+	if (x->lineage != NULL)
+		lineage_keep(x->lineage);
+	return RC_OK;
 }

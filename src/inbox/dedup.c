@@ -21,7 +21,7 @@ static const char insert_one_sql[] =
 	"WHERE pg_catalog.current_setting('inboxd.held')::boolean AND ($4::boolean OR "
 	"NOT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
 	"p.key = $2::bytea AND p.fingerprint = $3::bytea)) "
-	"ON CONFLICT DO NOTHING RETURNING key";
+	"ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
 #define INSERT_LOCKED_SQL                                                                        \
 	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "         \
 	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "                              \
@@ -33,15 +33,16 @@ static const char insert_many_sql[] = INSERT_LOCKED_SQL
 	"AND (NOT (SELECT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
 	"p.key IS NOT NULL)) OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
 	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) "
-	"ORDER BY t.o ON CONFLICT DO NOTHING RETURNING key";
+	"ORDER BY t.o ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
 static const char insert_retries_sql[] =
-	INSERT_LOCKED_SQL "ORDER BY t.o ON CONFLICT DO NOTHING RETURNING key";
+	INSERT_LOCKED_SQL "ORDER BY t.o ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
 /* Reads the fingerprints of existing keys.  The transactions that inserted the keys may not have
  * reached the disk or the standbys yet.  The statement therefore writes a WAL record, so that our
  * COMMIT waits for those transactions, too. */
 static const char look_sql[] =
-	"SELECT (SELECT i.fingerprint FROM @.inbox i WHERE i.consumer = $1::integer AND "
-	"i.key = t.k) FROM pg_catalog.unnest((SELECT $2::bytea[])) WITH ORDINALITY AS t (k, o) "
+	"SELECT i.fingerprint, i.at FROM pg_catalog.unnest((SELECT $2::bytea[])) WITH ORDINALITY "
+	"AS t (k, o) LEFT JOIN LATERAL (SELECT x.fingerprint, x.at FROM @.inbox x WHERE "
+	"x.consumer = $1::integer AND x.key = t.k OFFSET 0) i ON true "
 	"WHERE (SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')) IS NOT NULL "
 	"ORDER BY t.o";
 static const char forget_sql[] = "DELETE FROM @.inbox WHERE consumer = $1::integer AND "
@@ -112,8 +113,11 @@ static void read_known(struct tx *tx, const struct db_result *res)
 	for (struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
 		if (!tx_may_be_duplicate(tx, c))
 			continue;
-		struct bytes known = db_result_value(res, row++, 0);
+		const struct bytes known = db_result_value(res, row, 0);
+		const int64_t at_us = db_result_int(res, row++, 1);
 		c->is_known = known.data != NULL && is_same_content(known, c->fingerprint);
+		if (c->is_known && (tx->known_at_us == 0 || at_us < tx->known_at_us))
+			tx->known_at_us = at_us;
 	}
 }
 
@@ -216,9 +220,6 @@ static void queue_remember(struct inbox *x, struct tx *tx, struct db_result **re
 {
 	(void)ret;
 	tx_queue_for_some(x, tx, remember_sql, 3, is_new_in_shadow, NULL);
-	/* COMMIT must wait for the disk even if the handler has found its work done, and has
-	 * written nothing. */
-	inbox_queue(x, INBOX_WRITE_WAL_SQL, 0, NULL, NULL);
 }
 
 const struct tx_part other_dedup_part = {.is_needed = has_other_mode,

@@ -61,7 +61,8 @@ static void queue_rows(struct inbox *x, struct tx *tx, struct db_result **ret)
 
 const struct tx_part history_part = {.is_needed = is_needed, .queue_commit = queue_rows};
 
-/* Each route has "keep" in seconds, "omits", and as "effect" a handler that acts outside. */
+/* Each route has "keep" in seconds, "omits", as "effect" a handler that acts outside, and
+ * as "outside" the word of the SQL function outside_of. */
 static void add_traits(struct buf *out, const struct config_consumer *c, const struct handlers *h)
 {
 	for (size_t i = 0; i < c->n_routes; i++) {
@@ -72,9 +73,14 @@ static void add_traits(struct buf *out, const struct config_consumer *c, const s
 		json_add_string(out, bytes_or_empty(bytes_str(r->name)));
 		buf_addf(out, ": {\"keep\": %u, \"omits\": %s", r->history.keep_s,
 			r->history.omitted.n != 0 ? "true" : "false");
-		if (handler_acts_outside(h->places[r->plugin].traits))
+		const struct handler_traits *t = h->places[r->plugin].traits;
+		if (handler_acts_outside(t))
 			buf_addf(out, ", \"effect\": \"%s\"", r->handler);
-		buf_add_byte(out, '}');
+		buf_addf(out, ", \"outside\": \"%s\"}",
+			r->commit == COMMIT_REAL   ? "program"
+				: !t->has_perform  ? "none"
+				: t->has_reconcile ? "reconciled"
+						   : "call");
 	}
 	buf_add_byte(out, '}');
 }

@@ -47,9 +47,12 @@ void inbox_abandon(struct inbox *x)
 }
 
 /* COMMIT may wait for a standby longer than a statement may take. */
-static const char durable_sql[] = "SELECT pg_catalog.set_config('synchronous_commit', $1, true), "
-				  "pg_catalog.set_config('statement_timeout', '0', true), "
-				  "pg_catalog.set_config('client_min_messages', 'warning', true)";
+#define DURABLE_SQL                                                      \
+	"SELECT pg_catalog.set_config('synchronous_commit', $1, true), " \
+	"pg_catalog.set_config('statement_timeout', '0', true), "        \
+	"pg_catalog.set_config('client_min_messages', 'warning', true)"
+static const char proven_sql[] =
+	"WITH w AS (INSERT INTO @.witness VALUES ($2::bigint, $3::bigint)) " DURABLE_SQL;
 
 void inbox_queue_end(struct inbox *x, enum inbox_end end)
 {
@@ -57,7 +60,15 @@ void inbox_queue_end(struct inbox *x, enum inbox_end end)
 	if (end == END_LATER)
 		return;
 	db_queue_forget_numbers(x->db);
-	inbox_queue(x, durable_sql, VALUES(value_text(level)), NULL);
+	if (end == END_PROVEN && x->lineage != NULL) {
+		x->proof = witness_tick(x->lineage->witness);
+		inbox_queue(x, proven_sql,
+			VALUES(value_text(level), VALUE_INT(x->lineage->witness->daemon),
+				VALUE_INT(x->proof)),
+			NULL);
+	} else {
+		inbox_queue(x, DURABLE_SQL, VALUES(value_text(level)), NULL);
+	}
 	if (end == END_AS_ASKED)
 		inbox_queue(x,
 			"SELECT pg_catalog.set_config('synchronous_commit', 'off', true) "
@@ -74,11 +85,12 @@ void inbox_queue_begin(struct inbox *x)
 	/* Shows that the consumer runs: see why_running in sql/functions/commands/consumer.sql. */
 	static const char running_sql[] =
 		"SELECT pg_catalog.pg_advisory_xact_lock_shared("
-		"'@.consumer'::pg_catalog.regclass::integer, $1::integer)";
+		"'@.consumer'::pg_catalog.regclass::integer, $1::integer), " LINEAGE_SIGN_SQL;
 	const struct config_consumer *c = x->consumer;
 	db_queue_begin(x->db);
 	if (x->id != 0)
-		inbox_queue(x, running_sql, VALUES(VALUE_INT(x->id)), NULL);
+		inbox_queue(x, running_sql, VALUES(VALUE_INT(x->id)),
+			x->lineage != NULL ? &x->sign : NULL);
 	if (c->other_entries != NULL || strcmp(c->identity, c->name) != 0)
 		inbox_queue(x, entry_sql, VALUES(value_text(c->name), value_text(c->other_entries)),
 			NULL);
@@ -101,7 +113,11 @@ void inbox_send(struct inbox *x, enum inbox_end end, const char *sql, size_t n,
 
 enum rc inbox_wait(struct inbox *x, const char *doing, struct err *err)
 {
-	if (db_sync_end(x->db, err) == RC_OK)
+	const enum rc rc = db_sync_end(x->db, err);
+	AUTO(result) struct db_result *sign = x->sign;
+	x->sign = NULL;
+	if (rc == RC_OK &&
+		(sign == NULL || lineage_check_sign(x->lineage, sign_of(sign, 1), err) == RC_OK))
 		return RC_OK;
 	inbox_abandon(x);
 	return doing != NULL ? err_ctx(err, "%s", doing) : err->rc;
@@ -175,6 +191,7 @@ enum rc inbox_check_schema(struct inbox *x, struct err *err)
 	uint64_t most = (uint64_t)db_result_int(limits, 0, 0) / 2;
 	if (x->consumer->order.entity.text != NULL)
 		most /= 2; /* each message may lock an entity, too */
+	x->lock_room = most;
 	uint64_t wanted = (uint64_t)x->consumer->workers * x->consumer->defaults.batch_max;
 	if (wanted > most)
 		return err_set(err, RC_FATAL,
@@ -182,6 +199,12 @@ enum rc inbox_check_schema(struct inbox *x, struct err *err)
 			"room for %llu: lower batch.max or raise max_locks_per_transaction",
 			(unsigned long long)wanted, (unsigned long long)most);
 	return RC_OK;
+}
+
+size_t inbox_lock_share(const struct inbox *x)
+{
+	const uint64_t sessions = x->lineage != NULL ? x->lineage->witness->seen.sessions : 0;
+	return sessions > 1 ? x->lock_room / sessions + 1 : SIZE_MAX;
 }
 
 const char *park_state_name(enum park_state state)

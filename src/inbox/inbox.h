@@ -7,6 +7,7 @@
 #include "db/db.h"
 #include "host/attached.h"
 #include "inbox/array.h"
+#include "inbox/lineage.h"
 #include "ipc/protocol.h"
 #include "message/cause.h"
 #include "message/key.h"
@@ -26,6 +27,12 @@ struct inbox {
 	/* Set by the caller, for inbox_begin and inbox_try.  Above READ COMMITTED a transaction has
 	 * one claim. */
 	enum db_isolation isolation;
+	/* The daemon's workers set `lineage`, which they have entered.  Then each transaction is
+	 * checked, and its commit is noted. */
+	struct lineage *lineage;
+	uint64_t lock_room;     /* Says how many messages all daemons may lock at once. */
+	struct db_result *sign; /* Holds the sign of our own transaction, until inbox_wait. */
+	int64_t proof;          /* Names the row of `witness` that END_PROVEN has written. */
 	const struct tx_part *parts[TX_PARTS_MAX + 1]; /* see inbox_choose_parts; NULL ends it */
 };
 
@@ -34,6 +41,14 @@ void inbox_init(struct inbox *x, struct db_conn *db, const struct config_consume
 /* Checks that the schema fits this program, and that the server's lock table has room for all keys
  * that this consumer locks at once.  RC_FATAL with what to do; RC_UNAVAILABLE. */
 enum rc inbox_check_schema(struct inbox *x, struct err *err) MUST_CHECK;
+
+/* Returns how many messages one transaction may lock, if all workers of all daemons do the same. */
+size_t inbox_lock_share(const struct inbox *x);
+
+/* Notes that something of this kind has happened to a key, if x->lineage is set. */
+void inbox_note_key(struct inbox *x, enum note_kind kind, struct bytes key);
+/* Asks whether a call or a program has run for a key while the database has lost its commits. */
+enum rc inbox_ran_in_gap(struct inbox *x, struct bytes key, bool *ret, struct err *err) MUST_CHECK;
 
 /* How long one of our own statements may take; handler_timeout may be too short for them. */
 uint32_t inbox_statement_limit_ms(const struct config_consumer *consumer);
@@ -209,13 +224,14 @@ enum rc inbox_park_end(struct inbox *x, struct err *err) MUST_CHECK;
 /* ---- retries --------------------------------------------------------------------------------- */
 
 /* Says in SQL whether the parked row d has passed the admission of the release that stored it.  The
- * others were refused, were parked unread, or have the new content of an edit.  No release has
- * stored this fact, so the reason stands for it.  An admission rejects without a key and without an
- * attempt. */
+ * others were refused, were parked unread, have the new content of an edit, or come from a journal.
+ * No release has stored this fact, so the reason stands for it.  An admission rejects without a key
+ * and without an attempt. */
 #define INBOX_WAS_ACCEPTED_SQL(d)                                                              \
 	"CASE " d ".reason WHEN 'rejected' THEN " d ".key IS NOT NULL OR " d ".last_attempts " \
 	"IS NOT NULL ELSE " d ".reason NOT IN "                                                \
-	"('no_key', 'unusable_key', 'no_route', 'too_large', 'undecodable', 'edited') END"
+	"('no_key', 'unusable_key', 'no_route', 'too_large', 'undecodable', 'edited', "        \
+	"'recovered') END"
 
 struct due {
 	int64_t parked, token;

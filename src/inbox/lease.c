@@ -120,6 +120,22 @@ void lease_queue_entities(struct inbox *x, struct lease **leases, size_t n, stru
 		ret);
 }
 
+static void note_calls(struct inbox *x, struct lease **leases, size_t n, uint64_t lease_ms)
+{
+	size_t n_taken = 0;
+	for (size_t i = 0; i < n; i++) {
+		if (!leases[i]->is_taken)
+			continue;
+		if (n_taken++ == 0)
+			inbox_note(x,
+				(struct note){.kind = NOTE_CALL,
+					.proof = x->proof,
+					.lease_ms = (uint32_t)lease_ms});
+		notes_add_key(&x->lineage->notes, buf_bytes(&leases[i]->key));
+	}
+	lineage_keep(x->lineage);
+}
+
 enum rc inbox_take_leases(
 	struct inbox *x, struct lease **leases, size_t n, uint64_t lease_ms, struct err *err)
 {
@@ -132,7 +148,7 @@ enum rc inbox_take_leases(
 	queue_take_keys(x, leases, n, lease_ms, &others);
 	if (leases[0]->entity.size != 0)
 		lease_queue_entities(x, leases, n, &entities);
-	inbox_send_end(x, END_SAFE);
+	inbox_send_end(x, END_PROVEN);
 	if (inbox_wait(x, "taking the leases of keys", err) != RC_OK)
 		return err->rc;
 	FAULT("leased");
@@ -144,6 +160,8 @@ enum rc inbox_take_leases(
 		read_answer(others, row, leases[db_result_int(others, row, 6) - 1]);
 	for (size_t row = 0; entities != NULL && row < db_result_rows(entities); row++)
 		leases[db_result_int(entities, row, 0) - 1]->is_entity_busy = false;
+	if (x->lineage != NULL)
+		note_calls(x, leases, n, lease_ms);
 	return RC_OK;
 }
 

@@ -16,13 +16,14 @@
 static const char lock_one_sql[] =
 	"SELECT extract(epoch FROM pg_catalog.now())::text, "
 	"pg_catalog.set_config('inboxd.held', "
-	"pg_catalog.pg_try_advisory_xact_lock($1::bigint)::integer::text, true)";
+	"pg_catalog.pg_try_advisory_xact_lock($1::bigint)::integer::text, true), " LINEAGE_SIGN_SQL;
 /* inboxd.held becomes '*' if all keys are locked, and otherwise a digit 0 or 1 for each key. */
 static const char lock_many_sql[] =
 	"SELECT extract(epoch FROM pg_catalog.now())::text, "
 	"pg_catalog.set_config('inboxd.held', CASE WHEN pg_catalog.bool_and(l.is_locked) "
-	"THEN '*' ELSE pg_catalog.string_agg(l.is_locked::integer::text, '') END, true) "
-	"FROM (SELECT pg_catalog.pg_try_advisory_xact_lock(t.id) AS is_locked "
+	"THEN '*' ELSE pg_catalog.string_agg(l.is_locked::integer::text, '') END, "
+	"true), " LINEAGE_SIGN_SQL
+	" FROM (SELECT pg_catalog.pg_try_advisory_xact_lock(t.id) AS is_locked "
 	"FROM pg_catalog.unnest((SELECT $1::bigint[])) AS t (id)) l";
 
 /* Most batches have one message at low load, so there is a simpler statement for one key. */
@@ -48,12 +49,22 @@ static void read_locks(struct inbox *x, struct tx *tx, const struct db_result *r
 	const size_t unkeyed = tx_count_unkeyed(tx);
 	(void)x;
 	(void)snprintf(tx->began_at, sizeof tx->began_at, "%s", db_result_text(res, 0, 0));
+	tx->sign = sign_of(res, 2);
 	for (size_t i = unkeyed; i < tx->n; i++)
 		if (locked[0] == '*' || locked[i - unkeyed] == '1')
 			tx->claims[i].state = CLAIM_EXISTS;
 }
 
-const struct tx_part lock_part = {.queue_claim = queue_locks, .read_claim = read_locks};
+static enum rc check_sign(struct inbox *x, struct tx *tx, struct err *err)
+{
+	if (x->lineage == NULL || lineage_check_sign(x->lineage, tx->sign, err) == RC_OK)
+		return RC_OK;
+	inbox_abandon(x);
+	return err->rc;
+}
+
+const struct tx_part lock_part = {
+	.queue_claim = queue_locks, .read_claim = read_locks, .after_claim = check_sign};
 
 /* ---- above READ COMMITTED -------------------------------------------------------------------- */
 

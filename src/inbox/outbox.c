@@ -47,48 +47,69 @@ void auto_outbox_outcomes(struct outbox_outcomes *o)
 	auto_array(&o->errors);
 }
 
-static void begin(struct outbox *x)
+static void begin(struct outbox *x, struct db_result **ret_sign)
 {
-	db_queue_begin(x->db);
 	/* read_outbox_messages changes the setting if it returns any messages. */
-	db_queue(x->db, "SET LOCAL synchronous_commit = off", 0, NULL, false, NULL);
+	static const char sql[] = "SELECT " LINEAGE_SIGN_SQL
+				  ", pg_catalog.set_config('synchronous_commit', 'off', true)";
+	db_queue_begin(x->db);
+	db_queue(x->db, db_sql(x->db, sql), 0, NULL, true, ret_sign);
 }
+
+/* A server that has lost commits gives their ids to other messages, and a pooler hides the change.
+ */
+#define IF_SAME_SQL " WHERE @.incarnation() = $1::bigint"
 
 enum rc outbox_record(struct outbox *x, struct outbox_outcomes *o, struct err *err)
 {
-	begin(x);
+	AUTO(result) struct db_result *sign = NULL;
+	const struct db_value incarnation = VALUE_INT(x->lineage.incarnation);
+	begin(x, &sign);
 	if (o->published.n != 0)
-		db_queue(x->db, db_sql(x->db, "SELECT @.end_outbox($1)"),
-			VALUES(array_value(&o->published)), false, NULL);
+		db_queue(x->db, db_sql(x->db, "SELECT @.end_outbox($2)" IF_SAME_SQL),
+			VALUES(incarnation, array_value(&o->published)), false, NULL);
 	if (o->failed.n != 0)
-		db_queue(x->db, db_sql(x->db, "SELECT @.fail_outbox($1, $2)"),
-			VALUES(array_value(&o->failed), array_value(&o->errors)), false, NULL);
+		db_queue(x->db, db_sql(x->db, "SELECT @.fail_outbox($2, $3)" IF_SAME_SQL),
+			VALUES(incarnation, array_value(&o->failed), array_value(&o->errors)),
+			false, NULL);
 	if (db_exec(x->db, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
 		return err_ctx(err, "recording what was published");
-	return RC_OK;
+	return lineage_check_sign(&x->lineage, sign_of(sign, 0), err);
 }
 
 enum rc outbox_take(struct outbox *x, const struct outbox_request *request,
 	struct outbox_taken *ret, struct err *err)
 {
 	/* Without messages it has one row, in which only the last two columns have values. */
-	static const char take[] = "SELECT m.*, c.has_more, c.waits_for FROM @.choose_outbox($1, "
-				   "$2, $3, $4, $5, $6) c "
-				   "LEFT JOIN @.read_outbox_messages(c.ids, $7, $8) m ON true";
+	static const char take[] =
+		"WITH c AS (SELECT * FROM @.choose_outbox($1, $2, $3, $4, $5, $6)), w AS (INSERT "
+		"INTO @.witness SELECT $9::bigint, $10::bigint FROM c WHERE c.ids[1] IS NOT NULL) "
+		"SELECT m.*, c.has_more, c.waits_for FROM c LEFT JOIN "
+		"@.read_outbox_messages(c.ids, $7, $8) m ON true";
 	enum { HAS_MORE = 19, WAITS_FOR };
-	begin(x);
+	AUTO(result) struct db_result *sign = NULL;
+	struct lineage *l = &x->lineage;
+	const int64_t proof = witness_tick(l->witness);
+	begin(x, &sign);
 	db_queue(x->db, db_sql(x->db, take),
 		VALUES(value_text(x->broker), VALUE_INT(x->token), VALUE_INT(request->lease_ms),
 			array_value(request->held), VALUE_INT(request->most),
 			VALUE_INT(request->are_failing), VALUE_INT(request->bytes),
-			value_text(x->database->synchronous_commit)),
+			value_text(x->database->synchronous_commit), VALUE_INT(l->witness->daemon),
+			VALUE_INT(proof)),
 		true, &ret->rows);
 	db_queue(x->db, "COMMIT", 0, NULL, false, NULL);
 	db_sync(x->db);
 	FAULT("outbox-asked");
 	if (db_sync_end(x->db, err) != RC_OK)
 		return err_ctx(err, "taking messages from the outbox");
+	if (lineage_check_sign(l, sign_of(sign, 0), err) != RC_OK)
+		return err->rc;
 	ret->n = db_result_value(ret->rows, 0, 0).data != NULL ? db_result_rows(ret->rows) : 0;
+	if (ret->n != 0) {
+		lineage_note(l, (struct note){.kind = NOTE_PUBLISHED, .proof = proof}, "");
+		lineage_keep(l);
+	}
 	ret->has_more = (ret->n != 0 && ret->n >= request->most) ||
 		db_result_int(ret->rows, 0, HAS_MORE) != 0;
 	ret->waits_for = db_result_int(ret->rows, 0, WAITS_FOR);

@@ -4,6 +4,7 @@
 #define INBOXD_INBOX_OUTBOX_H
 
 #include "inbox/array.h"
+#include "inbox/lineage.h"
 #include "message/dead_letter.h"
 
 /* The messages for one broker, on the session of one publisher. */
@@ -12,6 +13,7 @@ struct outbox {
 	const struct config_database *database; /* borrowed */
 	const char *broker;                     /* its name; borrowed */
 	int64_t token;                          /* the publisher's, for its lease */
+	struct lineage lineage;                 /* entered by the publisher */
 };
 
 /* Whether a message is due. */

@@ -126,8 +126,15 @@ static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end en
 enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *ret,
 	struct park_rows *ret_rows, struct err *err)
 {
+	const bool is_delivery = park->parked == 0;
 	FAULT("before-park");
-	return run_park(x, park, END_SAFE, ret, ret_rows, err);
+	if (run_park(x, park, is_delivery ? END_PROVEN : END_SAFE, ret, ret_rows, err) != RC_OK)
+		return err->rc;
+	/* A stream has rolled back if it answers that the message is present. */
+	if (is_delivery && *ret != PARK_BUSY && *ret != PARK_AGAIN &&
+		(park->offsets.to == 0 || *ret != PARK_PRESENT))
+		inbox_note_key(x, NOTE_STORED, park->key);
+	return RC_OK;
 }
 
 static bool are_stored(const enum park_outcome *outcomes, size_t n)
@@ -199,6 +206,14 @@ static enum rc park_untried(struct inbox *x, const struct park *parks, size_t n,
 	return RC_OK;
 }
 
+static void note_parked(struct inbox *x, const struct park *parks, size_t n)
+{
+	inbox_note(x, (struct note){.kind = NOTE_STORED, .proof = x->proof});
+	for (size_t i = 0; i < n; i++)
+		notes_add_key(&x->lineage->notes, parks[i].key);
+	lineage_keep(x->lineage);
+}
+
 enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum park_outcome *ret,
 	struct park_rows *ret_rows, bool *ret_is_done, struct err *err)
 {
@@ -227,9 +242,13 @@ enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum
 		inbox_abandon(x);
 		return rc;
 	}
-	inbox_send_end(x, END_SAFE);
+	inbox_send_end(x, END_PROVEN);
 	FAULT("park-sent");
-	return inbox_wait(x, "parking", err);
+	if (inbox_wait(x, "parking", err) != RC_OK)
+		return err->rc;
+	if (x->lineage != NULL)
+		note_parked(x, parks, n);
+	return RC_OK;
 }
 
 enum rc inbox_park_begin(
@@ -257,7 +276,10 @@ enum rc inbox_park_piece(
 enum rc inbox_park_end(struct inbox *x, struct err *err)
 {
 	FAULT("before-large-commit");
-	inbox_queue_end(x, END_SAFE);
+	inbox_queue_end(x, END_PROVEN);
 	db_sync(x->db);
-	return inbox_wait(x, "parking a large body", err);
+	if (inbox_wait(x, "parking a large body", err) != RC_OK)
+		return err->rc;
+	inbox_note_key(x, NOTE_STORED, bytes_of(NULL, 0));
+	return RC_OK;
 }

@@ -86,6 +86,9 @@ void early_lock_done(struct early_lock *lock);
  * be a duplicate.  After a failure no transaction is open. */
 enum rc dedup_find_known(struct inbox *x, struct tx *tx, struct err *err) MUST_CHECK;
 
+/* Notes a transaction that has been committed. */
+void notes_add_transaction(struct inbox *x, const struct tx *tx);
+
 /* Leases the entities of keys that have just been leased.  *ret gets the positions of the
  * successful ones. */
 void lease_queue_entities(struct inbox *x, struct lease **leases, size_t n, struct db_result **ret);

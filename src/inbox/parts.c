@@ -19,7 +19,8 @@
 	X(result_part)       \
 	X(answer_part)       \
 	X(history_part)      \
-	X(started_part)
+	X(started_part)      \
+	X(proof_part)
 
 #define DECLARE(name) extern const struct tx_part name;
 #define ADDRESS(name) &(name),

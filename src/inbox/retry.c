@@ -3,6 +3,7 @@
 #include "inbox/part.h"
 
 #include "base/backoff.h"
+#include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/utf8.h"
@@ -176,6 +177,14 @@ static void read_list(struct due_list *list, bool may_be_batch)
 	}
 }
 
+/* After a loss of commits, the times in the table do not show that such a message may have run. */
+static void note_early_runs(struct lineage *l, const struct due_list *list)
+{
+	for (const struct due *d = list->taken; d < list->taken + list->n_taken; d++)
+		if (d->lane == LANE_URGENT || d->not_before_ms > clock_unix_us() / 1000)
+			l->known->early = witness_tick(l->witness);
+}
+
 enum rc inbox_take_due(
 	struct inbox *x, const struct due_request *r, struct due_list *ret, struct err *err)
 {
@@ -196,6 +205,8 @@ enum rc inbox_take_due(
 		return err->rc;
 	}
 	read_list(ret, r->batch != 0);
+	if (x->lineage != NULL)
+		note_early_runs(x->lineage, ret);
 	if (ret->n_taken != 0)
 		FAULT("due-taken");
 	return RC_OK;

@@ -42,6 +42,7 @@ void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_val
 
 enum inbox_end {
 	END_SAFE,     /* COMMIT, as safe as synchronous_commit asks for */
+	END_PROVEN,   /* END_SAFE, with a row of `witness` for a note: see inbox_note */
 	END_QUICK,    /* COMMIT, which a crash of the server may take back */
 	END_AS_ASKED, /* END_SAFE, unless a statement has set inboxd.commit to off */
 	END_LATER,    /* the transaction stays open */
@@ -62,6 +63,8 @@ enum rc inbox_read_outcome(const struct db_result *res, const char *doing, enum 
 /* inbox_wait for such a function; its answer comes to *res. */
 enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
 	enum park_outcome *ret, struct err *err) MUST_CHECK;
+/* Begins a note about the consumer's last transaction.  x->lineage must be set. */
+void inbox_note(struct inbox *x, struct note note);
 /* The name of this host, as an argument of note_attempt. */
 struct db_value inbox_host_name(void);
 /* Rolls back, if a transaction is open. */

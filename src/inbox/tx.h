@@ -125,6 +125,9 @@ struct tx {
 
 	/* Only src/inbox/ uses the following members. */
 	char began_at[40]; /* The value of now(), in seconds, identifies the transaction. */
+	struct sign sign;
+	int64_t proof;       /* Names the row of `witness` that the commit writes, or is 0. */
+	int64_t known_at_us; /* Says when the oldest key of its duplicates was committed. */
 	struct {
 		/* session and number identify a transaction that was begun as `next`. */
 		uint64_t session, number;
@@ -175,6 +178,9 @@ struct lease {
 	bool is_mismatch;    /* An effect for other content of the key may have happened. */
 	uint64_t wait_ms;    /* Holds the time until another attempt's lease expires. */
 
+	/* A program has ended well in the database with this lineage.since, or it is 0.  Another
+	 * database may lack its last commits, so there the attempt is not recorded as done. */
+	int64_t since;
 	struct lease *next; /* Leases wait in a list if their session is lost. */
 };
 

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "db/migrate.h"
 #include "inbox/array.h"
+#include "inbox/lineage.h"
 
 #include <assert.h>
 #include <poll.h>
@@ -28,6 +29,7 @@ enum {
 	STEP_PAGES = 256,
 	SWEEP_PAGES = 1024,    /* at least; a smaller inbox is read whole in each sweep */
 	STEP_LIMIT_MS = 10000, /* of one statement, enforced by the server */
+	JUMP_MS = 3600000,     /* how long nothing is deleted after this host's clock has jumped */
 	TICK_MS = 5000,        /* the supervisor ends a janitor that makes no progress */
 };
 
@@ -43,6 +45,12 @@ struct janitor {
 		uint64_t at_ms, per_s;
 	} inserted;
 	bool has_unserved; /* it was logged */
+	struct lineage lineage;
+	struct {
+		int64_t boot_us;   /* when this host has booted, by its clock at the last sweep */
+		int64_t jump_us;   /* by how much that clock has jumped ahead */
+		uint64_t until_ms; /* the jump is believed from then on */
+	} clock;
 };
 
 static void rest(const struct janitor *j, uint64_t ms)
@@ -369,6 +377,48 @@ static enum rc find_unserved(struct janitor *j, struct db_conn *db, struct err *
 
 /* ---- the whole ----------------------------------------------------------------------------- */
 
+/* Server and daemon may share a clock, so a jump of this host's clock is a reason for doubt, too.
+ */
+static bool trusts_clock(struct janitor *j)
+{
+	const int64_t boot_us = (int64_t)(clock_unix_us() - clock_read_us(CLOCK_BOOTTIME));
+	if (j->clock.boot_us != 0 && llabs(boot_us - j->clock.boot_us) > CLOCK_TOLERANCE_US) {
+		j->clock.jump_us += boot_us - j->clock.boot_us;
+		j->clock.until_ms = clock_ms() + JUMP_MS;
+	}
+	j->clock.boot_us = boot_us;
+	if (clock_ms() >= j->clock.until_ms)
+		j->clock.jump_us = 0;
+	const int64_t wrong_us = llabs(j->lineage.skew_us) > CLOCK_TOLERANCE_US
+		? llabs(j->lineage.skew_us)
+		: j->clock.jump_us;
+	const uint64_t wrong_s = wrong_us > CLOCK_TOLERANCE_US ? (uint64_t)wrong_us / 1000000 : 0;
+	if (wrong_s != 0 && stats_get(j->slot, STATS_clock_differs_s) == 0)
+		log_event(L_WARNING, "clock_differs", LS("database", j->database->name),
+			LI("server_ahead_s", j->lineage.skew_us / 1000000),
+			LI("host_jumped_s", j->clock.jump_us / 1000000),
+			LS("next",
+				"nothing old is deleted until the clocks agree, or for an hour "
+				"after a jump of this host's; synchronize both"));
+	stats_set(j->slot, STATS_clock_differs_s, wrong_s);
+	return wrong_s == 0;
+}
+
+static enum rc work_by_clock(struct janitor *j, struct db_conn *db, struct err *err)
+{
+	enum rc rc = forget(j, db, err);
+	if (rc == RC_OK)
+		rc = step(j, db, "SELECT @.mend_times()", 0, NULL, NULL, err);
+	for (bool has_more = rc == RC_OK; has_more;) {
+		AUTO(result) struct db_result *res = NULL;
+		rc = step(j, db, "SELECT @.forget_witnesses()", 0, NULL, &res, err);
+		has_more = rc == RC_OK && db_result_int(res, 0, 0) != 0;
+	}
+	if (rc == RC_OK)
+		rc = forget_history(j, db, err);
+	return rc == RC_OK ? count_history(j, db, err) : rc;
+}
+
 /* Connected only as long as it works. */
 static enum rc sweep(struct janitor *j, struct err *err)
 {
@@ -379,15 +429,13 @@ static enum rc sweep(struct janitor *j, struct err *err)
 	if (rc == RC_OK)
 		rc = migrate_check(db, err);
 	if (rc == RC_OK)
+		rc = lineage_enter(&j->lineage, db, err);
+	if (rc == RC_OK)
 		rc = measure(j, db, err);
 	if (rc == RC_OK)
 		rc = find_unserved(j, db, err);
-	if (rc == RC_OK)
-		rc = forget(j, db, err);
-	if (rc == RC_OK)
-		rc = forget_history(j, db, err);
-	if (rc == RC_OK)
-		rc = count_history(j, db, err);
+	if (rc == RC_OK && trusts_clock(j))
+		rc = work_by_clock(j, db, err);
 	db_conn_close(db);
 	return rc;
 }
@@ -399,8 +447,8 @@ static void leave(int signal_number)
 	_exit(EX_OK);
 }
 
-_Noreturn void janitor_main(
-	const struct config *config, struct stats *stats, struct stats_slot *slot)
+_Noreturn void janitor_main(const struct config *config, struct stats *stats,
+	struct stats_slot *slot, struct witness *witness)
 {
 	/* It begins anywhere, so that frequent restarts leave out no part of the inbox. */
 	struct janitor j = {.config = config, .stats = stats, .slot = slot, .page = random_u32()};
@@ -410,6 +458,7 @@ _Noreturn void janitor_main(
 		if (strcmp(config->databases[i]->name, slot->name) == 0)
 			j.database = config->databases[i];
 	assert(j.database != NULL);
+	j.lineage = (struct lineage){witness, stats, j.database, LINEAGE_JANITOR};
 	(void)signal(SIGTERM, leave);
 	for (;;) {
 		struct err err;

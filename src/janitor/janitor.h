@@ -5,11 +5,12 @@
 #define INBOXD_JANITOR_JANITOR_H
 
 #include "stats/stats.h"
+#include "stats/witness.h"
 #include "config/config.h"
 
 /* Runs until SIGTERM, which ends it at once.  config: one database and its consumers.  slot: its
  * own; what concerns a consumer goes into that one's slot of stats. */
-_Noreturn void janitor_main(
-	const struct config *config, struct stats *stats, struct stats_slot *slot);
+_Noreturn void janitor_main(const struct config *config, struct stats *stats,
+	struct stats_slot *slot, struct witness *witness);
 
 #endif

@@ -53,6 +53,7 @@ struct publisher {
 	uint64_t slow_tag; /* broker_await_answers ignores the delivery tags up to slow_tag. */
 
 	struct confirms confirms;
+	int64_t incarnation; /* The ids in `confirms` belong to this incarnation of the database. */
 	uint32_t window; /* Limits the unconfirmed messages, and shrinks to isolate a bad one. */
 };
 

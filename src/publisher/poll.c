@@ -33,10 +33,18 @@ void publisher_open_outbox(struct publisher *p)
 	struct err err;
 	const struct db_limits limits = {.statement_ms = STATEMENT_MS, .idle_ms = STATEMENT_MS};
 	if (db_conn_open(p->database, "inboxd publisher", limits, &p->outbox.db, &err) != RC_OK ||
-		migrate_check(p->outbox.db, &err) != RC_OK) {
+		migrate_check(p->outbox.db, &err) != RC_OK ||
+		lineage_enter(&p->outbox.lineage, p->outbox.db, &err) != RC_OK) {
 		database_lost(p, &err);
 		return;
 	}
+	/* The ids of earlier messages may be those of other messages here.  If they are the same
+	 * messages, these are published again. */
+	if (p->incarnation != p->outbox.lineage.incarnation && p->confirms.n != 0) {
+		broker_disconnect(p, true);
+		confirms_forget_answered(&p->confirms);
+	}
+	p->incarnation = p->outbox.lineage.incarnation;
 	/* The token of the lease is kept in the stats slot, which outlives this process. */
 	if (stats_get(p->slot, STATS_lease) == 0)
 		stats_set(p->slot, STATS_lease, random_u64() >> 1 | 1);
@@ -165,6 +173,8 @@ void publisher_poll(struct publisher *p)
 	uint64_t now = clock_ms();
 	p->poll_at_ms = now + POLL_EVERY_MS;
 	enum rc rc = record(p, &err);
+	if (rc == RC_OK && lineage_takes_watch(&p->outbox.lineage))
+		rc = lineage_watch(&p->outbox.lineage, p->outbox.db, &err);
 	if (rc == RC_OK && now >= p->next_count_ms) {
 		p->next_count_ms = now + POLL_EVERY_MS;
 		rc = count_refused(p, &err);

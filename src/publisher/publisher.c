@@ -59,7 +59,8 @@ bool publisher_is_wanted(const struct config *config, const struct config_broker
 }
 
 int publisher_main(const struct config_broker *broker, const struct config_database *database,
-	int wake_fd, struct spans spans, struct stats *stats, struct stats_slot *slot)
+	int wake_fd, struct spans spans, struct stats *stats, struct stats_slot *slot,
+	struct witness *witness)
 {
 	struct publisher p = {
 		.broker = broker,
@@ -68,7 +69,9 @@ int publisher_main(const struct config_broker *broker, const struct config_datab
 		.slot = slot,
 		.errors = {.slot = slot},
 		.spans = spans,
-		.outbox = {.database = database, .broker = broker->name},
+		.outbox = {.database = database,
+			.broker = broker->name,
+			.lineage = {witness, stats, database, LINEAGE_PUBLISHER}},
 		.events = epoll_create1(EPOLL_CLOEXEC),
 		.wake_fd = wake_fd,
 		.stop_fd = fd_stop_signals(),
@@ -86,6 +89,7 @@ int publisher_main(const struct config_broker *broker, const struct config_datab
 	run(&p);
 	finish(&p);
 	db_conn_close(p.outbox.db);
+	lineage_done(&p.outbox.lineage);
 	confirms_done(&p.confirms);
 	destinations_done(&p.destinations);
 	spans_done(&p.spans);

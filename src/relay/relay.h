@@ -66,6 +66,7 @@ enum relay_cause {
 };
 
 #define RELAY_NO_LOCK_SQLSTATE "55P03"
+#define RELAY_NO_CONNECTION_SQLSTATE "08006"
 
 /* Returns whether other transactions have caused the error. */
 static inline bool relay_is_conflict(enum relay_cause cause)
@@ -163,9 +164,10 @@ struct relay_report {
 	const char *reason;
 	char sqlstate[6];     /* of the error that ended transaction or session, or "" */
 	enum relay_cause cause; /* of the same error */
-	char last_error[6];   /* SQLSTATE of the last statement that failed; "" if another one
-				 succeeded later */
-	char routine[64];     /* of the server, which has reported that error; or "" */
+	char last_error[6];     /* SQLSTATE of the last statement that failed; "" if another one
+				   succeeded later */
+	char routine[64];       /* of the server, which has reported that error; or "" */
+	char outage[6]; /* SQLSTATE of an error that shows an outage, whatever followed; or "" */
 	bool is_error_raised; /* by a function, which may name any SQLSTATE */
 	bool is_error_last;   /* nothing followed that error, not even a ROLLBACK */
 	unsigned savepoints;  /* that have written, in the worker's transaction so far */
@@ -190,6 +192,9 @@ struct relay_report {
 	uint32_t patience_ms;
 };
 const struct relay_report *relay_report(const struct relay *r);
+/* These set report->outage if an SQLSTATE, or the body of an ErrorResponse, shows an outage. */
+void relay_note_outage(struct relay_report *report, struct bytes sqlstate);
+void relay_note_error(struct relay_report *report, struct bytes body);
 
 /* The last statement of a program that has failed since relay_forget_failure, and its error, valid
  * until the next call that is not const.  False: there is none. */

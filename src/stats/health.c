@@ -51,3 +51,12 @@ bool health_is_publishing(const struct stats *s)
 	}
 	return true;
 }
+
+bool health_has_no_gap(const struct stats *s)
+{
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++)
+		if (atomic_load(&slot->role) == STATS_JANITOR &&
+			stats_get(slot, STATS_gap_since_s) != 0)
+			return false;
+	return true;
+}

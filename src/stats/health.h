@@ -17,4 +17,8 @@ bool health_is_ready(const struct stats *s, struct buf *out);
  * on. */
 bool health_is_publishing(const struct stats *s);
 
+/* Whether no database has lost commits that an operator has still to look at.  It is no part of
+ * readiness either. */
+bool health_has_no_gap(const struct stats *s);
+
 #endif

@@ -103,29 +103,11 @@ static const struct family families[] = {
 	{"inboxd_spans_total", "counter", "Spans of traces by what became of them.", STATS_TRACER,
 		"result",
 		{{"exported", STATS_BIT(spans_exported)}, {"dropped", STATS_BIT(spans_dropped)}}},
-	{"inboxd_database_up", "gauge", "Whether the janitor reached the database last time.",
-		STATS_JANITOR, NULL, {{"", STATS_BIT(database_up)}}},
-	{"inboxd_inbox_rows", "gauge", "Rows of the table inbox, as PostgreSQL estimates them.",
-		STATS_JANITOR, NULL, {{"", STATS_BIT(inbox_rows)}}},
-	{"inboxd_inbox_bytes", "gauge", "Size of the table inbox with its indexes.", STATS_JANITOR,
-		NULL, {{"", STATS_BIT(inbox_bytes)}}},
-	{"inboxd_outbox_rows", "gauge",
-		"Messages of the outbox that are not published yet; from 10000 on as PostgreSQL "
-		"estimates them.",
-		STATS_JANITOR, NULL, {{"", STATS_BIT(outbox_rows)}}},
-	{"inboxd_outbox_oldest_timestamp_seconds", "gauge",
-		"When the oldest of them was written; 0: there is none.", STATS_JANITOR, NULL,
-		{{"", STATS_BIT(outbox_since_s)}}},
-	{"inboxd_outbox_unserved_brokers", "gauge",
-		"Brokers whose messages wait in the outbox while no publisher works for them.",
-		STATS_JANITOR, NULL, {{"", STATS_BIT(unserved)}}},
 };
 
 static const char *label_of(enum stats_role role)
 {
-	return role == STATS_CONSUMER     ? "consumer"
-		: role == STATS_PUBLISHER ? "publisher"
-					  : "database";
+	return role == STATS_CONSUMER ? "consumer" : "publisher";
 }
 
 static void add_head(struct buf *out, const char *name, const char *type, const char *help)
@@ -237,6 +219,51 @@ static void add_publishers(struct buf *out, const struct stats *s)
 				stats_publisher_state(p) == PUBLISHER_WELL);
 }
 
+static void add_databases(struct buf *out, const struct stats *s)
+{
+	static const struct {
+		const char *name, *help;
+		enum stats_counter gauge;
+	} metrics[] = {
+		{"inboxd_database_up", "Whether the janitor reached the database last time.",
+			STATS_database_up},
+		{"inboxd_gap_since_timestamp_seconds",
+			"After which time the database has lost commits; 0: it has no unresolved "
+			"gap.",
+			STATS_gap_since_s},
+		{"inboxd_lost_messages",
+			"Acknowledged messages that the database is known to have lost in "
+			"unresolved gaps.",
+			STATS_gap_messages},
+		{"inboxd_clock_difference_seconds",
+			"How far the clocks of host and database differ, if that stops the "
+			"retention; else 0.",
+			STATS_clock_differs_s},
+		{"inboxd_inbox_rows", "Rows of the table inbox, as PostgreSQL estimates them.",
+			STATS_inbox_rows},
+		{"inboxd_inbox_bytes", "Size of the table inbox with its indexes.",
+			STATS_inbox_bytes},
+		{"inboxd_outbox_rows",
+			"Messages of the outbox that are not published yet; from 10000 on as "
+			"PostgreSQL estimates them.",
+			STATS_outbox_rows},
+		{"inboxd_outbox_oldest_timestamp_seconds",
+			"When the oldest of them was written; 0: there is none.",
+			STATS_outbox_since_s},
+		{"inboxd_outbox_unserved_brokers",
+			"Brokers whose messages wait in the outbox while no publisher works for "
+			"them.",
+			STATS_unserved},
+	};
+	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
+		add_head(out, metrics[i].name, "gauge", metrics[i].help);
+		for (const struct stats_slot *j = s->slot; j < s->slot + STATS_SLOTS; j++)
+			if (atomic_load(&j->role) == STATS_JANITOR)
+				buf_addf(out, "%s{database=\"%s\"} %" PRIu64 "\n", metrics[i].name,
+					j->name, stats_get(j, metrics[i].gauge));
+	}
+}
+
 /* ---- histograms ------------------------------------------------------------------------------ */
 
 static const struct {
@@ -294,6 +321,7 @@ void metrics_add(struct buf *out, const struct stats *s)
 	add_publishers(out, s);
 	for (size_t i = 0; i < sizeof families / sizeof families[0]; i++)
 		add_family(out, s, &families[i]);
+	add_databases(out, s);
 	for (int h = 0; h < STATS_HISTOGRAM_COUNT; h++)
 		add_histogram(out, s, (enum stats_histogram)h);
 }

@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 15
+#define STATS_VERSION 16
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_NAME_MAX 128
@@ -92,20 +92,13 @@ enum stats_counter {
 	STATS_other_rules, /* 1: nothing runs, because of parked messages with other rules */
 	STATS_refused,     /* a publisher's messages whose last attempt has failed, up to 1000 */
 
-	/* gauges that the janitor measures: in the slots of consumers, */
+	/* gauges that the janitor measures, in the slots of consumers */
 	STATS_parked_waiting,
 	STATS_parked_failed,
 	STATS_parked_mismatch,
 	STATS_parked_unresolved,
 	STATS_parked_delayed,
 	STATS_group_wait_s, /* for how long the oldest message waits for its group */
-	/* and in its own */
-	STATS_database_up, /* 1: the last connection succeeded */
-	STATS_inbox_rows,  /* an estimate of PostgreSQL */
-	STATS_inbox_bytes, /* with indexes */
-	STATS_outbox_rows,
-	STATS_outbox_since_s, /* Unix time at which the oldest of them was written; 0: none */
-	STATS_unserved,       /* brokers whose messages wait, and for which no publisher works */
 
 	/* gauges that are never added up, and so need no STATS_BIT */
 	STATS_handler_until_ms, /* monotonic time limit of the running handler; 0: none runs */
@@ -127,6 +120,21 @@ enum stats_counter {
 	STATS_group_waiting, /* messages that wait for their groups; by the janitor and the consumer
 			      */
 	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
+
+	/* gauges of a database, in the janitor's slot */
+	STATS_database_up, /* 1: the last connection succeeded */
+	STATS_inbox_rows,  /* an estimate of PostgreSQL */
+	STATS_inbox_bytes, /* with indexes */
+	STATS_outbox_rows,
+	STATS_outbox_since_s, /* Unix time at which the oldest of them was written; 0: none */
+	STATS_unserved,       /* brokers whose messages wait, and for which no publisher works */
+	STATS_gap_since_s,  /* Unix time after which commits are lost; 0: there is no unresolved gap
+			     */
+	STATS_gap_messages, /* acknowledged messages that are known to be lost */
+	STATS_clock_differs_s, /* 0: the clocks of host and server agree well enough */
+	STATS_gap_until_s,     /* with STATS_gap_since_s, by whichever process sees the gap */
+	STATS_gap_timeouts,    /* that were held */
+	STATS_gap_is_partial,  /* 1: more messages may be lost than are known */
 	STATS_COUNT
 };
 
@@ -137,6 +145,9 @@ enum stats_counter {
 #define STATS_UNPROTECTED_NEXT                                                                   \
 	"see the event unprotected in the log; let a program connect by PGHOST or DATABASE_URL " \
 	"only, and restart the service; if it is meant, set `unprotected: allow`"
+
+#define STATS_GAP_NEXT \
+	"deliveries go on; `inboxctl database` shows what is lost and what waits for you"
 
 /* Distributions.  Times are observed in microseconds. */
 enum stats_histogram {

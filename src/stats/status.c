@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "base/table.h"
 
@@ -138,25 +139,11 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 
 /* ---- cells ----------------------------------------------------------------------------------- */
 
-struct text {
-	char s[32];
-};
-
-/* "" for the time 0. */
-static struct text time_text(uint64_t at_s)
-{
-	struct text t = {""};
-	struct tm tm;
-	if (at_s != 0 && gmtime_r(&(time_t){(time_t)at_s}, &tm) != NULL)
-		(void)strftime(t.s, sizeof t.s, "%FT%TZ", &tm);
-	return t;
-}
-
 /* "5m ago"; "" for the time 0. */
-static struct text age_text(uint64_t at_s, uint64_t now_s)
+static struct clock_text age_text(uint64_t at_s, uint64_t now_s)
 {
 	static const uint64_t seconds[] = {86400, 3600, 60, 1};
-	struct text t = {""};
+	struct clock_text t = {""};
 	uint64_t age_s = now_s > at_s ? now_s - at_s : 0;
 	size_t unit = 0;
 	while (seconds[unit] != 1 && age_s < 2 * seconds[unit])
@@ -173,7 +160,7 @@ static void add_text(struct table *t, const char *text)
 
 static void add_time(struct table *t, uint64_t at_s, uint64_t now_s)
 {
-	const struct text text = t->is_json ? time_text(at_s) : age_text(at_s, now_s);
+	const struct clock_text text = t->is_json ? clock_text(at_s) : age_text(at_s, now_s);
 	add_text(t, text.s);
 }
 
@@ -255,7 +242,7 @@ static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 		c->error_at_s + RECENT_S < now_s)
 		return;
 	buf_addf(out, "\n%s: %s since %s\n", c->slot->name, stats_state_name(c->state),
-		time_text(stats_get(c->slot, STATS_state_since_s)).s);
+		clock_text(stats_get(c->slot, STATS_state_since_s)).s);
 	add_line(out, "reason", c->reason);
 	if (c->state != CONSUMER_CONSUMING && stats_get(c->slot, STATS_late_s) >= LATE_S)
 		buf_addf(out, "  late: a parked message has been due for %" PRIu64 " s\n",
@@ -322,26 +309,71 @@ static void add_publisher(struct table *t, struct buf *notes, const struct stats
 			buf_add_byte(notes, '\n');
 		else
 			buf_addf(notes, " since %s\n",
-				time_text(stats_get(slot, STATS_state_since_s)).s);
+				clock_text(stats_get(slot, STATS_state_since_s)).s);
 		add_line(notes, "next", next);
 	}
+}
+
+#define DATABASE_COLUMNS \
+	"database #unserved_brokers next gap gap_since gap_until #lost_messages clock"
+
+static void describe_gap(const struct stats_slot *slot, struct buf *out)
+{
+	if (stats_get(slot, STATS_gap_since_s) == 0)
+		return;
+	buf_addf(out,
+		"commits between %s and %s are lost, with %s%" PRIu64 " acknowledged messages",
+		clock_text(stats_get(slot, STATS_gap_since_s)).s,
+		clock_text(stats_get(slot, STATS_gap_until_s)).s,
+		stats_get(slot, STATS_gap_is_partial) != 0 ? "at least " : "",
+		stats_get(slot, STATS_gap_messages));
+	if (stats_get(slot, STATS_gap_timeouts) != 0)
+		buf_addf(out, "; %" PRIu64 " timeouts are held",
+			stats_get(slot, STATS_gap_timeouts));
+}
+
+static void add_database_note(
+	struct buf *notes, const char *name, const char *what, const char *next)
+{
+	if (what[0] == '\0')
+		return;
+	buf_addf(notes, "\ndatabase %s: ", name);
+	table_add_visible(notes, bytes_str(what));
+	buf_add_byte(notes, '\n');
+	add_line(notes, "next", next);
 }
 
 /* The table is for JSON only.  slot: the janitor's. */
 static void add_database(struct table *t, struct buf *notes, const struct stats_slot *slot)
 {
+	static const char serve[] = "see their broker in the view outbox_view; set `outbox: true`, "
+				    "and configure a broker of that name";
+	static const char synchronize[] = "synchronize both clocks, by NTP for example";
+	AUTO(buf) struct buf gap = {0}, clock = {0};
 	const uint64_t unserved = stats_get(slot, STATS_unserved);
-	const char *next = unserved == 0
-		? ""
-		: "see their broker in the view outbox_view; set `outbox: true`, and configure a "
-		  "broker of that name";
+	describe_gap(slot, &gap);
+	if (stats_get(slot, STATS_clock_differs_s) != 0)
+		buf_addf(&clock,
+			"its clock differs by %" PRIu64
+			" s from this host's, or this one has jumped, "
+			"so nothing old is deleted",
+			stats_get(slot, STATS_clock_differs_s));
 	add_text(t, slot->name);
 	table_add_number(t, unserved);
-	add_text(t, next);
-	if (unserved != 0)
-		buf_addf(notes, "\ndatabase %s: messages of the outbox have no publisher\n",
-			slot->name);
-	add_line(notes, "next", next);
+	add_text(t,
+		gap.size != 0             ? STATS_GAP_NEXT
+			: unserved != 0   ? serve
+			: clock.size != 0 ? synchronize
+					  : "");
+	add_text(t, buf_str(&gap));
+	add_text(t, clock_text(stats_get(slot, STATS_gap_since_s)).s);
+	add_text(t, clock_text(stats_get(slot, STATS_gap_until_s)).s);
+	table_add_number(t, stats_get(slot, STATS_gap_messages));
+	add_text(t, buf_str(&clock));
+	add_database_note(notes, slot->name, buf_str(&gap), STATS_GAP_NEXT);
+	add_database_note(notes, slot->name,
+		unserved != 0 ? "messages of the outbox have no publisher" : "", serve);
+	add_database_note(notes, slot->name, buf_str(&clock), synchronize);
 }
 
 static int by_name(const void *a, const void *b)
@@ -380,7 +412,7 @@ void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t n
 	size_t n_publishers = find(s, STATS_PUBLISHER, found);
 	for (size_t i = 0; i < n_publishers; i++)
 		add_publisher(&publishers, &notes, found[i]);
-	table_init(&databases, true, "database #unserved_brokers next");
+	table_init(&databases, true, DATABASE_COLUMNS);
 	for (size_t i = 0, n = find(s, STATS_JANITOR, found); i < n; i++)
 		add_database(&databases, &notes, found[i]);
 

@@ -47,22 +47,29 @@ struct handler_copies role_handlers(const struct config_consumer *consumer, cons
 	return copies;
 }
 
+/* It stays mapped until the process ends. */
+static struct witness *take_witness(void)
+{
+	AUTO(fd) int fd = ROLE_WITNESS_FD;
+	return witness_map(fd);
+}
+
 static int run_worker(const struct role_start *s)
 {
 	struct handler_copies copies = role_handlers(s->consumer, s->handler);
 	return worker_main(s->consumer, &copies, ROLE_CHANNEL_FD, ROLE_WAKE_FD, spans_of(s),
-		s->stats, s->slot);
+		s->stats, s->slot, take_witness());
 }
 
 static int run_publisher(const struct role_start *s)
 {
 	return publisher_main(s->config->brokers[0], s->config->databases[0], ROLE_WAKE_FD,
-		spans_of(s), s->stats, s->slot);
+		spans_of(s), s->stats, s->slot, take_witness());
 }
 
 static int run_janitor(const struct role_start *s)
 {
-	janitor_main(s->config, s->stats, s->slot);
+	janitor_main(s->config, s->stats, s->slot, take_witness());
 }
 
 static int run_web(const struct role_start *s)

@@ -15,6 +15,7 @@ enum role_fd {
 	ROLE_WAKE_FD,    /* an eventfd: workers write when something is to be published */
 	ROLE_HANDLER_FD, /* workers only */
 	ROLE_SPANS_FD,   /* see ipc/span.h; only with traces */
+	ROLE_WITNESS_FD, /* see stats/witness.h; only for roles that work in a database */
 	ROLE_MORE_HANDLERS_FD,
 	ROLE_FD_END = ROLE_MORE_HANDLERS_FD + ROUTE_FILES_MAX - 1,
 };

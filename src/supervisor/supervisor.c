@@ -45,6 +45,7 @@ struct change {
 struct supervisor {
 	const char *config_path;
 	struct unit_host host; /* what the units share */
+	struct witnesses witnesses;
 	struct stats_slot *slot;
 	struct unit *units;
 	struct change change;
@@ -539,8 +540,13 @@ static void run(struct supervisor *s, const sigset_t *signals)
 static bool set_up_stats(struct supervisor *s, const struct config *config)
 {
 	struct err err;
-	if (stats_create(config->runtime_directory, &s->host.stats_fd, &s->host.stats, &err) !=
-		RC_OK) {
+	const bool has_directory = stats_create(config->runtime_directory, &s->host.stats_fd,
+					   &s->host.stats, &err) == RC_OK;
+	/* One warning is enough for a directory that has both purposes. */
+	if (has_directory || strcmp(config->state_directory, config->runtime_directory) != 0)
+		s->witnesses.directory = xstrdup(config->state_directory);
+	s->host.witnesses = &s->witnesses;
+	if (!has_directory) {
 		log_event(L_WARNING, "counters_private", LS("error", err.text),
 			LS("next",
 				"running on without inboxctl status; to have it, make a "
@@ -606,6 +612,7 @@ int supervisor_main(const char *config_path, bool is_dev)
 	s.ready_until_ms = clock_ms() + READY_AT_LATEST_MS;
 	run(&s, &signals);
 	watcher_done(&s.watcher);
+	witnesses_done(&s.witnesses);
 	proc_end_children(NULL, NULL);
 	log_event(L_INFO, "ended", LI("exit_code", EX_OK));
 	return EX_OK;

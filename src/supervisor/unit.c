@@ -114,7 +114,8 @@ static void init_process(struct unit *u, struct process *p, const struct config 
 			.index = is_worker ? (uint32_t)(p - u->workers) : 0,
 			.fds = {-1, u->config_fds[is_worker], u->host->stats_fd, u->host->wake_fd,
 				is_worker ? u->handlers.each[0].fd : -1,
-				config->traces.enabled ? spans_fd : -1},
+				config->traces.enabled ? spans_fd : -1,
+				is_worker || u->n_workers == 0 ? u->witness_fd : -1},
 			.handler = is_worker ? u->handlers.each[0].file.path : NULL,
 			.environment = child_environment(role, &config->env_used),
 			.memory_limit = is_worker ? u->memory_limit : 0},
@@ -122,6 +123,19 @@ static void init_process(struct unit *u, struct process *p, const struct config 
 	for (size_t i = 1; i < ROUTE_FILES_MAX; i++)
 		p->spec.fds[role_handler_fd(i) - ROLE_CHANNEL_FD] =
 			is_worker && i < u->handlers.n ? u->handlers.each[i].fd : -1;
+}
+
+/* A janitor has the name of its database, and a publisher's name ends with it. */
+static int witness_fd_of(const struct unit_host *host, const struct role *lead, const char *name,
+	const struct config_consumer *consumer)
+{
+	if (consumer != NULL)
+		name = consumer->database->name;
+	else if (lead->counters == STATS_PUBLISHER)
+		name = strchr(name, '/') + 1;
+	else if (lead->counters != STATS_JANITOR)
+		return -1;
+	return witnesses_fd(host->witnesses, name);
 }
 
 struct unit *unit_new(const struct unit_host *host, const struct config *config,
@@ -132,6 +146,7 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 	u->host = host;
 	u->name = xstrdup(name);
 	u->config_fds[0] = u->config_fds[1] = u->control_fd = -1;
+	u->witness_fd = witness_fd_of(host, lead, name, consumer);
 	u->stuck_limit_ms = lead->stuck_ms + 2 * longest_connecting_ms(config);
 	if (add_config(u, config, lead, &u->config_fds[0], &err) != RC_OK ||
 		(consumer != NULL && take_workers_files(u, config, consumer, &err) != RC_OK)) {

@@ -59,9 +59,12 @@ static bool take_commands(struct worker *w)
 		const bool is_valid = command_decode(&f, &m);
 		assert(is_valid); /* our own consumer encoded it */
 		w->report.next_due_ms = UINT64_MAX;
+		if (lineage_is_alarmed(&w->session.lineage))
+			session_watch(w);
 		commands[f.type](w, &m);
 		if (!answer(w) || w->leaving.is_announced)
 			return false;
+		session_watch(w);
 	}
 	return got == 0;
 }
@@ -171,7 +174,7 @@ static int loop(struct worker *w)
 
 int worker_main(const struct config_consumer *consumer, struct handler_copies *copies,
 	int channel_fd, int wake_fd, struct spans spans, struct stats *stats,
-	struct stats_slot *slot)
+	struct stats_slot *slot, struct witness *witness)
 {
 	struct worker w;
 	struct err err;
@@ -190,6 +193,7 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 	if (worker_begin(&w, consumer, copies, channel_fd, slot, &errors, &err) == RC_OK) {
 		process_state_set_wake(&w.process.state, wake_fd);
 		w.stats = stats;
+		session_set_witness(&w, witness);
 		w.jobs.spans = spans;
 		job_context_count(&w.jobs, stats);
 		w.activity = activity_open(slot, consumer->concurrency + BATCH_SHOWN_MAX);

@@ -5,6 +5,7 @@
 #define INBOXD_WORKER_WORKER_H
 
 #include "stats/stats.h"
+#include "stats/witness.h"
 #include "config/config.h"
 #include "host/handlers.h"
 #include "ipc/span.h"
@@ -13,6 +14,6 @@
  * channel_fd. wake_fd: eventfd of the publishers, written to after the commit of a dead letter. */
 int worker_main(const struct config_consumer *consumer, struct handler_copies *copies,
 	int channel_fd, int wake_fd, struct spans spans, struct stats *stats,
-	struct stats_slot *slot);
+	struct stats_slot *slot, struct witness *witness);
 
 #endif

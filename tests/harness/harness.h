@@ -101,6 +101,8 @@ void schema_create(PGconn *superuser, const char *name);
 const char *sql_text(struct world *w, const char *fmt, ...) PRINTF(2, 3);
 int64_t sql_int(struct world *w, const char *fmt, ...) PRINTF(2, 3);
 void sql(struct world *w, const char *fmt, ...) PRINTF(2, 3);
+/* For pg_stat_activity: the short transaction of a login is no work of the daemon. */
+#define IS_PAST_LOGIN "query !~ '_lineage|check_notes|check_programs'"
 
 int64_t effects(struct world *w);                    /* rows of effect */
 int64_t effect_keys(struct world *w);                /* distinct keys in it */

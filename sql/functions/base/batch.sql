@@ -41,7 +41,7 @@ BEGIN
   FROM (
     SELECT p.prolang, lower(p.prosrc COLLATE "C") AS source FROM pg_proc p
     WHERE p.oid >= 16384 AND p.proname <> 'catalog_facts' AND
-      (p.proname NOT IN ('create_partitions', 'forget_history') OR -- No handler calls these functions of inboxd.
-        strpos(p.prosrc, '.partition_name(') = 0) OFFSET 0) f
+      (p.proname NOT IN ('create_partitions', 'forget_history', 'server_identity') OR -- No handler calls these of inboxd.
+        p.prosrc !~ '\.partition_name\(|pg_walfile_name\(') OFFSET 0) f
   JOIN pg_language l ON l.oid = f.prolang AND (l.lanispl OR l.lanname = 'sql');
 END $$;

@@ -172,7 +172,7 @@ END $$;
 -- Deletes inbox rows of these consumers, if their work was committed too long ago by this server's clock.  The table has no
 -- index on its time, which every claim would have to write.  So this reads p_pages pages from p_page on, and stops after
 -- p_most old rows, or 16 MiB of their results.  A key with a parked message stays, because a retry needs it.  Locked keys
--- stay until another call.
+-- stay until another call, and so do those that a wrong clock has made look old.
 --
 -- It returns a row for each of p_consumers, in their order, or none if another call is at work.
 -- next_page: the first page that may still have old rows
@@ -184,20 +184,22 @@ DECLARE
   v_from   tid := format('(%s,0)', p_page);
   v_to     tid := format('(%s,0)', p_page + p_pages);
   v_before timestamptz[];
+  v_spared tstzrange[];
   v_rows   tid[];
 BEGIN
   IF NOT @schema@.begin_forgetting(p_consumers) THEN
     RETURN;
   END IF;
-  v_before := ARRAY(
-    SELECT (SELECT now() - nullif(c.keep_s, 0) * interval '1 second' FROM @schema@.consumer c WHERE c.id = t.id)
-    FROM unnest(p_consumers) WITH ORDINALITY AS t (id, n) ORDER BY t.n);
+  SELECT array_agg(now() - k.keep ORDER BY t.n), array_agg(@schema@.misdated_within(k.keep) ORDER BY t.n) INTO v_before, v_spared
+  FROM unnest(p_consumers) WITH ORDINALITY AS t (id, n), LATERAL (
+    SELECT (SELECT nullif(c.keep_s, 0) * interval '1 second' FROM @schema@.consumer c WHERE c.id = t.id) AS keep) k;
   -- The look into parked is no join, so that the rows stay in the order of their pages.
   WITH found AS MATERIALIZED (
     SELECT x.ctid AS place, x.consumer, x.key,
       (SELECT length(r.data) FROM @schema@.result r WHERE r.consumer = x.consumer AND r.key = x.key) AS size
     FROM @schema@.inbox x
     WHERE x.ctid >= v_from AND x.ctid < v_to AND x.at < v_before[array_position(p_consumers, x.consumer)] AND
+      (x.at <@ v_spared[array_position(p_consumers, x.consumer)]) IS NOT TRUE AND
       (SELECT true FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key LIMIT 1) IS NULL
     LIMIT p_most FOR UPDATE OF x SKIP LOCKED),
   locked AS (
@@ -208,6 +210,8 @@ BEGIN
   INTO v_rows, next_page FROM locked l;
   IF v_rows IS NULL THEN -- all are locked: they must not hold up the rest of the table
     next_page := greatest(next_page, p_page + 1);
+  ELSE
+    PERFORM @schema@.note_sweep();
   END IF;
   -- A copy may have been parked before its key was locked.  This statement has a younger snapshot, and looks again.
   RETURN QUERY WITH deleted AS (

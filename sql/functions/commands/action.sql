@@ -7,7 +7,8 @@ CREATE OR REPLACE FUNCTION @schema@.record_action(
   p_action text, p_consumer integer, p_key bytea DEFAULT NULL, p_parked bigint DEFAULT NULL, p_detail text DEFAULT NULL)
 RETURNS void LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   INSERT INTO @schema@.action (person, action, consumer, key, parked, detail)
-  VALUES (nullif(current_setting('inboxd.user', true), ''), p_action, p_consumer, p_key, p_parked, p_detail)
+  VALUES (nullif(current_setting('inboxd.user', true), ''), p_action, p_consumer, p_key, p_parked, p_detail);
+  SELECT @schema@.leave_trace()
 $$;
 
 -- The key that key_text shows so, in a consumer's key_form.  A value that is too long for a key may also be given whole.
@@ -114,7 +115,7 @@ BEGIN
     RETURN format('its program has committed work for an entity, and a mark records no version: '
       'use inboxctl parked resolve done %s', p.id);
   END IF;
-  INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (m.consumer, m.key, '') ON CONFLICT DO NOTHING;
+  INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (m.consumer, m.key, '') ON CONFLICT (consumer, key) DO NOTHING;
   IF NOT FOUND THEN
     RETURN 'the key is known as done already';
   END IF;

@@ -55,7 +55,7 @@ END $$;
 
 -- Registers an entry of a consumer, or compares it with its registration.  If they differ, `refused` names both sides,
 -- and nothing is changed.  A longer retention and another place for dead letters are not refused.  p_places NULL: the
--- broker has not been reached yet.
+-- broker has not been reached yet.  `consumer` is 0 if accept_entry cannot help.
 CREATE OR REPLACE FUNCTION @schema@.register_entry(
   p_entry text, p_name text, p_cluster text, p_places text[], p_vhost text, p_queue text, p_key_rule text,
   p_fingerprint_rule text, p_keep_s bigint, p_dead_letter_exchange text, p_dead_letter_routing_key text,
@@ -66,6 +66,14 @@ DECLARE
   e record; -- the entry as it is stored; all NULL: it is new
   n record; -- as it is to be
 BEGIN
+  IF EXISTS (
+    SELECT FROM @schema@.original_queue o
+    WHERE (o.vhost, o.queue) = (p_vhost, p_queue) AND NOT @schema@.is_other_broker(o.cluster, o.places, p_cluster, p_places))
+  THEN
+    consumer := 0;
+    refused := 'this database is a copy, and the queue is that of the original';
+    RETURN;
+  END IF;
   LOOP
     SELECT * INTO c FROM @schema@.consumer x WHERE x.name = p_name FOR NO KEY UPDATE;
     EXIT WHEN FOUND;
@@ -75,7 +83,9 @@ BEGIN
       RETURN;
     END IF;
     INSERT INTO @schema@.consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, has_own_entry)
-    VALUES (p_name, p_vhost, p_queue, p_key_rule, p_fingerprint_rule, p_keep_s, p_entry = p_name) ON CONFLICT DO NOTHING;
+    VALUES (p_name, p_vhost, p_queue, p_key_rule, p_fingerprint_rule, p_keep_s, p_entry = p_name)
+    ON CONFLICT (name) DO NOTHING RETURNING id INTO c.id;
+    PERFORM @schema@.restore_doubts(c.id) WHERE FOUND;
   END LOOP;
   SELECT * INTO e FROM @schema@.entry_view x WHERE x.consumer = c.id AND x.entry = p_entry;
   consumer := c.id;

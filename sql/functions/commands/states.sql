@@ -18,10 +18,11 @@ BEGIN
       'delayed late behind calling failed mismatch unresolved gone'),
     ('late',       'waiting',         'discarded', NULL, NULL, 'discarded',
       'delayed waiting behind calling failed mismatch unresolved gone'),
-    ('behind',     NULL,              'discarded', NULL, NULL, 'discarded', 'delayed waiting mismatch gone'),
+    ('behind',     NULL,              'discarded', NULL, NULL, 'discarded',
+      'delayed waiting failed mismatch unresolved gone'),
     ('calling',    NULL,              NULL,        NULL, NULL, NULL,
       'delayed waiting behind failed mismatch unresolved gone'),
-    ('failed',     'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'delayed waiting mismatch gone'),
+    ('failed',     'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'delayed waiting mismatch unresolved gone'),
     ('mismatch',   'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'gone'),
     ('unresolved', 'waiting calling delayed', 'discarded', NULL, 'waiting delayed', NULL, 'failed gone'),
     ('discarded',  NULL, NULL, 'delayed failed mismatch unresolved', NULL, NULL, 'delayed waiting calling gone')

@@ -135,7 +135,7 @@ BEGIN
   IF p_key IS NOT NULL AND p_by_inbox THEN
     -- The insert decides, as in a claim.  Then the row is deleted again.
     INSERT INTO @schema@.inbox (consumer, key, fingerprint)
-    VALUES (p_consumer, p_key, p_fingerprint) ON CONFLICT DO NOTHING;
+    VALUES (p_consumer, p_key, p_fingerprint) ON CONFLICT (consumer, key) DO NOTHING;
     IF FOUND THEN
       DELETE FROM @schema@.inbox x WHERE x.consumer = p_consumer AND x.key = p_key;
     ELSIF p_reason IS DISTINCT FROM 'broken' THEN -- then the handler may have committed the row without the work
@@ -203,9 +203,10 @@ BEGIN
   -- All contents of a key share one place in the order, so a correction runs where its original failed.  Without the
   -- inbox, other content may be the next message of the key, which must not pass one that only waits.
   IF p_entity IS NOT NULL THEN
-    SELECT min(x.place) INTO v_place FROM @schema@.parked x
-    WHERE x.consumer = p_consumer AND x.key IN (p_key, p_preliminary) AND x.entity = p_entity AND
-      x.state || '' <> 'discarded' AND
+    SELECT min(x.place) INTO v_place FROM unnest(ARRAY[p_key, p_preliminary]) k (key), LATERAL (
+      SELECT p.entity, p.state, p.fingerprint, p.place FROM @schema@.parked p
+      WHERE p.consumer = p_consumer AND p.key = k.key OFFSET 0) x
+    WHERE x.entity = p_entity AND x.state <> 'discarded' AND
       (p_by_inbox OR x.state <> 'waiting' OR @schema@.plain_fingerprint(x.fingerprint) = p_fingerprint);
   END IF;
   v_place := coalesce(v_row.place, v_place, nextval('@schema@.parked_token'));

@@ -2,7 +2,7 @@
 -- These functions write the history, and create and drop its partitions.
 --
 -- A partition has the rows that expire at one time, whatever their consumer.  If it is missing, its rows go to the parent
--- table, so no message ever fails or waits for that reason.  Only the owner has rights on partitions.
+-- table, so no message ever fails or waits for that reason.  Only the owner may write to partitions.
 
 -- Returns the term for a named value, as src/message/terms.c writes it.  The names of history.search have no colon.  The
 -- others are ":key", ":cause" and ":from" for the key and the consumer of the message that has sent this one, and
@@ -33,11 +33,20 @@ CREATE OR REPLACE FUNCTION @schema@.history_table(p_expires_at timestamptz) RETU
 LANGUAGE sql STABLE
 RETURN coalesce(to_regclass('@schema@.' || @schema@.partition_name(p_expires_at)), '@schema@.history'::regclass);
 
--- Creates the partitions that daemons need now or soon.  If it would have to wait, it leaves that to the next call.
+-- Logical replication does not carry DDL.  A subscriber would stop at a new partition, or miss its rows.
+CREATE OR REPLACE FUNCTION @schema@.is_history_published() RETURNS boolean
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT EXISTS (SELECT FROM pg_publication) AND EXISTS (
+    SELECT FROM pg_publication_tables p WHERE p.tablename = 'history' AND p.schemaname = trim('@schema@', '"'))
+$$;
+
+-- Creates the partitions that daemons need now or soon.  If it would have to wait, it leaves that to the next call.  A role
+-- that may read the parent may read its partitions, because a dump reads each table by itself.
 CREATE OR REPLACE FUNCTION @schema@.create_partitions() RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET lock_timeout = '200 ms' AS $$
 DECLARE
   v_name text;
+  v_role regrole;
 BEGIN
   FOR v_name IN
     SELECT DISTINCT @schema@.partition_name(@schema@.history_expiry(k.keep_s, now() + a.ahead_s * interval '1 s'))
@@ -46,29 +55,81 @@ BEGIN
     WHERE r.daemons <> '{}' AND k.keep_s > 0
   LOOP
     CONTINUE WHEN to_regclass('@schema@.' || v_name) IS NOT NULL;
+    EXIT WHEN @schema@.is_history_published();
     LOCK TABLE ONLY @schema@.history IN SHARE UPDATE EXCLUSIVE MODE;
     CONTINUE WHEN to_regclass('@schema@.' || v_name) IS NOT NULL;
-    EXECUTE format('CREATE TABLE @schema@.%1$I (LIKE @schema@.history INCLUDING ALL EXCLUDING COMMENTS); '
-      'ALTER TABLE @schema@.%1$I INHERIT @schema@.history', v_name);
+    EXECUTE format('CREATE TABLE @schema@.%1$I (LIKE @schema@.history INCLUDING ALL EXCLUDING COMMENTS) '
+      'WITH (vacuum_truncate = false, toast.vacuum_truncate = false); ALTER TABLE @schema@.%1$I INHERIT @schema@.history', v_name);
+    FOR v_role IN
+      SELECT a.grantee FROM pg_class c, aclexplode(c.relacl) a
+      WHERE c.oid = '@schema@.history'::regclass AND a.privilege_type = 'SELECT' AND a.grantee NOT IN (0, c.relowner)
+    LOOP
+      EXECUTE format('GRANT SELECT ON @schema@.%I TO %s', v_name, v_role);
+    END LOOP;
   END LOOP;
 EXCEPTION WHEN lock_not_available THEN
 END $$;
 
--- Drops one expired partition, or else deletes some expired rows of the parent table.  has_more: call it again.
+-- Returns whether a table can be dropped without harm to a dump or a subscriber.  pg_dump locks its tables some time after it
+-- has listed them.  On a standby, the replay of the DROP would cancel it.  Standbys only show the age of their oldest
+-- snapshot, so one call takes a transaction id, and a later one sees whether they have passed it.
+CREATE OR REPLACE FUNCTION @schema@.may_drop_partition() RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_age CONSTANT integer := (
+    SELECT max(age(coalesce(s.xmin, a.backend_xmin))) FROM pg_stat_activity a LEFT JOIN pg_replication_slots s ON s.active_pid = a.pid
+    WHERE a.datid IS NULL AND a.usesysid IS NOT NULL);
+BEGIN
+  IF @schema@.is_history_published() OR
+    EXISTS (SELECT FROM pg_stat_activity a WHERE a.datname = current_database() AND a.application_name = 'pg_dump') THEN
+    RETURN false;
+  END IF;
+  UPDATE @schema@.lineage l SET drop_after = pg_current_xact_id()::xid, drop_asked_at = now()
+  WHERE c_age IS NOT NULL AND (now() - l.drop_asked_at BETWEEN '0' AND '1 minute') IS NOT TRUE;
+  RETURN NOT FOUND AND (SELECT c_age >= age(l.drop_after) FROM @schema@.lineage l) IS NOT TRUE;
+END $$;
+
+-- Drops one expired partition, or else deletes some expired rows.  These are in the parent table, or in a partition that is
+-- published or could not be dropped for an hour.  Expired rows lie side by side, so the next call goes on behind them.  Rows that
+-- a wrong clock has made look old stay.  has_more: call it again.
 CREATE OR REPLACE FUNCTION @schema@.forget_history(OUT dropped text, OUT has_more boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ SET lock_timeout = '200 ms' AS $$
 DECLARE
-  c_pages CONSTANT record := @schema@.some_pages('@schema@.history');
+  c_misdated  CONSTANT tstzrange := coalesce(@schema@.misdated_within('100 years'), 'empty');
+  c_is_spared CONSTANT text := 'h.at >= lower($1) AND h.at < upper($1) AND @schema@.misdated_within(h.expires_at - h.at) IS NOT NULL';
+  v_name      text;
+  v_is_spared boolean;
+  v_page      bigint;
+  v_rows      bigint;
 BEGIN
-  SELECT min(c.relname::text) INTO dropped FROM pg_inherits i JOIN pg_class c ON c.oid = i.inhrelid
-  WHERE i.inhparent = '@schema@.history'::regclass AND c.relname BETWEEN 'history_until_' AND @schema@.partition_name(now());
-  IF dropped IS NOT NULL THEN
-    EXECUTE format('DROP TABLE @schema@.%I', dropped);
-  ELSE
-    DELETE FROM ONLY @schema@.history h WHERE h.ctid >= c_pages.first AND h.ctid < c_pages.next AND h.expires_at < now();
+  FOR v_name IN
+    SELECT c.relname FROM pg_inherits i JOIN pg_class c ON c.oid = i.inhrelid
+    WHERE i.inhparent = '@schema@.history'::regclass AND c.relname BETWEEN 'history_until_' AND @schema@.partition_name(now())
+    ORDER BY 1
+  LOOP
+    EXECUTE format('SELECT EXISTS (SELECT FROM @schema@.%I h WHERE %s)', v_name, c_is_spared) INTO v_is_spared USING c_misdated;
+    CONTINUE WHEN v_is_spared;
+    IF @schema@.may_drop_partition() THEN
+      EXECUTE format('LOCK TABLE @schema@.%1$I NOWAIT; DROP TABLE @schema@.%1$I', v_name);
+      SELECT v_name, true INTO dropped, has_more;
+      RETURN;
+    ELSIF v_name <= @schema@.partition_name(now() - interval '1 hour') OR @schema@.is_history_published() THEN
+      EXECUTE format('DELETE FROM @schema@.%1$I WHERE id IN (SELECT id FROM @schema@.%1$I ORDER BY id LIMIT 500)', v_name);
+      GET DIAGNOSTICS v_rows = ROW_COUNT;
+      has_more := v_rows > 0;
+      EXIT WHEN has_more;
+    END IF;
+  END LOOP;
+  IF has_more IS NOT TRUE THEN
+    v_page := coalesce(nullif(current_setting('inboxd.history_page', true), '')::bigint,
+      ((@schema@.some_pages('@schema@.history')).first::text::point)[0]::bigint);
+    EXECUTE format('DELETE FROM ONLY @schema@.history h WHERE h.ctid >= $2 AND h.ctid < $3 AND h.expires_at < now() AND '
+      '(%s) IS NOT TRUE', c_is_spared) USING c_misdated, format('(%s,0)', v_page)::tid, format('(%s,0)', v_page + 16)::tid;
+    GET DIAGNOSTICS v_rows = ROW_COUNT;
+    has_more := v_rows > 0;
+    PERFORM set_config('inboxd.history_page', CASE WHEN has_more THEN (v_page + 16)::text ELSE '' END, false);
   END IF;
-  has_more := FOUND;
-EXCEPTION WHEN lock_not_available OR undefined_table THEN -- A dump reads it, or another daemon has dropped it.
+EXCEPTION WHEN lock_not_available OR undefined_table THEN -- Somebody reads it, or another daemon has dropped it.
   dropped := NULL;
   has_more := false;
 END $$;

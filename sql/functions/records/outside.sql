@@ -146,7 +146,7 @@ BEGIN
       (SELECT true FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
       (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key AND
         (p.id = t.parked AND p.revision IS NULL AND p.original IS NULL) IS NOT TRUE LIMIT 1) IS NULL
-    ON CONFLICT DO NOTHING RETURNING x.key)
+    ON CONFLICT (consumer, key) DO NOTHING RETURNING x.key)
   SELECT ARRAY(SELECT t.o FROM unnest(p_keys) WITH ORDINALITY t (key, o) WHERE t.key NOT IN (SELECT k.key FROM taken k))
   INTO v_others;
   FOREACH n IN ARRAY v_others LOOP

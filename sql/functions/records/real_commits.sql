@@ -315,7 +315,7 @@ BEGIN
     WHERE t.is_locked AND
       (SELECT true FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
       (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key LIMIT 1) IS NULL
-    ON CONFLICT DO NOTHING RETURNING x.token - p_token + 1 AS o)
+    ON CONFLICT (consumer, key) DO NOTHING RETURNING x.token - p_token + 1 AS o)
   SELECT ARRAY(SELECT generate_subscripts(p_keys, 1) EXCEPT SELECT k.o FROM opened k) INTO v_others;
   FOREACH n IN ARRAY v_others LOOP
     SELECT * INTO verdict, is_interrupted, committed_at
@@ -416,7 +416,7 @@ BEGIN
     RETURN false;
   END IF;
   INSERT INTO @schema@.inbox (consumer, key, fingerprint) SELECT p_consumer, p_key, r.fingerprint WHERE p_is_done
-  ON CONFLICT DO NOTHING;
+  ON CONFLICT (consumer, key) DO NOTHING;
   PERFORM @schema@.complete_attempts(p_consumer, ARRAY[p_key]);
   PERFORM @schema@.record_action('resolve', p_consumer, p_key, NULL, CASE WHEN p_is_done THEN 'done' ELSE 'again' END)
   WHERE p_token IS NULL;

@@ -29,6 +29,7 @@ BEGIN
       IF v_history IS NOT NULL THEN
         UPDATE @schema@.history h SET outcome = 'cancelled', finished_at = clock_timestamp() WHERE h.id = v_history;
       END IF;
+      PERFORM @schema@.leave_trace();
       RETURN true;
     END IF;
     -- The delete misses a row that is newer than its snapshot, but an insert conflicts with that row.  Above READ

@@ -42,7 +42,7 @@ BEGIN
         USING ERRCODE = 'invalid_parameter_value';
     END IF;
     INSERT INTO @schema@.consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s)
-    VALUES (consumer, '', '', 'claim()', 'body', 0) ON CONFLICT DO NOTHING;
+    VALUES (consumer, '', '', 'claim()', 'body', 0) ON CONFLICT (name) DO NOTHING;
   END LOOP;
   -- A daemon should find the key busy, and not wait for it.  But a load may claim more keys than the server has locks.
   -- The insert decides in any case.
@@ -51,7 +51,7 @@ BEGIN
   END IF;
   LOOP
     INSERT INTO @schema@.inbox (consumer, key, fingerprint)
-    VALUES (v_consumer, v_key, v_fingerprint) ON CONFLICT DO NOTHING RETURNING cmin INTO v_command;
+    VALUES (v_consumer, v_key, v_fingerprint) ON CONFLICT ON CONSTRAINT inbox_pkey DO NOTHING RETURNING cmin INTO v_command;
     EXIT WHEN FOUND;
     SELECT i.fingerprint INTO v_known FROM @schema@.inbox i WHERE i.consumer = v_consumer AND i.key = v_key;
     EXIT WHEN FOUND; -- otherwise it was old, and has just been deleted

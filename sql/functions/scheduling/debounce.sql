@@ -30,7 +30,8 @@ BEGIN
       NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key));
     CONTINUE WHEN EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = r.consumer AND i.key = r.key);
     INSERT INTO @schema@.inbox (consumer, key, fingerprint)
-    SELECT r.consumer, r.key, @schema@.plain_fingerprint(r.fingerprint) WHERE r.key IS NOT NULL ON CONFLICT DO NOTHING;
+    SELECT r.consumer, r.key, @schema@.plain_fingerprint(r.fingerprint) WHERE r.key IS NOT NULL
+    ON CONFLICT (consumer, key) DO NOTHING;
     IF r.state = 'failed' THEN -- finish_parked takes only waiting rows.
       UPDATE @schema@.parked x SET state = 'waiting', next_at = clock_timestamp() WHERE x.id = r.id;
     ELSIF r.last_outcome = 'none' THEN

@@ -217,7 +217,7 @@ BEGIN
     END IF;
     v_lease.key := p_key;
     v_lease.fingerprint := p_fingerprint;
-    INSERT INTO @schema@.in_progress SELECT v_lease.* ON CONFLICT DO NOTHING;
+    INSERT INTO @schema@.in_progress SELECT v_lease.* ON CONFLICT (consumer, key) DO NOTHING;
     DELETE FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND
       NOT EXISTS (SELECT FROM @schema@.copies_of(r.id) c WHERE c.id <> r.id);
   END IF;

@@ -98,7 +98,7 @@ static void begin(struct receive *r, const struct message *head)
 	r->state = RECEIVE_BODY;
 	r->must_park = false;
 	r->key_size = 0;
-	r->left = head->body_size;
+	r->size = r->left = head->body_size;
 	buf_clear(&r->item);
 	buf_clear(&r->entity);
 	/* One allocation for the whole message. */

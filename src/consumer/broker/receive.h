@@ -18,6 +18,7 @@ enum receive_state {
 struct receive {
 	const struct config_consumer *config;
 	enum receive_state state;
+	uint64_t size; /* of the body */
 	uint64_t left; /* bytes of the body that are still to come */
 	struct buf
 		item; /* the encoded message, followed by its key; a large one without its body */

@@ -259,6 +259,7 @@ static void decide(struct window *w, struct delivery *d, enum settlement how, ui
 	d->state = DELIVERY_DECIDED;
 	d->settlement = how;
 	d->settled_at_ms = now_ms;
+	d->entry = how != SETTLEMENT_NACK ? w->entry : 0;
 	w->n_held--;
 	w->n_decided++;
 	w->n_near_limit -= (d->flags & ITEM_NEAR_LIMIT) != 0;
@@ -485,7 +486,7 @@ static bool next_prefix(struct window *w, uint64_t *ret_tag, bool *ret_multiple)
 	struct delivery *d;
 	/* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the hash has no more what was forgotten */
 	while ((d = w->by_tag) != NULL && d->state == DELIVERY_DECIDED &&
-		d->settlement == SETTLEMENT_ACK) {
+		d->settlement == SETTLEMENT_ACK && d->entry <= w->confirmed) {
 		*ret_tag = d->tag;
 		forget_settled(w, d);
 		n++;
@@ -509,7 +510,7 @@ bool window_next_settlement(struct window *w, uint64_t now_ms, uint64_t hold_ms,
 	struct delivery *d = w->settled;
 	*ret_wait_ms = UINT64_MAX;
 	*ret = SETTLEMENT_ACK;
-	if (d == NULL)
+	if (d == NULL || d->entry > w->confirmed)
 		return false;
 	if (d->settlement != SETTLEMENT_NACK && next_prefix(w, ret_tag, ret_multiple))
 		return true;

@@ -50,6 +50,7 @@ struct delivery {
 	uint64_t wait_until_ms;
 	uint64_t received_at_us;
 	uint64_t settled_at_ms;
+	uint64_t entry;   /* Its ack or reject waits until the journal has this entry. */
 	struct buf item;  /* the encoded message (message/message.h), followed by its key */
 	struct bytes key; /* points into item; empty: none */
 	struct delivery *next, *prev;     /* in ready, waiting or settled */
@@ -79,6 +80,9 @@ struct window {
 	size_t n_near_limit; /* not settled, with ITEM_NEAR_LIMIT */
 	size_t n_returning;  /* waiting, to be given back then */
 	uint64_t bytes;      /* of all items */
+	/* With a journal, the caller sets `entry` before an outcome that settles a delivery, and
+	 * `confirmed` as the broker answers.  Otherwise both are 0. */
+	uint64_t entry, confirmed;
 };
 
 /* fingerprint must outlive the window.  NULL: each copy of a message goes to a worker. */

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "config/route.h"
+#include "ctl/doctor/lineage.h"
 #include "ctl/doctor/size.h"
 #include "db/migrate.h"
 #include "inbox/array.h"
@@ -127,6 +128,7 @@ static void check_missing_indexes(const struct visit *v)
 		"history_pkey,history_at,history_terms,replay_pkey,replay_item_pkey,parked_terms,"
 		"parked_replay,outbox_history,outbox_delayed_history,"
 		"history_count_pkey,history_count_expiry,history_cursor_pkey,history_gap_pkey,"
+		"daemon_pkey,gap_pkey,gap_key_pkey,lineage_pkey,original_queue_pkey,witness_pkey,"
 		"parked_never_run,parked_pkey,result_pkey,started_pkey,stream_pkey}'::text[]) name "
 		"WHERE to_regclass('@.' || name) IS NULL";
 	AUTO(result) struct db_result *res = query(v, "index", sql, 0, NULL);
@@ -222,8 +224,8 @@ static void check_clock(const struct visit *v)
 	int64_t difference_ms = is_ahead ? server_ms - answered_ms : asked_ms - server_ms;
 	if (difference_ms >= CLOCK_DIFFERENCE_MS)
 		findings_add(v->f, FINDING_WARNING, "clock",
-			"its clock is %s %s this host's; if it jumps forward, keys are forgotten "
-			"early" FINDING_NEXT "synchronize both clocks by NTP",
+			"its clock is %s %s this host's; from 5 minutes on, nothing old is "
+			"deleted" FINDING_NEXT "synchronize both clocks by NTP",
 			DURATION((difference_ms + 500) / 1000 * 1000),
 			is_ahead ? "ahead of" : "behind");
 }
@@ -402,6 +404,7 @@ void doctor_check_database(
 		check_missing_indexes(&v);
 		check_invalid_indexes(&v);
 		doctor_check_size(f, v.db);
+		doctor_check_lineage(f, config, database, v.db);
 	}
 	if (findings_has_batches(f, database))
 		check_keys_over_time(&v);

@@ -118,15 +118,24 @@ static int32_t run_with_real_commits(struct exec *x)
 	return result;
 }
 
+/* However the program has reported its failure, the error of the server decides. */
+static int32_t say_outage(struct exec *x, const struct relay_report *report, int32_t result)
+{
+	return result != INBOXD_DONE && report->outage[0] != '\0'
+		? x->host->lost(
+			  x->call, report->outage, "the server has refused the program's work")
+		: result;
+}
+
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = enter_after_open(host, call);
 	if (x->sockets.proxy != NULL && host->consumer_option(call, "commit") == INBOXD_COMMIT_REAL)
-		return run_with_real_commits(x);
+		return say_outage(x, proxy_report(x->sockets.proxy), run_with_real_commits(x));
 	const int32_t result = x->is_outside ? INBOXD_DONE : run_message(x);
 	if (result == INBOXD_DONE && x->life == LIFE_AWAITS_COMMIT)
 		host->suspend(call);
-	return result;
+	return say_outage(x, relay_report(x->sockets.relay), result);
 }
 
 static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)

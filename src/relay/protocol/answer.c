@@ -277,6 +277,7 @@ static void forward_error(struct relay_client *c, struct bytes body, bool is_com
 	wire_forward_error(&c->out.buf, body, moved, c->task == TASK_SETTINGS,
 		is_refusal ? c->relay->remedy : "");
 	fail(c, wire_error_field(body, 'C'), wire_error_field(body, 'M'));
+	relay_note_error(&c->relay->report, body);
 	c->relay->report.is_error_raised |= relay_error_of(body).is_raised;
 	if (c->relay->report.routine[0] == '\0')
 		utf8_clean(wire_error_field(body, 'R'), c->relay->report.routine,

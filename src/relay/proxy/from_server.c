@@ -79,6 +79,7 @@ static void skip_to_sync(struct link *l)
 static void take_error(struct link *l, const struct message *m, struct request r)
 {
 	const struct bytes sqlstate = wire_error_field(m->body, 'C');
+	relay_note_error(&l->proxy->report, m->body);
 	if (r.owner == OWNER_PUBLISH ||
 		(r.owner == OWNER_MARK && !bytes_match(sqlstate, "40*") &&
 			!bytes_match(sqlstate, "57*")))

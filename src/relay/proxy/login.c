@@ -72,7 +72,7 @@ static void refuse_as_server(struct link *l, const char *said)
 {
 	static const char label[] = "FATAL:  ";
 	const char *fatal = strstr(said, label);
-	char sqlstate[] = "08006";
+	char sqlstate[] = RELAY_NO_CONNECTION_SQLSTATE;
 	said = fatal != NULL ? fatal + strlen(label) : said;
 	if (strcspn(said, ": ") == strlen(sqlstate) &&
 		strncmp(said + strlen(sqlstate), ": ", 2) == 0) {
@@ -80,6 +80,9 @@ static void refuse_as_server(struct link *l, const char *said)
 		said += strlen(sqlstate) + 2;
 	}
 	AUTO(free) char *text = xstrndup(said, strcspn(said, "\n"));
+	if (fatal == NULL && !l->is_elsewhere) /* No server has answered. */
+		memcpy(l->proxy->report.outage, sqlstate, sizeof sqlstate);
+	relay_note_outage(&l->proxy->report, bytes_str(sqlstate));
 	link_refuse(l, sqlstate, text);
 }
 

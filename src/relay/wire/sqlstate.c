@@ -38,6 +38,24 @@ static bool contains(struct bytes text, const char *part)
 	return text.size != 0 && memmem(text.data, text.size, part, strlen(part)) != NULL;
 }
 
+/* A limit of one statement, such as temp_file_limit, stops no other statement. */
+void relay_note_outage(struct relay_report *report, struct bytes sqlstate)
+{
+	if (sqlstate.size == sizeof report->outage - 1 &&
+		((bytes_match(sqlstate, "53*") && !bytes_match(sqlstate, "53400")) ||
+			bytes_match(sqlstate, "57P*") || bytes_match(sqlstate, "58030")))
+		memcpy(report->outage, sqlstate.data, sqlstate.size);
+}
+
+void relay_note_error(struct relay_report *report, struct bytes body)
+{
+	const struct relay_error e = relay_error_of(body);
+	const struct bytes routine = wire_error_field(body, 'R');
+	if (!e.is_raised && e.cause != RELAY_LOCK_TABLE_FULL && !bytes_match(routine, "pgfdw_*") &&
+		!bytes_match(routine, "dblink_*"))
+		relay_note_outage(report, wire_error_field(body, 'C'));
+}
+
 struct relay_error relay_error_of(struct bytes body)
 {
 	const struct bytes sqlstate = wire_error_field(body, 'C');

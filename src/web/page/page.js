@@ -10,7 +10,8 @@ import { groupView, parkedView } from './parked.js';
 import { searchInput, searchView } from './search.js';
 
 const REFRESH_MS = 2000;
-const [header, main, trouble, notice] = ['header', 'main', '#trouble', '#notice'].map((s) => document.querySelector(s));
+const [header, main, trouble, gaps, notice] =
+  ['header', 'main', '#trouble', '#gaps', '#notice'].map((s) => document.querySelector(s));
 
 // A view is drawn when the call `source` has answered.  Its `extra` call follows, and may be slow or fail without hiding
 // the view.  A search runs only once, because it can be expensive.
@@ -41,6 +42,8 @@ function drawHeader(tab) {
     daemon && h('span', { class: 'quiet end' },
       [daemon.host, daemon.person, !daemon.may_write && 'read-only'].filter(Boolean).join(' · ')),
     daemon && sessionStorage.getItem('token') && button('Sign out', () => askForToken()));
+  update(gaps, daemon?.status.databases.filter((d) => d.gap || d.clock)
+    .map((d) => `Database ${d.database}: ${d.gap || d.clock}. Next: ${d.next}.`).join('\n'));
 }
 
 function askForToken(why) {

@@ -90,6 +90,7 @@ struct real_run {
 	size_t n_passed;    /* The first n_passed jobs are finished, or have got no attempt. */
 	struct job *failed; /* Points to the job behind these if its program has failed. */
 	enum host_ending ending;
+	bool has_met_outage; /* That program has failed because of the server. */
 	struct host_call call;
 	struct job
 		*noted; /* The server is committing that the program of this job has ended well. */

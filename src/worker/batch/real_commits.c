@@ -141,6 +141,8 @@ static enum rc run_program(struct worker *w, struct job *job, struct real_run *r
 	stats_set(w->slot, STATS_handler_ran, 1);
 	deadline_set(w->slot, begun_us / 1000 + w->consumer->handler_timeout_ms + PROGRAM_MS);
 	const uint32_t shown_at = job_show(w, job, 1, begun_us);
+	if (is_recorded(w, job))
+		inbox_note_key(w->session.inbox, NOTE_STARTED, job->item.key);
 	FAULT("before-program");
 	const enum rc rc = host_run_real(w->host, &r->call, name.size != 0 ? buf_str(&name) : NULL,
 		job->lease->token, &r->ending, err);
@@ -178,6 +180,8 @@ static enum rc note_finished(struct worker *w, struct real_run *r, struct job *j
 	job->review->is_duplicate = item->is_duplicate;
 	effect_set_done(&job->review->effect, item->result, item->content_type);
 	effect_set_done(&job->lease->effect, item->result, item->content_type);
+	if (is_recorded(w, job))
+		inbox_note_key(w->session.inbox, NOTE_FINISHED, job->item.key);
 	if (await_note(w, r, err) != RC_OK)
 		return err->rc;
 	if (is_recorded(w, job)) {
@@ -199,14 +203,16 @@ static enum rc run_programs(struct worker *w, struct real_run *r, struct err *er
 			break;
 		is_first = false;
 		const enum rc rc = run_program(w, job, r, err);
-		if (rc == RC_UNAVAILABLE) {
+		r->failed = rc != RC_OK ? job : NULL;
+		r->has_met_outage = rc == RC_UNAVAILABLE;
+		if (r->has_met_outage) {
 			job->outcome = OUTCOME_LOST;
+			job->run->outcome = HOST_RETRY;
+			memcpy(job->run->err.sqlstate, err->sqlstate, sizeof err->sqlstate);
 			return rc;
 		}
-		if (rc != RC_OK) {
-			r->failed = job;
+		if (rc != RC_OK)
 			break;
-		}
 		if (note_finished(w, r, job, err) != RC_OK) {
 			r->n_passed++;
 			return err->rc;
@@ -225,6 +231,7 @@ static void keep_finished(struct worker *w, const struct real_run *r)
 		if (!is_recorded(w, job) || is_open(job) || outcome_traits[job->outcome].settles)
 			continue;
 		buf_clear(&job->lease->entity); /* The entity stays leased until the claim. */
+		job->lease->since = w->session.lineage.since;
 		LL_PREPEND(w->pending.lease, job->lease);
 		job->lease = NULL;
 		job->review->verdict = REVIEW_NOTHING;
@@ -295,6 +302,22 @@ static bool is_unclaimed(const struct job *job)
 	return job_holds_lease(job) && !outcome_traits[job->outcome].settles;
 }
 
+/* Returns whether a failure costs no attempt.  The program may have met a database that was set
+ * read-only a moment ago.  As in a transaction, a message that meets outages again and again is
+ * blamed if the server is well otherwise. */
+static bool is_excused(struct worker *w, const struct real_run *r)
+{
+	const struct job *job = r->failed;
+	struct err err;
+	if (r->has_met_outage && job->review->verdict <= REVIEW_FREE &&
+		job->item.losses < outcome_losses_believed(job->run->err.sqlstate))
+		return true;
+	if (lineage_watch(&w->session.lineage, w->session.db, &err) != RC_OK ||
+		(r->has_met_outage && inbox_probe(w->session.inbox, &err) != RC_OK))
+		session_lost(w, &err);
+	return w->session.db == NULL;
+}
+
 static void conclude_program(struct worker *w, struct job *job)
 {
 	struct park park = job_to_park(job);
@@ -320,7 +343,7 @@ void real_commits_conclude(struct worker *w, struct real_run *r)
 	release_row(w, &r->row_lease);
 	if (w->session.db == NULL)
 		keep_finished(w, r);
-	else if (r->failed != NULL)
+	else if (r->failed != NULL && !is_excused(w, r))
 		conclude_program(w, r->failed);
 	host_call_done(&r->call);
 	stats_set(w->slot, STATS_in_batch, 0);

@@ -34,6 +34,8 @@ size_t batch_size_for(struct worker *w, size_t n, bool follows_calls)
 	if (w->size.why_alone != NULL)
 		return 1;
 	n = n < w->route->batch_max ? n : w->route->batch_max;
+	const size_t share = inbox_lock_share(w->session.inbox);
+	n = n < share ? n : share;
 	if (follows_calls && w->size.of_calls[w->route->plugin] < n)
 		n = w->size.of_calls[w->route->plugin];
 	return w->consumer->database->prepared_statements && w->size.most < n ? w->size.most : n;

@@ -58,7 +58,8 @@ enum rc pending_write_retry(struct pending_retry *p, struct inbox *x, struct err
 enum rc pending_write(struct pending *p, struct inbox *x, struct err *err)
 {
 	for (struct lease *l; (l = p->lease) != NULL; lease_free(l)) {
-		if (inbox_end_leases(x, &l, 1, err) != RC_OK)
+		if ((l->since == 0 || l->since == x->lineage->since) &&
+			inbox_end_leases(x, &l, 1, err) != RC_OK)
 			return err->rc;
 		p->lease = l->next;
 	}

@@ -235,6 +235,17 @@ static struct park complete(
 	return clean;
 }
 
+/* A key that a gap has made unresolved says nothing about the handler, so deliveries go on. */
+static bool ran_in_gap(struct worker *w, struct bytes key)
+{
+	struct err err;
+	bool has_run = false;
+	if (w->session.db != NULL && !w->trial.is_on &&
+		inbox_ran_in_gap(w->session.inbox, key, &has_run, &err) != RC_OK)
+		session_lost(w, &err);
+	return has_run;
+}
+
 static enum outcome conclude_stored(struct worker *w, const struct job *job,
 	const struct park *park, enum park_outcome outcome, const struct park_rows *rows)
 {
@@ -253,7 +264,8 @@ static enum outcome conclude_stored(struct worker *w, const struct job *job,
 	struct reader keys = reader_of(buf_bytes(&rows->debounced));
 	while (outcome == PARK_PARKED && reader_left(&keys) != 0)
 		parking_note_debounced(w, job->route, short_decode(&keys));
-	return parking_conclude(w, job, park, outcome);
+	const enum outcome v = parking_conclude(w, job, park, outcome);
+	return outcome == PARK_UNRESOLVED && ran_in_gap(w, park->key) ? OUTCOME_OWN_FAILURE : v;
 }
 
 enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park)

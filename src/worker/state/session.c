@@ -80,6 +80,15 @@ void session_choose(struct worker *w, const struct config_route *route)
 		session_lost(w, &err);
 }
 
+void session_watch(struct worker *w)
+{
+	struct session *s = &w->session;
+	struct err err;
+	if (s->db != NULL && db_tx_state(s->db) == DB_TX_NONE && lineage_takes_watch(&s->lineage) &&
+		lineage_watch(&s->lineage, s->db, &err) != RC_OK)
+		session_lost(w, &err);
+}
+
 void session_note_success(struct session *s)
 {
 	s->losses = 0;
@@ -228,9 +237,12 @@ static enum rc log_in_all(struct worker *w, struct err *err)
 	}
 	s->has_server_restarted = s->server_since != 0 && s->server_since != s->inbox->server_since;
 	s->server_since = s->inbox->server_since;
-	if (!w->trial.is_on && register_consumer(w, err) != RC_OK)
+	if (!w->trial.is_on &&
+		(lineage_enter(&s->lineage, s->db, err) != RC_OK ||
+			register_consumer(w, err) != RC_OK))
 		return err->rc;
 	for (size_t i = 0; i < w->handlers.n_hosts; i++) {
+		s->all[i].lineage = w->trial.is_on ? NULL : &s->lineage;
 		s->all[i].id = s->inbox->id;
 		s->all[i].key_form = s->inbox->key_form;
 	}
@@ -392,9 +404,21 @@ void session_init(struct session *s, size_t n_hosts)
 		.backoff = {.first_ms = RECONNECT_FIRST_MS, .cap_ms = RECONNECT_CAP_MS}};
 }
 
+void session_set_witness(struct worker *w, struct witness *witness)
+{
+	const struct config_consumer *c = w->consumer;
+	bool has_calls = c->has_real_commits;
+	for (size_t i = 0; i < c->n_routes; i++)
+		has_calls |= !c->routes[i]->is_ignored &&
+			w->handlers.places[c->routes[i]->plugin].traits->has_perform;
+	w->session.lineage = (struct lineage){
+		witness, w->stats, c->database, has_calls ? LINEAGE_CALLER : LINEAGE_WORKER};
+}
+
 void session_done(struct worker *w)
 {
 	disconnect(w);
 	free(w->session.all);
+	lineage_done(&w->session.lineage);
 	buf_done(&w->session.origin_texts);
 }

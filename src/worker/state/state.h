@@ -361,12 +361,14 @@ struct session {
 	int64_t server_since;      /* Holds the server's start time, as read at the last login. */
 	bool has_server_restarted; /* The server was restarted between the last two sessions. */
 	bool has_found_rival;      /* The log has warned of another consumer of the queue. */
+	struct lineage lineage;    /* `inboxctl try` has no witness, and enters no lineage. */
 	struct buf origin_texts;
 	struct inbox_origin origin; /* origin.cluster is NULL until TO_ORIGIN has arrived. */
 };
 
 void session_init(struct session *s, size_t n_hosts);
 void session_done(struct worker *w);
+void session_set_witness(struct worker *w, struct witness *witness);
 /* Executes TO_ORIGIN.  The first session is opened only after that command. */
 void session_set_origin(struct worker *w, const struct command *m);
 
@@ -379,6 +381,8 @@ void session_connect_if_due(struct worker *w);
 void session_notice_end(struct worker *w, size_t host, bool is_readable);
 /* Closes the session after an error, and tells the consumer.  The loop connects again. */
 void session_lost(struct worker *w, const struct err *err);
+/* Calls lineage_watch if it is this worker's turn, and the session has no transaction. */
+void session_watch(struct worker *w);
 /* Notes a commit, so that the next lost session is replaced without a delay. */
 void session_note_success(struct session *s);
 

@@ -247,5 +247,6 @@ class Failover(unittest.TestCase):
         findings = self.finish()
         for consumer in ("plain", "ordered", "outbox", "relayed"):
             self.assertTrue(findings[consumer].lost, consumer)
+        self.assertTrue(self.cluster.count("messaging.gap_view"))
         self.assertTrue(findings["plain"].doubled)
         self.assertTrue(findings["ordered"].out_of_order)

@@ -259,9 +259,11 @@ START_TEST(a_schema_that_does_not_fit_is_refused_with_the_remedy)
 		"INSERT INTO migration (version, name, sha256, program) VALUES (%u, 'x', '', "
 		"'9.8.7')", migrations_newest() + 1);
 	EXPECT(EX_CONFIG, "install inboxd 9.8.7 or a later one", ctl(&w, try));
-	sql(&w, "DELETE FROM migration");
-	EXPECT(EX_CONFIG, "is at version 0, this program needs 12: run inboxctl migrate",
+	sql(&w, "DELETE FROM migration WHERE version > 1");
+	EXPECT(EX_CONFIG, "is at version 1, this program needs 13: run inboxctl migrate",
 		ctl(&w, try));
+	sql(&w, "DELETE FROM migration");
+	EXPECT(EX_CONFIG, "wait until the restore has ended", ctl(&w, try));
 	sql(&w, "DROP TABLE migration");
 	EXPECT(EX_CONFIG, "not there or not complete: run inboxctl migrate", ctl(&w, try));
 	sql(&w, "CREATE TABLE migration (version integer, name text, program text, sha256 bytea)");

@@ -278,7 +278,8 @@ START_TEST(what_a_worker_runs_is_refused_and_not_waited_for)
 	daemon_start_main(&w, &d);
 	WAIT_FOR(sql_int(&w,
 			 "SELECT count(*) FROM pg_stat_activity WHERE application_name = "
-			 "'inboxd main' AND state = 'idle in transaction'") == 1 &&
+			 "'inboxd main' AND state = 'idle in transaction' AND " IS_PAST_LOGIN) ==
+				1 &&
 			parked(&w, NULL) == 1,
 		30);
 	(void)snprintf(row, sizeof row, "%s", sql_text(&w, "SELECT id FROM parked"));

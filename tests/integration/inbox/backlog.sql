@@ -261,6 +261,45 @@ INSERT INTO cases (name, statement) VALUES
   ('will_be_woken', $$SELECT will_be_woken(1, 'e', 2000000), will_be_woken(1, 'new', 2000000)$$),
   ('write_answer', $$SELECT write_answer(1, key_of('done'), '', '{"broker": "b"}', 'r', NULL, NULL, NULL)$$),
   ('write_dead_letter', $$UPDATE parked SET state = 'unresolved' WHERE id = 1000001$$);
+INSERT INTO cases (name, statement) VALUES
+  ('check_notes', $$SELECT check_notes(7, '{1, 2, 4}', '{1, 1, 1}', '{c, c, c}', ARRAY[key_of('done'), 'a', 'b'], '{0, 1, 2}',
+    pg_temp.moments(3), pg_temp.moments(3))$$),
+  ('check_programs', $$SELECT check_programs(7, '{6, 7}', '{1, 1}', '{c, c}', '{failed, new}', '{0, 0}', pg_temp.moments(2),
+    pg_temp.moments(2))$$),
+  ('current_gap', $$SELECT current_gap()$$),
+  ('describe_database', $$SELECT describe_database()$$),
+  ('doubt_key', $$SELECT doubt_key(1, 'failed', 'call', now(), now(), true), doubt_key(1, 'new', 'program', now(), now(), true)$$),
+  ('doubt_parked', $$SELECT doubt_parked(1000001)$$),
+  ('end_entry', $$SELECT end_entry(7, 'host', 5)$$),
+  ('end_report', $$SELECT end_report(true, true, false)$$),
+  ('enter_lineage', $$SELECT enter_lineage(now(), now())$$),
+  ('find_lineage', $$SELECT find_lineage(7)$$),
+  ('forget_witnesses', $$SELECT forget_witnesses()$$),
+  ('gap_view', $$SELECT * FROM gap_view$$),
+  ('have_all_reported', $$SELECT have_all_reported()$$),
+  ('incarnation', $$SELECT incarnation()$$),
+  ('is_history_published', $$SELECT is_history_published()$$),
+  ('is_read_only', $$SELECT is_read_only(1)$$),
+  ('kinship', $$SELECT kinship()$$),
+  ('leave_trace', $$SELECT leave_trace()$$),
+  ('lineage_id', $$SELECT lineage_id()$$),
+  ('living_original', $$SELECT living_original()$$),
+  ('lock_lineage', $$SELECT lock_lineage()$$),
+  ('may_drop_partition', $$SELECT may_drop_partition()$$),
+  ('mend_times', $$SELECT mend_times()$$),
+  ('misdated_within', $$SELECT misdated_within('1 day')$$),
+  ('note_misdated', $$SELECT note_misdated(now(), now())$$),
+  ('note_sweep', $$SELECT note_sweep()$$),
+  ('outside_of', $$SELECT outside_of(1, 'r')$$),
+  ('ran_in_gap', $$SELECT ran_in_gap('c', 'new')$$),
+  ('read_notes', $$SELECT read_notes('{1}', '{1}', '{c}', '{k}', '{0}', '{0}', '{0}')$$),
+  ('recover_messages', $$SELECT recover_messages('c', 'c', 'q', '{new}', '{""}', '{""}', '{""}', '{0}', '{0}', '{run}', '{""}',
+    '{""}', '{e}', '{""}', '{""}', '{""}')$$),
+  ('server_identity', $$SELECT server_identity()$$),
+  ('take_over', $$SELECT take_over(NULL)$$),
+  ('watch_lineage', $$SELECT watch_lineage()$$),
+  ('why_incomplete', $$SELECT why_incomplete(true)$$),
+  ('why_read_only', $$SELECT why_read_only()$$);
 INSERT INTO cases (name, statement, bound) VALUES
   ('postpone_outbox', $$SELECT postpone_outbox(1, '404', true)$$, 3000),
   ('remove_consumer', $$DELETE FROM parked WHERE id IN (1000001, 1000002, 1000004); SELECT remove_consumer('c')$$, 2000),
@@ -273,6 +312,18 @@ INSERT INTO cases (name, statement, grows) VALUES
   ('erase_sent', $$SELECT erase_sent('{1}', '{c 7}', true, false)$$, 'it looks for the cause in the whole outbox'),
   ('erase_outbox', $$SELECT erase_outbox('{"values": {"order": "7"}}')$$, 'it looks for the value in the whole outbox'),
   ('adopt_rate', $$SELECT adopt_rate(1, 1, '1 s')$$, 'it reads the limits of all groups, when a worker starts'),
+  ('adopt_database', $$SELECT adopt_database('copy')$$, 'it discards all that waits'),
+  ('make_copy', $$SELECT make_copy()$$, 'it discards all that waits'),
+  ('pending_work', $$SELECT pending_work()$$, 'it counts all that waits'),
+  ('advance_sequences', $$SELECT advance_sequences()$$, 'it looks for the highest ids, once after a move'),
+  ('open_gap', $$SELECT open_gap(now(), now())$$, 'it holds all timeouts, once for a gap'),
+  ('settle_gap', $$SELECT settle_gap(1)$$, 'it looks at all parked messages, once for a gap'),
+  ('resolve_gaps', $$SELECT resolve_gaps('send')$$, 'it releases all timeouts'),
+  ('restore_doubts', $$SELECT restore_doubts(1)$$, 'it reads the keys of the gaps, when a consumer is first registered'),
+  ('lost_view', $$SELECT * FROM lost_view$$, 'it lists the keys of the gaps'),
+  ('find_lacking', $$SELECT find_lacking('c', '{new}', '{""}', '{""}', '{""}', '{0}', '{0}', '{0}')$$,
+    'it looks for forgotten keys among all actions'),
+  ('recovery_facts', $$SELECT recovery_facts('c')$$, 'it counts the messages that wait for their first attempt'),
   ('work_view', $$SELECT * FROM work_view$$, 'it counts the due messages'),
   ('group_view', $$SELECT * FROM group_view$$, 'it counts the messages that wait for their groups'),
   ('parked_group_view', $$SELECT * FROM parked_group_view$$, 'it groups all parked messages'),
@@ -281,6 +332,10 @@ INSERT INTO cases (name, statement, grows) VALUES
   ('remove_consumer', $$SELECT remove_consumer('job')$$, 'its last step checks a foreign key of all parked messages'),
   ('review_parked', $$SELECT review_parked(1, '{}')$$, 'it reads the attempts of all parked messages'),
   ('take_back', $$SELECT take_back('c', 2, NULL)$$, 'it reads the rows of the messages that were running');
+
+-- Returns the times of so many notes.
+CREATE FUNCTION pg_temp.moments(n integer) RETURNS bigint[] LANGUAGE sql
+RETURN array_fill((extract(epoch FROM now() - '2000-01-01Z') * 1000000)::bigint, ARRAY[n]);
 
 -- The real why_running watches the server's locks for some seconds, and reads no large table.
 CREATE OR REPLACE FUNCTION why_running(p_consumer integer) RETURNS text LANGUAGE sql RETURN NULL;
@@ -302,7 +357,7 @@ DECLARE
 BEGIN
   TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease, outbox_delayed, commit_mark
     RESTART IDENTITY CASCADE;
-  TRUNCATE due_batch, group_turn, group_limit, history, history_count, history_cursor;
+  TRUNCATE due_batch, group_turn, group_limit, history, history_count, history_cursor, lineage, daemon, witness, gap, gap_key;
   INSERT INTO consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, dead_letter_broker, dead_letter_exchange)
   VALUES ('c', '/', 'q', 'id', 'body', 60, 'b', 'letters'), ('d', '/', 'q', 'id', 'body', 60, 'b', 'letters'),
     ('job', '', '', 'claim()', 'body', 0, NULL, NULL);
@@ -321,6 +376,11 @@ BEGIN
   INSERT INTO history_cursor (id) VALUES (-n / 2);
   INSERT INTO history_count SELECT 60, 1, now() - i * interval '1 min', c_at, 1, 0, 0, 0, '0' FROM generate_series(1, n) i;
   INSERT INTO commit_mark SELECT -i, 1, 0, now() FROM generate_series(1, n) i;
+  PERFORM take_over(NULL);
+  INSERT INTO daemon VALUES (7, 'host', incarnation(), 1, 0, now());
+  INSERT INTO witness SELECT d, i FROM generate_series(1, n) i, (VALUES (7), (8)) t (d);
+  INSERT INTO gap (id, incarnation, since, until, is_settled, first_place) VALUES (1, incarnation(), now(), now(), true, 0);
+  INSERT INTO gap_key SELECT 1, 'c', int4send(i), now(), true, 'call' FROM generate_series(1, n) i;
 
   INSERT INTO parked (consumer, state, reason, next_at, changed_at, key, fingerprint, entity, place, queue, exchange,
     routing_key, redelivered, properties, body, body_size, rules, lane, group_name)

@@ -45,7 +45,7 @@ START_TEST(no_statement_reads_more_in_a_larger_backlog)
 	static const char *const shapes[] = {
 		"due", "refused", "one key", "old", "ordered", "delayed"};
 	static const char analyze[] =
-		"ANALYZE consumer, inbox, result, entity, action, started, "
+		"ANALYZE consumer, inbox, result, entity, action, started, witness, gap_key, "
 		"in_progress, parked, parked_chunk, outbox, outbox_lease, outbox_delayed";
 	const int sizes[] = {sized(1500, 10000), sized(7500, 100000)};
 	const char *plans = sized(0, 1) == 0 ? "{generic}" : "{custom, generic}";

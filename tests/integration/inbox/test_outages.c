@@ -198,7 +198,7 @@ static void end_sessions(struct world *w)
 	sql(w, "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'inboxd'");
 }
 
-START_TEST(a_server_that_is_read_only_by_default_is_written_to_all_the_same)
+START_TEST(a_server_that_is_read_only_by_default_is_waited_for)
 {
 	struct world w;
 	struct daemon d;
@@ -207,7 +207,8 @@ START_TEST(a_server_that_is_read_only_by_default_is_written_to_all_the_same)
 	postgres_set("default_transaction_read_only", "on");
 	end_sessions(&w);
 	publish_many(&w, w.queue, "on", 50);
-	WAIT_FOR(effects(&w) == 50 && is_settled(w.queue), 30);
+	WAIT_FOR(log_lines(&d, "the server is read-only") != 0, 30);
+	STAYS_TRUE(effects(&w) == 0, 10, 50);
 	postgres_set("default_transaction_read_only", NULL);
 	publish_many(&w, w.queue, "off", 50);
 	all_once(&w, 100);
@@ -305,5 +306,5 @@ UNIT_SUITE_TIMEOUT(240, "integration/outages",
 	SLOW(a_database_away_under_load_uses_no_attempt_and_is_worked_with_within_10_s),
 	SLOW(a_broker_away_under_load_uses_no_attempt_and_is_consumed_from_within_10_s),
 	SLOW(a_start_without_broker_and_database_waits_for_both_and_can_be_stopped),
-	a_server_that_is_read_only_by_default_is_written_to_all_the_same,
+	a_server_that_is_read_only_by_default_is_waited_for,
 	SLOW(a_server_without_a_connection_to_spare_is_waited_for), SLOW(a_full_disk_is_waited_for))

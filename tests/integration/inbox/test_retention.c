@@ -333,7 +333,8 @@ START_TEST(two_daemons_go_on_with_their_work_while_a_hundred_thousand_old_keys_g
 	publish_many(&w, w.queue, "new", N);
 	STAYS_TRUE(sql_int(&w,
 			   "SELECT count(*) FROM pg_stat_activity WHERE application_name "
-			   "= 'inboxd janitor' AND state LIKE 'idle in transaction%%'") == 0,
+			   "= 'inboxd janitor' AND state LIKE 'idle in transaction%%' "
+			   "AND " IS_PAST_LOGIN) == 0,
 		50, 10);
 	WAIT_FOR(is_settled(w.queue), 60);
 	/* All of it was at the same time. */

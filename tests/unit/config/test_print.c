@@ -22,6 +22,7 @@ static const char rich[] =
 	"    synchronous_commit: remote_write, password_file: /pw2}\n"
 	"handlers: {directory: [/opt/a, /opt/b b]}\n"
 	"runtime_directory: /run/x\n"
+	"state_directory: /var/lib/x\n"
 	"log: {level: debug, format: json}\n"
 	"stop_timeout: 1m\n"
 	"defaults: {workers: 2, options: {api_token: sesame, note: beneath}}\n"
@@ -36,6 +37,7 @@ static const char rich[] =
 	"    not_before: header:at\n    rate: 100/1m30s\n"
 	"    group: {by: header:t, rate: 2/s, concurrency: 3, max_waiting: 9}\n"
 	"    debounce: {quiet: off, max_wait: 3s}\n"
+	"    journal: 3d\n"
 	"    history: {keep: 2d, search: {order: json:/id}, omit: [header:a]}\n"
 	"    order: {entity: json:/e, version: json:/v, same_version: run}\n"
 	"    max_message_bytes: 1048577\n    crash_limit: 9\n    delivery_limit: 8\n"
@@ -285,6 +287,7 @@ END_TEST
 START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 {
 	(void)unsetenv("RUNTIME_DIRECTORY");
+	(void)unsetenv("STATE_DIRECTORY");
 	struct config *c = config_of("broker: {uri: amqp://inboxd@localhost}\n" CONSUMER(
 		"    options: {statement: \"INSERT INTO orders VALUES ($1)\", parameters: "
 		"[json:/id]}\n"));
@@ -294,6 +297,7 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"handlers:\n"
 		"  directory: " INBOXD_HANDLERDIR "\n"
 		"runtime_directory: /run/inboxd\n"
+		"state_directory: /run/inboxd\n"
 		"log:\n  level: info\n  format: logfmt\n"
 		"stop_timeout: 25s\n"
 		"broker:\n  uri: amqp://inboxd@localhost\n  auth: plain\n  heartbeat: 15s\n"

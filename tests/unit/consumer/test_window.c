@@ -493,6 +493,25 @@ START_TEST(what_is_settled_out_of_order_waits_a_little_then_goes_singly)
 }
 END_TEST
 
+START_TEST(an_ack_waits_for_its_entry_in_the_journal)
+{
+	struct delivery *all[3];
+	setup();
+	take_many(all, 3);
+	for (size_t i = 0; i < 3; i++) {
+		w.entry++;
+		(void)outcome(all[(i + 1) % 3], OUTCOME_DONE);
+	}
+	tells_nothing(1000, UINT64_MAX);
+	w.confirmed = 1;
+	tells(1000, SETTLEMENT_ACK, 2, false);
+	tells_nothing(1000, UINT64_MAX);
+	w.confirmed = 3;
+	tells(1000, SETTLEMENT_ACK, 3, true);
+	done();
+}
+END_TEST
+
 START_TEST(a_large_message_that_was_not_parked_is_held_and_given_back)
 {
 	struct delivery *first;
@@ -863,6 +882,7 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	a_crash_is_charged_to_one_that_ran_alone,
 	single_acks_wait_less_when_they_hold_up_the_broker, the_settled_prefix_goes_by_one_ack,
 	what_is_settled_out_of_order_waits_a_little_then_goes_singly,
+	an_ack_waits_for_its_entry_in_the_journal,
 	a_large_message_that_was_not_parked_is_held_and_given_back,
 	an_undecodable_message_is_rejected_once_it_is_parked_and_everything_else_is_told,
 	behind_one_slow_message_nothing_is_remembered_or_looked_through,

@@ -225,7 +225,8 @@ END_TEST
 
 /* Only functions with the owner's rights write these tables, and these views are for operators. */
 static const char withheld[] = " history history_id replay replay_item timeline_view search_view "
-			       "history_count history_cursor history_gap ";
+			       "history_count history_cursor history_gap lineage daemon gap gap_key "
+			       "original_queue ";
 
 /* Every other name that `text` creates as `what` stands in the template. */
 static void expect_granted(const char *text, const char *what, const char *in)

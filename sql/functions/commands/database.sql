@@ -1,0 +1,116 @@
+-- SPDX-License-Identifier: MIT
+-- These functions serve `inboxctl database`.  They run with the owner's rights, and record what they do.
+
+-- Describes this database.  `kinship` is that of the function with this name.
+CREATE OR REPLACE FUNCTION @schema@.describe_database(OUT kinship text, OUT refused text, OUT has_identity boolean,
+  OUT since timestamptz, OUT last_work_at timestamptz, OUT original text, OUT is_copy boolean)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  SELECT @schema@.kinship(), s.system IS NOT NULL, l.since, (SELECT max(d.seen_at) FROM @schema@.daemon d),
+    @schema@.living_original(), EXISTS (SELECT FROM @schema@.original_queue)
+  INTO kinship, has_identity, since, last_work_at, original, is_copy
+  FROM @schema@.server_identity() s LEFT JOIN @schema@.lineage l ON true;
+  refused := coalesce('the database is not complete: ' || @schema@.why_incomplete(kinship = 'logical'), @schema@.why_read_only());
+END $$;
+
+-- Counts what daemons would act on in this database.
+CREATE OR REPLACE FUNCTION @schema@.pending_work() RETURNS TABLE (what text, name text, count bigint)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  SELECT 'parked messages', c.name, count(*) FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer
+  WHERE p.state <> 'discarded' GROUP BY 2
+  UNION ALL SELECT 'messages of replays', c.name, sum(r.unparked)
+  FROM @schema@.replay r JOIN @schema@.consumer c ON c.id = r.consumer WHERE r.unparked > 0 GROUP BY 2
+  UNION ALL SELECT 'offsets of streams', c.name, count(*)
+  FROM @schema@.stream s JOIN @schema@.consumer c ON c.id = s.consumer GROUP BY 2
+  UNION ALL SELECT 'messages of the outbox', o.broker, count(*) FROM @schema@.outbox o GROUP BY 2
+  UNION ALL SELECT CASE WHEN d.name IS NULL THEN 'delayed messages' ELSE 'timeouts' END, d.broker, count(*)
+  FROM @schema@.outbox_delayed d GROUP BY 1, 2
+  ORDER BY 1, 2
+$$;
+
+-- Makes this database the beginning of another lineage, which has nothing to do for the original.
+CREATE OR REPLACE FUNCTION @schema@.make_copy() RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+BEGIN
+  UPDATE @schema@.lineage SET id = hashtextextended(gen_random_uuid()::text, 0);
+  INSERT INTO @schema@.original_queue (consumer, entry, cluster, places, vhost, queue)
+  SELECT e.consumer, e.entry, e.cluster, e.places, e.vhost, e.queue FROM @schema@.entry_view e WHERE e.places IS NOT NULL
+  ON CONFLICT (consumer, entry) DO NOTHING;
+  UPDATE @schema@.consumer SET cluster = NULL, places = NULL;
+  UPDATE @schema@.consumer_entry SET cluster = NULL, places = NULL;
+  UPDATE @schema@.parked p
+  SET state = 'discarded', next_at = NULL, token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+  WHERE p.state <> 'discarded';
+  UPDATE @schema@.replay r SET skipped = r.skipped + r.unparked, unparked = 0 WHERE r.unparked > 0;
+  UPDATE @schema@.gap g SET resolved_at = clock_timestamp(), is_settled = true WHERE g.resolved_at IS NULL;
+  UPDATE @schema@.rules SET daemons = '{}', asked_at = NULL;
+  DELETE FROM @schema@.replay_item;
+  DELETE FROM @schema@.outbox;
+  DELETE FROM @schema@.outbox_delayed;
+  DELETE FROM @schema@.outbox_lease;
+  DELETE FROM @schema@.in_progress;
+  DELETE FROM @schema@.commit_mark;
+  DELETE FROM @schema@.due_batch;
+  DELETE FROM @schema@.group_turn;
+  DELETE FROM @schema@.started;
+  DELETE FROM @schema@.stream;
+  DELETE FROM @schema@.witness;
+  DELETE FROM @schema@.daemon;
+END $$;
+
+-- An operator says what this database is.  Returns NULL, or the reason why nothing was done.
+--
+-- moved     it takes the place of the original; daemons that have worked there still check it for lost commits
+-- restored  the same, and it lacks commits, even if no daemon knows that
+-- copy      the original goes on
+CREATE OR REPLACE FUNCTION @schema@.adopt_database(p_how text) RETURNS text
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  d record;
+BEGIN
+  PERFORM @schema@.lock_lineage();
+  d := @schema@.describe_database();
+  IF d.refused IS NOT NULL THEN
+    RETURN d.refused;
+  END IF;
+  PERFORM @schema@.take_over(NULL);
+  IF p_how = 'copy' THEN
+    PERFORM @schema@.make_copy();
+  ELSE
+    DELETE FROM @schema@.original_queue;
+  END IF;
+  IF p_how = 'restored' THEN
+    PERFORM @schema@.open_gap(coalesce(d.last_work_at, d.since, now()), now());
+    PERFORM @schema@.end_report(false, false, false);
+    PERFORM @schema@.settle_gap(@schema@.current_gap());
+  END IF;
+  PERFORM @schema@.record_action('adopt', 0, p_detail => p_how);
+  RETURN NULL;
+END $$;
+
+-- Closes the gaps.  p_timeouts is 'send' or 'cancel', and may be NULL if no timeout is held.  Returns NULL, or the reason why
+-- nothing was done.
+CREATE OR REPLACE FUNCTION @schema@.resolve_gaps(p_timeouts text) RETURNS text
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_held bigint;
+BEGIN
+  PERFORM @schema@.lock_lineage();
+  v_held := (SELECT count(*) FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL);
+  IF NOT EXISTS (SELECT FROM @schema@.gap g WHERE g.resolved_at IS NULL) THEN
+    RETURN 'the database has no unresolved gap';
+  ELSIF v_held > 0 AND (p_timeouts IN ('send', 'cancel')) IS NOT TRUE THEN
+    RETURN format('%s timeouts are held, because they may have been cancelled in the gap: see the view timeout_view, '
+      'and give --timeouts send or --timeouts cancel', v_held);
+  END IF;
+  PERFORM @schema@.settle_gap(g.id) FROM @schema@.gap g WHERE NOT g.is_settled;
+  UPDATE @schema@.outbox_delayed d SET due_at = d.held_due_at, held_due_at = NULL
+  WHERE d.held_due_at IS NOT NULL AND p_timeouts = 'send';
+  PERFORM @schema@.cancel_timeout(d.name) FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL;
+  UPDATE @schema@.gap g SET resolved_at = clock_timestamp() WHERE g.resolved_at IS NULL;
+  PERFORM @schema@.record_action('resolve gap', 0, p_detail => CASE WHEN v_held > 0 THEN p_timeouts || ' ' || v_held || ' timeouts' END);
+  RETURN NULL;
+END $$;
+
+REVOKE ALL ON FUNCTION
+  @schema@.describe_database, @schema@.pending_work, @schema@.adopt_database, @schema@.resolve_gaps FROM PUBLIC;

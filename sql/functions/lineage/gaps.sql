@@ -1,0 +1,290 @@
+-- SPDX-License-Identifier: MIT
+-- These functions find commits that the database has lost, and keep what they had done outside from happening again.
+--
+-- A daemon notes each commit that it relies on in a file of its host (src/stats/witness.h).  The proof of a note is a row
+-- that the commit has written: a key in the inbox, or else a row of `witness`.  Neither the position in the WAL nor the id
+-- of the transaction would do, because a server that has gone back uses both again.
+
+-- Leaves a proof of the caller's transaction, which daemons see and note.  It is for changes that no daemon makes, and whose
+-- loss lets something happen: a cancelled timeout is sent, or a discarded message runs.
+CREATE OR REPLACE FUNCTION @schema@.leave_trace() RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  IF current_setting('inboxd.traced', true) IS DISTINCT FROM 'on' THEN
+    INSERT INTO @schema@.witness (daemon, tick)
+    SELECT 0, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint * 1024 + pg_backend_pid() % 1024
+    WHERE EXISTS (SELECT FROM @schema@.daemon) ON CONFLICT (daemon, tick) DO NOTHING;
+    PERFORM set_config('inboxd.traced', 'on', true);
+  END IF;
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.have_all_reported() RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN NOT EXISTS (SELECT FROM @schema@.daemon d WHERE d.incarnation <> (SELECT @schema@.incarnation()));
+END $$;
+
+-- Returns the gap that daemons report to now, or NULL.
+CREATE OR REPLACE FUNCTION @schema@.current_gap() RETURNS integer
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN (SELECT max(g.id) FROM @schema@.gap g WHERE g.incarnation = (SELECT @schema@.incarnation()) AND g.resolved_at IS NULL);
+END $$;
+
+-- ---- what may have happened
+
+-- Returns what a route does outside the database, by the newest rules that know it (src/inbox/history.c), or NULL.
+--
+-- call        it calls an endpoint, and cannot ask whether an earlier call had an effect
+-- reconciled  it can ask, or may repeat the call
+-- program     it runs a program with real commits
+CREATE OR REPLACE FUNCTION @schema@.outside_of(p_consumer integer, p_route text) RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT t.outside FROM @schema@.rules r, jsonb_each(r.traits) e, LATERAL (
+    SELECT nullif(coalesce(e.value ->> 'outside', CASE WHEN e.value ? 'effect' THEN 'call' END), 'none') AS outside) t
+  WHERE r.consumer = p_consumer ORDER BY e.key = coalesce(p_route, '') DESC, r.since DESC, t.outside LIMIT 1
+$$;
+
+-- Stores that a call or a program may have had its effect for a key, as if its worker had vanished.  So a later attempt
+-- asks the endpoint, or the message becomes unresolved.  A call may be running until p_until.  Unless p_is_certain, the
+-- option `interrupted` decides about a program.  An attempt that has begun after p_until is left alone.
+CREATE OR REPLACE FUNCTION @schema@.doubt_key(
+  p_consumer integer, p_key bytea, p_outside text, p_at timestamptz, p_until timestamptz, p_is_certain boolean) RETURNS void
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  c_began_at CONSTANT timestamptz := CASE p_outside WHEN 'program' THEN p_at END;
+BEGIN
+  INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, committed_at, is_undecided)
+  SELECT p_consumer, p_key, '', 0, CASE WHEN c_began_at IS NULL THEN p_until ELSE now() END, 'unknown', c_began_at, c_began_at,
+    NOT p_is_certain
+  WHERE NOT EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = p_key)
+  ON CONFLICT (consumer, key) DO UPDATE
+  SET effect = 'unknown', backend = NULL, token = CASE WHEN c_began_at IS NULL THEN 0 ELSE x.token END,
+      until = CASE WHEN c_began_at IS NULL THEN greatest(x.until, excluded.until) ELSE excluded.until END,
+      began_at = excluded.began_at, committed_at = coalesce(x.committed_at, c_began_at), is_undecided = excluded.is_undecided
+  WHERE x.effect <> 'done' AND (x.backend IS NOT NULL AND x.began_at > p_until) IS NOT TRUE;
+  IF FOUND AND p_is_certain THEN
+    UPDATE @schema@.parked p
+    SET state = 'unresolved', next_at = NULL, was_unknown = true, reason = 'unknown', sqlstate = '',
+        detail = 'it may have run while the database has lost its commits: see inboxctl database',
+        token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    WHERE p.consumer = p_consumer AND p.key = p_key AND p.state || '' IN ('waiting', 'failed') AND
+      @schema@.outside_of(p.consumer, p.route) IN ('call', 'program');
+  END IF;
+END $$;
+
+-- Does the same for a parked message that may have run.  One without a protected key fails instead, which also keeps it from
+-- running until an operator says so.
+CREATE OR REPLACE FUNCTION @schema@.doubt_parked(p_id bigint) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  r record;
+BEGIN
+  SELECT p.consumer, p.key, p.rules, @schema@.outside_of(p.consumer, p.route) AS outside INTO r
+  FROM @schema@.parked p WHERE p.id = p_id;
+  IF r.key IS NOT NULL AND (r.rules = 0 OR @schema@.is_by_inbox(r.rules)) THEN
+    PERFORM @schema@.doubt_key(r.consumer, r.key, r.outside, now(), now(), true);
+  ELSIF r.outside IN ('call', 'program') THEN
+    UPDATE @schema@.parked p
+    SET state = 'failed', next_at = NULL, reason = 'unknown', sqlstate = '',
+        detail = 'it may have run while the database has lost its commits: see inboxctl database',
+        token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    WHERE p.id = p_id AND p.state || '' = 'waiting';
+  END IF;
+END $$;
+
+-- Gives a consumer that has just been registered the doubts about its keys, if a gap has taken its row.
+CREATE OR REPLACE FUNCTION @schema@.restore_doubts(p_consumer integer) RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  PERFORM @schema@.doubt_key(c.id, k.key, k.outside, k.at, k.at, true)
+  FROM @schema@.consumer c JOIN @schema@.gap_key k ON k.consumer = c.name WHERE c.id = p_consumer AND k.outside IS NOT NULL;
+END $$;
+
+-- Returns whether a call or a program has run for a key in a gap.
+CREATE OR REPLACE FUNCTION @schema@.ran_in_gap(p_name text, p_key bytea) RETURNS boolean
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+  SELECT EXISTS (
+    SELECT FROM @schema@.gap_key k
+    WHERE k.gap = ANY (ARRAY(SELECT g.id FROM @schema@.gap g)) AND k.consumer = p_name AND k.key = p_key AND k.outside IS NOT NULL)
+$$;
+
+-- ---- gaps
+
+-- Records that the commits from p_first to p_last are lost, and returns the gap.  Any timeout may have been cancelled in a
+-- new gap, and any program may have committed in it.
+CREATE OR REPLACE FUNCTION @schema@.open_gap(p_first timestamptz, p_last timestamptz) RETURNS integer
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_places CONSTANT bigint := 1000000000000;
+  c_since  CONSTANT timestamptz := least(p_first, coalesce(
+    (SELECT max(d.seen_at) FROM @schema@.daemon d WHERE d.seen_at <= p_first),
+    (SELECT max(m.applied_at) FROM @schema@.migration m)));
+  v_gap    integer := @schema@.current_gap();
+  v_held   bigint;
+BEGIN
+  IF v_gap IS NOT NULL THEN
+    UPDATE @schema@.gap g
+    SET since = CASE WHEN p_first < g.since THEN c_since ELSE g.since END, until = greatest(g.until, p_last), is_settled = false
+    WHERE g.id = v_gap;
+    RETURN v_gap;
+  END IF;
+  UPDATE @schema@.outbox_delayed d SET held_due_at = d.due_at, due_at = 'infinity'
+  WHERE d.name IS NOT NULL AND d.held_due_at IS NULL;
+  GET DIAGNOSTICS v_held = ROW_COUNT;
+  PERFORM @schema@.doubt_key(i.consumer, i.key, 'program', i.began_at, p_last, true)
+  FROM @schema@.in_progress i WHERE i.backend IS NOT NULL AND i.key < '\xfd';
+  INSERT INTO @schema@.gap (id, incarnation, since, until, timeouts, first_place)
+  SELECT coalesce(max(g.id), 0) + 1, @schema@.incarnation(), c_since, p_last, v_held,
+    setval('@schema@.parked_token', nextval('@schema@.parked_token') + c_places) - c_places
+  FROM @schema@.gap g RETURNING id INTO v_gap;
+  RETURN v_gap;
+END $$;
+
+-- Returns the notes of check_notes as rows.  If the consumer was registered in the gap, its id may mean another one now.
+CREATE OR REPLACE FUNCTION @schema@.read_notes(p_kinds bigint[], p_consumers bigint[], p_names bytea[], p_keys bytea[],
+  p_rows bigint[], p_ats bigint[], p_untils bigint[])
+RETURNS TABLE (n bigint, kind bigint, consumer integer, keep_s bigint, name text, key bytea, proof bigint, at timestamptz,
+  until timestamptz)
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  SELECT t.n, t.kind, c.id, c.keep_s, coalesce(c.name, x.name), t.key, t.proof, x.at, x.until
+  FROM unnest(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils)
+      WITH ORDINALITY t (kind, consumer, name, key, proof, at, until, n),
+    LATERAL (SELECT convert_from(t.name, 'UTF8') AS name, '2000-01-01Z'::timestamptz + t.at * interval '1 us' AS at,
+      '2000-01-01Z'::timestamptz + t.until * interval '1 us' AS until) x
+  LEFT JOIN LATERAL (
+    SELECT * FROM @schema@.consumer k WHERE k.id = t.consumer AND k.registered_at <= x.at OR k.name = x.name
+    ORDER BY k.id = t.consumer AND k.registered_at <= x.at DESC LIMIT 1) c ON true
+$$;
+
+-- Checks a daemon's notes, and records those whose commit is lost.  Returns their number.  The arrays have an element for each
+-- key, in which an empty key stands for a message without one.  Times are in microseconds since 2000.  The kinds are those
+-- of enum note_kind:
+--
+-- 1 done       the key is in the inbox
+-- 2 stored     a message was acknowledged, and p_rows has the proof
+-- 3 published  a publisher has taken messages, with the same proof
+-- 4 call       a lease was taken until p_untils, with the same proof
+-- 5 trace      the daemon has seen the trace p_rows
+--
+-- A proof may also be missing because it was deleted on purpose.
+CREATE OR REPLACE FUNCTION @schema@.check_notes(p_daemon bigint, p_kinds bigint[], p_consumers bigint[], p_names bytea[],
+  p_keys bytea[], p_rows bigint[], p_ats bigint[], p_untils bigint[])
+RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  l        @schema@.lineage;
+  c_pruned CONSTANT bigint := coalesce((SELECT d.pruned FROM @schema@.daemon d WHERE d.id = p_daemon), 0);
+  v_lost   bigint[];
+  v_first  timestamptz;
+  v_last   timestamptz;
+  v_gap    integer;
+BEGIN
+  SELECT * INTO l FROM @schema@.lineage;
+  WITH unproven AS MATERIALIZED (
+    SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
+    WHERE n.at > now() - interval '30 days' AND CASE n.kind
+      WHEN 1 THEN (SELECT true FROM @schema@.inbox i WHERE i.consumer = n.consumer AND i.key = n.key) IS NULL AND
+        (n.at < l.swept_at - nullif(n.keep_s, 0) * interval '1 second') IS NOT TRUE
+      WHEN 5 THEN n.proof >= l.pruned AND (SELECT true FROM @schema@.witness w WHERE w.daemon = 0 AND w.tick = n.proof) IS NULL
+      ELSE n.proof >= c_pruned AND (SELECT true FROM @schema@.witness w WHERE w.daemon = p_daemon AND w.tick = n.proof) IS NULL
+    END),
+  deleted AS MATERIALIZED (
+    SELECT a.consumer, a.key, a.at FROM @schema@.action a
+    WHERE a.action IN ('forget', 'remove') AND a.at >= (SELECT min(u.at) FROM unproven u))
+  SELECT array_agg(u.n), min(u.at), max(u.at) INTO v_lost, v_first, v_last FROM unproven u
+  WHERE u.kind <> 1 OR NOT EXISTS (
+    SELECT FROM deleted d WHERE d.consumer = p_consumers[u.n] AND d.at >= u.at AND (d.key IS NULL OR d.key = u.key));
+  IF v_lost IS NULL THEN
+    RETURN 0;
+  END IF;
+  v_gap := @schema@.open_gap(v_first, v_last);
+  WITH lost AS MATERIALIZED (
+    SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
+    WHERE n.n IN (SELECT unnest(v_lost))),
+  named AS (
+    INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, outside)
+    SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind <> 4), min('call') FILTER (WHERE x.kind = 4)
+    FROM lost x WHERE x.key <> '' GROUP BY x.name, x.key
+    ON CONFLICT (gap, consumer, key) DO UPDATE
+    SET is_acknowledged = k.is_acknowledged OR excluded.is_acknowledged, outside = coalesce(k.outside, excluded.outside))
+  UPDATE @schema@.gap g
+  SET messages = g.messages + (
+      SELECT count(DISTINCT (x.name, x.key)) FILTER (WHERE x.key <> '') + count(*) FILTER (WHERE x.key = '') FROM lost x
+      WHERE x.kind <= 2 AND (
+        SELECT k.is_acknowledged FROM @schema@.gap_key k WHERE k.gap = v_gap AND k.consumer = x.name AND k.key = x.key) IS NOT TRUE),
+    has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind <= 2 AND x.key = '')
+  WHERE g.id = v_gap;
+  PERFORM @schema@.doubt_key(n.consumer, n.key, 'call', n.at, n.until, true)
+  FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
+  WHERE n.kind = 4 AND n.n IN (SELECT unnest(v_lost));
+  RETURN cardinality(v_lost);
+END $$;
+
+-- Checks a daemon's notes of programs with real commits, after all other notes.  They prove no loss, because an attempt is
+-- opened without waiting for the disk.  The kinds are:
+--
+-- 6 started   the program has started, which matters if commits are lost
+-- 7 finished  it has ended well on another server, so its last commits may be lost even if nothing else is
+CREATE OR REPLACE FUNCTION @schema@.check_programs(p_daemon bigint, p_kinds bigint[], p_consumers bigint[], p_names bytea[],
+  p_keys bytea[], p_rows bigint[], p_ats bigint[], p_untils bigint[])
+RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  c_gap CONSTANT integer := @schema@.current_gap();
+  r     record;
+BEGIN
+  FOR r IN
+    SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
+    WHERE (c_gap IS NOT NULL OR n.kind = 7) AND n.at > now() - interval '30 days' AND
+      (SELECT true FROM @schema@.inbox i WHERE i.consumer = n.consumer AND i.key = n.key) IS NULL AND (
+        SELECT true FROM @schema@.parked p
+        WHERE n.kind = 6 AND p.consumer = n.consumer AND p.key = n.key AND p.changed_at > n.at AND
+          p.changed_at < (SELECT g.until FROM @schema@.gap g WHERE g.id = c_gap) LIMIT 1) IS NULL
+  LOOP
+    PERFORM @schema@.doubt_key(r.consumer, r.key, 'program', r.at, r.at, c_gap IS NOT NULL);
+    INSERT INTO @schema@.gap_key (gap, consumer, key, at, is_acknowledged, outside)
+    SELECT c_gap, r.name, r.key, r.at, false, 'program' WHERE c_gap IS NOT NULL
+    ON CONFLICT (gap, consumer, key) DO UPDATE SET outside = 'program';
+  END LOOP;
+  RETURN 0;
+END $$;
+
+-- A daemon says what its notes of the current gap have left out, because newer notes have overwritten older ones.
+CREATE OR REPLACE FUNCTION @schema@.end_report(p_has_all_keys boolean, p_has_all_calls boolean, p_has_early_run boolean)
+RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  UPDATE @schema@.gap g
+  SET has_all_keys = g.has_all_keys AND p_has_all_keys, has_all_calls = g.has_all_calls AND p_has_all_calls,
+      has_early_run = g.has_early_run OR p_has_early_run, is_settled = false
+  WHERE g.id = @schema@.current_gap();
+END $$;
+
+-- Runs when all daemons have reported, or had the time to.  Unless their notes name every call of the gap, it holds each
+-- parked message that may have run, and pauses the streams whose calls would be repeated.  Notes never name a message
+-- without a protected key.
+CREATE OR REPLACE FUNCTION @schema@.settle_gap(p_gap integer) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+DECLARE
+  c_have_all CONSTANT boolean := @schema@.have_all_reported();
+  g          @schema@.gap;
+BEGIN
+  UPDATE @schema@.gap x
+  SET is_settled = true, has_all_keys = x.has_all_keys AND c_have_all, has_all_calls = x.has_all_calls AND c_have_all
+  WHERE x.id = p_gap RETURNING * INTO g;
+  PERFORM @schema@.doubt_parked(p.id) FROM @schema@.parked p JOIN (
+    SELECT DISTINCT x.consumer, x.route, x.rules FROM @schema@.parked x) r
+    ON (r.consumer, coalesce(r.route, ''), r.rules) = (p.consumer, coalesce(p.route, ''), p.rules) AND
+      @schema@.outside_of(r.consumer, r.route) IS NOT NULL
+  WHERE p.state IN ('waiting', 'failed') AND p.changed_at < g.found_at AND
+    NOT (g.has_all_calls AND p.key IS NOT NULL AND (p.rules = 0 OR @schema@.is_by_inbox(p.rules))) AND
+    (g.has_early_run OR (p.next_at > CASE WHEN c_have_all THEN g.until ELSE g.found_at END) IS NOT TRUE OR p.token = p.run_token);
+  UPDATE @schema@.consumer c
+  SET paused_at = clock_timestamp(), paused_by = 'inboxd', pause_reason = 'the database has lost commits, so the stream would '
+    'repeat calls; see inboxctl database, and move the offset or resume'
+  WHERE NOT g.has_all_calls AND c.paused_at IS NULL AND EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = c.id) AND
+    EXISTS (SELECT FROM @schema@.rules r, jsonb_each(r.traits) t
+      WHERE r.consumer = c.id AND r.daemons <> '{}' AND @schema@.outside_of(c.id, t.key) IN ('call', 'program'));
+END $$;
+
+REVOKE ALL ON FUNCTION
+  @schema@.leave_trace, @schema@.restore_doubts, @schema@.ran_in_gap, @schema@.check_notes, @schema@.check_programs,
+  @schema@.end_report FROM PUBLIC;

@@ -1,0 +1,250 @@
+-- SPDX-License-Identifier: MIT
+-- These functions decide whether a daemon may work in this database: it must be complete, writable, and the original.
+--
+-- Each login calls find_lineage, enter_lineage, check_notes (gaps.sql) and end_entry, in one transaction.  See
+-- src/inbox/lineage.c, and the model tests/generated/model/lineage.pml.
+
+-- Returns what tells this database from its copies.  A managed server may hide its system identifier or its timeline.
+-- `relation` changes when a dump is restored into the same database.
+CREATE OR REPLACE FUNCTION @schema@.server_identity(
+  OUT system bigint, OUT timeline bigint, OUT port integer, OUT database oid, OUT database_name text, OUT relation oid)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  SELECT current_setting('port'), d.oid, d.datname, '@schema@.inbox'::regclass INTO port, database, database_name, relation
+  FROM pg_database d WHERE d.datname = current_database();
+  BEGIN
+    system := (pg_control_system()).system_identifier;
+    timeline := ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
+  EXCEPTION WHEN OTHERS THEN
+  END;
+END $$;
+
+-- Returns a number that changes whenever commits may have been lost: with each start of a server, and with each restore.
+CREATE OR REPLACE FUNCTION @schema@.incarnation() RETURNS bigint
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT hashtextextended(
+    concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), d.oid, pg_relation_filenode('@schema@.lineage')), 0)
+  FROM pg_database d WHERE d.datname = current_database()
+$$;
+
+-- Compares this database with the one that the table lineage describes.
+--
+-- unused    no daemon has worked in the schema
+-- same      it is that database, or the server does not say
+-- physical  its files come from that database: a promoted standby, or a base backup
+-- logical   its rows come from that database: a dump, logical replication, a template, or pg_upgrade
+CREATE OR REPLACE FUNCTION @schema@.kinship() RETURNS text
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  SELECT CASE WHEN l.id IS NULL THEN 'unused'
+    WHEN s.system IS NULL OR l.system IS NULL THEN 'same'
+    WHEN (s.system, s.database, s.relation) <> (l.system, l.database, l.relation) THEN 'logical'
+    WHEN s.timeline <> l.timeline OR s.port <> l.port THEN 'physical'
+    ELSE 'same' END
+  FROM @schema@.server_identity() s LEFT JOIN @schema@.lineage l ON true
+$$;
+
+-- Returns the id of the lineage.  That of an unused schema depends on the place: each copy of a template begins its own
+-- lineage, but a server that is recovered to the time before its first daemon continues the old one.
+CREATE OR REPLACE FUNCTION @schema@.lineage_id() RETURNS bigint
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  SELECT coalesce((SELECT l.id FROM @schema@.lineage l), (
+    SELECT hashtextextended(concat_ws(' ', s.system, s.database, s.relation, extract(epoch FROM m.applied_at)), 0)
+    FROM @schema@.server_identity() s, @schema@.migration m WHERE m.version = 1))
+$$;
+
+-- Logical replication does not copy sequences, so they would give out the ids of stored rows again.
+CREATE OR REPLACE FUNCTION @schema@.advance_sequences() RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  PERFORM setval(t.name::regclass, t.used) FROM (VALUES
+    (pg_get_serial_sequence('@schema@.action', 'id'), (SELECT max(x.id) FROM @schema@.action x)),
+    (pg_get_serial_sequence('@schema@.consumer', 'id'),
+      greatest((SELECT max(x.id) FROM @schema@.consumer x), (SELECT max(x.consumer) FROM @schema@.action x))),
+    (pg_get_serial_sequence('@schema@.outbox', 'id'), (SELECT max(x.id) FROM @schema@.outbox x)),
+    (pg_get_serial_sequence('@schema@.outbox_delayed', 'id'), (SELECT max(x.id) FROM @schema@.outbox_delayed x)),
+    (pg_get_serial_sequence('@schema@.parked', 'id'),
+      greatest((SELECT max(x.id) FROM @schema@.parked x), (SELECT max(x.parked) FROM @schema@.action x))),
+    (pg_get_serial_sequence('@schema@.replay', 'id'), (SELECT max(x.id) FROM @schema@.replay x)),
+    (pg_get_serial_sequence('@schema@.rules', 'id'), (SELECT max(x.id) FROM @schema@.rules x)),
+    ('@schema@.history_id',
+      greatest((SELECT max(x.id) FROM @schema@.history x), (SELECT x.id FROM @schema@.history_cursor x))),
+    ('@schema@.parked_token', (SELECT max(greatest(x.token, x.run_token, x.place)) FROM @schema@.parked x))
+  ) t (name, used) WHERE t.used > coalesce(pg_sequence_last_value(t.name::regclass), 0);
+END $$;
+
+-- Makes this database the one in which daemons work.  Its `since` becomes later than p_after, whatever the clock says.
+CREATE OR REPLACE FUNCTION @schema@.take_over(p_after timestamptz) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  PERFORM @schema@.advance_sequences() WHERE @schema@.kinship() = 'logical';
+  INSERT INTO @schema@.lineage AS l (id, since, system, timeline, port, database, database_name, relation)
+  SELECT @schema@.lineage_id(), greatest(clock_timestamp(), p_after + interval '1 us'), s.* FROM @schema@.server_identity() s
+  ON CONFLICT (is_only) DO UPDATE
+  SET since = greatest(excluded.since, l.since + interval '1 us'), system = excluded.system, timeline = excluded.timeline,
+      port = excluded.port, database = excluded.database, database_name = excluded.database_name, relation = excluded.relation,
+      drop_after = NULL, drop_asked_at = NULL;
+END $$;
+
+-- ---- complete and writable
+
+-- Returns what the schema lacks, or NULL.  A restore creates indexes, triggers and foreign keys after it has loaded the rows.
+-- Objects are counted, because an administrator may have rebuilt one under another name.  Without p_is_new, only what
+-- decides results counts.  A test compares the numbers with what the migrations create.
+CREATE OR REPLACE FUNCTION @schema@.why_incomplete(p_is_new boolean) RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  SELECT coalesce((
+    SELECT format('table %s lacks %s', t.name, f.lacks) FROM (VALUES
+      ('inbox', 1, 1, 0, 0), ('parked', 2, 15, 7, 1), ('action', 1, 2, 0, 0), ('commit_mark', 1, 1, 0, 0),
+      ('consumer', 2, 2, 0, 0), ('consumer_entry', 1, 1, 0, 1), ('daemon', 1, 1, 0, 0), ('due_batch', 1, 1, 0, 0),
+      ('entity', 1, 1, 0, 0), ('gap', 1, 1, 0, 0), ('gap_key', 1, 1, 0, 0), ('group_limit', 1, 1, 0, 0),
+      ('group_turn', 0, 2, 0, 0), ('history', 1, 3, 0, 0), ('history_count', 1, 2, 0, 0), ('history_cursor', 1, 1, 0, 0),
+      ('history_gap', 1, 1, 0, 0), ('in_progress', 1, 1, 0, 0), ('lineage', 1, 1, 0, 0), ('migration', 1, 1, 0, 0),
+      ('order_lock', 1, 1, 0, 0), ('original_queue', 1, 1, 0, 0), ('outbox', 2, 7, 0, 1), ('outbox_delayed', 2, 3, 0, 0),
+      ('outbox_lease', 1, 1, 0, 0), ('parked_chunk', 1, 1, 0, 1), ('replay', 1, 1, 0, 1), ('replay_item', 1, 1, 0, 1),
+      ('result', 1, 1, 0, 1), ('rules', 1, 2, 0, 1), ('started', 1, 1, 0, 0), ('stream', 1, 1, 0, 0), ('witness', 1, 1, 0, 0)
+    ) t (name, unique_indexes, indexes, triggers, foreign_keys), to_regclass('@schema@.' || t.name) r (oid), LATERAL (
+      SELECT CASE WHEN count(*) FILTER (WHERE i.indisunique) < t.unique_indexes THEN 'a unique index'
+        WHEN p_is_new AND count(*) < t.indexes THEN 'an index'
+        WHEN t.triggers > 0 AND
+          t.triggers > (SELECT count(*) FROM pg_trigger g WHERE g.tgrelid = r.oid AND NOT g.tgisinternal AND g.tgenabled <> 'D')
+          THEN 'a trigger'
+        WHEN t.foreign_keys > 0 AND
+          t.foreign_keys > (SELECT count(*) FROM pg_constraint k WHERE k.conrelid = r.oid AND k.contype = 'f')
+          THEN 'a foreign key' END AS lacks
+      FROM pg_index i WHERE i.indrelid = r.oid AND i.indisvalid) f
+    WHERE f.lacks IS NOT NULL LIMIT 1),
+    CASE WHEN NOT p_is_new THEN NULL
+      WHEN EXISTS (SELECT FROM pg_stat_activity a WHERE a.datname = current_database() AND a.application_name = 'pg_restore')
+        THEN 'pg_restore is connected'
+      WHEN EXISTS (SELECT FROM pg_subscription_rel s WHERE s.srsubstate NOT IN ('s', 'r'))
+        THEN 'a subscription is still copying its tables' END)
+$$;
+
+-- Returns whether new sessions of a database are read-only by ALTER DATABASE or ALTER ROLE ALL.  A role is often read-only
+-- for the sake of a pooler, so its own setting counts only if it is off.
+CREATE OR REPLACE FUNCTION @schema@.is_read_only(p_database oid) RETURNS boolean
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT (
+    SELECT v.is_on FROM pg_db_role_setting s, unnest(s.setconfig) c (setting),
+      LATERAL (SELECT CASE WHEN c.setting LIKE 'default\_transaction\_read\_only=%'
+        THEN split_part(c.setting, '=', 2)::boolean END) v (is_on)
+    WHERE s.setdatabase IN (0, p_database) AND CASE s.setrole WHEN 0 THEN v.is_on IS NOT NULL
+      ELSE NOT v.is_on AND pg_get_userbyid(s.setrole) = session_user END
+    ORDER BY s.setrole DESC, s.setdatabase DESC LIMIT 1) IS TRUE
+$$;
+
+CREATE OR REPLACE FUNCTION @schema@.why_read_only() RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT format('the database is read-only; to end that: ALTER DATABASE %I RESET default_transaction_read_only', d.datname)
+  FROM pg_database d WHERE d.datname = current_database() AND @schema@.is_read_only(d.oid)
+$$;
+
+-- Returns the name of the database that the table lineage describes, if that is in this cluster and still takes writes.
+CREATE OR REPLACE FUNCTION @schema@.living_original() RETURNS text
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  SELECT l.database_name FROM @schema@.lineage l, @schema@.server_identity() s, pg_database d
+  WHERE l.system = s.system AND l.database <> s.database AND d.oid = l.database AND d.datname = l.database_name AND
+    d.datallowconn AND d.datconnlimit <> 0 AND NOT @schema@.is_read_only(d.oid)
+$$;
+
+-- ---- a login
+
+-- Logins, and the commands that change the lineage, take turns.
+CREATE OR REPLACE FUNCTION @schema@.lock_lineage() RETURNS void
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  SELECT pg_advisory_xact_lock('@schema@.lineage'::regclass::integer, 0)
+$$;
+
+-- Returns why no daemon can work here now, or else what a daemon needs to find its notes.  Those from `covered` on are
+-- unchecked.  is_known: the daemon's row needs no change.
+CREATE OR REPLACE FUNCTION @schema@.find_lineage(p_daemon bigint,
+  OUT refused text, OUT id bigint, OUT incarnation bigint, OUT covered bigint, OUT is_known boolean)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  PERFORM set_config('idle_in_transaction_session_timeout', '10s', true); -- All logins wait for this one.
+  PERFORM @schema@.lock_lineage();
+  refused := coalesce('the database is not complete: ' || @schema@.why_incomplete(@schema@.kinship() = 'logical') ||
+    '; unless a restore is running, see inboxctl doctor', @schema@.why_read_only());
+  id := @schema@.lineage_id();
+  incarnation := @schema@.incarnation();
+  SELECT d.tick, d.incarnation = find_lineage.incarnation AND d.seen_at > now() - interval '1 day' INTO covered, is_known
+  FROM @schema@.daemon d WHERE d.id = p_daemon;
+END $$;
+
+-- Decides whether this database is the one to work in.  p_since is the last lineage.since that the daemon knows, and
+-- p_contact its last login; both are NULL if it has never worked in this lineage.
+--
+-- must_be_whole: the daemon has taken the database over, but must roll back if it finds a lost commit.
+CREATE OR REPLACE FUNCTION @schema@.enter_lineage(p_since timestamptz, p_contact timestamptz,
+  OUT refused text, OUT kinship text, OUT must_be_whole boolean, OUT since timestamptz)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  l @schema@.lineage;
+  s CONSTANT record := @schema@.server_identity();
+BEGIN
+  SELECT * INTO l FROM @schema@.lineage;
+  kinship := @schema@.kinship();
+  must_be_whole := kinship = 'logical';
+  refused := CASE
+    WHEN kinship = 'unused' OR s.system IS NULL THEN NULL
+    WHEN kinship <> 'physical' AND l.since < p_since THEN 'another database has taken the place of this one'
+    WHEN kinship = 'same' THEN NULL
+    WHEN p_since IS NULL THEN 'the database is a copy, or was moved, and this daemon has not worked in the original'
+    WHEN kinship = 'physical' THEN NULL
+    WHEN EXISTS (SELECT FROM @schema@.daemon d WHERE d.seen_at > p_contact + interval '1 hour')
+      THEN 'the database is a copy, or was moved, and this daemon has not worked in the original recently'
+    ELSE 'the database is a copy of "' || @schema@.living_original() || '", which still takes writes' END;
+  IF refused IS NULL AND kinship <> 'same' THEN
+    PERFORM @schema@.take_over(p_since);
+  ELSIF refused IS NULL AND (l.database_name <> s.database_name OR l.system IS NULL AND s.system IS NOT NULL) THEN
+    UPDATE @schema@.lineage x SET (system, timeline, port, database, database_name, relation) =
+      (s.system, s.timeline, s.port, s.database, s.database_name, s.relation);
+  END IF;
+  since := (SELECT x.since FROM @schema@.lineage x);
+END $$;
+
+-- Records that the daemon's notes below p_tick are checked, unless that is NULL.  Rows of `witness` are deleted one such
+-- record later, when no transaction can be left that has written a smaller tick.
+--
+-- Returns whether outside calls and timeouts must still wait, because another daemon may know of lost commits.
+CREATE OR REPLACE FUNCTION @schema@.end_entry(p_daemon bigint, p_host text, p_tick bigint,
+  OUT must_wait boolean, OUT has_timeouts boolean)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  IF p_tick IS NOT NULL THEN
+    INSERT INTO @schema@.daemon AS d (id, host, incarnation, tick, pruned, seen_at)
+    VALUES (p_daemon, p_host, @schema@.incarnation(), p_tick, 0, clock_timestamp())
+    ON CONFLICT (id) DO UPDATE
+    SET host = excluded.host, incarnation = excluded.incarnation, tick = excluded.tick, pruned = d.tick,
+        seen_at = excluded.seen_at;
+    DELETE FROM @schema@.witness w
+    WHERE w.daemon = p_daemon AND w.tick < (SELECT d.pruned FROM @schema@.daemon d WHERE d.id = p_daemon);
+  END IF;
+  must_wait := NOT @schema@.have_all_reported() AND clock_timestamp() - greatest((SELECT l.since FROM @schema@.lineage l),
+    (SELECT max(g.found_at) FROM @schema@.gap g WHERE NOT g.is_settled)) BETWEEN '-1 minute' AND '15 seconds';
+  has_timeouts := must_wait AND EXISTS (SELECT FROM @schema@.outbox_delayed d WHERE d.name IS NOT NULL);
+  PERFORM @schema@.settle_gap(g.id) FROM @schema@.gap g WHERE NOT g.is_settled AND NOT must_wait;
+END $$;
+
+-- Returns what a daemon looks at once a second.  `sessions` counts those of all daemons that may lock keys: behind a pooler,
+-- or in another database, only those that are writing now.  The gap is the sum of the unresolved ones.
+CREATE OR REPLACE FUNCTION @schema@.watch_lineage(
+  OUT refused text, OUT id bigint, OUT incarnation bigint, OUT trace bigint, OUT sessions bigint,
+  OUT gap_since timestamptz, OUT gap_until timestamptz, OUT messages bigint, OUT timeouts bigint, OUT has_all_keys boolean)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
+BEGIN
+  SELECT @schema@.why_read_only(), (SELECT l.id FROM @schema@.lineage l), @schema@.incarnation(),
+    (SELECT w.tick FROM @schema@.witness w WHERE w.daemon = 0 ORDER BY w.tick DESC LIMIT 1), (
+      SELECT count(*) FROM pg_stat_get_activity(NULL) a
+      WHERE a.application_name LIKE 'inboxd %' AND a.application_name NOT IN ('inboxd janitor', 'inboxd publisher') AND
+        (a.backend_xid IS NOT NULL OR a.datid = (SELECT d.oid FROM pg_database d WHERE d.datname = current_database()))),
+    min(g.since), max(g.until), sum(g.messages), sum(g.timeouts), bool_and(g.has_all_keys)
+  INTO refused, id, incarnation, trace, sessions, gap_since, gap_until, messages, timeouts, has_all_keys
+  FROM @schema@.gap g WHERE g.resolved_at IS NULL;
+END $$;
+
+REVOKE ALL ON FUNCTION @schema@.find_lineage, @schema@.enter_lineage, @schema@.end_entry, @schema@.watch_lineage FROM PUBLIC;
+
+-- Daemons of earlier releases have worked here, so a copy of this database is a copy from now on.
+SELECT @schema@.take_over(NULL)
+WHERE EXISTS (SELECT FROM @schema@.consumer c WHERE c.queue <> '') AND NOT EXISTS (SELECT FROM @schema@.lineage);

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+/* Reads the messages of a consumer's journal, for inboxctl recover.  An error ends the command. */
+#ifndef INBOXD_CTL_JOURNAL_READER_H
+#define INBOXD_CTL_JOURNAL_READER_H
+
+#include "ctl/ctl.h"
+#include "message/journal.h"
+
+struct journal_reader;
+
+/* Describes a message, which is valid until the next call. */
+struct journaled {
+	enum journal_kind kind;
+	uint64_t at_us;
+	struct message message; /* The body is shorter than body_size if pieces are missing. */
+};
+
+/* Reads from about the Unix time since_s up to what the journal has now. */
+struct journal_reader *journal_reader_open(
+	struct ctl *ctl, const struct config_consumer *c, uint64_t since_s);
+void journal_reader_close(struct journal_reader *r);
+
+/* Returns false at the end. */
+bool journal_reader_next(struct journal_reader *r, struct journaled *ret);
+/* Keeps the connection alive while nothing is read.  Call it every few seconds. */
+void journal_reader_wait(struct journal_reader *r);
+
+/* Returns the Unix time of the oldest page if the broker has deleted older ones, and otherwise 0.
+ */
+uint64_t journal_cut_at_s(struct ctl *ctl, const struct config_consumer *c);
+
+#endif

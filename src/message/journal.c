@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: MIT */
+/* Writes and reads the pages of a journal. */
+#include "message/journal.h"
+
+#define FORMAT UINT32_C(0x49424a31) /* "IBJ1" */
+
+void journal_add(struct buf *page, const struct journal_entry *entry, struct bytes more)
+{
+	if (page->size == 0)
+		buf_add_u32(page, FORMAT);
+	buf_add_byte(page, (uint8_t)entry->kind);
+	buf_add_u64(page, entry->id);
+	buf_add_u64(page, entry->value);
+	buf_add_u32(page, entry->data.size + more.size);
+	buf_add(page, entry->data.data, entry->data.size);
+	buf_add(page, more.data, more.size);
+}
+
+/* The flags name content_type and delivery_mode. */
+struct bytes journal_properties(void)
+{
+	static const char wire[] = "\x90\x00\034application/x-inboxd-journal\x02";
+	return bytes_of(wire, sizeof wire - 1);
+}
+
+struct reader journal_open(struct bytes page)
+{
+	struct reader r = reader_of(page);
+	if (reader_u32(&r) != FORMAT)
+		r.bad = true;
+	return r;
+}
+
+bool journal_next(struct reader *r, struct journal_entry *ret)
+{
+	if (r->bad || reader_left(r) == 0)
+		return false;
+	const uint8_t kind = reader_u8(r);
+	ret->id = reader_u64(r);
+	ret->value = reader_u64(r);
+	ret->data = reader_bytes(r, reader_u32(r));
+	r->bad |= kind < JOURNAL_MESSAGE || kind > JOURNAL_MARK;
+	ret->kind = r->bad ? JOURNAL_MARK : (enum journal_kind)kind;
+	return !r->bad;
+}

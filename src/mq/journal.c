@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: MIT */
+/* Declares the stream of a journal, and waits for the broker's answers about it. */
+#include "mq/journal.h"
+
+#include "base/clock.h"
+#include "base/fd.h"
+
+#include <poll.h>
+
+enum {
+	SEGMENT_BYTES = 16 << 20, /* The broker deletes only whole segments. */
+	ACCESS_REFUSED = 403,
+};
+
+char *mq_journal_name(const struct config_consumer *c)
+{
+	return xasprintf("%s" CONFIG_JOURNAL_SUFFIX, c->queue);
+}
+
+static enum rc with_topology(struct mq_conn *mq, const struct config_consumer *c,
+	enum rc (*use)(struct mq_conn *mq, const char *queue,
+		const struct config_topology *topology, struct err *err),
+	struct err *err)
+{
+	AUTO(free) char *name = mq_journal_name(c), *age = xasprintf("%us", c->journal_s);
+	struct config_argument arguments[] = {{UNCONST("x-max-age"), ARGUMENT_STRING, age},
+		{UNCONST("x-stream-max-segment-size-bytes"), ARGUMENT_INTEGER, NULL,
+			SEGMENT_BYTES}};
+	const struct config_topology topology = {.declare = true,
+		.type = UNCONST("stream"),
+		.durable = true,
+		.arguments = arguments,
+		.n_arguments = sizeof arguments / sizeof arguments[0]};
+	return use(mq, name, &topology, err);
+}
+
+enum rc mq_journal_wait(struct mq_conn *mq, uint64_t until_ms, int interrupt_fd,
+	struct mq_event *ret, struct err *err)
+{
+	struct pollfd fds[] = {{mq_conn_fd(mq), POLLIN}, {interrupt_fd, POLLIN}};
+	while (mq_read(mq, ret, err) == RC_OK) {
+		const int left_ms = clock_left_ms(until_ms),
+			  beat_ms = (int)mq_heartbeat_s(mq) * 250;
+		if (ret->kind == MQ_CHANNEL_CLOSED || ret->kind == MQ_CLOSED)
+			return err_set(err, RC_UNAVAILABLE, "the broker says: %u %s%s", ret->code,
+				ret->text,
+				ret->code == ACCESS_REFUSED ? "; its user needs the permissions "
+							      "`configure` and `read` on the "
+							      "stream, and `write` on amq.default"
+							    : "");
+		if (ret->kind == MQ_RETURNED || ret->kind == MQ_NACKED ||
+			ret->kind == MQ_CANCELLED || ret->kind == MQ_UNDECODABLE)
+			return err_set(
+				err, RC_UNAVAILABLE, "the stream is deleted, or does not work");
+		if (ret->kind != MQ_NONE || left_ms == 0 || fds[1].revents != 0)
+			return RC_OK;
+		(void)poll(fds, 2, left_ms < beat_ms ? left_ms : beat_ms);
+	}
+	return err->rc;
+}
+
+/* Only a stream lets a consumer name an offset. */
+static bool is_stream(struct mq_conn *mq, const struct config_consumer *c)
+{
+	AUTO(free) char *name = mq_journal_name(c);
+	const uint64_t until_ms = clock_ms() + c->broker->connect_timeout_ms;
+	struct mq_event ev = {.kind = MQ_CONSUMING};
+	struct err ignored;
+	if (mq_is_lost(mq) || mq_consume_stream_since(mq, name, 1, 0, &ignored) != RC_OK ||
+		mq_cancel(mq, &ignored) != RC_OK)
+		return false;
+	while (ev.kind != MQ_NONE && mq_journal_wait(mq, until_ms, -1, &ev, &ignored) == RC_OK)
+		if (ev.kind == MQ_CANCEL_OK)
+			return true;
+	return false;
+}
+
+enum rc mq_journal_open(
+	struct mq_conn *mq, const struct config_consumer *c, bool *ret_differs, struct err *err)
+{
+	*ret_differs = with_topology(mq, c, mq_declare, err) != RC_OK;
+	return *ret_differs && !is_stream(mq, c) ? err->rc : mq_confirm_select(mq, err);
+}
+
+enum rc mq_journal_check(struct mq_conn *mq, const struct config_consumer *c, struct err *err)
+{
+	return is_stream(mq, c) ||
+			(mq_channel_reopen(mq, err) == RC_OK &&
+				with_topology(mq, c, mq_check_queue, err) == RC_OK)
+		? RC_OK
+		: err_ctx(err, "journal");
+}

@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: MIT */
+/* The witness file is what a daemon remembers of one database, in memory that its processes share.
+ * It outlives the daemon, and needs no flush: a note that a power failure takes only makes a loss
+ * less well known.  Any process may be killed at any instant, so nothing here takes a lock. */
+#ifndef INBOXD_STATS_WITNESS_H
+#define INBOXD_STATS_WITNESS_H
+
+#include "base/buf.h"
+#include "base/err.h"
+
+#include <stdatomic.h>
+
+/* The numbers are stored, and sql/functions/lineage/gaps.sql explains them. */
+enum note_kind {
+	NOTE_DONE = 1,
+	NOTE_STORED,
+	NOTE_PUBLISHED,
+	/* The following kinds have a ring of their own, so that a backlog does not displace them.
+	 */
+	NOTE_CALL,
+	NOTE_TRACE,
+	NOTE_STARTED,
+	NOTE_FINISHED,
+};
+enum note_ring { RING_MESSAGES, RING_CALLS, NOTE_RINGS };
+
+/* A note describes one commit.  The consumer's name and the keys follow it.  Times are those of the
+ * server, in microseconds since 2000. */
+struct note {
+	uint64_t position; /* Says where the note stands in its ring, once it is complete. */
+	int64_t tick;      /* Orders the notes.  It is taken after the commit. */
+	int64_t lineage, since, incarnation; /* These identify the database. */
+	int64_t proof;                       /* Names a row of the table witness, or is 0. */
+	int64_t at_us;
+	uint32_t lease_ms;
+	int32_t consumer;
+	uint32_t size; /* Includes name and keys, but no padding. */
+	uint8_t kind, name_size;
+};
+
+/* Holds notes one after the other. */
+struct notes {
+	struct buf data;
+	size_t last; /* Says where the last note begins. */
+};
+
+/* Begins a note, whose position, tick and sizes are ignored. */
+void notes_begin(struct notes *n, struct note note, const char *name);
+/* Adds a key to the last note.  An empty key stands for a message without one. */
+void notes_add_key(struct notes *n, struct bytes key);
+/* Returns the note at *at and moves *at behind it, or returns NULL at the end. */
+const struct note *notes_next(const struct notes *n, size_t *at);
+struct bytes note_name(const struct note *note);
+/* Returns the keys, each behind its size in two bytes. */
+struct bytes note_keys(const struct note *note);
+
+/* A daemon has worked in this lineage. */
+struct acquaintance {
+	_Atomic int64_t id, since; /* These are the columns of the table lineage. */
+	_Atomic int64_t contact_us;
+	_Atomic int64_t noted; /* Holds the tick of the last note. */
+	_Atomic int64_t early; /* Holds the last tick at which a message ran before its time. */
+};
+
+/* The processes share what one of them has seen.  Each start of the daemon clears this. */
+struct sightings {
+	_Atomic int64_t incarnation; /* The next three members belong to this incarnation. */
+	_Atomic int64_t writable_us; /* The server's settings of this time allowed writes. */
+	_Atomic int64_t trace;
+	_Atomic uint64_t watched_ms;
+	_Atomic uint64_t sessions;
+	_Atomic uint64_t alarms; /* Counts the times that a process has had to leave. */
+	_Atomic uint64_t logged; /* Identifies the state of the gap that was logged last. */
+};
+
+enum { WITNESS_ACQUAINTANCES = 16 };
+
+/* The rings follow this header. */
+struct witness {
+	uint64_t format, machine;
+	int64_t daemon; /* This random id stays for as long as the file. */
+	_Atomic int64_t tick;
+	uint64_t first; /* Both rings begin at this random position. */
+	_Atomic uint64_t end[NOTE_RINGS];
+	struct acquaintance known[WITNESS_ACQUAINTANCES];
+	struct sightings seen;
+};
+
+/* Opens the file `witness.DATABASE` in a directory, or without a directory a memfd.  A file of
+ * another format or machine begins anew.  Returns RC_FATAL if it cannot be written, or belongs to
+ * another inboxd that is running. */
+enum rc witness_open(
+	const char *directory, const char *database, int *ret_fd, struct err *err) MUST_CHECK;
+/* Maps what witness_open has opened.  Any other descriptor gives a private, empty witness. */
+struct witness *witness_map(int fd);
+void witness_unmap(struct witness *w);
+
+static inline int64_t witness_tick(struct witness *w)
+{
+	return atomic_fetch_add(&w->tick, 1);
+}
+
+/* Returns NULL if the daemon has not worked in this lineage. */
+struct acquaintance *witness_find(struct witness *w, int64_t lineage);
+/* Returns the same, but replaces the acquaintance with the oldest contact if necessary. */
+struct acquaintance *witness_meet(struct witness *w, int64_t lineage);
+
+/* Moves the notes into their rings, and returns the tick of the last one. */
+int64_t witness_keep(struct witness *w, struct notes *n);
+/* Appends the notes of a ring from tick `covered` on, oldest first.  Returns false if newer notes
+ * have overwritten some of them. */
+bool witness_read(const struct witness *w, enum note_ring ring, int64_t covered, struct notes *ret);
+
+#endif

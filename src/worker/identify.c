@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: MIT */
+/* Admits a message in a worker that consists only of its configuration. */
+#include "worker/identify.h"
+
+#include "base/fd.h"
+#include "worker/features/features.h"
+
+void identify(const struct config_consumer *c, enum key_form form, const struct message *m,
+	struct identity *ret)
+{
+	static struct worker w; /* It is large, and only these members are used. */
+	struct job job = {.item = {.message = *m}}, *jobs = &job;
+	struct refusal refusal;
+	w.consumer = c;
+	w.jobs = (struct job_context){.consumer = c, .has_first_form = form == KEY_FORM_FIRST};
+	job_read(&w.jobs, &job);
+	admit_read(&w, &jobs, 0, &refusal);
+	*ret = (struct identity){.message = job.item.message,
+		.route = job.has_handler ? job.route->name : NULL,
+		.is_ignored = job.route->is_ignored && refusal.reason == PARK_NO_REASON,
+		.refusal = refusal.reason};
+	if (refusal.reason != PARK_NO_REASON)
+		ret->why = refusal.why;
+	buf_add(&ret->key, job.item.key.data, job.item.key.size);
+	buf_add(&ret->fingerprint, job.fingerprint.data, job.fingerprint.size);
+	if (c->order.version.text == NULL)
+		buf_add(&ret->entity, job.own_entity.name.data, job.own_entity.name.size);
+	job_done(&job);
+	job_context_done(&w.jobs);
+}
+
+void identity_done(struct identity *id)
+{
+	buf_done(&id->key);
+	buf_done(&id->fingerprint);
+	buf_done(&id->entity);
+}

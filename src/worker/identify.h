@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT */
+/* Tells what a worker would make of a message, without a handler and without a database. */
+#ifndef INBOXD_WORKER_IDENTIFY_H
+#define INBOXD_WORKER_IDENTIFY_H
+
+#include "config/config.h"
+#include "ipc/protocol.h"
+
+struct identity {
+	struct message message; /* Has the first exchange and routing key, and borrows its bytes. */
+	struct buf key;         /* The key is empty if the message has none. */
+	struct buf fingerprint;
+	struct buf entity; /* Names the entity that the message holds back while it is parked. */
+	const char *route; /* `route` is NULL if the consumer has none for the message. */
+	bool is_ignored;
+	enum park_reason refusal; /* PARK_NO_REASON means that the message can run. */
+	struct err why;
+};
+
+void identify(const struct config_consumer *c, enum key_form form, const struct message *m,
+	struct identity *ret);
+void identity_done(struct identity *id);
+
+#endif
