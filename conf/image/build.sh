@@ -33,6 +33,8 @@ logged conf/image/root.sh "$release" "$root" systemd-standalone-{sysusers,tmpfil
 	build/deb/inboxd_*.deb "$@"
 logged chroot "$root" groupmod --gid "$id" inboxd
 logged chroot "$root" usermod --uid "$id" --home /nonexistent inboxd
+# A volume that is mounted here gets this owner.
+install -d -o "$id" -g "$id" "$root/var/lib/inboxd"
 # Without a mounted configuration the container must fail, and not run the sample.
 rm "$root/etc/inboxd/inboxd.yaml"
 rm -rf "${root:?}"/{dev,usr/share/{info,locale,man}}/*

@@ -161,6 +161,21 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 1m, exp_samples: []}
       - {expr: *firing, eval_time: 90m, exp_samples: [{labels: '{alertname="InboxdUnprotected"}', value: 1}]}
+  - name: the database has lost commits, until an operator resolves the gap
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_gap_since_timestamp_seconds{database="default", instance="a"}', values: '0 0 1800000000x60 0x5'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - {expr: *firing, eval_time: 2m, exp_samples: [{labels: '{alertname="InboxdCommitsLost"}', value: 1}]}
+      - {expr: *firing, eval_time: 65m, exp_samples: []}
+  - name: a clock stays wrong
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_clock_difference_seconds{database="default", instance="a"}', values: '0 86400x30'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 3m, exp_samples: []}
+      - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="InboxdClockDiffers"}', value: 1}]}
   - name: a stream had a gap, also long ago
     interval: 1m
     input_series:

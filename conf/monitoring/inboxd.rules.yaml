@@ -24,6 +24,19 @@ groups:
         annotations:
           summary: "inboxd on {{ $labels.instance }} does not reach the database {{ $labels.database }}"
           next: "inboxctl status says why; messages stay in the queue"
+      - alert: InboxdCommitsLost
+        expr: inboxd_gap_since_timestamp_seconds > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The database {{ $labels.database }} has lost commits after {{ $value | humanizeTimestamp }}"
+          next: "inboxctl database shows what is lost, and what waits for you"
+      - alert: InboxdClockDiffers
+        expr: inboxd_clock_difference_seconds > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clocks of {{ $labels.instance }} and the database {{ $labels.database }} disagree"
+          next: "synchronize both; until then nothing old is deleted"
       - alert: InboxdBreakerOpen
         expr: inboxd_consumer_breaker_open == 1
         for: 1m
