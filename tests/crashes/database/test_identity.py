@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: MIT
+"""Tests which databases a daemon works in, and what inboxctl says about the others."""
+import json
+import signal
+import time
+import unittest
+
+from harness import wait_for
+from shop import WAITING, Shop, send
+
+# Lists a statement that removes each object which a restore creates after the rows.
+LATE_OBJECTS = """
+SELECT format('ALTER TABLE %s DROP CONSTRAINT %I CASCADE', conrelid::regclass, conname) FROM pg_constraint
+WHERE connamespace = 'messaging'::regnamespace AND contype IN ('p', 'u', 'f')
+UNION ALL SELECT format('DROP INDEX %s', oid::regclass) FROM pg_class c
+WHERE relnamespace = 'messaging'::regnamespace AND relkind = 'i' AND
+  NOT EXISTS (SELECT FROM pg_constraint WHERE conindid = c.oid)
+UNION ALL SELECT format('DROP TRIGGER %I ON %s', tgname, tgrelid::regclass) FROM pg_trigger WHERE NOT tgisinternal"""
+
+
+class Identity(unittest.TestCase):
+    def findings(self, shop, check, **options):
+        found = json.loads(shop.ctl("doctor", "--json", status=None, **options).stdout)
+        return " ".join(f"{f['level']}: {f['text']} {f['next']}" for f in found if f["check"] == check)
+
+    def copy(self, shop, name):
+        """Returns the configuration of another host, for a copy of the database."""
+        wait_for(lambda: shop.server.end_sessions(shop.database) or not shop.server.sql(
+            "SELECT FROM pg_stat_activity WHERE datname = %s", shop.database))
+        shop.server.sql(f"CREATE DATABASE {name} TEMPLATE {shop.database} OWNER {shop.name}")
+        return shop.write_configuration(name, shop.server.conninfo(name, shop.name))
+
+    def test_a_schema_without_any_one_index_trigger_or_foreign_key_is_incomplete(self):
+        shop = Shop(self, ["c"])
+        self.assertIsNone(shop.value("SELECT messaging.why_incomplete(true)"))
+        removals = shop.sql(LATE_OBJECTS)
+        self.assertGreater(len(removals), 60)
+        with shop.connection.cursor() as cursor:
+            for removal, in removals:
+                cursor.execute(f"BEGIN; {removal}; SELECT messaging.why_incomplete(true)")
+                self.assertIn("lacks", cursor.fetchone()[0] or removal)
+                cursor.execute("ROLLBACK")
+
+    def test_copies_of_an_unused_template_need_no_command_and_are_no_kin(self):
+        shop = Shop(self, ["c"])
+        for name in ("one", "two"):
+            self.copy(shop, name)
+            config = shop.write_configuration("host", shop.server.conninfo(name, shop.name))
+            daemon = shop.start(config=config).wait_until_ready()
+            send(shop.channel, 1)
+            shop.settle(daemon, "c")
+            self.assertEqual([(1,)], shop.server.sql("SELECT count(*) FROM effect", database=name))
+            daemon.stop()
+        self.assertNotIn("commits_lost", shop.log())
+
+    def test_a_server_that_hides_its_identity_is_worked_in(self):
+        shop = Shop(self, ["c"])
+        shop.server.sql("REVOKE ALL ON FUNCTION pg_control_system FROM PUBLIC", database=shop.database)
+        shop.start().wait_until_ready().stop()
+        config = self.copy(shop, "staging")
+        shop.start(config=config).wait_until_ready()
+        self.assertIn("note: the server hides its identity", self.findings(shop, "lineage", config=config))
+
+    def test_adopting_a_copy_shows_and_then_discards_what_would_act(self):
+        shop = Shop(self, ["payments"]).open()
+        shop.load.finish()
+        shop.daemon.stop()
+        config = self.copy(shop, "staging")
+        self.assertIn("looks like the original", shop.ctl("database", "adopt", "--copy", "--yes", status=1).stderr)
+        self.assertIn("still takes writes", shop.ctl("database", "adopt", "--moved", config=config, status=1).stderr)
+        self.assertIn("inboxctl database adopt", self.findings(shop, "lineage", config=config))
+
+        def adopt(*more, **options):
+            done = shop.ctl("database", "adopt", "--copy", "--json", *more, config=config, **options)
+            return {row["what"]: row["count"] for row in json.loads(done.stdout) if "outbox" not in row["what"]}
+        pending = {"parked messages": WAITING, "timeouts": WAITING}
+        self.assertEqual([pending] * 3, [adopt("--dry-run"), adopt(status=1), adopt("--yes")])
+        self.assertEqual({}, adopt("--force", "--dry-run"))
+        self.assertEqual(WAITING, shop.count("messaging.timeout_view"))
+
+    def test_a_new_host_holds_all_calls_of_a_restored_database(self):
+        shop = Shop(self, ["payments"]).open()
+        backup = shop.server.back_up()
+        shop.pay_and_cancel()
+        shop.load.finish()
+        shop.daemon.kill()
+        shop.server.stop()
+        shop.switch_to(backup.start())
+        shop.let_an_hour_pass()
+        shop.daemon = shop.start(config=shop.write_configuration("new"))
+        shop.daemon.wait_for(lambda: shop.says("inboxctl database adopt"), "the advice")
+        shop.daemon.ctl("database", "adopt", "--restored", "--yes")
+        shop.daemon.wait_for(shop.has_gap, "the gap")
+        send(shop.channel, WAITING, "", "payments", at=int(time.time()))
+        shop.daemon.wait_for(lambda: WAITING in shop.calls["payments"], "a new payment")
+        self.assertEqual(list(range(WAITING + 1)), sorted(shop.calls["payments"]))
+        self.assertEqual(set(range(WAITING)), shop.unresolved("payments"))
+        self.assertEqual(WAITING, shop.count("messaging.timeout_view WHERE is_held"))
+
+    def test_a_former_primary_that_comes_back_is_refused(self):
+        shop = Shop(self, ["c"])
+        former, shop.others = shop.server, [shop.server.add_standby()]
+        shop.open()
+        shop.fail_over()
+        shop.work()
+        shop.server.stop(signal.SIGQUIT)
+        former.start()
+        shop.daemon.wait_for(lambda: shop.says("has taken the place of this one"), "the refusal")
+
+    def test_doctor_gives_the_recipe_for_asynchronous_standbys(self):
+        shop = Shop(self, ["c"], settings={"synchronous_commit": "local"})
+        self.assertEqual("", self.findings(shop, "standby"))
+        shop.server.add_standby()
+        self.assertIn("synchronous_commit = local", self.findings(shop, "standby"))
+        shop.server.set("synchronous_standby_names", "*")
+        self.assertEqual("", self.findings(shop, "standby"))
+
+    def test_a_read_only_database_runs_no_job(self):
+        shop = Shop(self, ["c"])
+        shop.server.sql(f"ALTER DATABASE {shop.database} SET default_transaction_read_only = on")
+        self.assertIn("read-only", shop.ctl("once", "--consumer", "job", "--key", "1", "--", "true", status=69).stderr)
+        self.assertIn("error: the database is read-only", self.findings(shop, "lineage"))

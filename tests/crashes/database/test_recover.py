@@ -1,0 +1,191 @@
+# SPDX-License-Identifier: MIT
+"""Tests the journal, and what an operator does after a loss."""
+import json
+import os
+import random
+import signal
+import unittest
+
+from harness import console, wait_for
+from shop import ACCOUNTS, WAITING, Shop, send
+
+
+class Case(unittest.TestCase):
+    def begin(self, *kinds, journal="1d", **options):
+        shop = Shop(self, kinds, journal=journal, **options)
+        shop.others = [shop.server.add_standby()]
+        shop.write_configuration()
+        shop.daemon = shop.start().wait_until_ready()
+        return shop
+
+    def deliver(self, shop, numbers):
+        with shop.broker() as connection:
+            channel = connection.channel()
+            channel.tx_select()
+            for number in numbers:
+                send(channel, number)
+            channel.tx_commit()
+        shop.settle(shop.daemon, *shop.consumers)
+
+    def fail_over(self, shop):
+        shop.fail_over()
+        shop.daemon.wait_for(shop.has_gap, "the gap")
+
+    def parked(self, shop):
+        return sorted(shop.sql("SELECT coalesce(key, ''), state, reason FROM messaging.parked_view"))
+
+
+class Recover(Case):
+    def test_3000_of_5000_come_back_once_and_in_order_under_kills(self):
+        shop = self.begin("order", parked={"max": 2000}, handler_timeout="3s")
+        self.deliver(shop, range(2000))
+        shop.server.cut_replication()
+        self.deliver(shop, range(2000, 5000))
+        shop.daemon.kill()
+        shop.fail_over()
+        shop.daemon = shop.start()
+        shop.daemon.wait_for(shop.has_gap, "the gap")
+        self.assertEqual(2000, len(shop.effects("order")))
+        self.assertIn('inboxd_lost_messages{database="default"} 3000\n', shop.ctl("metrics").stdout)
+        lost = [str(number) for number in range(2000, 5000)]
+        self.assertEqual(lost, sorted(row["key"] for row in json.loads(shop.ctl("database", "lost", "--json").stdout)))
+        self.assertEqual(lost, sorted(row["key"] for row in json.loads(shop.ctl("recover", "--dry-run", "--json").stdout)))
+        self.assertIn("add --yes", shop.ctl("recover", status=1).stderr)
+        self.assertEqual([], self.parked(shop))
+
+        shop.sql("ALTER TABLE effects ALTER filler SET DEFAULT pg_sleep(0.005)::text")
+        shop.load.count, shop.is_open = 5000, False
+        shop.load.start()
+        chance = random.Random(69)
+        for goal in range(2200, 3700, 300):
+            command = shop.spawn(shop.build.inboxctl, "-c", shop.config, "recover", "--yes")
+            wait_for(lambda: shop.count("effects WHERE number < 5000") >= goal, "progress", command.explain)
+            self.assertIsNone(command.poll())
+            command.kill()
+            if chance.random() < 0.5:
+                shop.daemon.kill()
+                shop.daemon = shop.start()
+            else:
+                for pid in shop.daemon.pids("worker")[:1]:
+                    os.kill(pid, signal.SIGKILL)
+        self.assertIn("the gap is resolved", shop.ctl("recover", "--yes").stderr)
+        shop.load.finish()
+        shop.settle(shop.daemon, "order")
+        shop.daemon.wait_for(lambda: not self.parked(shop), "the last messages")
+        effects = shop.effects("order")
+        self.assertEqual(list(range(shop.load.count)), sorted(effects))
+        for account in range(ACCOUNTS):
+            own = [number for number in effects if number < 5000 and number % ACCOUNTS == account]
+            self.assertEqual(sorted(own), own)
+        self.assertNotIn("parked.max is reached", shop.log())
+        shop.daemon.wait_until_ready()
+        self.assertIn("nothing to recover", shop.ctl("recover").stderr)
+
+    def test_each_way_into_the_queue_and_each_kind_of_message(self):
+        shop = self.begin("c", max_message_bytes="4MB")
+        shop.declare("late", **{"x-message-ttl": 0, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "c"})
+        shop.publish("c", "kept", message_id="1")
+        shop.settle(shop.daemon, "c")
+        shop.server.cut_replication()
+        long, too_long = random.Random(1).randbytes(3 << 20), random.Random(2).randbytes(5 << 20)
+        shop.publish("c", "kept", message_id="1")
+        shop.publish("c", "other content", message_id="1")
+        shop.publish("c", "direct", message_id="2")
+        shop.publish("late", "dead-lettered", message_id="3")
+        shop.publish("c", long, message_id="4")
+        shop.publish("c", too_long, message_id="5")
+        shop.publish("c", "rejected", message_id="6", headers={"act": "reject"})
+        shop.publish("c", "without a key")
+        shop.daemon.wait_for(lambda: shop.count("effect") == 4 and len(self.parked(shop)) == 4)
+        shop.settle(shop.daemon, "c")
+        before = shop.sql("SELECT key, md5(body), size FROM effect ORDER BY 1")
+        self.fail_over(shop)
+        for _ in range(2):
+            shop.ctl("recover", "--yes")
+            shop.daemon.wait_for(lambda: not shop.count("messaging.parked_view WHERE state = 'waiting'"))
+            self.assertEqual(before, shop.sql("SELECT key, md5(body), size FROM effect ORDER BY 1"))
+            self.assertEqual(["failed", "failed", "failed", "mismatch"], sorted(row[1] for row in self.parked(shop)))
+        [(large,)] = shop.sql("SELECT id FROM messaging.parked_view WHERE body_size > 4 << 20")
+        self.assertEqual(too_long, shop.ctl("parked", "show", large, "--body", text=False).stdout)
+
+    def test_a_lost_call_is_unresolved_and_a_held_timeout_waits_for_the_operator(self):
+        for decision, sent in (("send", WAITING), ("cancel", 0)):
+            shop = self.begin("http")
+            shop.sql("SELECT messaging.set_timeout('remind ' || n, '1 hour', '', 'reminders', n::text) "
+                     "FROM generate_series(1, %s) n", WAITING)
+            shop.server.cut_replication()
+            self.deliver(shop, range(12))
+            self.fail_over(shop)
+            self.assertIn("timeouts are held", shop.ctl("recover", "--yes").stderr)
+            self.deliver(shop, range(15))
+            self.assertEqual((set(range(12)), list(range(15))), (shop.unresolved("http"), sorted(shop.calls["http"])))
+            self.assertIn("--timeouts", shop.ctl("database", "resolve", "--yes", status=1).stderr)
+            self.assertEqual(WAITING, shop.count("messaging.timeout_view WHERE is_held"))
+            shop.ctl("database", "resolve", "--timeouts", decision, "--yes")
+            shop.let_an_hour_pass()
+            shop.come_to_rest()
+            self.assertEqual(sent, len(shop.sent["reminders"]))
+            shop.daemon.wait_for(lambda: not shop.has_gap(), "the end of the gap")
+
+    def test_a_range_whose_keys_have_expired_is_refused(self):
+        shop = self.begin("c")
+        self.deliver(shop, range(3))
+        self.assertIn("have expired", shop.ctl("recover", "--since", "8d", "--yes", status=1).stderr)
+        [plan] = json.loads(shop.ctl("recover", "--since", "1h", "--yes", "--json").stdout)
+        self.assertEqual((3, 0), (plan["read"], plan["lacking"]))
+
+    def test_without_a_journal_the_lost_keys_are_named(self):
+        shop = self.begin("c", journal="off")
+        shop.server.cut_replication()
+        self.deliver(shop, range(3))
+        self.fail_over(shop)
+        self.assertIn("inboxctl database lost", shop.ctl("recover", status=1).stderr)
+        self.deliver(shop, [1])
+        self.assertEqual(["0", "2"], [row["key"] for row in json.loads(shop.ctl("database", "lost", "--json").stdout)])
+        self.assertIn("2 lost messages have not come back", shop.ctl("database", "resolve", status=1).stderr)
+        self.assertIn("has lost commits", shop.ctl("doctor", status=1).stdout)
+        shop.ctl("database", "resolve", "--yes")
+        shop.daemon.wait_until_ready()
+
+
+class Journal(Case):
+    def permit(self, shop, write):
+        console(f'rabbit_auth_backend_internal:set_permissions(<<"inboxd">>, <<"{shop.name}">>, <<".*">>, '
+                f'<<"{write}">>, <<".*">>, <<"test">>)')
+
+    def test_nothing_is_acknowledged_while_the_journal_cannot_be_written(self):
+        shop = self.begin("c")
+        shop.daemon.stop()
+        self.permit(shop, "^(load|c)$")
+        shop.daemon = shop.start()
+        for number in range(3):
+            send(shop.channel, number)
+        shop.daemon.wait_for(lambda: shop.says("journal") and len(shop.effects("c")) == 3, "a reason")
+        self.assertEqual(3, shop.queued("c"))
+        self.permit(shop, ".*")
+        shop.settle(shop.daemon, "c")
+        shop.daemon.wait_until_ready()
+
+    def test_a_deleted_journal_is_made_again(self):
+        shop = self.begin("c")
+        self.deliver(shop, range(3))
+        shop.channel.queue_delete("c.journal")
+        shop.server.cut_replication()
+        self.deliver(shop, range(3, 6))
+        self.fail_over(shop)
+        shop.publish("c.journal", "no page")
+        self.assertIn("no page of a journal", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual(list(range(6)), sorted(shop.effects("c")))
+
+    def test_erase_says_that_it_cannot_reach_the_journal(self):
+        shop = self.begin("history")
+        self.deliver(shop, range(3))
+        self.assertIn("journal", shop.ctl("erase", "--consumer", "history", "--key", "1", "--yes").stdout)
+
+    def test_a_journal_that_could_not_help_is_refused(self):
+        shop = Shop(self, ["c"])
+        for options, why in (({"dedup": "none"}, "needs `dedup: inbox`"), ({"topology": {"type": "stream"}}, "stream"),
+                             ({"retention": {"keep": "12h"}}, "longer than retention.keep")):
+            shop.defaults = {"journal": "1d", **options}
+            shop.write_configuration()
+            self.assertIn(why, shop.ctl("migrate", status=78).stderr)
