@@ -92,13 +92,13 @@ CREATE TABLE consumer_entry (
   FOREIGN KEY (consumer) REFERENCES consumer(id)
 );
 
--- the daemons that have worked here, by the id in their witness file
+-- the daemons that have worked here, by the id in the file of their state_directory
 CREATE TABLE daemon (
   id          bigint NOT NULL,
   host        text NOT NULL,
-  -- the last one that the daemon has checked for lost commits
+  -- the last start or restore of the server after which the daemon has looked for lost commits
   incarnation bigint NOT NULL,
-  -- its notes below this tick are checked
+  -- a daemon numbers its commits by ticks; those below this one are checked
   tick        bigint NOT NULL,
   -- its rows in "witness" below this tick were deleted
   pruned      bigint NOT NULL,
@@ -164,7 +164,7 @@ CREATE TABLE gap (
 -- the keys of lost commits
 CREATE TABLE gap_key (
   gap             integer NOT NULL,
-  -- its name, because its row may be lost, too
+  -- its name, because its row may be lost, too; empty for the name of a timeout that was cancelled after the gap
   consumer        text NOT NULL,
   key             bytea NOT NULL,
   at              timestamptz NOT NULL,
@@ -449,6 +449,7 @@ CREATE TABLE outbox_lease (
   PRIMARY KEY (broker)
 ) WITH (vacuum_truncate=false);
 
+-- messages that are acknowledged but not done: they wait, have failed, or need an operator
 CREATE TABLE parked (
   id             bigint GENERATED ALWAYS AS IDENTITY,
   consumer       integer NOT NULL,
@@ -590,6 +591,7 @@ CREATE TABLE parked_chunk (
 ) WITH (vacuum_truncate=false);
 ALTER TABLE parked_chunk ALTER data SET STORAGE EXTERNAL;
 
+-- the requests to run handled messages again
 CREATE TABLE replay (
   id         integer GENERATED ALWAYS AS IDENTITY,
   consumer   integer NOT NULL,

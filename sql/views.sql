@@ -107,15 +107,20 @@ CREATE OR REPLACE VIEW @schema@.timeout_view AS
   FROM @schema@.outbox_delayed d WHERE d.name IS NOT NULL;
 
 CREATE OR REPLACE VIEW @schema@.gap_view AS
-  SELECT g.id, g.since, g.until, g.found_at, g.resolved_at, g.messages, g.has_all_keys, g.timeouts FROM @schema@.gap g;
+  SELECT g.id, g.since, g.until, g.found_at, g.resolved_at, g.messages, g.has_all_keys AND g.is_settled AS has_all_keys,
+         g.timeouts, (
+           SELECT count(*) FROM @schema@.action a
+           WHERE a.action = 'lost' AND a.at BETWEEN g.found_at AND coalesce(g.resolved_at, 'infinity')) AS actions
+  FROM @schema@.gap g;
 
--- Lists the acknowledged messages of unresolved gaps that are neither done nor parked now.
+-- Lists the acknowledged messages of unresolved gaps that have been neither done nor parked since.
 CREATE OR REPLACE VIEW @schema@.lost_view AS
   SELECT k.gap, k.consumer, @schema@.key_text(k.key) AS key, k.at, k.outside
   FROM @schema@.gap g JOIN @schema@.gap_key k ON k.gap = g.id LEFT JOIN @schema@.consumer c ON c.name = k.consumer
   WHERE g.resolved_at IS NULL AND k.is_acknowledged AND
     (SELECT true FROM @schema@.inbox i WHERE i.consumer = c.id AND i.key = k.key) IS NULL AND
-    (SELECT true FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key LIMIT 1) IS NULL;
+    (SELECT true FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key AND p.changed_at >= k.at
+      LIMIT 1) IS NULL;
 
 -- Lists handled messages without their content.  Operators also have timeline_view, and the table history.
 CREATE OR REPLACE VIEW @schema@.history_view AS

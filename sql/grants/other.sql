@@ -43,7 +43,8 @@ BEGIN
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.find_lineage, @schema@.enter_lineage, @schema@.check_notes, '
       '@schema@.check_programs, @schema@.end_report, @schema@.end_entry, @schema@.watch_lineage, @schema@.restore_doubts, '
       '@schema@.note_sweep, @schema@.forget_witnesses, @schema@.note_misdated, @schema@.misdated_within, @schema@.mend_times, '
-      '@schema@.ran_in_gap, @schema@.describe_database TO %s', v_role);
+      '@schema@.ran_in_gap, @schema@.describe_database, @schema@.is_originals_vhost, '
+      '@schema@.recent_actions, @schema@.former_name TO %s', v_role);
   END IF;
   IF has_any_column_privilege(v_role, '@schema@.action'::regclass, 'INSERT') THEN -- record_action needs it.
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.leave_trace TO %s', v_role);

@@ -38,9 +38,10 @@ CREATE TABLE @schema@.daemon (
   pruned      bigint NOT NULL,
   seen_at     timestamptz NOT NULL
 );
-COMMENT ON TABLE @schema@.daemon IS 'the daemons that have worked here, by the id in their witness file';
-COMMENT ON COLUMN @schema@.daemon.incarnation IS 'the last one that the daemon has checked for lost commits';
-COMMENT ON COLUMN @schema@.daemon.tick IS 'its notes below this tick are checked';
+COMMENT ON TABLE @schema@.daemon IS 'the daemons that have worked here, by the id in the file of their state_directory';
+COMMENT ON COLUMN @schema@.daemon.incarnation IS
+  'the last start or restore of the server after which the daemon has looked for lost commits';
+COMMENT ON COLUMN @schema@.daemon.tick IS 'a daemon numbers its commits by ticks; those below this one are checked';
 COMMENT ON COLUMN @schema@.daemon.pruned IS 'its rows in "witness" below this tick were deleted';
 
 CREATE TABLE @schema@.witness (
@@ -89,7 +90,8 @@ CREATE TABLE @schema@.gap_key (
   PRIMARY KEY (gap, consumer, key)
 );
 COMMENT ON TABLE @schema@.gap_key IS 'the keys of lost commits';
-COMMENT ON COLUMN @schema@.gap_key.consumer IS 'its name, because its row may be lost, too';
+COMMENT ON COLUMN @schema@.gap_key.consumer IS
+  'its name, because its row may be lost, too; empty for the name of a timeout that was cancelled after the gap';
 COMMENT ON COLUMN @schema@.gap_key.outside IS 'what has run for the key, and may have had an effect outside the database';
 
 CREATE TABLE @schema@.original_queue (
@@ -105,6 +107,9 @@ COMMENT ON TABLE @schema@.original_queue IS 'in an adopted copy: the queues of t
 
 ALTER TABLE @schema@.outbox_delayed ADD COLUMN held_due_at timestamptz;
 COMMENT ON COLUMN @schema@.outbox_delayed.held_due_at IS 'due_at of a timeout that is held after a gap; that is infinite then';
+
+COMMENT ON TABLE @schema@.parked IS 'messages that are acknowledged but not done: they wait, have failed, or need an operator';
+COMMENT ON TABLE @schema@.replay IS 'the requests to run handled messages again';
 
 -- Truncating a table takes an exclusive lock, and its replay cancels queries and dumps on a standby.
 DO $$

@@ -5,6 +5,8 @@
 
 #include "base/fd.h"
 
+#include <unistd.h>
+
 struct database {
 	struct ctl ctl;
 	const char *consumer, *timeouts;
@@ -23,14 +25,28 @@ static const char describe_sql[] =
 	CTL_UTC("g.last") ", CASE WHEN g.first IS NOT NULL THEN CASE WHEN g.is_named THEN 'yes' "
 	"ELSE 'no' END END, (SELECT pg_catalog.count(*) FROM @.lost_view), "
 	"(SELECT pg_catalog.count(*) FROM @.timeout_view WHERE is_held), "
-	"(SELECT coalesce(pg_catalog.sum(unresolved), 0) FROM @.parked_count_view), original "
-	"FROM @.describe_database(), (SELECT pg_catalog.min(since), pg_catalog.max(until), "
-	"pg_catalog.bool_and(has_all_keys) FROM @.gap_view WHERE resolved_at IS NULL) "
-	"g (first, last, is_named)";
+	"(SELECT coalesce(pg_catalog.sum(unresolved), 0) FROM @.parked_count_view), "
+	"coalesce(g.actions, 0), original "
+	"FROM @.describe_database(), (SELECT pg_catalog.min(since), pg_catalog.max(until) + '1 s'::interval, "
+	"pg_catalog.bool_and(has_all_keys), pg_catalog.sum(actions) FROM @.gap_view "
+	"WHERE resolved_at IS NULL) g (first, last, is_named, actions)";
 /* clang-format on */
-static const char describe_columns[] =
-	"state reason since last_work gap_since gap_until all_known #lost #held #unresolved";
-enum { STATE, REASON, SINCE, LAST_WORK, GAP, UNTIL, IS_NAMED, LOST, HELD, UNRESOLVED, ORIGINAL };
+static const char describe_columns[] = "state reason since last_work gap_since gap_until all_known "
+				       "#lost #held #unresolved #lost_actions";
+enum {
+	STATE,
+	REASON,
+	SINCE,
+	LAST_WORK,
+	GAP,
+	UNTIL,
+	IS_NAMED,
+	LOST,
+	HELD,
+	UNRESOLVED,
+	ACTIONS,
+	ORIGINAL
+};
 
 static bool has_state(const struct db_result *res, const char *state)
 {
@@ -45,14 +61,27 @@ static bool has_some(const struct db_result *res, size_t column)
 static void advise(const struct db_result *res)
 {
 	if (has_state(res, "not adopted"))
-		(void)fputs("\nNo daemon works here until you say what this database is:\n"
-			    "  inboxctl database adopt --moved     it replaces the original\n"
-			    "  inboxctl database adopt --restored  the same, and it lacks commits\n"
-			    "  inboxctl database adopt --copy      the original goes on\n",
+		(void)fputs(
+			"\nA daemon that has worked in the original takes this database over, "
+			"unless\n"
+			"inboxctl status says why not.  Any other waits until you say what it is:\n"
+			"  inboxctl database adopt --moved     it replaces the original\n"
+			"  inboxctl database adopt --restored  the same, but it is older, and the "
+			"hosts\n"
+			"                                      that knew the original are gone\n"
+			"  inboxctl database adopt --copy      the original goes on\n",
+			stderr);
+	if (has_state(res, "adopted copy"))
+		(void)fputs("\nGive the copy a virtual host and endpoints of its own, and run\n"
+			    "inboxctl consumers accept NAME for each consumer.\n",
 			stderr);
 	if (ctl_text(res, 0, GAP) == NULL)
 		return;
 	(void)fputs("\nThe database has lost commits.  Deliveries go on.\n", stderr);
+	if (has_some(res, ACTIONS))
+		(void)fputs("  inboxctl actions           lists commands of operators as `lost`;\n"
+			    "                             repeat those that still matter\n",
+			stderr);
 	if (has_some(res, LOST) || ctl_text(res, 0, IS_NAMED)[0] == 'n')
 		(void)fputs(
 			"  inboxctl database lost     lists the lost messages that are known\n"
@@ -95,6 +124,10 @@ static int list_lost(struct ctl *ctl)
 		"at") ", outside FROM @.lost_view "
 		      "WHERE consumer = $1::text IS NOT FALSE ORDER BY 1, lost_view.at, 2";
 	const char *name = ctl_use_database_of(ctl, ((struct database *)ctl)->consumer);
+	AUTO(result) struct db_result *state = ctl_query(ctl, describe_sql, 0, NULL, false);
+	if (has_state(state, "not adopted"))
+		ctl_fail(ctl, CTL_NO,
+			"no daemon has checked this database yet: see inboxctl database");
 	AUTO(result) struct db_result *res = ctl_query(ctl, sql, VALUES(value_text(name)), false);
 	ctl_write_rows(ctl, "consumer key at outside", res, SIZE_MAX);
 	return EX_OK;
@@ -162,19 +195,21 @@ static int adopt(struct ctl *ctl)
 	if (!d->copy && ctl_text(res, 0, LAST_WORK) != NULL)
 		(void)fprintf(stderr, "The last work that this database knows of is from %s.\n%s",
 			ctl_text(res, 0, LAST_WORK),
-			d->restored
-				? "Calls, programs and timeouts that may have run since are held.\n"
-				: "If the original has worked much longer, use --restored.\n");
-	if (!d->moved || d->dry_run) /* --moved destroys nothing, and its name is the answer. */
+			d->restored ? "Timeouts are held.  Parked calls and programs, also failed "
+				      "ones, become\nunresolved if they may have run since.\n"
+				    : "Daemons that have worked in the original will name what it "
+				      "lacks.  If their\nhosts are gone, use --restored.\n");
+	/* In a script, --moved needs no --yes, because it discards nothing. */
+	if (!d->moved || d->dry_run || isatty(STDIN_FILENO) != 0)
 		confirm(d, "");
 	change(ctl, "SELECT @.adopt_database($1)",
 		d->copy            ? "copy"
 			: d->moved ? "moved"
 				   : "restored");
-	(void)fputs(d->copy
-			? "adopted: daemons work here within 10 s, but not on the queues of the "
-			  "original\n"
-			: "adopted: daemons go on within 10 s\n",
+	(void)fputs(d->copy ? "adopted: daemons work here within 10 s, but neither consume the "
+			      "queues of the "
+			      "original, nor publish to its virtual host\n"
+			    : "adopted: daemons go on within 10 s\n",
 		stderr);
 	return EX_OK;
 }
@@ -188,7 +223,7 @@ static int resolve(struct ctl *ctl)
 			(void)fprintf(stderr,
 				"%s lost messages have not come back, and are given up.\n",
 				ctl_text(res, 0, LOST));
-		if (has_some(res, HELD))
+		if (d->timeouts != NULL && has_some(res, HELD))
 			(void)fprintf(stderr, "%s held timeouts are %s.\n", ctl_text(res, 0, HELD),
 				strcmp(d->timeouts, "send") == 0 ? "sent at their times"
 								 : "cancelled");
@@ -209,8 +244,8 @@ static const char *const timeouts_values[] = {"send", "cancel", NULL};
 
 static const struct ctl_option options[] = {
 	{0, "moved", NULL, "it replaces the original", TO(moved), .verbs = "adopt"},
-	{0, "restored", NULL, "it replaces the original, and lacks its last commits", TO(restored),
-		.verbs = "adopt"},
+	{0, "restored", NULL, "the same, but it is older, and the original's daemons are gone",
+		TO(restored), .verbs = "adopt"},
 	{0, "copy", NULL, "the original goes on; discard what would act on the world", TO(copy),
 		.verbs = "adopt"},
 	{0, "force", NULL, "adopt it although it looks like something else", TO(force),

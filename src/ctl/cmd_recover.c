@@ -92,7 +92,7 @@ static void check_rules(
 		route_keys_differ(buf_bytes(&stored), buf_bytes(&present), &was, &is))
 		ctl_fail(ctl, EX_CONFIG,
 			"consumer \"%s\" has other rules for keys than the database: use the "
-			"configuration of its daemons",
+			"configuration with the stored rules, which inboxctl consumers shows",
 			c->name);
 }
 
@@ -102,7 +102,8 @@ static void refuse_range(struct ctl *ctl, const struct part *p)
 		"the keys of consumer \"%s\" from before %s %s, so messages that are done could "
 		"run again; give a later time by --since",
 		p->consumer->name, clock_text((uint64_t)p->known_s + 1).s,
-		p->is_rekeyed ? "were made by other rules" : "have expired (retention.keep)");
+		p->is_rekeyed ? "were made by other rules, or under another name"
+			      : "have expired (retention.keep)");
 }
 
 static struct part part_of(struct recover *r, const struct config_consumer *c)
@@ -277,12 +278,14 @@ static void step_judge(struct ctl *ctl, struct step *s, const struct part *p)
 		return;
 	for (const struct candidate *c = s->all; c < s->all + s->n; c++) {
 		add_common(&a, c);
+		const struct message *m = &c->id.message;
 		add_number(&a, 6, c->is_duplicate);
+		add_bytes(&a, 7, (const struct bytes[]){m->exchange, m->routing_key, m->body}, 3);
 	}
-	add_values(&a, 7);
-	AUTO(result) struct db_result *res =
-		ctl_query(ctl, "SELECT * FROM @.find_lacking($1, $2, $3, $4, $5, $6, $7, $8)",
-			a.n_values, a.values, false);
+	add_values(&a, 10);
+	AUTO(result) struct db_result *res = ctl_query(ctl,
+		"SELECT * FROM @.find_lacking($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)",
+		a.n_values, a.values, false);
 	for (size_t row = 0; row < db_result_rows(res); row++) {
 		struct candidate *c = &s->all[number(res, row, 0) - 1];
 		for (size_t v = 0; v < VERDICTS; v++)
@@ -475,10 +478,10 @@ static void recover_part(struct recover *r, struct part *p, struct step *s)
 static int conclude(struct ctl *ctl)
 {
 	static const char sql[] =
-		"SELECT pg_catalog.count(*), pg_catalog.bool_and(has_all_keys AND is_settled), "
+		"SELECT pg_catalog.count(*), pg_catalog.bool_and(has_all_keys), "
 		"(SELECT pg_catalog.count(*) FROM @.lost_view), "
-		"(SELECT pg_catalog.count(*) FROM @.timeout_view WHERE is_held) "
-		"FROM @.gap WHERE resolved_at IS NULL";
+		"(SELECT pg_catalog.count(*) FROM @.timeout_view WHERE is_held), "
+		"pg_catalog.sum(actions) FROM @.gap_view WHERE resolved_at IS NULL";
 	AUTO(result) struct db_result *res = ctl_query(ctl, sql, 0, NULL, false);
 	struct err err;
 	if (number(res, 0, 0) == 0)
@@ -489,10 +492,12 @@ static int conclude(struct ctl *ctl)
 			ctl_text(res, 0, 2));
 		return CTL_NO;
 	}
-	if (ctl_text(res, 0, 1)[0] != 't' || number(res, 0, 3) != 0) {
+	if (ctl_text(res, 0, 1)[0] != 't' || number(res, 0, 3) + number(res, 0, 4) != 0) {
 		(void)fprintf(stderr, "the gap stays open, because %s: see inboxctl database\n",
 			number(res, 0, 3) != 0 ? "timeouts are held"
-					       : "not every lost message is known by its key");
+				: number(res, 0, 4) != 0
+				? "commands of operators are lost"
+				: "not every lost message is known by its key");
 		return EX_OK;
 	}
 	if (ctl_change(ctl, "SELECT @.resolve_gaps(NULL)", 0, NULL, NULL, &err) != RC_OK)
@@ -516,10 +521,10 @@ static int recover(struct ctl *ctl)
 		return EX_OK;
 	if (r->progress.all != 0 && !r->yes && !ctl_says_yes(""))
 		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
-	for (struct part *p = r->parts; r->progress.all != 0 && p < r->parts + r->n_parts; p++)
+	for (struct part *p = r->parts; r->progress.all != 0 && p < r->parts + r->n_parts; p++) {
 		recover_part(r, p, s);
-	for (const struct part *p = r->parts; p < r->parts + r->n_parts; p++)
 		await_daemons(r, p, 0, NULL);
+	}
 	progress_show(&r->progress, r->progress.all, true);
 	return conclude(ctl);
 }

@@ -347,7 +347,8 @@ static enum rc explain_check(struct db_conn *c, struct err *err)
 	const enum db_cause cause = db_error_cause(err->sqlstate);
 	if (cause == DB_CAUSE_NO_PRIVILEGE)
 		return err_set(err, RC_FATAL,
-			"schema %s: the role may not use it: run inboxctl migrate --grant-run ROLE",
+			"schema %s: the role may not use it: run inboxctl migrate --grant-run "
+			"ROLE, unless a restore is running",
 			schema);
 	if (cause == DB_CAUSE_NO_SCHEMA || cause == DB_CAUSE_NO_TABLE ||
 		cause == DB_CAUSE_NO_FUNCTION)

@@ -2,8 +2,12 @@
 /* Parameters for the inbox's statements. */
 #include "inbox/array.h"
 
+#include "base/utf8.h"
+
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
+#include <unistd.h>
 
 enum { AT_N = 12 };
 
@@ -41,4 +45,13 @@ struct db_value value_int(struct number_text *store, int64_t v)
 {
 	(void)snprintf(store->text, sizeof store->text, "%" PRId64, v);
 	return value_text(store->text);
+}
+
+struct db_value inbox_host_name(void)
+{
+	static char clean[HOST_NAME_MAX + 1];
+	char name[HOST_NAME_MAX + 1] = "";
+	(void)gethostname(name, sizeof name - 1);
+	utf8_clean(bytes_str(name), clean, sizeof clean);
+	return value_text(clean);
 }

@@ -46,6 +46,9 @@ static inline struct db_value value_key(struct bytes key) /* an empty one is NUL
 	return key.size != 0 ? value_bytea(key) : value_text(NULL);
 }
 
+/* Returns the name of this host. */
+struct db_value inbox_host_name(void);
+
 struct number_text {
 	char text[24];
 };

@@ -5,11 +5,9 @@
 #include "base/backoff.h"
 #include "base/fault.h"
 #include "base/fd.h"
-#include "base/utf8.h"
 #include "db/migrate.h"
 #include "inbox/sql.h"
 
-#include <limits.h>
 #include <stdio.h>
 #include <unistd.h>
 
@@ -121,15 +119,6 @@ enum rc inbox_wait(struct inbox *x, const char *doing, struct err *err)
 		return RC_OK;
 	inbox_abandon(x);
 	return doing != NULL ? err_ctx(err, "%s", doing) : err->rc;
-}
-
-struct db_value inbox_host_name(void)
-{
-	static char clean[HOST_NAME_MAX + 1];
-	char name[HOST_NAME_MAX + 1] = "";
-	(void)gethostname(name, sizeof name - 1);
-	utf8_clean(bytes_str(name), clean, sizeof clean);
-	return value_text(clean);
 }
 
 enum rc inbox_probe(struct inbox *x, struct err *err)

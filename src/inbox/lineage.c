@@ -2,19 +2,23 @@
 /* Checks the database at each login, in each transaction, and once a second. */
 #include "inbox/lineage.h"
 
+#include "base/backoff.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/log.h"
 #include "db/grants.h"
-#include "inbox/sql.h"
+#include "inbox/array.h"
 
 #include <inttypes.h>
+#include <poll.h>
 #include <sys/param.h>
 
 enum {
 	WATCH_EVERY_MS = 1000,
 	PROBE_PAUSE_MAX_MS = 300000,
+	TURN_MS = 12000,
+	TURN_PAUSE_MS = 30,
 	CHUNK_KEYS = 2000, /* One statement checks about so many keys. */
 };
 #define UNIX_2000_US INT64_C(946684800000000)
@@ -113,7 +117,8 @@ static enum rc probe_server(struct lineage *l, struct err *err)
 	return RC_OK;
 }
 
-static const char replaced[] = "another server answers now, or the database was restored";
+static const char replaced[] =
+	"another server answers now, or the schema was restored or rewritten";
 
 static enum rc take_sign(struct lineage *l, struct sign sign, struct err *err)
 {
@@ -197,11 +202,23 @@ static void show_gap(const struct lineage *l, const struct db_result *res)
 /* Somebody else has committed the trace, and may not have waited for the disk or a standby. */
 static enum rc note_trace(struct lineage *l, struct db_conn *db, int64_t trace, struct err *err)
 {
+	AUTO(result) struct db_result *actions = NULL;
 	db_queue_begin(db);
+	queue(db, "SELECT * FROM @.recent_actions($1)", VALUES(VALUE_INT(l->witness->seen.action)),
+		&actions);
 	queue(db, INBOX_WRITE_WAL_SQL, 0, NULL, NULL);
 	queue_commit(l, db, true);
 	if (db_run(db, err) != RC_OK)
 		return err->rc;
+	for (size_t i = 0; i < db_result_rows(actions); i++) {
+		const struct note note = {.kind = NOTE_ACTION,
+			.proof = db_result_int(actions, i, 0),
+			.at_us = db_result_int(actions, i, 1),
+			.consumer = (int32_t)db_result_int(actions, i, 2)};
+		lineage_note(l, note, db_result_text(actions, i, 3));
+		notes_add_key(&l->notes, db_result_value(actions, i, 4));
+		l->witness->seen.action = note.proof;
+	}
 	l->witness->seen.trace = trace;
 	lineage_note(l, (struct note){.kind = NOTE_TRACE, .proof = trace}, "");
 	lineage_keep(l);
@@ -284,8 +301,9 @@ static void chunk_add(struct chunk *c, const struct lineage *l, const struct not
 	} while (!keys.bad && reader_left(&keys) != 0);
 }
 
-/* Checks the notes of programs, or else the others, from the newest one back.  A database loses
- * only its last commits, so a chunk without a loss ends the search, and sets *ret_is_whole. */
+/* Checks the notes of programs and actions, or else the others, from the newest one back.  A
+ * database loses only its last commits, so a chunk without a loss ends the search, and sets
+ * *ret_is_whole. */
 static enum rc check_notes(struct entry *e, const struct notes *notes, bool are_programs,
 	bool *ret_is_whole, struct err *err)
 {
@@ -352,15 +370,32 @@ static enum rc check_rings(struct entry *e, struct err *err)
 	return RC_OK;
 }
 
-/* Begins the transaction of the login. */
+/* Begins the transaction of the login, once no other login is in its own. */
+static enum rc take_turn(struct entry *e, struct db_result **ret, struct err *err)
+{
+	for (const uint64_t until_ms = clock_ms() + TURN_MS; clock_ms() < until_ms;) {
+		db_queue_begin(e->db);
+		queue(e->db, "SELECT *, " LINEAGE_SIGN_SQL " FROM @.find_lineage($1)",
+			VALUES(VALUE_INT(e->l->witness->daemon)), ret);
+		if (db_run(e->db, err) != RC_OK)
+			return err->rc;
+		if (db_result_value(*ret, 0, 1).data != NULL)
+			return RC_OK;
+		db_result_free(*ret);
+		*ret = NULL;
+		db_queue_commit(e->db);
+		if (db_run(e->db, err) != RC_OK)
+			return err->rc;
+		(void)poll(NULL, 0, (int)(TURN_PAUSE_MS / 2 + random_u32() % TURN_PAUSE_MS));
+	}
+	return refuse(e->l, "another login, or inboxctl database, is taking long", err);
+}
+
 static enum rc find(struct entry *e, struct err *err)
 {
 	struct lineage *l = e->l;
 	AUTO(result) struct db_result *res = NULL;
-	db_queue_begin(e->db);
-	queue(e->db, "SELECT *, " LINEAGE_SIGN_SQL " FROM @.find_lineage($1)",
-		VALUES(VALUE_INT(l->witness->daemon)), &res);
-	if (db_run(e->db, err) != RC_OK) {
+	if (take_turn(e, &res, err) != RC_OK) {
 		(void)err_ctx(err, "checking the database");
 		return grants_advise_daemon(e->db, err);
 	}
@@ -374,7 +409,7 @@ static enum rc find(struct entry *e, struct err *err)
 	l->known = witness_find(l->witness, l->id);
 	struct sightings *seen = &l->witness->seen;
 	if (atomic_exchange(&seen->incarnation, l->incarnation) != l->incarnation)
-		seen->writable_us = seen->trace = 0;
+		seen->writable_us = seen->trace = seen->action = 0;
 	return take_sign(l, l->sign, err);
 }
 

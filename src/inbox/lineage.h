@@ -28,6 +28,9 @@ enum lineage_role {
 	"pg_catalog.pg_conf_load_time(), "                          \
 	"pg_catalog.pg_relation_filenode('@.lineage'::pg_catalog.regclass)::bigint"
 
+/* Only a commit that wrote something is waited for, with all commits before it. */
+#define INBOX_WRITE_WAL_SQL "SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')"
+
 struct sign {
 	int64_t now_us, started_us, loaded_us, filenode;
 };

@@ -6,6 +6,18 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 
+enum rc outbox_is_at_original(struct outbox *x, const char *cluster, const char *places,
+	const char *vhost, bool *ret, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	if (db_exec(x->db, db_sql(x->db, "SELECT @.is_originals_vhost($1, $2, $3)"),
+		    VALUES(value_text(cluster), value_text(places), value_text(vhost)), true, &res,
+		    err) != RC_OK)
+		return err_ctx(err, "checking the broker");
+	*ret = db_result_int(res, 0, 0) != 0;
+	return RC_OK;
+}
+
 enum rc outbox_is_due(struct outbox *x, bool *ret, struct err *err)
 {
 	static const char sql[] = "SELECT @.is_outbox_due($1)";

@@ -16,6 +16,10 @@ struct outbox {
 	struct lineage lineage;                 /* entered by the publisher */
 };
 
+/* Whether the database is an adopted copy, whose original uses this virtual host of this broker. */
+enum rc outbox_is_at_original(struct outbox *x, const char *cluster, const char *places,
+	const char *vhost, bool *ret, struct err *err) MUST_CHECK;
+
 /* Whether a message is due. */
 enum rc outbox_is_due(struct outbox *x, bool *ret, struct err *err) MUST_CHECK;
 

@@ -74,10 +74,7 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 	const char *refused = db_result_text(res, 0, 1);
 	AUTO(buf) struct buf of_routes = {0};
 	if (db_result_text(res, 0, 0) != NULL && db_result_int(res, 0, 0) == 0)
-		return err_set(err, RC_FATAL,
-			"consumer \"%s\": %s; give it another broker, vhost or queue; if the "
-			"original is gone for good, run `inboxctl database adopt --moved`",
-			c->name, refused);
+		return err_set(err, RC_FATAL, "consumer \"%s\": %s", c->name, refused);
 	if (refused == NULL && (config_has_routes(c) || db_result_int(res, 0, 3) != 0) &&
 		register_routes(x, &of_routes, err) != RC_OK)
 		return err_ctx(err, "registering the routes of consumer \"%s\"", c->name);

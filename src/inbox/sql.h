@@ -32,9 +32,6 @@ static inline struct db_value inbox_group(const struct inbox *x, struct bytes gr
 void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret);
 
-/* Only a commit that wrote something is waited for, with all commits before it. */
-#define INBOX_WRITE_WAL_SQL "SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')"
-
 /* A parameter in ms since 1970 as a time, exactly; 0 is NULL.  And the other way. */
 #define INBOX_TIME_SQL(ms) \
 	"'epoch'::timestamptz + nullif(" ms "::float8, 0::float8) * '1 ms'::interval"
@@ -65,8 +62,6 @@ enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_res
 	enum park_outcome *ret, struct err *err) MUST_CHECK;
 /* Begins a note about the consumer's last transaction.  x->lineage must be set. */
 void inbox_note(struct inbox *x, struct note note);
-/* The name of this host, as an argument of note_attempt. */
-struct db_value inbox_host_name(void);
 /* Rolls back, if a transaction is open. */
 void inbox_abandon(struct inbox *x);
 

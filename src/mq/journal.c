@@ -66,12 +66,13 @@ static bool is_stream(struct mq_conn *mq, const struct config_consumer *c)
 	const uint64_t until_ms = clock_ms() + c->broker->connect_timeout_ms;
 	struct mq_event ev = {.kind = MQ_CONSUMING};
 	struct err ignored;
-	if (mq_is_lost(mq) || mq_consume_stream_since(mq, name, 1, 0, &ignored) != RC_OK ||
-		mq_cancel(mq, &ignored) != RC_OK)
+	if (mq_is_lost(mq) || mq_consume_stream_since(mq, name, 1, 0, &ignored) != RC_OK)
 		return false;
+	/* RabbitMQ 3.10 ends the connection if the cancellation overtakes its answer. */
 	while (ev.kind != MQ_NONE && mq_journal_wait(mq, until_ms, -1, &ev, &ignored) == RC_OK)
-		if (ev.kind == MQ_CANCEL_OK)
-			return true;
+		if (ev.kind == MQ_CANCEL_OK ||
+			(ev.kind == MQ_CONSUMING && mq_cancel(mq, &ignored) != RC_OK))
+			return ev.kind == MQ_CANCEL_OK;
 	return false;
 }
 

@@ -28,13 +28,30 @@ static void database_lost(struct publisher *p, const struct err *err)
 	publisher_log_lost(p, "outbox_unavailable", err->text);
 }
 
+/* The consumers of the original would take what a copy publishes. */
+static enum rc refuse_original(struct publisher *p, struct err *err)
+{
+	const struct mq_place *at = &p->place;
+	bool is_refused = false;
+	if (p->mq != NULL &&
+		outbox_is_at_original(
+			&p->outbox, at->cluster, at->places, at->vhost, &is_refused, err) != RC_OK)
+		return err->rc;
+	if (is_refused)
+		broker_lost(p,
+			"the database is a copy, and this is the virtual host of the original; "
+			"give the copy another one");
+	return RC_OK;
+}
+
 void publisher_open_outbox(struct publisher *p)
 {
 	struct err err;
 	const struct db_limits limits = {.statement_ms = STATEMENT_MS, .idle_ms = STATEMENT_MS};
 	if (db_conn_open(p->database, "inboxd publisher", limits, &p->outbox.db, &err) != RC_OK ||
 		migrate_check(p->outbox.db, &err) != RC_OK ||
-		lineage_enter(&p->outbox.lineage, p->outbox.db, &err) != RC_OK) {
+		lineage_enter(&p->outbox.lineage, p->outbox.db, &err) != RC_OK ||
+		refuse_original(p, &err) != RC_OK) {
 		database_lost(p, &err);
 		return;
 	}
@@ -163,7 +180,7 @@ static enum rc connect_if_due(struct publisher *p, struct err *err)
 		broker_connect(p);
 	else
 		errors_set(&p->errors, PUBLISHER_NO_BROKER, "");
-	return RC_OK;
+	return refuse_original(p, err);
 }
 
 void publisher_poll(struct publisher *p)

@@ -164,9 +164,9 @@ struct relay_report {
 	const char *reason;
 	char sqlstate[6];     /* of the error that ended transaction or session, or "" */
 	enum relay_cause cause; /* of the same error */
-	char last_error[6];     /* SQLSTATE of the last statement that failed; "" if another one
-				   succeeded later */
-	char routine[64];       /* of the server, which has reported that error; or "" */
+	char last_error[6];   /* SQLSTATE of the last statement that failed; "" if another one
+				 succeeded later */
+	char routine[64];     /* of the server, which has reported that error; or "" */
 	char outage[6]; /* SQLSTATE of an error that shows an outage, whatever followed; or "" */
 	bool is_error_raised; /* by a function, which may name any SQLSTATE */
 	bool is_error_last;   /* nothing followed that error, not even a ROLLBACK */

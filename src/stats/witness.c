@@ -224,7 +224,9 @@ static void begin_anew(struct witness *w)
 	memset(w, 0, sizeof *w);
 	w->daemon = (int64_t)(random_u64() >> 1 | 1);
 	w->tick = 1;
-	w->first = w->end[RING_MESSAGES] = w->end[RING_CALLS] = (random_u64() >> 34 | 1) << 32;
+	w->first = (random_u64() >> 34 | 1) << 32;
+	for (size_t ring = 0; ring < NOTE_RINGS; ring++)
+		w->end[ring] = w->first;
 	w->machine = this_machine();
 	w->format = FORMAT;
 }

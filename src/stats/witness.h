@@ -21,6 +21,7 @@ enum note_kind {
 	NOTE_TRACE,
 	NOTE_STARTED,
 	NOTE_FINISHED,
+	NOTE_ACTION,
 };
 enum note_ring { RING_MESSAGES, RING_CALLS, NOTE_RINGS };
 
@@ -67,6 +68,7 @@ struct sightings {
 	_Atomic int64_t incarnation; /* The next three members belong to this incarnation. */
 	_Atomic int64_t writable_us; /* The server's settings of this time allowed writes. */
 	_Atomic int64_t trace;
+	_Atomic int64_t action; /* Holds the last id of the table action that was noted. */
 	_Atomic uint64_t watched_ms;
 	_Atomic uint64_t sessions;
 	_Atomic uint64_t alarms; /* Counts the times that a process has had to leave. */

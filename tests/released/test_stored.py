@@ -198,7 +198,7 @@ class Migration(Base):
         site, printed = self.restored(None), self.restored(None)
         site.migrate()
         printed.psql(printed.migrate("--print").stdout)
-        self.assert_same_dump(*(each.dump("--exclude-table-data", "*.migration") for each in (printed, site)))
+        self.assert_same_dump(*(each.dump("--exclude-table-data", "*.(migration|lineage)") for each in (printed, site)))
         self.assertCountEqual(*(each.sql("SELECT version, name, sha256 FROM @.migration") for each in (printed, site)))
 
     def test_released_migrations_have_their_checksums(self):

@@ -15,6 +15,17 @@ LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
   SELECT coalesce(p_cluster <> q_cluster, NOT p_places && q_places)
 $$;
 
+-- Returns whether this is an adopted copy, whose original uses this virtual host.
+CREATE OR REPLACE FUNCTION @schema@.is_originals_vhost(p_cluster text, p_places text, p_vhost text) RETURNS boolean
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+  SELECT EXISTS (
+    SELECT FROM @schema@.original_queue o
+    WHERE o.vhost = p_vhost AND NOT @schema@.is_other_broker(o.cluster, o.places, nullif(p_cluster, ''),
+      string_to_array(p_places, ' ')))
+$$;
+
+REVOKE ALL ON FUNCTION @schema@.is_originals_vhost FROM PUBLIC;
+
 -- The consumer that a name means: its own, or else that of an entry of exactly one consumer.
 CREATE OR REPLACE FUNCTION @schema@.identity_of(p_name text) RETURNS text
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
@@ -71,7 +82,8 @@ BEGIN
     WHERE (o.vhost, o.queue) = (p_vhost, p_queue) AND NOT @schema@.is_other_broker(o.cluster, o.places, p_cluster, p_places))
   THEN
     consumer := 0;
-    refused := 'this database is a copy, and the queue is that of the original';
+    refused := 'this database is a copy, and the queue is that of the original; give it another broker or virtual host; '
+      'if the original is gone for good, run `inboxctl database adopt --moved`';
     RETURN;
   END IF;
   LOOP
@@ -80,6 +92,14 @@ BEGIN
     SELECT format('it was renamed to %L, which has its keys: change the name in the configuration', x.name) INTO refused
     FROM @schema@.consumer x WHERE x.id = (SELECT @schema@.renamed_to(p_name, p_vhost, p_queue));
     IF refused IS NOT NULL THEN
+      RETURN;
+    END IF;
+    SELECT format('the database may have lost a rename, and has the keys of this queue under the name %1$L: '
+      'set `identity: %1$s`; if this is another consumer, resolve the gap first', x.name) INTO refused
+    FROM @schema@.former_name(p_vhost, p_queue, NULL) x (name), @schema@.watch_lineage() w
+    WHERE x.name <> p_name AND w.gap_since IS NOT NULL;
+    IF refused IS NOT NULL THEN
+      consumer := 0;
       RETURN;
     END IF;
     INSERT INTO @schema@.consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, has_own_entry)
@@ -243,6 +263,8 @@ BEGIN
     RETURN format('no consumer "%s" is registered in this database', p_old);
   ELSIF EXISTS (SELECT FROM @schema@.consumer x WHERE x.name = p_new) THEN
     RETURN format('there is a consumer "%s" already: choose a name that none has', p_new);
+  ELSIF EXISTS (SELECT FROM @schema@.gap_view g WHERE g.resolved_at IS NULL) THEN
+    RETURN 'the database has lost commits, which are known by the present names: see inboxctl database, and resolve that first';
   END IF;
   v_refused := @schema@.why_running(v_consumer);
   IF v_refused IS NOT NULL THEN

@@ -96,6 +96,7 @@ DECLARE
   v_held bigint;
 BEGIN
   PERFORM @schema@.lock_lineage();
+  PERFORM FROM @schema@.gap g WHERE g.resolved_at IS NULL FOR UPDATE; -- This waits for set_timeout.
   v_held := (SELECT count(*) FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL);
   IF NOT EXISTS (SELECT FROM @schema@.gap g WHERE g.resolved_at IS NULL) THEN
     RETURN 'the database has no unresolved gap';
@@ -106,9 +107,10 @@ BEGIN
   PERFORM @schema@.settle_gap(g.id) FROM @schema@.gap g WHERE NOT g.is_settled;
   UPDATE @schema@.outbox_delayed d SET due_at = d.held_due_at, held_due_at = NULL
   WHERE d.held_due_at IS NOT NULL AND p_timeouts = 'send';
-  PERFORM @schema@.cancel_timeout(d.name) FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL;
+  PERFORM @schema@.delete_timeout(d.name) FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL;
   UPDATE @schema@.gap g SET resolved_at = clock_timestamp() WHERE g.resolved_at IS NULL;
-  PERFORM @schema@.record_action('resolve gap', 0, p_detail => CASE WHEN v_held > 0 THEN p_timeouts || ' ' || v_held || ' timeouts' END);
+  PERFORM @schema@.record_action('resolve gap', 0, p_detail => CASE WHEN v_held > 0 THEN p_timeouts || ' ' || v_held ||
+    ' timeouts' END);
   RETURN NULL;
 END $$;
 

@@ -4,12 +4,14 @@
 
 -- Returns what the command must know before it reads a journal.  Times are in seconds since 1970.  `waiting` counts the
 -- parked messages that have had no attempt yet.  It is 0 if all of them are behind a message that has failed.
-CREATE OR REPLACE FUNCTION @schema@.recovery_facts(p_name text, OUT key_form smallint, OUT key_rule text, OUT fingerprint_rule text,
+CREATE OR REPLACE FUNCTION @schema@.recovery_facts(p_name text, OUT key_form smallint, OUT key_rule text,
+  OUT fingerprint_rule text,
   OUT gap_s bigint, OUT found_s bigint, OUT kept_s bigint, OUT rekeyed_s bigint, OUT waiting bigint, OUT is_ready boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   SELECT c.key_form, c.key_rule, c.fingerprint_rule, floor(extract(epoch FROM g.since)), ceil(extract(epoch FROM g.found_at)),
-    ceil(extract(epoch FROM now())) - nullif(c.keep_s, 0), ceil(extract(epoch FROM c.rekeyed_at)), (
+    ceil(extract(epoch FROM now())) - nullif(c.keep_s, 0), ceil(extract(epoch FROM greatest(c.rekeyed_at,
+      CASE WHEN @schema@.former_name(c.vhost, c.queue, c.id) IS NOT NULL THEN c.registered_at END))), (
       SELECT CASE WHEN bool_or(p.next_at IS NOT NULL) THEN count(*) ELSE 0 END FROM @schema@.parked p
       WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane NOT IN ('delayed', 'awaited') AND
         (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token)),
@@ -24,20 +26,26 @@ END $$;
 --
 -- run         it runs again
 -- unresolved  its call or its program may have had an effect
--- failed      only an operator can know whether it has run: it has no key, or it was a duplicate of a key that may have expired
+-- failed      an operator must decide: it has no key, was a duplicate of a key that may have expired, or was kept from running by
+--             an action that is lost
+--
+-- A parked message with the same key stands for this one if it has the same content, or is newer.
 CREATE OR REPLACE FUNCTION @schema@.find_lacking(p_name text, p_keys bytea[], p_fingerprints bytea[], p_routes bytea[],
-  p_properties bytea[], p_sizes bigint[], p_ats bigint[], p_are_duplicates bigint[])
+  p_properties bytea[], p_sizes bigint[], p_ats bigint[], p_are_duplicates bigint[], p_exchanges bytea[], p_routing_keys bytea[],
+  p_bodies bytea[])
 RETURNS TABLE (n bigint, verdict text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   c_consumer  CONSTANT integer := (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_name);
   c_gaps      CONSTANT integer[] := ARRAY(SELECT g.id FROM @schema@.gap g WHERE g.resolved_at IS NULL);
-  c_knows_all CONSTANT boolean := (SELECT bool_and(g.is_settled AND g.has_all_calls) FROM @schema@.gap g WHERE g.id = ANY (c_gaps));
+  c_knows_all CONSTANT boolean := (SELECT bool_and(g.is_settled AND g.has_all_calls)
+    FROM @schema@.gap g WHERE g.id = ANY (c_gaps));
 BEGIN
   RETURN QUERY WITH lacking AS MATERIALIZED (
-    SELECT t.*, 'epoch'::timestamptz + t.at_us * interval '1 us' AS at
-    FROM unnest(p_keys, p_fingerprints, p_routes, p_properties, p_sizes, p_ats, p_are_duplicates)
-      WITH ORDINALITY t (key, fingerprint, route, properties, size, at_us, is_duplicate, o)
+    SELECT t.o, t.key, t.route, t.is_duplicate, 'epoch'::timestamptz + t.at_us * interval '1 us' AS at
+    FROM unnest(p_keys, p_fingerprints, p_routes, p_properties, p_sizes, p_ats, p_are_duplicates, p_exchanges, p_routing_keys,
+        p_bodies)
+      WITH ORDINALITY t (key, fingerprint, route, properties, size, at_us, is_duplicate, exchange, routing_key, body, o)
     WHERE CASE WHEN t.key = '' THEN NOT EXISTS (
         SELECT FROM @schema@.parked p
         WHERE p.consumer = c_consumer AND (p.state = 'discarded' OR p.state <> 'discarded') AND p.key IS NULL AND
@@ -46,13 +54,20 @@ BEGIN
       ELSE (SELECT @schema@.fingerprints_differ(i.fingerprint, t.fingerprint) FROM @schema@.inbox i
           WHERE i.consumer = c_consumer AND i.key = t.key) IS NOT FALSE AND (
         SELECT true FROM @schema@.parked p
-        WHERE p.consumer = c_consumer AND p.key = t.key AND NOT @schema@.fingerprints_differ(p.fingerprint, t.fingerprint)
+        WHERE p.consumer = c_consumer AND p.key = t.key AND NOT @schema@.fingerprints_differ(p.fingerprint, t.fingerprint) AND (
+          p.parked_at > 'epoch'::timestamptz + t.at_us * interval '1 us' OR
+          @schema@.message_digest(p.exchange, p.routing_key, p.properties, @schema@.parked_body(p.id)) =
+            @schema@.message_digest(t.exchange, t.routing_key, t.properties, t.body))
         LIMIT 1) IS NULL END),
   forgotten AS MATERIALIZED (
     SELECT a.key, a.at FROM @schema@.action a
-    WHERE a.action = 'forget' AND a.consumer = c_consumer AND a.at > (SELECT min(l.at) FROM lacking l))
+    WHERE a.action = 'forget' AND a.consumer = c_consumer AND a.at > (SELECT min(l.at) FROM lacking l)),
+  prevented AS MATERIALIZED (
+    SELECT a.key FROM @schema@.action a
+    WHERE a.action = 'lost' AND a.consumer = c_consumer AND a.key IS NOT NULL AND a.at > (SELECT min(l.at) FROM lacking l) AND
+      @schema@.is_preventive(split_part(a.detail, ' ', 1)))
   SELECT l.o, CASE
-    WHEN l.key = '' OR l.is_duplicate = 1 AND (
+    WHEN l.key = '' OR l.key IN (SELECT x.key FROM prevented x) OR l.is_duplicate = 1 AND (
       SELECT true FROM @schema@.gap_key k WHERE k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.key = l.key LIMIT 1) IS NULL
       THEN 'failed'
     WHEN @schema@.outside_of(c_consumer, convert_from(l.route, 'UTF8')) IN ('call', 'program') AND (c_knows_all IS NOT TRUE OR (
@@ -66,8 +81,10 @@ END $$;
 -- They have no rules, so a daemon reads them before they run.  A message that no daemon could run has a p_reasons.
 --
 -- Returns how many of the first messages are dealt with.  That is fewer than all if a worker has locked a key.
-CREATE OR REPLACE FUNCTION @schema@.recover_messages(p_name text, p_entry text, p_queue text, p_keys bytea[], p_fingerprints bytea[],
-  p_routes bytea[], p_properties bytea[], p_sizes bigint[], p_ats bigint[], p_verdicts bytea[], p_reasons bytea[], p_details bytea[],
+CREATE OR REPLACE FUNCTION @schema@.recover_messages(p_name text, p_entry text, p_queue text, p_keys bytea[],
+  p_fingerprints bytea[],
+  p_routes bytea[], p_properties bytea[], p_sizes bigint[], p_ats bigint[], p_verdicts bytea[], p_reasons bytea[],
+    p_details bytea[],
   p_entities bytea[], p_exchanges bytea[], p_routing_keys bytea[], p_bodies bytea[])
 RETURNS integer LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
@@ -78,7 +95,7 @@ DECLARE
   v_parked   record;
   v_done     integer := 0;
 BEGIN
-  SELECT * INTO g FROM @schema@.gap x WHERE x.resolved_at IS NULL ORDER BY x.id LIMIT 1 FOR UPDATE;
+  SELECT * INTO g FROM @schema@.gap x WHERE x.resolved_at IS NULL ORDER BY x.id LIMIT 1 FOR NO KEY UPDATE;
   PERFORM set_config('inboxd.entry', coalesce(nullif(p_entry, p_name), ''), true);
   FOR m IN
     SELECT nullif(t.key, '') AS key, t.fingerprint, nullif(convert_from(t.route, 'UTF8'), '') AS route, t.properties, t.size,
@@ -88,10 +105,12 @@ BEGIN
         p_exchanges, p_routing_keys, p_bodies)
       t (key, fingerprint, route, properties, size, at_us, verdict, reason, detail, entity, exchange, routing_key, body)
   LOOP
-    v_parked := @schema@.park_message(c_consumer, m.key, m.fingerprint, CASE m.verdict WHEN 'failed' THEN 'failed' ELSE 'waiting' END,
+    v_parked := @schema@.park_message(c_consumer, m.key, m.fingerprint,
+      CASE m.verdict WHEN 'failed' THEN 'failed' ELSE 'waiting' END,
       CASE WHEN m.key IS NULL AND m.reason IS NOT NULL THEN m.reason ELSE 'recovered' END, CASE
         WHEN m.verdict <> 'failed' THEN 'the database had lost it'
-        WHEN m.key IS NOT NULL THEN 'it was a duplicate, but its key is not known any more: retry it if its work is missing'
+        WHEN m.key IS NOT NULL THEN 'it was a duplicate of a key that is not known any more, or an operator had stopped it: '
+          'see inboxctl actions, and retry it if its work is missing'
         WHEN m.reason IS NULL THEN 'it has no key, so nobody knows whether its work is lost: retry it if it is'
         ELSE m.detail END,
       '', 0, 0, 0, NULL, NULL, p_queue, m.exchange, m.routing_key, false, m.properties,
@@ -102,7 +121,7 @@ BEGIN
     CONTINUE WHEN v_parked.outcome NOT IN ('parked', 'unresolved');
     UPDATE @schema@.parked p
     SET place = CASE WHEN p.place > g.first_place + g.places THEN g.first_place + g.places + v_done ELSE p.place END,
-        parked_at = CASE WHEN m.key IS NULL THEN m.at ELSE p.parked_at END
+        parked_at = m.at
     WHERE p.id = v_parked.id;
     INSERT INTO @schema@.parked_chunk (parked, seq, data)
     SELECT v_parked.id, i, substr(m.body, i * c_piece + 1, c_piece) FROM generate_series(0, (length(m.body) - 1) / c_piece) i

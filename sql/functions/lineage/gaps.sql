@@ -93,6 +93,15 @@ BEGIN
   END IF;
 END $$;
 
+-- Returns a consumer of a queue that was registered before p_consumer, and so has the keys of its earlier messages.  A stream
+-- may have several consumers.
+CREATE OR REPLACE FUNCTION @schema@.former_name(p_vhost text, p_queue text, p_consumer integer) RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT min(c.name) FROM @schema@.consumer c
+  WHERE (c.vhost, c.queue) = (p_vhost, p_queue) AND c.queue <> '' AND (c.id < p_consumer) IS NOT FALSE AND
+    NOT EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = c.id)
+$$;
+
 -- Gives a consumer that has just been registered the doubts about its keys, if a gap has taken its row.
 CREATE OR REPLACE FUNCTION @schema@.restore_doubts(p_consumer integer) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -106,7 +115,8 @@ CREATE OR REPLACE FUNCTION @schema@.ran_in_gap(p_name text, p_key bytea) RETURNS
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
   SELECT EXISTS (
     SELECT FROM @schema@.gap_key k
-    WHERE k.gap = ANY (ARRAY(SELECT g.id FROM @schema@.gap g)) AND k.consumer = p_name AND k.key = p_key AND k.outside IS NOT NULL)
+    WHERE k.gap = ANY (ARRAY(SELECT g.id FROM @schema@.gap g)) AND k.consumer = p_name AND k.key = p_key AND
+      k.outside IS NOT NULL)
 $$;
 
 -- ---- gaps
@@ -211,7 +221,8 @@ BEGIN
   SET messages = g.messages + (
       SELECT count(DISTINCT (x.name, x.key)) FILTER (WHERE x.key <> '') + count(*) FILTER (WHERE x.key = '') FROM lost x
       WHERE x.kind <= 2 AND (
-        SELECT k.is_acknowledged FROM @schema@.gap_key k WHERE k.gap = v_gap AND k.consumer = x.name AND k.key = x.key) IS NOT TRUE),
+        SELECT k.is_acknowledged FROM @schema@.gap_key k WHERE k.gap = v_gap AND k.consumer = x.name AND
+          k.key = x.key) IS NOT TRUE),
     has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind <= 2 AND x.key = '')
   WHERE g.id = v_gap;
   PERFORM @schema@.doubt_key(n.consumer, n.key, 'call', n.at, n.until, true)
@@ -220,11 +231,63 @@ BEGIN
   RETURN cardinality(v_lost);
 END $$;
 
--- Checks a daemon's notes of programs with real commits, after all other notes.  They prove no loss, because an attempt is
--- opened without waiting for the disk.  The kinds are:
+-- Returns what operators have done lately, for a daemon's notes.  `what` has the action, a zero byte and the key.
+CREATE OR REPLACE FUNCTION @schema@.recent_actions(p_after bigint)
+RETURNS TABLE (id bigint, at timestamptz, consumer integer, name text, what bytea)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+  SELECT a.id, a.at, a.consumer, coalesce((SELECT c.name FROM @schema@.consumer c WHERE c.id = a.consumer), ''),
+    convert_to(left(a.action, 20), 'UTF8') || '\x00'::bytea || substr(coalesce(a.key, ''), 1, 300)
+  FROM (
+    SELECT * FROM @schema@.action x WHERE x.id > p_after ORDER BY x.id DESC LIMIT CASE p_after WHEN 0 THEN 1000 ELSE 20000 END) a
+  WHERE a.at > now() - interval '1 hour' AND a.action NOT IN ('lost', 'recover', 'adopt', 'resolve gap') ORDER BY a.id
+$$;
+
+-- Returns whether an action was meant to keep a message from running.
+CREATE OR REPLACE FUNCTION @schema@.is_preventive(p_action text) RETURNS boolean
+LANGUAGE sql IMMUTABLE RETURN p_action IN ('discard', 'edit', 'erase', 'mark');
+
+-- Records the noted actions that the database lacks as actions "lost", whose detail begins with the former one.  What they
+-- have kept from running does not run now: the message fails, and the consumer is paused again.
+CREATE OR REPLACE FUNCTION @schema@.report_actions(p_consumers integer[], p_whats bytea[], p_ids bigint[], p_ats timestamptz[])
+RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' @NO_JIT@ AS $$
+DECLARE
+  r record;
+BEGIN
+  FOR r IN
+    WITH noted AS (
+      SELECT DISTINCT coalesce(t.consumer, 0) AS consumer, nullif(substr(t.what, x.n + 1), '') AS key, t.at,
+        convert_from(substr(t.what, 1, x.n - 1), 'UTF8') || to_char(t.at, '" at "YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS detail
+      FROM unnest(p_consumers, p_whats, p_ids, p_ats) t (consumer, what, id, at),
+        LATERAL (SELECT position('\x00' IN t.what)) x (n)
+      WHERE NOT EXISTS (SELECT FROM @schema@.action a WHERE a.id = t.id AND a.at = t.at)),
+    recorded AS (
+      INSERT INTO @schema@.action AS a (person, action, consumer, key, detail)
+      SELECT 'inboxd', 'lost', n.consumer, n.key, n.detail FROM noted n
+      WHERE NOT EXISTS (SELECT FROM @schema@.action x WHERE x.action = 'lost' AND x.detail = n.detail) ORDER BY n.at
+      RETURNING a.id, a.consumer, a.key, split_part(a.detail, ' ', 1) AS action)
+    SELECT x.*, lead(x.action) OVER (PARTITION BY x.consumer, x.action IN ('pause', 'resume')
+      ORDER BY x.id) AS next FROM recorded x
+  LOOP
+    UPDATE @schema@.consumer c
+    SET paused_at = clock_timestamp(), paused_by = 'inboxd', pause_reason = 'the database had lost an operator''s pause'
+    WHERE r.action = 'pause' AND r.next IS NULL AND c.id = r.consumer AND c.paused_at IS NULL;
+    CONTINUE WHEN r.key IS NULL OR NOT @schema@.is_preventive(r.action);
+    UPDATE @schema@.parked p
+    SET state = 'failed', next_at = NULL, reason = 'unknown', sqlstate = '',
+        detail = format('the database has lost an operator''s %s of it: repeat that', r.action),
+        token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    WHERE p.consumer = r.consumer AND p.key = r.key AND p.state || '' = 'waiting';
+    PERFORM @schema@.doubt_key(r.consumer, r.key, @schema@.outside_of(r.consumer, NULL), now(), now(), true)
+      WHERE r.action = 'mark';
+  END LOOP;
+END $$;
+
+-- Checks the notes that prove no loss by themselves, after all others.  The attempt of a program with real commits is opened
+-- without waiting for the disk, and the owner may delete actions.  The kinds are:
 --
 -- 6 started   the program has started, which matters if commits are lost
 -- 7 finished  it has ended well on another server, so its last commits may be lost even if nothing else is
+-- 8 action    the daemon has seen this row of recent_actions
 CREATE OR REPLACE FUNCTION @schema@.check_programs(p_daemon bigint, p_kinds bigint[], p_consumers bigint[], p_names bytea[],
   p_keys bytea[], p_rows bigint[], p_ats bigint[], p_untils bigint[])
 RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
@@ -234,7 +297,7 @@ DECLARE
 BEGIN
   FOR r IN
     SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
-    WHERE (c_gap IS NOT NULL OR n.kind = 7) AND n.at > now() - interval '30 days' AND
+    WHERE (n.kind = 6 AND c_gap IS NOT NULL OR n.kind = 7) AND n.at > now() - interval '30 days' AND
       (SELECT true FROM @schema@.inbox i WHERE i.consumer = n.consumer AND i.key = n.key) IS NULL AND (
         SELECT true FROM @schema@.parked p
         WHERE n.kind = 6 AND p.consumer = n.consumer AND p.key = n.key AND p.changed_at > n.at AND
@@ -245,6 +308,9 @@ BEGIN
     SELECT c_gap, r.name, r.key, r.at, false, 'program' WHERE c_gap IS NOT NULL
     ON CONFLICT (gap, consumer, key) DO UPDATE SET outside = 'program';
   END LOOP;
+  PERFORM @schema@.report_actions(array_agg(n.consumer), array_agg(n.key), array_agg(n.proof), array_agg(n.at))
+  FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
+  WHERE n.kind = 8 AND c_gap IS NOT NULL HAVING count(*) > 0;
   RETURN 0;
 END $$;
 
@@ -287,4 +353,4 @@ END $$;
 
 REVOKE ALL ON FUNCTION
   @schema@.leave_trace, @schema@.restore_doubts, @schema@.ran_in_gap, @schema@.check_notes, @schema@.check_programs,
-  @schema@.end_report FROM PUBLIC;
+  @schema@.recent_actions, @schema@.end_report FROM PUBLIC;

@@ -135,7 +135,8 @@ $$;
 
 CREATE OR REPLACE FUNCTION @schema@.why_read_only() RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT format('the database is read-only; to end that: ALTER DATABASE %I RESET default_transaction_read_only', d.datname)
+  SELECT format('the database is read-only; to end that, run from another one: '
+    'ALTER DATABASE %I RESET default_transaction_read_only', d.datname)
   FROM pg_database d WHERE d.datname = current_database() AND @schema@.is_read_only(d.oid)
 $$;
 
@@ -156,13 +157,16 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- Returns why no daemon can work here now, or else what a daemon needs to find its notes.  Those from `covered` on are
--- unchecked.  is_known: the daemon's row needs no change.
+-- unchecked.  is_known: the daemon's row needs no change.  It returns NULLs instead of waiting for lock_lineage, because waiting
+-- logins would fill a pooler's pool.
 CREATE OR REPLACE FUNCTION @schema@.find_lineage(p_daemon bigint,
   OUT refused text, OUT id bigint, OUT incarnation bigint, OUT covered bigint, OUT is_known boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+  IF NOT pg_try_advisory_xact_lock('@schema@.lineage'::regclass::integer, 0) THEN
+    RETURN;
+  END IF;
   PERFORM set_config('idle_in_transaction_session_timeout', '10s', true); -- All logins wait for this one.
-  PERFORM @schema@.lock_lineage();
   refused := coalesce('the database is not complete: ' || @schema@.why_incomplete(@schema@.kinship() = 'logical') ||
     '; unless a restore is running, see inboxctl doctor', @schema@.why_read_only());
   id := @schema@.lineage_id();

@@ -40,13 +40,15 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   SET misdated = range_merge(CASE WHEN l.misdated_at > p_own - interval '31 days' THEN l.misdated ELSE 'empty' END,
         tstzrange(p_shown - interval '1 minute', p_shown + interval '2 minutes')),
       misdated_at = p_own + interval '2 minutes', is_mended = false
-  WHERE (l.misdated @> tstzrange(p_shown, p_shown + interval '1 minute') AND l.misdated_at > p_own AND NOT l.is_mended) IS NOT TRUE
+  WHERE (l.misdated @> tstzrange(p_shown, p_shown + interval '1 minute') AND l.misdated_at > p_own AND
+    NOT l.is_mended) IS NOT TRUE
 $$;
 
 -- Returns the times that rows may have although they are younger than p_keep, because the clock was behind; or NULL.
 CREATE OR REPLACE FUNCTION @schema@.misdated_within(p_keep interval) RETURNS tstzrange
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-  SELECT l.misdated FROM @schema@.lineage l WHERE l.misdated_at > now() - p_keep AND lower(l.misdated) < l.misdated_at - '5 minutes'::interval
+  SELECT l.misdated FROM @schema@.lineage l WHERE l.misdated_at > now() - p_keep AND
+    lower(l.misdated) < l.misdated_at - '5 minutes'::interval
 $$;
 
 -- When the clocks agree again: moves back what was scheduled while the server's clock was ahead.
@@ -56,7 +58,8 @@ DECLARE
   c_soon CONSTANT timestamptz := clock_timestamp() + interval '1 minute';
   v_ahead tstzrange;
 BEGIN
-  UPDATE @schema@.lineage l SET is_mended = true WHERE NOT l.is_mended RETURNING l.misdated * tstzrange(c_soon, NULL) INTO v_ahead;
+  UPDATE @schema@.lineage l SET is_mended = true WHERE NOT l.is_mended RETURNING l.misdated * tstzrange(c_soon, NULL)
+    INTO v_ahead;
   IF NOT isempty(v_ahead) THEN
     UPDATE @schema@.outbox o SET next_at = now(), created_at = least(o.created_at, now()) WHERE o.next_at > c_soon;
     UPDATE @schema@.parked p SET next_at = greatest(p.next_at - (greatest(p.changed_at, lower(v_ahead)) - now()),

@@ -59,7 +59,8 @@ BEGIN
     LOCK TABLE ONLY @schema@.history IN SHARE UPDATE EXCLUSIVE MODE;
     CONTINUE WHEN to_regclass('@schema@.' || v_name) IS NOT NULL;
     EXECUTE format('CREATE TABLE @schema@.%1$I (LIKE @schema@.history INCLUDING ALL EXCLUDING COMMENTS) '
-      'WITH (vacuum_truncate = false, toast.vacuum_truncate = false); ALTER TABLE @schema@.%1$I INHERIT @schema@.history', v_name);
+      'WITH (vacuum_truncate = false, toast.vacuum_truncate = false); ALTER TABLE @schema@.%1$I INHERIT @schema@.history',
+        v_name);
     FOR v_role IN
       SELECT a.grantee FROM pg_class c, aclexplode(c.relacl) a
       WHERE c.oid = '@schema@.history'::regclass AND a.privilege_type = 'SELECT' AND a.grantee NOT IN (0, c.relowner)
@@ -77,7 +78,8 @@ CREATE OR REPLACE FUNCTION @schema@.may_drop_partition() RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_age CONSTANT integer := (
-    SELECT max(age(coalesce(s.xmin, a.backend_xmin))) FROM pg_stat_activity a LEFT JOIN pg_replication_slots s ON s.active_pid = a.pid
+    SELECT max(age(coalesce(s.xmin, a.backend_xmin)))
+      FROM pg_stat_activity a LEFT JOIN pg_replication_slots s ON s.active_pid = a.pid
     WHERE a.datid IS NULL AND a.usesysid IS NOT NULL);
 BEGIN
   IF @schema@.is_history_published() OR
@@ -96,7 +98,8 @@ CREATE OR REPLACE FUNCTION @schema@.forget_history(OUT dropped text, OUT has_mor
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ SET lock_timeout = '200 ms' AS $$
 DECLARE
   c_misdated  CONSTANT tstzrange := coalesce(@schema@.misdated_within('100 years'), 'empty');
-  c_is_spared CONSTANT text := 'h.at >= lower($1) AND h.at < upper($1) AND @schema@.misdated_within(h.expires_at - h.at) IS NOT NULL';
+  c_is_spared CONSTANT text :=
+    'h.at >= lower($1) AND h.at < upper($1) AND @schema@.misdated_within(h.expires_at - h.at) IS NOT NULL';
   v_name      text;
   v_is_spared boolean;
   v_page      bigint;

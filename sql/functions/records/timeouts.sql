@@ -10,10 +10,10 @@ LANGUAGE sql STABLE
 RETURN coalesce(nullif(current_setting('inboxd.cause', true), ''),
   convert_from(decode(nullif(current_setting('inboxd.attempt', true), ''), 'base64'), 'UTF8'), '{}')::jsonb;
 
--- Cancels the timeout with this name, and returns whether one was waiting.  In either case the transaction holds the
+-- Deletes the timeout with this name, and returns whether one was waiting.  In either case the transaction holds the
 -- name until its end: a row that it has deleted holds up an equal insert.
-CREATE OR REPLACE FUNCTION @schema@.cancel_timeout(name text) RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+CREATE OR REPLACE FUNCTION @schema@.delete_timeout(name text) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   v_row     tid;
   v_history bigint;
@@ -21,10 +21,10 @@ BEGIN
   IF (octet_length(name) <= 255 AND name <> '') IS NOT TRUE THEN
     RAISE EXCEPTION 'the name of a timeout must have 1 to 255 bytes' USING ERRCODE = 'invalid_parameter_value';
   ELSIF @schema@.current_cause() ? 'withholds' THEN -- A replay without follow-ups leaves timeouts as they are.
-    RETURN EXISTS (SELECT FROM @schema@.outbox_delayed d WHERE d.name = cancel_timeout.name COLLATE "C");
+    RETURN EXISTS (SELECT FROM @schema@.outbox_delayed d WHERE d.name = delete_timeout.name COLLATE "C");
   END IF;
   LOOP
-    DELETE FROM @schema@.outbox_delayed d WHERE d.name = cancel_timeout.name COLLATE "C" RETURNING d.history INTO v_history;
+    DELETE FROM @schema@.outbox_delayed d WHERE d.name = delete_timeout.name COLLATE "C" RETURNING d.history INTO v_history;
     IF FOUND THEN
       IF v_history IS NOT NULL THEN
         UPDATE @schema@.history h SET outcome = 'cancelled', finished_at = clock_timestamp() WHERE h.id = v_history;
@@ -43,6 +43,19 @@ BEGIN
   END LOOP;
 END $$;
 
+-- Cancels a timeout, and returns whether one was waiting.  During a gap, the message that sets the timeout may be lost, and
+-- come back later.  So the name is noted, and set_timeout then holds the timeout for an operator.
+CREATE OR REPLACE FUNCTION @schema@.cancel_timeout(name text) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_was_waiting CONSTANT boolean := @schema@.delete_timeout(name);
+BEGIN
+  INSERT INTO @schema@.gap_key (gap, consumer, key, at, is_acknowledged)
+  SELECT g.id, '', convert_to(name, 'UTF8'), now(), false FROM @schema@.gap g
+  WHERE g.resolved_at IS NULL AND NOT @schema@.current_cause() ? 'withholds' ON CONFLICT (gap, consumer, key) DO NOTHING;
+  RETURN c_was_waiting;
+END $$;
+
 -- Publishes a message after `delay`, in place of the timeout with this name.  Returns whether one was waiting.  The other
 -- parameters are those of publish.
 --
@@ -57,6 +70,7 @@ DECLARE
   v_history     bigint;
   v_wrong       text;
   v_was_waiting boolean;
+  v_is_held     boolean;
 BEGIN
   IF num_nulls(delay, exchange, routing_key, body) > 0 THEN
     RAISE EXCEPTION 'delay, exchange, routing_key and body must not be NULL' USING ERRCODE = 'null_value_not_allowed';
@@ -73,7 +87,11 @@ BEGIN
       USING ERRCODE = 'invalid_parameter_value',
             HINT = 'a timeout has the properties of publish, except message_id, delay and answer';
   END IF;
-  v_was_waiting := @schema@.cancel_timeout(name);
+  v_was_waiting := @schema@.delete_timeout(name);
+  PERFORM FROM @schema@.gap g
+  WHERE g.resolved_at IS NULL AND (
+    SELECT true FROM @schema@.gap_key k WHERE (k.gap, k.consumer, k.key) = (g.id, '', convert_to(name, 'UTF8'))) FOR KEY SHARE;
+  v_is_held := FOUND;
   properties := @schema@.caused_properties(c_cause - 'seed', '', properties);
   -- A timeout is a new event, so debounce must not take it for a retry: see src/message/resend.h.
   properties := jsonb_set_lax(properties, '{headers,inboxd-entity}',
@@ -81,9 +99,13 @@ BEGIN
   IF c_cause ? 'history' THEN
     v_history := @schema@.record_sent(c_cause, exchange, routing_key, properties);
   END IF;
-  INSERT INTO @schema@.outbox_delayed (name, broker, due_at, order_key, exchange, routing_key, properties, body, history)
+  INSERT INTO @schema@.outbox_delayed (name, broker, due_at, held_due_at, order_key, exchange, routing_key, properties, body,
+    history)
   SELECT name, coalesce(broker, c_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default'),
-    clock_timestamp() + greatest(delay, '0'), order_key, exchange, routing_key, properties, body, v_history
+    CASE WHEN v_is_held THEN 'infinity' ELSE t.due_at END, CASE WHEN v_is_held THEN t.due_at END, order_key, exchange,
+      routing_key,
+    properties, body, v_history
+  FROM (SELECT clock_timestamp() + greatest(delay, '0')) t (due_at)
   WHERE NOT c_cause ? 'withholds';
   RETURN v_was_waiting;
 END $$;

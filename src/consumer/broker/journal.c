@@ -238,11 +238,11 @@ bool journal_end(struct journal *j)
 static void add(struct journal *j, const struct journal_entry *entry, struct bytes more)
 {
 	(void)pthread_mutex_lock(&j->lock);
-	struct page *p = j->filled != NULL ? j->filled->prev : NULL;
-	if (p == NULL || p->bytes.size >= JOURNAL_PAGE_BYTES) {
-		p = xcalloc(1, sizeof *p);
-		DL_APPEND(j->filled, p);
+	if (j->filled == NULL || j->filled->prev->bytes.size >= JOURNAL_PAGE_BYTES) {
+		struct page *empty = xcalloc(1, sizeof *empty);
+		DL_APPEND(j->filled, empty);
 	}
+	struct page *p = j->filled->prev;
 	const size_t before = p->bytes.size;
 	journal_add(&p->bytes, entry, more);
 	p->last = ++j->n_entries;

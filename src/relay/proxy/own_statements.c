@@ -136,17 +136,16 @@ void own_statements_init(struct proxy *p)
 {
 	/* This is mark_commit without PL/pgSQL.  The cast raises the error. */
 	p->first_mark_sql = xasprintf(
-		"SELECT CASE WHEN NOT ($2 OR " HAS_WRITTEN
-		") THEN 'false' WHEN $3 AND " IS_READ_ONLY
-		" THEN NULL WHEN %s.mark_first_commit($1) THEN 'true' "
+		"SELECT CASE WHEN NOT ($2 OR " HAS_WRITTEN ") THEN 'false' "
+		"WHEN $3 AND " IS_READ_ONLY " THEN NULL WHEN %s.mark_first_commit($1) THEN 'true' "
 		"WHEN NOT $3 THEN 'inboxd has given up this attempt' END::boolean, " GIVE_ROLE_BACK,
 		p->schema);
 	p->mark_sql =
 		xasprintf("SELECT %s.mark_commit($1, $2, $3, NULL), " GIVE_ROLE_BACK, p->schema);
-	p->publish_sql =
-		xasprintf("SELECT CASE WHEN " HAS_WRITTEN " AND NOT " IS_READ_ONLY
-			  " THEN %s.publish_for_program($1, $2, $3, $4) END, " GIVE_ROLE_BACK,
-			p->schema);
+	p->publish_sql = xasprintf("SELECT CASE WHEN " HAS_WRITTEN " AND "
+				   "NOT " IS_READ_ONLY " THEN "
+				   "%s.publish_for_program($1, $2, $3, $4) END, " GIVE_ROLE_BACK,
+		p->schema);
 }
 
 static void execute_in_own_role(

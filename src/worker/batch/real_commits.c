@@ -304,12 +304,13 @@ static bool is_unclaimed(const struct job *job)
 
 /* Returns whether a failure costs no attempt.  The program may have met a database that was set
  * read-only a moment ago.  As in a transaction, a message that meets outages again and again is
- * blamed if the server is well otherwise. */
+ * blamed if the server is well otherwise.  So is one whose program has committed work. */
 static bool is_excused(struct worker *w, const struct real_run *r)
 {
 	const struct job *job = r->failed;
 	struct err err;
 	if (r->has_met_outage && job->review->verdict <= REVIEW_FREE &&
+		job->review->committed_at[0] == '\0' &&
 		job->item.losses < outcome_losses_believed(job->run->err.sqlstate))
 		return true;
 	if (lineage_watch(&w->session.lineage, w->session.db, &err) != RC_OK ||

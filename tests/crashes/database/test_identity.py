@@ -78,6 +78,12 @@ class Identity(unittest.TestCase):
         self.assertEqual({}, adopt("--force", "--dry-run"))
         self.assertEqual(WAITING, shop.count("messaging.timeout_view"))
 
+        shop.take("sales")
+        shop.server.sql("SELECT messaging.publish('', 'sales', 'of staging')", database="staging")
+        staging = shop.start(config=config)
+        staging.wait_for(lambda: "virtual host of the original" in staging.ctl("status", status=None).stdout)
+        self.assertEqual([], shop.take("sales"))
+
     def test_a_new_host_holds_all_calls_of_a_restored_database(self):
         shop = Shop(self, ["payments"]).open()
         backup = shop.server.back_up()

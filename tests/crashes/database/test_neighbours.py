@@ -52,7 +52,8 @@ class Neighbours(unittest.TestCase):
         shop.come_to_rest()
         shop.daemon.stop()
         self.expire_a_partition(shop)
-        tables = [name for name, in shop.sql("SELECT 'messaging.' || tablename FROM pg_tables WHERE schemaname = 'messaging'")]
+        tables = ["messaging." + name for name, in shop.sql(
+            "SELECT tablename FROM pg_tables WHERE schemaname = 'messaging'")]
         with contextlib.closing(connect(standby.conninfo(shop.database))) as dump:
             query(dump, f"BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT; LOCK {', '.join(tables)} IN ACCESS SHARE MODE")
             wait_for(lambda: shop.server.sql("SELECT FROM pg_stat_replication WHERE backend_xmin IS NOT NULL"))

@@ -338,8 +338,8 @@ class Move(Case):
         new = Postgres(self).create()
         shop.server.stop()
         programs = postgres_program("postgres").parent
-        as_server("pg_upgrade", "-b", programs, "-B", programs, "-d", shop.server.data, "-D", new.data, "-U", "postgres",
-                  "-p", new.port, "-P", new.port, "--link", cwd=new.home, timeout=None)
+        as_server("pg_upgrade", "-b", programs, "-B", programs, "-d", shop.server.data, "-D", new.data,
+                  "-U", "postgres", "-p", new.port, "-P", new.port, "--link", cwd=new.home, timeout=None)
         new.port = shop.server.port
         shop.switch_to(new.start())
         shop.pay_and_cancel()

@@ -4,15 +4,18 @@ import json
 import os
 import random
 import signal
+import time
 import unittest
 
-from harness import console, wait_for
-from shop import ACCOUNTS, WAITING, Shop, send
+from harness import console, run, wait_for
+from shop import ACCOUNTS, WAITING, Shop, booking, send
 
 
 class Case(unittest.TestCase):
     def begin(self, *kinds, journal="1d", **options):
-        shop = Shop(self, kinds, journal=journal, **options)
+        return self.start(Shop(self, kinds, journal=journal, **options))
+
+    def start(self, shop):
         shop.others = [shop.server.add_standby()]
         shop.write_configuration()
         shop.daemon = shop.start().wait_until_ready()
@@ -48,8 +51,8 @@ class Recover(Case):
         self.assertEqual(2000, len(shop.effects("order")))
         self.assertIn('inboxd_lost_messages{database="default"} 3000\n', shop.ctl("metrics").stdout)
         lost = [str(number) for number in range(2000, 5000)]
-        self.assertEqual(lost, sorted(row["key"] for row in json.loads(shop.ctl("database", "lost", "--json").stdout)))
-        self.assertEqual(lost, sorted(row["key"] for row in json.loads(shop.ctl("recover", "--dry-run", "--json").stdout)))
+        for command in (("database", "lost"), ("recover", "--dry-run")):
+            self.assertEqual(lost, sorted(row["key"] for row in json.loads(shop.ctl(*command, "--json").stdout)))
         self.assertIn("add --yes", shop.ctl("recover", status=1).stderr)
         self.assertEqual([], self.parked(shop))
 
@@ -127,6 +130,87 @@ class Recover(Case):
             self.assertEqual(sent, len(shop.sent["reminders"]))
             shop.daemon.wait_for(lambda: not shop.has_gap(), "the end of the gap")
 
+    def test_a_timeout_that_comes_back_after_its_cancellation_is_held(self):
+        shop = Shop(self, ["c"])
+        shop.consumers = {"orders": booking(
+            "orders", "SELECT messaging.set_timeout('remind ' || $1::integer, '1 hour', '', 'reminders', '')",
+            queue="orders", topology={"bindings": [{"exchange": "load"}]}, journal="1d")}
+        self.start(shop)
+        shop.server.cut_replication()
+        self.deliver(shop, range(2))
+        self.fail_over(shop)
+        self.assertFalse(shop.value("SELECT messaging.cancel_timeout('remind 1')"))
+        self.assertIn("timeouts are held", shop.ctl("recover", "--yes").stderr)
+        for _ in range(2):
+            self.assertEqual([("remind 0", False), ("remind 1", True)],
+                             shop.sql("SELECT name, is_held FROM messaging.timeout_view ORDER BY 1"))
+            shop.sql("SELECT messaging.set_timeout('remind 0', '1 hour', '', 'reminders', '')")
+
+    def pay_later(self, shop, number, seconds=3600):
+        send(shop.channel, number, "", "payments", at=int(time.time()) + seconds)
+        shop.settle(shop.daemon, "payments")
+
+    def await_notes(self, shop, *words):
+        """Waits until the daemon has seen what an operator has done."""
+        witness = shop.directory / "inboxd.run/witness.default"
+        shop.daemon.wait_for(lambda: all(word.encode() + b"\0" in witness.read_bytes() for word in words), "notes")
+
+    def test_what_an_operator_has_stopped_stays_stopped(self):
+        shop = self.begin("payments")
+        self.pay_later(shop, 1)
+        shop.server.cut_replication()
+        self.pay_later(shop, 2)
+        self.pay_later(shop, 3)
+        shop.sql("SELECT messaging.parked_discard(id) FROM messaging.parked_view WHERE key < '3'")
+        shop.ctl("message", "mark", "payments", "4", "--yes")
+        shop.ctl("pause", "payments")
+        self.await_notes(shop, "discard", "mark", "pause")
+        self.fail_over(shop)
+        lost = shop.sql("SELECT split_part(detail, ' ', 1), key FROM messaging.action_view WHERE action = 'lost'")
+        self.assertCountEqual([("discard", "1"), ("discard", "2"), ("mark", "4"), ("pause", None)], lost)
+        self.assertIn("lists commands of operators", shop.ctl("database", status=1).stderr)
+        shop.daemon.wait_for(lambda: shop.says("pause"), "the pause")
+        shop.ctl("resume", "payments")
+        self.assertIn("commands of operators are lost", shop.ctl("recover", "--yes").stderr)
+        self.pay_later(shop, 4, seconds=0)
+        shop.daemon.wait_for(lambda: [row[1] for row in self.parked(shop)] == [
+            "failed", "failed", "delayed", "unresolved"], "the states")
+        self.assertEqual([], shop.calls["payments"])
+
+    def test_a_lost_correction_is_named_and_comes_back_unless_a_newer_one_is_there(self):
+        shop = self.begin("payments", fingerprint="json:/id")
+        for seconds in (3600, 7200):
+            self.pay_later(shop, 1, seconds)
+            self.pay_later(shop, 2, seconds)
+            if seconds == 3600:
+                shop.server.cut_replication()
+        self.fail_over(shop)
+        self.assertEqual(2, shop.count("messaging.lost_view"))
+        self.pay_later(shop, 2, 10800)
+        self.assertIn("the gap is resolved", shop.ctl("recover", "--yes").stderr)
+        shop.daemon.wait_for(lambda: shop.sql(
+            "SELECT DISTINCT ON (key) key, round(extract(epoch FROM not_before - now()) / 3600) "
+            "FROM messaging.parked_view ORDER BY key, id DESC") == [("1", 2), ("2", 3)], "the newest times")
+
+    def test_a_consumer_whose_rename_is_lost_does_not_begin_without_keys(self):
+        shop = self.begin("http")
+        self.deliver(shop, [0])
+        shop.server.cut_replication()
+        shop.daemon.stop()
+        shop.ctl("consumers", "rename", "http", "new")
+        options = shop.consumers.pop("http")
+        shop.consumers["new"] = options
+        shop.daemon = shop.start(config=shop.write_configuration()).wait_until_ready()
+        send(shop.channel, 1)
+        shop.settle(shop.daemon, "http")
+        self.fail_over(shop)
+        shop.daemon.wait_for(lambda: shop.says("identity: http"), "the advice")
+        options["identity"] = "http"
+        shop.write_configuration()
+        self.assertTrue(shop.daemon.reload())
+        shop.ctl("recover", "--yes")
+        self.assertEqual(([0, 1], {1}), (shop.calls["http"], shop.unresolved("http")))
+
     def test_a_range_whose_keys_have_expired_is_refused(self):
         shop = self.begin("c")
         self.deliver(shop, range(3))
@@ -165,6 +249,17 @@ class Journal(Case):
         self.permit(shop, ".*")
         shop.settle(shop.daemon, "c")
         shop.daemon.wait_until_ready()
+
+    def test_the_check_accepts_a_stream_with_any_age(self):
+        shop = self.begin("c")
+        self.deliver(shop, range(3))
+        for age in ("1d", "2d"):
+            shop.defaults["journal"] = age
+            run([shop.build.inboxd, "-c", shop.write_configuration(), "--check", "--connect"])
+        self.assertTrue(shop.daemon.reload())
+        shop.daemon.wait_for(lambda: "event=journal_differs" in shop.log(), "the warning")
+        self.deliver(shop, range(3, 6))
+        self.assertNotIn("journal_unavailable", shop.log())
 
     def test_a_deleted_journal_is_made_again(self):
         shop = self.begin("c")

@@ -112,8 +112,9 @@ START_TEST(killed_writers_damage_no_note)
 	for (int64_t round = 0; round < 10; round++) {
 		const uint64_t before = w->end[RING_MESSAGES];
 		const pid_t child = fork();
-		for (int64_t i = 0; child == 0; i++)
-			(void)keep(NOTE_DONE, i, 20);
+		if (child == 0)
+			for (int64_t i = 0;; i++)
+				(void)keep(NOTE_DONE, i, 20);
 		while (w->end[RING_MESSAGES] < before + 100000)
 			(void)sched_yield();
 		ck_assert(kill(child, SIGKILL) == 0 && waitpid(child, NULL, 0) == child);
