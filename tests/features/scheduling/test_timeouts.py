@@ -104,7 +104,7 @@ class Clients(TimeoutsCase):
         self.assertTrue(cancel(client, "b") and cancel(operator, "c"))
         self.assertRaises(errors.InsufficientPrivilege, cancel, reader, "a")
         (name, _, *others), = query(reader, "SELECT * FROM messaging.timeout_view")
-        self.assertEqual([name, *others], ["a", "default", "", "late", None])
+        self.assertEqual([name, *others], ["a", "default", "", "late", None, False])
 
 
 class Handlers(TimeoutsCase):
