@@ -52,14 +52,14 @@ struct unit {
 	int config_fds[2];           /* the same as files: of the leader, of the workers */
 	struct handler_copies handlers; /* workers load these even if the files have changed */
 	struct buf routes;              /* their names, each with a NUL */
-	uint64_t memory_limit;          /* bytes that a worker may use while its handler runs */
-	uint64_t stuck_limit_ms;        /* a leader without progress for this time is killed */
-	uint64_t start_limit_ms; /* a worker that can start at all is ready within this time */
-	uint64_t overtime_ms;    /* Holds the result of consumer_overtime_ms. */
-	bool has_programs;       /* long-running ones */
-	struct probe *probe;     /* borrowed; of a reload, before the unit is started */
-	int witness_fd;          /* borrowed; of the database that it works in; -1: none */
-	int control_fd;          /* our end of the channel to the leader; -1: none */
+	uint64_t memory_limit;       /* bytes that a worker may use while its handler runs */
+	uint64_t stuck_limit_ms;     /* a leader without progress for this time is killed */
+	uint64_t start_limit_ms;     /* a worker that can start at all is ready within this time */
+	uint64_t overtime_ms;        /* Holds the result of consumer_overtime_ms. */
+	bool has_programs;           /* long-running ones */
+	struct probe *probe;         /* borrowed; of a reload, before the unit is started */
+	int witness_fd;              /* borrowed; of the database that it works in; -1: none */
+	int control_fd;              /* our end of the channel to the leader; -1: none */
 	enum unit_state state;
 	uint64_t drain_until_ms; /* then all processes are killed */
 	bool is_undoing;         /* workers take back the attempts that the stop has cut off */
