@@ -129,7 +129,7 @@ BEGIN
     PERFORM @schema@.doubt_parked(v_parked.id)
     WHERE m.verdict = 'unresolved' OR m.verdict = 'run' AND (g.is_settled AND g.has_all_calls) IS NOT TRUE;
     PERFORM @schema@.wait_behind(p.id) FROM @schema@.parked p
-    WHERE m.entity IS NOT NULL AND p.id = v_parked.id AND p.state || '' = 'waiting';
+    WHERE m.entity IS NOT NULL AND m.reason IS NULL AND p.id = v_parked.id AND p.state || '' = 'waiting';
   END LOOP;
   UPDATE @schema@.gap x SET places = x.places + v_done WHERE x.id = g.id;
   PERFORM @schema@.record_action('recover', c_consumer, p_detail => v_done || ' messages') WHERE v_done > 0;

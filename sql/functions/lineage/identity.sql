@@ -44,11 +44,13 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- Returns the id of the lineage.  That of an unused schema depends on the place: each copy of a template begins its own
--- lineage, but a server that is recovered to the time before its first daemon continues the old one.
+-- lineage, and so does a schema whose tables are truncated.  But a server that is recovered to the time before its first daemon
+-- continues the old one.
 CREATE OR REPLACE FUNCTION @schema@.lineage_id() RETURNS bigint
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   SELECT coalesce((SELECT l.id FROM @schema@.lineage l), (
-    SELECT hashtextextended(concat_ws(' ', s.system, s.database, s.relation, extract(epoch FROM m.applied_at)), 0)
+    SELECT hashtextextended(concat_ws(' ', s.system, s.database, s.relation, pg_relation_filenode('@schema@.lineage'),
+      extract(epoch FROM m.applied_at)), 0)
     FROM @schema@.server_identity() s, @schema@.migration m WHERE m.version = 1))
 $$;
 

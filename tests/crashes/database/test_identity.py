@@ -53,6 +53,18 @@ class Identity(unittest.TestCase):
             daemon.stop()
         self.assertNotIn("commits_lost", shop.log())
 
+    def test_truncating_all_tables_is_a_new_beginning(self):
+        shop = Shop(self, ["c"])
+        tables = shop.value("SELECT string_agg('messaging.' || tablename, ', ') FROM pg_tables "
+                            "WHERE schemaname = 'messaging' AND tablename <> 'migration'")
+        for _ in range(2):
+            shop.sql("TRUNCATE " + tables)
+            daemon = shop.start().wait_until_ready()
+            send(shop.channel, 1)
+            shop.settle(daemon, "c")
+            daemon.stop()
+        self.assertEqual(([1, 1], 0), (shop.effects("c"), shop.count("messaging.gap")))
+
     def test_a_server_that_hides_its_identity_is_worked_in(self):
         shop = Shop(self, ["c"])
         shop.server.sql("REVOKE ALL ON FUNCTION pg_control_system FROM PUBLIC", database=shop.database)
