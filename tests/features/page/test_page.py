@@ -36,6 +36,16 @@ class Page(Case):
             self.shop.send(None)
         self.shop.wait_for_parked(10)
 
+    def test_a_gap_is_shown_above_each_view_until_it_is_resolved(self):
+        shop, b = self.begin()
+        shop.sql("SELECT messaging.open_gap(now(), now())")
+        for view in ("Parked", "Consumers"):
+            b.click(view)
+            b.shows("are lost", "#gaps")
+        b.save_screenshot(f"{DIRECTORY}/gap.png")
+        shop.ctl("database", "resolve")
+        wait_for(lambda: b.texts("#gaps"), [""])
+
     def test_numbers_and_charts_equal_the_metrics(self):
         shop, b = self.begin()
         wait_for(lambda: b.texts("figcaption b")[:1], ["0 /s"])
