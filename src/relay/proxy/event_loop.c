@@ -269,6 +269,8 @@ void proxy_begin(struct proxy *p, const char *name, const char *cause)
 	struct link *l = p->links;
 	set_attempt(p, name, cause);
 	p->report = (struct relay_report){0};
+	if (p->has_unseen_outage)
+		strcpy(p->report.outage, RELAY_NO_CONNECTION_SQLSTATE);
 	p->n_published = 0;
 	p->has_lost_answers = false;
 	buf_clear(&p->failed_error);
@@ -354,6 +356,9 @@ bool proxy_end(struct proxy *p, bool is_good)
 			close_link(p, l);
 		}
 	}
+	/* The program may find out only in the next message that a session has ended. */
+	p->has_unseen_outage = is_good && p->report.outage[0] != '\0' &&
+		strcmp(p->report.outage, RELAY_NO_CONNECTION_SQLSTATE) != 0;
 	set_attempt(p, NULL, NULL);
 	run_links(p);
 	return !p->has_lost_answers;

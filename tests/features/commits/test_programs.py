@@ -315,6 +315,12 @@ if attempt == 1: end('retry')""")
                       "on=psycopg2.connect(''))\nexcept psycopg2.Error: end('retry')")
         self.assertEqual(self.fate("k"), ("done", ["1", "2"]))
 
+    def test_a_session_that_has_ended_in_the_last_message_costs_no_attempt(self):
+        self.start()
+        self.handle(a="commit(); sql('SELECT pg_terminate_backend(%s, 30000)', db.get_backend_pid(), "
+                      "on=psycopg2.connect(''))", b="commit()")
+        self.assertEqual((self.fate("a"), self.fate("b")), (("done", ["1"]), ("done", ["1"])))
+
     def test_try_commits_nothing(self):
         self.site.ctl("try", "c", "-", input=json.dumps({"properties": {"message_id": "k"}, "body": "commit()"}))
         self.assertEqual((self.values("k"), self.site.value("SELECT is_called FROM t_id_seq")), ([], True))
