@@ -268,7 +268,7 @@ static int64_t rows_of(int64_t consumer)
 		"%%I "
 		"WHERE consumer = %lld', c.relname), false, true, '')))[1]::text::bigint) "
 		"FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname = "
-		"'consumer' "
+		"'consumer' AND a.atttypid = 'integer'::regtype "
 		"WHERE c.relnamespace = '%s'::regnamespace AND c.relkind = 'r' AND "
 		"c.relname <> 'action'",
 		(long long)consumer, w.name);

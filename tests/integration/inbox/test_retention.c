@@ -458,9 +458,9 @@ START_TEST(a_database_restarted_in_the_midst_of_a_sweep_is_said_once_and_the_swe
 }
 END_TEST
 
-START_TEST(what_is_old_is_told_by_the_databases_clock_whatever_the_hosts_says)
+START_TEST(what_is_old_is_told_by_the_databases_clock_unless_the_hosts_is_far_from_it)
 {
-	static const int64_t days[] = {2, -2};
+	static const int64_t offsets_s[] = {240, -240, 2 * 86400, -2 * 86400};
 	struct world w;
 	struct daemon d;
 	char file[320], preload[640];
@@ -469,14 +469,22 @@ START_TEST(what_is_old_is_told_by_the_databases_clock_whatever_the_hosts_says)
 	(void)snprintf(file, sizeof file, "%s/clock", w.dir);
 	(void)snprintf(preload, sizeof preload, "%s/preload_clock.so", built("tests/handlers"));
 	ck_assert_int_eq(setenv("INBOXD_FAULT_CLOCK", file, 1), 0);
-	for (int i = 0; i < 2; i++) {
-		const int64_t seconds = days[i] * 86400;
+	for (int i = 0; i < 4; i++) {
+		const int64_t seconds = offsets_s[i];
 		int fd = open(file, O_CREAT | O_RDWR | O_CLOEXEC, 0644);
 		ck_assert_int_eq(pwrite(fd, &seconds, sizeof seconds, 0), sizeof seconds);
 		(void)close(fd);
+		if (i >= 2)
+			add_old(&w, i == 2 ? "ahead" : "behind", 10);
 		ck_assert_int_eq(setenv("LD_PRELOAD", preload, 1), 0);
 		daemon_start_main(&w, &d);
 		ck_assert_int_eq(unsetenv("LD_PRELOAD"), 0);
+		if (i >= 2) { /* A janitor sweeps at its start. */
+			WAIT_FOR(log_lines(&d, "event=clock_differs") == i - 1, 20);
+			STAYS_TRUE(inbox_rows(&w) == 10 * i, 20, 50);
+			ck_assert_int_eq(daemon_stop(&d), 0);
+			continue;
+		}
 		publish_many(&w, w.queue, i == 0 ? "a" : "b", 5);
 		WAIT_FOR(inbox_rows(&w) == 5 * (i + 1) && is_settled(w.queue), 20);
 		age(&w, "%", "59 minutes");
@@ -527,5 +535,5 @@ UNIT_SUITE_TIMEOUT(180, "integration/retention",
 	a_step_that_finds_only_locked_keys_goes_on_to_the_next_page,
 	SLOW(a_stop_does_not_wait_for_the_end_of_a_sweep),
 	SLOW(a_database_restarted_in_the_midst_of_a_sweep_is_said_once_and_the_sweep_goes_on),
-	SLOW(what_is_old_is_told_by_the_databases_clock_whatever_the_hosts_says),
+	SLOW(what_is_old_is_told_by_the_databases_clock_unless_the_hosts_is_far_from_it),
 	SLOW(behind_a_pooler_in_transaction_mode_old_keys_go_too))
