@@ -119,7 +119,7 @@ CREATE TABLE due_batch (
   -- what each group has paid of a low rate for its one message
   spacing  interval,
   PRIMARY KEY (consumer, id)
-) WITH (toast_tuple_target=8160, vacuum_truncate=false);
+) WITH (toast_tuple_target=8160, vacuum_truncate=false, toast.vacuum_truncate=false);
 
 -- the last committed version of each entity; never deleted by inboxd
 CREATE TABLE entity (
@@ -173,7 +173,7 @@ CREATE TABLE gap_key (
   outside         text,
   PRIMARY KEY (gap, consumer, key),
   CHECK (outside IN ('call', 'program'))
-) WITH (vacuum_truncate=false);
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 
 -- groups that have used their rate, or that an endpoint has refused
 CREATE TABLE group_limit (
@@ -186,7 +186,7 @@ CREATE TABLE group_limit (
   -- the messages that have begun since that refusal
   begun    bigint,
   PRIMARY KEY (name, consumer)
-) WITH (fillfactor=80, vacuum_truncate=false);
+) WITH (fillfactor=80, vacuum_truncate=false, toast.vacuum_truncate=false);
 
 -- when to look at a group again; the earliest row of a group counts
 -- Whoever changes a message only inserts here, so transactions never wait for each other because of a group.
@@ -194,7 +194,7 @@ CREATE TABLE group_turn (
   at    timestamptz NOT NULL,
   rules integer NOT NULL,
   name  bytea NOT NULL
-) WITH (vacuum_truncate=false);
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 ALTER TABLE group_turn REPLICA IDENTITY FULL;
 CREATE INDEX group_turn_due ON group_turn (rules, at);
 CREATE INDEX group_turn_name ON group_turn (name, rules);
@@ -231,7 +231,7 @@ CREATE TABLE history (
   properties  bytea,
   body        bytea,
   PRIMARY KEY (id)
-) WITH (vacuum_truncate=false);
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 CREATE INDEX history_at ON history (at);
 -- Each search reads the whole pending list of such an index, and a longer list would not make inserts cheaper.
 CREATE INDEX history_terms ON history USING gin (terms) WITH (gin_pending_list_limit='64');
@@ -269,7 +269,7 @@ CREATE TABLE history_gap (
   -- the virtual ids of the transactions that may still commit these rows
   writers text[] NOT NULL,
   PRIMARY KEY (after)
-) WITH (vacuum_truncate=false);
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 
 -- leases of keys whose effect lies outside the transaction
 -- Keys whose effect outside the database may have begun, and whose work is not committed.  They have no inbox row yet.
@@ -303,7 +303,7 @@ CREATE TABLE in_progress (
   is_undecided boolean NOT NULL DEFAULT false,
   PRIMARY KEY (consumer, key),
   CHECK (effect IN ('none', 'unknown', 'done', 'denied', 'failed'))
-) WITH (vacuum_truncate=false);
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 
 -- one row for each key whose work is committed
 CREATE TABLE inbox (
@@ -316,7 +316,7 @@ CREATE TABLE inbox (
   -- empty, or two bytes of the SHA-256 of the rule, then 15 bytes of the SHA-256 of the content
   fingerprint bytea NOT NULL,
   PRIMARY KEY (consumer, key)
-) WITH (autovacuum_vacuum_insert_scale_factor=0.05, autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false);
+) WITH (autovacuum_vacuum_insert_scale_factor=0.05, autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
 
 -- the database in which daemons work; without a row, none has used the schema
 CREATE TABLE lineage (
@@ -408,7 +408,7 @@ CREATE TABLE outbox (
   FOREIGN KEY (parked) REFERENCES parked(id) ON DELETE CASCADE,
   CHECK (parked IS NOT NULL OR broker IS NOT NULL AND exchange IS NOT NULL AND routing_key IS NOT NULL AND body IS
       NOT NULL)
-) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false);
+) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
 CREATE INDEX outbox_due ON outbox (broker, next_at, id);
 CREATE INDEX outbox_history ON outbox (history) WHERE history IS NOT NULL;
 CREATE INDEX outbox_order ON outbox (broker, order_key, id) WHERE order_key IS NOT NULL;
@@ -436,7 +436,7 @@ CREATE TABLE outbox_delayed (
   -- due_at of a timeout that is held after a gap; that is infinite then
   held_due_at timestamptz,
   PRIMARY KEY (broker, due_at, id)
-) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false);
+) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
 CREATE INDEX outbox_delayed_history ON outbox_delayed (history) WHERE history IS NOT NULL;
 CREATE UNIQUE INDEX outbox_delayed_name_key ON outbox_delayed (name) WHERE name IS NOT NULL;
 
@@ -447,7 +447,7 @@ CREATE TABLE outbox_lease (
   token  bigint NOT NULL,
   until  timestamptz NOT NULL,
   PRIMARY KEY (broker)
-) WITH (vacuum_truncate=false);
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 
 -- messages that are acknowledged but not done: they wait, have failed, or need an operator
 CREATE TABLE parked (
@@ -531,7 +531,7 @@ CREATE TABLE parked (
   FOREIGN KEY (consumer) REFERENCES consumer(id),
   CHECK (CASE WHEN next_at IS NULL THEN state <> 'waiting' OR entity IS NOT NULL ELSE state = 'waiting' END),
   CHECK (state IN ('waiting', 'failed', 'mismatch', 'unresolved', 'discarded'))
-) WITH (vacuum_truncate=false);
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 CREATE INDEX parked_contents ON parked (consumer, key, id)
   WHERE key IS NOT NULL AND (state NOT IN ('mismatch', 'discarded'));
 CREATE INDEX parked_counted ON parked (consumer, state)
@@ -588,7 +588,7 @@ CREATE TABLE parked_chunk (
   data   bytea NOT NULL,
   PRIMARY KEY (parked, seq),
   FOREIGN KEY (parked) REFERENCES parked(id) ON DELETE CASCADE
-) WITH (vacuum_truncate=false);
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 ALTER TABLE parked_chunk ALTER data SET STORAGE EXTERNAL;
 
 -- the requests to run handled messages again
@@ -633,12 +633,12 @@ CREATE TABLE result (
   data         bytea NOT NULL,
   PRIMARY KEY (consumer, key),
   FOREIGN KEY (consumer, key) REFERENCES inbox(consumer, key) ON DELETE CASCADE
-) WITH (vacuum_truncate=false);
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 
 -- Written to and rolled back, to see whether the disk has room.
 CREATE UNLOGGED TABLE room (
   filler text NOT NULL
-) WITH (vacuum_truncate=false);
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 
 -- the options by which daemons read key, fingerprint, route, entity and time of a message
 CREATE TABLE rules (
@@ -674,7 +674,7 @@ CREATE TABLE started (
   life        bigint NOT NULL,
   at          timestamptz NOT NULL DEFAULT now(),
   PRIMARY KEY (consumer, key, fingerprint)
-) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false);
+) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
 
 -- where streams go on: each message before next_offset is done or parked
 CREATE TABLE stream (

@@ -16,9 +16,11 @@ HEAD = """\
 -- `make schema` writes this file.  To change a table, add a migration.  See "The SQL" in docs/internals.md.
 """
 RELATIONS = """
-    SELECT oid, relname, relpersistence = 'u', array_to_string(reloptions, ', '), relreplident = 'f',
-      obj_description(oid, 'pg_class')
-    FROM pg_class WHERE relnamespace = current_schema()::regnamespace AND relkind = 'r' ORDER BY relname COLLATE "C" """
+    SELECT oid, relname, relpersistence = 'u', nullif(array_to_string(reloptions || ARRAY(
+        SELECT 'toast.' || unnest(t.reloptions) FROM pg_class t WHERE t.oid = c.reltoastrelid), ', '), ''),
+      relreplident = 'f', obj_description(oid, 'pg_class')
+    FROM pg_class c
+    WHERE relnamespace = current_schema()::regnamespace AND relkind = 'r' ORDER BY relname COLLATE "C" """
 SEQUENCES = """
     SELECT c.relname FROM pg_class c WHERE relnamespace = current_schema()::regnamespace AND relkind = 'S' AND
       NOT EXISTS (SELECT FROM pg_depend d WHERE d.objid = c.oid AND d.classid = c.tableoid AND d.deptype = 'i')
