@@ -27,7 +27,8 @@ static const char describe_sql[] =
 	"(SELECT pg_catalog.count(*) FROM @.timeout_view WHERE is_held), "
 	"(SELECT coalesce(pg_catalog.sum(unresolved), 0) FROM @.parked_count_view), "
 	"coalesce(g.actions, 0), original "
-	"FROM @.describe_database(), (SELECT pg_catalog.min(since), pg_catalog.max(until) + '1 s'::interval, "
+	"FROM @.describe_database(), (SELECT pg_catalog.min(since), "
+	"pg_catalog.max(until) + '1 s'::interval, "
 	"pg_catalog.bool_and(has_all_keys), pg_catalog.sum(actions) FROM @.gap_view "
 	"WHERE resolved_at IS NULL) g (first, last, is_named, actions)";
 /* clang-format on */
@@ -62,13 +63,11 @@ static void advise(const struct db_result *res)
 {
 	if (has_state(res, "not adopted"))
 		(void)fputs(
-			"\nA daemon that has worked in the original takes this database over, "
-			"unless\n"
-			"inboxctl status says why not.  Any other waits until you say what it is:\n"
+			"\nA daemon that has worked in the original takes this database over,\n"
+			"unless inboxctl status says why not.  Any other waits for one of these:\n"
 			"  inboxctl database adopt --moved     it replaces the original\n"
-			"  inboxctl database adopt --restored  the same, but it is older, and the "
-			"hosts\n"
-			"                                      that knew the original are gone\n"
+			"  inboxctl database adopt --restored  the same, but it is older, and\n"
+			"                                      the original's daemons are gone\n"
 			"  inboxctl database adopt --copy      the original goes on\n",
 			stderr);
 	if (has_state(res, "adopted copy"))
@@ -207,8 +206,7 @@ static int adopt(struct ctl *ctl)
 			: d->moved ? "moved"
 				   : "restored");
 	(void)fputs(d->copy ? "adopted: daemons work here within 10 s, but neither consume the "
-			      "queues of the "
-			      "original, nor publish to its virtual host\n"
+			      "queues of the original, nor publish to its virtual host\n"
 			    : "adopted: daemons go on within 10 s\n",
 		stderr);
 	return EX_OK;

@@ -109,8 +109,8 @@ BEGIN
   WHERE d.held_due_at IS NOT NULL AND p_timeouts = 'send';
   PERFORM @schema@.delete_timeout(d.name) FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL;
   UPDATE @schema@.gap g SET resolved_at = clock_timestamp() WHERE g.resolved_at IS NULL;
-  PERFORM @schema@.record_action('resolve gap', 0, p_detail => CASE WHEN v_held > 0 THEN p_timeouts || ' ' || v_held ||
-    ' timeouts' END);
+  PERFORM @schema@.record_action('resolve gap', 0,
+    p_detail => CASE WHEN v_held > 0 THEN p_timeouts || ' ' || v_held || ' timeouts' END);
   RETURN NULL;
 END $$;
 

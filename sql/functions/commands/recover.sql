@@ -5,8 +5,8 @@
 -- Returns what the command must know before it reads a journal.  Times are in seconds since 1970.  `waiting` counts the
 -- parked messages that have had no attempt yet.  It is 0 if all of them are behind a message that has failed.
 CREATE OR REPLACE FUNCTION @schema@.recovery_facts(p_name text, OUT key_form smallint, OUT key_rule text,
-  OUT fingerprint_rule text,
-  OUT gap_s bigint, OUT found_s bigint, OUT kept_s bigint, OUT rekeyed_s bigint, OUT waiting bigint, OUT is_ready boolean)
+  OUT fingerprint_rule text, OUT gap_s bigint, OUT found_s bigint, OUT kept_s bigint, OUT rekeyed_s bigint, OUT waiting bigint,
+  OUT is_ready boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   SELECT c.key_form, c.key_rule, c.fingerprint_rule, floor(extract(epoch FROM g.since)), ceil(extract(epoch FROM g.found_at)),
@@ -38,8 +38,8 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDE
 DECLARE
   c_consumer  CONSTANT integer := (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_name);
   c_gaps      CONSTANT integer[] := ARRAY(SELECT g.id FROM @schema@.gap g WHERE g.resolved_at IS NULL);
-  c_knows_all CONSTANT boolean := (SELECT bool_and(g.is_settled AND g.has_all_calls)
-    FROM @schema@.gap g WHERE g.id = ANY (c_gaps));
+  c_knows_all CONSTANT boolean := (
+    SELECT bool_and(g.is_settled AND g.has_all_calls) FROM @schema@.gap g WHERE g.id = ANY (c_gaps));
 BEGIN
   RETURN QUERY WITH lacking AS MATERIALIZED (
     SELECT t.o, t.key, t.route, t.is_duplicate, 'epoch'::timestamptz + t.at_us * interval '1 us' AS at
@@ -82,10 +82,8 @@ END $$;
 --
 -- Returns how many of the first messages are dealt with.  That is fewer than all if a worker has locked a key.
 CREATE OR REPLACE FUNCTION @schema@.recover_messages(p_name text, p_entry text, p_queue text, p_keys bytea[],
-  p_fingerprints bytea[],
-  p_routes bytea[], p_properties bytea[], p_sizes bigint[], p_ats bigint[], p_verdicts bytea[], p_reasons bytea[],
-    p_details bytea[],
-  p_entities bytea[], p_exchanges bytea[], p_routing_keys bytea[], p_bodies bytea[])
+  p_fingerprints bytea[], p_routes bytea[], p_properties bytea[], p_sizes bigint[], p_ats bigint[], p_verdicts bytea[],
+  p_reasons bytea[], p_details bytea[], p_entities bytea[], p_exchanges bytea[], p_routing_keys bytea[], p_bodies bytea[])
 RETURNS integer LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   c_consumer CONSTANT integer := (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_name);

@@ -221,8 +221,8 @@ BEGIN
   SET messages = g.messages + (
       SELECT count(DISTINCT (x.name, x.key)) FILTER (WHERE x.key <> '') + count(*) FILTER (WHERE x.key = '') FROM lost x
       WHERE x.kind <= 2 AND (
-        SELECT k.is_acknowledged FROM @schema@.gap_key k WHERE k.gap = v_gap AND k.consumer = x.name AND
-          k.key = x.key) IS NOT TRUE),
+        SELECT k.is_acknowledged FROM @schema@.gap_key k
+        WHERE k.gap = v_gap AND k.consumer = x.name AND k.key = x.key) IS NOT TRUE),
     has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind <= 2 AND x.key = '')
   WHERE g.id = v_gap;
   PERFORM @schema@.doubt_key(n.consumer, n.key, 'call', n.at, n.until, true)
@@ -265,8 +265,8 @@ BEGIN
       SELECT 'inboxd', 'lost', n.consumer, n.key, n.detail FROM noted n
       WHERE NOT EXISTS (SELECT FROM @schema@.action x WHERE x.action = 'lost' AND x.detail = n.detail) ORDER BY n.at
       RETURNING a.id, a.consumer, a.key, split_part(a.detail, ' ', 1) AS action)
-    SELECT x.*, lead(x.action) OVER (PARTITION BY x.consumer, x.action IN ('pause', 'resume')
-      ORDER BY x.id) AS next FROM recorded x
+    SELECT x.*, lead(x.action) OVER (PARTITION BY x.consumer, x.action IN ('pause', 'resume') ORDER BY x.id) AS next
+    FROM recorded x
   LOOP
     UPDATE @schema@.consumer c
     SET paused_at = clock_timestamp(), paused_by = 'inboxd', pause_reason = 'the database had lost an operator''s pause'
