@@ -135,7 +135,8 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	const int32_t result = x->is_outside ? INBOXD_DONE : run_message(x);
 	if (result == INBOXD_DONE && x->life == LIFE_AWAITS_COMMIT)
 		host->suspend(call);
-	return say_outage(x, relay_report(x->sockets.relay), result);
+	return x->sockets.relay != NULL ? say_outage(x, relay_report(x->sockets.relay), result)
+					: result;
 }
 
 static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
