@@ -268,8 +268,9 @@ void proxy_begin(struct proxy *p, const char *name, const char *cause)
 {
 	struct link *l = p->links;
 	set_attempt(p, name, cause);
+	const bool is_unseen = p->report.outage[0] != '\0' && !p->has_seen_outage;
 	p->report = (struct relay_report){0};
-	if (p->has_unseen_outage)
+	if (is_unseen)
 		strcpy(p->report.outage, RELAY_NO_CONNECTION_SQLSTATE);
 	p->n_published = 0;
 	p->has_lost_answers = false;
@@ -357,8 +358,8 @@ bool proxy_end(struct proxy *p, bool is_good)
 		}
 	}
 	/* The program may find out only in the next message that a session has ended. */
-	p->has_unseen_outage = is_good && p->report.outage[0] != '\0' &&
-		strcmp(p->report.outage, RELAY_NO_CONNECTION_SQLSTATE) != 0;
+	p->has_seen_outage = p->report.outage[0] != '\0' &&
+		(!is_good || strcmp(p->report.outage, RELAY_NO_CONNECTION_SQLSTATE) == 0);
 	set_attempt(p, NULL, NULL);
 	run_links(p);
 	return !p->has_lost_answers;

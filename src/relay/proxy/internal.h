@@ -157,7 +157,7 @@ struct proxy {
 	bool has_published;    /* The open transaction of a link has taken the last message. */
 	bool has_lost_answers; /* A session has ended, or was closed while it was working. */
 	struct relay_report report;
-	bool has_unseen_outage; /* The last message has met an outage, and has ended well. */
+	bool has_seen_outage; /* The report's outage concerns only the last message. */
 	struct buf reason, failed_statement, failed_error;
 };
 

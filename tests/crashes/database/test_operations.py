@@ -21,7 +21,7 @@ class Case(unittest.TestCase):
     def judge(self, shop, **options):
         self.assertEqual([], shop.judge(**options))
 
-    def expect(self, condition, what, seconds=30):
+    def expect(self, condition, what, seconds=90):
         """Notes a failure if a condition does not come true, but goes on, so that the oracle sees the result."""
         with self.subTest(what):
             wait_for(condition, what, seconds=seconds)

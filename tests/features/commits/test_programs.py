@@ -321,6 +321,13 @@ if attempt == 1: end('retry')""")
                       "on=psycopg2.connect(''))", b="commit()")
         self.assertEqual((self.fate("a"), self.fate("b")), (("done", ["1"]), ("done", ["1"])))
 
+    def test_a_session_that_has_ended_between_messages_costs_no_attempt(self):
+        self.start()
+        self.handle(a="commit(db.get_backend_pid())")
+        self.assertTrue(self.site.value("SELECT pg_terminate_backend(%s, 30000)", int(self.values("a")[0])))
+        self.handle(b="commit()")
+        self.assertEqual(self.fate("b"), ("done", ["1"]))
+
     def test_try_commits_nothing(self):
         self.site.ctl("try", "c", "-", input=json.dumps({"properties": {"message_id": "k"}, "body": "commit()"}))
         self.assertEqual((self.values("k"), self.site.value("SELECT is_called FROM t_id_seq")), ([], True))
