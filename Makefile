@@ -14,6 +14,7 @@ MANDIR ?= $(PREFIX)/share/man
 DOCDIR ?= $(PREFIX)/share/doc/inboxd
 PKGCONFIGDIR ?= $(LIBDIR)/pkgconfig
 HANDLERDIR ?= $(LIBDIR)/inboxd/handlers
+BINDINGDIR ?= $(PREFIX)/share/inboxd/bindings
 UNITDIR ?= $(PREFIX)/lib/systemd/system
 SYSUSERSDIR ?= $(PREFIX)/lib/sysusers.d
 TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
@@ -77,7 +78,7 @@ ifeq ($(MODE),)
 $(error VARIANT is one of release debug asan tsan cov faults fuzz, not "$(VARIANT)")
 endif
 
-PKGS := librabbitmq libpq yaml-0.1 libsystemd libssl libcrypto libmicrohttpd libcurl zlib
+PKGS := librabbitmq libpq yaml-0.1 libsystemd libssl libcrypto libmicrohttpd libcurl zlib libdw
 $(call once,PKG_CFLAGS,$(PKG_CONFIG) --cflags $(PKGS))
 $(call once,PKG_LIBS,$(PKG_CONFIG) --libs $(PKGS))
 $(call once,PQ_CFLAGS,$(PKG_CONFIG) --cflags libpq)
@@ -105,7 +106,7 @@ PLUGIN_CFLAGS = $(MODE) $(HARDENING) $(CF_PROTECTION) -fPIC -fvisibility=hidden 
 PLUGIN_LDFLAGS := $(filter --coverage,$(MODE)) $(SANITIZERS) -shared $(HARDENING_LD)
 
 # ---- what is built ---------------------------------------------------------------------------
-ROOMS := base stats message config ipc mq db inbox host relay
+ROOMS := base stats message config ipc mq db inbox host plugin relay
 ROLES := supervisor consumer worker publisher janitor web tracer check dev
 sources_in = $(sort $(wildcard $(1:%=src/%/*.c) $(1:%=src/%/*/*.c)))
 LIB_SRC := $(call sources_in,$(ROOMS))
@@ -208,6 +209,7 @@ $(B)/handlers/exec.so $(B)/handlers/http.so: $(B)/sources
 # The migrations travel inside the programs; sql_files.h names them.
 $(call obj,src/db/migrations.c): $(SQL)
 $(call obj,src/web/web.c): $(wildcard src/web/page/*)
+$(call obj,src/ctl/init_plugin.c): $(wildcard src/bindings/*/* src/bindings/*/*/*)
 
 # The Makefile itself decides what is compiled how.
 $(B)/flags $(B)/places $(B)/sources: Makefile
@@ -227,14 +229,15 @@ EXAMPLES := $(sort $(wildcard src/handlers/examples/* systemd/examples/*.conf))
 MONITORING := conf/monitoring/inboxd.rules.yaml conf/monitoring/dashboard.json
 PAGES := $(sort $(wildcard docs/*.md docs/*.png))
 MAN := $(patsubst docs/%.md,%,$(sort $(wildcard docs/*.[1-9].md)))
-PUBLIC_HEADERS := $(sort $(wildcard src/include/inboxd/*.h))
+PUBLIC_HEADERS := $(sort $(wildcard src/include/inboxd/*.h src/include/inboxd/*.hpp))
+BINDINGS := src/bindings/rust/inboxd.rs src/bindings/go/inboxd.go
 man_place = $(MANDIR)/man$(subst .,,$(suffix $(1)))/$(1)
 
 # The files of systemd/, conf/ and docs/ name the places of a distribution's package.
 PLACED = sed -e 's|/usr/sbin/|$(SBINDIR)/|g' -e 's|/etc/inboxd|$(SYSCONFDIR)/inboxd|g' \
   -e 's|/usr/share/doc/inboxd|$(DOCDIR)|g' -e 's|/usr/lib/inboxd/handlers|$(HANDLERDIR)|g' \
   -e 's|@PREFIX@|$(PREFIX)|g' -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|g' \
-  -e 's|@HANDLERDIR@|$(HANDLERDIR)|g' -e 's|@VERSION@|$(VERSION)|g'
+  -e 's|@HANDLERDIR@|$(HANDLERDIR)|g' -e 's|@BINDINGDIR@|$(BINDINGDIR)|g' -e 's|@VERSION@|$(VERSION)|g'
 # $(call put,SOURCE,PLACE): one file with its places filled in, as a recipe line.
 put = $(PLACED) $(1) >$(B)/put && $(INSTALL) -m 0644 $(B)/put $(D)$(2)
 # $(call put_man,NAME.SECTION): the same for a man page.
@@ -249,12 +252,13 @@ include $(sort $(wildcard src/adapters/*/adapter.mk))
 
 install: all install-adapters
 	$(Q)$(INSTALL) -d -m 0755 $(addprefix $(D),$(BINDIR) $(SBINDIR) $(HANDLERDIR) $(INCLUDEDIR)/inboxd \
-	  $(PKGCONFIGDIR) $(UNITDIR) $(SYSUSERSDIR) $(TMPFILESDIR) $(DOCDIR)/examples $(DOCDIR)/monitoring \
+	  $(BINDINGDIR) $(PKGCONFIGDIR) $(UNITDIR) $(SYSUSERSDIR) $(TMPFILESDIR) $(DOCDIR)/examples $(DOCDIR)/monitoring \
 	  $(DOCDIR)/docs $(BASHCOMPDIR) $(ZSHCOMPDIR) $(SYSCONFDIR)/inboxd/conf.d)
 	$(Q)$(INSTALL) -m 0755 $(B)/inboxd $(D)$(SBINDIR)/inboxd
 	$(Q)$(INSTALL) -m 0755 $(B)/inboxctl $(D)$(BINDIR)/inboxctl
 	$(Q)$(INSTALL) -m 0644 $(SHIPPED_HANDLERS) $(D)$(HANDLERDIR)/
 	$(Q)$(INSTALL) -m 0644 $(PUBLIC_HEADERS) $(D)$(INCLUDEDIR)/inboxd/
+	$(Q)$(INSTALL) -m 0644 $(BINDINGS) $(D)$(BINDINGDIR)/
 	$(Q)$(call put,conf/inboxd.pc.in,$(PKGCONFIGDIR)/inboxd.pc)
 	$(Q)$(call put,systemd/inboxd.service,$(UNITDIR)/inboxd.service)
 	$(Q)$(call put,systemd/inboxd@.service,$(UNITDIR)/inboxd@.service)
@@ -291,11 +295,12 @@ uninstall:
 	  $(foreach m,$(MAN),$(D)$(call man_place,$(m))) \
 	  $(addprefix $(D)$(HANDLERDIR)/,$(notdir $(SHIPPED_HANDLERS))) \
 	  $(addprefix $(D)$(INCLUDEDIR)/inboxd/,$(notdir $(PUBLIC_HEADERS))) \
+	  $(addprefix $(D)$(BINDINGDIR)/,$(notdir $(BINDINGS))) \
 	  $(addprefix $(D)$(DOCDIR)/,README.md CHANGELOG.md CONTRIBUTING.md LICENSE inboxd.schema.json \
 	    $(addprefix examples/,$(notdir $(EXAMPLES))) \
 	    $(PAGES) $(addprefix monitoring/,$(notdir $(MONITORING))))
-	@for d in $(HANDLERDIR) $(dir $(HANDLERDIR)) $(INCLUDEDIR)/inboxd $(addprefix $(DOCDIR)/,docs examples monitoring) \
-	  $(DOCDIR); do \
+	@for d in $(HANDLERDIR) $(dir $(HANDLERDIR)) $(INCLUDEDIR)/inboxd $(BINDINGDIR) $(dir $(BINDINGDIR)) \
+	  $(addprefix $(DOCDIR)/,docs examples monitoring) $(DOCDIR); do \
 	  rmdir "$(D)$$d" 2>/dev/null || true; done
 
 clean:
@@ -332,7 +337,8 @@ with the variables
   BINDIR=PREFIX/bin   inboxctl
   SBINDIR=PREFIX/sbin inboxd
   LIBDIR=PREFIX/lib   beneath it HANDLERDIR and PKGCONFIGDIR
-  INCLUDEDIR=PREFIX/include   inboxd/handler.h
+  INCLUDEDIR=PREFIX/include   inboxd/plugin.h and the other headers
+  BINDINGDIR=PREFIX/share/inboxd/bindings   for plugins in Rust and Go
   MANDIR=PREFIX/share/man     manual pages
   DOCDIR=PREFIX/share/doc/inboxd   the README, docs/ and the examples
   PKGCONFIGDIR=LIBDIR/pkgconfig    inboxd.pc

@@ -54,7 +54,8 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
          @schema@.key_text(nullif(p.group_name, '')) AS group_name,
          (SELECT g.free_at FROM @schema@.group_limit g
           WHERE p.state = 'waiting' AND g.consumer = p.consumer AND g.name = p.group_name AND g.begun = 0 AND
-            g.free_at > statement_timestamp()) AS held_until
+            g.free_at > statement_timestamp()) AS held_until,
+         p.last_attempts #>> '{0, build}' AS build, p.last_attempts #>> '{0, version}' AS version
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- Parked messages whose details differ only in values, as one row.
@@ -125,7 +126,9 @@ CREATE OR REPLACE VIEW @schema@.lost_view AS
 -- Lists handled messages without their content.  Operators also have timeline_view, and the table history.
 CREATE OR REPLACE VIEW @schema@.history_view AS
   SELECT h.id, c.name AS consumer, h.route, @schema@.key_text(h.key) AS key, h.outcome, h.attempts, h.parked_at, h.at,
-         h.finished_at, h.host, length(h.body) AS body_size, h.has_omitted, h.replay, h.replay_of, h.erased_at, h.expires_at
+         h.finished_at, h.host, length(h.body) AS body_size, h.has_omitted, h.replay, h.replay_of, h.erased_at, h.expires_at,
+         (SELECT substr(t, length(':build=') + 1) FROM unnest(h.terms) t
+          WHERE starts_with(t, ':build=')) COLLATE "default" AS build
   FROM @schema@.history h LEFT JOIN @schema@.consumer c ON c.id = h.consumer WHERE h.attempts IS NOT NULL;
 
 -- `remaining` messages are still to run.  `parked` ones have `failed`, or wait behind a message that has.

@@ -7,6 +7,7 @@
 #include "check/schema.h"
 #include "config/config.h"
 #include "dev/dev.h"
+#include "plugin/tools.h"
 #include "supervisor/probe.h"
 #include "supervisor/roles.h"
 #include "supervisor/supervisor.h"
@@ -39,7 +40,7 @@ struct options {
 	const char *role, *unit, *handler; /* copies, because a role's arguments are erased: ps
 					      shows its title alone */
 	unsigned long index;
-	int dev, check, connect, quiet, starting, print_config, print_schema;
+	int dev, check, connect, quiet, starting, first, print_config, print_schema;
 };
 
 /* Mapped, not read: other roles share the file and its offset. */
@@ -108,6 +109,15 @@ static int run_probe(const struct options *o)
 	return code;
 }
 
+static int run_report(void)
+{
+	struct crash_report *report = crash_report_map(ROLE_REPORT_FD);
+	if (report == NULL)
+		return EX_OSERR;
+	crash_describe(report);
+	return EX_OK;
+}
+
 static int print_config(const char *path)
 {
 	AUTO(buf) struct buf errors = {0}, text = {0};
@@ -145,6 +155,7 @@ static bool parse(int argc, char **argv, struct options *o)
 		{"print-config", no_argument, NULL, 'p'},
 		{"print-schema", no_argument, NULL, 'p'},
 		{"starting", no_argument, &o->starting, 1},
+		{"first", no_argument, &o->first, 1},
 		{"role", required_argument, NULL, 'r'},
 		{"unit", required_argument, NULL, 'n'},
 		{"index", required_argument, NULL, 'i'},
@@ -217,10 +228,13 @@ int main(int argc, char **argv)
 	if (o.role != NULL) {
 		for (int i = 1; i < argc; i++)
 			memset(argv[i], 0, strlen(argv[i]));
+		(void)tools_end_preload();
+		if (strcmp(o.role, REPORT_ROLE) == 0)
+			return run_report();
 		return strcmp(o.role, PROBE_ROLE) == 0 ? run_probe(&o) : run_role(&o);
 	}
 	if (o.check && o.starting)
-		return check_for_start(o.config);
+		return check_for_start(o.config, o.first != 0);
 	if (o.check)
 		return check_main(o.config, o.connect != 0, o.quiet != 0);
 	if (o.print_config)

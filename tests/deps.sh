@@ -26,6 +26,7 @@ libmicrohttpd-dev -
 libcurl4-openssl-dev pkg-config --exists libcurl
 uthash-dev      -
 zlib1g-dev      -
+libdw-dev       -
 "
 DEMO="
 postgresql       ls /usr/lib/postgresql/*/bin/postgres
@@ -80,6 +81,17 @@ libdbd-pg-perl                 -
 nodejs                         command -v node
 npm                            command -v npm
 ca-certificates                -
+"
+PLUGINS="
+g++             command -v c++
+clang           -
+rustc           command -v rustc
+cargo           command -v cargo
+rust-clippy     cargo clippy --version
+golang-go       command -v go
+gdb             command -v gdb
+valgrind        command -v valgrind
+linux-perf      command -v perf
 "
 OTHER_SUITES="
 bzip2          -
@@ -206,6 +218,7 @@ for purpose in "${@:-}"; do
 	harness) wanted+=$HARNESS ;;
 	frameworks) wanted+=$HARNESS$(of_applications node php python) ;;
 	applications) wanted+=$HARNESS$'pgbouncer -\n'$(of_applications addresses node php python) ;;
+	plugins) wanted+=$HARNESS$PLUGINS ;;
 	pooler) wanted+=$HARNESS$'pgbouncer -\n' ;;
 	kills) wanted+=$HARNESS$'python3-celery -\n' ;;
 	suites) wanted+=$BUILD$HARNESS$OTHER_SUITES ;;
@@ -226,6 +239,7 @@ for purpose in "${@:-}"; do
 	lint-python) wanted+=$'flake8 -\nmypy -' ;;
 	lint-javascript) wanted+="nodejs command -v node" ;;
 	lint-go) wanted+="golang-go command -v gofmt" ;;
+	lint-rust) wanted+="rustfmt command -v rustfmt" ;;
 	lint-php) wanted+="php-cli command -v php" ;;
 	lint-ruby) wanted+="ruby command -v ruby" ;;
 	lint-perl) wanted+="libperl-critic-perl -" ;;

@@ -12,7 +12,7 @@ INTEGRATION_SRC := $(sort $(wildcard tests/integration/*/*.c))
 FAULTS_SRC := $(sort $(wildcard tests/crashes/faults/*.c))
 PUBLISHERS_SRC := $(sort $(wildcard tests/clients/publishers/*.c))
 BENCH_SRC := $(sort $(wildcard tests/speed/bench/*.c))
-INSTRUCTIONS_SRC := $(sort $(wildcard tests/speed/instructions/*.c))
+INSTRUCTIONS_SRC := tests/speed/instructions/neighbours.c
 PROXY_SRC := tests/harness/proxy.c tests/harness/wire.c
 TEST_HANDLERS := $(patsubst tests/harness/handlers/%,$(B)/tests/handlers/%.so, \
   $(basename $(wildcard tests/harness/handlers/*.c tests/harness/handlers/*.cc)))
@@ -125,7 +125,7 @@ ifneq ($(filter-out %-programs,$(filter check% bench% demo,$(MAKECMDGOALS))),)
 endif
 
 # Each folder of tests/ has a target of its name.  These folders have several parts.
-check-features: check-commits check-scheduling check-timeline check-page check-monitoring
+check-features: check-plugins check-commits check-scheduling check-timeline check-page check-monitoring
 check-crashes: check-faults check-kills check-program-kills check-cluster check-database
 check-generated: check-differential check-histories check-model fuzz
 check-clients: check-applications check-frameworks check-drivers check-publishers check-suites
@@ -342,6 +342,11 @@ check-commits check-scheduling check-timeline:
 	$(call prepare,check,all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/features/$(@:check-%=%) $(SUITES)
 
+.PHONY: check-plugins
+check-plugins:
+	$(call prepare,plugins,all)
+	$(PYTHON_RUN) $(NO_DISK) $(B) tests/features/plugins $(SUITES)
+
 demo:
 	$(call prepare,demo,all)
 	$(Q)tests/manual/demo/demo.sh $(B)
@@ -411,7 +416,7 @@ define HELP_KINDS
 Tests by kind: check-NAME runs the folder tests/NAME/
   check-unit          functions in C, without servers
   check-integration   the daemon and inboxctl against real servers, in C
-  check-features      real commits, scheduling, history, the web UI and monitoring, in Python
+  check-features      plugins, real commits, scheduling, history, the web UI and monitoring, in Python
   check-crashes       killed processes, lost connections, failovers and restores
   check-generated     generated programs and histories, models, and fuzzing
   check-clients       frameworks, database drivers and publishers of other projects
@@ -431,6 +436,7 @@ Parts of check-unit and check-integration
   check-sanitizers    the unit and integration tests, and check-commits, under ASan and UBSan
   check-memory        memory does not grow over 200 000 messages
 Parts of check-features
+  check-plugins       plugins in C, C++, Rust and Go: their tests, crashes, debuggers, builds and rollbacks
   check-commits       programs with commit: real, and generated protocol messages through its proxy
   check-scheduling    prefetch, due messages, groups, debounce and timeouts
   check-timeline      history, search, replay, rehearsal and erase

@@ -190,3 +190,10 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 14m, exp_samples: []}
       - {expr: *firing, eval_time: 40m, exp_samples: [{labels: '{alertname="InboxdHeldBack"}', value: 1}]}
+  - name: a plugin's file is refused
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_handler_refused{consumer="orders", handler="orders", instance="a"}', values: '0x9 1x20'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - {expr: *firing, eval_time: 20m, exp_samples: [{labels: '{alertname="InboxdPluginRefused"}', value: 1}]}

@@ -112,6 +112,13 @@ groups:
         annotations:
           summary: "An operator paused consumer {{ $labels.consumer }} more than an hour ago"
           next: "inboxctl status says who and why; inboxctl resume {{ $labels.consumer }} ends the pause"
+      - alert: InboxdPluginRefused
+        expr: inboxd_handler_refused == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Consumer {{ $labels.consumer }} on {{ $labels.instance }} runs an earlier build of {{ $labels.handler }}"
+          next: "inboxctl status says why its file is refused"
       - alert: InboxdCrashing
         expr: increase(inboxd_restarts_total[10m]) > 3
         labels: {severity: warning}

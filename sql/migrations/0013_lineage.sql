@@ -124,3 +124,7 @@ BEGIN
     EXECUTE format('ALTER TABLE %s SET (vacuum_truncate = false, toast.vacuum_truncate = false)', v_table);
   END LOOP;
 END $$;
+
+-- This function gets more parameters.
+SET LOCAL client_min_messages = warning;
+DROP FUNCTION IF EXISTS @schema@.note_attempt;

@@ -23,6 +23,8 @@ void *arena_alloc(struct arena *a, size_t n)
 	size_t need = (n + align - 1) / align * align;
 	if (c == NULL || c->cap - c->used < need) {
 		size_t cap = c != NULL ? 2 * c->cap : FIRST_CHUNK;
+		if (a->is_checked)
+			cap = need = n;
 		if (cap < need)
 			cap = need;
 		c = xmalloc(sizeof *c + cap);
@@ -86,7 +88,7 @@ bool arena_has(const struct arena *a, struct bytes b)
 void arena_clear(struct arena *a)
 {
 	struct arena_chunk *c = a->last;
-	while (c != NULL && (c->before != NULL || c->cap > KEPT_CHUNK)) {
+	while (c != NULL && (c->before != NULL || c->cap > KEPT_CHUNK || a->is_checked)) {
 		struct arena_chunk *before = c->before;
 		free(c);
 		c = before;

@@ -8,6 +8,8 @@
 struct arena_chunk;
 struct arena {
 	struct arena_chunk *last; /* owned; the newest */
+	bool is_checked; /* Each allocation is a malloc of its own, so that ASan and valgrind see
+			    it. */
 };
 
 void *arena_alloc(struct arena *a, size_t n) __attribute__((returns_nonnull, malloc));

@@ -189,6 +189,21 @@ static bool scan_scalar(struct scan *s, enum json_kind *ret_kind)
 	return fail(s, "value expected");
 }
 
+struct json_token json_scalar(const uint8_t *begin, const uint8_t *end)
+{
+	const uint8_t *plain = begin != end && *begin == '"' ? skip_plain(begin + 1, end) : end;
+	if (plain != end && *plain == '"')
+		return (struct json_token){(size_t)(plain + 1 - begin), JSON_STRING};
+	bool has_flaws = false;
+	enum json_kind kind;
+	struct scan s = {.p = begin, .end = end, .has_flaws = &has_flaws};
+	if (begin == end || !scan_scalar(&s, &kind))
+		return (struct json_token){0};
+	const size_t size = (size_t)(s.p - begin);
+	return (struct json_token){size, (uint8_t)kind,
+		kind == JSON_STRING && memchr(begin, '\\', size) != NULL, has_flaws};
+}
+
 /* Whether a pointer's first token, which begins behind its slash, is this name. */
 static bool is_name(const char *token, struct bytes name)
 {

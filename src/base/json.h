@@ -73,6 +73,14 @@ struct json_each {
 struct json_each json_each_of(const struct json *container);
 bool json_each_next(struct json_each *e);
 
+/* Describes a string, number, true, false or null. */
+struct json_token {
+	size_t size; /* 0: the text does not begin with such a value. */
+	uint8_t kind;
+	bool has_escapes, has_flaws; /* json_find_by describes the flaws. */
+};
+struct json_token json_scalar(const uint8_t *begin, const uint8_t *end);
+
 /* Appends the text of a raw string token, with its escapes resolved; that of a lone surrogate
  * stays. */
 void json_unescape(struct bytes raw, struct buf *out);

@@ -31,7 +31,8 @@ static struct {
 	struct log_field fixed[2]; /* on every line */
 	uint64_t lost;             /* lines dropped since one was written */
 	bool is_torn;              /* only a part of the last line was written */
-} sink = {.level = L_INFO, .format = LOG_LOGFMT};
+	int fd;
+} sink = {.level = L_INFO, .format = LOG_LOGFMT, .fd = STDERR_FILENO};
 
 /* Protects `lost` and `is_torn`: a process may have a second thread that logs. */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -56,6 +57,14 @@ void log_set_role(const char *role, const char *consumer)
 {
 	sink.fixed[0] = LS("role", role);
 	sink.fixed[1] = LS("consumer", consumer);
+}
+
+/* The number is high, because a handler may close descriptors and open files in their place. */
+void log_leave_stderr(void)
+{
+	enum { FIRST_FD = 200 };
+	const int fd = fcntl(sink.fd, F_DUPFD_CLOEXEC, FIRST_FD);
+	sink.fd = fd >= 0 ? fd : fcntl(sink.fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 }
 
 bool log_enabled(enum log_level level)
@@ -128,7 +137,9 @@ static ssize_t write_without_waiting(int fd, const struct stat *st, const void *
 		return send(fd, data, n, MSG_DONTWAIT | MSG_NOSIGNAL);
 	if (!S_ISFIFO(st->st_mode))
 		return write(fd, data, n);
-	AUTO(fd) int own = open("/proc/self/fd/2", O_WRONLY | O_NONBLOCK | O_CLOEXEC);
+	char path[32];
+	(void)snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+	AUTO(fd) int own = open(path, O_WRONLY | O_NONBLOCK | O_CLOEXEC);
 	if (own < 0 && errno == ENXIO) /* nobody has the other end of the pipe open */
 		return -1;
 	return write(own >= 0 ? own : fd, data, n);
@@ -137,16 +148,18 @@ static ssize_t write_without_waiting(int fd, const struct stat *st, const void *
 /* Counts the line as lost if it was not written whole. */
 static void emit(struct bytes line)
 {
-	struct pollfd p = {.fd = STDERR_FILENO, .events = POLLOUT};
 	struct stat st;
+	if (sink.fd != STDERR_FILENO && fstat(sink.fd, &st) != 0)
+		sink.fd = STDERR_FILENO; /* A handler has closed the copy. */
+	struct pollfd p = {.fd = sink.fd, .events = POLLOUT};
 	uint64_t until_ms = clock_ms() + (sink.lost == 0 ? WAIT_MS : 0);
 	sink.lost++;
-	if (fstat(STDERR_FILENO, &st) != 0)
+	if (fstat(sink.fd, &st) != 0)
 		return;
 	for (sink.is_torn = false; line.size != 0;) {
 		if (poll(&p, 1, clock_left_ms(until_ms)) == 0)
 			return;
-		ssize_t n = write_without_waiting(STDERR_FILENO, &st, line.data, line.size);
+		ssize_t n = write_without_waiting(sink.fd, &st, line.data, line.size);
 		if (n < 0 && ((errno != EAGAIN && errno != EINTR) || clock_ms() >= until_ms))
 			return;
 		if (n > 0)
@@ -163,7 +176,7 @@ static void add_priority(struct buf *line, enum log_level level)
 	const char *journal = getenv("JOURNAL_STREAM");
 	char own[48];
 	struct stat st;
-	if (journal == NULL || fstat(STDERR_FILENO, &st) != 0)
+	if (journal == NULL || fstat(sink.fd, &st) != 0)
 		return;
 	(void)snprintf(own, sizeof own, "%llu:%llu", (unsigned long long)st.st_dev,
 		(unsigned long long)st.st_ino);

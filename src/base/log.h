@@ -34,6 +34,8 @@ struct log_field {
 /* Sets level and format, and fields put on every line (role, consumer); strings are borrowed. */
 void log_init(enum log_level level, enum log_format format);
 void log_set_role(const char *role, const char *consumer);
+/* Writes to a copy of standard error from now on, so that this can be redirected. */
+void log_leave_stderr(void);
 bool log_enabled(enum log_level level);
 /* Writes one line with one write(2) to standard error; any thread may call it.  If nobody reads
  * standard error, one line waits for a second and the next ones are dropped at once; the event

@@ -2,6 +2,7 @@
 /* Checks a configuration with its handlers, and with its servers on request. */
 #include "check/check.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "check/application.h"
 #include "config/config.h"
@@ -11,6 +12,8 @@
 #include "inbox/inbox.h"
 #include "mq/journal.h"
 #include "mq/uri.h"
+#include "plugin/accepted.h"
+#include "plugin/crash.h"
 #include "supervisor/unit_list.h"
 #include "tracer/tracer.h"
 #include "web/access.h"
@@ -25,6 +28,8 @@
 #include <sys/wait.h>
 #include <sysexits.h>
 #include <unistd.h>
+
+enum { PLUGINS_S = 8 }; /* Twice this time is below the supervisor's limit for the whole check. */
 
 /* rc says whether waiting may help. */
 static void report(struct findings *f, const char *check, enum rc rc, const char *text)
@@ -387,16 +392,25 @@ static bool check_route(struct findings *f, const struct config_route *route, st
 static void check_consumer(struct findings *f, const struct config *config,
 	const struct config_consumer *c, bool with_connect)
 {
+	/* The parent reads a plugin's file for a backtrace, so that needs a name. */
+	const struct handler_source source = {config->runtime_directory, .is_for_tools = true};
 	struct handler_copies copies = {0};
 	struct handlers handlers = {0};
 	struct err err;
-	const bool is_loaded = handler_copies_take(config, c, &copies, &err) == RC_OK &&
+	const bool is_loaded =
+		handler_copies_read(config, c, &source, NULL, NULL, &copies, &err) == RC_OK &&
 		handlers_load(c, &copies, &handlers, &err) == RC_OK;
 	bool is_good = is_loaded;
 	check_patterns(f, c);
 	check_marks(f, c);
 	if (!is_loaded)
 		report_here(f, "handler", err.rc == RC_RETRY, err.text);
+	if (handlers.foreign.size != 0)
+		findings_add(f, FINDING_WARNING, "symbols",
+			"a handler uses symbols of inboxd's libraries in place of its own: "
+			"%s" FINDING_NEXT
+			"build it again, with today's header or with -fvisibility=hidden",
+			buf_str(&handlers.foreign));
 	for (size_t i = 0; is_loaded && i < c->n_routes; i++)
 		if (c->routes[i]->owns_plugin)
 			is_good = check_route(f, c->routes[i],
@@ -413,22 +427,34 @@ static void check_consumer(struct findings *f, const struct config *config,
 	handler_copies_done(&copies);
 }
 
+static void describe_crash(struct crash_report *crash, struct buf *out)
+{
+	crash_describe(crash);
+	if (crash_top(crash).size != 0)
+		buf_addf(out, ", in %s", crash->top);
+}
+
 /* Checks in a process of its own: a handler may crash or exit, and the errors of the others are
  * reported all the same. */
 static void check_apart(struct findings *f, const struct config *config,
-	const struct config_consumer *c, bool with_connect)
+	const struct config_consumer *c, bool with_connect, unsigned limit_s)
 {
 	int status = 0;
+	struct crash_report *crash = config_has_plugins(c) ? crash_report_new(NULL) : NULL;
 	f->is_done = false;
 	findings_about(f, "consumer", c->name);
 	(void)fflush(NULL);
 	pid_t pid = fork();
 	if (pid < 0) {
+		crash_report_free(crash);
 		report(f, "handler", RC_RETRY, "cannot fork to check the handler");
 		return;
 	}
 	if (pid == 0) {
 		(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+		(void)alarm(limit_s);
+		if (crash != NULL)
+			crash_watch(crash);
 		check_consumer(f, config, c, with_connect);
 		(void)fflush(NULL);
 		f->is_done = true;
@@ -436,19 +462,59 @@ static void check_apart(struct findings *f, const struct config *config,
 	}
 	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
 		continue;
+	AUTO(buf) struct buf place = {0};
+	if (!f->is_done && crash != NULL)
+		describe_crash(crash, &place);
+	crash_report_free(crash);
 	if (f->is_done)
 		return;
 	AUTO(free) char *who = config_has_routes(c)
 		? xstrdup("the handler of a route")
 		: xasprintf("handler \"%s\"", c->defaults.handler);
-	AUTO(free) char *text = xasprintf("%s ended the process that checks it (%s %d)", who,
+	AUTO(free) char *text = xasprintf("%s ended the process that checks it (%s %d)%s", who,
 		WIFEXITED(status) ? "exit code" : "signal",
-		WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
+		WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), buf_str(&place));
 	findings_about(f, "consumer", c->name);
 	/* The kernel sends SIGKILL when it needs memory. */
 	report_here(f, "handler",
 		WIFSIGNALED(status) && (WTERMSIG(status) == SIGKILL || WTERMSIG(status) == SIGTERM),
 		text);
+}
+
+static bool has_accepted_build(const struct config *config, const struct config_consumer *c)
+{
+	AUTO(free) char *store = accepted_store(config->state_directory);
+	AUTO(accepted) struct accepted list = accepted_read(store, c->name);
+	return list.n != 0;
+}
+
+/* At a start, the supervisor replaces a refused plugin by its last build, or runs without it. */
+static void check_consumers(struct findings *f, const struct config *config, bool with_connect)
+{
+	const uint64_t until_ms = clock_ms() + PLUGINS_S * UINT64_C(1000);
+	struct findings counted = *f;
+	bool may_run = false;
+	for (size_t i = 0; i < config->n_consumers; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		if (f->spares_plugins && config_has_plugins(c))
+			continue;
+		check_apart(f, config, c, with_connect, 0);
+		counted = *f;
+		may_run = true;
+	}
+	for (size_t i = 0; f->spares_plugins && i < config->n_consumers; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		const size_t n_errors = f->n[FINDING_ERROR];
+		if (!config_has_plugins(c))
+			continue;
+		may_run = may_run || has_accepted_build(config, c);
+		if (clock_ms() < until_ms)
+			check_apart(f, config, c, with_connect,
+				may_run || config->n_consumers > 1 ? PLUGINS_S : 0);
+		may_run = may_run || f->n[FINDING_ERROR] == n_errors;
+	}
+	if (may_run)
+		*f = counted;
 }
 
 static void check_page(struct findings *f, const struct config_web *web)
@@ -486,6 +552,8 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 	struct err err;
 	struct config *config = config_load(path, &errors);
 	report_all(f, false, &errors);
+	if (config != NULL)
+		handlers_restart_for_sanitizers(config, NULL);
 	if (config == NULL || !has_room_for_processes(f, config)) {
 		config_free(config);
 		return NULL;
@@ -498,8 +566,7 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 	}
 	check_addresses(f, config);
 	check_variables(f, config);
-	for (size_t i = 0; i < config->n_consumers; i++)
-		check_apart(f, config, config->consumers[i], with_connect);
+	check_consumers(f, config, with_connect);
 	findings_about(f, NULL, NULL);
 	if (with_connect)
 		check_page(f, &config->web);
@@ -522,9 +589,10 @@ int check_main(const char *config_path, bool with_connect, bool is_quiet)
 	return EX_OK;
 }
 
-int check_for_start(const char *config_path)
+int check_for_start(const char *config_path, bool is_first)
 {
 	struct findings *f = findings_new(FINDINGS_LOG, true);
+	f->spares_plugins = is_first;
 	config_free(check_config(f, config_path, false));
 	if (f->n[FINDING_ERROR] == 0)
 		return EX_OK;

@@ -15,8 +15,9 @@
 int check_main(const char *config_path, bool with_connect, bool is_quiet);
 
 /* The same for the supervisor: quiet, and without servers.  EX_TEMPFAIL: all errors may pass by
- * themselves. */
-int check_for_start(const char *config_path);
+ * themselves.  With is_first, no daemon runs yet.  Then the errors of consumers with plugins are
+ * only printed, unless no consumer could run at all. */
+int check_for_start(const char *config_path, bool is_first);
 
 /* The checks alone.  Returns the configuration, which the caller frees; NULL if it cannot be used.
  */

@@ -28,9 +28,10 @@ struct findings {
 	char subject[96]; /* of the next findings; "": the whole configuration */
 	size_t n[FINDING_LEVELS];
 	/* For check.c: */
-	bool needs_person; /* not all errors are about servers that are unavailable */
-	bool is_lasting;   /* not all errors may pass by themselves */
-	bool is_done;      /* the check of the last consumer came to its end */
+	bool needs_person;   /* not all errors are about servers that are unavailable */
+	bool is_lasting;     /* not all errors may pass by themselves */
+	bool spares_plugins; /* see check_for_start */
+	bool is_done;        /* the check of the last consumer came to its end */
 	/* The last brokers and databases that did not answer: nobody else waits for them. */
 	const void *away[FINDINGS_AWAY_MAX];
 	size_t n_away;

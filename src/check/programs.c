@@ -31,14 +31,15 @@ static int open_host(const struct config_consumer *c, struct host *host, struct 
 		return EX_UNAVAILABLE;
 	inbox_init(&inbox, db, c);
 	enum rc rc = inbox_check_schema(&inbox, err);
-	if (rc == RC_OK)
+	const bool has_schema = rc == RC_OK;
+	if (has_schema)
 		rc = host_open(host, db, &errors, err);
 	host_close(host);
 	int code = rc == RC_OK ? EX_OK : EX_UNAVAILABLE;
 	/* A program also ends when it loses the database. */
-	if (errors.size != 0 &&
+	if ((errors.size != 0 || (has_schema && rc == RC_FATAL && config_has_plugins(c))) &&
 		db_exec(db, "SELECT 1", 0, NULL, true, NULL, &lost) != RC_UNAVAILABLE)
-		code = refuse(c, &errors, err);
+		code = errors.size != 0 ? refuse(c, &errors, err) : EX_CONFIG;
 	db_conn_close(db);
 	return code;
 }

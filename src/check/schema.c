@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "config/schema.h"
+#include "plugin/tools.h"
 #include "host/loader.h"
 
 #include <ctype.h>
@@ -301,6 +302,7 @@ static void add_handlers(struct buf *out, const struct string_list *directories)
 		struct inboxd_handler handler;
 		struct err err;
 		if (handler_copy_take(directories, name, "/tmp", &copy, &err) != RC_OK ||
+			(copy.sanitizers[0] != '\0' && !tools_has_sanitizer()) ||
 			handler_load(&copy, &handler, &err) != RC_OK || handler.options == NULL)
 			continue;
 		buf_addf(out,

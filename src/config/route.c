@@ -72,3 +72,17 @@ const struct config_route *route_named(const struct config_consumer *c, struct b
 			return c->routes[i];
 	return &c->defaults;
 }
+
+bool config_is_shipped(const char *handler)
+{
+	return strcmp(handler, "sql") == 0 || strcmp(handler, "exec") == 0 ||
+		strcmp(handler, "http") == 0;
+}
+
+bool config_has_plugins(const struct config_consumer *c)
+{
+	for (size_t i = 0; i < c->n_routes; i++)
+		if (c->routes[i]->owns_file && !config_is_shipped(c->routes[i]->handler))
+			return true;
+	return false;
+}

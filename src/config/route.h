@@ -17,6 +17,10 @@ static inline bool config_has_routes(const struct config_consumer *c)
 	return c->route.text != NULL;
 }
 
+/* Returns whether a handler comes with inboxd.  Any other one is a plugin. */
+bool config_is_shipped(const char *handler);
+bool config_has_plugins(const struct config_consumer *c);
+
 /* Returns whether a route of this name matches more than one value. */
 bool route_is_pattern(const char *name, bool is_topic);
 /* Compares like strcmp, by the order in which routes are tried.  Their order in the file is

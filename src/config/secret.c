@@ -131,7 +131,8 @@ void config_warn_of_secrets(const struct config *c, struct buf *warnings)
 		if (line != 0)
 			buf_addf(warnings,
 				"%s:%u: every user of this host may read this secret: "
-				"put it into a password_file, or chmod o= %s\n",
+				"move it into a file of its own, such as a password_file, or chmod "
+				"o= %s\n",
 				f->name, line, f->name);
 	}
 }

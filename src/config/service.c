@@ -91,6 +91,40 @@ static enum rc keep_secret(struct arena *memory, char **path, struct err *err)
 	return RC_OK;
 }
 
+/* Only a handler knows which of its options are secrets, and it must not run as root.  So each
+ * credential of the service is kept whose name is the value of an option. */
+static void keep_credentials(struct arena *memory, const char *service, struct yaml_node *node)
+{
+	struct err ignored;
+	for (size_t i = 0; node != NULL && i < node->n; i++)
+		keep_credentials(memory, service, node->items[i]);
+	if (node == NULL || node->kind != NODE_SCALAR || node->credential != NULL ||
+		strchr(node->text, '/') != NULL)
+		return;
+	char *path = arena_printf(memory, CREDENTIALS "%s.%s", service, node->text);
+	if (access(path, F_OK) == 0 && keep_secret(memory, &path, &ignored) == RC_OK)
+		node->credential = path;
+}
+
+enum rc service_read_secret(const struct yaml_node *option, struct buf *ret, struct err *err)
+{
+	const char *directory = getenv("CREDENTIALS_DIRECTORY");
+	AUTO(free) char *given = directory != NULL && strchr(option->text, '/') == NULL
+		? xasprintf("%s/%s", directory, option->text)
+		: NULL;
+	const char *path = option->text[0] == '/' ? option->text
+		: option->credential != NULL      ? option->credential
+						  : given;
+	if (path == NULL || (path == given && access(path, F_OK) != 0))
+		return err_set(err, RC_FATAL,
+			"is neither an absolute path nor a credential of the service\n"
+			"for a credential NAME, write /etc/credstore/inboxd.NAME, add "
+			"LoadCredential=NAME:inboxd.NAME by `systemctl edit inboxd`, and restart");
+	if (config_read_secrets(path, ret, err) != RC_OK)
+		return err_set(err, RC_FATAL, "cannot be read: %s", err->text);
+	return RC_OK;
+}
+
 /* A drop-in of the unit may name another user than inboxd.  While the service runs, that user owns
  * its runtime directory. */
 static const struct passwd *find_user(const struct config *c)
@@ -119,6 +153,10 @@ enum rc config_become_service(struct config *c, struct err *err)
 	/* Commands that do not need these files must work without them. */
 	(void)keep_secret(&c->source->memory, &c->traces.headers_file, err);
 	(void)keep_secret(&c->source->memory, &c->web.token_file, err);
+	for (size_t i = 0; i < c->n_consumers; i++)
+		for (size_t k = 0; k < c->consumers[i]->n_routes; k++)
+			keep_credentials(
+				&c->source->memory, name, c->consumers[i]->routes[k]->options);
 	if (initgroups(user->pw_name, user->pw_gid) != 0 ||
 		setresgid(user->pw_gid, user->pw_gid, user->pw_gid) != 0 ||
 		setresuid(user->pw_uid, user->pw_uid, user->pw_uid) != 0)

@@ -19,6 +19,12 @@ char *service_state_directory(const char *runtime_directory);
  * has none of that name, or there is no service. */
 char *service_secret(const char *directory, const char *credential);
 
+/* Reads the secret that a handler's option names, by an absolute path or as a credential.  err has
+ * an explanation and a hint, in two lines, and does not quote the option. */
+struct yaml_node;
+enum rc service_read_secret(
+	const struct yaml_node *option, struct buf *ret, struct err *err) MUST_CHECK;
+
 /* After a server refused a password: adds to the error which file it came from (NULL: none), and
  * what to do after a change of that file. */
 void service_advise(const char *path, struct err *err);

@@ -21,9 +21,12 @@ struct yaml_node {
 	bool is_literal; /* a number, true or false by the option's type: never printed in quotes */
 	enum privacy privacy; /* scalar: see mark_privacy */
 	struct place place;
-	char *text;     /* scalar (and null: as written): UTF-8 without NUL; else empty */
-	char *written;  /* the text before environment variables were replaced; NULL: the same */
-	int64_t number; /* what the option's type makes of a scalar's text */
+	char *text;       /* scalar (and null: as written): UTF-8 without NUL; else empty */
+	char *written;    /* the text before environment variables were replaced; NULL: the same */
+	int64_t number;   /* what the option's type makes of a scalar's text */
+	char *credential; /* the file of the credential that the scalar names; see config/service.h
+			   */
+	char *secret;     /* the content of the file that an option INBOXD_SECRET names */
 	struct yaml_node **keys;  /* map: n scalars, in order of the file */
 	struct yaml_node **items; /* map, list: n nodes */
 	size_t n;

@@ -77,7 +77,8 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 			workers_connect(&c->workers, m.index, m.life, with_fd, c->event);
 			break;
 		case CONTROL_GONE:
-			from_workers_note_death(c, &m, now_ms);
+			from_workers_note_death(c, &m, with_fd, now_ms);
+			auto_fd(&with_fd);
 			break;
 		case CONTROL_DRAIN:
 			begin_drain(c, m.timeout_ms, now_ms);

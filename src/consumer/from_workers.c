@@ -232,13 +232,15 @@ void from_workers_read(struct consumer *c, uint64_t now_ms)
 	}
 }
 
-void from_workers_note_death(struct consumer *c, const struct control *m, uint64_t now_ms)
+void from_workers_note_death(
+	struct consumer *c, const struct control *m, int report_fd, uint64_t now_ms)
 {
 	struct worker_process *p = workers_find(&c->workers, m->index, m->life);
 	if (p == NULL)
 		return;
 	FAULT("worker-gone");
 	workers_read_rest(p);
+	workers_read_report(p, report_fd);
 	for (struct notice notice; workers_next_notice(p, &notice);)
 		take_notice(c, p, &notice, now_ms);
 	large_note_death(&c->large, p);

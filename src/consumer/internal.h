@@ -96,6 +96,7 @@ void deliveries_give_back(struct consumer *c, uint64_t now_ms);
 uint64_t to_workers_give_tasks(struct consumer *c, uint64_t now_ms);
 void from_workers_read(struct consumer *c, uint64_t now_ms);
 /* Reads the last frames of the worker that CONTROL_GONE names, and takes back its messages. */
-void from_workers_note_death(struct consumer *c, const struct control *m, uint64_t now_ms);
+void from_workers_note_death(
+	struct consumer *c, const struct control *m, int report_fd, uint64_t now_ms);
 
 #endif

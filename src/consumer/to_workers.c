@@ -30,7 +30,8 @@ static void give_batch(struct consumer *c, struct worker_process *p, const struc
 static void give_parking(struct consumer *c, struct worker_process *p, struct delivery *d)
 {
 	const struct item item = window_item(&c->window, d);
-	workers_park(p, &item, buf_bytes(&d->item), d->park_reason, d->park_detail);
+	workers_park(p, &item, buf_bytes(&d->item), d->park_reason, d->park_detail,
+		d->park_report != NULL ? *d->park_report : bytes_of(NULL, 0));
 	window_take(&c->window, d);
 	if (d->is_large)
 		large_begin(&c->large, p);

@@ -9,8 +9,8 @@
 #include <string.h>
 
 /* Lists the JSON members printed after an attempt's number; N_IN_HEADING are in the heading. */
-static const char *const members[] = {
-	"/at", "/host", "/reason", "/detail", "/statement", "/error", "/output"};
+static const char *const members[] = {"/at", "/host", "/reason", "/detail", "/statement", "/error",
+	"/output", "/backtrace", "/build", "/version"};
 enum { N_MEMBERS = sizeof members / sizeof members[0], N_IN_HEADING = 3 };
 
 static struct json_each each_of(struct bytes attempts)

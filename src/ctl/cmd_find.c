@@ -26,7 +26,7 @@ static const char timeline_sql[] =
 	"nullif(concat_ws('; ', route, "
 	"(SELECT string_agg(s.key || '=' || s.value, ' ') FROM jsonb_each_text(search) s), "
 	"CASE WHEN attempts IS NULL THEN 'to ' || coalesce(nullif(exchange, '') || ' ', '') || routing_key END, "
-	"'caused by ' || cause_consumer || ' ' || cause_key, 'replay ' || replay, "
+	"'caused by ' || cause_consumer || ' ' || cause_key, 'replay ' || replay, 'build ' || build, "
 	"CASE WHEN attempts > 1 THEN attempts || ' attempts' END, "
 	"CASE WHEN next_at > now() THEN 'due ' || " CTL_UTC("next_at") " END, detail, "
 	"CASE WHEN erased_at IS NOT NULL THEN 'erased' END), ''), "
@@ -127,12 +127,12 @@ struct history {
 static const char facts[] =
 	"#id consumer route key outcome #attempts parked_at at finished_at host cause_consumer "
 	"cause_key #replay #replay_of content expires_at #body_size message_id exchange "
-	"routing_key";
+	"routing_key build version";
 enum {
 	COLUMN_CONTENT = 14,
 	COLUMN_EXCHANGE = 18,
 	COLUMN_ROUTING_KEY,
-	COLUMN_PROPERTIES,
+	COLUMN_PROPERTIES = COLUMN_ROUTING_KEY + 3,
 	COLUMN_BODY
 };
 
@@ -143,9 +143,15 @@ static const char facts_sql[] =
 	"v.cause_consumer, v.cause_key, h.replay::text, h.replay_of::text, "
 	"CASE WHEN h.erased_at IS NOT NULL THEN 'erased' WHEN h.body IS NULL THEN 'not kept' "
 	"WHEN h.has_omitted THEN 'incomplete' ELSE 'complete' END, " CTL_UTC("h.expires_at") ", "
-	"pg_catalog.length(h.body)::text, h.message_id, h.exchange, h.routing_key, h.properties, h.body "
+	"pg_catalog.length(h.body)::text, h.message_id, h.exchange, h.routing_key, v.build, v.version, "
+	"h.properties, h.body "
 	"FROM @.history h, @.timeline_row('history', h.id) v WHERE h.id = $1::bigint";
 /* clang-format on */
+
+const char *ctl_history_members(void)
+{
+	return facts;
+}
 
 static void add_message(struct buf *out, const struct message *m, bool is_json)
 {

@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "ctl/init_config.h"
+#include "ctl/init_plugin.h"
 
 #include <errno.h>
 #include <libgen.h>
@@ -110,16 +111,31 @@ static int run(struct ctl *ctl)
 	return EX_OK;
 }
 
+static int start_plugin(struct ctl *ctl)
+{
+	if (ctl->n_operands > 1 || (ctl->n_operands == 1 && ctl->operands[0][0] == '-'))
+		ctl_fail(ctl, EX_USAGE,
+			"init %s takes the name of the plugin, which becomes a directory",
+			ctl->verb);
+	return init_plugin(ctl, ctl->verb, ctl->n_operands == 1 ? ctl->operands[0] : NULL);
+}
+
 const struct ctl_command ctl_init = {.name = "init",
-	.operands = "celery | symfony | nestjs -- COMMAND …",
-	.summary = "Prints the configuration for an existing application",
+	.operands = "celery | symfony | nestjs -- COMMAND … | c | c++ | rust | go [NAME]",
+	.summary = "Prints the configuration for an existing application, or starts a plugin",
 	.details =
 		"\n"
 		"COMMAND is the usual command line of the application's worker.  The output has\n"
 		"a consumer for each queue, and the application's passwords.\n"
 		"\n"
-		"  inboxctl init celery -- celery -A shop worker > inboxd.yaml",
+		"  inboxctl init celery -- celery -A shop worker > inboxd.yaml\n"
+		"\n"
+		"With a language, it writes source, Makefile, configuration and a test of a "
+		"plugin\n"
+		"into the directory NAME.  Without NAME, it writes \"orders\" into this directory.",
 	.takes_command = true,
 	.size = sizeof(struct ctl),
 	.verbs = {{"celery", -1, "a command", run}, {"symfony", -1, "a command", run},
-		{"nestjs", -1, "a command", run}}};
+		{"nestjs", -1, "a command", run}, {"c", -1, NULL, start_plugin},
+		{"c++", -1, NULL, start_plugin}, {"rust", -1, NULL, start_plugin},
+		{"go", -1, NULL, start_plugin}}};

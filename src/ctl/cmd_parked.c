@@ -12,7 +12,7 @@ enum { LIST_LIMIT = 100, FILE_MAX = 1024 * 1024 * 1024 };
 
 struct parked {
 	struct ctl ctl;
-	const char *consumer, *state, *reason, *key, *route, *since, *until; /* NULL: any */
+	const char *consumer, *state, *reason, *key, *route, *since, *until, *build; /* NULL: any */
 	struct ctl_period period;
 	uint64_t limit; /* 0: not given */
 	bool body, group, all, yes, dry_run;
@@ -26,10 +26,11 @@ struct parked {
 	"WHEN $2 IN ('late', 'behind') THEN phase = $2 ELSE state = $2 END AND "                 \
 	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                                 \
 	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND ($8::text IS NULL OR " \
-	"route = $8) AND ($9::boolean OR state <> 'waiting' OR next_at IS NOT NULL) "
+	"route = $8) AND ($9::boolean OR state <> 'waiting' OR next_at IS NOT NULL) AND "        \
+	"($10::text IS NULL OR $10 IN (build, version)) "
 #define KNOWN "SELECT consumer FROM @.consumer_view WHERE consumer = @.identity_of($1)"
 #define WITH_DELAYED "{waiting,failed,mismatch,unresolved,delayed}"
-enum { N_SELECTED = 9 };
+enum { N_SELECTED = 10 };
 
 /* states: an array of PostgreSQL, used unless the option --state names one. */
 static void select_parked(struct parked *p, const char *states, struct db_value ret[N_SELECTED])
@@ -47,6 +48,7 @@ static void select_parked(struct parked *p, const char *states, struct db_value 
 	ret[7] = value_text(p->route);
 	/* Messages that are behind follow by themselves. */
 	ret[8] = value_text(strcmp(p->ctl.verb, "retry") == 0 ? "f" : "t");
+	ret[9] = value_text(p->build);
 }
 
 /* All operands must be ids. */
@@ -69,12 +71,12 @@ static const char group_columns[] =
 /* clang-format off */
 static const char list_sql[] =
 	"SELECT id, consumer, state, reason, attempts, " CTL_UTC("parked_at") ", " CTL_UTC("next_at")
-	", key, detail, route FROM @.parked_view" SELECTED "ORDER BY id LIMIT $10::bigint + 1";
+	", key, detail, route FROM @.parked_view" SELECTED "ORDER BY id LIMIT $11::bigint + 1";
 static const char group_sql[] =
 	"SELECT pg_catalog.count(*), consumer, state, reason, nullif(sqlstate, ''), "
 	CTL_UTC("pg_catalog.min(parked_at)") ", " CTL_UTC("pg_catalog.max(changed_at)") ", "
 	"pg_catalog.min(id), @.error_pattern(detail), route FROM @.parked_view" SELECTED
-	"GROUP BY 2, 3, 4, 5, 9, 10 ORDER BY 1 DESC, 8 LIMIT $10::bigint + 1";
+	"GROUP BY 2, 3, 4, 5, 9, 10 ORDER BY 1 DESC, 8 LIMIT $11::bigint + 1";
 /* clang-format on */
 
 /* The route is the last column. */
@@ -171,6 +173,11 @@ static const char facts_sql[] =
 	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties, p.last_attempts::text "
 	"FROM @.parked p JOIN @.parked_view v ON v.id = p.id WHERE p.id = $1::bigint";
 /* clang-format on */
+
+const char *ctl_parked_members(void)
+{
+	return FACTS " last_attempts";
+}
 
 /* The next piece of a body, which may be larger than memory. */
 static const char body_sql[] =
@@ -278,7 +285,7 @@ static const char count_sql[] =
 	"SELECT pg_catalog.count(*)::text, coalesce(pg_catalog.max(id), 0)::text, $1::text IS NULL OR "
 	"EXISTS (" KNOWN ") FROM @.parked_view" SELECTED;
 /* Messages that were parked after the count are left alone. */
-static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $10::bigint";
+static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $11::bigint";
 static const char given_sql[] = "SELECT id FROM pg_catalog.unnest($1::bigint[]) id";
 /* clang-format on */
 
@@ -366,7 +373,7 @@ static int change(struct ctl *ctl)
 	struct db_value args[N_SELECTED + 2];
 	bool is_selection = p->consumer != NULL || p->state != NULL || p->reason != NULL ||
 		p->key != NULL || p->route != NULL || p->since != NULL || p->until != NULL ||
-		p->all;
+		p->build != NULL || p->all;
 	if ((ctl->n_operands > 0) == is_selection)
 		ctl_fail(ctl, EX_USAGE,
 			"%s takes ids, or --consumer, --state, --reason, --key, --since, --until "
@@ -478,6 +485,8 @@ static const struct ctl_option options[] = {
 	{0, "key", "KEY", "only messages with this key", TO(key), .verbs = SELECTING},
 	{0, "route", "NAME", "only messages of this route, or unrouted ones with this value",
 		TO(route), .verbs = SELECTING},
+	{0, "build", "BUILD", "only messages whose last attempt had this build or version",
+		TO(build), .verbs = SELECTING, .is_late = true},
 	{0, "since", "TIME", "parked since this time: 2026-01-31T12:00 (UTC), or an age: 2h",
 		TO(since), .verbs = SELECTING},
 	{0, "until", "TIME", "parked before this time", TO(until), .verbs = SELECTING},

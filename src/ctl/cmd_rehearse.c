@@ -35,29 +35,6 @@ static const struct config *load_new_config(const struct rehearsal *r)
 	ctl_exit(&r->selection.ctl, EX_CONFIG);
 }
 
-/* Returns the handler that a file with this name replaces: its namesake, or the only one. */
-static const char *find_replaced(const struct rehearsal *r, const char *name)
-{
-	const struct config_consumer *c = r->sides[SIDE_NEW].consumer;
-	const char *last = NULL;
-	bool has_several = false;
-	for (size_t i = 0; i < c->n_routes; i++) {
-		const struct config_route *route = c->routes[i];
-		if (!route->owns_file)
-			continue;
-		if (strcmp(route->handler, name) == 0)
-			return route->handler;
-		has_several |= last != NULL && strcmp(last, route->handler) != 0;
-		last = route->handler;
-	}
-	if (has_several || last == NULL)
-		ctl_fail(&r->selection.ctl, EX_USAGE,
-			"--new-handler: no route of \"%s\" has the handler \"%s\": name the file "
-			"after the handler that it replaces",
-			c->name, name);
-	return last;
-}
-
 static enum rc copy_with_new_handler(
 	struct rehearsal *r, const struct config *config, struct err *err)
 {
@@ -74,20 +51,14 @@ static enum rc copy_with_new_handler(
 		ctl_fail(&r->selection.ctl, EX_NOINPUT, "--new-handler: cannot read %s: %s",
 			r->new_handler, strerror(errno));
 	const struct string_list beside = {&directory, 1};
-	const char *replaced = find_replaced(r, name);
-	for (size_t i = 0; i < side->consumer->n_routes; i++) {
-		const struct config_route *route = side->consumer->routes[i];
-		struct handler_copy copy;
-		if (!route->owns_file)
-			continue;
-		const bool is_new = strcmp(route->handler, replaced) == 0;
-		if (handler_copy_take(is_new ? &beside : &config->handler_directories,
-			    is_new ? name : route->handler, config->runtime_directory, &copy,
-			    err) != RC_OK)
-			return err->rc;
-		handler_copies_add(&side->copies, &copy);
-	}
-	return RC_OK;
+	const char *replaced =
+		try_find_replaced(&r->selection.ctl, side->consumer, "--new-handler", name);
+	struct handler_copy copy;
+	if (handler_copy_take(&beside, name, config->runtime_directory, &copy, err) != RC_OK)
+		return err->rc;
+	return handler_copies_read(config, side->consumer,
+		&(struct handler_source){config->runtime_directory}, replaced, &copy, &side->copies,
+		err);
 }
 
 /* The files are copied once, so a build during the rehearsal does not change it. */
@@ -96,6 +67,7 @@ static void prepare_sides(struct rehearsal *r)
 	struct ctl *ctl = &r->selection.ctl;
 	struct side *present = &r->sides[SIDE_PRESENT], *new = &r->sides[SIDE_NEW];
 	struct err err;
+	try_restart_for_sanitizers(ctl, r->new_handler, NULL, r->selection.consumer);
 	/* The new file comes first, because reading the present one makes us the service's user. */
 	const struct config *config = r->new_config != NULL ? load_new_config(r) : ctl_config(ctl);
 	const struct config_consumer *c = ctl_find_consumer(ctl, r->selection.consumer);

@@ -14,9 +14,9 @@ struct restart {
 	const char *directory;
 };
 
-static int connect_daemon(struct ctl *ctl)
+int ctl_connect_daemon(struct ctl *ctl, const char *given)
 {
-	const char *directory = ctl_find_daemon(ctl, ((const struct restart *)ctl)->directory);
+	const char *directory = ctl_find_daemon(ctl, given);
 	const int fd = request_connect(directory);
 	if (fd < 0 && (errno == EACCES || errno == EPERM))
 		ctl_fail(ctl, EX_NOPERM,
@@ -49,7 +49,7 @@ static void restart(struct ctl *ctl, const char *consumer)
 {
 	AUTO(buf) struct buf name = {0};
 	AUTO(free) char *request = xasprintf(REQUEST_RESTART "%s", consumer);
-	AUTO(fd) int fd = connect_daemon(ctl);
+	AUTO(fd) int fd = ctl_connect_daemon(ctl, ((const struct restart *)ctl)->directory);
 	if (!request_send(fd, request))
 		ctl_fail(ctl, EX_UNAVAILABLE, "inboxd has ended");
 	follow(ctl, fd);

@@ -106,6 +106,18 @@ const char *ctl_find_daemon(struct ctl *ctl, const char *given)
 	return st.directory;
 }
 
+const struct stats *ctl_counters(struct ctl *ctl, const char *given)
+{
+	struct status st = {.ctl = *ctl, .directory = given};
+	return need_counters(&st.ctl);
+}
+
+const struct stats *ctl_try_counters(struct ctl *ctl, const char *given)
+{
+	struct err ignored;
+	return map_counters(&(struct status){.ctl = *ctl, .directory = given}, &ignored);
+}
+
 static int run_metrics(struct ctl *ctl)
 {
 	AUTO(buf) struct buf out = {0};

@@ -2,28 +2,36 @@
 /* inboxctl try: shows what a handler would do with messages, and tests it. */
 #include "ctl/ctl.h"
 
+#include <errno.h>
 #include <string.h>
+#include <sys/mman.h>
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "base/json.h"
 #include "ctl/transcript.h"
 #include "ctl/try.h"
+#include "plugin/tools.h"
 #include "worker/trial.h"
 
-enum { MOST_QUERIES = 64, FILE_MAX = 1024 * 1024 * 1024 };
-
-/* A message, and what is to become of it. */
-struct test {
-	struct draft draft;
-	struct buf expect;   /* empty: it does not say */
-	struct json queries; /* an object, borrowed from the file; absent: none */
-};
+enum { MOST_QUERIES = 64, MOST_SCRIPTS = 64, FILE_MAX = 1024 * 1024 * 1024 };
+enum { DEBUG_TIMEOUT_MS = 7 * 24 * 3600 * 1000 };
 
 struct trying {
 	struct ctl ctl; /* its draft wins over the file */
 	const struct config_consumer *consumer;
-	bool is_body, is_outside;
+	bool is_body, is_outside, is_private, wants_gdb;
 	const char *routing_key, *expect;
+	const char *handler, *build, *options;
+	bool has_no_config;
+	struct scripts { /* for a private database */
+		struct {
+			const char *path;
+			struct buf content;
+		} items[MOST_SCRIPTS];
+		size_t n;
+	} scripts;
+	struct handler_copies copies;
 	uint64_t parked_id; /* 0: the messages are in a file */
 	struct try_parked parked;
 	struct queries { /* after the last message */
@@ -33,34 +41,27 @@ struct trying {
 		size_t n;
 	} queries;
 	struct buf file;
-	struct test *tests; /* owned */
+	struct try_test *tests; /* owned */
 	size_t n;
+	size_t *running; /* the index of the test, in memory that the handler's process shares */
+};
+
+/* What the messages of one run have in common. */
+struct run {
+	struct trial *trial;
+	struct try_compat old;
+	struct try_outbox seen;
+	struct capture *output;
+	bool is_apart; /* the handler was done without a statement in our session */
 };
 
 /* ---- the file ------------------------------------------------------------------------------- */
 
-static struct test *add_test(struct trying *t)
+static struct try_test *add_test(struct trying *t)
 {
 	t->tests = xrealloc(t->tests, (t->n + 1) * sizeof *t->tests);
-	t->tests[t->n] = (struct test){0};
+	t->tests[t->n] = (struct try_test){0};
 	return &t->tests[t->n++];
-}
-
-/* What is expected of the message stands beside its member "message". */
-static enum rc read_test(struct test *test, struct bytes text, struct err *err)
-{
-	struct json expect;
-	if (draft_json(&test->draft, text, err) != RC_OK)
-		return err->rc;
-	if (json_find(text, "/expect", &expect) && expect.kind == JSON_STRING)
-		json_unescape(expect.raw, &test->expect);
-	else if (expect.kind != JSON_ABSENT)
-		return err_set(err, RC_REJECT, "\"expect\" is no string");
-	(void)json_find(text, "/queries", &test->queries);
-	if (test->queries.kind != JSON_OBJECT && test->queries.kind != JSON_ABSENT)
-		return err_set(
-			err, RC_REJECT, "\"queries\" is no object of statements and their values");
-	return RC_OK;
 }
 
 /* The file has one message or a list. */
@@ -68,9 +69,9 @@ static enum rc read_tests(struct trying *t, struct bytes text, struct err *err)
 {
 	struct json v;
 	if (!json_find(text, "", &v) || v.kind != JSON_ARRAY)
-		return read_test(add_test(t), text, err);
+		return try_test_read(add_test(t), text, err);
 	for (struct json_each e = json_each_of(&v); json_each_next(&e);)
-		if (read_test(add_test(t), e.value.raw, err) != RC_OK)
+		if (try_test_read(add_test(t), e.value.raw, err) != RC_OK)
 			return err_ctx(err, "message %zu", t->n);
 	return t->n != 0 ? RC_OK : err_set(err, RC_REJECT, "there is no message in it");
 }
@@ -90,13 +91,18 @@ static void read_file(struct trying *t, const char *path)
 
 /* What the options say goes over what the file says; the queue's name stands in for a routing key,
  * as the default exchange has it. */
-static void complete(const struct trying *t, struct draft *d, const struct config_consumer *c)
+static void complete(const struct trying *t, size_t index)
 {
+	const struct config_consumer *c = t->consumer;
+	struct draft *d = &t->tests[index].draft;
 	draft_merge(d, &t->ctl.draft);
 	if (t->routing_key != NULL)
 		d->message.routing_key = bytes_str(t->routing_key);
 	else if (d->message.routing_key.size == 0 && d->message.exchange.size == 0)
 		d->message.routing_key = bytes_str(c->queue);
+	if (t->has_no_config && d->props.value[PROP_MESSAGE_ID].data == NULL)
+		d->props.value[PROP_MESSAGE_ID] =
+			bytes_str(arena_printf(&d->memory, "try-%zu", index + 1));
 }
 
 static const struct config_consumer *read_parked(struct trying *t)
@@ -121,24 +127,29 @@ static const struct config_consumer *read_messages(struct trying *t)
 {
 	if (t->parked_id != 0)
 		return read_parked(t);
-	if (t->ctl.n_operands != 2)
-		ctl_fail(&t->ctl, EX_USAGE, "it takes a consumer and a file, or --parked");
+	if (t->ctl.n_operands != 2 && !t->has_no_config)
+		ctl_fail(&t->ctl, EX_USAGE,
+			"it takes a consumer and a file, --handler and a file, or --parked");
 	/* The file first: perhaps only root may read it, and reading the configuration makes us the
 	 * service's user. */
-	read_file(t, t->ctl.operands[1]);
-	return ctl_find_consumer(&t->ctl, t->ctl.operands[0]);
+	read_file(t, t->ctl.operands[t->ctl.n_operands - 1]);
+	if (!t->has_no_config)
+		return ctl_find_consumer(&t->ctl, t->ctl.operands[0]);
+	try_make_config(&t->ctl, t->handler, t->options);
+	return t->ctl.config->consumers[0];
 }
 
-static struct message message_of(const struct trying *t, struct test *test)
+static struct message message_of(const struct trying *t, struct try_test *test)
 {
 	return t->parked_id != 0 ? t->parked.message : draft_message(&test->draft);
 }
 
-static const char *expected_of(const struct trying *t, struct test *test)
+/* The caller frees it. */
+static char *expected_of(const struct trying *t, const struct try_test *test)
 {
-	if (test->expect.size != 0)
-		return buf_str(&test->expect);
-	return t->expect != NULL ? t->expect : "done";
+	if (test->expect.kind != JSON_ABSENT)
+		return json_new_text(&test->expect);
+	return xstrdup(t->expect != NULL ? t->expect : "done");
 }
 
 /* ---- the run -------------------------------------------------------------------------------- */
@@ -149,152 +160,294 @@ static void trace_result(void *arg, const struct db_result *res, const struct er
 	transcript_result(arg, err != NULL ? err_words(err) : tag);
 }
 
-/* Runs a query; adds to failed if it does not find value (NULL: any). */
-static void ask(struct trial *trial, struct transcript *t, const char *sql, const char *value,
-	struct buf *failed)
+/* What is said of one message. */
+struct telling {
+	struct transcript script;
+	struct buf reason, counts;
+};
+
+static void tell(void *telling, const char *name, struct bytes value)
 {
-	AUTO(buf) struct buf found = {0};
-	struct err err;
-	transcript_sql(t, sql, 0, NULL);
-	bool is_fine = trial_query(trial, sql, &found, &err) == RC_OK;
-	const char *text = is_fine ? buf_str(&found) : err_words(&err);
-	transcript_result(t, text);
-	if (!is_fine || (value != NULL && strcmp(value, text) != 0))
-		buf_addf(failed, "%s%s: found %s%s%s", failed->size != 0 ? "; " : "", sql, text,
-			value != NULL ? ", expected " : "", value != NULL ? value : "");
+	struct telling *t = telling;
+	if (strcmp(name, "outcome") == 0)
+		transcript_skip_rest(&t->script);
+	if (strcmp(name, "reason") == 0 || strcmp(name, "error") == 0)
+		buf_addf(&t->reason, "%s%.*s", t->reason.size != 0 && value.size != 0 ? ": " : "",
+			(int)value.size, value.size != 0 ? (const char *)value.data : "");
+	transcript_fact(&t->script, name, value);
 }
 
-/* Values are as PostgreSQL writes them: a number is its literal, true is t. */
-static void ask_all(
-	struct trial *trial, struct transcript *t, const struct json *queries, struct buf *failed)
+static void count(void *telling, const struct inboxd_counter *counter, uint64_t n)
 {
-	for (struct json_each e = json_each_of(queries); json_each_next(&e);) {
-		AUTO(buf) struct buf sql = {0}, value = {0};
-		json_unescape(e.name, &sql);
-		if (e.value.kind == JSON_NULL)
-			buf_add_str(&value, "NULL");
-		else if (e.value.kind == JSON_BOOL)
-			buf_add_byte(&value, e.value.raw.data[0]);
-		else
-			json_text(&e.value, &value);
-		ask(trial, t, buf_str(&sql), buf_str(&value), failed);
+	struct telling *t = telling;
+	if (n != 0)
+		buf_addf(&t->counts, "%s%s +%" PRIu64, t->counts.size != 0 ? ", " : "",
+			counter->name, n);
+}
+
+static void tell_builds(
+	const struct trying *t, const struct trial *trial, struct transcript *script)
+{
+	AUTO(buf) struct buf text = {0};
+	for (size_t i = 0; i < t->copies.n; i++) {
+		const char *id = t->copies.each[i].build.s;
+		const char *version = trial != NULL ? trial_version(trial, i) : NULL;
+		if (id[0] != '\0')
+			buf_addf(&text, "%s%s", text.size != 0 ? ", " : "", id);
+		if (id[0] != '\0' && version != NULL)
+			buf_addf(&text, " (%s)", version);
 	}
+	if (text.size != 0)
+		transcript_fact(script, "build", buf_bytes(&text));
 }
 
 static enum trial_outcome run_parked(
-	const struct try_parked *p, struct trial *trial, struct transcript *script)
+	const struct try_parked *p, struct trial *trial, struct telling *t)
 {
-	transcript_fact(script, "state", bytes_str(p->state));
+	transcript_fact(&t->script, "state", bytes_str(p->state));
 	if (p->is_key_taken && p->consumer->dedup == DEDUP_INBOX)
-		transcript_fact(script, "note",
+		transcript_fact(&t->script, "note",
 			bytes_str("work for its key is committed, so a daemon would not run it"));
-	return trial_run_parked(trial, &p->message, &p->row, transcript_fact, script);
+	return trial_run_parked(trial, &p->message, &p->row, tell, t);
 }
 
-/* Whether all is as expected.  *ret_is_apart becomes true if the handler was done without a
- * statement in our session. */
-static bool try_message(const struct trying *t, struct trial *trial,
-	const struct config_consumer *c, const struct try_compat *old, struct test *test,
-	bool *ret_is_apart)
+static void run_message(const struct trying *t, struct run *r, struct try_test *test,
+	struct telling *telling, struct buf *failed)
 {
-	AUTO(buf) struct buf failed = {0};
-	struct transcript script = {.json = t->ctl.json};
-	const char *expected = expected_of(t, test);
+	struct transcript *script = &telling->script;
+	AUTO(free) char *expected = expected_of(t, test);
 	const struct message m = message_of(t, test);
-	transcript_fact(&script, "consumer", bytes_str(c->name));
-	trial_trace(trial,
-		&(struct host_hooks){.trace = transcript_sql,
-			.trace_result = trace_result,
-			.trace_arg = &script});
+	const uint64_t begun_us = clock_us();
 	const enum trial_outcome outcome = t->parked_id != 0
-		? run_parked(&t->parked, trial, &script)
-		: trial_run(trial, &m, transcript_fact, &script);
+		? run_parked(&t->parked, r->trial, telling)
+		: trial_run(r->trial, &m, tell, telling);
 	const char *found = trial_outcome_name(outcome);
-	try_compat_add_members(old, &script, &m, outcome);
+	AUTO(free) char *took = xasprintf("%.1f ms", (double)(clock_us() - begun_us) / 1000);
+	if (r->output != NULL)
+		transcript_fact(script, "took", bytes_str(took));
+	if (telling->counts.size != 0)
+		transcript_fact(script, "counted", buf_bytes(&telling->counts));
+	try_compat_add_members(&r->old, script, &m, outcome);
 	bool is_unprotected = outcome == TRIAL_UNPROTECTED; /* but done, so it may be expected */
-	if (trial_was_unprotected(trial) || (outcome == TRIAL_DONE && script.n == 0)) {
-		*ret_is_apart = true;
-		transcript_fact(&script, "warning",
+	if (trial_was_unprotected(r->trial) || (outcome == TRIAL_DONE && script->n == 0)) {
+		r->is_apart = true;
+		transcript_fact(script, "warning",
 			bytes_str("the handler did not use inboxd's session: what it did "
 				  "elsewhere, as by a connection of its own, was not rolled back"));
 	}
 	if (strcmp(found, expected) != 0 && !(is_unprotected && strcmp(expected, "done") == 0))
-		buf_addf(&failed, "outcome: found %s, expected %s", found, expected);
-	ask_all(trial, &script, &test->queries, &failed);
+		try_fail(failed, "outcome: found %s, expected %s", found, expected);
+	try_test_check_reason(test, buf_str(&telling->reason), failed);
+	if (t->consumer->outbox || test->sent.kind != JSON_ABSENT)
+		try_test_check_sent(test, r->trial, &r->seen, script, failed);
+	try_test_ask(test, r->trial, script, failed);
 	for (size_t i = 0; test == &t->tests[t->n - 1] && i < t->queries.n; i++)
-		ask(trial, &script, t->queries.items[i].sql, t->queries.items[i].value, &failed);
+		try_ask(r->trial, script, t->queries.items[i].sql, t->queries.items[i].value,
+			failed);
+}
+
+/* Whether all is as expected. */
+static bool try_message(const struct trying *t, struct run *r, struct try_test *test)
+{
+	AUTO(buf) struct buf failed = {0};
+	AUTO(free) char *name = json_new_text(&test->name);
+	struct telling telling = {.script.json = t->ctl.json};
+	const struct message m = message_of(t, test);
+	struct err err;
+	transcript_fact(&telling.script, "consumer", bytes_str(t->consumer->name));
+	transcript_fact(&telling.script, "test", bytes_str(name[0] != '\0' ? name : NULL));
+	tell_builds(t, r->trial, &telling.script);
+	trial_trace(r->trial,
+		&(struct host_hooks){.trace = transcript_sql,
+			.trace_result = trace_result,
+			.trace_arg = &telling.script,
+			.count = count,
+			.count_arg = &telling,
+			.output = r->output});
+	if (test->setup.kind != JSON_ABSENT && trial_connect(r->trial, &m, &err) != RC_OK)
+		try_fail(&failed, "setup: %s", err_words(&err));
+	else if (try_test_set_up(test, r->trial, &failed))
+		run_message(t, r, test, &telling, &failed);
+	trial_trace(r->trial, &(struct host_hooks){.output = r->output});
 	if (failed.size != 0)
-		transcript_fact(&script, "failed", buf_bytes(&failed));
-	transcript_end(&script);
+		transcript_fact(&telling.script, "failed", buf_bytes(&failed));
+	transcript_end(&telling.script);
+	buf_done(&telling.reason);
+	buf_done(&telling.counts);
 	return failed.size == 0;
 }
 
-/* Completes the messages, too. */
-static bool has_effect_outside(
-	const struct trying *t, struct trial *trial, const struct config_consumer *c)
+static bool has_effect_outside(const struct trying *t, struct trial *trial)
 {
 	bool has_one = false;
 	for (size_t i = 0; i < t->n; i++) {
-		complete(t, &t->tests[i].draft, c);
 		const struct message m = message_of(t, &t->tests[i]);
 		has_one = has_one || trial_has_effect_outside(trial, &m);
 	}
 	return has_one;
 }
 
-static int try_all(void *trying, struct stats_slot *slot)
+static void say_end(const struct trying *t, const struct run *r, size_t n_failed)
 {
-	const struct trying *t = trying;
+	AUTO(free) char *text =
+		xasprintf("%s was rolled back; it ran outside the service's sandbox\n",
+			t->is_outside         ? "only the database"
+				: r->is_apart ? "all else"
+					      : "all of it");
+	AUTO(free) char *sum = xasprintf("%zu of %zu tests failed\n", n_failed, t->n);
+	if (t->ctl.json)
+		return;
+	ctl_write(bytes_str(text));
+	if (n_failed != 0 && t->n > 1)
+		ctl_write(bytes_str(sum));
+}
+
+static int try_all(void *trying, struct stats_slot *slot, struct capture *output)
+{
+	struct trying *t = trying;
 	const struct config_consumer *c = t->consumer;
-	const struct config *config = t->ctl.config;
-	struct buf errors = {0};
-	struct handler_copies copies = {0};
+	AUTO(buf) struct buf errors = {0};
 	struct err err;
-	bool is_fine = true, is_apart = false;
-	if (handler_copies_take(config, c, &copies, &err) != RC_OK)
-		ctl_fail_err(&t->ctl, &err);
-	struct trial *trial = trial_begin(c, &copies, slot, &errors, &err);
-	if (trial == NULL) {
+	size_t n_failed = 0;
+	struct run r = {trial_begin(c, &t->copies, slot, &errors, &err), .output = output};
+	if (r.trial == NULL) {
 		(void)fputs(buf_str(&errors), stderr);
 		ctl_fail_err(&t->ctl, &err);
-	} else if (has_effect_outside(t, trial, c) && !t->is_outside) {
-		trial_end(trial);
+	} else if (has_effect_outside(t, r.trial) && !t->is_outside) {
+		trial_end(r.trial);
 		ctl_fail(&t->ctl, EX_USAGE,
 			"this handler has an effect outside the database, which cannot be rolled "
 			"back: add --outside to let it happen");
 	}
-	const struct try_compat old = t->parked_id != 0
-		? (struct try_compat){0}
-		: try_compat_prepare(&t->ctl, c, copies.each[0].file.path);
-	for (size_t i = 0; i < t->n; i++)
-		is_fine = try_message(t, trial, c, &old, &t->tests[i], &is_apart) && is_fine;
-	trial_end(trial);
-	handler_copies_done(&copies);
-	if (!t->ctl.json)
-		(void)printf("%s was rolled back; it ran outside the service's sandbox\n",
-			t->is_outside      ? "only the database"
-				: is_apart ? "all else"
-					   : "all of it");
-	return is_fine ? EX_OK : CTL_NO;
+	if (t->parked_id == 0)
+		r.old = try_compat_prepare(&t->ctl, c, t->copies.each[0].file.path);
+	for (*t->running = 0; *t->running < t->n; ++*t->running)
+		n_failed += !try_message(t, &r, &t->tests[*t->running]);
+	trial_end(r.trial);
+	say_end(t, &r, n_failed);
+	if (tools_count_errors() != 0)
+		ctl_fail(&t->ctl, CTL_NO, "valgrind has reported errors");
+	t->ctl.runs_exit_handlers = config_has_plugins(c) || t->handler != NULL;
+	stats_set(slot, STATS_handler_until_ms, clock_ms() + c->handler_timeout_ms);
+	return n_failed == 0 ? EX_OK : CTL_NO;
 }
 
-/* What the end of a worker would be to its message. */
+/* What the end of a worker would be to its message.  Later tests have not run. */
 static int report_loss(const struct trying *t, const struct try_end *end)
 {
+	const struct try_test *test = &t->tests[t->n - 1];
+	AUTO(buf) struct buf failed = {0};
+	AUTO(free) char *expected = expected_of(t, test);
 	struct transcript script = {.json = t->ctl.json};
+	const struct bytes output = capture_tail(&end->report.output);
 	transcript_fact(&script, "outcome", bytes_str(end->outcome));
 	transcript_fact(&script, "reason", bytes_str(end->reason));
+	transcript_fact(&script, "backtrace", crash_backtrace(&end->report));
+	if (t->ctl.json) { /* People have seen both already. */
+		tell_builds(t, NULL, &script);
+		transcript_fact(&script, "output", output.size != 0 ? output : bytes_of(NULL, 0));
+	}
+	try_test_check_reason(test, end->reason, &failed);
+	const bool is_expected =
+		t->n == 1 && *t->running == 0 && strcmp(expected, end->outcome) == 0;
+	if (is_expected && failed.size != 0)
+		transcript_fact(&script, "failed", buf_bytes(&failed));
 	transcript_end(&script);
-	return t->n == 1 && strcmp(expected_of(t, &t->tests[0]), end->outcome) == 0 ? EX_OK
-										    : CTL_NO;
+	return is_expected && failed.size == 0 ? EX_OK : CTL_NO;
+}
+
+/* ---- before the run ------------------------------------------------------------------------- */
+
+static void check_options(struct trying *t)
+{
+	const struct ctl *ctl = &t->ctl;
+	t->has_no_config = t->handler != NULL && t->parked_id == 0 && ctl->n_operands == 1;
+	t->is_private |= t->scripts.n != 0 || (t->has_no_config && ctl->conninfo == NULL);
+	if (!t->has_no_config && (t->options != NULL || ctl->conninfo != NULL))
+		ctl_fail(ctl, EX_USAGE,
+			"--options and --conninfo are for --handler without a consumer");
+	if (t->is_private && (t->parked_id != 0 || ctl->conninfo != NULL))
+		ctl_fail(ctl, EX_USAGE,
+			"--setup and --private start an empty database, so they go with neither "
+			"--parked "
+			"nor --conninfo");
+	if (t->build != NULL && t->handler != NULL)
+		ctl_fail(ctl, EX_USAGE,
+			"--build and --handler both name the code: give one of them");
+	if (t->wants_gdb && ctl->n_operands != 0 &&
+		strcmp(ctl->operands[ctl->n_operands - 1], "-") == 0)
+		ctl_fail(
+			ctl, EX_USAGE, "gdb needs the standard input: put the message into a file");
+}
+
+static void use_private_database(struct trying *t)
+{
+	struct config_database *database = UNCONST(t->consumer->database);
+	database->conninfo = try_database_start(&t->ctl);
+	database->password_file = NULL;
+	try_database_migrate(&t->ctl, database);
+	for (size_t i = 0; i < t->scripts.n; i++)
+		try_database_run(&t->ctl, database, t->scripts.items[i].path,
+			buf_bytes(&t->scripts.items[i].content));
+}
+
+/* The user's files come first, for the reason in read_messages. */
+static void read_all(struct trying *t)
+{
+	struct ctl *ctl = &t->ctl;
+	struct handler_file named;
+	struct handler_copy copy;
+	const char *replaced = NULL;
+	for (size_t i = 0; i < t->scripts.n; i++)
+		ctl_read_file(
+			ctl, t->scripts.items[i].path, FILE_MAX, &t->scripts.items[i].content);
+	struct build build = {0};
+	if (t->handler != NULL)
+		try_read_file(ctl, t->handler, &named, &build);
+	t->consumer = read_messages(t);
+	if (t->handler != NULL) {
+		AUTO(free) char *name = try_name_of(t->handler);
+		replaced = try_find_replaced(ctl, t->consumer, "--handler", name);
+		copy = try_copy_file(ctl, &named, &build);
+	} else if (t->build != NULL) {
+		replaced = try_copy_build(ctl, t->consumer, t->build, &copy);
+	}
+	try_copy_all(ctl, t->consumer, replaced, &copy, &t->copies);
+	for (size_t i = 0; i < t->n; i++)
+		complete(t, i);
+}
+
+/* A debugger must see the handler in its own process, and may hold it for any time. */
+static int run_here(struct trying *t)
+{
+	static struct stats_slot slot;
+	((struct config_consumer *)UNCONST(t->consumer))->handler_timeout_ms = DEBUG_TIMEOUT_MS;
+	setlinebuf(stdout);
+	return try_all(t, &slot, NULL);
 }
 
 static int run(struct ctl *ctl)
 {
 	struct trying *t = (struct trying *)ctl;
-	t->consumer = read_messages(t);
+	const bool is_debugged = tools_has_debugger();
+	struct try_end end;
+	check_options(t);
+	if (t->wants_gdb && !is_debugged)
+		try_start_gdb(ctl);
+	try_restart_for_sanitizers(ctl, t->handler, t->build,
+		ctl->n_operands > (t->parked_id == 0) ? ctl->operands[0] : NULL);
+	read_all(t);
 	log_init(ctl->config->log_level, LOG_LOGFMT); /* the handler's log: to standard error */
-	const struct try_end end = try_in_process(ctl, try_all, t);
+	if (t->is_private)
+		use_private_database(t);
+	t->running = mmap(NULL, sizeof *t->running, PROT_READ | PROT_WRITE,
+		MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (t->running == MAP_FAILED)
+		ctl_fail(ctl, EX_OSERR, "%s", strerror(errno));
+	if (is_debugged)
+		return run_here(t);
+	try_in_process(
+		ctl, config_has_plugins(t->consumer) || t->handler != NULL, try_all, t, &end);
 	return end.exit >= 0 ? end.exit : report_loss(t, &end);
 }
 
@@ -315,6 +468,15 @@ static enum rc take_query(void *to, const char *option, const char *argument, st
 	return RC_OK;
 }
 
+static enum rc take_script(void *to, const char *option, const char *argument, struct err *err)
+{
+	struct scripts *s = to;
+	if (s->n == MOST_SCRIPTS)
+		return err_set(err, RC_REJECT, "more than %d times --%s", MOST_SCRIPTS, option);
+	s->items[s->n++].path = argument;
+	return RC_OK;
+}
+
 #define TO(member) offsetof(struct trying, member)
 
 static const struct ctl_option options[] = {
@@ -327,6 +489,20 @@ static const struct ctl_option options[] = {
 	{0, "value", "TEXT", "expected result of the preceding --query", TO(queries), take_query},
 	{0, "parked", "ID", "run this parked message instead of FILE", TO(parked_id),
 		ctl_take_number},
+	{0, "gdb", NULL, "run the handler in gdb, without a time limit", TO(wants_gdb),
+		.is_late = true},
+	{0, "handler", "FILE", "run this shared object; CONSUMER may then be left out", TO(handler),
+		.is_late = true},
+	{0, "build", "BUILD", "run this build or version that the daemon has kept", TO(build),
+		.is_late = true},
+	{0, "private", NULL, "start an empty PostgreSQL for this run", TO(is_private),
+		.is_late = true},
+	{0, "setup", "FILE", "the same, and run this SQL there first; repeatable", TO(scripts),
+		take_script, .is_late = true},
+	{0, "options", "YAML", "without CONSUMER: the handler's options, as in '{limit: 5}'",
+		TO(options), .is_late = true},
+	{0, "conninfo", "TEXT", "without CONSUMER: this database instead of a private one",
+		TO(ctl.conninfo), .is_late = true},
 };
 
 const struct ctl_command ctl_try = {.name = "try",
@@ -340,9 +516,11 @@ const struct ctl_command ctl_try = {.name = "try",
 		"   \"properties\": {\"message_id\": \"o-1\"}, \"headers\": {\"tries\": 1},\n"
 		"   \"body\": \"text\" (or an object, or \"body_base64\")}\n"
 		"\n"
-		"A test adds the expected outcome, and queries with their expected results:\n"
+		"A test adds fixtures and what is expected; again all of it is optional:\n"
 		"\n"
-		"  {\"message\": {...}, \"expect\": \"done\",\n"
+		"  {\"setup\": \"INSERT INTO accounts VALUES (1)\", \"message\": {...},\n"
+		"   \"expect\": \"done\", \"reason\": \"a part of it\",\n"
+		"   \"sent\": [{\"routing_key\": \"paid\", \"body\": {\"id\": 1}}],\n"
 		"   \"queries\": {\"SELECT count(*) FROM orders\": 1}}\n"
 		"\n"
 		"FILE may also be a list of messages or tests.  They run in order, and each sees\n"

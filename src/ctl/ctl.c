@@ -4,27 +4,59 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "base/fd.h"
 #include "base/nearest.h"
 #include "config/scalar.h"
 #include "db/migrate.h"
 #include "inbox/action.h"
+#include "plugin/crash.h"
+
+static FILE *moved_stdout;
+
+static FILE *output(void)
+{
+	return moved_stdout != NULL ? moved_stdout : stdout;
+}
+
+void ctl_leave_stdout(void)
+{
+	moved_stdout = fdopen(fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1), "w");
+}
+
+void ctl_flush(void)
+{
+	(void)fflush(output());
+}
+
+static void leave(int code)
+{
+	crash_expect_exit();
+	exit(code);
+}
 
 void ctl_exit(const struct ctl *ctl, int exit)
 {
+	char byte;
 	db_conn_close(ctl->db);
-	if (fflush(stdout) != 0 || ferror(stdout) != 0) {
+	if (ctl->keeper_fd != 0 && shutdown(ctl->keeper_fd, SHUT_WR) == 0)
+		while (read(ctl->keeper_fd, &byte, 1) > 0)
+			continue;
+	if (fflush(output()) != 0 || ferror(output()) != 0) {
 		(void)fprintf(
 			stderr, "inboxctl: writing to standard output: %s\n", strerror(errno));
 		exit = EX_IOERR;
 	}
 	if (ctl->ret_exit != NULL)
 		*ctl->ret_exit = exit;
+	if (ctl->runs_exit_handlers)
+		leave(exit);
 	/* Without exit handlers, because a library of a handler may have some. */
 	_exit(exit);
 }
@@ -192,7 +224,7 @@ void ctl_write(struct bytes text)
 {
 	/* ctl_exit reports a failure. */
 	if (text.size != 0)
-		(void)fwrite(text.data, 1, text.size, stdout);
+		(void)fwrite(text.data, 1, text.size, output());
 }
 
 void ctl_write_table(const struct table *t)

@@ -37,6 +37,8 @@ struct ctl {
 	struct db_conn *db;                 /* NULL: not connected yet */
 	uint32_t limit_ms;                  /* of the statement of ctl_change; 0: none */
 	int *ret_exit; /* also set to the exit code when the process ends; NULL: nobody asks */
+	bool runs_exit_handlers; /* Sanitizers and --coverage report there. */
+	int keeper_fd; /* A private server ends when this socket is shut down; 0: there is none. */
 };
 
 /* An option.  Its value is stored in the command's struct, at the offset `to`: true for an option
@@ -51,7 +53,8 @@ struct ctl_option {
 	const char *verbs;         /* that take the option; NULL: all */
 	const char *const *values; /* allowed values, up to a NULL; NULL: any */
 	unsigned shared;           /* enum ctl_shared: by the commands with this bit */
-	const char *abbreviation;  /* that keeps its meaning, although a later option begins so */
+	bool is_late;             /* It takes no abbreviation away from the options without this. */
+	const char *abbreviation; /* that keeps its meaning, although a later option begins so */
 };
 
 /* Options that several commands take. */
@@ -86,7 +89,7 @@ struct ctl_command {
 extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_once, ctl_status,
 	ctl_metrics, ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_message, ctl_actions,
 	ctl_doctor, ctl_complete, ctl_restart, ctl_init, ctl_find, ctl_history, ctl_replay,
-	ctl_rehearse, ctl_erase, ctl_database, ctl_recover;
+	ctl_rehearse, ctl_erase, ctl_database, ctl_recover, ctl_builds, ctl_rollback;
 
 /* ---- commands.c ----------------------------------------------------------------------------- */
 
@@ -101,6 +104,20 @@ _Noreturn void ctl_main(int argc, char **argv);
 /* The runtime directory of the inboxd that runs with the configuration, or in `given` if that is
  * not NULL. */
 const char *ctl_find_daemon(struct ctl *ctl, const char *given);
+/* These return its counters, mapped until the process ends.  The second one returns NULL if no
+ * inboxd runs. */
+const struct stats *ctl_counters(struct ctl *ctl, const char *given);
+const struct stats *ctl_try_counters(struct ctl *ctl, const char *given);
+
+/* ---- other commands ------------------------------------------------------------------------- */
+
+/* Returns a socket for a request to that inboxd. */
+int ctl_connect_daemon(struct ctl *ctl, const char *given);
+/* Returns the directory in which it keeps builds, also if it is stopped.  The caller frees it. */
+char *ctl_find_store(struct ctl *ctl);
+/* These return the names that `parked show --json` and `history --json` print beside "message". */
+const char *ctl_parked_members(void);
+const char *ctl_history_members(void);
 
 /* ---- args.c --------------------------------------------------------------------------------- */
 
@@ -156,6 +173,9 @@ void ctl_read_file(const struct ctl *ctl, const char *path, size_t max, struct b
 
 /* Writes to standard output. */
 void ctl_write(struct bytes text);
+void ctl_flush(void);
+/* Makes these two use a copy of standard output, so that this can be redirected. */
+void ctl_leave_stdout(void);
 void ctl_write_table(const struct table *t);
 /* Writes at most so many rows as a table with these columns. */
 void ctl_write_rows(

@@ -162,8 +162,9 @@ static void run_message(struct run *r)
 			&r->result, &r->facts, trial_outcome_name(outcome), buf_str(&r->reason));
 }
 
-static int run_in_child(void *run, struct stats_slot *slot)
+static int run_in_child(void *run, struct stats_slot *slot, struct capture *output)
 {
+	(void)output;
 	struct run *r = run;
 	AUTO(buf) struct buf errors = {0};
 	struct err err;
@@ -198,7 +199,8 @@ struct run_result rehearse_run(struct ctl *ctl, const struct run_options *option
 	if (fd < 0)
 		ctl_fail(ctl, EX_OSERR, "cannot create a memory file: %s", strerror(errno));
 	const uint64_t begun_us = clock_us();
-	const struct try_end end = try_in_process(ctl, run_in_child, &r);
+	struct try_end end;
+	try_in_process(ctl, false, run_in_child, &r, &end);
 	if (end.exit > 0) /* The child has said why. */
 		ctl_exit(ctl, end.exit);
 	if (end.exit < 0) {

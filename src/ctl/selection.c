@@ -28,7 +28,7 @@ bool selection_is_empty(const struct selection *s)
 {
 	return s->ctl.n_operands == 0 && s->consumer == NULL && s->key == NULL &&
 		s->route == NULL && s->outcome == NULL && s->since == NULL && s->until == NULL &&
-		s->text == NULL && s->id == 0;
+		s->text == NULL && s->build == NULL && s->id == 0;
 }
 
 static char *name_of(const char *operand)
@@ -138,6 +138,7 @@ void selection_check(struct selection *s)
 	AUTO(buf) struct buf consumers = {0}, routes = {0}, names = {0};
 	check_operands(ctl);
 	check_text(ctl, "--key", s->key);
+	check_text(ctl, "--build", s->build);
 	check_text(ctl, "--text", s->text);
 	if (s->text != NULL && s->since == NULL)
 		ctl_fail(ctl, EX_USAGE, "--text reads every body in a time range: add --since");
@@ -188,6 +189,7 @@ char *selection_json(struct selection *s, bool is_as_typed)
 	add_member(&out, "key", s->key);
 	add_member(&out, "route", s->route);
 	add_member(&out, "outcome", s->outcome);
+	add_member(&out, "build", s->build);
 	add_member(&out, "text", s->text);
 	add_member(&out, "id", s->id != 0 ? VALUE_INT(s->id).data : NULL);
 	add_member(&out, "since", is_as_typed || s->since == NULL ? s->since : period.since);

@@ -8,7 +8,7 @@
 /* The struct of such a command begins with a selection. */
 struct selection {
 	struct ctl ctl;
-	const char *consumer, *key, *route, *outcome, *since, *until, *text;
+	const char *consumer, *key, *route, *outcome, *since, *until, *text, *build;
 	uint64_t id, timeout_ms;
 	size_t next_database;
 };
@@ -30,6 +30,8 @@ enum rc selection_take_timeout(void *to, const char *option, const char *argumen
 		ctl_take_number}, \
 	{0, "outcome", "STATE", "only done, stale, waiting, failed, outbox, sent, ...", \
 		SELECTION_TO(outcome), .values = selection_outcomes}, \
+	{0, "build", "BUILD", "only messages that this build or version of a plugin has run", \
+		SELECTION_TO(build), .is_late = true}, \
 	{0, "since", "TIME", "from then on: 2026-01-31T12:00 (UTC), or an age: 2h", \
 		SELECTION_TO(since)}, \
 	{0, "until", "TIME", "before then", SELECTION_TO(until)}, \

@@ -7,6 +7,7 @@
 
 #include "base/fd.h"
 #include "base/json.h"
+#include "base/utf8.h"
 #include "ctl/ctl.h"
 
 enum { VALUE_SHOWN = 400 }; /* bytes of a value, for people */
@@ -25,7 +26,7 @@ static void say(const struct transcript *t, struct buf *line)
 		return;
 	buf_add_byte(line, '\n');
 	ctl_write(buf_bytes(line));
-	(void)fflush(stdout);
+	ctl_flush();
 }
 
 void transcript_fact(void *transcript, const char *name, struct bytes value)
@@ -38,8 +39,38 @@ void transcript_fact(void *transcript, const char *name, struct bytes value)
 	json_add_string(&t->facts, value);
 	buf_add_str(&t->facts, ",\n");
 	buf_addf(&line, "%-12s ", name);
-	add_shown(&line, value);
+	for (const uint8_t *end; strcmp(name, "backtrace") == 0 &&
+		(end = memchr(value.data, '\n', value.size)) != NULL;) {
+		table_add_visible(&line, bytes_of(value.data, (size_t)(end - value.data)));
+		buf_addf(&line, "\n%-12s ", "");
+		value = bytes_of(end + 1, value.size - (size_t)(end + 1 - value.data));
+	}
+	if (strcmp(name, "failed") == 0) /* The part that matters is often its end. */
+		table_add_visible(&line, value);
+	else
+		add_shown(&line, value);
 	say(t, &line);
+}
+
+void transcript_list(struct transcript *t, const char *name, struct bytes array)
+{
+	struct json list;
+	(void)json_find(array, "", &list);
+	buf_addf(&t->facts, "  \"%s\": %.*s,\n", name, (int)array.size, (const char *)array.data);
+	for (struct json_each e = json_each_of(&list); json_each_next(&e);) {
+		AUTO(buf) struct buf line = {0};
+		buf_addf(&line, "%-12s ", name);
+		add_shown(&line, e.value.raw);
+		say(t, &line);
+	}
+}
+
+static bool is_text(struct bytes b)
+{
+	for (size_t i = 0; i < b.size; i++)
+		if (b.data[i] < ' ' && b.data[i] != '\n' && b.data[i] != '\t')
+			return false;
+	return utf8_is_valid(b);
 }
 
 /* Bytes as psql shows them. */
@@ -75,7 +106,8 @@ void transcript_sql(void *transcript, const char *sql, size_t n, const struct db
 			buf_add_str(&line, "NULL");
 			buf_add_str(json, "null");
 		} else {
-			add_shown(&line, text);
+			const struct bytes sent = bytes_of(args[i].data, args[i].size);
+			add_shown(&line, is_text(sent) ? sent : text);
 			json_add_string(json, text);
 		}
 	}
@@ -92,6 +124,16 @@ void transcript_result(struct transcript *t, const char *text)
 	buf_addf(&line, "%-12s (%zu) ", "result", t->n_results);
 	table_add_visible(&line, bytes_str(text));
 	say(t, &line);
+}
+
+void transcript_skip_rest(struct transcript *t)
+{
+	while (t->n_results < t->n) {
+		AUTO(buf) struct buf line = {0};
+		buf_add_str(&t->statements[t->n_results++], "null");
+		buf_addf(&line, "%-12s (%zu) none", "result", t->n_results);
+		say(t, &line);
+	}
 }
 
 void transcript_end(struct transcript *t)

@@ -18,10 +18,16 @@ struct transcript {
 /* "name  value"; absent bytes are left out. */
 void transcript_fact(void *transcript, const char *name, struct bytes value);
 
+/* The same for a JSON array, with a line for each element. */
+void transcript_list(struct transcript *t, const char *name, struct bytes array);
+
 /* A statement is about to be sent; its result comes later, those of others may come first. */
 void transcript_sql(void *transcript, const char *sql, size_t n, const struct db_value *args);
 /* The result of the oldest statement without one: its command tag, or the error. */
 void transcript_result(struct transcript *t, const char *text);
+
+/* The statements without a result get none: the server has skipped them after an error. */
+void transcript_skip_rest(struct transcript *t);
 
 /* Writes the JSON object, and frees what the transcript owns. */
 void transcript_end(struct transcript *t);

@@ -238,6 +238,8 @@ size_t db_queued(const struct db_conn *c);
 void db_result_free(struct db_result *r);
 size_t db_result_rows(const struct db_result *r);
 size_t db_result_columns(const struct db_result *r);
+const char *db_result_name(const struct db_result *r, size_t column);
+uint32_t db_result_type(const struct db_result *r, size_t column); /* an OID */
 uint64_t db_result_affected(const struct db_result *r);
 const char *db_result_tag(const struct db_result *r); /* command tag, "COMMIT" */
 struct bytes db_result_value(const struct db_result *r, size_t row, size_t column);

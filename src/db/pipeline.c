@@ -366,6 +366,16 @@ size_t db_result_columns(const struct db_result *r)
 	return (size_t)PQnfields(pg_result(r));
 }
 
+const char *db_result_name(const struct db_result *r, size_t column)
+{
+	return PQfname(pg_result(r), (int)column);
+}
+
+uint32_t db_result_type(const struct db_result *r, size_t column)
+{
+	return PQftype(pg_result(r), (int)column);
+}
+
 uint64_t db_result_affected(const struct db_result *r)
 {
 	return strtoull(PQcmdTuples(pg_result(r)), NULL, 10);

@@ -2,9 +2,11 @@
 /* Provides what all parts of the handler API need: refusing a call, and copying values. */
 #include "host/internal.h"
 
+#include "base/log.h"
 #include "base/utf8.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 int32_t call_refuse(struct inboxd_call *call, const char *fmt, ...)
 {
@@ -14,6 +16,61 @@ int32_t call_refuse(struct inboxd_call *call, const char *fmt, ...)
 		(void)err_set(&call->item->err, RC_REJECT, "%s", text);
 	call->mark = HOST_REJECT;
 	return INBOXD_REJECT;
+}
+
+void call_refuse_finally(struct inboxd_call *call, const char *fmt, ...)
+{
+	char text[sizeof call->item->err.text];
+	FORMAT_ARGUMENTS(text, fmt);
+	if (!call->is_final)
+		(void)err_set(&call->item->err, RC_REJECT, "%s", text);
+	call->mark = HOST_REJECT;
+	call->is_final = call->has_own_reason = true;
+}
+
+void call_attach_backtrace(struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	if (!call_has_message(call) || h->calls.n != 1)
+		return;
+	struct stack *stack = xcalloc(1, sizeof *stack);
+	stack_record(stack, NULL);
+	stack_drop_own_frames(stack);
+	if (h->trace.stack == NULL || memcmp(stack, h->trace.stack, sizeof *stack) != 0) {
+		buf_clear(&h->trace.text);
+		backtrace_describe(stack, &h->trace.text, NULL);
+	}
+	free(h->trace.stack);
+	h->trace.stack = stack;
+	call->item->attached.backtrace = attached_copy(h, bytes_str(buf_str(&h->trace.text)));
+}
+
+int32_t call_misuse(struct inboxd_call *call, const char *fmt, ...)
+{
+	char text[sizeof call->item->err.text];
+	FORMAT_ARGUMENTS(text, fmt);
+	if (!call->is_final)
+		call_attach_backtrace(call);
+	call_refuse_finally(call, "%s", text);
+	return INBOXD_REJECT;
+}
+
+void call_doubt(struct inboxd_call *call, bool is_misuse, const char *fmt, ...)
+{
+	struct host *h = call->host;
+	char text[256], clean[sizeof text];
+	FORMAT_ARGUMENTS(text, fmt);
+	if (is_misuse && h->plugin->handler->abi_minor >= ABI_MINOR_STRICT) {
+		(void)call_misuse(call, "%s", text);
+		return;
+	}
+	utf8_clean(bytes_str(text), clean, sizeof clean);
+	if (call_has_message(call))
+		call->item->warning = arena_printf(&h->calls.results, "%s", clean);
+	else if (!h->plugin->has_doubt)
+		log_event(L_WARNING, "handler_misuse", LS("handler", h->route->handler),
+			LS("error", clean), LS("next", "the handler gets no value"));
+	h->plugin->has_doubt |= !call_has_message(call);
 }
 
 struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b)

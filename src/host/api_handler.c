@@ -19,6 +19,13 @@ void *lend_state(struct inboxd_call *call)
 	return call->host->plugin->data.state;
 }
 
+void *lend_alloc(struct inboxd_call *call, size_t size)
+{
+	if (size > PTRDIFF_MAX / 2)
+		abort(); /* The size has wrapped around, and the crash report shows where. */
+	return arena_zalloc(&call->host->entry.arena, size);
+}
+
 void lend_omit_entry(struct inboxd_call *call, const char *name)
 {
 	struct host *h = call->host;

@@ -24,7 +24,10 @@ static struct inboxd_value copy_scratch(struct inboxd_call *call)
  * notice. */
 static struct inboxd_value refuse(struct inboxd_call *call, const char *source, const char *why)
 {
-	(void)call_refuse(call, "%s: %s", source, why);
+	if (strncmp(why, source, strlen(source)) == 0)
+		(void)call_refuse(call, "%s", why);
+	else
+		(void)call_refuse(call, "%s: %s", source, why);
 	return inboxd_null();
 }
 
@@ -34,9 +37,12 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 	if (!call_has_message(call))
 		return refuse(
 			call, source, "there is no message here; in handle_batch use batch_item");
-	const struct cached_text *s = cache_source(&call->host->cache, source);
-	if (s->error != NULL)
-		return refuse(call, source, s->error);
+	const struct cached_text *s =
+		cache_source(&call->host->cache, source != NULL ? source : "");
+	if (s->error != NULL) {
+		(void)call_misuse(call, "get: %s", s->error);
+		return inboxd_null();
+	}
 	const struct source_message *sm = call->item->message;
 	if (source_has(&s->source, SOURCE_IS_BODY) && !source_has(&s->source, SOURCE_IS_AS_SENT) &&
 		sm->body.state == BODY_AS_SENT)
@@ -55,7 +61,10 @@ struct inboxd_value lend_body_label(struct inboxd_call *call, const char *name)
 	const struct body *body = &call->item->message->body;
 	if (strcmp(name, "compression") == 0)
 		return call_copy(call, bytes_str(body->compression));
-	return strcmp(name, "charset") == 0 ? call_copy(call, body->charset) : inboxd_null();
+	if (strcmp(name, "charset") == 0)
+		return call_copy(call, body->charset);
+	call_doubt(call, false, "body_label: \"%.60s\" is neither compression nor charset", name);
+	return inboxd_null();
 }
 
 struct inboxd_value lend_body(struct inboxd_call *call)
@@ -141,7 +150,13 @@ int32_t lend_property_int(struct inboxd_call *call, const char *name, uint64_t *
 {
 	const struct props *props = &call->item->message->props;
 	enum prop p = prop_by_name(bytes_str(name));
-	if (p == PROP_COUNT || prop_number_size(p) == 0 || props->value[p].data == NULL)
+	if (p == PROP_COUNT || prop_number_size(p) == 0) {
+		call_doubt(call, true,
+			"property_int: \"%.60s\" is none of priority, delivery_mode and timestamp",
+			name);
+		return 0;
+	}
+	if (props->value[p].data == NULL)
 		return 0;
 	*ret = props_number(props, p);
 	return 1;
@@ -213,6 +228,9 @@ uint32_t lend_batch_size(struct inboxd_call *call)
 
 struct inboxd_call *lend_batch_item(struct inboxd_call *call, uint32_t i)
 {
+	if (i > lend_batch_size(call))
+		call_doubt(call, true, "batch_item: there is no message %u in a batch of %u", i,
+			lend_batch_size(call));
 	if (i >= lend_batch_size(call))
 		return NULL;
 	return call_has_message(call) ? call : &call->host->calls.each[i];

@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 #include "config/read.h"
+#include "config/service.h"
 
 /* ---- the table ------------------------------------------------------------------------- */
 
@@ -20,6 +21,7 @@ static struct option describe(const struct inboxd_option *o)
 		[INBOXD_SOURCE] = OPTION_TEXT,
 		[INBOXD_STATEMENT] = OPTION_TEXT,
 		[INBOXD_OPTIONS] = OPTION_FREE,
+		[INBOXD_SECRET] = OPTION_TEXT,
 	};
 	return (struct option){.name = o->name,
 		.type = o->type < sizeof types / sizeof types[0] ? types[o->type] : OPTION_TEXT,
@@ -57,6 +59,18 @@ static bool is_source(const char *text, struct err *err)
 	return rc == RC_OK;
 }
 
+static void read_secret(struct reading *r, struct yaml_node *node)
+{
+	AUTO(buf) struct buf secret = {0};
+	struct err err;
+	if (service_read_secret(node, &secret, &err) != RC_OK) {
+		read_error(r, node->place, "%s", err.text);
+		return;
+	}
+	node->secret = arena_printf(&r->pool->memory, "%s", buf_str(&secret));
+	explicit_bzero(secret.data, secret.size);
+}
+
 static void check_value(struct reading *r, const struct inboxd_option *o, const struct option *as,
 	struct yaml_node *node)
 {
@@ -73,6 +87,8 @@ static void check_value(struct reading *r, const struct inboxd_option *o, const 
 			node->text = written;
 		if (o->type == INBOXD_SOURCE && !is_source(written, &err))
 			read_error(r, node->place, ": %s", err.text);
+		if (o->type == INBOXD_SECRET)
+			read_secret(r, node);
 		if (o->type == INBOXD_STATEMENT && statement_parse(written).error != NULL)
 			read_error(r, node->place, ": %s", statement_parse(written).error);
 	}
@@ -154,24 +170,56 @@ bool host_read_options(struct host *h, struct buf *errors)
 
 /* ---- functions for the handler ------------------------------------------------------- */
 
-static const struct yaml_node *find(const struct inboxd_call *call, const char *path)
+static const char *next_name(const char *path)
 {
+	path += strcspn(path, "/");
+	return path + (*path == '/');
+}
+
+/* Returns the entry of the table that describes a path, or NULL. */
+static const struct inboxd_option *find_declared(const struct inboxd_option *o, const char *path)
+{
+	const struct bytes name = bytes_of(path, strcspn(path, "/"));
+	while (o != NULL && o->name != NULL && !bytes_equal(name, bytes_str(o->name)))
+		o++;
+	if (o == NULL || o->name == NULL)
+		return NULL;
+	path = next_name(path);
+	if ((o->flags & (INBOXD_LIST | INBOXD_MAP)) != 0)
+		path = next_name(path);
+	return *path == '\0' ? o
+			     : find_declared(o->type == INBOXD_OPTIONS ? o->options : NULL, path);
+}
+
+static const struct yaml_node *find(struct inboxd_call *call, const char *path)
+{
+	const struct plugin *p = call->host->plugin;
 	/* Of the routes that share a plugin, only the first has types and defaults in its options.
 	 */
-	return yaml_at(call->host->plugin->route->options, path, '/', NULL);
+	const struct yaml_node *node = yaml_at(p->route->options, path, '/', NULL);
+	if (node == NULL && *path != '\0' && !p->first.has_free_options &&
+		find_declared(p->handler->options, path) == NULL)
+		call_doubt(call, false, "option: the handler's table has no \"%.60s\"", path);
+	return node;
 }
 
 struct inboxd_value lend_option(struct inboxd_call *call, const char *path)
 {
 	const struct yaml_node *node = find(call, path);
-	struct bytes text =
-		bytes_str(node != NULL && node->kind == NODE_SCALAR ? node->text : NULL);
-	return (struct inboxd_value){.data = (const char *)text.data, .size = text.size};
+	if (node == NULL || node->kind != NODE_SCALAR)
+		return inboxd_null();
+	return inboxd_text(node->secret != NULL ? node->secret : node->text);
 }
 
 int64_t lend_option_number(struct inboxd_call *call, const char *path)
 {
 	const struct yaml_node *node = find(call, path);
+	const struct inboxd_option *o = node != NULL && !node->is_literal
+		? find_declared(call->host->plugin->handler->options, path)
+		: NULL;
+	if (o != NULL &&
+		(node->kind != NODE_SCALAR || o->type == INBOXD_TEXT || o->type > INBOXD_WORD))
+		call_doubt(call, true, "option_number: \"%.60s\" is not a number", path);
 	return node != NULL && node->kind == NODE_SCALAR ? node->number : -1;
 }
 

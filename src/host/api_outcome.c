@@ -10,7 +10,9 @@ enum { CONTENT_TYPE_MAX = 127 };
 static int32_t mark_own(struct inboxd_call *call, enum host_outcome outcome, const char *reason)
 {
 	struct err *err = &call->item->err;
-	if (reason != NULL) {
+	if (call->is_final) {
+		outcome = HOST_REJECT;
+	} else if (reason != NULL) {
 		/* The handler's reason may have any length, so only what fits is read. */
 		utf8_clean(bytes_of(reason, strnlen(reason, sizeof err->text + 1)), err->text,
 			sizeof err->text);
@@ -32,6 +34,19 @@ int32_t lend_retry(struct inboxd_call *call, const char *reason, uint64_t delay_
 int32_t lend_reject(struct inboxd_call *call, const char *reason)
 {
 	return mark_own(call, HOST_REJECT, reason);
+}
+
+int32_t lend_misuse(struct inboxd_call *call, const char *reason)
+{
+	return call_misuse(call, "%s", reason != NULL ? reason : "the handler gave no reason");
+}
+
+const char *lend_sqlstate(struct inboxd_call *call)
+{
+	const struct failure *f = &call->host->queue.failure;
+	return f->is_set && f->index == call->index
+		? call_copy(call, bytes_str(f->err.sqlstate)).data
+		: "";
 }
 
 void lend_spare_breaker(struct inboxd_call *call)
@@ -135,8 +150,9 @@ int32_t lend_hold_back(struct inboxd_call *call, const char *reason, uint64_t le
 	struct host *h = call->host;
 	least_ms = least_ms < MOST_HOLD_MS ? least_ms : MOST_HOLD_MS;
 	int32_t result = lend_retry_after(call, reason, least_ms);
-	if (h->entry.kind != ENTRY_HANDLE && h->entry.kind != ENTRY_BATCH &&
-		h->entry.kind != ENTRY_CALL)
+	if (call->is_final ||
+		(h->entry.kind != ENTRY_HANDLE && h->entry.kind != ENTRY_BATCH &&
+			h->entry.kind != ENTRY_CALL))
 		return result;
 	call->item->is_held_back = true;
 	if (!h->hold.is_set || least_ms > h->hold.request.least_ms)
@@ -250,6 +266,26 @@ void lend_attach(struct inboxd_call *call, const char *name, struct inboxd_value
 		to->statement = attached_copy(call->host, b);
 	else if (strcmp(name, "error") == 0)
 		to->error = attached_copy(call->host, b);
+	else if (strcmp(name, "backtrace") == 0)
+		to->backtrace = attached_copy(call->host, b);
+}
+
+void lend_backtrace(struct inboxd_call *call)
+{
+	call_attach_backtrace(call);
+}
+
+static void log_line(void *call, const char *line)
+{
+	lend_log(call, INBOXD_LOG_INFO, line);
+}
+
+void call_take_output(struct inboxd_call *call)
+{
+	const struct bytes tail = capture_take(call->host->hooks.output, log_line, call);
+	if (tail.size != 0 && call_has_message(call) && call->item->attached.output == NULL &&
+		call->host->calls.n == 1)
+		call->item->attached.output = copy_output(call->host, tail);
 }
 
 /* ---- calls whose outcome comes after their entry has returned -------------------------------- */

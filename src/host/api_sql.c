@@ -23,6 +23,8 @@ __attribute__((format(printf, 2, 3))) static int32_t refuse(
 static bool may_queue(struct inboxd_call *call, const char *what)
 {
 	struct host *h = call->host;
+	if (call->is_final)
+		return false;
 	if (h->entry.kind != ENTRY_HANDLE && h->entry.kind != ENTRY_BATCH &&
 		(!is_outside_transaction(h) || h->db == NULL)) {
 		(void)refuse(call, "%s needs the database, which %s not have", what,
@@ -78,8 +80,11 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 {
 	struct host *h = call->host;
 	struct err err;
-	if (!may_queue(call, has_result ? "exec" : "queue"))
+	const char *function = has_result ? "exec" : "queue";
+	if (!may_queue(call, function))
 		return INBOXD_REJECT;
+	if (sql == NULL || (args == NULL && n != 0))
+		return call_misuse(call, "%s: %s is NULL", function, sql == NULL ? "sql" : "args");
 	/* Buffered rows are sent first, because a full cache is about to drop their statement. */
 	if (cache_is_full(&h->cache))
 		join_buffer_send(h, call->index);
@@ -88,6 +93,10 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	*ret = cached->statement;
 	if (ret->error != NULL)
 		return refuse(call, "%s (\"%.40s\")", ret->error, sql);
+	if (ret->parameters != n && ret->parameters >= 0 && n <= DB_PARAMETERS_MAX)
+		return call_misuse(call,
+			"%s: the statement has %lld parameters, but gets %u (\"%.40s\")", function,
+			(long long)ret->parameters, n, sql);
 	if (!savepoints_allow(&h->sql.savepoints, ret))
 		return refuse(call, "there is no savepoint \"%s\" of this message", ret->name);
 	if (cached->catching != DB_CATCHES_NOTHING &&
@@ -136,7 +145,7 @@ int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
 		queue_undo_failure(h);
 	if (rows != NULL) {
 		*rows = arena_alloc(&h->entry.arena, sizeof **rows);
-		**rows = (struct inboxd_rows){.result = result, .next = h->sql.rows};
+		**rows = (struct inboxd_rows){.result = result, .next = h->sql.rows, .call = call};
 		h->sql.rows = *rows;
 		result = NULL;
 	}
@@ -277,7 +286,14 @@ struct inboxd_value lend_rows_value(const struct inboxd_rows *rows, uint32_t row
 	if (rows == NULL)
 		return inboxd_null();
 	/* libpq puts a NUL behind each value. */
-	struct bytes v = db_result_value(rows->result, row, column);
+	struct bytes v = row <= INT32_MAX && column <= INT32_MAX
+		? db_result_value(rows->result, row, column)
+		: bytes_of(NULL, 0);
+	if (v.data == NULL && (row > lend_rows_count(rows) || column >= lend_rows_columns(rows)))
+		call_doubt(rows->call, true,
+			"rows_value: a result of %u rows and %u columns has no row %u with a "
+			"column %u",
+			lend_rows_count(rows), lend_rows_columns(rows), row, column);
 	return (struct inboxd_value){.data = (const char *)v.data, .size = v.size};
 }
 

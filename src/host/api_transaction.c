@@ -91,6 +91,7 @@ void host_note_end(struct host *h, bool is_committed)
 			p->has_run = false;
 		}
 	}
+	counters_end_transaction(h, is_committed);
 }
 
 int32_t lend_previous(struct inboxd_call *call)

@@ -9,6 +9,8 @@ enum { ATTACHED_OUTPUT_MAX = 16384, ATTACHED_TEXT_MAX = 4096 }; /* Both sizes co
 struct attached {
 	const char *output;
 	const char *statement, *error;
+	const char *backtrace;
+	const char *build, *version; /* The worker adds these for a plugin. */
 };
 
 #endif

@@ -40,7 +40,7 @@ static enum rc decide_setup(struct inboxd_call *call, int32_t result, struct err
 		if (!h->raw.has_left_transaction)
 			return RC_OK;
 		rc = err_set(reason, RC_UNAVAILABLE, "it left a transaction open");
-	} else if (result == INBOXD_RETRY && h->entry.wrong_options == 0) {
+	} else if (result == INBOXD_RETRY && h->entry.wrong_options == 0 && !call->is_final) {
 		rc = RC_UNAVAILABLE;
 	}
 	if (reason->text[0] == '\0' && (uint32_t)result > INBOXD_REJECT)
@@ -87,7 +87,7 @@ enum rc entry_fail_call(
 	struct inboxd_call *call, enum host_outcome outcome, const char *otherwise, struct err *err)
 {
 	struct host_item *item = call->item;
-	item->outcome = outcome;
+	item->outcome = call->is_final && outcome == HOST_RETRY ? HOST_REJECT : outcome;
 	if (item->err.text[0] == '\0')
 		(void)err_set(&item->err, RC_RETRY, "%s", otherwise);
 	call->host->calls.failed = call->index;
@@ -217,6 +217,7 @@ static void clear_outcome(struct host_item *item)
 static void begin_transaction(struct host *h)
 {
 	h->raw.has_left_transaction = false;
+	buf_clear(&h->counts);
 	join_buffer_reset(&h->join);
 	session_switch_begin(&h->use);
 	sharing_begin(h);
@@ -273,9 +274,14 @@ enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 	call->returned = function(h->plugin->table, call);
 	if (h->hooks.after_entry != NULL)
 		h->hooks.after_entry(h->hooks.after_entry_arg);
+	/* Looking for output takes a system call, which a quiet handler saves within a batch. */
+	if (h->hooks.output != NULL && (h->calls.n <= 1 || h->hooks.output->is_used))
+		call_take_output(call);
 	end_entry(h, call);
 	enum rc rc = decide_entry(call, err);
 	call->body = inboxd_null();
+	call->tree = NULL;
+	h->entry.roots.size = h->entry.n_nodes = 0;
 	arena_clear(&h->entry.arena);
 	arena_clear(&h->entry.bytes);
 	if (h->hex.last != NULL)

@@ -318,7 +318,8 @@ static bool may_be_first_source(const struct inboxd_handler *handler)
 	return handler->abi_minor != 0 && (handler->flags & ~INBOXD_USES_CONN) == 0 &&
 		handler->idle == NULL && handler->options == NULL &&
 		handler->after_commit == NULL && handler->perform == NULL &&
-		handler->reconcile == NULL && handler->resume == NULL;
+		handler->reconcile == NULL && handler->resume == NULL &&
+		handler->statements == NULL && handler->counters == NULL;
 }
 
 void first_abi_adapt(struct host *h)

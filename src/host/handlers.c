@@ -3,6 +3,9 @@
  * own. */
 #include "host/handlers.h"
 
+#include "base/fd.h"
+#include "plugin/tools.h"
+
 #include <stdlib.h>
 #include <sys/resource.h>
 
@@ -14,16 +17,21 @@ void handler_copies_add(struct handler_copies *copies, const struct handler_copy
 	copies->each[copies->n++] = *copy;
 }
 
-enum rc handler_copies_take(const struct config *config, const struct config_consumer *c,
-	struct handler_copies *ret, struct err *err)
+enum rc handler_copies_read(const struct config *config, const struct config_consumer *c,
+	const struct handler_source *source, const char *name,
+	const struct handler_copy *replacement, struct handler_copies *ret, struct err *err)
 {
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct config_route *route = c->routes[i];
+		struct handler_file file;
 		struct handler_copy copy;
 		if (!route->owns_file)
 			continue;
-		if (handler_copy_take(&config->handler_directories, route->handler,
-			    config->runtime_directory, &copy, err) != RC_OK)
+		if (name != NULL && strcmp(name, route->handler) == 0)
+			copy = *replacement;
+		else if (handler_find(&config->handler_directories, route->handler, &file, err) !=
+				RC_OK ||
+			handler_copy_read(&file, route->handler, source, &copy, err) != RC_OK)
 			return route->name == NULL ? err->rc
 						   : err_ctx(err, "route \"%s\"", route->name);
 		handler_copies_add(ret, &copy);
@@ -31,11 +39,44 @@ enum rc handler_copies_take(const struct config *config, const struct config_con
 	return RC_OK;
 }
 
+enum rc handler_copies_take(const struct config *config, const struct config_consumer *c,
+	struct handler_copies *ret, struct err *err)
+{
+	return handler_copies_read(config, c, &(struct handler_source){config->runtime_directory},
+		NULL, NULL, ret, err);
+}
+
+void handler_copies_add_sanitizers(const struct handler_copies *copies, struct buf *out)
+{
+	for (size_t i = 0; i < copies->n; i++)
+		buf_add_str(out, copies->each[i].sanitizers);
+}
+
+void handlers_restart_for_sanitizers(const struct config *config, const char *consumer)
+{
+	AUTO(buf) struct buf sanitizers = {0};
+	for (size_t i = 0; i < config->n_consumers; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		for (size_t k = 0; k < c->n_routes; k++) {
+			const struct config_route *route = c->routes[k];
+			struct handler_file file;
+			struct err ignored;
+			if ((consumer == NULL || strcmp(consumer, c->name) == 0) &&
+				route->owns_file && !config_is_shipped(route->handler) &&
+				handler_find(&config->handler_directories, route->handler, &file,
+					&ignored) == RC_OK)
+				build_add_sanitizers(file.path, &sanitizers);
+		}
+	}
+	tools_restart_with(buf_str(&sanitizers));
+}
+
 bool handler_copies_equal(const struct handler_copies *a, const struct handler_copies *b)
 {
 	bool are_equal = a->n == b->n;
 	for (size_t i = 0; are_equal && i < a->n; i++)
-		are_equal = handler_file_equal(&a->each[i].file, &b->each[i].file);
+		are_equal = handler_file_equal(&a->each[i].file, &b->each[i].file) &&
+			strcmp(a->each[i].build.s, b->each[i].build.s) == 0;
 	return are_equal;
 }
 
@@ -55,7 +96,8 @@ enum rc handlers_load(const struct config_consumer *c, struct handler_copies *co
 	ret->hosts = xcalloc(c->n_routes, sizeof(struct host *));
 	ret->places = xcalloc(c->n_routes, sizeof *ret->places);
 	for (size_t i = 0; i < copies->n; i++)
-		if (handler_load(&copies->each[i], &ret->loaded[i], err) != RC_OK)
+		if (handler_load_and_check(&copies->each[i], &ret->loaded[i], &ret->foreign, err) !=
+			RC_OK)
 			return err->rc;
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct config_route *route = c->routes[i];
@@ -117,6 +159,7 @@ void handlers_done(struct handlers *h)
 	free(h->hosts);
 	free(h->places);
 	free(h->loaded);
+	buf_done(&h->foreign);
 	*h = (struct handlers){0};
 }
 

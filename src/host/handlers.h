@@ -15,6 +15,17 @@ struct handler_copies {
 /* Copies the handler files of all routes.  Call handler_copies_done even after an error. */
 enum rc handler_copies_take(const struct config *config, const struct config_consumer *c,
 	struct handler_copies *ret, struct err *err) MUST_CHECK;
+/* Does the same with a choice of how.  `replacement` is taken over as the copy of the handler
+ * `name`; both may be NULL. */
+enum rc handler_copies_read(const struct config *config, const struct config_consumer *c,
+	const struct handler_source *source, const char *name,
+	const struct handler_copy *replacement, struct handler_copies *ret,
+	struct err *err) MUST_CHECK;
+/* Appends the sanitizers that a process needs for these copies. */
+void handler_copies_add_sanitizers(const struct handler_copies *copies, struct buf *out);
+/* Starts this program again with the sanitizers that the plugins of a configuration need, if it
+ * lacks them.  Without a name, it looks at all consumers. */
+void handlers_restart_for_sanitizers(const struct config *config, const char *consumer);
 void handler_copies_add(struct handler_copies *copies, const struct handler_copy *copy);
 bool handler_copies_equal(const struct handler_copies *a, const struct handler_copies *b);
 void handler_copies_done(struct handler_copies *copies);
@@ -24,6 +35,7 @@ struct handlers {
 	struct inboxd_handler *loaded; /* config_route.file is the index into `loaded`. */
 	struct host **hosts;           /* Each host needs a session of its own. */
 	size_t n_hosts;
+	struct buf foreign; /* Lists the symbols of older handlers that resolve elsewhere. */
 	struct handler_place {
 		size_t host;
 		const struct handler_traits *traits;

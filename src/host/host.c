@@ -2,6 +2,8 @@
 /* Makes a handler's host, and runs its entries for setup and for messages. */
 #include "host/internal.h"
 
+#include "plugin/tools.h"
+
 #include <assert.h>
 #include <stdlib.h>
 
@@ -73,6 +75,7 @@ struct host *host_new(const struct inboxd_handler *handler, const struct config_
 {
 	struct host *h = xcalloc(1, sizeof *h);
 	h->consumer = route->consumer;
+	h->entry.arena.is_checked = h->entry.bytes.is_checked = tools_check_memory();
 	host_add(h, handler, route);
 	h->calls.no_item.message = &no_message;
 	entry_begin_calls(h, NULL, 0);
@@ -96,11 +99,17 @@ void host_free(struct host *h)
 	buf_done(&h->queue.texts);
 	buf_done(&h->sql.savepoints);
 	buf_done(&h->entry.scratch);
+	buf_done(&h->entry.roots);
+	buf_done(&h->counts);
+	buf_done(&h->trace.text);
+	free(h->trace.stack);
 	buf_done(&h->queue.owners);
 	join_rows_done(&h->join.rows);
 	for (size_t i = 0; i < h->n_plugins; i++) {
-		if (h->plugins[i] != NULL)
-			buf_done(&h->plugins[i]->data.watched);
+		if (h->plugins[i] == NULL)
+			continue;
+		buf_done(&h->plugins[i]->data.watched);
+		arena_done(&h->plugins[i]->memory);
 		free(h->plugins[i]);
 	}
 	free(h->plugins);
@@ -167,6 +176,14 @@ enum rc host_check(struct host *h, struct buf *errors)
 	struct err err;
 	if (!h->plugin->first.has_free_options && !host_read_options(h, errors))
 		return RC_FATAL;
+	if (!counters_check(h, errors))
+		return RC_FATAL;
+	if ((h->plugin->handler->flags & INBOXD_PUBLISHES) != 0 && !h->consumer->outbox) {
+		config_option_error(h->route, "",
+			"this handler publishes messages: set `outbox: true` for its consumer",
+			errors);
+		return RC_FATAL;
+	}
 	if (h->plugin->traits.holds_transaction && !h->consumer->database->prepared_statements &&
 		commits_of(h) != INBOXD_COMMIT_REAL) {
 		config_option_error(h->route, "",
@@ -184,6 +201,40 @@ enum rc host_check(struct host *h, struct buf *errors)
 	return RC_FATAL;
 }
 
+static int32_t prepare_statements(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	struct err err;
+	size_t n;
+	(void)host;
+	for (const char *const *sql = h->plugin->handler->statements; *sql != NULL; sql++) {
+		const char *wrong = statement_parse(*sql).error;
+		const enum rc rc =
+			wrong == NULL ? db_prepare(h->db, *sql, NULL, 0, &n, &err) : RC_FATAL;
+		if (rc == RC_UNAVAILABLE)
+			return queue_fail_call(call, &err);
+		if (rc != RC_OK)
+			(void)lend_bad_option(call, "",
+				arena_printf(&h->entry.arena,
+					"the handler's statement \"%.60s\" is refused: %s", *sql,
+					wrong != NULL ? wrong : err_words(&err)));
+	}
+	return INBOXD_DONE;
+}
+
+static enum rc open_plugin(struct host *h, struct buf *errors, struct err *err)
+{
+	struct plugin *p = h->plugin;
+	counters_announce(h);
+	if (p->handler->statements != NULL &&
+		run_setup(h, ENTRY_OPEN, prepare_statements, errors, err) != RC_OK)
+		return err->rc;
+	p->is_open = true;
+	p->data.state = NULL;
+	p->previous = INBOXD_COMMITTED;
+	return run_setup(h, ENTRY_OPEN, p->handler->open, errors, err);
+}
+
 enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct err *err)
 {
 	assert(h->db == NULL);
@@ -195,13 +246,16 @@ enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct
 		if (p == NULL || p->is_open)
 			continue;
 		choose_route(h, p->route);
-		p->is_open = true;
-		p->data.state = NULL;
-		p->previous = INBOXD_COMMITTED;
-		rc = in_route(h, run_setup(h, ENTRY_OPEN, p->handler->open, errors, err), err);
+		h->opened = p->route;
+		rc = in_route(h, open_plugin(h, errors, err), err);
 	}
 	choose_route(h, chosen);
 	return rc;
+}
+
+const struct config_route *host_failed_route(const struct host *h)
+{
+	return h->opened;
 }
 
 enum rc host_idle(struct host *h, struct err *err)
@@ -288,6 +342,8 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 			h, ENTRY_BATCH, h->plugin->handler->handle_batch, &h->calls.whole, err);
 	else
 		rc = handle_each(h, err);
+	if (n > 1 && h->hooks.output != NULL && !h->hooks.output->is_used)
+		call_take_output(&h->calls.whole);
 	if (rc == RC_OK) {
 		join_buffer_send(h, SIZE_MAX);
 		session_switch_end(h);

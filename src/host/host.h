@@ -12,6 +12,7 @@
 #include "host/loader.h"
 #include "host/tickets.h"
 #include "message/source.h"
+#include "plugin/capture.h"
 
 enum host_outcome {
 	HOST_DONE = INBOXD_DONE,
@@ -60,7 +61,7 @@ struct host_item {
 struct host_call {
 	struct host_item item;
 	struct inboxd_ticket ticket;
-	char *texts[5]; /* owned; those of item */
+	char *texts[6]; /* owned; those of item */
 };
 
 /* What a handler has asked for by hold_back. */
@@ -98,6 +99,10 @@ struct host_hooks {
 	void (*trace)(void *arg, const char *sql, size_t n, const struct db_value *args);
 	void (*trace_result)(void *arg, const struct db_result *result, const struct err *err);
 	void *trace_arg;
+	/* Adds n to a counter of a handler.  Each counter is announced with 0 before open. */
+	void (*count)(void *arg, const struct inboxd_counter *counter, uint64_t n);
+	void *count_arg;
+	struct capture *output;  /* The worker's standard output and error are captured here. */
 	uint32_t worker;         /* The workers of a consumer are numbered from 0. */
 	struct buf *application; /* A check receives here what a program says about itself. */
 };
@@ -163,6 +168,8 @@ enum rc host_check(struct host *h, struct buf *errors) MUST_CHECK;
  * the server said; errors (may be NULL) as above. */
 enum rc host_open(
 	struct host *h, struct db_conn *db, struct buf *errors, struct err *err) MUST_CHECK;
+/* After host_open has failed: the route of the handler that it failed for. */
+const struct config_route *host_failed_route(const struct host *h);
 /* The *ret_n descriptors that the handler watches. */
 const int *host_watched(const struct host *h, size_t *ret_n);
 /* Runs `idle`, outside a transaction, when one of them is readable.  After an error the session

@@ -10,6 +10,7 @@
 #include "host/host.h"
 #include "host/join.h"
 #include "host/statement.h"
+#include "plugin/backtrace.h"
 
 #include <uthash.h>
 
@@ -18,10 +19,11 @@
 /* What a handler knows as its call: one message, or the batch, or no message at all. */
 struct inboxd_call {
 	struct host *host;
-	struct host_item *item;   /* borrowed; calls.no_item for all but one message */
-	size_t index;             /* among the items; their number for all but one message */
-	struct inboxd_value body; /* in the arena, after the first use */
-	struct {                  /* position in the headers: they are mostly read in order */
+	struct host_item *item;         /* borrowed; calls.no_item for all but one message */
+	size_t index;                   /* among the items; their number for all but one message */
+	struct inboxd_value body;       /* in the arena, after the first use */
+	const struct inboxd_tree *tree; /* of the body, likewise */
+	struct {                        /* position in the headers: they are mostly read in order */
 		struct reader rest;
 		uint32_t read;
 		struct field last;
@@ -30,6 +32,7 @@ struct inboxd_call {
 	enum host_outcome mark; /* not HOST_DONE: the message fails, whatever the entry returns */
 	bool is_own_mark;       /* the handler knows: it called retry or reject */
 	bool has_own_reason;    /* likewise: no later error replaces it in item->err */
+	bool is_final;          /* it is rejected, and nothing replaces the mark or the reason */
 	bool is_unknown;        /* the handler called unknown */
 	int32_t returned;       /* by the last entry */
 	size_t statements;      /* executed or queued for it */
@@ -41,6 +44,7 @@ struct inboxd_rows {
 	struct host *no_host;     /* NULL, where a call has its host: see first_abi.c */
 	struct db_result *result; /* owned */
 	struct inboxd_rows *next;
+	struct inboxd_call *call;
 };
 
 /* The calls of one transaction, or of one entry outside a transaction. */
@@ -69,6 +73,12 @@ enum entry_kind {
 	ENTRY_CLOSE,
 };
 
+enum tree_origin { TREE_OF_BODY, TREE_OF_TEXT, TREE_OF_ROWS, TREE_OF_OPTIONS };
+struct tree_root {
+	const struct inboxd_tree *tree;
+	enum tree_origin origin;
+};
+
 /* The entry that runs. */
 struct entry {
 	enum entry_kind kind;
@@ -78,6 +88,8 @@ struct entry {
 	struct arena arena;           /* values that the handler got */
 	struct arena bytes;           /* parameters that are sent as binary */
 	struct buf scratch;
+	struct buf roots;   /* struct tree_root for each tree that the handler got */
+	size_t n_nodes;     /* of its JSON trees */
 	struct buf *errors; /* of options, in check and open; may be NULL */
 	size_t wrong_options;
 };
@@ -221,6 +233,9 @@ struct plugin {
 	struct handler_traits traits;
 	struct first_abi first;
 	struct handler_data data;
+	struct inboxd_tree option_tree; /* in `memory`, after the first use */
+	struct arena memory;
+	bool has_doubt;    /* call_doubt has logged a line */
 	size_t n_deferred; /* calls that are not collected yet */
 	bool is_open;      /* close is due */
 	bool has_run;      /* in this transaction */
@@ -241,6 +256,7 @@ struct host {
 	/* Those that run, or are to run next: see host_choose. */
 	struct plugin *plugin;
 	const struct config_route *route;
+	const struct config_route *opened; /* the last one that host_open has tried */
 	struct host_hooks hooks;
 	struct db_conn *db; /* borrowed; NULL before host_open and after host_close */
 
@@ -256,6 +272,11 @@ struct host {
 	struct session_use use;
 	struct statement_queue queue;
 	struct sharing sharing;
+	struct buf counts; /* of the transaction: see counters.c */
+	struct {           /* The last backtrace is kept, because the next one is often the same. */
+		struct stack *stack; /* owned */
+		struct buf text;
+	} trace;
 };
 
 static inline bool call_has_message(const struct inboxd_call *call)
@@ -352,7 +373,9 @@ void first_abi_adapt(struct host *h);
 	X(consumer_text) X(suspend) X(attach) \
 	X(defer) X(complete) X(deferred) \
 	X(is_batched) X(short_wait) X(raised) X(failed_in) X(open_session) X(spare_breaker) \
-	X(set_timeout) X(cancel_timeout)
+	X(set_timeout) X(cancel_timeout) \
+	X(alloc) X(json_tree) X(rows_tree) X(option_tree) X(unexpected) X(misuse) X(sqlstate) \
+	X(count) X(backtrace)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)
@@ -372,6 +395,16 @@ int32_t call_set_result(struct inboxd_call *call, struct inboxd_value result,
 /* Takes the raw connection back, if the handler has it.  False: that has failed, or the handler
  * has ended or begun a transaction. */
 bool conn_take_back(struct inboxd_call *call);
+
+/* Logs what the process has written, and attaches it to the message of the call. */
+void call_take_output(struct inboxd_call *call);
+
+/* ---- counters.c ------------------------------------------------------------------------------ */
+
+/* Adds an error and returns false if the handler's table of counters is wrong. */
+bool counters_check(struct host *h, struct buf *errors);
+void counters_announce(const struct host *h);
+void counters_end_transaction(struct host *h, bool is_committed);
 
 /* ---- join_buffer.c --------------------------------------------------------------------------- */
 
@@ -479,6 +512,19 @@ const char *attached_copy(struct host *h, struct bytes text);
  * own.  Returns INBOXD_REJECT. */
 int32_t call_refuse(struct inboxd_call *call, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
+
+/* Does the same, but the first such reason and the outcome stay, whatever the handler does next. */
+void call_refuse_finally(struct inboxd_call *call, const char *fmt, ...)
+	__attribute__((format(printf, 2, 3)));
+/* Does that for a call that cannot be right, and attaches a backtrace.  Returns INBOXD_REJECT. */
+int32_t call_misuse(struct inboxd_call *call, const char *fmt, ...)
+	__attribute__((format(printf, 2, 3)));
+/* Reports a wrong call that released handlers may make.  With is_misuse it is one for handlers of
+ * ABI 1.11 or later.  Otherwise the message gets a warning. */
+void call_doubt(struct inboxd_call *call, bool is_misuse, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4)));
+/* Does nothing in a batch, whose failures are not stored. */
+void call_attach_backtrace(struct inboxd_call *call);
 
 /* The copy is valid until the entry returns. */
 struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b);

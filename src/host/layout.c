@@ -29,6 +29,17 @@ AT(option, help, 48);
 AT(option, options, 56);
 SIZE(option, 64);
 
+AT(counter, name, 0);
+AT(counter, help, 8);
+SIZE(counter, 16);
+
+AT(tree, name, 0);
+AT(tree, text, 16);
+AT(tree, items, 32);
+AT(tree, count, 40);
+AT(tree, kind, 44);
+SIZE(tree, 48);
+
 AT(host, abi_major, 0);
 AT(host, abi_minor, 4);
 AT(host, size, 8);
@@ -115,7 +126,16 @@ AT(host, open_session, 648);
 AT(host, spare_breaker, 656);
 AT(host, set_timeout, 664);
 AT(host, cancel_timeout, 672);
-SIZE(host, 680);
+AT(host, alloc, 680);
+AT(host, json_tree, 688);
+AT(host, rows_tree, 696);
+AT(host, option_tree, 704);
+AT(host, unexpected, 712);
+AT(host, misuse, 720);
+AT(host, sqlstate, 728);
+AT(host, count, 736);
+AT(host, backtrace, 744);
+SIZE(host, 752);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);
@@ -134,4 +154,6 @@ AT(handler, perform, 96);
 AT(handler, reconcile, 104);
 AT(handler, resume, 112);
 AT(handler, collect, 120);
-SIZE(handler, 128);
+AT(handler, statements, 128);
+AT(handler, counters, 136);
+SIZE(handler, 144);

@@ -3,8 +3,11 @@
 #include "host/loader.h"
 
 #include "base/fd.h"
+#include "base/log.h"
 #include "base/nearest.h"
+#include "config/route.h"
 #include "host/object.h"
+#include "plugin/symbols.h"
 
 #include <dlfcn.h>
 #include <elf.h>
@@ -149,13 +152,14 @@ static enum rc check_trust(int fd, const char *path, struct err *err)
 
 /* ---- the private copy ---------------------------------------------------------------- */
 
-static enum rc read_file(const struct handler_file *file, struct buf *ret, struct err *err)
+static enum rc read_file(
+	const struct handler_file *file, bool is_trusted, struct buf *ret, struct err *err)
 {
 	struct handler_file now = *file;
 	AUTO(fd) int fd = open(file->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 	if (fd < 0)
 		return err_set(err, RC_FATAL, "cannot open %s: %s", file->path, strerror(errno));
-	if (check_trust(fd, file->path, err) != RC_OK)
+	if (!is_trusted && check_trust(fd, file->path, err) != RC_OK)
 		return err->rc;
 	if (fd_read_all(fd, FILE_MAX_BYTES, ret, err) != RC_OK ||
 		object_check(buf_bytes(ret), err) != RC_OK)
@@ -200,23 +204,107 @@ static enum rc copy_to_directory(
 	return RC_OK;
 }
 
+static bool copy_to_store(const struct build *b, const char *store, bool is_durable, int *ret_fd)
+{
+	struct err err;
+	AUTO(fd) int directory = -1;
+	if (store != NULL && build_store(b, store, is_durable, &directory, &err) != RC_OK &&
+		is_durable)
+		log_event(L_WARNING, "build_not_kept", LS("error", err.text),
+			LS("next",
+				"it runs, but no rollback can return to it; see state_directory"));
+	AUTO(fd) int file = openat(directory, b->files[0].name, O_RDONLY | O_CLOEXEC);
+	if (file < 0 || !can_be_executed(file))
+		return false;
+	*ret_fd = TAKE_FD(directory);
+	return true;
+}
+
+/* The daemon's store may be on a file system whose files cannot be executed. */
+static enum rc copy_build(
+	const struct build *b, const struct handler_source *source, int *ret_fd, struct err *err)
+{
+	const struct bytes content = buf_bytes(&b->files[0].content);
+	if (copy_to_store(b, source->store, true, ret_fd))
+		return RC_OK;
+	AUTO(free) char *temporary =
+		build_has_libraries(b) || source->is_for_tools ? build_temporary_store() : NULL;
+	if (copy_to_store(b, temporary, false, ret_fd))
+		return RC_OK;
+	if (build_has_libraries(b))
+		return err_set(err, RC_FATAL,
+			"it cannot be copied with its libraries: set state_directory or TMPDIR to "
+			"a "
+			"place where code may be written and run");
+	AUTO(fd) int fd = -1;
+	if (fd_memfd(b->files[0].name, content, &fd, err) != RC_OK || !can_be_executed(fd))
+		return copy_to_directory(source->runtime_directory, content, ret_fd, err);
+	*ret_fd = TAKE_FD(fd);
+	return RC_OK;
+}
+
+enum rc handler_copy_build(const struct handler_file *file, struct build *take,
+	const struct handler_source *source, struct handler_copy *ret, struct err *err)
+{
+	struct handler_copy copy = {.file = *file, .fd = -1, .build = take->id};
+	const enum rc rc = copy_build(take, source, &copy.fd, err);
+	(void)snprintf(copy.sanitizers, sizeof copy.sanitizers, "%s", buf_str(&take->sanitizers));
+	if (source->ret_libraries != NULL)
+		buf_add(source->ret_libraries, take->sources.data, take->sources.size);
+	build_done(take);
+	if (rc != RC_OK)
+		return err_ctx(err, "%s", file->path);
+	*ret = copy;
+	return RC_OK;
+}
+
+enum rc handler_read_named(
+	const struct handler_file *file, const char *name, struct build *ret, struct err *err)
+{
+	AUTO(buf) struct buf content = {0};
+	if (read_file(file, true, &content, err) != RC_OK)
+		return err->rc;
+	return build_read(ret, name, file->path, &content, err);
+}
+
+enum rc handler_copy_read(const struct handler_file *file, const char *name,
+	const struct handler_source *source, struct handler_copy *ret, struct err *err)
+{
+	AUTO(buf) struct buf content = {0};
+	AUTO(build) struct build b = {0};
+	if (read_file(file, false, &content, err) != RC_OK)
+		return err->rc;
+	if (config_is_shipped(name)) {
+		build_of_file(&b, name, &content);
+		return handler_copy_build(
+			file, &b, &(struct handler_source){source->runtime_directory}, ret, err);
+	}
+	if (build_read(&b, name, file->path, &content, err) != RC_OK)
+		return err->rc;
+	return handler_copy_build(file, &b, source, ret, err);
+}
+
 enum rc handler_copy_take(const struct string_list *directories, const char *name,
 	const char *runtime_directory, struct handler_copy *ret, struct err *err)
 {
-	AUTO(buf) struct buf content = {0};
-	struct handler_copy copy = {.fd = -1};
-	if (handler_find(directories, name, &copy.file, err) != RC_OK ||
-		read_file(&copy.file, &content, err) != RC_OK)
+	struct handler_file file;
+	if (handler_find(directories, name, &file, err) != RC_OK)
 		return err->rc;
-	if (fd_memfd(name, buf_bytes(&content), &copy.fd, err) != RC_OK ||
-		!can_be_executed(copy.fd)) {
-		handler_copy_done(&copy);
-		if (copy_to_directory(runtime_directory, buf_bytes(&content), &copy.fd, err) !=
-			RC_OK)
-			return err_ctx(err, "%s", copy.file.path);
-	}
-	*ret = copy;
-	return RC_OK;
+	return handler_copy_read(
+		&file, name, &(struct handler_source){runtime_directory}, ret, err);
+}
+
+enum rc handler_copy_kept(const char *store, const char *name, const char *id,
+	const struct handler_source *source, struct handler_copy *ret, struct err *err)
+{
+	AUTO(free) char *path = build_file_path(store, name, id);
+	AUTO(build) struct build b = {0};
+	struct handler_file file = {.path = ""};
+	(void)snprintf(file.path, sizeof file.path, "%s", path);
+	if (build_read_kept(&b, name, id, path, err) != RC_OK ||
+		object_check(buf_bytes(&b.files[0].content), err) != RC_OK)
+		return err_ctx(err, "build %s of \"%s\"", id, name);
+	return handler_copy_build(&file, &b, source, ret, err);
 }
 
 void handler_copy_done(struct handler_copy *copy)
@@ -233,11 +321,18 @@ static enum rc dl_failed(const struct handler_file *file, const char *copy, stru
 	const char *text = dlerror();
 	if (text == NULL)
 		text = "unknown reason";
-	/* Without the path of the copy, /proc/self/fd/N, which says nothing to the reader. */
+	/* Without the path of the copy, which says nothing to the reader. */
+	const size_t home = (size_t)(strrchr(copy, '/') + 1 - copy);
 	if (strncmp(text, copy, strlen(copy)) == 0)
 		text += strlen(copy) + strspn(text + strlen(copy), ": ");
+	else if (strncmp(text, copy, home) == 0)
+		text += home;
 	const char *hint = "";
-	if (strstr(text, "undefined symbol") != NULL)
+	if (strstr(text, "undefined symbol: __") != NULL && strstr(text, "san_") != NULL)
+		hint = "; link the handler with -shared-libsan, and with the directory of that "
+		       "library "
+		       "as its -rpath";
+	else if (strstr(text, "undefined symbol") != NULL)
 		hint = "; link the handler with the library that has it, and with -Wl,-z,defs to "
 		       "see this when it is built";
 	else if (strstr(text, "cannot open shared object file") != NULL)
@@ -285,7 +380,7 @@ static enum rc copy_entries(
 		return err_set(
 			err, RC_FATAL, "its inboxd_handler has no `handle`, which is required");
 	const uint64_t known = INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION | INBOXD_BATCH_IN_ORDER |
-		INBOXD_USER_FORMS;
+		INBOXD_USER_FORMS | INBOXD_PUBLISHES;
 	if ((h.flags & ~known) != 0)
 		return err_set(err, RC_FATAL,
 			"its flags 0x%llx ask for something that this inboxd (ABI %u.%u) does not "
@@ -295,23 +390,62 @@ static enum rc copy_entries(
 	return RC_OK;
 }
 
-enum rc handler_load(struct handler_copy *copy, struct inboxd_handler *ret, struct err *err)
+/* A debugger opens the path in its own process, so /proc/self would be another file there. */
+static char *path_to_load(int fd)
 {
-	char path[32];
+	char pid[32] = "";
+	struct stat st;
+	if (fstat(fd, &st) == 0 && S_ISDIR(st.st_mode))
+		return build_load_path(fd);
+	return xasprintf("/proc/%s/fd/%d",
+		readlink("/proc/self", pid, sizeof pid - 1) > 0 ? pid : "self", fd);
+}
+
+static enum rc read_handler(void *dl, struct inboxd_handler *ret, struct err *err)
+{
+	void (*describe)(struct inboxd_handler * handler);
 	size_t size = 0;
+	const void *symbol = find_symbol(dl, &size);
+	if (symbol == NULL)
+		return err_set(err, RC_FATAL,
+			"it exports no constant inboxd_handler: define it with "
+			"INBOXD_PLUGIN(.handle = …) or INBOXD_HANDLER(.handle = …)");
+	*(void **)&describe = dlsym(dl, "inboxd_describe");
+	if (describe != NULL)
+		describe(UNCONST(symbol));
+	return copy_entries(symbol, size, ret, err);
+}
+
+enum rc handler_load_and_check(struct handler_copy *copy, struct inboxd_handler *ret,
+	struct buf *ret_foreign, struct err *err)
+{
 	/* The descriptor is never closed.  dlopen knows the object by this path, and would return
 	 * it again for another file with the same number. */
-	(void)snprintf(path, sizeof path, "/proc/self/fd/%d", copy->fd);
-	copy->fd = -1;
+	AUTO(free) char *path = path_to_load(TAKE_FD(copy->fd));
+	AUTO(buf) struct buf foreign = {0};
+	const struct link_map *mark = symbols_mark();
 	void *dl = dlopen(path, RTLD_NOW | RTLD_LOCAL);
 	if (dl == NULL)
 		return dl_failed(&copy->file, path, err);
-	const void *symbol = find_symbol(dl, &size);
-	if (symbol == NULL)
-		(void)err_set(err, RC_FATAL,
-			"it exports no constant inboxd_handler: define it with "
-			"INBOXD_HANDLER(.handle = …)");
-	if (symbol == NULL || copy_entries(symbol, size, ret, err) != RC_OK)
+	if (read_handler(dl, ret, err) != RC_OK || build_check_loaded(path, err) != RC_OK)
 		return err_ctx(err, "%s", copy->file.path);
+	const bool is_strict = ret->abi_minor >= ABI_MINOR_STRICT;
+	symbols_bind(mark, dl, is_strict, &foreign);
+	if (foreign.size != 0 && is_strict)
+		return err_set(err, RC_FATAL,
+			"%s: its constructors may have used symbols of inboxd's libraries in place "
+			"of its "
+			"own: %s; compile it with -fvisibility=hidden, link its libraries "
+			"statically with "
+			"-Wl,-Bsymbolic, or rename these",
+			copy->file.path, buf_str(&foreign));
+	if (foreign.size != 0 && ret_foreign != NULL)
+		buf_addf(ret_foreign, "%s%s: %s", ret_foreign->size != 0 ? "; " : "",
+			copy->file.path, buf_str(&foreign));
 	return RC_OK;
+}
+
+enum rc handler_load(struct handler_copy *copy, struct inboxd_handler *ret, struct err *err)
+{
+	return handler_load_and_check(copy, ret, NULL, err);
 }

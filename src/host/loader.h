@@ -5,9 +5,13 @@
 
 #include "base/err.h"
 #include "config/config.h"
+#include "plugin/build.h"
 #include <inboxd/handler.h>
 
 #include <sys/stat.h>
+
+/* From this minor version on, a handler's own symbols win, and a wrong index or type fails. */
+enum { ABI_MINOR_STRICT = 11 };
 
 /* The file that a handler was loaded from, as it was then. */
 struct handler_file {
@@ -18,7 +22,17 @@ struct handler_file {
 /* A copy that nobody can change. */
 struct handler_copy {
 	struct handler_file file;
-	int fd; /* read-only; owned */
+	int fd;                /* owned; a read-only file, or the directory of a build */
+	struct build_id build; /* "" for a handler that comes with inboxd */
+	char sanitizers[512];  /* what the process must be started with: see tools_preload */
+};
+
+/* Says how a handler is copied.  Without a store, the copy is a file in memory if that will do. */
+struct handler_source {
+	const char *runtime_directory; /* for where no code may be run from memory files */
+	const char *store;             /* of the daemon's builds; may be NULL */
+	bool is_for_tools;             /* Debuggers and profilers need a file with a name. */
+	struct buf *ret_libraries;     /* gets the paths of helper libraries; may be NULL */
 };
 
 /* Looks for NAME.so in the directories.  RC_FATAL if it is in none of them, with the names that are
@@ -42,6 +56,17 @@ enum rc handler_check_directories(const char *path, struct err *err) MUST_CHECK;
  * every refusal says which file and what to do. */
 enum rc handler_copy_take(const struct string_list *directories, const char *name,
 	const char *runtime_directory, struct handler_copy *ret, struct err *err) MUST_CHECK;
+/* These do the same for a file that was found, and for a build that a store has kept. */
+enum rc handler_copy_read(const struct handler_file *file, const char *name,
+	const struct handler_source *source, struct handler_copy *ret, struct err *err) MUST_CHECK;
+enum rc handler_copy_kept(const char *store, const char *name, const char *id,
+	const struct handler_source *source, struct handler_copy *ret, struct err *err) MUST_CHECK;
+/* These are the two steps for a file that a person has named, which any user may own.  The second
+ * one frees the build. */
+enum rc handler_read_named(const struct handler_file *file, const char *name, struct build *ret,
+	struct err *err) MUST_CHECK;
+enum rc handler_copy_build(const struct handler_file *file, struct build *take,
+	const struct handler_source *source, struct handler_copy *ret, struct err *err) MUST_CHECK;
 void handler_copy_done(struct handler_copy *copy); /* {.fd = -1} is fine */
 
 /* Loads the copy, which it takes over, and gives the handler's entries; those that an older handler
@@ -49,5 +74,8 @@ void handler_copy_done(struct handler_copy *copy); /* {.fd = -1} is fine */
  * may still run.  RC_FATAL. */
 enum rc handler_load(
 	struct handler_copy *copy, struct inboxd_handler *ret, struct err *err) MUST_CHECK;
+/* Does the same, and appends the symbols of an older handler that resolve elsewhere. */
+enum rc handler_load_and_check(struct handler_copy *copy, struct inboxd_handler *ret,
+	struct buf *ret_foreign, struct err *err) MUST_CHECK;
 
 #endif

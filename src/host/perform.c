@@ -117,7 +117,7 @@ static void keep_texts(struct host_call *c)
 {
 	struct host_item *item = &c->item;
 	const char **texts[] = {&item->unprotected, &item->warning, &item->attached.output,
-		&item->attached.statement, &item->attached.error};
+		&item->attached.statement, &item->attached.error, &item->attached.backtrace};
 	_Static_assert(sizeof texts == sizeof c->texts, "each text has a copy");
 	host_call_done(c);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "host/statement.h"
 
+#include <stdlib.h>
+
 static const char ours[] =
 	"the transaction belongs to inboxd: BEGIN, COMMIT, ROLLBACK and the like are refused";
 
@@ -26,6 +28,19 @@ static const struct {
 	[SQL_VERB_LOAD] = {.leaves_state = true},
 };
 
+static int64_t count_parameters(const char *sql)
+{
+	struct sql_cursor c = {.text = bytes_str(sql), .is_standard = true};
+	int64_t most = 0;
+	for (struct bytes word; (word = sql_next_word(&c)).size != 0;) {
+		const char *next = (const char *)word.data + 1;
+		if (word.size == 1 && word.data[0] == '$' && *next >= '0' && *next <= '9' &&
+			strtoll(next, NULL, 10) > most)
+			most = strtoll(next, NULL, 10);
+	}
+	return most;
+}
+
 struct statement statement_parse(const char *sql)
 {
 	struct statement s = {.verb = SQL_VERB_OTHER};
@@ -40,6 +55,9 @@ struct statement statement_parse(const char *sql)
 	s.leaves_state = rules[s.verb].leaves_state;
 	sql_name(first.words[0], s.name);
 	s.has_code = strcmp(s.name, "do") == 0 || strcmp(s.name, "create") == 0;
+	s.parameters = s.verb == SQL_VERB_PREPARE || strcmp(s.name, "create") == 0
+		? -1
+		: count_parameters(sql);
 	sql_name(first.name, s.name);
 	return s;
 }

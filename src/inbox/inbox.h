@@ -106,6 +106,7 @@ struct inbox_trace {
 	enum park_state state;
 	struct bytes reason, sqlstate, delay, id;
 	struct bytes stored;
+	struct bytes backtrace, error; /* of the attempt */
 };
 enum rc inbox_trace(
 	struct inbox *x, struct bytes key, struct inbox_trace *ret, struct err *err) MUST_CHECK;
@@ -331,8 +332,8 @@ enum rc inbox_find_route(struct inbox *x, int64_t parked, const struct config_ro
 
 /* Counts, once, that a worker died while it ran this retry.  PARK_BUSY: ask again later. */
 enum rc inbox_count_crash(struct inbox *x, const struct config_route *route, int64_t parked,
-	int64_t token, enum park_reason reason, const char *detail, enum park_outcome *ret,
-	struct err *err) MUST_CHECK;
+	int64_t token, enum park_reason reason, const char *detail, const struct attached *attached,
+	enum park_outcome *ret, struct err *err) MUST_CHECK;
 
 /* Delay before the next attempt after so many; `random` spreads it.  Pure. */
 uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uint32_t random);

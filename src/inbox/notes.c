@@ -12,7 +12,7 @@ void inbox_note_key(struct inbox *x, enum note_kind kind, struct bytes key)
 {
 	if (x->lineage == NULL)
 		return;
-	inbox_note(x, (struct note){.kind = kind, .proof = x->proof});
+	inbox_note(x, (struct note){.kind = (uint8_t)kind, .proof = x->proof});
 	notes_add_key(&x->lineage->notes, key);
 	lineage_keep(x->lineage);
 }

@@ -48,7 +48,8 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 {
 	static const char sql[] = "SELECT * FROM " PARK_SQL;
 	static const char attempt_sql[] =
-		"SELECT p.*, @.note_attempt(p.id, p.outcome, $30, $31, $32, $33) FROM " PARK_SQL;
+		"SELECT p.*, @.note_attempt(p.id, p.outcome, $30, $31, $32, $33, $34, $35, $36) "
+		"FROM " PARK_SQL;
 	static const char debounce_sql[] =
 		"SELECT * FROM " PARK_SQL
 		" LEFT JOIN @.debounce(p.id, p.outcome, $30, $31) d ON true";
@@ -89,6 +90,9 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		a != NULL ? value_text(a->output) : VALUE_INT(p->debounce.version),
 		a != NULL ? value_text(a->statement) : none,
 		a != NULL ? value_text(a->error) : none,
+		a != NULL ? value_text(a->backtrace) : none,
+		a != NULL ? value_text(a->build) : none,
+		a != NULL ? value_text(a->version) : none,
 	};
 	if (a != NULL)
 		inbox_queue(x, attempt_sql, sizeof args / sizeof args[0], args, ret);

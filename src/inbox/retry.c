@@ -375,18 +375,20 @@ enum rc inbox_find_route(
 }
 
 enum rc inbox_count_crash(struct inbox *x, const struct config_route *route, int64_t parked,
-	int64_t token, enum park_reason reason, const char *detail, enum park_outcome *ret,
-	struct err *err)
+	int64_t token, enum park_reason reason, const char *detail, const struct attached *attached,
+	enum park_outcome *ret, struct err *err)
 {
 	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token),
 		value_text(park_reason_name(reason)), value_text(detail),
 		VALUE_INT(retry_attempts_max(route)), VALUE_INT(x->consumer->crash_limit),
 		VALUE_INT(retry_delay_ms(route, route->retry_immediate + 1, random_u32())),
-		inbox_host_name()};
+		inbox_host_name(), value_text(attached->output), value_text(attached->backtrace),
+		value_text(attached->build), value_text(attached->version)};
 	AUTO(result) struct db_result *res = NULL;
 	inbox_send(x, END_SAFE,
-		"SELECT c.outcome, @.note_attempt($1, c.outcome, $8, NULL, NULL, NULL) "
+		"SELECT c.outcome, @.note_attempt($1, c.outcome, $8, $9, NULL, NULL, $10, $11, "
+		"$12) "
 		"FROM @.count_crash($1, $2, $3, $4, $5, $6, $7) c (outcome)",
-		8, args, &res);
+		sizeof args / sizeof args[0], args, &res);
 	return inbox_wait_for_outcome(x, "counting a crash", &res, ret, err);
 }

@@ -12,7 +12,7 @@
 
 enum control_kind {
 	CONTROL_WORKER = 1, /* a worker was started; its channel comes with it */
-	CONTROL_GONE,       /* that worker is reaped */
+	CONTROL_GONE,       /* that worker is reaped; its crash report may come with it */
 	CONTROL_DRAIN,      /* stop taking, finish what runs, give the rest back, exit */
 	CONTROL_REPLACE,    /* end that worker when it is free; answered by struct control_answer */
 };

@@ -80,6 +80,7 @@ static bool command_fields(struct codec *c, struct command *m)
 	case TO_PARK_BEGIN:
 		ENUM(c, m->park.reason, PARK_REASON_COUNT - 1);
 		short_text(c, &m->park.detail);
+		short_text(c, &m->park.report);
 		rest(c, &m->park.item);
 		return true;
 	case TO_PARK_PIECE:
@@ -93,6 +94,7 @@ static bool command_fields(struct codec *c, struct command *m)
 		retry_ref(c, &m->crashed.retry);
 		NUMBER(c, m->crashed.timed_out);
 		short_text(c, &m->crashed.detail);
+		short_text(c, &m->crashed.report);
 		return true;
 	case TO_SUMMARIZE:
 		NUMBER(c, m->has_deliveries);

@@ -28,8 +28,10 @@ struct command {
 		struct {
 			enum park_reason reason;
 			struct bytes detail, item;
-		} park;             /* TO_PARK, TO_PARK_BEGIN */
-		struct bytes piece; /* TO_PARK_PIECE */
+			struct bytes
+				report; /* has backtrace and output of a crash, by short_encode */
+		} park;                 /* TO_PARK, TO_PARK_BEGIN */
+		struct bytes piece;     /* TO_PARK_PIECE */
 		struct {
 			enum lane last_lane;
 			uint32_t most;
@@ -37,7 +39,7 @@ struct command {
 		struct {
 			struct retry_ref retry;
 			bool timed_out;
-			struct bytes detail;
+			struct bytes detail, report;
 		} crashed;           /* TO_CRASHED */
 		bool has_deliveries; /* TO_SUMMARIZE */
 	};

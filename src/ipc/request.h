@@ -9,6 +9,9 @@
 
 #define REQUEST_SOCKET "control"
 #define REQUEST_RESTART "restart " /* The request continues with the name of a consumer. */
+/* The request continues with a handler, a space, and a build or nothing.  Each consumer that goes
+ * back is named in a reply "CONSUMER BUILD" before the last one. */
+#define REQUEST_ROLLBACK "rollback "
 
 enum { REQUEST_TEXT_MAX = 2048, REQUEST_GOES_ON = -1 };
 

@@ -133,6 +133,8 @@ enum source_result source_body(const struct source *s, const struct source_messa
 /* Returns what is wrong with the pointer of a `json:` source, or NULL. */
 const char *source_json_error(const char *pointer);
 bool source_json_is_nested(const char *pointer);
+/* Returns a hint for invalid JSON that may be in an encoding which the message does not name. */
+const char *source_json_hint(struct bytes text);
 /* Reads a `json:` source from a text with its index.  err also explains SOURCE_MISSHAPEN. */
 enum source_result source_json_get(const struct source *s, struct json_index *index,
 	struct bytes text, enum source_use use, struct buf *out, struct err *err);

@@ -66,8 +66,7 @@ static enum source_result explain_obstacle(
 	return SOURCE_MISSHAPEN;
 }
 
-/* Returns a hint for invalid JSON that may be in an encoding which the message does not name. */
-static const char *hint_for(struct bytes text)
+const char *source_json_hint(struct bytes text)
 {
 	if (text.size >= 2 && text.data[0] == 0x1f && text.data[1] == 0x8b)
 		return "; it looks like gzip: set its content_encoding, or body.encoding";
@@ -91,7 +90,7 @@ static enum source_result add_found(const struct lookup *l, const struct json *v
 	}
 	if (has_flaws && l->use != SOURCE_AS_FINGERPRINT && !json_find(v->raw, "", &strict)) {
 		(void)err_set(l->err, RC_REJECT, "json:%s is not JSON: %s%s", pointer, strict.why,
-			hint_for(v->raw));
+			source_json_hint(v->raw));
 		return SOURCE_UNUSABLE;
 	}
 	json_text(v, l->out);
@@ -121,7 +120,7 @@ static enum source_result follow(
 	if (!json_find_by(index, text, pointer, &v)) {
 		(void)err_set(l->err, RC_REJECT, "%s%.*s is not JSON: %s at byte %zu%s",
 			done == 0 ? "the body" : "the string at json:", (int)done, whole, v.why,
-			v.at, hint_for(text));
+			v.at, source_json_hint(text));
 		return SOURCE_UNUSABLE;
 	}
 	if (v.obstacle.kind != JSON_ABSENT)

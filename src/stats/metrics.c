@@ -264,6 +264,77 @@ static void add_databases(struct buf *out, const struct stats *s)
 	}
 }
 
+/* ---- plugins --------------------------------------------------------------------------------- */
+
+static void add_builds(struct buf *out, const struct stats *s, const char *consumer, bool is_info)
+{
+	for (const struct stats_build *b = s->build; b < s->build + STATS_BUILDS; b++) {
+		if (!stats_build_is_of(b, consumer))
+			continue;
+		buf_addf(out, "inboxd_handler_%s{consumer=\"%s\",handler=\"%s\"",
+			is_info ? "info" : "refused", consumer, b->handler);
+		if (is_info) {
+			buf_addf(out, ",build=\"%s\",version=\"", b->id);
+			add_label_value(out, b->version);
+			buf_add_byte(out, '"');
+		}
+		buf_addf(out, "} %d\n", is_info || b->refusal[0] != '\0');
+	}
+}
+
+static void add_build_family(struct buf *out, const struct stats *s, bool is_info)
+{
+	add_head(out, is_info ? "inboxd_handler_info" : "inboxd_handler_refused", "gauge",
+		is_info ? "1; the build of a plugin and its version are labels."
+			: "Whether a plugin's file is refused, so that an earlier build runs.");
+	for (const struct stats_slot *c = s->slot; c < s->slot + STATS_SLOTS; c++)
+		if (atomic_load(&c->role) == STATS_CONSUMER)
+			add_builds(out, s, c->name, is_info);
+}
+
+static bool is_named(const struct stats_own *c, const char *name)
+{
+	return atomic_load(&c->use) == OWN_TAKEN && strcmp(c->name, name) == 0;
+}
+
+static void add_own_family(struct buf *out, const struct stats *s, const struct stats_own *first)
+{
+	buf_addf(out, "# HELP inboxd_plugin_%s_total ", first->name);
+	for (const char *p = first->help; *p != '\0'; p++)
+		buf_add(out, *p == '\\' ? "\\\\" : p, 1 + (*p == '\\'));
+	buf_addf(out, "\n# TYPE inboxd_plugin_%s_total counter\n", first->name);
+	for (const struct stats_slot *place = s->slot; place < s->slot + STATS_SLOTS; place++) {
+		uint64_t sum = 0;
+		bool has_it = false;
+		for (const struct stats_own *c = first;
+			atomic_load(&place->role) == STATS_CONSUMER && c < s->own + STATS_OWN;
+			c++) {
+			if (is_named(c, first->name) && strcmp(c->consumer, place->name) == 0) {
+				sum += atomic_load(&c->value);
+				has_it = true;
+			}
+		}
+		if (has_it)
+			buf_addf(out, "inboxd_plugin_%s_total{consumer=\"%s\"} %" PRIu64 "\n",
+				first->name, place->name, sum);
+	}
+}
+
+static void add_plugins(struct buf *out, const struct stats *s)
+{
+	add_build_family(out, s, true);
+	add_build_family(out, s, false);
+	for (const struct stats_own *c = s->own; c < s->own + STATS_OWN; c++) {
+		const struct stats_own *first = s->own;
+		if (atomic_load(&c->use) != OWN_TAKEN)
+			continue;
+		while (first < c && !is_named(first, c->name))
+			first++;
+		if (first == c)
+			add_own_family(out, s, c);
+	}
+}
+
 /* ---- histograms ------------------------------------------------------------------------------ */
 
 static const struct {
@@ -324,4 +395,5 @@ void metrics_add(struct buf *out, const struct stats *s)
 	add_databases(out, s);
 	for (int h = 0; h < STATS_HISTOGRAM_COUNT; h++)
 		add_histogram(out, s, (enum stats_histogram)h);
+	add_plugins(out, s);
 }

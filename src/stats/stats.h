@@ -15,9 +15,11 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 16
+#define STATS_VERSION 17
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
+#define STATS_BUILDS 512
+#define STATS_OWN 512
 #define STATS_NAME_MAX 128
 #define STATS_TEXT_MAX 512
 #define STATS_UNKNOWN UINT64_MAX /* a gauge that has no value now */
@@ -119,6 +121,7 @@ enum stats_counter {
 	STATS_parked_due,     /* by the janitor */
 	STATS_group_waiting, /* messages that wait for their groups; by the janitor and the consumer
 			      */
+	STATS_opening,       /* enum handler_opening */
 	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
 
 	/* gauges of a database, in the janitor's slot */
@@ -160,6 +163,9 @@ enum stats_histogram {
 
 /* The gauge `leaving`. */
 enum leaving { LEAVING_NOT, LEAVING_MEMORY, LEAVING_AGE, LEAVING_CHANGED };
+
+/* The gauge `opening`: what a worker has found of its handlers.  A refusal is the slot's error. */
+enum handler_opening { OPENING_UNKNOWN, OPENING_DONE, OPENING_REFUSED };
 
 /* The gauge `state`. */
 enum consumer_state {
@@ -215,14 +221,41 @@ struct stats_route {
 	_Atomic uint64_t counter[STATS_ROUTE_COUNT];
 };
 
+/* Says why a consumer runs this build of a plugin. */
+enum build_state {
+	BUILD_CURRENT,  /* It is the file in the directory. */
+	BUILD_OUTDATED, /* That file or one of its libraries has changed, and is not loaded. */
+	BUILD_ROLLED_BACK,
+	BUILD_STANDS_IN, /* That file is refused. */
+};
+
+struct stats_build {
+	_Atomic bool is_taken;
+	_Atomic uint32_t state;
+	char consumer[64], handler[64], id[16];
+	char version[64]; /* by the workers */
+	char refusal[384];
+};
+
+/* A counter of a plugin, for all workers of a consumer. */
+struct stats_own {
+	_Atomic uint32_t use; /* enum own_use */
+	_Atomic uint64_t value;
+	char consumer[64], name[64], help[128];
+};
+enum own_use { OWN_FREE, OWN_FILLING, OWN_TAKEN };
+
 struct stats {
 	uint32_t magic, version;
 	uint64_t life; /* random: a daemon that is started again has another one */
 	_Atomic uint32_t
 		alone;     /* number of the slot, from 1, whose worker is to run alone; 0: none */
 	char config[1024]; /* the supervisor's file; written before it has a slot */
+	char store[1024];  /* likewise: where it keeps builds; "": nowhere */
 	struct stats_slot slot[STATS_SLOTS];
 	struct stats_route route[STATS_ROUTES];
+	struct stats_build build[STATS_BUILDS];
+	struct stats_own own[STATS_OWN];
 };
 
 /* Makes an empty map: the file `stats` in a directory, where `inboxctl status` finds it, or
@@ -252,6 +285,22 @@ static inline bool stats_route_is_of(const struct stats_route *r, const char *co
 {
 	return atomic_load(&r->is_taken) && strcmp(r->consumer, consumer) == 0;
 }
+
+/* For the supervisor: forgets the builds of a consumer, and adds one of them. */
+void stats_builds_clear(struct stats *s, const char *consumer);
+void stats_build_add(struct stats *s, const char *consumer, const char *handler, const char *id,
+	enum build_state state, const char *refusal);
+/* NULL: there is none. */
+struct stats_build *stats_build_find(
+	const struct stats *s, const char *consumer, const char *handler);
+void stats_build_set_version(struct stats_build *b, const char *version);
+static inline bool stats_build_is_of(const struct stats_build *b, const char *consumer)
+{
+	return atomic_load(&b->is_taken) && strcmp(b->consumer, consumer) == 0;
+}
+/* Adds n to a plugin's counter, which is made if it is new.  False: there is no room for it. */
+bool stats_own_add(
+	struct stats *s, const char *consumer, const char *name, const char *help, uint64_t n);
 
 /* Whether a slot counts for a place: the place's own, and for a consumer those of its workers. */
 bool stats_belongs_to(const struct stats_slot *slot, const struct stats_slot *place);

@@ -113,7 +113,10 @@ static void advise(struct consumer *c)
 	case CONSUMER_STARTING:
 	case CONSUMER_DRAINING:
 	case CONSUMER_NOT_RUNNING:
-		SAY(c->next, "if this lasts, read the log");
+		SAY(c->next, "%s",
+			c->state == CONSUMER_NOT_RUNNING && c->reason[0] != '\0'
+				? "fix the cause, and reload the service"
+				: "if this lasts, read the log");
 		break;
 	}
 }
@@ -376,6 +379,41 @@ static void add_database(struct table *t, struct buf *notes, const struct stats_
 	add_database_note(notes, slot->name, buf_str(&clock), synchronize);
 }
 
+#define BUILD_COLUMNS "consumer handler build version state"
+
+static void add_build(struct table *t, struct buf *notes, const struct stats_build *b)
+{
+	static const struct {
+		const char *name, *warning, *next;
+	} states[] = {
+		[BUILD_CURRENT] = {"current", "", ""},
+		[BUILD_OUTDATED] = {"outdated",
+			"its file or a library has changed, and is not loaded",
+			"reload the service; inboxd --check --connect says why a file is refused"},
+		[BUILD_ROLLED_BACK] = {"rolled back", "",
+			"install a fixed file and reload, or see inboxctl builds"},
+		[BUILD_STANDS_IN] = {"fallback",
+			"its file is refused, so the last accepted build runs",
+			"fix the file, and reload the service"},
+	};
+	const uint32_t state = atomic_load(&b->state) % (sizeof states / sizeof states[0]);
+	add_text(t, b->consumer);
+	add_text(t, b->handler);
+	add_text(t, b->id);
+	add_text(t, b->version);
+	add_text(t, states[state].name);
+	if (t->is_json) {
+		add_text(t, states[state].warning);
+		add_text(t, b->refusal);
+		add_text(t, states[state].next);
+	} else if (states[state].warning[0] != '\0') {
+		buf_addf(notes, "\n%s: warning: handler %s: %s\n", b->consumer, b->handler,
+			states[state].warning);
+		add_line(notes, "reason", state == BUILD_STANDS_IN ? b->refusal : "");
+		add_line(notes, "next", states[state].next);
+	}
+}
+
 static int by_name(const void *a, const void *b)
 {
 	return strcmp((*(const struct stats_slot *const *)a)->name,
@@ -396,9 +434,12 @@ static size_t find(
 void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t now_s)
 {
 	const struct stats_slot *found[STATS_SLOTS];
-	AUTO(table) struct table consumers = {0}, publishers = {0}, databases = {0};
+	AUTO(table) struct table consumers = {0}, publishers = {0}, databases = {0}, builds = {0};
 	AUTO(buf) struct buf notes = {0};
 	table_init(&consumers, is_json, is_json ? COLUMNS DETAILS : COLUMNS);
+	size_t n_builds = 0;
+	table_init(
+		&builds, is_json, is_json ? BUILD_COLUMNS " warning reason next" : BUILD_COLUMNS);
 	for (size_t i = 0, n = find(s, STATS_CONSUMER, found); i < n; i++) {
 		const struct consumer c = consumer_of(s, found[i]);
 		add_consumer(&consumers, s, &c, now_s);
@@ -406,6 +447,12 @@ void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t n
 			add_details(&consumers, s, &c);
 		else
 			add_note(&notes, &c, now_s);
+		for (const struct stats_build *b = s->build; b < s->build + STATS_BUILDS; b++) {
+			if (stats_build_is_of(b, found[i]->name)) {
+				add_build(&builds, &notes, b);
+				n_builds++;
+			}
+		}
 	}
 	table_init(&publishers, is_json,
 		is_json ? PUBLISHER_COLUMNS " #refused next" : PUBLISHER_COLUMNS);
@@ -425,6 +472,10 @@ void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t n
 	if (is_json) {
 		buf_add_str(out, ", \"databases\": ");
 		table_print(&databases, out);
+	}
+	if (is_json || n_builds != 0) {
+		buf_add_str(out, is_json ? ", \"builds\": " : "\n");
+		table_print(&builds, out);
 	}
 	buf_add_str(out, is_json ? "}\n" : buf_str(&notes));
 }

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "plugin/tools.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -22,17 +23,7 @@
 
 enum { N_FDS = ROLE_FD_END - ROLE_CHANNEL_FD, MOST_OUTPUT = 64 << 10 };
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-#define INBOXD_IS_SANITIZED
-#elif defined(__clang__)
-#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
-#define INBOXD_IS_SANITIZED
-#endif
-#endif
-
 #define STACK_BYTES ((rlim_t)8 << 20)
-
-static const char self[] = "/proc/self/exe";
 
 /* An entry "NAME=value" begins with "NAME=". */
 static bool begins_with_any(const char *entry, const char *const *beginnings)
@@ -60,7 +51,7 @@ char **child_environment(const struct role *role, const struct string_list *secr
 		"TZ=", "HOME=", "TMPDIR=", "LD_",
 		"CREDENTIALS_DIRECTORY=", "RUNTIME_DIRECTORY=", "JOURNAL_STREAM=", "SSL_CERT_",
 		"ASAN_OPTIONS=", "UBSAN_OPTIONS=", "LSAN_OPTIONS=", "TSAN_OPTIONS=", "INBOXD_FAULT",
-		NULL};
+		"VALGRIND_", NULL};
 	size_t n = 0;
 	while (environ[n] != NULL)
 		n++;
@@ -145,16 +136,12 @@ static void restore_file_limit(void)
  * reserves far more. */
 static void limit_memory(uint64_t bytes)
 {
-#ifndef INBOXD_IS_SANITIZED
 	const rlim_t margin = (rlim_t)256 << 20;
 	struct rlimit limit;
 	if (bytes == 0 || getrlimit(RLIMIT_DATA, &limit) != 0 || limit.rlim_cur < bytes + margin)
 		return;
 	limit.rlim_cur = bytes + margin;
 	(void)setrlimit(RLIMIT_DATA, &limit);
-#else
-	(void)bytes;
-#endif
 }
 
 /* The new process leads a group of its own, and is killed when we end. */
@@ -182,10 +169,14 @@ _Noreturn static void become(const struct child_spec *spec)
 		"--index", index, "--handler", spec->handler != NULL ? spec->handler : "",
 		log_is_interactive() ? "--dev" : NULL, NULL};
 	raise_stack_limit();
-	limit_memory(spec->memory_limit);
+	environ = spec->environment;
+	if (spec->preload != NULL)
+		tools_preload(spec->preload);
+	else if (!tools_has_sanitizer() && !tools_has_valgrind())
+		limit_memory(spec->memory_limit);
 	if (place_descriptors(spec)) {
 		restore_file_limit();
-		(void)execve(self, (char *const *)(uintptr_t)argv, spec->environment);
+		(void)execv(tools_own_program(), (char *const *)(uintptr_t)argv);
 	}
 	_exit(EX_OSERR);
 }
@@ -247,7 +238,7 @@ int child_run(const char *const argv[], unsigned timeout_s, bool (*is_stopping)(
 		if (output >= 0)
 			(void)dup2(output, STDERR_FILENO);
 		restore_file_limit();
-		(void)execv(self, (char *const *)(uintptr_t)argv);
+		(void)execv(tools_own_program(), (char *const *)(uintptr_t)argv);
 		_exit(EX_OSERR);
 	}
 	bool has_ended = wait_for(pid, clock_ms() + timeout_s * 1000ull, is_stopping, &status);

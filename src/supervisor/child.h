@@ -17,6 +17,7 @@ struct child_spec {
 	int fds[ROLE_FD_END - ROLE_CHANNEL_FD]; /* by enum role_fd, from the first on; -1: none */
 	const char *handler;                    /* path; NULL: it loads none */
 	char **environment;                     /* owned; see child_environment */
+	const char *preload;                    /* see tools_preload; may be NULL */
 	uint64_t memory_limit;                  /* bytes; 0: none */
 };
 

@@ -35,6 +35,8 @@ struct probe *probe_begin(struct probe **list, const struct unit *u)
 	spec.fds[ROLE_STATS_FD - ROLE_CHANNEL_FD] = spec.fds[ROLE_WAKE_FD - ROLE_CHANNEL_FD] =
 		spec.fds[ROLE_SPANS_FD - ROLE_CHANNEL_FD] =
 			spec.fds[ROLE_WITNESS_FD - ROLE_CHANNEL_FD] = -1;
+	for (enum role_fd fd = ROLE_REPORT_FD; fd < ROLE_MORE_HANDLERS_FD; fd++)
+		spec.fds[fd - ROLE_CHANNEL_FD] = -1;
 	if (p->reason_fd < 0)
 		conclude(p, PROBE_UNKNOWN, strerror(errno));
 	else if (child_start(&spec, &p->pid, &err) != RC_OK)

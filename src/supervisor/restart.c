@@ -20,13 +20,21 @@ enum {
 	EXIT_NO = 1,
 };
 
-enum stage { STAGE_READING, STAGE_WAITING, STAGE_PROBING, STAGE_REPLACING, STAGE_OVER };
+enum stage {
+	STAGE_READING,
+	STAGE_ROLLBACK,
+	STAGE_WAITING,
+	STAGE_PROBING,
+	STAGE_REPLACING,
+	STAGE_OVER
+};
 
 struct restart {
 	struct restart *next;
 	int fd; /* Holds the client's socket, or -1. A restart continues if the client leaves. */
 	enum stage stage;
 	char *name;              /* The restart owns its copy of the consumer's name. */
+	char *rollback;          /* Holds the rest of a request that is for the supervisor. */
 	const struct unit *unit; /* The pointer is only compared, as a reload may free the unit. */
 	struct probe *probe;
 	uint32_t index, life; /* index and life identify the worker that is being replaced. */
@@ -60,6 +68,9 @@ static void read_request(struct restart *r, uint64_t now_ms)
 	const int got = request_receive(r->fd, text);
 	if (got < 0 || (got == 0 && now_ms >= r->until_ms)) {
 		r->stage = STAGE_OVER;
+	} else if (got == 1 && strncmp(text, REQUEST_ROLLBACK, strlen(REQUEST_ROLLBACK)) == 0) {
+		r->rollback = xstrdup(text + strlen(REQUEST_ROLLBACK));
+		r->stage = STAGE_ROLLBACK;
 	} else if (got == 1 && strncmp(text, REQUEST_RESTART, strlen(REQUEST_RESTART)) != 0) {
 		reply(r, EX_UNAVAILABLE, "use the inboxctl that belongs to the running inboxd");
 	} else if (got == 1) {
@@ -85,8 +96,11 @@ static void say_unknown(struct restart *r, const struct unit *units)
 static void begin_if_next(struct restarts *rs, struct restart *r, const struct unit *u)
 {
 	for (const struct restart *other = rs->all; other != NULL; other = other->next)
-		if (other->stage > STAGE_WAITING && strcmp(other->name, r->name) == 0)
+		if (other->stage > STAGE_WAITING && other->name != NULL &&
+			strcmp(other->name, r->name) == 0)
 			return;
+	if (!u->has_handlers)
+		reply(r, EXIT_NO, "the consumer does not run: %s", u->builds.refusal);
 	if (u->lead->life == 0)
 		return;
 	log_event(L_INFO, "restarting", LS("consumer", r->name), LU("workers", u->n_workers));
@@ -199,7 +213,7 @@ static void step(struct restarts *rs, struct restart *r, struct unit *units, uin
 {
 	if (r->stage == STAGE_READING)
 		read_request(r, now_ms);
-	if (r->stage == STAGE_READING || r->stage == STAGE_OVER)
+	if (r->stage < STAGE_WAITING || r->stage == STAGE_OVER)
 		return;
 	struct unit *u = unit_find_consumer(units, r->name);
 	if (u == NULL) {
@@ -243,6 +257,18 @@ void restarts_add(struct restarts *rs, const char *consumer)
 	LL_APPEND(rs->all, r);
 }
 
+char *restarts_take_rollback(struct restarts *rs, int *ret_fd)
+{
+	struct restart *r = rs->all;
+	while (r != NULL && r->stage != STAGE_ROLLBACK)
+		r = r->next;
+	if (r == NULL)
+		return NULL;
+	r->stage = STAGE_OVER;
+	*ret_fd = TAKE_FD(r->fd);
+	return xstrdup(r->rollback);
+}
+
 bool restarts_has(const struct restarts *rs, const char *consumer)
 {
 	const struct restart *r = rs->all;
@@ -257,6 +283,7 @@ static void restart_free(struct restarts *rs, struct restart *r)
 	auto_fd(&r->fd);
 	free(r->old_lives);
 	free(r->name);
+	free(r->rollback);
 	free(r);
 }
 

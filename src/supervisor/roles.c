@@ -5,11 +5,13 @@
 #include "base/fd.h"
 #include "consumer/consumer.h"
 #include "janitor/janitor.h"
+#include "plugin/crash.h"
 #include "publisher/publisher.h"
 #include "tracer/tracer.h"
 #include "web/web.h"
 #include "worker/worker.h"
 
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -42,6 +44,7 @@ struct handler_copies role_handlers(const struct config_consumer *consumer, cons
 			continue;
 		(void)snprintf(copy.file.path, sizeof copy.file.path, "%s",
 			copies.n == 0 ? first : route->handler);
+		(void)fcntl(copy.fd, F_SETFD, FD_CLOEXEC);
 		handler_copies_add(&copies, &copy);
 	}
 	return copies;
@@ -54,11 +57,30 @@ static struct witness *take_witness(void)
 	return witness_map(fd);
 }
 
+/* The report stays mapped until the process ends.  Returns NULL if the output is not captured. */
+static struct capture *take_report(struct capture *room)
+{
+	struct crash_report *report = crash_report_map(ROLE_REPORT_FD);
+	if (report == NULL)
+		return NULL;
+	(void)close(ROLE_REPORT_FD);
+	crash_watch(report);
+	if (fcntl(ROLE_OUTPUT_FD, F_SETFD, FD_CLOEXEC) != 0)
+		return NULL;
+	*room = (struct capture){&report->output, ROLE_OUTPUT_FD};
+	capture_begin(ROLE_OUTPUT_WRITER_FD);
+	return room;
+}
+
 static int run_worker(const struct role_start *s)
 {
+	struct capture room;
+	struct capture *output = take_report(&room);
 	struct handler_copies copies = role_handlers(s->consumer, s->handler);
-	return worker_main(s->consumer, &copies, ROLE_CHANNEL_FD, ROLE_WAKE_FD, spans_of(s),
-		s->stats, s->slot, take_witness());
+	const int code = worker_main(s->consumer, &copies, output, ROLE_CHANNEL_FD, ROLE_WAKE_FD,
+		spans_of(s), s->stats, s->slot, take_witness());
+	crash_expect_exit();
+	return code;
 }
 
 static int run_publisher(const struct role_start *s)

@@ -16,6 +16,9 @@ enum role_fd {
 	ROLE_HANDLER_FD, /* workers only */
 	ROLE_SPANS_FD,   /* see ipc/span.h; only with traces */
 	ROLE_WITNESS_FD, /* see stats/witness.h; only for roles that work in a database */
+	ROLE_REPORT_FD,  /* see plugin/crash.h; workers only */
+	ROLE_OUTPUT_FD,  /* see plugin/capture.h; the two ends of the pipe, only with plugins */
+	ROLE_OUTPUT_WRITER_FD,
 	ROLE_MORE_HANDLERS_FD,
 	ROLE_FD_END = ROLE_MORE_HANDLERS_FD + ROUTE_FILES_MAX - 1,
 };

@@ -7,7 +7,10 @@
 #include "base/proc.h"
 #include "base/version.h"
 #include "ipc/channel.h"
+#include "ipc/request.h"
+#include "plugin/accepted.h"
 #include "supervisor/restart.h"
+#include "supervisor/rollback.h"
 #include "supervisor/unit.h"
 #include "supervisor/unit_list.h"
 #include "supervisor/watcher.h"
@@ -30,6 +33,8 @@ enum {
 	DEV_PREPARE_S = 600,
 	DEV_STOP_MS = 2000,
 	STATUS_EVERY_MS = 2000,
+	BUILDS_EVERY_MS = 1000,
+	DEV_BUILDS_EVERY_MS = 200,
 	SAME_SIGNAL_MS = 300,
 	READY_AT_LATEST_MS = 10000,
 	READY_EVERY_MS = 50,
@@ -40,6 +45,9 @@ enum {
 struct change {
 	struct config *config; /* owned; NULL: there is no change */
 	struct unit *units;    /* all that it asks for; none is started */
+	/* A rollback has no configuration, and only the units that it replaces. */
+	char *handler; /* owned; NULL: it is no rollback */
+	int client;
 };
 
 struct supervisor {
@@ -47,6 +55,7 @@ struct supervisor {
 	struct unit_host host; /* what the units share */
 	struct witnesses witnesses;
 	struct stats_slot *slot;
+	struct config *config; /* owned; the one in force */
 	struct unit *units;
 	struct change change;
 	struct probe *probes;
@@ -56,7 +65,7 @@ struct supervisor {
 	uint32_t stop_timeout_ms;
 	uint64_t stopping_since_ms; /* 0: not stopping */
 	uint64_t ready_until_ms;    /* 0: READY=1 was sent */
-	uint64_t status_at_ms;
+	uint64_t status_at_ms, builds_at_ms;
 	char status[2048];
 };
 
@@ -72,10 +81,10 @@ static bool is_stop_pending(void)
 }
 
 /* Checks handlers and their options in another process, because a handler may crash it. */
-static int check_handlers(const char *config_path, struct buf *errors)
+static int check_handlers(const char *config_path, bool is_first, struct buf *errors)
 {
-	const char *const argv[] = {
-		"inboxd", "--check", "--quiet", "--starting", "-c", config_path, NULL};
+	const char *const argv[] = {"inboxd", "--check", "--quiet", "--starting", "-c", config_path,
+		is_first ? "--first" : NULL, NULL};
 	int code = child_run(argv, CHECK_TIMEOUT_S, is_stop_pending, errors);
 	if (code < 0 && !is_stop_pending())
 		buf_addf(errors,
@@ -94,11 +103,12 @@ static int prepare_for_dev(const char *config_path)
 }
 
 /* Returns the exit code of a start that fails here.  systemd does not try again after EX_CONFIG. */
-static int load(const char *config_path, bool is_dev, struct config **ret)
+static int load(const char *config_path, bool is_dev, bool is_first, struct config **ret)
 {
 	AUTO(buf) struct buf errors = {0};
 	struct config *config = config_load(config_path, &errors);
-	int code = config != NULL ? check_handlers(config_path, &errors) : EX_CONFIG;
+	int code = config != NULL ? check_handlers(config_path, is_first && !is_dev, &errors)
+				  : EX_CONFIG;
 	if (code == EX_OK && is_dev)
 		code = prepare_for_dev(config_path); /* It prints the warnings, too. */
 	else
@@ -329,16 +339,22 @@ struct making {
 	const struct unit_host *host;
 	const struct config *config;
 	struct unit **units;
+	bool is_first;
 };
 
 static bool add_unit(
 	void *arg, const char *role, const char *name, const struct config_consumer *consumer)
 {
 	const struct making *m = arg;
-	struct unit *u = unit_new(m->host, m->config, role_find(role), name, consumer);
-	if (u != NULL)
-		DL_APPEND(*m->units, u);
-	return u != NULL;
+	struct unit *u = unit_new(
+		m->host, m->config, role_find(role), name, consumer, &(struct build_choice){0});
+	if (u == NULL)
+		return false;
+	DL_APPEND(*m->units, u);
+	if (!unit_is_refused(u) || m->is_first)
+		return true;
+	log_event(L_ERROR, "unit_failed", LS("consumer", name), LS("error", u->builds.refusal));
+	return false;
 }
 
 static void drop_change(struct supervisor *s)
@@ -349,6 +365,9 @@ static void drop_change(struct supervisor *s)
 		unit_free(u);
 	}
 	config_free(s->change.config);
+	if (s->change.handler != NULL)
+		(void)close(s->change.client);
+	free(s->change.handler);
 	s->change = (struct change){0};
 }
 
@@ -356,8 +375,27 @@ static void drop_change(struct supervisor *s)
 static bool make_units(struct supervisor *s)
 {
 	const struct config *config = s->change.config;
-	return unit_list_each(
-		config, add_unit, &(struct making){&s->host, config, &s->change.units});
+	return unit_list_each(config, add_unit,
+		&(struct making){&s->host, config, &s->change.units, s->config == NULL});
+}
+
+static bool has_change(const struct supervisor *s)
+{
+	return s->change.config != NULL || s->change.handler != NULL;
+}
+
+/* Returns when to call it again. */
+static uint64_t watch_builds(struct supervisor *s, uint64_t now_ms)
+{
+	const struct unit *u;
+	if (now_ms < s->builds_at_ms)
+		return s->builds_at_ms;
+	s->watcher.plugins = 0;
+	DL_FOREACH (s->units, u) {
+		if (u->state == UNIT_RUNNING)
+			s->watcher.plugins += builds_watch(&u->builds, s->host.stats);
+	}
+	return s->builds_at_ms = now_ms + (s->is_dev ? DEV_BUILDS_EVERY_MS : BUILDS_EVERY_MS);
 }
 
 /* Keeps the units that are the same in the new configuration, and replaces the others; at the start
@@ -391,11 +429,75 @@ static void apply(struct supervisor *s, const char *event)
 	log_event(L_INFO, event, LS("version", INBOXD_VERSION), LS("file", config->path),
 		LU("changed", changed), LU("removed", removed),
 		LU("consumers", config->n_consumers));
-	if (!s->is_dev)
-		return;
-	watcher_take_config(&s->watcher, s->change.config, s->units);
+	s->builds_at_ms = 0;
+	(void)watch_builds(s, clock_ms());
+	if (s->is_dev)
+		watcher_take_config(&s->watcher, config, s->units);
+	config_free(s->config);
+	s->config = s->change.config;
 	s->change.config = NULL;
 }
+
+/* ---- earlier builds -------------------------------------------------------------------------- */
+
+static void replace_unit(struct supervisor *s, struct unit *old, struct unit *new)
+{
+	unit_drain(old, clock_ms(), s->stop_timeout_ms);
+	DL_APPEND(s->units, new);
+}
+
+/* A plugin may fail only when it meets the database, which can be long after the start. */
+static void replace_refused(struct supervisor *s)
+{
+	struct unit *u;
+	DL_FOREACH (s->units, u) {
+		if (u->state != UNIT_RUNNING || !unit_is_refused(u) || u->is_refusal_known)
+			continue;
+		u->is_refusal_known = true;
+		struct unit *new = rollback_stand_in(u, s->config);
+		if (new != NULL)
+			replace_unit(s, u, new);
+	}
+}
+
+/* why_not is NULL if the earlier builds have passed their probes. */
+static void end_rollback(struct supervisor *s, const char *why_not)
+{
+	for (struct unit *u; why_not == NULL && (u = s->change.units) != NULL;) {
+		const char *build = builds_choose(&u->builds, s->change.handler);
+		AUTO(free) char *text = xasprintf("%s %s", u->name, build);
+		DL_DELETE(s->change.units, u);
+		replace_unit(s, unit_find_consumer(s->units, u->name), u);
+		log_event(L_WARNING, "rolled_back", LS("consumer", u->name),
+			LS("handler", s->change.handler), LS("build", build));
+		request_reply(s->change.client, REQUEST_GOES_ON, text);
+	}
+	request_reply(s->change.client, why_not == NULL ? EX_OK : EXIT_FAILURE,
+		why_not == NULL ? "rolled back" : why_not);
+	drop_change(s);
+}
+
+static void begin_rollback_if_asked(struct supervisor *s)
+{
+	struct unit *u;
+	struct err err;
+	if (has_change(s))
+		return;
+	char *build = s->change.handler = restarts_take_rollback(&s->restarts, &s->change.client);
+	if (build == NULL)
+		return;
+	(void)strsep(&build, " ");
+	if (rollback_make_units(s->units, s->config, s->change.handler, build != NULL ? build : "",
+		    &s->change.units, &err) != RC_OK) {
+		end_rollback(s, err.text);
+		return;
+	}
+	DL_FOREACH (s->change.units, u) {
+		u->probe = probe_begin(&s->probes, u);
+	}
+}
+
+/* ---- the steps of a reload ------------------------------------------------------------------- */
 
 static void end_reload(struct supervisor *s, bool is_good)
 {
@@ -418,14 +520,17 @@ static void begin_reload(struct supervisor *s)
 	if (s->is_dev)
 		log_event(L_INFO, "reloading", LS("file", s->config_path),
 			LS("next", "checking the configuration and its programs first"));
+	if (s->change.handler != NULL)
+		end_rollback(s, "a reload has come in between");
 	drop_change(s);
-	if (load(s->config_path, s->is_dev, &s->change.config) != EX_OK || !make_units(s)) {
+	if (load(s->config_path, s->is_dev, false, &s->change.config) != EX_OK || !make_units(s)) {
 		end_reload(s, false);
 		return;
 	}
 	DL_FOREACH (s->change.units, u) {
 		const struct unit *old = unit_find_consumer(s->units, u->name);
-		if (u->has_programs && (old == NULL || !unit_equals(old, u)))
+		if ((u->has_programs || u->builds.has_plugins) &&
+			(old == NULL || !unit_equals(old, u)))
 			u->probe = probe_begin(&s->probes, u);
 	}
 }
@@ -434,6 +539,7 @@ static void begin_reload(struct supervisor *s)
 static void finish_reload(struct supervisor *s, uint64_t now_ms)
 {
 	bool has_failed = false, is_running = false;
+	struct err failure;
 	struct unit *u;
 	if (is_stopping(s))
 		drop_change(s);
@@ -445,16 +551,24 @@ static void finish_reload(struct supervisor *s, uint64_t now_ms)
 		has_failed = has_failed || result == PROBE_FAILS;
 		if (result == PROBE_RUNNING)
 			continue;
-		if (result == PROBE_FAILS)
-			log_event(L_ERROR, "program_failed", LS("consumer", u->name),
-				LS("error", u->probe->reason));
+		if (result == PROBE_FAILS) {
+			log_event(L_ERROR, u->has_programs ? "program_failed" : "handler_refused",
+				LS("consumer", u->name), LS("error", u->probe->reason));
+			(void)err_set(&failure, RC_FATAL,
+				"consumer \"%s\" cannot run that build: %s", u->name,
+				u->probe->reason);
+		}
 		if (result == PROBE_UNKNOWN)
-			log_event(L_WARNING, "program_not_checked", LS("consumer", u->name),
-				LS("error", u->probe->reason), LS("next", "the reload goes on"));
+			log_event(L_WARNING,
+				u->has_programs ? "program_not_checked" : "handler_not_checked",
+				LS("consumer", u->name), LS("error", u->probe->reason),
+				LS("next", "the reload goes on"));
 		probe_end(&s->probes, u->probe);
 		u->probe = NULL;
 	}
-	if (s->change.config != NULL && (has_failed || !is_running))
+	if (s->change.handler != NULL && (has_failed || !is_running))
+		end_rollback(s, has_failed ? failure.text : NULL);
+	else if (s->change.config != NULL && (has_failed || !is_running))
 		end_reload(s, !has_failed);
 }
 
@@ -484,7 +598,12 @@ static uint64_t step(struct supervisor *s)
 	reap(s);
 	finish_reload(s, now);
 	const uint64_t restarts_at = restarts_step(&s->restarts, s->units, now);
+	begin_rollback_if_asked(s);
 	uint64_t next = step_units(s, now);
+	if (!is_stopping(s))
+		replace_refused(s);
+	const uint64_t builds_at = watch_builds(s, now);
+	next = builds_at < next ? builds_at : next;
 	next = restarts_at < next ? restarts_at : next;
 	next = dev_at < next ? dev_at : next;
 	(void)proc_kill_children(is_ours, s);
@@ -546,6 +665,8 @@ static bool set_up_stats(struct supervisor *s, const struct config *config)
 	if (has_directory || strcmp(config->state_directory, config->runtime_directory) != 0)
 		s->witnesses.directory = xstrdup(config->state_directory);
 	s->host.witnesses = &s->witnesses;
+	s->host.store =
+		s->witnesses.directory != NULL ? accepted_store(s->witnesses.directory) : NULL;
 	if (!has_directory) {
 		log_event(L_WARNING, "counters_private", LS("error", err.text),
 			LS("next",
@@ -559,6 +680,8 @@ static bool set_up_stats(struct supervisor *s, const struct config *config)
 		restarts_open(&s->restarts, config->runtime_directory); /* the directory is ours */
 	}
 	(void)snprintf(s->host.stats->config, sizeof s->host.stats->config, "%s", config->path);
+	(void)snprintf(s->host.stats->store, sizeof s->host.stats->store, "%s",
+		s->host.store != NULL ? s->host.store : "");
 	s->slot = stats_slot_take(s->host.stats, STATS_SUPERVISOR, "", 0);
 	return true;
 }
@@ -592,7 +715,7 @@ int supervisor_main(const char *config_path, bool is_dev)
 	proc_adopt(); /* also what the checks leave behind */
 	child_raise_file_limit();
 	struct config *config = NULL;
-	const int code = load(config_path, is_dev, &config);
+	const int code = load(config_path, is_dev, true, &config);
 	if (code != EX_OK) {
 		proc_end_children(NULL, NULL);
 		return is_stop_pending() ? EX_OK : code;
@@ -607,11 +730,14 @@ int supervisor_main(const char *config_path, bool is_dev)
 	drop_change(&s);
 	if (!is_started) {
 		restarts_close(&s.restarts);
+		free(s.host.store);
 		return EX_OSERR;
 	}
 	s.ready_until_ms = clock_ms() + READY_AT_LATEST_MS;
 	run(&s, &signals);
 	watcher_done(&s.watcher);
+	config_free(s.config);
+	free(s.host.store);
 	witnesses_done(&s.witnesses);
 	proc_end_children(NULL, NULL);
 	log_event(L_INFO, "ended", LI("exit_code", EX_OK));

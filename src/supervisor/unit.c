@@ -12,6 +12,7 @@
 #include "consumer/consumer.h"
 #include "ipc/channel.h"
 #include "ipc/control.h"
+#include "plugin/tools.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -25,6 +26,8 @@ enum {
 	AFTER_WORK_MS = 100, /* before a worker that crashed over a message is started again */
 	KILL_GRACE_MS = 300, /* over handler_timeout: the server cancels the statement first */
 	WATCH_EVERY_MS = 500,
+	OUTPUT_EVERY_MS = 2,   /* while a worker writes more than its pipe holds */
+	REPORT_MS = 5000,      /* for finding the lines of a backtrace */
 	IDLE_END_MS = 5000,    /* for idle workers to end after their consumer */
 	BUSY_END_MS = 1000,    /* the same for busy ones: nobody waits for their results */
 	DRAIN_GRACE_MS = 2000, /* over the stop's time limit: a consumer closes its connection */
@@ -77,11 +80,25 @@ static uint64_t longest_connecting_ms(const struct config *config)
 	return longest;
 }
 
-static enum rc take_workers_files(struct unit *u, const struct config *config,
-	const struct config_consumer *consumer, struct err *err)
+static void note_refusal(struct unit *u, const char *why)
 {
-	if (handler_copies_take(config, consumer, &u->handlers, err) != RC_OK)
+	if (!u->is_failing && !u->builds.stands_in)
+		(void)snprintf(u->builds.refusal, sizeof u->builds.refusal, "%.*s",
+			(int)sizeof u->builds.refusal - 1, why);
+	u->is_failing = true;
+}
+
+static enum rc take_workers_files(struct unit *u, const struct config *config,
+	const struct config_consumer *consumer, const struct build_choice *choice, struct err *err)
+{
+	u->builds = (struct builds){.store = u->host->store, .consumer = u->name};
+	u->has_handlers = builds_take(&u->builds, config, consumer, choice, err) == RC_OK;
+	if (!u->has_handlers && !u->builds.has_plugins)
 		return err->rc;
+	if (!u->has_handlers)
+		note_refusal(u, err->text);
+	if (!tools_has_sanitizer())
+		handler_copies_add_sanitizers(&u->builds.copies, &u->sanitizers);
 	for (size_t i = 0; config_has_routes(consumer) && i < consumer->n_routes; i++)
 		buf_addf(&u->routes, "%s%c", consumer->routes[i]->name, 0);
 	return add_config(u, config, role_find("worker"), &u->config_fds[1], err);
@@ -105,6 +122,8 @@ static void init_process(struct unit *u, struct process *p, const struct config 
 	const struct role *role, char *take_name)
 {
 	bool is_worker = p != u->lead;
+	const struct handler_copies *copies = &u->builds.copies;
+	const bool loads = is_worker && u->has_handlers;
 	int spans_fd = u->host->spans_fds[role->counters == STATS_TRACER];
 	*p = (struct process){
 		.unit = u,
@@ -113,16 +132,18 @@ static void init_process(struct unit *u, struct process *p, const struct config 
 			.unit = u->name,
 			.index = is_worker ? (uint32_t)(p - u->workers) : 0,
 			.fds = {-1, u->config_fds[is_worker], u->host->stats_fd, u->host->wake_fd,
-				is_worker ? u->handlers.each[0].fd : -1,
+				loads ? copies->each[0].fd : -1,
 				config->traces.enabled ? spans_fd : -1,
-				is_worker || u->n_workers == 0 ? u->witness_fd : -1},
-			.handler = is_worker ? u->handlers.each[0].file.path : NULL,
+				is_worker || u->n_workers == 0 ? u->witness_fd : -1, -1, -1, -1},
+			.handler = loads ? copies->each[0].file.path : NULL,
+			.preload =
+				loads && u->sanitizers.size != 0 ? buf_str(&u->sanitizers) : NULL,
 			.environment = child_environment(role, &config->env_used),
 			.memory_limit = is_worker ? u->memory_limit : 0},
 	};
 	for (size_t i = 1; i < ROUTE_FILES_MAX; i++)
 		p->spec.fds[role_handler_fd(i) - ROLE_CHANNEL_FD] =
-			is_worker && i < u->handlers.n ? u->handlers.each[i].fd : -1;
+			loads && i < copies->n ? copies->each[i].fd : -1;
 }
 
 /* A janitor has the name of its database, and a publisher's name ends with it. */
@@ -139,7 +160,8 @@ static int witness_fd_of(const struct unit_host *host, const struct role *lead, 
 }
 
 struct unit *unit_new(const struct unit_host *host, const struct config *config,
-	const struct role *lead, const char *name, const struct config_consumer *consumer)
+	const struct role *lead, const char *name, const struct config_consumer *consumer,
+	const struct build_choice *choice)
 {
 	struct err err;
 	struct unit *u = xcalloc(1, sizeof *u);
@@ -149,7 +171,8 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 	u->witness_fd = witness_fd_of(host, lead, name, consumer);
 	u->stuck_limit_ms = lead->stuck_ms + 2 * longest_connecting_ms(config);
 	if (add_config(u, config, lead, &u->config_fds[0], &err) != RC_OK ||
-		(consumer != NULL && take_workers_files(u, config, consumer, &err) != RC_OK)) {
+		(consumer != NULL &&
+			take_workers_files(u, config, consumer, choice, &err) != RC_OK)) {
 		(void)err_ctx(&err, "%s \"%s\"", lead->name, name);
 		log_event(L_ERROR, "unit_failed", LS("error", err.text));
 		unit_free(u);
@@ -203,13 +226,15 @@ void unit_free(struct unit *u)
 		free(u->lead[i].spec.name);
 		free(u->lead[i].spec.environment);
 		stats_slot_release(u->lead[i].slot);
+		report_end(&u->lead[i].report);
 	}
 	explicit_bzero(u->config.data, u->config.size);
 	buf_done(&u->config);
 	auto_fd(&u->config_fds[0]);
 	auto_fd(&u->config_fds[1]);
 	auto_fd(&u->control_fd);
-	handler_copies_done(&u->handlers);
+	builds_done(&u->builds);
+	buf_done(&u->sanitizers);
 	buf_done(&u->routes);
 	free(u->lead);
 	free(u->name);
@@ -219,7 +244,8 @@ void unit_free(struct unit *u)
 bool unit_equals(const struct unit *a, const struct unit *b)
 {
 	return bytes_equal(buf_bytes(&a->config), buf_bytes(&b->config)) &&
-		handler_copies_equal(&a->handlers, &b->handlers);
+		handler_copies_equal(&a->builds.copies, &b->builds.copies) &&
+		a->has_handlers == b->has_handlers && a->builds.stands_in == b->builds.stands_in;
 }
 
 struct unit *unit_find_consumer(struct unit *units, const char *name)
@@ -268,6 +294,9 @@ static bool is_expected(const struct process *p, const siginfo_t *si)
 static void log_end(const struct process *p, const siginfo_t *si, uint64_t delay_ms)
 {
 	bool exited = si->si_code == CLD_EXITED, is_end = is_expected(p, si);
+	const pid_t pid = si->si_pid;
+	const struct bytes top =
+		p->report.shared != NULL ? crash_top(p->report.shared) : bytes_of(NULL, 0);
 	const char *signal_name = exited ? NULL : sigabbrev_np(si->si_status);
 	AUTO(free) char *next = p->unit->state != UNIT_RUNNING
 		? xstrdup("none")
@@ -276,13 +305,19 @@ static void log_end(const struct process *p, const siginfo_t *si, uint64_t delay
 		: p->over_memory         ? "over its memory limit"
 					 : NULL;
 	log_event(is_end ? L_INFO : L_WARNING, is_end ? "process_ended" : "process_died",
-		LS("process", p->spec.name), LI("pid", p->pid),
+		LS("process", p->spec.name), LI("pid", pid),
 		exited ? LI("exit_code", si->si_status) : LS("signal", signal_name),
-		LS("cause", cause), LS("next", next));
-	if (!is_end)
-		stats_set_error(p->slot, "%s ended with %s %d%s%s", p->spec.name,
-			exited ? "exit code" : "signal", si->si_status, cause != NULL ? ": " : "",
-			cause != NULL ? cause : "");
+		LS("cause", cause), LB("at", top), LS("next", next));
+	if (is_end || (exited && stats_get(p->slot, STATS_opening) == OPENING_REFUSED))
+		return;
+	stats_set_error(p->slot, "%s ended with %s %d%s%s%s%.*s", p->spec.name,
+		exited ? "exit code" : "signal", si->si_status, cause != NULL ? ": " : "",
+		cause != NULL ? cause : "", top.size != 0 ? ", in " : "", (int)top.size,
+		top.size != 0 ? (const char *)top.data : "");
+	/* Anybody may kill a worker, which says nothing about its plugins. */
+	if (is_worker(p) && !p->unit->builds.is_accepted &&
+		(cause != NULL || exited || (si->si_status != SIGKILL && si->si_status != SIGTERM)))
+		note_refusal(p->unit, p->slot->error);
 }
 
 /* A worker that wants to be started anew sets the counter `leaving` and exits with 0.  Returns
@@ -377,12 +412,50 @@ static void worker_ended(struct process *p, const siginfo_t *si)
 	};
 	stats_set(p->slot, STATS_handler_ran, 0);
 	FAULT("before-worker-end-reported");
-	tell_consumer(p->unit, &gone, -1);
+	tell_consumer(p->unit, &gone, report_fd(&p->report));
+	report_end(&p->report);
 	FAULT("worker-end-reported");
+}
+
+/* Looks at what a worker has found of the plugins, until one has opened them. */
+static void watch_opening(struct unit *u, const struct process *p)
+{
+	const uint64_t opening = p->pid != 0 ? stats_get(p->slot, STATS_opening) : OPENING_UNKNOWN;
+	if (opening == OPENING_DONE && u->builds.has_plugins && !u->builds.is_accepted) {
+		if (!u->builds.stands_in)
+			u->builds.refusal[0] = '\0';
+		builds_accept(&u->builds, u->host->stats);
+	}
+	if (opening == OPENING_REFUSED && !u->builds.is_accepted)
+		note_refusal(u, p->slot->error);
+}
+
+/* Returns whether the end of the worker waits for the lines of its backtrace. */
+static bool begin_report(struct process *p, const siginfo_t *si, uint64_t max_memory)
+{
+	watch_opening(p->unit, p);
+	const pid_t pid = report_finish(&p->report, &p->spec, is_exit(si, EX_OK));
+	if (pid == 0)
+		return false;
+	p->pid = pid;
+	p->kill_at_ms = clock_ms() + REPORT_MS;
+	p->ended.is_on = true;
+	p->ended.si = *si;
+	p->ended.max_memory = max_memory;
+	atomic_store(&p->slot->pid, 0);
+	return true;
 }
 
 void unit_process_ended(struct process *p, const siginfo_t *si, uint64_t max_memory)
 {
+	if (p->ended.is_on) {
+		si = &p->ended.si;
+		max_memory = p->ended.max_memory;
+	} else if (is_worker(p) && begin_report(p, si, max_memory)) {
+		return;
+	}
+	p->ended.is_on = false;
+	p->kill_at_ms = 0;
 	FAULT("child-died");
 	if (is_worker(p) && !is_exit(si, EX_OK) && max_memory > p->unit->memory_limit / 10 * 9)
 		p->over_memory = true;
@@ -420,8 +493,15 @@ static enum rc start_process(struct process *p, int channel_fd, struct err *err)
 			STATS_SLOTS);
 	if (p->life == 0 && spec->role->counters == STATS_CONSUMER)
 		stats_routes_set(p->unit->host->stats, spec->unit, buf_bytes(&p->unit->routes));
+	if (p->life == 0 && spec->role->counters == STATS_CONSUMER)
+		builds_announce(&p->unit->builds, p->unit->host->stats);
+	stats_set(p->slot, STATS_opening, OPENING_UNKNOWN);
+	if (is_worker(p))
+		report_begin(&p->report, &p->spec, p->unit->builds.has_plugins);
 	if (child_start(spec, &p->pid, err) != RC_OK)
 		return err->rc;
+	if (is_worker(p))
+		report_started(&p->report);
 	FAULT("child-started");
 	p->started_ms = p->progress_ms = clock_ms();
 	p->progress = stats_get(p->slot, STATS_progress);
@@ -463,6 +543,11 @@ static uint64_t start_if_due(struct unit *u, uint64_t now_ms)
 	uint64_t next = UINT64_MAX;
 	if (u->lead->pid == 0 && any_worker(u, false))
 		return next; /* the old workers end first */
+	if (unit_consumes(u) && !u->has_handlers) {
+		if (u->lead->slot != NULL)
+			stats_set_state(u->lead->slot, CONSUMER_NOT_RUNNING, u->builds.refusal);
+		return next;
+	}
 	for (uint32_t i = 0; i <= u->n_workers; i++) {
 		struct process *p = &u->lead[i];
 		if (p->pid == 0 && now_ms >= p->start_at_ms)
@@ -495,7 +580,11 @@ static bool undo_attempts(struct unit *u, uint64_t now_ms)
 /* Returns when the handler's time will be over. */
 static uint64_t watch_handler(struct process *p, uint64_t now_ms)
 {
-	if (p->pid == 0 || p->timed_out || p->over_memory)
+	if (p->kill_at_ms != 0 && now_ms < p->kill_at_ms)
+		return p->kill_at_ms;
+	if (p->kill_at_ms != 0)
+		kill_group(p);
+	if (p->pid == 0 || p->timed_out || p->over_memory || p->ended.is_on)
 		return UINT64_MAX;
 	uint64_t until = stats_get(p->slot, STATS_handler_until_ms);
 	if (until == 0)
@@ -505,6 +594,8 @@ static uint64_t watch_handler(struct process *p, uint64_t now_ms)
 	p->over_memory = proc_memory(p->pid).resident > p->unit->memory_limit;
 	if (!p->timed_out && !p->over_memory)
 		return until;
+	if (p->unit->builds.has_plugins && crash_interrupt(p->pid))
+		return p->kill_at_ms = now_ms + CRASH_INTERRUPT_MS;
 	kill_group(p);
 	return UINT64_MAX;
 }
@@ -529,6 +620,11 @@ static void watch_lead(struct unit *u, uint64_t now_ms)
 uint64_t unit_step(struct unit *u, uint64_t now_ms)
 {
 	uint64_t next = now_ms + WATCH_EVERY_MS;
+	for (uint32_t i = 0; i < u->n_workers; i++) {
+		watch_opening(u, &u->workers[i]);
+		if (report_watch(&u->workers[i].report))
+			next = now_ms + OUTPUT_EVERY_MS;
+	}
 	for (uint32_t i = 0; i < u->n_workers; i++)
 		next = smaller(next, watch_handler(&u->workers[i], now_ms));
 	watch_lead(u, now_ms);
@@ -564,7 +660,8 @@ void unit_kill(struct unit *u)
 	u->state = u->state == UNIT_RUNNING ? UNIT_DRAINING : u->state;
 	for (uint32_t i = 0; i <= u->n_workers; i++) {
 		struct process *p = &u->lead[i];
-		if (p->pid != 0 && !p->timed_out && stats_get(p->slot, STATS_counted_by) != 0)
+		if (p->pid != 0 && !p->timed_out && !p->ended.is_on &&
+			stats_get(p->slot, STATS_counted_by) != 0)
 			p->is_cut_off = true;
 		kill_group(p);
 	}

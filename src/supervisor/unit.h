@@ -6,8 +6,8 @@
 
 #include "base/backoff.h"
 #include "stats/stats.h"
-#include "host/handlers.h"
-#include "supervisor/child.h"
+#include "supervisor/builds.h"
+#include "supervisor/report.h"
 #include "supervisor/witnesses.h"
 
 #include <signal.h>
@@ -27,6 +27,13 @@ struct process {
 	uint64_t progress, progress_ms; /* the counter `progress`, and when it changed last */
 	struct backoff backoff;         /* see restart_delay_ms */
 	struct stats_slot *slot;        /* NULL: it was never started */
+	struct report report;           /* of a worker */
+	uint64_t kill_at_ms;            /* it was told to record its stack and end; 0: it was not */
+	struct { /* It has ended, and `pid` is that of the report's process. */
+		bool is_on;
+		siginfo_t si;
+		uint64_t max_memory;
+	} ended;
 };
 
 enum unit_state {
@@ -42,24 +49,29 @@ struct unit_host {
 	int wake_fd;      /* see ROLE_WAKE_FD */
 	int spans_fds[2]; /* see ROLE_SPANS_FD: the end of all others, and the tracer's */
 	struct witnesses *witnesses;
+	char *store; /* of the builds; NULL: they are not kept */
 };
 
 struct unit {
 	const struct unit_host *host; /* borrowed */
 	struct unit *next, *prev;
 	char *name;
-	struct buf config;           /* the configurations of leader and workers, with secrets */
-	int config_fds[2];           /* the same as files: of the leader, of the workers */
-	struct handler_copies handlers; /* workers load these even if the files have changed */
-	struct buf routes;              /* their names, each with a NUL */
-	uint64_t memory_limit;       /* bytes that a worker may use while its handler runs */
-	uint64_t stuck_limit_ms;     /* a leader without progress for this time is killed */
-	uint64_t start_limit_ms;     /* a worker that can start at all is ready within this time */
-	uint64_t overtime_ms;        /* Holds the result of consumer_overtime_ms. */
-	bool has_programs;           /* long-running ones */
-	struct probe *probe;         /* borrowed; of a reload, before the unit is started */
-	int witness_fd;              /* borrowed; of the database that it works in; -1: none */
-	int control_fd;              /* our end of the channel to the leader; -1: none */
+	struct buf config;       /* the configurations of leader and workers, with secrets */
+	int config_fds[2];       /* the same as files: of the leader, of the workers */
+	struct builds builds;    /* workers load these even if the files have changed */
+	struct buf sanitizers;   /* that these need */
+	bool has_handlers;       /* false: a plugin's file is refused, and nothing is started */
+	bool is_failing;         /* see unit_is_refused */
+	bool is_refusal_known;   /* the supervisor has looked for other builds to run */
+	struct buf routes;       /* their names, each with a NUL */
+	uint64_t memory_limit;   /* bytes that a worker may use while its handler runs */
+	uint64_t stuck_limit_ms; /* a leader without progress for this time is killed */
+	uint64_t start_limit_ms; /* a worker that can start at all is ready within this time */
+	uint64_t overtime_ms;    /* Holds the result of consumer_overtime_ms. */
+	bool has_programs;       /* long-running ones */
+	struct probe *probe;     /* borrowed; of a reload, before the unit is started */
+	int witness_fd;          /* borrowed; of the database that it works in; -1: none */
+	int control_fd;          /* our end of the channel to the leader; -1: none */
 	enum unit_state state;
 	uint64_t drain_until_ms; /* then all processes are killed */
 	bool is_undoing;         /* workers take back the attempts that the stop has cut off */
@@ -70,9 +82,10 @@ struct unit {
 
 /* Makes a unit; starts nothing yet.  name: the consumer's, BROKER/DATABASE of a publisher, or "".
  * consumer: NULL if the unit has no workers.  Returns NULL if it cannot be made; the log says why.
- */
+ * If only a plugin's file is refused, it returns a unit without has_handlers. */
 struct unit *unit_new(const struct unit_host *host, const struct config *config,
-	const struct role *lead, const char *name, const struct config_consumer *consumer);
+	const struct role *lead, const char *name, const struct config_consumer *consumer,
+	const struct build_choice *choice);
 void unit_free(struct unit *u);
 
 /* Lets status and health checks know of a unit before its first process starts. */
@@ -89,6 +102,12 @@ bool unit_equals(const struct unit *a, const struct unit *b);
 static inline bool unit_consumes(const struct unit *u)
 {
 	return u->n_workers != 0;
+}
+
+/* Whether its plugins have failed before any worker has opened them; builds.refusal says how. */
+static inline bool unit_is_refused(const struct unit *u)
+{
+	return u->builds.has_plugins && !u->builds.is_accepted && u->is_failing;
 }
 
 /* The consumer of that name that is not being stopped; NULL: the list has none. */

@@ -39,7 +39,7 @@ static const struct watched *find_watched(const struct watcher *w, const char *n
 }
 
 /* What a reload has not replaced keeps its entry, so that no change during the reload is missed. */
-void watcher_take_config(struct watcher *w, struct config *config, struct unit *units)
+void watcher_take_config(struct watcher *w, const struct config *config, struct unit *units)
 {
 	const size_t n = config->n_consumers;
 	struct watched *all = xcalloc(n + 1, sizeof *all);
@@ -60,16 +60,15 @@ void watcher_take_config(struct watcher *w, struct config *config, struct unit *
 	}
 	all[n].is_on = true;
 	sources_scan_config(config, &all[n].seen);
-	all[n].running_digest = all[n].seen.digest;
+	all[n].running_digest = all[n].seen.digest += w->plugins;
 	if (w->config != NULL && w->watched != NULL)
 		all[n] = w->watched[w->config->n_consumers];
-	watcher_done(w);
-	*w = (struct watcher){.config = config, .watched = all};
+	free(w->watched);
+	*w = (struct watcher){.config = config, .plugins = w->plugins, .watched = all};
 }
 
 void watcher_done(struct watcher *w)
 {
-	config_free(w->config);
 	free(w->watched);
 	*w = (struct watcher){0};
 }
@@ -84,6 +83,7 @@ static bool take_change(const struct watcher *w, size_t index, uint64_t now_ms)
 		sources_scan_config(w->config, &now);
 	else
 		sources_scan(w->config, w->config->consumers[index], &now);
+	now.digest += is_config ? w->plugins : 0;
 	if (now.digest != x->seen.digest) {
 		if (now.newest_ns <= x->seen.newest_ns)
 			now.newest[0] = '\0'; /* A file was removed. */

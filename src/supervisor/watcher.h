@@ -7,7 +7,8 @@
 
 /* A watcher that is all zeros watches nothing. */
 struct watcher {
-	struct config *config; /* The watcher owns the configuration that is in force. */
+	const struct config *config; /* The watcher borrows the configuration that is in force. */
+	uint64_t plugins;            /* The caller keeps the sum of builds_watch here. */
 	struct watched
 		*watched; /* Has an entry for each consumer, then one for the configuration. */
 	uint64_t scan_at_ms;
@@ -16,7 +17,7 @@ struct watcher {
 };
 
 /* Watches the files of a configuration that has come into force with these units. */
-void watcher_take_config(struct watcher *w, struct config *config, struct unit *units);
+void watcher_take_config(struct watcher *w, const struct config *config, struct unit *units);
 void watcher_done(struct watcher *w);
 
 /* Scans the files if scan_at_ms has come, and begins restarts.  Returns whether to reload. */

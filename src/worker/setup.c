@@ -32,8 +32,11 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 		.size = {.most = UINT16_MAX},
 	};
 	channel_init(&w->report.channel, channel_fd);
-	if (handlers_load(consumer, copies, &w->handlers, err) != RC_OK)
-		return err->rc;
+	process_check_enter(w); /* A plugin's constructor may hang. */
+	const enum rc loaded = handlers_load(consumer, copies, &w->handlers, err);
+	deadline_clear(slot);
+	if (loaded != RC_OK)
+		return loaded;
 	for (size_t i = 0; i < w->handlers.n_hosts; i++)
 		host_hooks(w->handlers.hosts[i])->worker = slot->index;
 	session_init(&w->session, w->handlers.n_hosts);
@@ -60,6 +63,7 @@ void worker_end(struct worker *w)
 	handlers_done(&w->handlers);
 	tickets_free(w->calls.tickets);
 	free(w->size.of_calls);
+	free(w->builds);
 	due_list_done(&w->retry.list);
 	channel_done(&w->report.channel);
 	job_context_done(&w->jobs);

@@ -49,7 +49,7 @@ enum rc trial_connect(struct trial *t, const struct message *m, struct err *err)
 	struct worker *w = &t->worker;
 	struct job job = {.item = {.message = *m}};
 	job_read(&w->jobs, &job);
-	if (session_connect(w) && job.has_handler)
+	if ((w->session.db != NULL || session_connect(w)) && job.has_handler)
 		session_choose(w, job.route);
 	job_done(&job);
 	if (w->session.db != NULL)
@@ -81,6 +81,9 @@ void trial_trace(struct trial *t, const struct host_hooks *tracing)
 		hooks->trace = tracing->trace;
 		hooks->trace_result = tracing->trace_result;
 		hooks->trace_arg = tracing->trace_arg;
+		hooks->count = tracing->count;
+		hooks->count_arg = tracing->count_arg;
+		hooks->output = tracing->output;
 	}
 }
 
@@ -292,6 +295,8 @@ enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say
 		say(arg, "reason", trace.reason);
 		say(arg, "sqlstate", trace.sqlstate);
 		say(arg, "delay", trace.delay);
+		say(arg, "error", trace.error);
+		say(arg, "backtrace", trace.backtrace);
 	} else if (v == OUTCOME_DONE) {
 		say(arg, "stored", trace.stored);
 	}
@@ -338,15 +343,52 @@ enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct er
 	return rc;
 }
 
-enum rc trial_inspect(struct trial *t, const char *sql, size_t n, const struct db_value *args,
-	struct db_result **ret, struct err *err)
+enum rc trial_change(struct trial *t, const char *sql, struct err *err)
+{
+	struct worker *w = &t->worker;
+	struct err later;
+	const char *refusal = statement_parse(sql).error;
+	if (refusal != NULL)
+		return err_set(err, RC_REJECT, "%s", refusal);
+	if (w->session.db == NULL)
+		return err_set(err, RC_UNAVAILABLE, "there is no session any more");
+	db_queue_begin(w->session.db);
+	enum rc rc = db_queue_plain(w->session.db, sql, 0, NULL, err);
+	db_queue_commit(w->session.db);
+	if (rc == RC_OK)
+		rc = db_run(w->session.db, err);
+	if (rc != RC_OK)
+		(void)!inbox_rollback(w->session.inbox, &later);
+	w->trial.has_outcome = true;
+	return rc;
+}
+
+const char *trial_version(const struct trial *t, size_t file)
+{
+	return t->worker.handlers.loaded[file].version;
+}
+
+static enum rc inspect(struct trial *t, const char *sql, size_t n, const struct db_value *args,
+	bool is_binary, struct db_result **ret, struct err *err)
 {
 	const struct session *s = &t->worker.session;
 	struct err later;
 	if (s->db == NULL)
 		return err_set(err, RC_UNAVAILABLE, "there is no session any more");
 	db_queue_begin(s->db);
-	const enum rc rc = db_exec(s->db, db_sql(s->db, sql), n, args, false, ret, err);
+	const enum rc rc = db_exec(s->db, db_sql(s->db, sql), n, args, is_binary, ret, err);
 	(void)!inbox_rollback(s->inbox, &later);
 	return rc;
+}
+
+enum rc trial_inspect(struct trial *t, const char *sql, size_t n, const struct db_value *args,
+	struct db_result **ret, struct err *err)
+{
+	return inspect(t, sql, n, args, false, ret, err);
+}
+
+enum rc trial_inspect_binary(struct trial *t, const char *sql, size_t n,
+	const struct db_value *args, struct db_result **ret, struct err *err)
+{
+	return inspect(t, sql, n, args, true, ret, err);
 }

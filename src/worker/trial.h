@@ -27,7 +27,7 @@ void trial_roll_back(struct trial *t);
 
 /* Returns whether any route runs a program. */
 bool trial_has_programs(const struct trial *t);
-/* Sets the hooks of all hosts that trace statements. */
+/* Sets the hooks of all hosts that trace statements, count, and take the output. */
 void trial_trace(struct trial *t, const struct host_hooks *tracing);
 /* Whether the handler of this message has perform. */
 bool trial_has_effect_outside(struct trial *t, const struct message *m);
@@ -77,5 +77,11 @@ enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct er
 /* Runs a query of our own, with the schema in place of "@".  The caller frees the result. */
 enum rc trial_inspect(struct trial *t, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret, struct err *err) MUST_CHECK;
+enum rc trial_inspect_binary(struct trial *t, const char *sql, size_t n,
+	const struct db_value *args, struct db_result **ret, struct err *err) MUST_CHECK;
+/* Runs a statement whose effect the next messages see, until all is rolled back. */
+enum rc trial_change(struct trial *t, const char *sql, struct err *err) MUST_CHECK;
+/* Returns the version of the handler that was loaded from the copy with this index, or NULL. */
+const char *trial_version(const struct trial *t, size_t file);
 
 #endif

@@ -173,8 +173,8 @@ static int loop(struct worker *w)
 }
 
 int worker_main(const struct config_consumer *consumer, struct handler_copies *copies,
-	int channel_fd, int wake_fd, struct spans spans, struct stats *stats,
-	struct stats_slot *slot, struct witness *witness)
+	struct capture *output, int channel_fd, int wake_fd, struct spans spans,
+	struct stats *stats, struct stats_slot *slot, struct witness *witness)
 {
 	struct worker w;
 	struct err err;
@@ -193,6 +193,7 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 	if (worker_begin(&w, consumer, copies, channel_fd, slot, &errors, &err) == RC_OK) {
 		process_state_set_wake(&w.process.state, wake_fd);
 		w.stats = stats;
+		plugins_begin(&w, output);
 		session_set_witness(&w, witness);
 		w.jobs.spans = spans;
 		job_context_count(&w.jobs, stats);
@@ -204,6 +205,7 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 		if (errors.size != 0)
 			(void)err_set(&err, RC_FATAL, "handler refuses its options: %s",
 				buf_str(&errors));
+		plugins_note_refusal(&w, w.route, &err);
 		report_down(&w, &err);
 		(void)!channel_flush(&w.report.channel);
 	}

@@ -11,9 +11,10 @@
 #include "ipc/span.h"
 
 /* Runs until the consumer closes the channel; returns the exit code.  Takes the copies and
- * channel_fd. wake_fd: eventfd of the publishers, written to after the commit of a dead letter. */
+ * channel_fd. wake_fd: eventfd of the publishers, written to after the commit of a dead letter.
+ * output is NULL unless that of the process is captured. */
 int worker_main(const struct config_consumer *consumer, struct handler_copies *copies,
-	int channel_fd, int wake_fd, struct spans spans, struct stats *stats,
-	struct stats_slot *slot, struct witness *witness);
+	struct capture *output, int channel_fd, int wake_fd, struct spans spans,
+	struct stats *stats, struct stats_slot *slot, struct witness *witness);
 
 #endif

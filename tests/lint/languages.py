@@ -56,6 +56,9 @@ LANGUAGES = {
     "JavaScript": Language("lint-javascript", ".js .mjs .cjs", "node(js)?", [
         Linter("node --check", ["node", "--input-type=module", "--check"], reads_input=True)]),
     "Go": Language("lint-go", ".go", "", [Linter("gofmt", ["gofmt", "-e", "-d"], fails_by_output=True)]),
+    "Rust": Language("lint-rust", ".rs", "", [
+        Linter("rustfmt", ["rustfmt", "--check", "--edition=2021", "--config=max_width=120,use_small_heuristics=Max"],
+               reads_input=True, fails_by_output=True)]),
     "PHP": Language("lint-php", ".php", r"php[0-9.]*", [
         Linter("php -l", ["php", "-n", "-d", "display_errors=1", "-l"])]),
     "Ruby": Language("lint-ruby", ".rb", r"ruby[0-9.]*", [

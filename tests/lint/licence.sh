@@ -1,13 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
 # Every file of ours says its licence in its first three lines; texts for people do not, nor does data in
-# which every line matters, nor do copies of released files.
+# which every line matters, nor do copies of released files, nor the project that `inboxctl init` gives away.
 set -eu
 cd "$(dirname "$0")/../.."
 
 missing=$(
 	find Makefile .ci src conf sql systemd tests -type d \
-		\( -name node_modules -o -name __pycache__ -o -path tests/released/recordings \) -prune -o \
+		\( -name node_modules -o -name __pycache__ -o -path tests/released/recordings -o -path src/bindings/project \) \
+		 -prune -o \
 		-type f ! -name '*.md' ! -name '*.json' ! -name '*.png' \
 		! -path 'tests/unit/config/broken/*' ! -path '*/seeds/*' -print |
 		while IFS= read -r file; do

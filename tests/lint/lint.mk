@@ -58,9 +58,11 @@ lint-scripts:
 lint-headers: | $(B)/.libraries
 	@for h in $(HEADERS); do \
 	  echo "#include \"$$h\"" | $(CC) $(PLAIN_FLAGS) $(WARNINGS) -Wno-unused-function -Werror -I. -fsyntax-only -x c - || exit 1; done
-	@for h in $(filter src/include/inboxd/%,$(HEADERS)); do \
+	@for h in $(filter-out src/include/inboxd/plugin%,$(filter src/include/inboxd/%,$(HEADERS))); do \
 	  echo "#include \"$$h\"" | $(CC) -std=c99 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/include -fsyntax-only -x c - && \
 	  echo "#include \"$$h\"" | $(CXX) -std=c++11 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/include -fsyntax-only -x c++ - || exit 1; done
+	@echo "#include <inboxd/plugin.h>" | $(CC) -std=c11 -Wall -Wextra -Wpedantic -Werror -Isrc/include -fsyntax-only -x c -
+	@echo "#include <inboxd/plugin.hpp>" | $(CXX) -std=c++17 -Wall -Wextra -Wpedantic -Wshadow -Werror -Isrc/include -fsyntax-only -x c++ -
 	@echo "$(words $(HEADERS)) headers compile alone"
 
 # uninitvar is left to gcc and the analyzer of clang: cppcheck takes out-parameters and the loops of
@@ -98,7 +100,7 @@ Linters
   lint-includes       files include each other in no circle
   lint-calls          files and folders call each other in no circle, and folders only downwards (docs/internals.md)
   lint-rules          who may use libpq and rabbitmq-c, and that each file begins with its job (docs/internals.md)
-  lint-headers        every header compiles alone, the public ones as C99 and C++ too
+  lint-headers        every header compiles alone, the public ones also strictly
   lint-cppcheck       cppcheck over src/
   lint-tidy           clang-tidy, file by file
   format              clang-format all sources in place

@@ -40,7 +40,7 @@ class Header:
     @property
     def functions(self):
         """Returns the functions of struct inboxd_host."""
-        return re.findall(r"\(\*(\w+)\)\(", self.structs["inboxd_host"])
+        return re.findall(r"(?:\(|_fn )\*(\w+)(?:\)\(|;)", self.structs["inboxd_host"])
 
     @property
     def inline_functions(self):

@@ -392,6 +392,19 @@ class SecondHeader(Handlers):
                           "properties ->> 'type', order_key FROM stored.outbox_delayed"),
             [(name, 6, "x", "q", b"a\0\xff", "t", "k") for name in self.consumers])
 
+    def test_trees_are_read_and_refused(self):
+        for header in headers_for(SOURCES / "trees.c", SECOND):
+            self.add(f"trees_{header.name}", header, SOURCES / "trees.c")
+        self.install()
+        for name in self.consumers:
+            for body in BODY, "1", "[]":
+                self.site.publish(name, body, message_id=body)
+        self.settle(self.site.start())
+        self.assertEqual(self.site.sql("SELECT id FROM effect"), [("n=1.50 22012 b=true 2000",)] * len(self.consumers))
+        for name in self.consumers:
+            self.assertEqual(self.stored("state, detail", "parked", name),
+                             [("failed", "a number"), ("failed", "handle: the body is an array, not an object")])
+
     def assert_one_effect_each(self):
         self.install()
         for name in self.consumers:

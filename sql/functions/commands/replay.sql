@@ -145,7 +145,8 @@ BEGIN
     original_key)
   SELECT h.consumer, 'waiting', 'replay', 'delayed', h.due_at, h.due_at, @schema@.replay_key(p_replay, h.id), '', c.queue,
     h.exchange, h.routing_key, false, h.properties, h.body, length(h.body), h.entity, nullif(u.entry, c.name), h.route,
-    h.rules, CASE WHEN u.definition ? 'group' THEN coalesce(h.group_name, '') END, h.terms, p_replay, h.id, h.key
+    h.rules, CASE WHEN u.definition ? 'group' THEN coalesce(h.group_name, '') END,
+    ARRAY(SELECT t FROM unnest(h.terms) t WHERE split_part(t, '=', 1) NOT IN (':build', ':version')), p_replay, h.id, h.key
   FROM (
     SELECT x.*, r.next_at + (row_number() OVER (ORDER BY x.id) - 1) * r.spacing AS due_at FROM @schema@.history x
     WHERE x.id = ANY (v_ids) AND x.erased_at IS NULL) h

@@ -5,6 +5,7 @@
 --
 -- values     an object with names of history.search and their values
 -- key, consumer, route, outcome
+-- build      the id or the version of the plugin that made the last attempt
 -- since, until
 -- text       occurs in the body; it needs since, and the caller should set statement_timeout
 -- id         of a row of history
@@ -69,11 +70,13 @@ CREATE OR REPLACE VIEW @schema@.timeline_view AS
     @schema@.term_value(m.terms, ':from') COLLATE "default" AS cause_consumer,
     @schema@.term_value(m.terms, ':cause') COLLATE "default" AS cause_key,
     pg_catalog.encode(m.exchange, 'escape') AS exchange, pg_catalog.encode(m.routing_key, 'escape') AS routing_key,
-    m.host, m.finished_at, m.next_at, m.replay, m.erased_at, true AS is_match
+    m.host, m.finished_at, m.next_at, m.replay, m.erased_at, true AS is_match,
+    m.build COLLATE "default" AS build, m.version COLLATE "default" AS version
   FROM (
     SELECT h.at, 'history' AS kind, h.id, h.consumer, h.route, h.key,
       CASE WHEN o.next_at IS NULL THEN h.outcome ELSE 'outbox' END AS state, h.attempts, nullif(o.error, '') AS detail,
-      h.terms, h.exchange, h.routing_key, h.host, h.finished_at, o.next_at, h.replay, h.erased_at
+      h.terms, h.exchange, h.routing_key, h.host, h.finished_at, o.next_at, h.replay, h.erased_at,
+      @schema@.term_value(h.terms, ':build') AS build, @schema@.term_value(h.terms, ':version') AS version
     FROM @schema@.history h LEFT JOIN LATERAL (
       SELECT x.next_at, x.error FROM @schema@.outbox x WHERE x.history = h.id UNION ALL
       SELECT x.due_at, '' FROM @schema@.outbox_delayed x WHERE x.history = h.id LIMIT 1) o ON true
@@ -81,7 +84,8 @@ CREATE OR REPLACE VIEW @schema@.timeline_view AS
     SELECT p.parked_at, 'parked', p.id, p.consumer, p.route, coalesce(p.original_key, p.key),
       CASE WHEN p.state = 'waiting' AND p.lane IN ('delayed', 'awaited') THEN 'delayed' ELSE p.state END, p.attempts,
       pg_catalog.concat_ws(': ', p.reason, nullif(p.detail, '')), p.terms, p.exchange, p.routing_key,
-      p.last_attempts #>> '{0, host}', NULL, p.next_at, p.replay, NULL
+      p.last_attempts #>> '{0, host}', NULL, p.next_at, p.replay, NULL,
+      p.last_attempts #>> '{0, build}', p.last_attempts #>> '{0, version}'
     FROM @schema@.parked p) m;
 
 CREATE OR REPLACE FUNCTION @schema@.timeline_row(p_kind text, p_id bigint) RETURNS SETOF @schema@.timeline_view
@@ -114,7 +118,8 @@ CREATE OR REPLACE FUNCTION @schema@.read_selection(p_selection jsonb,
   OUT until timestamptz, OUT text bytea, OUT id bigint, OUT before_at timestamptz, OUT before_id bigint, OUT entry text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  c_members CONSTANT text[] := '{values, key, consumer, route, outcome, since, until, text, id, before, in_history, erased}';
+  c_members CONSTANT text[] :=
+    '{values, key, consumer, route, outcome, build, since, until, text, id, before, in_history, erased}';
 BEGIN
   IF jsonb_typeof(p_selection) IS DISTINCT FROM 'object' OR p_selection - c_members <> '{}' OR
     p_selection <> jsonb_strip_nulls(p_selection) THEN
@@ -152,6 +157,7 @@ BEGIN
     FROM (
       SELECT * FROM @schema@.history x
       WHERE ($1 IS NULL OR x.terms @> $1) AND ($2 IS NULL OR x.terms && $2) AND ($9 IS NULL OR x.id = $9) AND
+        ($15 IS NULL OR x.attempts > 0 AND x.terms && ARRAY[@schema@.term(':build', $15), @schema@.term(':version', $15)]) AND
         ($5 IS DISTINCT FROM 'outbox' OR x.id = ANY (ARRAY(
           SELECT o.history FROM @schema@.outbox o WHERE o.history IS NOT NULL UNION ALL
           SELECT o.history FROM @schema@.outbox_delayed o WHERE o.history IS NOT NULL))) %s) h
@@ -165,7 +171,7 @@ BEGIN
     ORDER BY h.at DESC, h.id DESC LIMIT $13 $sql$,
     CASE WHEN p_selection ?| '{key, id}' OR s.terms IS NOT NULL OR s.outcome = 'outbox' THEN 'OFFSET 0' END)
   USING s.terms, s.key_terms, s.consumer, s.route, s.outcome, s.since, s.until, s.text, s.id, s.before_at, s.before_id,
-    NOT p_selection @> '{"erased": false}', p_most, s.entry;
+    NOT p_selection @> '{"erased": false}', p_most, s.entry, p_selection ->> 'build';
 END $$;
 
 -- Does the same for parked messages.  They are found by their key also without the option history.
@@ -183,6 +189,8 @@ BEGIN
     OFFSET 0) p
   WHERE (s.consumer IS NULL OR p.consumer = s.consumer) AND (s.route IS NULL OR p.route = s.route) AND
     (s.entry IS NULL OR p.entry = s.entry) AND
+    (NOT p_selection ? 'build' OR
+      p_selection ->> 'build' IN (p.last_attempts #>> '{0, build}', p.last_attempts #>> '{0, version}')) AND
     (s.outcome IS NULL OR
       s.outcome = CASE WHEN p.state = 'waiting' AND p.lane IN ('delayed', 'awaited') THEN 'delayed' ELSE p.state END) AND
     p.parked_at >= s.since AND p.parked_at < s.until AND (p.parked_at, p.id) < (s.before_at, s.before_id) AND
@@ -218,7 +226,7 @@ DECLARE
     SELECT max(substring(v.value COLLATE "C" FROM '[0-9A-Za-z_.-]*')) FROM jsonb_each_text(p_selection -> 'values') v);
   r       @schema@.timeline_view;
 BEGIN
-  IF p_selection ?| '{key, id, consumer, route, in_history}' OR s.outcome <> 'outbox' THEN
+  IF p_selection ?| '{key, id, consumer, route, build, in_history}' OR s.outcome <> 'outbox' THEN
     RETURN;
   END IF;
   SELECT 'outbox', coalesce(p_selection -> 'values', '{}'), false INTO r.state, r.search, r.is_match;
@@ -291,7 +299,7 @@ DECLARE
   c_all     CONSTANT boolean := NOT p_selection ?| '{id, in_history}';
   c_follows CONSTANT boolean := p_selection ?| '{values, key}';
   -- The same key of another consumer is another message.  An erased message has kept its key, and no value.
-  c_wider   CONSTANT jsonb := p_selection - '{route, outcome, since}'::text[] -
+  c_wider   CONSTANT jsonb := p_selection - '{route, outcome, build, since}'::text[] -
     CASE WHEN p_selection ? 'key' THEN 'erased' ELSE 'consumer' END;
   c_causes  CONSTANT integer := 1000;
   v_rows    @schema@.timeline_view[] := ARRAY(SELECT m FROM @schema@.select_matches(p_selection, p_most) m);
@@ -313,6 +321,7 @@ BEGIN
     SELECT * FROM related f
     WHERE f.at >= s.since AND f.at < s.until AND (c_all OR f.kind = 'history') AND
       (s.route IS NULL OR f.route = s.route) AND (s.outcome IS NULL OR f.state = s.outcome) AND
+      (NOT p_selection ? 'build' OR p_selection ->> 'build' IN (f.build, f.version)) AND
       (s.consumer IS NULL OR f.consumer = (SELECT c.name FROM @schema@.consumer c WHERE c.id = s.consumer)) AND
       (f.erased_at IS NULL OR f.state = 'outbox' OR NOT p_selection @> '{"erased": false}') AND
       (f.kind, f.id) NOT IN (SELECT m.kind, m.id FROM unnest(v_rows) m)
@@ -327,7 +336,7 @@ BEGIN
     SELECT i.at, 'inbox', c.name, @schema@.key_text(k), 'done', '{}', false
     FROM @schema@.consumer c, @schema@.key_in_form(p_selection ->> 'key', c.key_form) k,
       LATERAL (SELECT x.at FROM @schema@.inbox x WHERE x.consumer = c.id AND x.key = k OFFSET 0) i
-    WHERE c_all AND NOT p_selection ?| '{values, route, text, before}' AND coalesce(s.outcome, 'done') = 'done' AND
+    WHERE c_all AND NOT p_selection ?| '{values, route, build, text, before}' AND coalesce(s.outcome, 'done') = 'done' AND
       c.id = coalesce(s.consumer, c.id) AND i.at >= s.since AND i.at < s.until AND NOT EXISTS (
         SELECT FROM @schema@.select_history(p_selection - '{since, until, outcome}'::text[] ||
           jsonb_build_object('consumer', c.name), 1))

@@ -353,7 +353,8 @@ END $$;
 -- Keeps an attempt with its message, behind park_message or count_crash and in their transaction.  p_outcome is their
 -- answer.  If they have changed the row, it has the reason.  The texts may be NULL.
 CREATE OR REPLACE FUNCTION @schema@.note_attempt(
-  p_parked bigint, p_outcome text, p_host text, p_output text, p_statement text, p_error text) RETURNS void
+  p_parked bigint, p_outcome text, p_host text, p_output text, p_statement text, p_error text,
+  p_backtrace text DEFAULT NULL, p_build text DEFAULT NULL, p_version text DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   c_attempts_kept CONSTANT integer := 5;
@@ -363,7 +364,8 @@ BEGIN
     SET last_attempts = jsonb_build_array(jsonb_build_object(
         'attempt', x.attempts, 'at', to_char(x.changed_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'),
         'host', p_host, 'reason', x.reason, 'detail', x.detail,
-        'output', p_output, 'statement', p_statement, 'error', p_error)) ||
+        'output', p_output, 'statement', p_statement, 'error', p_error,
+        'backtrace', p_backtrace, 'build', p_build, 'version', p_version)) ||
       (coalesce(x.last_attempts, '[]') - (c_attempts_kept - 1))
     WHERE x.id = p_parked;
   END IF;

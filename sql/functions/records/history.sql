@@ -5,8 +5,8 @@
 -- table, so no message ever fails or waits for that reason.  Only the owner may write to partitions.
 
 -- Returns the term for a named value, as src/message/terms.c writes it.  The names of history.search have no colon.  The
--- others are ":key", ":cause" and ":from" for the key and the consumer of the message that has sent this one, and
--- ":replays" for replay_of.
+-- others are ":key", ":cause" and ":from" for the key and the consumer of the message that has sent this one, ":replays"
+-- for replay_of, and in the history ":build" and ":version" for the plugin that has handled it.
 CREATE OR REPLACE FUNCTION @schema@.term(p_name text, p_value text) RETURNS text
 LANGUAGE sql STABLE
 RETURN p_name || '=' || CASE WHEN length(convert_to(p_value, 'UTF8')) > 255

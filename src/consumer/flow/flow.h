@@ -94,7 +94,8 @@ struct death {
 	bool had_one;     /* The worker had a batch of one message. */
 	bool handler_ran; /* The handler had begun for the worker's task. */
 	bool timed_out;
-	char detail[128]; /* Says how the worker ended, and is stored with a crash. */
+	char detail[128];    /* Says how the worker ended, and is stored with a crash. */
+	struct bytes report; /* The worker's crash report is borrowed. */
 };
 
 /* Describes a death that CONTROL_GONE reports.  The worker must still have its task. */

@@ -73,11 +73,13 @@ void schedule_note_summary(struct schedule *s, uint8_t flags, uint64_t now_ms)
 	}
 }
 
-static void add_crash(
-	struct schedule *s, struct retry_ref retry, bool timed_out, const char *detail)
+static void add_crash(struct schedule *s, struct retry_ref retry, bool timed_out,
+	const char *detail, struct bytes report)
 {
-	struct crash *crash = xcalloc(1, sizeof *crash);
-	*crash = (struct crash){.retry = retry, .timed_out = timed_out};
+	struct crash *crash = xcalloc(1, sizeof *crash + report.size);
+	*crash = (struct crash){.retry = retry, .timed_out = timed_out, .report_size = report.size};
+	if (report.size != 0)
+		memcpy(crash->report, report.data, report.size);
 	(void)snprintf(crash->detail, sizeof crash->detail, "%s", detail);
 	LL_PREPEND(s->crashes, crash);
 }
@@ -86,7 +88,7 @@ void schedule_note_answer(struct schedule *s, struct worker_process *p, enum out
 	uint64_t due_in_ms, uint64_t now_ms)
 {
 	if (v == OUTCOME_CRASHED)
-		add_crash(s, p->retry, false, session_lost);
+		add_crash(s, p->retry, false, session_lost, bytes_of(NULL, 0));
 	if (p->task == TASK_SUMMARY && s->readmit_at_ms != 0) {
 		/* If other work may run, it gets half of the worker's time. */
 		s->readmit_at_ms =
@@ -122,7 +124,7 @@ void schedule_note_retry_call(
 	struct schedule *s, struct retry_ref retry, enum outcome v, uint64_t now_ms)
 {
 	if (v == OUTCOME_CRASHED)
-		add_crash(s, retry, false, session_lost);
+		add_crash(s, retry, false, session_lost, bytes_of(NULL, 0));
 	schedule_retry_in(s, 0, now_ms);
 }
 
@@ -132,7 +134,7 @@ void schedule_note_death(struct schedule *s, const struct worker_process *p, boo
 	const char *detail, uint64_t now_ms)
 {
 	if (p->task == TASK_RETRY && p->retry.parked_id != 0 && p->calls.n == 0)
-		add_crash(s, p->retry, timed_out, detail);
+		add_crash(s, p->retry, timed_out, detail, buf_bytes(&p->report));
 	else if (p->task == TASK_RETRY)
 		schedule_retry_in(s, 0, now_ms);
 }

@@ -29,6 +29,7 @@ static void delivery_free(struct window *w, struct delivery *d)
 {
 	release_item(w, d);
 	free(d->park_detail);
+	free(d->park_report);
 	free(d);
 }
 
@@ -184,6 +185,8 @@ static void set_parking(struct delivery *d, enum park_reason reason, const char 
 {
 	char *copy = detail != NULL ? xstrdup(detail) : NULL;
 	free(d->park_detail);
+	free(d->park_report);
+	d->park_report = NULL;
 	d->must_park = true;
 	d->park_reason = reason;
 	d->park_detail = copy;

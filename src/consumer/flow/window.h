@@ -41,7 +41,8 @@ struct delivery {
 	bool is_copy;      /* an older delivery with its key is not settled */
 	bool follows_parked; /* it waits because of OUTCOME_FOLLOWS */
 	enum park_reason park_reason;
-	char *park_detail; /* owned; NULL: none */
+	char *park_detail;         /* owned; NULL: none */
+	struct bytes *park_report; /* likewise; of the crash that it is parked for */
 	uint16_t crashes;
 	uint16_t losses;     /* sessions lost while it ran alone, not counted as crashes so far */
 	uint8_t refusals;    /* outcomes OUTCOME_REFUSED */

@@ -15,6 +15,7 @@ struct death death_of(
 		.had_one = p->task == TASK_BATCH && p->n_deliveries == 1 && p->calls.n == 0,
 		.handler_ran = m->handler_ran,
 		.timed_out = m->timed_out,
+		.report = buf_bytes(&p->report),
 	};
 	const char *memory = m->over_memory ? "; it held more than worker.memory_max" : "";
 	if (m->timed_out)
@@ -30,6 +31,16 @@ struct death death_of(
 	return death;
 }
 
+static void charge_crash(const struct death *death, struct window *w, struct delivery *d)
+{
+	const size_t size = death->report.size;
+	window_crashed(w, d, death->timed_out ? PARK_TIMED_OUT : PARK_CRASHED, death->detail);
+	if (size == 0)
+		return;
+	d->park_report = xmalloc(sizeof *d->park_report + size);
+	*d->park_report = bytes_of(memcpy(d->park_report + 1, death->report.data, size), size);
+}
+
 void death_charge(const struct death *death, struct window *w, struct delivery *d, uint64_t now_ms)
 {
 	if (!death->had_one)
@@ -37,6 +48,5 @@ void death_charge(const struct death *death, struct window *w, struct delivery *
 	else if (!death->handler_ran && d->losses < DEATHS_NOT_CHARGED)
 		(void)window_outcome(w, d, OUTCOME_LOST, NULL, now_ms);
 	else
-		window_crashed(
-			w, d, death->timed_out ? PARK_TIMED_OUT : PARK_CRASHED, death->detail);
+		charge_crash(death, w, d);
 }

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
+#include "plugin/crash.h"
 
 #include <assert.h>
 #include <fcntl.h>
@@ -37,6 +38,7 @@ void workers_disconnect(struct worker_process *p)
 	workers_end_task(p);
 	watch_end(&p->watch);
 	channel_done(&p->channel);
+	buf_done(&p->report);
 	p->is_alive = p->is_ready = p->must_leave = false;
 	p->origin_number = 0;
 }
@@ -148,6 +150,16 @@ void workers_read_rest(struct worker_process *p)
 		if (channel_fill(&p->channel) != RC_OK)
 			break;
 	}
+}
+
+void workers_read_report(struct worker_process *p, int fd)
+{
+	struct crash_report *r = crash_report_map(fd);
+	if (r == NULL)
+		return;
+	short_encode(&p->report, crash_backtrace(r));
+	short_encode(&p->report, capture_tail(&r->output));
+	crash_report_free(r);
 }
 
 /* Each worker tries again every few seconds.  The same reason is logged once for all workers, and
@@ -266,11 +278,11 @@ void workers_end_batch(struct worker_process *p)
 }
 
 void workers_park(struct worker_process *p, const struct item *item, struct bytes encoded,
-	enum park_reason reason, const char *detail)
+	enum park_reason reason, const char *detail, struct bytes report)
 {
 	bool is_large = reason == PARK_TOO_LARGE;
 	const struct command m = {is_large ? TO_PARK_BEGIN : TO_PARK,
-		.park = {reason, bytes_str(detail != NULL ? detail : "")}};
+		.park = {reason, bytes_str(detail != NULL ? detail : ""), .report = report}};
 	size_t at = command_encode(&p->channel, m);
 	workers_add_item(p, item, encoded);
 	channel_end(&p->channel, at);
@@ -294,8 +306,9 @@ void workers_retry(struct worker_process *p, enum lane last, uint32_t most)
 
 void workers_count_crash(struct worker_process *p, struct crash *crash)
 {
-	const struct command m = {
-		TO_CRASHED, .crashed = {crash->retry, crash->timed_out, bytes_str(crash->detail)}};
+	const struct command m = {TO_CRASHED,
+		.crashed = {crash->retry, crash->timed_out, bytes_str(crash->detail),
+			bytes_of(crash->report, crash->report_size)}};
 	command_encode(&p->channel, m);
 	crash->count_at_ms = UINT64_MAX;
 	p->crash = crash;

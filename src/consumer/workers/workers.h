@@ -47,6 +47,8 @@ struct crash {
 	char detail[128];
 	uint64_t count_at_ms; /* UINT64_MAX: a worker is counting it */
 	struct crash *next;
+	size_t report_size;
+	uint8_t report[];
 };
 
 struct worker_process {
@@ -69,6 +71,7 @@ struct worker_process {
 	struct retry_ref retry;       /* of TASK_RETRY; 0: it is still looking for a message */
 	bool is_delayed;              /* that is the first attempt of a delayed message */
 	struct in_flight calls;       /* those of TASK_CALLS are among them */
+	struct buf report;            /* of its death; see struct command */
 	struct crash *crash;          /* of TASK_CRASH; borrowed */
 	char trouble[STATS_TEXT_MAX]; /* why it is not ready */
 	bool is_trouble_vague;        /* see struct err */
@@ -132,6 +135,8 @@ void workers_serve(struct worker_process *p);
 /* Reads what a dead worker sent before it died.  Does not wait for end of file: a child process
  * that the handler left behind may still have the other end open. */
 void workers_read_rest(struct worker_process *p);
+/* Reads the crash report of a dead worker into p->report.  fd may be -1. */
+void workers_read_report(struct worker_process *p, int fd);
 /* The next frame that was read.  False: there is none for now. */
 bool workers_next_notice(struct worker_process *p, struct notice *ret);
 /* FROM_DOWN: notes why the worker cannot work, and logs it once for all workers. */
@@ -157,7 +162,7 @@ void workers_end_batch(struct worker_process *p);
 
 /* The body of a large message is not in encoded: frames TO_PARK_PIECE and TO_PARK_END follow. */
 void workers_park(struct worker_process *p, const struct item *item, struct bytes encoded,
-	enum park_reason reason, const char *detail);
+	enum park_reason reason, const char *detail, struct bytes report);
 
 void workers_summarize(struct worker_process *p, bool has_deliveries);
 void workers_retry(struct worker_process *p, enum lane last, uint32_t most);

@@ -8,61 +8,51 @@
  * together. When one fails, all are rolled back and run again by `handle`, message by message, so
  * that a bad one does no harm to the others.
  */
-#include <inboxd/handler.h>
+#include <inboxd/plugin.h>
 
 #include <stdio.h>
 #include <stdlib.h>
 
 struct measurement {
-	struct inboxd_value sensor, at, value;
+	const char *sensor, *at, *value; /* Only the value may be NULL. */
 };
 
-/* 0 if the message is no measurement; then it is marked as failed. */
-static int read_measurement(
-	const struct inboxd_host *host, struct inboxd_call *call, struct measurement *ret)
+/* If the message is no measurement, it has failed afterwards. */
+static struct measurement read_measurement(inboxd_context *in)
 {
-	ret->sensor = host->get(call, "json:/sensor");
-	ret->at = host->get(call, "json:/at");
-	ret->value = host->get(call, "json:/value");
-	/* If the body is no JSON, get has failed the message; reject without a reason keeps the
-	 * reason of get. */
-	if (host->is_failed(call))
-		(void)host->reject(call, NULL);
-	else if (ret->sensor.data == NULL || ret->at.data == NULL)
-		(void)host->reject(call, "sensor or at is missing");
-	return !host->is_failed(call);
+	const inboxd_node body = inboxd_body(in);
+	struct measurement m = {.sensor = inboxd_scalar(body, "sensor")};
+	m.at = inboxd_scalar(body, "at");
+	m.value = inboxd_has(body, "value") ? inboxd_scalar(body, "value") : NULL;
+	return m;
 }
 
 /* One message: at low load, and when a batch has failed. */
-static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
+static int handle(inboxd_context *in)
 {
-	struct measurement m;
-	if (!read_measurement(host, call, &m))
-		return INBOXD_REJECT;
-	const struct inboxd_value args[] = {m.sensor, m.at, m.value};
-	return host->queue(
-		call, "INSERT INTO measurement (sensor, at, value) VALUES ($1, $2, $3)", 3, args);
+	const struct measurement m = read_measurement(in);
+	return inboxd_queue(in, "INSERT INTO measurement (sensor, at, value) VALUES ($1, $2, $3)",
+		m.sensor, m.at, m.value);
 }
 
 /* A field in quotes, with quotes inside doubled, may hold commas, quotes and line ends.  An empty
  * field without quotes is NULL. */
-static void add_field(FILE *csv, struct inboxd_value v, char end)
+static void add_field(FILE *csv, const char *text, char end)
 {
-	if (v.data != NULL) {
+	if (text != NULL) {
 		(void)putc('"', csv);
-		for (size_t i = 0; i < v.size; i++) {
-			if (v.data[i] == '"')
+		for (const char *p = text; *p != '\0'; p++) {
+			if (*p == '"')
 				(void)putc('"', csv);
-			(void)putc(v.data[i], csv);
+			(void)putc(*p, csv);
 		}
 		(void)putc('"', csv);
 	}
 	(void)putc(end, csv);
 }
 
-/* Many messages.  Functions about a message take that message's own call, `item`; those about the
- * transaction take the batch's. */
-static int32_t handle_batch(const struct inboxd_host *host, struct inboxd_call *call)
+/* Many messages.  COPY is among the rarer functions, which inboxd/handler.h describes. */
+static int handle_batch(inboxd_context *in)
 {
 	char *text = NULL;
 	size_t size = 0;
@@ -70,26 +60,26 @@ static int32_t handle_batch(const struct inboxd_host *host, struct inboxd_call *
 	/* The worker may die at any time without harm: another one runs the batch again. */
 	if (csv == NULL)
 		abort();
-	for (uint32_t i = 0; i < host->batch_size(call); i++) {
-		struct measurement m;
-		/* One that is marked as failed is left out; the others commit without it. */
-		if (read_measurement(host, host->batch_item(call, i), &m)) {
-			add_field(csv, m.sensor, ',');
-			add_field(csv, m.at, ',');
-			add_field(csv, m.value, '\n');
+	for (size_t i = 0; i < inboxd_batch_size(in); i++) {
+		inboxd_context *item = inboxd_batch_item(in, i);
+		const struct measurement m = read_measurement(item);
+		/* A message that is rejected here is left out, and the others commit without it. */
+		if (inboxd_failed(item)) {
+			(void)inboxd_reject(item, "it is no measurement");
+			continue;
 		}
+		add_field(csv, m.sensor, ',');
+		add_field(csv, m.at, ',');
+		add_field(csv, m.value, '\n');
 	}
 	if (fclose(csv) != 0)
 		abort();
-	int32_t result = host->copy_begin(
-		call, "COPY measurement (sensor, at, value) FROM STDIN (FORMAT csv)");
+	int32_t result = in->host->copy_begin(
+		in->call, "COPY measurement (sensor, at, value) FROM STDIN (FORMAT csv)");
 	if (result == INBOXD_DONE)
-		result = host->copy_data(call, text, size);
+		result = in->host->copy_data(in->call, text, size);
 	free(text);
-	return result == INBOXD_DONE ? host->copy_end(call) : result;
+	return result == INBOXD_DONE ? in->host->copy_end(in->call) : result;
 }
 
-static const struct inboxd_option no_options[] = {{NULL}};
-
-INBOXD_HANDLER(
-	.version = "1", .handle = handle, .handle_batch = handle_batch, .options = no_options)
+INBOXD_PLUGIN(.version = "1", .handle = handle, .handle_batch = handle_batch)

@@ -52,9 +52,11 @@ function edit({ facts: { id }, head }, { bytes, isCut, text }) {
 function attemptView(a) {
   const part = (name, text) => text && [h('p', { class: 'quiet' }, name), h('pre', {}, text)];
   return h('article', {},
-    h('div', { class: 'row' }, h('h3', {}, `Attempt ${a.attempt}`), h('span', { class: 'quiet' }, time(a.at), ` on ${a.host}`)),
+    h('div', { class: 'row' }, h('h3', {}, `Attempt ${a.attempt}`), h('span', { class: 'quiet' }, time(a.at), ` on ${a.host}`,
+      a.build && `, build ${a.build}${a.version ? ` (${a.version})` : ''}`)),
     h('p', {}, code(`${a.reason}: ${a.detail}`)),
-    part('Last failed statement', a.statement), part('SQL error', a.error !== a.detail && a.error), part('Output', a.output));
+    part('Last failed statement', a.statement), part(a.statement ? 'SQL error' : 'Error', a.error !== a.detail && a.error),
+    part('Backtrace', a.backtrace), part('Output', a.output));
 }
 
 const contentSections = (message, body, command) => [
@@ -128,6 +130,8 @@ export function handledView({ handled, chain }, query) {
         'Duration': !isSent && duration(new Date(m.finished_at) - new Date(m.at)),
         'Due': time(m.next_at),
         'Host': m.host,
+        'Build': code(m.build),
+        'Version': m.version,
         'Replay': m.replay && link('replays', { before: m.replay + 1 }, `#${m.replay}`),
         'Replay of': m.replay_of && link('handled', { id: m.replay_of }, `#${m.replay_of}`),
         'Erased': time(m.erased_at),

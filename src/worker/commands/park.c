@@ -35,6 +35,7 @@ void park_request_run(struct worker *w, const struct command *m)
 	struct job *job = &(struct job){0};
 	struct refusal ignored; /* The message is parked with the consumer's reason instead. */
 	char detail[sizeof w->large.detail];
+	struct crash_texts report;
 
 	FAULT("parking-read");
 	utf8_clean(m->park.detail, detail, sizeof detail);
@@ -48,9 +49,8 @@ void park_request_run(struct worker *w, const struct command *m)
 	park.not_before_ms = job->not_before_ms;
 	park.route = job->route->name;
 	if (park.reason == PARK_CRASHED || park.reason == PARK_TIMED_OUT) {
-		/* The output and error texts of the attempt were lost with its worker. */
-		static const struct attached nothing;
-		park.attached = &nothing;
+		plugins_read_report(m->park.report, &report);
+		park.attached = &report.attached;
 		park.crashes = job->item.crashes;
 		outcome_dispose_crash(job->route, job->item.crashes, random_u32(), &park);
 	}

@@ -273,9 +273,14 @@ void retry_crashed(struct worker *w, const struct command *m)
 	(void)snprintf(text, sizeof text, "%.*s", (int)detail.size, (const char *)detail.data);
 	const struct config_route *route = &w->consumer->defaults;
 	if (w->session.db != NULL &&
-		(inbox_find_route(w->session.inbox, parked, &route, &err) != RC_OK ||
-			inbox_count_crash(w->session.inbox, route, parked, token, reason, text,
-				&outcome, &err) != RC_OK))
+		inbox_find_route(w->session.inbox, parked, &route, &err) != RC_OK)
+		session_lost(w, &err);
+	struct crash_texts report;
+	plugins_read_report(m->crashed.report, &report);
+	const struct attached attached = plugins_complete(w, route, &report.attached);
+	if (w->session.db != NULL &&
+		inbox_count_crash(w->session.inbox, route, parked, token, reason, text, &attached,
+			&outcome, &err) != RC_OK)
 		session_lost(w, &err);
 	FAULT("crash-counted");
 	if (outcome == PARK_PARKED || outcome == PARK_FAILED || outcome == PARK_UNRESOLVED) {

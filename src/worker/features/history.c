@@ -4,12 +4,18 @@
 
 #include "base/fd.h"
 #include "message/omit.h"
+#include "message/terms.h"
 
 static void add_row(struct worker *w, const struct job *job, struct history_rows *rows)
 {
 	AUTO(buf) struct buf terms = {0}, group = {0}, properties = {0}, body = {0};
 	const struct config_history *options = &job->route->history;
 	job_add_terms(job, &terms);
+	const struct named_build *build = plugins_build_of(w, job->route);
+	if (build != NULL && job->turn == TURN_NOW) {
+		terms_add(&terms, ":build", bytes_str(build->id));
+		terms_add(&terms, ":version", bytes_str(build->version));
+	}
 	job_add_group(&w->jobs, job, &group);
 	struct handled h = {.route = job->route,
 		.message = job->item.message,

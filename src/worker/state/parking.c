@@ -200,6 +200,7 @@ static struct bytes entity_to_hold(
 struct park_memory {
 	struct buf preliminary, group, terms;
 	struct array former;
+	struct attached attached;
 	char detail[1024];
 };
 
@@ -218,6 +219,10 @@ static struct park complete(
 	utf8_clean(
 		bytes_str(park->detail != NULL ? park->detail : ""), m->detail, sizeof m->detail);
 	clean.detail = m->detail;
+	if (park->attached != NULL) {
+		m->attached = plugins_complete(w, job->route, park->attached);
+		clean.attached = &m->attached;
+	}
 	clean.entity = entity_to_hold(w, job, park);
 	if (clean.entity.size != 0 && config_has_routes(w->consumer))
 		job_add_preliminary_key(&w->jobs, job, &m->preliminary);

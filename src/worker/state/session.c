@@ -163,6 +163,8 @@ static enum rc open_handler(struct worker *w, struct err *err)
 	process_check_enter(w);
 	enum rc rc = host_open(w->host, w->session.db, &errors, err);
 	process_check_leave(w);
+	if (rc == RC_FATAL)
+		plugins_note_refusal(w, host_failed_route(w->host), err);
 	return rc == RC_OK ? reset_if_used(w, err) : rc;
 }
 
@@ -257,6 +259,7 @@ static enum rc open_all(struct worker *w, struct err *err)
 			return err->rc;
 		w->session.inbox->isolation = host_isolation(w->host);
 	}
+	stats_set(w->slot, STATS_opening, OPENING_DONE);
 	use_route(w, w->route);
 	return RC_OK;
 }

@@ -421,12 +421,18 @@ struct failing_group {
 };
 enum { FAILING_GROUPS = 4096 };
 
+/* Both texts are empty for a handler that is no plugin. */
+struct named_build {
+	char id[16], version[64];
+};
+
 struct worker {
 	/* consumer, slot, stats and handlers do not change after the worker has started. */
 	const struct config_consumer *consumer;
 	struct stats_slot *slot;
 	struct stats *stats; /* `inboxctl try` has no shared counters, so stats is NULL there. */
 	struct handlers handlers;
+	struct named_build *builds; /* owned; config_route.file is the index.  It may be NULL. */
 
 	/* session_choose sets route, host and traits for the current route. */
 	const struct config_route *route;
@@ -510,5 +516,26 @@ static inline const struct handler_traits *traits_of(const struct worker *w, con
 	static const struct handler_traits none;
 	return job->has_handler ? w->handlers.places[job->route->plugin].traits : &none;
 }
+
+/* ---- plugins.c ------------------------------------------------------------------------------- */
+
+/* Connects the loaded plugins with the daemon's counters and with the captured output. */
+void plugins_begin(struct worker *w, struct capture *output);
+/* Returns the build of a route's handler, or NULL if that is no plugin. */
+const struct named_build *plugins_build_of(
+	const struct worker *w, const struct config_route *route);
+/* Tells the supervisor that a plugin cannot run.  `route` is NULL if none could be loaded. */
+void plugins_note_refusal(
+	struct worker *w, const struct config_route *route, const struct err *err);
+
+/* Holds the texts of a crash report, as the consumer has passed it on. */
+struct crash_texts {
+	struct attached attached;
+	char backtrace[ATTACHED_TEXT_MAX], output[ATTACHED_OUTPUT_MAX];
+};
+void plugins_read_report(struct bytes report, struct crash_texts *ret);
+/* Returns what is stored with a failed attempt of this route. */
+struct attached plugins_complete(
+	const struct worker *w, const struct config_route *route, const struct attached *attached);
 
 #endif

@@ -113,7 +113,16 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(spare_breaker,   "0000000", FAILS(h->spare_breaker(c))) \
 	X(set_timeout,     "2220222", h->set_timeout(c, inboxd_text("t"), 1, "", "q", \
 					      inboxd_text("x"), NULL, NULL, NULL)) \
-	X(cancel_timeout,  "2220222", h->cancel_timeout(c, inboxd_text("t"), NULL))
+	X(cancel_timeout,  "2220222", h->cancel_timeout(c, inboxd_text("t"), NULL)) \
+	X(alloc,           "1111111", h->alloc(c, 0) != NULL) \
+	X(json_tree,       "4444444", h->json_tree(c, inboxd_text("[1]"))->kind) \
+	X(rows_tree,       "0111100", h->rows_tree(c, rows_of(h, c))->count) \
+	X(option_tree,     "1111111", h->option_tree(c)->count) \
+	X(unexpected,      "1111111", FAILS(h->unexpected(c, "f", h->option_tree(c), "x", NULL))) \
+	X(misuse,          "2222222", h->misuse(c, "wrong")) \
+	X(sqlstate,        "0000000", *h->sqlstate(c)) \
+	X(count,           "1111111", FAILS(h->count(c, "undeclared", 1))) \
+	X(backtrace,       "0000000", FAILS(h->backtrace(c)))
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

@@ -1021,7 +1021,7 @@ START_TEST(a_session_lost_while_parking_or_retrying_is_never_taken_for_success)
 	never_ok(inbox_give_back(&world.a.x, 1, 1, 0, GIVE_BACK_PLAIN, &world.err), "give_back");
 	session_terminate(&world.a);
 	never_ok(inbox_count_crash(&world.a.x, &world.a.x.consumer->defaults, 1, 1, PARK_CRASHED,
-			 "", &outcome, &world.err),
+			 "", &(struct attached){0}, &outcome, &world.err),
 		"count_crash");
 	session_terminate(&world.a);
 	never_ok(inbox_summarize_parked(&world.a.x, true, &o, &world.err), "summarize_parked");

@@ -39,7 +39,7 @@ for handler in orders ledger bulk; do
 		fail "$handler.so was not built"
 		continue
 	}
-	exported=$(nm -D --defined-only "$so" | awk '{print $3}')
+	exported=$(nm -D --defined-only "$so" | awk '$3 != "inboxd_describe" {print $3}')
 	[ "$exported" = inboxd_handler ] || fail "$handler.so exports: $exported"
 	if nm -D --undefined-only "$so" | grep inboxd; then
 		fail "$handler.so needs symbols of inboxd"

@@ -20,7 +20,7 @@ shift 2
 dir=$build/tests/instructions
 readonly MESSAGES=2000
 # Above it fails, below it asks for new numbers.  Compilers differ by less than that, as do libraries.
-readonly OWN_PERCENT=10 ALL_PERCENT=20
+readonly OWN_PERCENT=10 ALL_PERCENT=20 HEADER_PERCENT=3
 
 skip() {
 	echo "check-instructions: skipped, $*"
@@ -138,6 +138,31 @@ judge() {
 	printf '%-22s %6d  %s\n' "$name" "$number" "$said"
 }
 
+# with_header SOURCE FIRST sets `all` to what a worker with this plugin executes for each message.
+with_header() {
+	local all_twice
+	cc -O2 -shared -fPIC -I"$here/../src/include" -o "$dir/programs/plugin.so" \
+		-x c <(sed 's/INTO orders/INTO instructions.orders/' "$1") || exit 1
+	sed -i '/^    options:/,/^      parameters:/d; s/handler: sql/handler: plugin/' "$dir/inboxd.yaml"
+	profile worker "$2" "$MESSAGES"
+	profile worker $(($2 + MESSAGES)) $((2 * MESSAGES))
+	read -r _ all < <(counts "$dir/worker-$MESSAGES")
+	read -r _ all_twice < <(counts "$dir/worker-$((2 * MESSAGES))")
+	all=$(((all_twice - all) / MESSAGES))
+}
+
+compare_headers() {
+	local plain said="at most $HEADER_PERCENT % more"
+	with_header "$here/manual/examples/orders.c" $((10 * MESSAGES))
+	plain=$all
+	with_header "$here/speed/instructions/plugin.c" $((20 * MESSAGES))
+	if [ $((all * 100)) -gt $((plain * (100 + HEADER_PERCENT))) ]; then
+		said="FAILED: over $HEADER_PERCENT % more"
+		failed=1
+	fi
+	printf '%-22s %6d\n%-22s %6d  %s\n' plugin-with-handler.h "$plain" plugin-with-plugin.h "$all" "$said"
+}
+
 flags=("$@")
 prepare || exit 1
 echo "instructions per message:"
@@ -149,5 +174,6 @@ for role in worker consumer; do
 	judge "$role" $(((own_twice - own) / MESSAGES)) "$OWN_PERCENT"
 	judge "$role-with-libraries" $(((all_twice - all) / MESSAGES)) "$ALL_PERCENT"
 done
+compare_headers
 [ "$failed" = 0 ] || echo "where they go: callgrind_annotate $dir/ROLE-$((2 * MESSAGES))" >&2
 exit "$failed"

@@ -1,0 +1,5 @@
+# For sanitizers: make -B test CXXFLAGS='-g -fsanitize=address,undefined'
+CXXFLAGS = -O2 -g -Wall -Wextra
+
+orders.so: orders.cc
+	$(CXX) -std=c++17 $(CXXFLAGS) $$(pkg-config --cflags inboxd) -shared -fPIC -Wl,-z,defs -o $@ $^ $(LDFLAGS) $(LDLIBS)

@@ -1,0 +1,3 @@
+orders.so: go.mod $(wildcard *.go */*.go)
+	go build -buildvcs=false -buildmode=c-shared -o $@ .
+	rm -f orders.h

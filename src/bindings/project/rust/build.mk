@@ -1,0 +1,3 @@
+orders.so: Cargo.toml $(wildcard src/*.rs)
+	cargo build --release --target-dir target
+	cp target/release/libplugin.so $@

@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: MIT */
+/* inboxctl builds lists the builds of plugins on this host, and inboxctl rollback returns to one.
+ */
+#include "ctl/ctl.h"
+
+#include "base/clock.h"
+#include "base/fd.h"
+#include "config/service.h"
+#include "ipc/request.h"
+#include "plugin/accepted.h"
+#include "stats/stats.h"
+
+#include <errno.h>
+#include <glob.h>
+#include <libgen.h>
+#include <poll.h>
+
+enum { WAIT_EVERY_MS = 50 };
+
+struct builds {
+	struct ctl ctl;
+	const char *directory, *to;
+};
+
+/* A service gets its state directory from systemd, so the configuration may not have it. */
+char *ctl_find_store(struct ctl *ctl)
+{
+	const struct stats *running = ctl_try_counters(ctl, NULL);
+	if (running != NULL)
+		return xstrdup(running->store);
+	const struct config *config = ctl_config(ctl);
+	AUTO(free) char *path = xstrdup(config->path);
+	AUTO(free) char *service = service_name(dirname(path));
+	if (service == NULL || strcmp(config->state_directory, config->runtime_directory) != 0)
+		return accepted_store(config->state_directory);
+	AUTO(free) char *state = xasprintf("/var/lib/%s", service);
+	return accepted_store(state);
+}
+
+/* ---- builds ---------------------------------------------------------------------------------- */
+
+static void add_builds(
+	struct table *t, const struct stats *running, const char *store, const char *consumer)
+{
+	AUTO(accepted) struct accepted list = accepted_read(store, consumer);
+	for (const struct accepted_build *b = list.all; b < list.all + list.n; b++) {
+		const struct stats_build *shown =
+			running != NULL ? stats_build_find(running, consumer, b->handler) : NULL;
+		AUTO(free) char *file = build_file_path(store, b->handler, b->id.s);
+		const bool runs = shown != NULL && strcmp(shown->id, b->id.s) == 0;
+		table_add(t, bytes_str(consumer));
+		table_add(t, bytes_str(b->handler));
+		table_add(t, bytes_str(b->id.s));
+		table_add(t, bytes_str(b->version[0] != '\0' ? b->version : NULL));
+		table_add(t, bytes_str(clock_text(b->at_s).s));
+		table_add(t, bytes_str(runs ? "running" : b->is_chosen ? "chosen" : "kept"));
+		table_add(t, bytes_str(file));
+	}
+}
+
+static int list(struct ctl *ctl)
+{
+	const char *directory = ((const struct builds *)ctl)->directory;
+	const struct stats *running =
+		directory != NULL ? ctl_counters(ctl, directory) : ctl_try_counters(ctl, NULL);
+	AUTO(free) char *store = running != NULL ? xstrdup(running->store) : ctl_find_store(ctl);
+	AUTO(free) char *pattern = xasprintf("%s/*.accepted", store);
+	AUTO(table) struct table t = {0};
+	glob_t found = {0};
+	if (store[0] != '\0' && access(store, R_OK | X_OK) != 0 && errno == EACCES)
+		ctl_fail(ctl, EX_NOPERM,
+			"cannot read %s: run this as root, or as the user of inboxd", store);
+	if (store[0] != '\0')
+		(void)glob(pattern, GLOB_PERIOD, NULL, &found);
+	table_init(&t, ctl->json, "consumer handler build version accepted_at state file");
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		*strrchr(found.gl_pathv[i], '.') = '\0';
+		add_builds(&t, running, store, strrchr(found.gl_pathv[i], '/') + 1);
+	}
+	globfree(&found);
+	ctl_write_table(&t);
+	return EX_OK;
+}
+
+#define RUNTIME_DIRECTORY                                                          \
+	{                                                                          \
+		0, "runtime-directory", "DIR",                                     \
+			"the daemon's runtime directory; skips the configuration", \
+			offsetof(struct builds, directory)                         \
+	}
+
+static const struct ctl_option list_options[] = {RUNTIME_DIRECTORY};
+
+const struct ctl_command ctl_builds = {.name = "builds",
+	.operands = "",
+	.summary = "Lists the builds of plugins that this host has accepted, the newest first",
+	.options = list_options,
+	.n_options = 1,
+	.size = sizeof(struct builds),
+	.verbs = {{NULL, 0, "no operand", list}}};
+
+/* ---- rollback -------------------------------------------------------------------------------- */
+
+/* The workers of the present build first finish their messages. */
+static void wait_for_build(
+	struct ctl *ctl, const struct stats *running, const char *consumer, const char *id)
+{
+	const struct stats_slot *supervisor =
+		stats_slot_find(UNCONST(running), STATS_SUPERVISOR, "", 0);
+	for (unsigned i = 0;; i++) {
+		const struct stats_build *b = stats_build_find(running, consumer, ctl->operands[0]);
+		if (b != NULL && strcmp(b->id, id) == 0)
+			return;
+		if (supervisor == NULL || !stats_is_alive(supervisor))
+			ctl_fail(ctl, EX_UNAVAILABLE,
+				"inboxd has ended; the rollback holds at its next start");
+		if (i == 2000 / WAIT_EVERY_MS)
+			(void)fprintf(stderr,
+				"waiting for %s to finish its messages; Ctrl-C only ends the "
+				"wait\n",
+				consumer);
+		(void)poll(NULL, 0, WAIT_EVERY_MS);
+	}
+}
+
+static int roll_back(struct ctl *ctl)
+{
+	const struct builds *b = (const struct builds *)ctl;
+	const struct stats *running = ctl_counters(ctl, b->directory);
+	AUTO(free) char *request = xasprintf(
+		REQUEST_ROLLBACK "%.200s %.200s", ctl->operands[0], b->to != NULL ? b->to : "");
+	AUTO(fd) int fd = ctl_connect_daemon(ctl, b->directory);
+	AUTO(table) struct table t = {0};
+	char reply[REQUEST_TEXT_MAX];
+	int code = REQUEST_GOES_ON;
+	if (strchr(ctl->operands[0], ' ') != NULL || (b->to != NULL && b->to[0] == '\0'))
+		ctl_fail(ctl, EX_USAGE,
+			"rollback takes the name of a handler, and --to a build or version");
+	table_init(&t, ctl->json, "consumer handler build");
+	for (bool is_sent = request_send(fd, request); code == REQUEST_GOES_ON;) {
+		if (!is_sent || request_receive(fd, reply) != 1)
+			ctl_fail(ctl, EX_UNAVAILABLE, "inboxd has ended");
+		char *text = UNCONST(request_read_reply(reply, &code));
+		if (code != REQUEST_GOES_ON && code != EX_OK)
+			ctl_fail(ctl, code, "%s; nothing was rolled back", text);
+		const char *consumer = strsep(&text, " ");
+		if (code == EX_OK || text == NULL)
+			continue;
+		wait_for_build(ctl, running, consumer, text);
+		table_add(&t, bytes_str(consumer));
+		table_add(&t, bytes_str(ctl->operands[0]));
+		table_add(&t, bytes_str(text));
+	}
+	ctl_write_table(&t);
+	return EX_OK;
+}
+
+static const struct ctl_option rollback_options[] = {
+	{0, "to", "BUILD", "this build or version, and not the one before the present one",
+		offsetof(struct builds, to)},
+	RUNTIME_DIRECTORY,
+};
+
+const struct ctl_command ctl_rollback = {.name = "rollback",
+	.operands = "HANDLER",
+	.summary = "Makes the consumers of a plugin run its previous build",
+	.details = "\nRun this on each host.  The earlier build is checked first.  It keeps "
+		   "running, also\n"
+		   "after a reload or restart, until another file is installed.",
+	.options = rollback_options,
+	.n_options = 2,
+	.size = sizeof(struct builds),
+	.verbs = {{NULL, 1, "the name of a handler", roll_back}}};

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: MIT */
+/* A crash report is memory that a process shares with its parent.  The dying process only writes
+ * addresses into it.  Another process finds the functions and lines afterwards. */
+#ifndef INBOXD_PLUGIN_CRASH_H
+#define INBOXD_PLUGIN_CRASH_H
+
+#include "plugin/backtrace.h"
+#include "plugin/capture.h"
+
+#include <sys/types.h>
+
+/* After crash_interrupt, the parent waits this long before it kills the process. */
+enum { CRASH_INTERRUPT_MS = 500 };
+
+struct crash_report {
+	struct stack stack;
+	struct capture_memory output;
+	char backtrace[BACKTRACE_MAX], top[400]; /* crash_describe writes these texts. */
+};
+
+/* Makes an empty report.  ret_fd may be NULL if only forks need it.  Returns NULL on error. */
+struct crash_report *crash_report_new(int *ret_fd);
+/* Returns NULL if the descriptor is not that of a report. */
+struct crash_report *crash_report_map(int fd);
+void crash_report_free(struct crash_report *r);
+
+/* From now on, this process records its stack when it crashes, calls exit, or is interrupted.  It
+ * then ends as it would have without that, also with a core file. */
+void crash_watch(struct crash_report *r);
+/* The next exit is not a handler's. */
+void crash_expect_exit(void);
+
+/* Tells a process to record its stack, and to kill itself and its group.  Returns false if the
+ * process would not do that at once, because a handler has blocked or reset the signal. */
+bool crash_interrupt(pid_t pid);
+
+void crash_describe(struct crash_report *r);
+/* These return what is valid of a text that the process may have damaged. */
+struct bytes crash_backtrace(const struct crash_report *r);
+struct bytes crash_top(const struct crash_report *r);
+
+#endif

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: MIT */
+/* The dynamic linker prefers the libraries of inboxd to a plugin's own functions and variables, so
+ * a plugin with a function crc32 would call that of zlib.  This finds and corrects such bindings.
+ */
+#ifndef INBOXD_PLUGIN_SYMBOLS_H
+#define INBOXD_PLUGIN_SYMBOLS_H
+
+#include "base/buf.h"
+
+/* Returns the object that was loaded last.  Call it before the plugin is loaded. */
+struct link_map;
+const struct link_map *symbols_mark(void);
+
+/* Looks at the objects that dlopen has loaded behind the mark.  With `corrects`, it binds their
+ * references to their own definitions, unless a constructor may have used the wrong one already.
+ * It appends each one that stays wrong, as in "crc32 (libz.so.1)", with commas between them. */
+void symbols_bind(const struct link_map *mark, void *handle, bool corrects, struct buf *ret_wrong);
+
+#endif

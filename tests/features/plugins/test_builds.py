@@ -1,0 +1,167 @@
+# SPDX-License-Identifier: MIT
+"""Each build of a plugin is known, and a bad one costs little."""
+import hashlib
+import os
+import re
+
+from author import Author, booking, plugin
+from harness import Daemon
+
+OTHER = {"other": {"queue": "other", "handler": "sql",
+                   "options": {"statement": "INSERT INTO booked VALUES ($1, 0)", "parameters": ["message_id"]}}}
+
+
+def at(callback, body):
+    return booking(9, "bad", f"static int f(inboxd_context *in) {{ {body} }}", f".{callback} = f")
+
+
+BAD = {
+    "no object": None,
+    "an unknown symbol": booking("missing()", "bad", "long missing(void);"),
+    "a crash while it is loaded": booking(9, "bad", "__attribute__((constructor)) static void f(void) { abort(); }"),
+    "a crash in check": at("check", "abort();"),
+    "a refusal in check": at("check", 'return inboxd_reject(in, "no");'),
+    "a crash in open": at("open", "abort();"),
+    "a wrong statement": booking(9, "bad", 'static const char *const s[] = {"SELECT x FROM booked", 0};',
+                                 ".statements = s"),
+    "no outbox": booking(9, "bad", "", ".flags = INBOXD_PUBLISHES"),
+}
+
+
+class Builds(Author):
+    def ship(self, source):
+        """Returns the id of the build."""
+        path = self.compile(source or plugin(""))
+        if source is None:
+            path.write_text("not an object")
+        return hashlib.sha256(path.read_bytes()).hexdigest()[:12]
+
+    def release(self, source):
+        build, known = self.ship(source), len(self.events("handler_loaded"))
+        self.assertTrue(self.daemon.reload())
+        self.daemon.wait_for(lambda: len(self.events("handler_loaded")) > known)
+        return build
+
+    def shown(self):
+        return [(b["build"], b["version"], b["state"]) for b in self.json("status", status=None)["builds"]]
+
+    def restart(self):
+        self.daemon.stop()
+        self.start()
+
+
+class Known(Builds):
+    def test_a_bad_build_is_rolled_back_and_its_messages_run_again(self):
+        good = self.ship(booking(1, "1.0"))
+        self.start()
+        self.send(count=2)
+        bad = self.release(booking('inboxd_has(inboxd_body(in), "crash") ? (abort(), 0) : 2', "2.0"))
+        self.assertEqual(self.shown(), [(bad, "2.0", "current")])
+        self.assertIn(f'inboxd_handler_info{{consumer="c",handler="p",build="{bad}",version="2.0"}} 1',
+                      self.site.ctl("metrics").stdout)
+        self.send(count=2)
+        number = self.parked(self.send({"crash": 1}))["id"]
+
+        def keys(build):
+            return sorted(row["key"] for row in self.json("find", "--build", build))
+        self.assertEqual([keys(good), keys("1.0"), keys(bad)], [["m1", "m2"]] * 2 + [["m3", "m4", "m5"]])
+        self.assertEqual(self.site.sql("SELECT build FROM messaging.history_view ORDER BY id"),
+                         [(good,), (good,), (bad,), (bad,)])
+
+        self.assertEqual(self.json("rollback", "p"), [{"consumer": "c", "handler": "p", "build": good}])
+        self.assertEqual([(b["build"], b["state"]) for b in self.json("builds")], [(bad, "kept"), (good, "running")])
+        self.assertEqual(self.booked(), 1)
+        self.assertIn("abort", self.site.ctl("try", "--parked", number, "--build", "2.0", status=1).stdout)
+        self.site.ctl("parked", "retry", "--build", good, "--yes", status=None)
+        self.assertEqual(self.site.count("messaging.parked_view WHERE state <> 'retry'"), 1)
+        self.site.ctl("parked", "retry", "--build", bad, "--yes")
+        self.site.ctl("replay", "--consumer", "c", "--build", bad, "--yes")
+        self.daemon.wait_for(lambda: self.site.count("booked") == 8)
+        self.assertEqual(self.site.sql("SELECT id FROM booked WHERE value = 1 ORDER BY 1"),
+                         [(f"m{n}",) for n in range(1, 7)])
+        self.assertEqual(keys(bad), ["m3", "m4"])
+
+    def test_a_rollback_holds_until_another_file_is_installed(self):
+        first = self.ship(booking(1, "1"))
+        self.start()
+        self.assertIn("no earlier build", self.site.ctl("rollback", "p", status=1).stderr)
+        second = self.release(booking(2, "2"))
+        self.release(booking(3, "3"))
+        for wrong in ["q"], ["sql"], ["p", "--to", "4"]:
+            self.assertIn("nothing was rolled back", self.site.ctl("rollback", *wrong, status=1).stderr)
+        self.site.ctl("rollback", "p")
+        self.site.ctl("rollback", "p")
+        self.assertEqual((self.booked(), self.shown()), (1, [(first, "1", "rolled back")]))
+        self.site.ctl("rollback", "p", "--to", second[:6])
+        self.assertTrue(self.daemon.reload())
+        self.assertEqual(self.booked(), 2)
+        self.restart()
+        self.assertEqual(self.booked(), 2)
+        fourth = self.release(booking(4, "4"))
+        self.assertEqual((self.booked(), self.shown()), (4, [(fourth, "4", "current")]))
+
+    def test_a_rollback_is_checked_first(self):
+        self.ship(booking(1, "1", 'static const char *const s[] = {"SELECT n FROM seen", 0};', ".statements = s"))
+        self.start()
+        self.release(booking(2, "2"))
+        self.site.sql("DROP TABLE seen")
+        self.assertIn('"seen"', self.site.ctl("rollback", "p", status=1).stderr)
+        self.assertEqual(self.booked(), 2)
+
+    def test_ten_are_kept(self):
+        self.ship(booking(0, "0"))
+        self.start()
+        builds = [self.release(booking(n, n)) for n in range(1, 13)]
+        self.assertEqual([b["build"] for b in self.json("builds")], builds[:1:-1])
+        self.assertEqual(len(list((self.site.directory / "state/builds").glob("p-*"))), 10)
+
+    def test_dev_loads_a_rebuilt_file(self):
+        self.ship(booking(1, "1"))
+        self.daemon = self.site.spawn(self.site.build.inboxd, "--dev", "-c", self.site.config, kind=Daemon)
+        self.assertEqual(self.booked(), 1)
+        build = self.ship(booking(2, "2"))
+        self.daemon.wait_for(lambda: self.shown() == [(build, "2", "current")])
+        self.assertEqual(self.booked(), 2)
+
+
+class Refused(Builds):
+    def setUp(self):
+        super().setUp()
+        self.configure(OTHER)
+
+    def test_files_leave_the_last_build_running(self):
+        good = self.ship(booking(1, "1"))
+        self.start()
+        for name, source in BAD.items():
+            with self.subTest(name):
+                self.ship(source)
+                self.assertFalse(self.daemon.reload())
+                self.daemon.wait_for(lambda: re.search("warning: handler p", self.site.ctl("status").stdout))
+                self.restart()
+                self.daemon.wait_for(lambda: self.shown() == [(good, "1", "fallback")])
+                self.assertEqual((self.booked(), self.booked("other")), (1, 0))
+                self.assertRegex(self.site.ctl("status").stdout, r"its file is refused.*\n +reason:? +\S")
+                self.assertIn('inboxd_handler_refused{consumer="c",handler="p"} 1', self.site.ctl("metrics").stdout)
+        fixed = self.release(booking(2, "2"))
+        self.assertEqual((self.booked(), self.shown()), (2, [(fixed, "2", "current")]))
+        self.assertEqual([b["build"] for b in self.json("builds")], [fixed, good])
+
+    def test_files_without_an_earlier_build_stop_no_other_consumer(self):
+        self.site.publish("c", "{}", message_id="waits")
+        for name, source in BAD.items():
+            with self.subTest(name):
+                self.ship(source)
+                self.daemon = self.site.start()
+                self.assertEqual(self.booked("other"), 0)
+                self.daemon.wait_for(lambda: self.events("handler_refused"))
+                self.site.ctl("status", status=1)
+                self.assertEqual((self.site.queued("c"), self.site.count("messaging.parked")), (1, 0))
+                if name != list(BAD)[-1]:
+                    self.daemon.stop()
+        self.release(booking(1, "1"))
+        self.daemon.wait_for(lambda: self.site.count("booked WHERE id = 'waits'"))
+
+    def test_a_file_that_leaves_nothing_to_run_ends_the_start(self):
+        self.configure()
+        self.ship(None)
+        self.assertEqual(self.site.start().wait(60), os.EX_CONFIG)

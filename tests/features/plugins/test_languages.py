@@ -1,0 +1,190 @@
+# SPDX-License-Identifier: MIT
+"""One table of cases holds for the bindings of all languages."""
+import json
+import os
+import re
+import shutil
+
+from author import BUILD_S, HERE, SOURCES, Author, documents, environment, line_of, probe
+from harness import ROOT, run
+
+LARGEST = 2**63 - 1
+NESTED = {"a": [1, 2.5, None, True, "ä\n\"\\\x01\U0001f600"], "b": {}, "c": []}
+
+# A list is what the plugin answers.  A text is a pattern for the reason with which the message is rejected.
+CASES = [
+    ("string", "ä\t", ["ä\t"]), ("string", "", [""]), ("string", None, "/v of the body is null"),
+    ("string", 1, "/v of the body is a number"),
+    ("int", LARGEST, [LARGEST]), ("int", -LARGEST - 1, [-LARGEST - 1]), ("int", 3.0, [3]),
+    ("int", LARGEST + 1, "whole number"), ("int", 1.5, "whole number"), ("int", "1", "is a string"),
+    ("double", 0.1, [0.1]), ("double", 2, [2]), ("double", True, "/v of the body"),
+    ("bool", False, [False]), ("bool", "false", "is a string"), ("bool", 0, "is a number"),
+    ("scalar", 1.25, ["1.25"]), ("scalar", True, ["true"]), ("scalar", [], "is an array"),
+    ("member", {"n": None}, [None]), ("member", {"N": 1}, '/v of the body has no member "n"'),
+    ("member", [1], "is an array"),
+    ("has", {"n": 0}, [True]), ("has", {"n": None}, [False]), ("has", {}, [False]), ("has", [], [False]),
+    ("has", None, [False]), ("has", "n", "is a string"),
+    ("item", [0, 1, "two"], ["two"]), ("item", [0, 1], "2"), ("item", {"2": 1}, "is an object"),
+    ("names", {"b": 1, "a/~": None}, ["b", "a/~"]), ("names", [1], "is an array"),
+    ("sum", [], [0]), ("sum", [{"n": n} for n in range(4000)], [7998000]),
+    ("sum", [{"n": 1}, {"n": None}, {"n": 3}], "/v/1/n of the body is null"),
+    ("sum", [{"n": 1}, None], "/v/1 of the body is null"), ("sum", {"n": 1}, "is an object"),
+    ("echo", NESTED, [NESTED]),
+    ("types", {"k": [1]}, ["ä'\"", -LARGEST - 1, 0.1, True, False, 3, True, '{"k": [1]}']),
+    ("catch", 2, [False]), ("catch", 1, [True]), ("catch", 0, "seen_n_check"),
+    ("ignore", 0, "seen_n_check"),
+    ("too_few", 0, "2.* 1|1.* 2"), ("too_many", 0, "2.* 1|1.* 2"),
+    ("column", 0, '"b"'),
+    ("row", 0, [None]), ("row", 1, [{"a": 1}]), ("row", 2, "2 rows"),
+    ("get", "header:h", ["x"]), ("get", "header:other", [None]), ("get", "haeder:h", "haeder:h"),
+    ("option", "limit", [7]), ("option", "token", ["sesame"]), ("option", "limmit", "limmit"),
+    ("count", "things", ["things"]), ("count", "thinks", "thinks"),
+    ("reject", 0, "^no 1$"),
+]
+
+
+class Language:
+    variables = ()
+    catches_faults = False
+
+    def setUp(self):
+        super().setUp()
+        shutil.copy(probe(self.language, *self.variables), self.handlers / "p.so")
+        self.token = self.site.directory / "token"
+        self.token.write_text("sesame\n")
+        self.token.chmod(0o600)
+        self.site.declare("out")
+        self.configure(outbox=True, options={"token": self.token})
+
+    def assert_at(self, mark, backtrace):
+        source, place = SOURCES[self.language]
+        line = line_of((HERE / "probe" / source).read_text(), mark)
+        self.assertRegex(backtrace, rf"(?m)^#\d+ +\S.* at \S*{re.escape(place)}:{line}\b")
+
+    def test_each_value_is_read_and_written_or_refused(self):
+        tests = [{"message": {"properties": {"message_id": f"m{i}"}, "headers": {"h": "x"},
+                              "body": {"do": what, "v": v}},
+                  "expect": "done" if isinstance(expected, list) else "reject"}
+                 for i, (what, v, expected) in enumerate(CASES)]
+        reports = documents(self.site.ctl("try", "--json", "c", self.message(tests), status=None).stdout)
+        self.assertEqual(len(reports), len(CASES), reports[-1:])
+        wrong = []
+        for (what, v, expected), report in zip(CASES, reports):
+            if isinstance(expected, list):
+                is_right = report["outcome"] == "done" and json.loads(report["stored"]) == expected
+            else:
+                is_right = report["outcome"] == "reject" and re.search(expected, report["reason"])
+            if not is_right:
+                wrong.append(f"{what} {str(v)[:60]}: {[report.get(n) for n in ('outcome', 'reason', 'stored')]}")
+        self.assertFalse(wrong, "\n" + "\n".join(wrong))
+
+    def test_a_refusal_has_its_line(self):
+        self.assert_at("string", self.attempt({"do": "string", "v": 1}, "--expect", "reject")["backtrace"])
+
+    def test_a_fault_has_its_line(self):
+        report = self.attempt({"do": "fault", "v": 0}, "--expect", "reject" if self.catches_faults else "crashed")
+        self.assert_at("fault", report["backtrace"])
+        self.assertIn("first line\nsecond line\n", report["stderr"])
+
+    def test_a_timeout_has_its_line(self):
+        self.configure(outbox=True, handler_timeout="2s")
+        self.assert_at("spin", self.attempt({"do": "spin", "v": 0}, "--expect", "timed_out")["backtrace"])
+
+    def test_options_statements_and_the_outbox_are_checked(self):
+        def check(**options):
+            self.configure(**options)
+            return run([self.site.build.inboxd, "-c", self.site.config, "--check", "--connect"], os.EX_CONFIG).stderr
+        self.assertIn("outbox", check())
+        self.assertIn("100", check(outbox=True, options={"limit": 101}))
+        self.assertIn("did you mean", check(outbox=True, options={"limmit": 1}))
+        self.assertIn("nowhere", check(outbox=True, options={"token": "/nowhere"}))
+        self.site.sql("DROP TABLE seen")
+        self.assertIn('"seen"', check(outbox=True))
+
+    def test_in_the_daemon(self):
+        self.start()
+        self.send({"do": "count", "v": "things"}, 3)
+        printed = self.send({"do": "print", "v": 0})
+        self.send({"do": "publish", "v": NESTED})
+        (_, properties, body), = self.daemon.wait_for(lambda: self.site.take("out"))
+        self.assertEqual((properties.content_type, json.loads(body)), ("application/json", {"v": NESTED}))
+        metrics = self.site.ctl("metrics").stdout
+        self.assertIn('inboxd_plugin_things_total{consumer="c"} 6\n', metrics)
+        self.assertRegex(metrics, r'inboxd_handler_info\{.*version="1.2"')
+        self.assertEqual([line.split("text=")[1] for line in self.events("handler_says")],
+                         [f'"{nth} line" handler=p key={printed}' for nth in ("first", "second")])
+
+        self.assertEqual(self.parked(self.send({"do": "retry", "v": 0}))["last_attempts"][0]["detail"], "not yet 2")
+        workers = self.daemon.pids("worker")
+        last = self.parked(self.send({"do": "throw", "v": "Ann's address"}))["last_attempts"][0]
+        self.assert_at("throw", last["backtrace"])
+        self.assertEqual(last["version"], "1.2")
+        if self.language != "c":
+            self.assertEqual((last["error"], self.daemon.pids("worker")), ("Ann's address", workers))
+        self.assertNotIn("address", self.daemon.log())
+        self.assertNotIn("sesame", self.daemon.log())
+
+    def test_a_new_project_passes_its_tests_and_can_fail_them(self):
+        project = self.site.directory / "shop"
+        run([self.site.build.inboxctl, "init", self.language, project])
+        options = {"env": environment() | {"TMPDIR": self.site.environment["TMPDIR"]}, "timeout": BUILD_S}
+        done = run(["make", "-C", project, "test", *self.variables], **options)
+        self.assertNotIn("warning", done.stderr)
+        self.assertEqual(re.findall(r"(?m)^outcome +(\w+)", done.stdout), ["done", "duplicate", "reject", "reject"])
+        (project / "schema.sql").write_text((project / "schema.sql").read_text().replace("cents > 0", "cents > 200"))
+        self.assertIn("tests failed", run(["make", "-C", project, "test", *self.variables], 2, **options).stdout)
+
+
+class C(Language, Author):
+    language = "c"
+
+
+class CByClang(C):
+    variables = ("CC=clang",)
+
+
+class Cxx(Language, Author):
+    language = "c++"
+
+
+class CxxByClang(Cxx):
+    variables = ("CXX=clang++",)
+
+
+class Go(Language, Author):
+    language = "go"
+    catches_faults = True
+
+    def test_go_vet_finds_nothing(self):
+        run(["go", "vet", "./..."], cwd=probe("go").parent, env=environment(), timeout=BUILD_S)
+
+
+class Rust(Language, Author):
+    language = "rust"
+
+    def test_clippy_finds_nothing(self):
+        run(["cargo", "clippy", "--target-dir", self.site.directory / "target", "--", "-D", "warnings"],
+            cwd=probe("rust").parent, timeout=BUILD_S)
+
+    def test_its_tables_are_those_of_the_header(self):
+        """The other languages include the header."""
+        binding = (ROOT / "src/bindings/rust/inboxd.rs").read_text()
+        module = re.search(r"(?ms)^pub mod abi \{.*?^\}", binding)[0]
+        in_c, in_rust = [], []
+        for name, fields in re.findall(r"(?s)pub struct (\w+) \{(.*?)\}", module):
+            struct = "struct inboxd_" + {"Opt": "option"}.get(name, name.lower())
+            in_c.append(f'printf("{name} %zu\\n", sizeof({struct}));')
+            in_rust.append(f'println!("{name} {{}}", std::mem::size_of::<abi::{name}>());')
+            for field in re.findall(r"pub ([\w#]+):", fields):
+                member = field.removeprefix("r#")
+                in_c.append(f'printf("{member} %zu\\n", offsetof({struct}, {member}));')
+                in_rust.append(f'{{ let s = std::mem::MaybeUninit::<abi::{name}>::uninit(); println!("{member} {{}}", '
+                               f"unsafe {{ std::ptr::addr_of!((*s.as_ptr()).{field}) as usize }} - "
+                               "s.as_ptr() as usize); }")
+        work = self.site.directory
+        (work / "c.c").write_text(f"#include <inboxd/handler.h>\n#include <stdio.h>\nint main() {{{''.join(in_c)}}}")
+        (work / "r.rs").write_text(f"{module}\nfn main() {{{''.join(in_rust)}}}")
+        run(["cc", "-I", ROOT / "src/include", "-o", work / "c", work / "c.c"])
+        run(["rustc", "--edition=2021", "-o", work / "r", work / "r.rs"], timeout=BUILD_S)
+        self.assertGreater(len(in_c), 60)
+        self.assertEqual(run([work / "r"]).stdout.splitlines(), run([work / "c"]).stdout.splitlines())
