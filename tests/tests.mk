@@ -398,7 +398,8 @@ RELEASES ?= bookworm trixie
 check-deb:
 	$(call prepare,packages)
 	$(Q)$(foreach r,$(RELEASES),tests/packaging/packages/boot.sh $(r) && \
-	  tests/packaging/packages/boot.sh $(r) /mnt/tests/packaging/packages/tutorial.sh &&) true
+	  tests/packaging/packages/boot.sh $(r) /mnt/tests/packaging/packages/tutorial.sh && \
+	  tests/packaging/packages/boot.sh $(r) /mnt/tests/packaging/packages/plugins.sh &&) true
 
 check-image:
 	$(call prepare,packages,image)
@@ -477,7 +478,7 @@ Parts of check-packaging
   check-completion    the tab key in a real bash and a real zsh
   check-systemd       the units are valid and locked down
   check-packages      check-deb and check-image; they need root and a mirror of Debian
-  check-deb           the packages, the service and the tutorial, under a real systemd in a container of each of RELEASES
+  check-deb           the packages, the service, the tutorial and plugins, under a real systemd on each of RELEASES
   check-image         the container image, run by podman
 Parts of check-speed and check-harness
   check-instructions  instructions per message of worker and consumer, against tests/speed/instructions/expected

@@ -14,7 +14,7 @@ nspawn='' init='' cgroups=()
 make_root() {
 	local packages
 	packages="$(tests/deps.sh list deb) lintian systemd systemd-sysv dbus procps postgresql rabbitmq-server"
-	packages+=" python3 python3-psycopg2"
+	packages+=" python3 python3-psycopg2 gdb cargo golang-go"
 	[ "$(cat "$out/packages" 2>/dev/null)" != "$packages" ] || return 0
 	echo "installing Debian $release (see $out/root.log)"
 	rm -rf --one-file-system "$out"
