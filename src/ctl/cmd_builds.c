@@ -164,9 +164,8 @@ static const struct ctl_option rollback_options[] = {
 const struct ctl_command ctl_rollback = {.name = "rollback",
 	.operands = "HANDLER",
 	.summary = "Makes the consumers of a plugin run its previous build",
-	.details = "\nRun this on each host.  The earlier build is checked first.  It keeps "
-		   "running, also\n"
-		   "after a reload or restart, until another file is installed.",
+	.details = "\nRun this on each host.  The earlier build is checked first.  It keeps\n"
+		   "running, also after a reload or restart, until another file is installed.",
 	.options = rollback_options,
 	.n_options = 2,
 	.size = sizeof(struct builds),

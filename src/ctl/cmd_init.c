@@ -121,7 +121,7 @@ static int start_plugin(struct ctl *ctl)
 }
 
 const struct ctl_command ctl_init = {.name = "init",
-	.operands = "celery | symfony | nestjs -- COMMAND … | c | c++ | rust | go [NAME]",
+	.operands = "celery|symfony|nestjs -- COMMAND … | c|c++|rust|go [NAME]",
 	.summary = "Prints the configuration for an existing application, or starts a plugin",
 	.details =
 		"\n"
@@ -130,9 +130,8 @@ const struct ctl_command ctl_init = {.name = "init",
 		"\n"
 		"  inboxctl init celery -- celery -A shop worker > inboxd.yaml\n"
 		"\n"
-		"With a language, it writes source, Makefile, configuration and a test of a "
-		"plugin\n"
-		"into the directory NAME.  Without NAME, it writes \"orders\" into this directory.",
+		"With a language, it writes source, Makefile, configuration and a test of a\n"
+		"plugin into the directory NAME.  Without NAME, it writes \"orders\" here.",
 	.takes_command = true,
 	.size = sizeof(struct ctl),
 	.verbs = {{"celery", -1, "a command", run}, {"symfony", -1, "a command", run},

@@ -369,8 +369,7 @@ static void check_options(struct trying *t)
 	if (t->is_private && (t->parked_id != 0 || ctl->conninfo != NULL))
 		ctl_fail(ctl, EX_USAGE,
 			"--setup and --private start an empty database, so they go with neither "
-			"--parked "
-			"nor --conninfo");
+			"--parked nor --conninfo");
 	if (t->build != NULL && t->handler != NULL)
 		ctl_fail(ctl, EX_USAGE,
 			"--build and --handler both name the code: give one of them");

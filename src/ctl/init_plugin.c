@@ -100,8 +100,7 @@ int init_plugin(const struct ctl *ctl, const char *language, const char *directo
 		strcmp(name, "null") == 0)
 		ctl_fail(ctl, EX_USAGE,
 			"a plugin cannot be called \"%s\": use letters, digits, \"_\" and \"-\", "
-			"and not "
-			"the name of a handler that comes with inboxd",
+			"and not the name of a handler that comes with inboxd",
 			name);
 	for (const struct file *f = files; f < FILES_END; f++) {
 		AUTO(free) char *path = path_of(f, directory, name);

@@ -166,8 +166,7 @@ char *try_database_start(struct ctl *ctl)
 	if (programs == NULL)
 		ctl_fail(ctl, EX_UNAVAILABLE,
 			"a private database needs PostgreSQL's initdb and postgres: install the "
-			"package "
-			"postgresql, or put their directory into PATH");
+			"package postgresql, or put their directory into PATH");
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0 ||
 		mkdtemp(directory) == NULL)
 		ctl_fail(ctl, EX_OSERR, "cannot make %s: %s", directory, strerror(errno));

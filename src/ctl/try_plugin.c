@@ -92,8 +92,7 @@ const char *try_find_replaced(const struct ctl *ctl, const struct config_consume
 	if (has_several || last == NULL)
 		ctl_fail(ctl, EX_USAGE,
 			"%s: no route of \"%s\" has the handler \"%s\": name the file after the "
-			"handler "
-			"that it replaces",
+			"handler that it replaces",
 			option, c->name, name);
 	return last;
 }
@@ -161,9 +160,8 @@ void try_make_config(struct ctl *ctl, const char *file, const char *options)
 	json_add_string(
 		&text, bytes_str(ctl->conninfo != NULL ? ctl->conninfo : "dbname=postgres"));
 	buf_addf(&text,
-		"}\nconsumers:\n  \"%s\":\n    queue: \"%s\"\n    handler: \"%s\"\n    outbox: "
-		"true\n"
-		"    options:\n      %s\n",
+		"}\nconsumers:\n  \"%s\":\n    queue: \"%s\"\n    handler: \"%s\"\n"
+		"    outbox: true\n    options:\n      %s\n",
 		name, name, name, options != NULL ? options : "{}");
 	ctl->config = config_parse("--options", buf_bytes(&text), &errors);
 	if (ctl->config != NULL)

@@ -67,8 +67,7 @@ static void describe_loss(struct try_end *end, int status, bool is_late, bool ha
 	else if (has_finished)
 		(void)snprintf(end->reason, sizeof end->reason,
 			"the process ended with exit code %d: see the report of the sanitizer or "
-			"of "
-			"valgrind",
+			"of valgrind",
 			WEXITSTATUS(status));
 	else
 		(void)snprintf(end->reason, sizeof end->reason,

@@ -234,8 +234,7 @@ static enum rc copy_build(
 	if (build_has_libraries(b))
 		return err_set(err, RC_FATAL,
 			"it cannot be copied with its libraries: set state_directory or TMPDIR to "
-			"a "
-			"place where code may be written and run");
+			"a place where code may be written and run");
 	AUTO(fd) int fd = -1;
 	if (fd_memfd(b->files[0].name, content, &fd, err) != RC_OK || !can_be_executed(fd))
 		return copy_to_directory(source->runtime_directory, content, ret_fd, err);
@@ -330,8 +329,7 @@ static enum rc dl_failed(const struct handler_file *file, const char *copy, stru
 	const char *hint = "";
 	if (strstr(text, "undefined symbol: __") != NULL && strstr(text, "san_") != NULL)
 		hint = "; link the handler with -shared-libsan, and with the directory of that "
-		       "library "
-		       "as its -rpath";
+		       "library as its -rpath";
 	else if (strstr(text, "undefined symbol") != NULL)
 		hint = "; link the handler with the library that has it, and with -Wl,-z,defs to "
 		       "see this when it is built";
@@ -434,10 +432,8 @@ enum rc handler_load_and_check(struct handler_copy *copy, struct inboxd_handler 
 	if (foreign.size != 0 && is_strict)
 		return err_set(err, RC_FATAL,
 			"%s: its constructors may have used symbols of inboxd's libraries in place "
-			"of its "
-			"own: %s; compile it with -fvisibility=hidden, link its libraries "
-			"statically with "
-			"-Wl,-Bsymbolic, or rename these",
+			"of its own: %s; compile it with -fvisibility=hidden, link its libraries "
+			"statically with -Wl,-Bsymbolic, or rename these",
 			copy->file.path, buf_str(&foreign));
 	if (foreign.size != 0 && ret_foreign != NULL)
 		buf_addf(ret_foreign, "%s%s: %s", ret_foreign->size != 0 ? "; " : "",

@@ -386,9 +386,8 @@ enum rc inbox_count_crash(struct inbox *x, const struct config_route *route, int
 		value_text(attached->build), value_text(attached->version)};
 	AUTO(result) struct db_result *res = NULL;
 	inbox_send(x, END_SAFE,
-		"SELECT c.outcome, @.note_attempt($1, c.outcome, $8, $9, NULL, NULL, $10, $11, "
-		"$12) "
-		"FROM @.count_crash($1, $2, $3, $4, $5, $6, $7) c (outcome)",
+		"SELECT c.outcome, @.note_attempt($1, c.outcome, $8, $9, NULL, NULL, "
+		"$10, $11, $12) FROM @.count_crash($1, $2, $3, $4, $5, $6, $7) c (outcome)",
 		sizeof args / sizeof args[0], args, &res);
 	return inbox_wait_for_outcome(x, "counting a crash", &res, ret, err);
 }

@@ -28,10 +28,10 @@ struct command {
 		struct {
 			enum park_reason reason;
 			struct bytes detail, item;
-			struct bytes
-				report; /* has backtrace and output of a crash, by short_encode */
-		} park;                 /* TO_PARK, TO_PARK_BEGIN */
-		struct bytes piece;     /* TO_PARK_PIECE */
+			/* Holds the backtrace and the output of a crash, by short_encode. */
+			struct bytes report;
+		} park;             /* TO_PARK, TO_PARK_BEGIN */
+		struct bytes piece; /* TO_PARK_PIECE */
 		struct {
 			enum lane last_lane;
 			uint32_t most;

@@ -308,8 +308,7 @@ static enum rc check_library(int directory, const char *home, const char *name, 
 		return RC_OK;
 	return err_set(err, RC_FATAL,
 		"another handler of the consumer has loaded a different %s, and a worker can have "
-		"only "
-		"one: link the library statically, or use two consumers",
+		"only one: link the library statically, or use two consumers",
 		name);
 }
 

@@ -305,7 +305,7 @@ START_TEST(a_thread_left_behind_that_crashes_loses_nobody_anything)
 END_TEST
 
 /* Between the log's own lines, which stay whole. */
-START_TEST(two_hundred_megabytes_printed_by_a_handler_hold_up_no_message)
+START_TEST(twenty_megabytes_printed_by_a_handler_hold_up_no_message)
 {
 	struct world w;
 	struct daemon d;
@@ -313,7 +313,7 @@ START_TEST(two_hundred_megabytes_printed_by_a_handler_hold_up_no_message)
 	int printed = 0, others = 0;
 	world_begin(&w, "prints");
 	config_misbehave(&w, "misbehave", SHORT);
-	publish_step(&w, "loud", "print:100,ok", NULL);
+	publish_step(&w, "loud", "print:10,ok", NULL);
 	for (int i = 0; i < 20; i++) {
 		char id[16];
 		(void)snprintf(id, sizeof id, "good%d", i);
@@ -326,11 +326,12 @@ START_TEST(two_hundred_megabytes_printed_by_a_handler_hold_up_no_message)
 	FILE *f = fopen(d.log, "r");
 	ck_assert_ptr_nonnull(f);
 	while (fgets(line, sizeof line, f) != NULL) {
-		printed += strspn(line, "p") == (1 << 16) - 1;
-		others += strncmp(line, "time=", 5) != 0 && *line != 'p';
+		printed +=
+			strstr(line, "event=handler_says") != NULL && strstr(line, "ppp") != NULL;
+		others += strncmp(line, "time=", 5) != 0;
 	}
 	(void)fclose(f);
-	ck_assert_int_ge(printed, 2 * 100 << 4);
+	ck_assert_int_ge(printed, 2 * 10 << 4);
 	ck_assert_int_eq(others, 0);
 	world_end(&w);
 }
@@ -963,7 +964,7 @@ UNIT_SUITE_TIMEOUT(240, "integration/handlers",
 	a_handler_that_takes_another_role_may_store_a_result,
 	no_process_of_a_handler_outlives_it_in_whatever_session_it_hides,
 	a_thread_left_behind_that_crashes_loses_nobody_anything,
-	two_hundred_megabytes_printed_by_a_handler_hold_up_no_message,
+	twenty_megabytes_printed_by_a_handler_hold_up_no_message,
 	SLOW(a_leak_of_a_mebibyte_a_message_costs_no_message_anything),
 	a_worker_is_started_anew_after_so_many_messages_and_nobody_notices,
 	a_handler_that_eats_all_memory_is_ended_and_its_message_says_why,

@@ -570,7 +570,7 @@ START_TEST(a_batch_commits_without_the_messages_that_its_handler_left_out)
 	ck_assert_int_eq(t.items[1].outcome, HOST_REJECT);
 	says(err_words(&t.items[1].err), "not JSON");
 	ck_assert_int_eq(t.items[2].outcome, HOST_REJECT);
-	says(err_words(&t.items[2].err), "at is missing");
+	says(err_words(&t.items[2].err), "no member \"at\"");
 	ck_assert_int_eq(t.items[3].outcome, HOST_DONE);
 	ck_assert_int_eq(settle_and_commit(), RC_OK);
 	ck_assert_str_eq(count("measurement"), "2");
@@ -1299,8 +1299,9 @@ static void make_ledger(void)
 
 START_TEST(the_ledger_writes_an_order_and_its_lines)
 {
-	begin_open("handlers", "ledger", "{limit: 100}");
+	begin("handlers", "ledger", "{limit: 100}");
 	make_ledger();
+	open_host();
 	(void)message("m", NULL, bytes_str(order));
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
 	ck_assert_ptr_nonnull(t.items[0].result.data);
@@ -1314,8 +1315,9 @@ END_TEST
 
 START_TEST(the_ledger_takes_back_what_is_beyond_the_limit)
 {
-	begin_open("handlers", "ledger", "{limit: 5}");
+	begin("handlers", "ledger", "{limit: 5}");
 	make_ledger();
+	open_host();
 	(void)message("m", NULL, bytes_str(order));
 	ck_assert_int_eq(handle(), RC_RETRY);
 	says(err_words(&t.items[0].err), "beyond the limit");

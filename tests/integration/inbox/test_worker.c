@@ -263,6 +263,7 @@ static void park_crashed(const char *id, uint16_t crashes)
 	size_t at = channel_begin(&w.channel, TO_PARK);
 	buf_add_byte(&w.channel.out, PARK_CRASHED);
 	short_encode(&w.channel.out, bytes_str("signal 11"));
+	short_encode(&w.channel.out, bytes_str(""));
 	add_item_of_size(id, "x", crashes, 1);
 	channel_end(&w.channel, at);
 	flush();
@@ -494,6 +495,7 @@ static void begin_stream(const char *id, uint64_t size)
 	size_t at = channel_begin(&w.channel, TO_PARK_BEGIN);
 	buf_add_byte(&w.channel.out, PARK_TOO_LARGE);
 	short_encode(&w.channel.out, bytes_str("too large"));
+	short_encode(&w.channel.out, bytes_str(""));
 	add_item_of_size(id, "", 0, size);
 	channel_end(&w.channel, at);
 	flush();

@@ -110,7 +110,7 @@ START_TEST(each_kind_has_its_handler_and_all_keep_the_order_of_the_queue)
 	ck_assert_int_eq(counted("duplicate", "p"), 5);
 	ck_assert_int_eq(counted("ignored", "ping"), 10);
 	/* The handler hook logs a line in after_commit. */
-	ck_assert_int_eq(log_lines(&d, "handler=hook"), 5);
+	ck_assert_int_eq(log_lines(&d, "handler=hook key="), 5);
 	nobody_was_blamed(&w, &d);
 	world_end(&w);
 }

@@ -174,7 +174,7 @@ START_TEST(a_start_before_a_secret_is_written_may_be_tried_again)
 		{"tls: {cert: '${DIR}/me.pem', key: '${DIR}/me.key'}", "", EX_TEMPFAIL},
 		{"header_files: {file: token}", "", EX_CONFIG},
 		{"method: SEND", "", EX_CONFIG},
-		{"header_files: {file: '${DIR}/token'}", "  b: {queue: b, handler: none}\n",
+		{"header_files: {file: '${DIR}/token'}", "  b: {queue: b, handler: sql}\n",
 			EX_CONFIG},
 	};
 	world_begin(&w, "unwritten");

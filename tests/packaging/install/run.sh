@@ -88,8 +88,11 @@ expected() {
 		d 755 usr/local/share/zsh
 		d 755 usr/local/share/zsh/site-functions
 		f 644 usr/local/share/zsh/site-functions/_inboxctl
+		d 755 usr/local/share/inboxd/bindings
+		f 644 usr/local/share/inboxd/bindings/inboxd.go
+		f 644 usr/local/share/inboxd/bindings/inboxd.rs
 	END
-	for file in src/include/inboxd/*.h; do
+	for file in src/include/inboxd/*; do
 		echo "f 644 usr/local/include/inboxd/${file##*/}"
 	done
 	for file in src/handlers/examples/* systemd/examples/*.conf; do
