@@ -6,6 +6,7 @@
 #include "check/check.h"
 #include "check/schema.h"
 #include "config/config.h"
+#include "config/service.h"
 #include "dev/dev.h"
 #include "plugin/tools.h"
 #include "supervisor/probe.h"
@@ -55,6 +56,8 @@ static struct config *inherited_config(void)
 		config = config_parse("inherited configuration", bytes_of(text, size), &errors);
 		(void)munmap(text, size);
 	}
+	if (config != NULL)
+		service_read_directory(config);
 	(void)fputs(buf_str(&errors), stderr);
 	(void)close(ROLE_CONFIG_FD);
 	return config;

@@ -27,6 +27,7 @@ libcurl4-openssl-dev pkg-config --exists libcurl
 uthash-dev      -
 zlib1g-dev      -
 libdw-dev       -
+valgrind-if-available -
 "
 DEMO="
 postgresql       ls /usr/lib/postgresql/*/bin/postgres

@@ -95,6 +95,21 @@ static void warn_of_file(const char *path, struct buf *warnings)
 			path);
 }
 
+/* The value of a plugin's secret option is the name of a file or a credential. */
+static bool names_file(const struct diag_file *file, const char *value)
+{
+	const char *places[] = {file->directory, getenv("CREDENTIALS_DIRECTORY")};
+	value += strspn(value, "\"'");
+	for (size_t i = 0; i < 2 && places[i] != NULL; i++) {
+		AUTO(free) char *path = xasprintf("%s/%.*s", *value == '/' ? "" : places[i],
+			(int)strcspn(value, " ,}\"'\r\n"), value);
+		struct stat st;
+		if (stat(path, &st) == 0 && S_ISREG(st.st_mode))
+			return true;
+	}
+	return false;
+}
+
 /* The line of the first secret in a file of the configuration; 0: there is none.  Names of
  * variables and comments do not count. */
 static uint32_t find_secret(const struct diag_file *file)
@@ -109,7 +124,8 @@ static uint32_t find_secret(const struct diag_file *file)
 		for (const char *p = text; !is_comment && (p = strchr(p, MASK_BYTE)) != NULL;
 			p += strspn(p, mask)) {
 			const char *secret = file->text + (p - masked);
-			if (strncmp(secret + strspn(secret, "\"'"), "${", 2) != 0)
+			if (strncmp(secret + strspn(secret, "\"'"), "${", 2) != 0 &&
+				!names_file(file, secret))
 				return line;
 		}
 	}

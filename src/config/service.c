@@ -106,18 +106,42 @@ static void keep_credentials(struct arena *memory, const char *service, struct y
 		node->credential = path;
 }
 
+void service_print_directory(const struct config_consumer *c, struct buf *out)
+{
+	for (size_t i = 0; i < c->n_routes; i++) {
+		const struct yaml_node *options = c->routes[i]->options;
+		const struct diag_file *file =
+			options != NULL && options->n != 0 ? options->items[0]->place.file : NULL;
+		if (file != NULL && strpbrk(file->directory, "\r\n") == NULL) {
+			buf_addf(out, "#%s\n", file->directory);
+			return;
+		}
+	}
+}
+
+void service_read_directory(struct config *c)
+{
+	struct diag_file *file = c->source->files;
+	if (strncmp(file->text, "#/", 2) == 0)
+		file->directory = arena_printf(&c->source->memory, "%.*s",
+			(int)strcspn(file->text + 1, "\n"), file->text + 1);
+}
+
 enum rc service_read_secret(const struct yaml_node *option, struct buf *ret, struct err *err)
 {
 	const char *directory = getenv("CREDENTIALS_DIRECTORY");
 	AUTO(free) char *given = directory != NULL && strchr(option->text, '/') == NULL
 		? xasprintf("%s/%s", directory, option->text)
 		: NULL;
-	const char *path = option->text[0] == '/' ? option->text
-		: option->credential != NULL      ? option->credential
-						  : given;
-	if (path == NULL || (path == given && access(path, F_OK) != 0))
+	const char *home = option->place.file != NULL ? option->place.file->directory : "";
+	AUTO(free) char *beside = xasprintf("%s/%s", home[0] != '\0' ? home : ".", option->text);
+	const char *path = option->text[0] == '/'           ? option->text
+		: option->credential != NULL                ? option->credential
+		: given != NULL && access(given, F_OK) == 0 ? given
+							    : beside;
+	if (path == beside && access(path, F_OK) != 0)
 		return err_set(err, RC_FATAL,
-			"is neither an absolute path nor a credential of the service\n"
+			"is neither a file nor a credential of the service\n"
 			"for a credential NAME, write /etc/credstore/inboxd.NAME, add "
 			"LoadCredential=NAME:inboxd.NAME by `systemctl edit inboxd`, and restart");
 	if (config_read_secrets(path, ret, err) != RC_OK)

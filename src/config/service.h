@@ -29,4 +29,9 @@ enum rc service_read_secret(
  * what to do after a change of that file. */
 void service_advise(const char *path, struct err *err);
 
+/* Only a plugin knows which options are files.  So the configuration of its workers begins with a
+ * comment that names the directory of relative ones.  These write and read that comment. */
+void service_print_directory(const struct config_consumer *c, struct buf *out);
+void service_read_directory(struct config *c);
+
 #endif

@@ -42,6 +42,7 @@ char *ctl_find_store(struct ctl *ctl)
 static void add_builds(
 	struct table *t, const struct stats *running, const char *store, const char *consumer)
 {
+	static const char *const states[] = {"kept", "chosen", "withdrawn"};
 	AUTO(accepted) struct accepted list = accepted_read(store, consumer);
 	for (const struct accepted_build *b = list.all; b < list.all + list.n; b++) {
 		const struct stats_build *shown =
@@ -53,7 +54,7 @@ static void add_builds(
 		table_add(t, bytes_str(b->id.s));
 		table_add(t, bytes_str(b->version[0] != '\0' ? b->version : NULL));
 		table_add(t, bytes_str(clock_text(b->at_s).s));
-		table_add(t, bytes_str(runs ? "running" : b->is_chosen ? "chosen" : "kept"));
+		table_add(t, bytes_str(runs ? "running" : states[b->mark]));
 		table_add(t, bytes_str(file));
 	}
 }
@@ -136,22 +137,31 @@ static int roll_back(struct ctl *ctl)
 	if (strchr(ctl->operands[0], ' ') != NULL || (b->to != NULL && b->to[0] == '\0'))
 		ctl_fail(ctl, EX_USAGE,
 			"rollback takes the name of a handler, and --to a build or version");
-	table_init(&t, ctl->json, "consumer handler build");
+	table_init(&t, ctl->json, "consumer handler build version");
 	for (bool is_sent = request_send(fd, request); code == REQUEST_GOES_ON;) {
 		if (!is_sent || request_receive(fd, reply) != 1)
 			ctl_fail(ctl, EX_UNAVAILABLE, "inboxd has ended");
 		char *text = UNCONST(request_read_reply(reply, &code));
-		if (code != REQUEST_GOES_ON && code != EX_OK)
+		if (code != REQUEST_GOES_ON && code != EX_OK && code != EX_CANTCREAT)
 			ctl_fail(ctl, code, "%s; nothing was rolled back", text);
 		const char *consumer = strsep(&text, " ");
-		if (code == EX_OK || text == NULL)
+		if (code != REQUEST_GOES_ON || text == NULL)
 			continue;
 		wait_for_build(ctl, running, consumer, text);
 		table_add(&t, bytes_str(consumer));
 		table_add(&t, bytes_str(ctl->operands[0]));
 		table_add(&t, bytes_str(text));
+		AUTO(accepted) struct accepted list = accepted_read(running->store, consumer);
+		const struct accepted_build *kept = accepted_find(&list, ctl->operands[0], text);
+		table_add(&t,
+			bytes_str(kept != NULL && kept->version[0] != '\0' ? kept->version : NULL));
 	}
 	ctl_write_table(&t);
+	if (code == EX_CANTCREAT)
+		ctl_fail(ctl, code,
+			"%s cannot be written, so the next reload or restart ends this rollback: "
+			"install the earlier file",
+			running->store);
 	return EX_OK;
 }
 

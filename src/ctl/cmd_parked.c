@@ -112,15 +112,15 @@ static void write_list(
 	ctl_write_table(&t);
 }
 
-static void mention_delayed(struct ctl *ctl, const struct db_value selected[N_SELECTED])
+static void mention(struct ctl *ctl, const char *state, const struct db_value selected[N_SELECTED])
 {
 	struct db_value args[N_SELECTED];
 	memcpy(args, selected, sizeof args);
-	args[1] = value_text("delayed");
+	args[1] = value_text(state);
 	AUTO(result) struct db_result *res = ctl_query(
 		ctl, "SELECT FROM @.parked_view" SELECTED "LIMIT 1", N_SELECTED, args, false);
 	if (db_result_rows(res) != 0)
-		(void)fprintf(stderr, "other messages are delayed: see --state delayed\n");
+		(void)fprintf(stderr, "other messages are %s: see --state %s\n", state, state);
 }
 
 static int list(struct ctl *ctl)
@@ -146,7 +146,7 @@ static int list(struct ctl *ctl)
 	}
 	write_list(ctl, p->group ? group_columns : list_columns, res, limit);
 	if (!ctl->json && p->state == NULL && p->reason == NULL && p->key == NULL)
-		mention_delayed(ctl, args);
+		mention(ctl, "delayed", args);
 	if (db_result_rows(res) > limit)
 		(void)fprintf(stderr, "and more: see --limit, --consumer, --state, --reason\n");
 	return EX_OK;
@@ -389,7 +389,10 @@ static int change(struct ctl *ctl)
 			ctl_fail(ctl, CTL_NO, "there is no consumer \"%s\"", p->consumer);
 		if (!ctl->json && p->state == NULL && p->reason == NULL && !is_cancel &&
 			strstr(action->states, "waiting") != NULL)
-			mention_delayed(ctl, args);
+			mention(ctl, "delayed", args);
+		if (!ctl->json && p->state == NULL && p->build != NULL &&
+			strcmp(action->verb, "retry") == 0)
+			mention(ctl, "unresolved", args);
 		count = ctl_text(counted, 0, 0);
 		args[N_SELECTED] = value_text(ctl_text(counted, 0, 1));
 	}

@@ -208,6 +208,9 @@ static enum trial_outcome run_parked(
 	if (p->is_key_taken && p->consumer->dedup == DEDUP_INBOX)
 		transcript_fact(&t->script, "note",
 			bytes_str("work for its key is committed, so a daemon would not run it"));
+	if (p->row.has_effect)
+		transcript_fact(
+			&t->script, "call", bytes_str("it may have happened, so only handle runs"));
 	return trial_run_parked(trial, &p->message, &p->row, tell, t);
 }
 
@@ -313,7 +316,10 @@ static int try_all(void *trying, struct stats_slot *slot, struct capture *output
 	if (r.trial == NULL) {
 		(void)fputs(buf_str(&errors), stderr);
 		ctl_fail_err(&t->ctl, &err);
-	} else if (has_effect_outside(t, r.trial) && !t->is_outside) {
+	} else if (t->parked.row.has_effect && !trial_can_skip_call(r.trial, &t->parked.message)) {
+		trial_end(r.trial);
+		ctl_fail(&t->ctl, CTL_NO, TRY_MAY_REPEAT);
+	} else if (!t->parked.row.has_effect && has_effect_outside(t, r.trial) && !t->is_outside) {
 		trial_end(r.trial);
 		ctl_fail(&t->ctl, EX_USAGE,
 			"this handler has an effect outside the database, which cannot be rolled "

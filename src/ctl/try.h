@@ -92,6 +92,10 @@ void try_database_run(const struct ctl *ctl, const struct config_database *datab
 
 /* ---- try_parked.c ---------------------------------------------------------------------------- */
 
+#define TRY_MAY_REPEAT                                                            \
+	"its effect outside may have happened, and a trial could repeat it: see " \
+	"\"inboxctl parked resolve\""
+
 struct try_parked {
 	const struct config_consumer *consumer;
 	struct message message;

@@ -22,6 +22,7 @@ enum {
 	COLUMN_PROPERTIES,
 	COLUMN_BODY,
 	COLUMN_WAS_ACCEPTED,
+	COLUMN_RESULT,
 };
 
 /* The number of attempts is the one that a retry would find after the SQL function make_due. */
@@ -36,14 +37,15 @@ static const char read_sql[] =
 	"CASE p.state WHEN 'waiting' THEN p.attempts ELSE 0 END, coalesce((SELECT i.revision "
 	"FROM @.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key), p.revision), "
 	"p.exchange, p.routing_key, p.redelivered, p.properties, @.parked_body(p.id), "
-	INBOX_WAS_ACCEPTED_SQL("p") " "
+	INBOX_WAS_ACCEPTED_SQL("p") ", "
+	"(SELECT i.result FROM @.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) "
 	"FROM @.parked p JOIN @.consumer c ON c.id = p.consumer WHERE p.id = $1::bigint";
 /* clang-format on */
 
 /* A handled message runs as a first attempt, as it does in a replay. */
 static const char history_sql[] =
 	"SELECT NULL, NULL, outcome, false, false, true, 0, 0, exchange, routing_key, false, "
-	"properties, body, true FROM @.history WHERE id = $1::bigint AND erased_at IS NULL";
+	"properties, body, true, NULL FROM @.history WHERE id = $1::bigint AND erased_at IS NULL";
 
 /* If the message's consumer is no longer configured, another one with its identity is used. */
 static const struct config_consumer *find_consumer(
@@ -80,9 +82,6 @@ const char *try_read_stored(struct ctl *ctl, bool is_parked, uint64_t id, struct
 		return "it is not stored any more";
 	if (db_result_int(res, 0, COLUMN_IS_UNDECODABLE) != 0)
 		return "its content is not here: it was never readable";
-	if (db_result_int(res, 0, COLUMN_HAS_LEASE) != 0)
-		return "its effect outside may have happened, and a trial could repeat it: see "
-		       "\"inboxctl parked resolve\"";
 	const struct bytes body = db_result_value(res, 0, COLUMN_BODY);
 	*ret = (struct try_parked){
 		.message = {.exchange = db_result_value(res, 0, COLUMN_EXCHANGE),
@@ -93,11 +92,13 @@ const char *try_read_stored(struct ctl *ctl, bool is_parked, uint64_t id, struct
 			.body_size = body.size},
 		.row = {.attempts = (uint32_t)db_result_int(res, 0, COLUMN_ATTEMPTS),
 			.revision = db_result_int(res, 0, COLUMN_REVISION),
-			.was_accepted = db_result_int(res, 0, COLUMN_WAS_ACCEPTED) != 0},
+			.was_accepted = db_result_int(res, 0, COLUMN_WAS_ACCEPTED) != 0,
+			.has_effect = db_result_int(res, 0, COLUMN_HAS_LEASE) != 0,
+			.result = db_result_value(res, 0, COLUMN_RESULT)},
 		.state = ctl_text(res, 0, COLUMN_STATE),
 		.is_key_taken = db_result_int(res, 0, COLUMN_IS_KEY_TAKEN) != 0,
 		.result = res};
-	return NULL;
+	return ret->row.has_effect ? TRY_MAY_REPEAT : NULL;
 }
 
 struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name)
@@ -110,7 +111,7 @@ struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name
 	ctl->db = NULL;
 	if (db_result_rows(parked.result) == 0)
 		ctl_fail(ctl, CTL_NO, "no message %" PRIu64 " is parked", id);
-	if (obstacle != NULL)
+	if (obstacle != NULL && !parked.row.has_effect)
 		ctl_fail(ctl, CTL_NO, "%s", obstacle);
 	parked.consumer = find_consumer(ctl, parked.result, name);
 	return parked;

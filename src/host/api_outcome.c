@@ -20,6 +20,8 @@ static int32_t mark_own(struct inboxd_call *call, enum host_outcome outcome, con
 		call->has_own_reason = true;
 	}
 	call->mark = outcome;
+	call->is_marked_late |= !call->is_own_mark && call->host->calls.whole.statements != 0 &&
+		call->host->plugin->handler->abi_minor >= ABI_MINOR_STRICT;
 	call->is_own_mark = true;
 	return outcome;
 }

@@ -22,6 +22,24 @@ static const struct inboxd_tree *remember(
 	return tree;
 }
 
+/* The statement's error comes first, because its empty result may have misled the plugin. */
+static void refuse(struct inboxd_call *call, const struct err *why)
+{
+	if (!lend_is_failed(call)) {
+		call_refuse_finally(call, "%s", why->text);
+		memcpy(call->item->err.said, why->said, sizeof why->said);
+	} else if (call->later_refusal == NULL) {
+		call->later_refusal = memcpy(
+			arena_alloc(&call->host->entry.arena, sizeof *why), why, sizeof *why);
+	}
+}
+
+void call_resume_refusal(struct inboxd_call *call)
+{
+	if (call->later_refusal != NULL)
+		refuse(call, call->later_refusal);
+}
+
 /* ---- JSON ------------------------------------------------------------------------------------ */
 
 static const struct inboxd_tree *parse(
@@ -34,17 +52,19 @@ static const struct inboxd_tree *parse(
 	const struct inboxd_tree *tree =
 		tree_parse(text, &h->entry.arena, &h->entry.scratch, &room);
 	struct json wrong;
+	struct err why;
 	h->entry.n_nodes = most - room;
 	if (tree != NULL)
 		return remember(h, tree, origin);
-	if (lend_is_failed(call))
-		return &no_tree;
 	if (room != 0 && !json_find_by(&(struct json_index){0}, text, "", &wrong))
-		call_refuse_finally(call, "%s is not JSON: %s at byte %zu%s", what, wrong.why,
+		(void)err_set(&why, RC_REJECT, "%s is not JSON: %s at byte %zu%s", what, wrong.why,
 			wrong.at, origin == TREE_OF_BODY ? source_json_hint(text) : "");
 	else
-		call_refuse_finally(call,
+		(void)err_set(&why, RC_REJECT,
 			"%s has more than %zu JSON values: raise worker.memory_max", what, most);
+	refuse(call, &why);
+	if (call->later_refusal == NULL && origin == TREE_OF_TEXT)
+		call_attach_backtrace(call);
 	return &no_tree;
 }
 
@@ -225,8 +245,9 @@ static bool add_path(
 	return from == node;
 }
 
-/* The names in a JSON text may be personal data, so `logged` does not get them. */
-static void describe_place(const struct host *h, const struct inboxd_tree *node, struct buf *stored,
+/* The names in a JSON text may be personal data, so `logged` does not get them.  Returns whether
+ * the node is in one of the trees. */
+static bool describe_place(const struct host *h, const struct inboxd_tree *node, struct buf *stored,
 	struct buf *logged)
 {
 	static const char *const origins[] = {[TREE_OF_BODY] = "the body",
@@ -247,10 +268,11 @@ static void describe_place(const struct host *h, const struct inboxd_tree *node,
 			buf_addf(logged, "a value of %s", origins[root.origin]);
 		else
 			buf_add_str(logged, buf_str(stored));
-		return;
+		return true;
 	}
 	buf_add_str(stored, "a missing value");
 	buf_add_str(logged, "a missing value");
+	return false;
 }
 
 static void describe_lack(struct buf *out, const struct inboxd_tree *node, const char *name)
@@ -267,24 +289,37 @@ static void describe_lack(struct buf *out, const struct inboxd_tree *node, const
 						      : "(a repeated name)");
 }
 
+/* A failed statement has no rows, and a failed read gives a null without a name. */
+static bool is_left_by_failure(const struct inboxd_tree *node, bool is_in_a_tree)
+{
+	return node->name.data == NULL && node->text.data == NULL && node->count == 0 &&
+		(node->kind == INBOXD_IS_ARRAY || !is_in_a_tree);
+}
+
 void lend_unexpected(struct inboxd_call *call, const char *function, const struct inboxd_tree *node,
 	const char *name, const char *wanted)
 {
 	static const char *const kinds[] = {"null", "true or false", "a number", "a string",
 		"an array", "an object", "a record", "bytes", "not valid JSON"};
 	AUTO(buf) struct buf stored = {0}, logged = {0}, problem = {0};
-	if (lend_is_failed(call))
+	const bool had_failed = lend_is_failed(call);
+	struct err why;
+	if (call->later_refusal != NULL || call->mark != HOST_DONE)
 		return;
-	describe_place(call->host, node, &stored, &logged);
+	const bool is_in_a_tree = describe_place(call->host, node, &stored, &logged);
+	if (had_failed && is_left_by_failure(node, is_in_a_tree))
+		return;
 	if (name != NULL)
 		describe_lack(&problem, node, name);
 	else
 		buf_addf(&problem, "is %s, not %s",
 			kinds[node->kind <= INBOXD_IS_INVALID ? node->kind : INBOXD_IS_INVALID],
 			wanted);
-	call_refuse_finally(call, "%s: %s %s", function, buf_str(&logged), buf_str(&problem));
+	(void)err_set(&why, RC_REJECT, "%s: %s %s", function, buf_str(&logged), buf_str(&problem));
 	AUTO(free) char *whole =
 		xasprintf("%s: %s %s", function, buf_str(&stored), buf_str(&problem));
-	utf8_clean(bytes_str(whole), call->item->err.said, sizeof call->item->err.said);
-	call_attach_backtrace(call);
+	utf8_clean(bytes_str(whole), why.said, sizeof why.said);
+	refuse(call, &why);
+	if (!had_failed)
+		call_attach_backtrace(call);
 }

@@ -167,7 +167,8 @@ static enum rc decide_batch(struct host *h, int32_t result, struct err *err)
 		 * a handler that did not notice the failure may have written some.  With order,
 		 * younger messages must not overtake it. */
 		(void)entry_fail_call(call, call->mark, no_reason, err);
-		if (!call->is_own_mark || call->statements != 0 || config_is_ordered(h->consumer))
+		if (!call->is_own_mark || call->statements != 0 || call->is_marked_late ||
+			config_is_ordered(h->consumer))
 			return err->rc;
 	}
 	h->calls.failed = h->calls.n;
@@ -281,6 +282,7 @@ enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 	enum rc rc = decide_entry(call, err);
 	call->body = inboxd_null();
 	call->tree = NULL;
+	call->later_refusal = NULL;
 	h->entry.roots.size = h->entry.n_nodes = 0;
 	arena_clear(&h->entry.arena);
 	arena_clear(&h->entry.bytes);

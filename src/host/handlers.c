@@ -71,12 +71,19 @@ void handlers_restart_for_sanitizers(const struct config *config, const char *co
 	tools_restart_with(buf_str(&sanitizers));
 }
 
+static bool is_removed(const struct handler_copy *copy)
+{
+	struct stat st;
+	return fstat(copy->fd, &st) == 0 && S_ISDIR(st.st_mode) && st.st_nlink == 0;
+}
+
 bool handler_copies_equal(const struct handler_copies *a, const struct handler_copies *b)
 {
 	bool are_equal = a->n == b->n;
 	for (size_t i = 0; are_equal && i < a->n; i++)
 		are_equal = handler_file_equal(&a->each[i].file, &b->each[i].file) &&
-			strcmp(a->each[i].build.s, b->each[i].build.s) == 0;
+			strcmp(a->each[i].build.s, b->each[i].build.s) == 0 &&
+			!is_removed(&a->each[i]);
 	return are_equal;
 }
 

@@ -38,6 +38,10 @@ struct inboxd_call {
 	size_t statements;      /* executed or queued for it */
 	uint32_t switches;      /* how often the session has passed to it */
 	uint32_t publications;
+	/* In the arena: a read that has failed behind a failed statement.  It fails the message if
+	 * that statement is rolled back. */
+	const struct err *later_refusal;
+	bool is_marked_late; /* the batch had sent a statement before the handler marked it */
 };
 
 struct inboxd_rows {
@@ -398,6 +402,11 @@ bool conn_take_back(struct inboxd_call *call);
 
 /* Logs what the process has written, and attaches it to the message of the call. */
 void call_take_output(struct inboxd_call *call);
+
+/* ---- api_tree.c ------------------------------------------------------------------------------ */
+
+/* After a rollback to a savepoint, this fails the message for its later_refusal. */
+void call_resume_refusal(struct inboxd_call *call);
 
 /* ---- counters.c ------------------------------------------------------------------------------ */
 

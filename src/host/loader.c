@@ -422,6 +422,10 @@ enum rc handler_load_and_check(struct handler_copy *copy, struct inboxd_handler 
 	AUTO(free) char *path = path_to_load(TAKE_FD(copy->fd));
 	AUTO(buf) struct buf foreign = {0};
 	const struct link_map *mark = symbols_mark();
+	if (path == NULL || access(path, F_OK) != 0)
+		return err_set(err, RC_FATAL,
+			"the copy of %s in the state directory was removed: reload the service",
+			copy->file.path);
 	void *dl = dlopen(path, RTLD_NOW | RTLD_LOCAL);
 	if (dl == NULL)
 		return dl_failed(&copy->file, path, err);

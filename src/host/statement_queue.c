@@ -57,6 +57,7 @@ void queue_undo_failure(struct host *h)
 	if (f->is_set && !f->is_final && call->mark == HOST_DONE) {
 		f->is_set = false;
 		(void)err_set(&call->item->err, RC_OK, "%s", "");
+		call_resume_refusal(call);
 	}
 }
 

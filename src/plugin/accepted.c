@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A line of the file has handler, id, time, "chosen" or "-", and version, with tabs between them.
+/* A line of the file has handler, id, time, mark and version, with tabs between them.
  */
 #include "plugin/accepted.h"
 
@@ -10,10 +10,13 @@
 #include <glob.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/stat.h>
 
 #define SUFFIX ".accepted"
 
-enum { FILE_MAX = 16 << 20, SHORTEST_ID = 4 };
+enum { FILE_MAX = 16 << 20 };
+
+static const char *const marks[] = {"-", "chosen", "withdrawn"};
 
 void accepted_done(struct accepted *a)
 {
@@ -45,7 +48,8 @@ static void read_lines(const char *path, struct accepted *a)
 		(void)snprintf(b.version, sizeof b.version, "%s", line);
 		memcpy(b.id.s, id, sizeof b.id.s);
 		b.at_s = strtoull(at, NULL, 10);
-		b.is_chosen = strcmp(mark, "chosen") == 0;
+		for (enum accepted_mark m = MARK_CHOSEN; m <= MARK_WITHDRAWN; m++)
+			b.mark = strcmp(mark, marks[m]) == 0 ? m : b.mark;
 		a->all = xrealloc(a->all, (a->n + 1) * sizeof b);
 		a->all[a->n++] = b;
 	}
@@ -92,7 +96,7 @@ enum rc accepted_write(
 	AUTO(free) char *unfinished = xasprintf("%s.new", path);
 	for (const struct accepted_build *b = a->all; b < a->all + a->n; b++)
 		buf_addf(&text, "%s\t%s\t%" PRIu64 "\t%s\t%s\n", b->handler, b->id.s, b->at_s,
-			b->is_chosen ? "chosen" : "-", b->version);
+			marks[b->mark], b->version);
 	AUTO(fd) int directory = open(store, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	AUTO(fd) int fd = open(unfinished, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	if (fd < 0 || !fd_write_all(fd, text.data, text.size) || fsync(fd) != 0 ||
@@ -121,15 +125,17 @@ const struct accepted_build *accepted_newest(const struct accepted *a, const cha
 const struct accepted_build *accepted_current(const struct accepted *a, const char *handler)
 {
 	const struct accepted_build *b = accepted_newest(a, handler);
-	while (b != NULL && !b->is_chosen)
+	while (b != NULL && b->mark != MARK_CHOSEN)
 		b = next_of(a, handler, b);
 	return b != NULL ? b : accepted_newest(a, handler);
 }
 
 const struct accepted_build *accepted_previous(const struct accepted *a, const char *handler)
 {
-	const struct accepted_build *current = accepted_current(a, handler);
-	return current != NULL ? next_of(a, handler, current) : NULL;
+	const struct accepted_build *b = accepted_current(a, handler);
+	while (b != NULL && (b = next_of(a, handler, b)) != NULL && b->mark == MARK_WITHDRAWN)
+		continue;
+	return b;
 }
 
 const struct accepted_build *accepted_find(
@@ -138,9 +144,7 @@ const struct accepted_build *accepted_find(
 	const struct accepted_build *found = NULL;
 	size_t n = 0;
 	for (const struct accepted_build *b = NULL; (b = next_of(a, handler, b)) != NULL;) {
-		if (strcmp(b->version, name) == 0 ||
-			(strlen(name) >= SHORTEST_ID &&
-				strncmp(b->id.s, name, strlen(name)) == 0)) {
+		if (strcmp(b->version, name) == 0 || strcmp(b->id.s, name) == 0) {
 			found = b;
 			n++;
 		}
@@ -163,7 +167,7 @@ bool accepted_add(struct accepted *a, const struct accepted_build *b)
 		if (is_own && (strcmp(o->id.s, b->id.s) == 0 || n_own++ >= ACCEPTED_KEPT))
 			continue;
 		a->all[a->n] = *o;
-		a->all[a->n++].is_chosen &= !is_own;
+		a->all[a->n++].mark = is_own && o->mark == MARK_CHOSEN ? MARK_NONE : o->mark;
 	}
 	accepted_done(&old);
 	return true;
@@ -172,7 +176,41 @@ bool accepted_add(struct accepted *a, const struct accepted_build *b)
 void accepted_choose(struct accepted *a, const char *handler, const char *id)
 {
 	const struct accepted_build *newest = accepted_newest(a, handler);
-	for (struct accepted_build *b = a->all; b < a->all + a->n; b++)
-		if (strcmp(b->handler, handler) == 0)
-			b->is_chosen = b != newest && strcmp(b->id.s, id) == 0;
+	const struct accepted_build *left = accepted_current(a, handler);
+	const struct accepted_build *chosen = accepted_find(a, handler, id);
+	if (chosen == NULL)
+		return;
+	a->all[left - a->all].mark = left < chosen ? MARK_WITHDRAWN : MARK_NONE;
+	a->all[chosen - a->all].mark = chosen != newest ? MARK_CHOSEN : MARK_NONE;
+}
+
+/* The list that was written last knows the latest rollback. */
+bool accepted_inherit(struct accepted *a, const char *store, const char *handler)
+{
+	AUTO(accepted) struct accepted best = {0};
+	glob_t found = {0};
+	int64_t best_ns = 0;
+	if (store == NULL || accepted_newest(a, handler) != NULL)
+		return false;
+	AUTO(free) char *pattern = xasprintf("%s/*" SUFFIX, store);
+	(void)glob(pattern, GLOB_PERIOD, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		AUTO(accepted) struct accepted other = {0};
+		struct stat st = {0};
+		read_lines(found.gl_pathv[i], &other);
+		(void)stat(found.gl_pathv[i], &st);
+		const int64_t at_ns = st.st_mtim.tv_sec * INT64_C(1000000000) + st.st_mtim.tv_nsec;
+		if (accepted_newest(&other, handler) == NULL || at_ns < best_ns)
+			continue;
+		const struct accepted older = best;
+		best = other;
+		other = older;
+		best_ns = at_ns;
+	}
+	globfree(&found);
+	for (const struct accepted_build *b = NULL; (b = next_of(&best, handler, b)) != NULL;) {
+		a->all = xrealloc(a->all, (a->n + 1) * sizeof *b);
+		a->all[a->n++] = *b;
+	}
+	return best.n != 0;
 }

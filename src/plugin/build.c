@@ -123,6 +123,7 @@ enum rc build_read(struct build *b, const char *name, const char *path, struct b
 	memcpy(hash, r.hashes.data, sizeof hash);
 	if (b->sources.size != 0) {
 		hash_sha256(buf_bytes(&r.hashes), hash);
+		memcpy(hash, r.hashes.data, sizeof b->id.s / 4);
 		add_list(b);
 	}
 	for (size_t i = 0; i < sizeof b->id.s / 2; i++)
@@ -288,7 +289,7 @@ char *build_load_path(int directory_fd)
 	AUTO(free) char *link = xasprintf("/proc/self/fd/%d", directory_fd);
 	AUTO(free) char *directory = realpath(link, NULL);
 	if (directory == NULL)
-		return xasprintf("%s/removed.so", link);
+		return NULL;
 	if (faccessat(directory_fd, LIST_FILE, F_OK, 0) == 0)
 		return xasprintf("%s/" LIST_FILE, directory);
 	const char *name = strrchr(directory, '/') + 1;

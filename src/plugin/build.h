@@ -7,10 +7,16 @@
 #include "base/buf.h"
 #include "base/err.h"
 
-/* Without helper libraries, the id is the beginning of what sha256sum prints for the file. */
+/* The id is the beginning of what sha256sum prints for the file.  With helper libraries, only its
+ * first half is, and the other one also depends on them. */
 struct build_id {
 	char s[13];
 };
+
+static inline bool build_ids_share_file(struct build_id a, struct build_id b)
+{
+	return memcmp(a.s, b.s, sizeof a.s / 2) == 0;
+}
 
 struct build {
 	struct build_id id;
@@ -59,7 +65,7 @@ char *build_temporary_store(void);
 void build_store_clean(const char *store, bool (*is_kept)(void *arg, const char *name), void *arg);
 
 /* These return paths, which the caller frees: that of the plugin's file in a store, and what dlopen
- * gets for the directory of a build. */
+ * gets for the directory of a build, or NULL if that was removed. */
 char *build_file_path(const char *store, const char *name, const char *id);
 char *build_load_path(int directory_fd);
 

@@ -161,7 +161,7 @@ void symbols_bind(const struct link_map *mark, void *handle, bool corrects, stru
 		const struct object o = {map, dynamic_table(map, DT_SYMTAB),
 			dynamic_table(map, DT_VERSYM), dynamic_table(map, DT_STRTAB),
 			dynamic_value(map, DT_INIT_ARRAYSZ) > sizeof(void *)};
-		if (library_is_runtime(map->l_name) || o.symbols == NULL)
+		if (library_is_runtime(map->l_name) || o.symbols == NULL || o.names == NULL)
 			continue;
 		bind_table(&b, &o, DT_RELA, dynamic_value(map, DT_RELASZ));
 		if (dynamic_value(map, DT_PLTREL) == DT_RELA)

@@ -228,7 +228,9 @@ bool stats_is_alive(const struct stats_slot *slot)
 	if (pid <= 0 || (kill(pid, 0) != 0 && errno != EPERM))
 		return false;
 	/* A process that has ended still takes signals until its parent has waited for it. */
-	AUTO(fd) int process = (int)syscall(SYS_pidfd_open, pid, 0);
+	static bool is_unsupported; /* valgrind prints a warning for each call. */
+	AUTO(fd) int process = is_unsupported ? -1 : (int)syscall(SYS_pidfd_open, pid, 0);
+	is_unsupported |= process < 0 && errno == ENOSYS;
 	return process < 0 || poll(&(struct pollfd){.fd = process, .events = POLLIN}, 1, 0) <= 0;
 }
 

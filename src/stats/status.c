@@ -393,7 +393,7 @@ static void add_build(struct table *t, struct buf *notes, const struct stats_bui
 		[BUILD_ROLLED_BACK] = {"rolled back", "",
 			"install a fixed file and reload, or see inboxctl builds"},
 		[BUILD_STANDS_IN] = {"fallback",
-			"its file is refused, so the last accepted build runs",
+			"a file of the consumer is refused, so the last accepted build runs",
 			"fix the file, and reload the service"},
 	};
 	const uint32_t state = atomic_load(&b->state) % (sizeof states / sizeof states[0]);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* A rollback holds for as long as the directory has the newest accepted build.  So it lasts over a
- * restart, and ends when another file is installed. */
+/* A rollback holds for as long as the directory has the file of the newest accepted build.  So it
+ * lasts over a restart, and ends when another file is installed. */
 #include "supervisor/builds.h"
 
 #include "base/fd.h"
@@ -40,6 +40,7 @@ static enum rc take_plugin(struct builds *b, const struct config *config,
 	struct err *err)
 {
 	AUTO(accepted) struct accepted list = accepted_read(b->store, b->consumer);
+	(void)accepted_inherit(&list, b->store, f->name);
 	const struct handler_source source = {.runtime_directory = config->runtime_directory,
 		.store = b->store,
 		.ret_libraries = &f->libraries};
@@ -52,7 +53,7 @@ static enum rc take_plugin(struct builds *b, const struct config *config,
 		if (handler_find(&b->directories, f->name, &f->file, err) != RC_OK ||
 			handler_copy_read(&f->file, f->name, &source, ret, err) != RC_OK)
 			return err->rc;
-		if (kept == newest || strcmp(ret->build.s, newest->id.s) != 0)
+		if (kept == newest || !build_ids_share_file(ret->build, newest->id))
 			return RC_OK;
 		handler_copy_done(ret);
 	}
@@ -114,6 +115,16 @@ bool builds_equal(const struct builds *a, const struct builds *b)
 	return are_equal;
 }
 
+void builds_take_stamps(struct builds *b, const struct builds *same)
+{
+	for (size_t i = 0; i < b->copies.n; i++) {
+		b->files[i].stamp = same->files[i].stamp;
+		buf_clear(&b->files[i].libraries);
+		buf_add(&b->files[i].libraries, same->files[i].libraries.data,
+			same->files[i].libraries.size);
+	}
+}
+
 void builds_stand_in(struct builds *b, const struct builds *refused)
 {
 	b->stands_in = true;
@@ -139,13 +150,14 @@ void builds_announce(const struct builds *b, struct stats *stats)
 	}
 }
 
-static void write_list(const struct builds *b, const struct accepted *list)
+static bool write_list(const struct builds *b, const struct accepted *list)
 {
 	struct err err;
-	if (b->store != NULL && accepted_write(list, b->store, b->consumer, &err) != RC_OK)
-		log_event(L_WARNING, "build_not_kept", LS("consumer", b->consumer),
-			LS("error", err.text),
-			LS("next", "it runs, but a rollback or a restart does not know of it"));
+	if (b->store == NULL || accepted_write(list, b->store, b->consumer, &err) == RC_OK)
+		return true;
+	log_event(L_WARNING, "build_not_kept", LS("consumer", b->consumer), LS("error", err.text),
+		LS("next", "it runs, but a rollback or a restart does not know of it"));
+	return false;
 }
 
 void builds_accept(struct builds *b, struct stats *stats)
@@ -166,22 +178,24 @@ void builds_accept(struct builds *b, struct stats *stats)
 		log_event(L_INFO, "handler_loaded", LS("consumer", b->consumer),
 			LS("handler", f->name), LS("build", build.id.s),
 			LS("version", build.version[0] != '\0' ? build.version : NULL));
+		has_news |= accepted_inherit(&list, b->store, f->name);
 		if (f->state == BUILD_CURRENT)
 			has_news |= accepted_add(&list, &build);
 	}
 	if (has_news)
-		write_list(b, &list);
+		(void)write_list(b, &list);
 }
 
-const char *builds_choose(const struct builds *b, const char *handler)
+const char *builds_choose(const struct builds *b, const char *handler, bool *is_stored)
 {
 	AUTO(accepted) struct accepted list = accepted_read(b->store, b->consumer);
 	const char *id = "";
 	for (size_t i = 0; i < b->copies.n; i++)
 		if (b->files[i].name != NULL && strcmp(b->files[i].name, handler) == 0)
 			id = b->copies.each[i].build.s;
+	(void)accepted_inherit(&list, b->store, handler);
 	accepted_choose(&list, handler, id);
-	write_list(b, &list);
+	*is_stored &= write_list(b, &list);
 	return id;
 }
 

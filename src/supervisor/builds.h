@@ -39,6 +39,8 @@ void builds_done(struct builds *b);
 
 /* Returns whether both have the same build of each plugin. */
 bool builds_equal(const struct builds *a, const struct builds *b);
+/* A reload has found the same builds, although their files may have been written again. */
+void builds_take_stamps(struct builds *b, const struct builds *same);
 /* Says that the builds run in place of those of `refused`. */
 void builds_stand_in(struct builds *b, const struct builds *refused);
 
@@ -46,8 +48,9 @@ void builds_stand_in(struct builds *b, const struct builds *refused);
 void builds_announce(const struct builds *b, struct stats *stats);
 /* Records that a worker has opened them. */
 void builds_accept(struct builds *b, struct stats *stats);
-/* Records a rollback, and returns the id of the handler's build. */
-const char *builds_choose(const struct builds *b, const char *handler);
+/* Records a rollback, and returns the id of the handler's build.  Clears *is_stored if the list
+ * cannot be written. */
+const char *builds_choose(const struct builds *b, const char *handler, bool *is_stored);
 
 /* Looks whether files have changed since they were taken, and notes that in the counters.  Returns
  * a number that changes with them. */

@@ -48,6 +48,7 @@ static enum rc make_unit(const struct unit *u, const struct config *config, cons
 	const char *build, struct unit **ret, struct err *err)
 {
 	AUTO(accepted) struct accepted list = accepted_read(u->host->store, u->name);
+	(void)accepted_inherit(&list, u->host->store, handler);
 	const struct accepted_build *b = build[0] != '\0' ? accepted_find(&list, handler, build)
 							  : accepted_previous(&list, handler);
 	if (b == NULL)

@@ -409,6 +409,7 @@ static void apply(struct supervisor *s, const char *event)
 	DL_FOREACH (s->units, u) {
 		struct unit *new = find_unit(wanted, u);
 		if (u->state == UNIT_RUNNING && new != NULL && unit_equals(u, new)) {
+			builds_take_stamps(&u->builds, &new->builds);
 			DL_DELETE(wanted, new);
 			unit_free(new);
 			continue;
@@ -463,8 +464,9 @@ static void replace_refused(struct supervisor *s)
 /* why_not is NULL if the earlier builds have passed their probes. */
 static void end_rollback(struct supervisor *s, const char *why_not)
 {
+	bool is_stored = true;
 	for (struct unit *u; why_not == NULL && (u = s->change.units) != NULL;) {
-		const char *build = builds_choose(&u->builds, s->change.handler);
+		const char *build = builds_choose(&u->builds, s->change.handler, &is_stored);
 		AUTO(free) char *text = xasprintf("%s %s", u->name, build);
 		DL_DELETE(s->change.units, u);
 		replace_unit(s, unit_find_consumer(s->units, u->name), u);
@@ -472,7 +474,10 @@ static void end_rollback(struct supervisor *s, const char *why_not)
 			LS("handler", s->change.handler), LS("build", build));
 		request_reply(s->change.client, REQUEST_GOES_ON, text);
 	}
-	request_reply(s->change.client, why_not == NULL ? EX_OK : EXIT_FAILURE,
+	request_reply(s->change.client,
+		why_not != NULL     ? EXIT_FAILURE
+			: is_stored ? EX_OK
+				    : EX_CANTCREAT,
 		why_not == NULL ? "rolled back" : why_not);
 	drop_change(s);
 }

@@ -9,6 +9,7 @@
 #include "base/proc.h"
 #include "config/scalar.h"
 #include "config/yaml.h"
+#include "config/service.h"
 #include "consumer/consumer.h"
 #include "ipc/channel.h"
 #include "ipc/control.h"
@@ -65,6 +66,8 @@ static enum rc add_config(struct unit *u, const struct config *config, const str
 	int *ret_fd, struct err *err)
 {
 	size_t before = u->config.size;
+	if (u->builds.has_plugins)
+		service_print_directory(config_find_consumer(config, u->name), &u->config);
 	config_print(config, role->config, u->name[0] != '\0' ? u->name : NULL, &u->config);
 	return fd_memfd("inboxd-config", bytes_of(u->config.data + before, u->config.size - before),
 		ret_fd, err);

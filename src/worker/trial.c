@@ -96,6 +96,16 @@ bool trial_has_effect_outside(struct trial *t, const struct message *m)
 	return has_one;
 }
 
+bool trial_can_skip_call(struct trial *t, const struct message *m)
+{
+	struct job job = {.item = {.message = *m}};
+	job_read(&t->worker.jobs, &job);
+	const bool can = job.has_handler && traits_of(&t->worker, &job)->has_perform &&
+		!config_is_shipped(job.route->handler);
+	job_done(&job);
+	return can;
+}
+
 bool trial_has_programs(const struct trial *t)
 {
 	const struct config_consumer *c = t->worker.consumer;
@@ -151,6 +161,7 @@ static void unclaim(const struct trial *t, struct job *job)
 	job->item.key = bytes_of(NULL, 0);
 	job->attempts = t->parked->attempts + 1;
 	job->revision = t->parked->revision;
+	job->earlier_result = t->parked->has_effect ? &t->parked->result : NULL;
 	job->entity = NULL;
 	job->version = VERSION_NONE;
 	buf_clear(&job->own_entity.name);

@@ -59,12 +59,16 @@ enum trial_outcome trial_run(
 
 /* What a parked message has besides its content. */
 struct trial_parked {
-	uint32_t attempts; /* before the next one */
-	int64_t revision;  /* see struct host_item */
-	bool was_accepted; /* see struct job */
+	uint32_t attempts;   /* before the next one */
+	int64_t revision;    /* see struct host_item */
+	bool was_accepted;   /* see struct job */
+	bool has_effect;     /* An outside call may have happened, so only handle runs, */
+	struct bytes result; /* with this result of the call. */
 };
-/* The same for a parked message.  It claims neither key nor entity, and leaves its row alone.  So
- * it runs in any state, and no daemon has to wait for these. */
+/* Returns whether the message goes to a plugin with perform, whose handle makes no outside call. */
+bool trial_can_skip_call(struct trial *t, const struct message *m);
+/* The same as trial_run for a parked message.  It claims neither key nor entity, and leaves its row
+ * alone.  So it runs in any state, and no daemon has to wait for these. */
 enum trial_outcome trial_run_parked(struct trial *t, const struct message *m,
 	const struct trial_parked *parked, trial_say_fn *say, void *arg);
 

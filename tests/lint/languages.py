@@ -39,7 +39,7 @@ def c_linters(language, standard):
                             f"--std=c{standard}", "--enable=warning,performance,portability", "--inline-suppr",
                             "--suppress=uninitvar", "--suppress=ctuuninitvar", "--suppress=normalCheckLevelMaxBranches",
                             "{OLDER_HEADERS}", "{OWN_FLAGS}", "-DSTART_TEST(name)=static void name(void)",
-                            "-DEND_TEST="], cannot_read='"\\', compiles=True),
+                            "-DEND_TEST=", "-DElfW(type)=Elf64_##type"], cannot_read='"\\', compiles=True),
     ]
 
 

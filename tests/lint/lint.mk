@@ -71,7 +71,7 @@ lint-cppcheck: | $(B)/.libraries
 	$(Q)$(call say,LINT)
 	@mkdir -p $(B)/lint/cppcheck
 	$(Q)$(CPPCHECK) --quiet --error-exitcode=1 --std=c11 --enable=warning,performance,portability \
-	  --inline-suppr --suppress=uninitvar --suppress=ctuuninitvar --suppress=normalCheckLevelMaxBranches \
+	  --inline-suppr '-DElfW(type)=Elf64_##type' --suppress=uninitvar --suppress=ctuuninitvar --suppress=normalCheckLevelMaxBranches \
 	  --cppcheck-build-dir=$(B)/lint/cppcheck \
 	  $(filter -I% -D%,$(OUR_CPPFLAGS) $(PLACES)) $(filter src/%,$(SOURCES))
 

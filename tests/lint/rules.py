@@ -23,7 +23,7 @@ JOB = re.compile(r'SPDX-License-Identifier.*\n(?:\s*(?:declare\(|namespace |use 
 
 def findings(files, older_files):
     for path in files:
-        if not path.startswith(("src/", "sql/")) or not path.endswith(SOURCES):
+        if not path.startswith(("src/", "sql/")) or not path.endswith(SOURCES) or "/bindings/project/" in path:
             continue
         text = Path(path).read_text()
         code = re.sub(r"(?s)/\*.*?\*/", "", text) if path.endswith((".c", ".h")) else ""

@@ -142,7 +142,8 @@ type Node struct {
 	tree *C.tree
 }
 
-var nothing C.tree
+// A failed read gives nothing, and a missing optional member gives absent.
+var nothing, absent = C.tree{}, C.tree{name: C.value{data: C.CString("")}}
 
 func view(v C.value) []byte { return unsafe.Slice((*byte)(unsafe.Pointer(v.data)), v.size) }
 
@@ -244,8 +245,9 @@ func (n Node) isMap() bool {
 
 func (n Node) refuse(function string, name *C.char, wanted string) Node {
 	in := n.in
-	if in.Err() == nil {
-		C.call_unexpected(in.host, in.call, in.text(function), n.tree, name, in.text(wanted))
+	isFirst := in.Err() == nil
+	C.call_unexpected(in.host, in.call, in.text(function), n.tree, name, in.text(wanted))
+	if isFirst {
 		in.attach("backtrace", backtrace())
 	}
 	return Node{in, &nothing}
@@ -283,7 +285,7 @@ func (n Node) find(function, name string, isOptional bool) Node {
 		}
 	}
 	if isOptional && n.Kind() != Record {
-		return Node{n.in, &nothing}
+		return Node{n.in, &absent}
 	}
 	return n.refuse(function, n.in.text(name), "")
 }

@@ -713,9 +713,8 @@ impl Opt {
 
 pub type Callback = fn(&Context) -> Result<()>;
 
-/// inboxd/plugin.h describes these callbacks.
 #[derive(Clone, Copy)]
-pub enum On {
+enum On {
     Check,
     Open,
     Handle,
@@ -735,12 +734,23 @@ pub struct Plugin {
     callbacks: [Option<Callback>; 7],
 }
 
+macro_rules! callbacks {
+    ($($name:ident: $which:ident),*) => {$(
+        /// inboxd/plugin.h describes this callback.
+        pub fn $name(self, callback: Callback) -> Plugin {
+            self.on(On::$which, callback)
+        }
+    )*};
+}
+
 impl Plugin {
     pub fn new(handle: Callback) -> Plugin {
         Plugin::default().on(On::Handle, handle)
     }
 
-    pub fn on(mut self, which: On, callback: Callback) -> Plugin {
+    callbacks!(check: Check, open: Open, close: Close, perform: Perform, reconcile: Reconcile, after_commit: AfterCommit);
+
+    fn on(mut self, which: On, callback: Callback) -> Plugin {
         self.callbacks[which as usize] = Some(callback);
         self
     }

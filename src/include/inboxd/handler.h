@@ -852,6 +852,7 @@ struct inboxd_handler {
 	 * them with one statement or one COPY.  INBOXD_DONE commits all except those marked by
 	 * retry or reject.  After any other result, and after any failure, all are rolled back and
 	 * run again through handle; those that fail then are run once more, each by itself.
+	 * From 1.11 on, that also follows a mark that comes after a statement of the batch.
 	 * handle is also used for a second after the row of a joined INSERT has failed. */
 	int32_t (*handle_batch)(const struct inboxd_host *host, struct inboxd_call *call);
 

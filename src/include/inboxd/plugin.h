@@ -24,6 +24,8 @@
 
 /* ---- the plugin ------------------------------------------------------------------------------ */
 
+/* The type of an option is INBOXD_TEXT, _NUMBER, _BOOLEAN, _DURATION, _SIZE or _SECRET. */
+
 /* A callback returns INBOXD_DONE, or the result of inboxd_reject, inboxd_retry or a statement. */
 typedef int inboxd_callback(inboxd_context *in);
 
@@ -95,7 +97,7 @@ INBOXD_API struct inboxd_value inboxd_get(inboxd_context *in, const char *source
 /* Returns the only row, or a null if there is none.  Several rows fail the message. */
 #define inboxd_query_row(in, ...) inboxd_only_row_(inboxd_query(in, __VA_ARGS__))
 
-/* Counts the rows that the last inboxd_exec or inboxd_query has written or returned. */
+/* Counts the rows that the last statement has written or returned.  It must not be queued. */
 INBOXD_API uint64_t inboxd_affected(inboxd_context *in);
 /* Returns bytes as a value for a bytea.  A NULL pointer with size 0 is empty, and not SQL NULL. */
 INBOXD_API struct inboxd_value inboxd_bytea(inboxd_context *in, const void *data, size_t size);
@@ -107,8 +109,8 @@ INBOXD_API struct inboxd_value inboxd_bytea(inboxd_context *in, const void *data
  *     if (inboxd_catch(in, "23505"))
  *             inboxd_log(in, INBOXD_LOG_INFO, "the row was there");
  *
- * If the SQLSTATE begins with this text, inboxd_catch rolls back to the savepoint, and returns
- * true.  Any other error sticks. */
+ * If the error has this SQLSTATE, or this class of two characters, inboxd_catch rolls back to the
+ * savepoint, and returns true.  Any other error sticks. */
 INBOXD_API void inboxd_savepoint(inboxd_context *in);
 INBOXD_API bool inboxd_catch(inboxd_context *in, const char *sqlstate);
 /* Returns the SQLSTATE of the failed statement, or "".  After this call, inboxd_reject and
@@ -147,11 +149,13 @@ INBOXD_API const char *inboxd_json_text(const inboxd_json *json);
 
 /* Returns a key for the other system, which is the same in all attempts.  step may be NULL. */
 INBOXD_API const char *inboxd_idempotency_key(inboxd_context *in, const char *step);
-/* In perform, reject and retry say that nothing has happened, and this says that it may have. */
+/* In perform, reject and retry say that nothing has happened.  This, and any other failure, says
+ * that it may have.  So read your values first, and reject if inboxd_failed. */
 INBOXD_API int inboxd_unknown(inboxd_context *in, const char *format, ...) INBOXD_PRINTF_(2);
 /* In reconcile, this says that the effect has not happened. */
 INBOXD_API int inboxd_again(inboxd_context *in);
-/* Returns what perform has given to inboxd_set_result, also in an earlier attempt. */
+/* Returns what perform or reconcile has given to inboxd_set_result, also in an earlier attempt.
+ * Its member data is NULL without one, as after `inboxctl parked resolve done`. */
 INBOXD_API struct inboxd_value inboxd_result(inboxd_context *in);
 
 /* ---- memory, log and metrics ----------------------------------------------------------------- */

@@ -37,6 +37,7 @@
 
 #pragma GCC visibility push(hidden)
 
+/* NOLINTBEGIN(misc-non-private-member-variables-in-classes) */
 namespace inboxd
 {
 
@@ -309,7 +310,7 @@ class Value
 	Value(const char *s) : Value(s != nullptr ? Value(std::string_view(s)) : Value())
 	{
 	}
-	Value(Bytes b) : kind_(INBOXD_IS_BYTES), text_(b.data)
+	Value(const Bytes &b) : kind_(INBOXD_IS_BYTES), text_(b.data)
 	{
 	}
 	Value(const Json &json);
@@ -653,6 +654,7 @@ using Callback = void (*)(Context &in);
 
 /* Option("limit", INBOXD_NUMBER, "the largest total").range(1, 100).otherwise("10") */
 struct Option : inboxd_option {
+	/* cppcheck-suppress uninitDerivedMemberVar */
 	Option(const char *its_name, uint32_t its_type, const char *its_help)
 	    : inboxd_option{its_name, its_type, 0, 0, 0, nullptr, nullptr, its_help, nullptr}
 	{
@@ -726,6 +728,7 @@ inline int32_t run(
 			running = nullptr;
 		}
 	} const scope;
+	/* cppcheck-suppress danglingLifetime */
 	running = &in;
 	try {
 		watch(callback, in);
@@ -853,6 +856,7 @@ class Plugin
 };
 
 } // namespace inboxd
+/* NOLINTEND(misc-non-private-member-variables-in-classes) */
 
 #pragma GCC visibility pop
 

@@ -70,16 +70,27 @@ INBOXD_API int inboxd_note_(inboxd_context *in, int32_t result)
 	return in->failure_ != INBOXD_DONE ? in->failure_ : result;
 }
 
+/* If the failure is caught, the plugin's own reason holds after all. */
+INBOXD_API int inboxd_end_(inboxd_context *in, int32_t result, const char *reason)
+{
+	const bool is_misled = inboxd_is_misled_(in);
+	in->later_reason_ = is_misled ? reason : NULL;
+	in->later_result_ = result;
+	return is_misled                  ? in->failure_
+		: result == INBOXD_REJECT ? in->host->reject(in->call, reason)
+					  : in->host->retry(in->call, reason, 0);
+}
+
 INBOXD_API int inboxd_reject(inboxd_context *in, const char *format, ...)
 {
 	INBOXD_FORMAT_(text, in, format);
-	return inboxd_is_misled_(in) ? in->failure_ : in->host->reject(in->call, text);
+	return inboxd_end_(in, INBOXD_REJECT, text);
 }
 
 INBOXD_API int inboxd_retry(inboxd_context *in, const char *format, ...)
 {
 	INBOXD_FORMAT_(text, in, format);
-	return inboxd_is_misled_(in) ? in->failure_ : in->host->retry(in->call, text, 0);
+	return inboxd_end_(in, INBOXD_RETRY, text);
 }
 
 INBOXD_API int inboxd_unknown(inboxd_context *in, const char *format, ...)
@@ -200,6 +211,7 @@ INBOXD_API bool inboxd_is_map_(const struct inboxd_tree *tree)
 INBOXD_API inboxd_node inboxd_find_(
 	inboxd_node node, const char *function, const char *name, bool is_optional)
 {
+	static const struct inboxd_tree absent = {{"", 0}, {NULL, 0}, NULL, 0, INBOXD_IS_NULL};
 	const struct inboxd_tree *tree = node.tree;
 	if (name == NULL || (is_optional && tree->kind == INBOXD_IS_NULL))
 		return node;
@@ -211,7 +223,7 @@ INBOXD_API inboxd_node inboxd_find_(
 			memcmp(tree->items[i].name.data, name, size) == 0)
 			return inboxd_node_(node.in, &tree->items[i]);
 	if (is_optional && tree->kind != INBOXD_IS_RECORD)
-		return inboxd_node_(node.in, NULL);
+		return inboxd_node_(node.in, &absent);
 	return inboxd_refuse_(node, function, name, NULL);
 }
 
@@ -621,6 +633,7 @@ INBOXD_API int inboxd_send_(
 	for (size_t i = 1; i < n; i++)
 		values[i - 1] = inboxd_value_(in, &args[i]);
 	const struct inboxd_value *given = n > 1 ? values : NULL;
+	in->has_queued_ = !waits;
 	if (!waits)
 		return inboxd_note_(in, in->host->queue(in->call, sql, (uint32_t)n - 1, given));
 	in->rows_ = NULL;
@@ -654,6 +667,9 @@ INBOXD_API inboxd_node inboxd_only_row_(inboxd_node rows)
 
 INBOXD_API uint64_t inboxd_affected(inboxd_context *in)
 {
+	if (in->has_queued_)
+		inboxd_misuse_(
+			in, "inboxd_affected", "inboxd_queue does not wait: use inboxd_exec");
 	return in->host->rows_affected(in->rows_);
 }
 
@@ -685,8 +701,8 @@ INBOXD_API bool inboxd_catch(inboxd_context *in, const char *sqlstate)
 	bool is_caught = false;
 	if ((n != 2 && n != 5) || in->n_savepoints_ == 0) {
 		inboxd_misuse_(in, "inboxd_catch",
-			"it needs an inboxd_savepoint, and an SQLSTATE of 5 characters or a class "
-			"of 2");
+			in->n_savepoints_ == 0 ? "it needs an inboxd_savepoint"
+					       : "an SQLSTATE has 5 characters, and a class has 2");
 		return false;
 	}
 	if (in->n_unset_ != 0) {
@@ -694,6 +710,8 @@ INBOXD_API bool inboxd_catch(inboxd_context *in, const char *sqlstate)
 	} else {
 		is_caught = strncmp(in->host->sqlstate(in->call), sqlstate, n) == 0 &&
 			inboxd_control_(in, "ROLLBACK TO") == INBOXD_DONE;
+		if (is_caught && in->later_reason_ != NULL)
+			(void)inboxd_end_(in, in->later_result_, in->later_reason_);
 		if (!inboxd_failed(in))
 			(void)inboxd_control_(in, "RELEASE");
 	}
@@ -707,7 +725,7 @@ INBOXD_API int32_t inboxd_run_(
 	inboxd_callback *callback, const struct inboxd_host *host, struct inboxd_call *call)
 {
 	inboxd_context in = {.host = host, .call = call};
-	const int result = callback(&in);
+	const int result = callback != NULL ? callback(&in) : INBOXD_DONE;
 	return inboxd_is_misled_(&in) ? in.failure_ : result;
 }
 

@@ -30,6 +30,9 @@ typedef struct inboxd_context {
 	struct inboxd_rows *rows_; /* These belong to the last statement. */
 	int32_t failure_; /* Holds the result of a failure whose SQLSTATE the plugin has not read.
 			   */
+	const char *later_reason_; /* The plugin has given this reason during that failure, */
+	int32_t later_result_;     /* with this outcome. */
+	bool has_queued_;          /* The last statement has no result yet. */
 	unsigned n_savepoints_, n_unset_; /* So many await their inboxd_catch, and were not set. */
 } inboxd_context;
 

@@ -19,6 +19,8 @@ enum rc perform_begin(struct worker *w, struct job *job, struct tx *tx, struct e
 	if (!tx->lease.has_effect || job->is_already_done) {
 		lease_renew(job);
 		job->lease->effect.state = EFFECT_NONE;
+		if (job->earlier_result != NULL)
+			effect_set_done(&job->lease->effect, *job->earlier_result, "");
 	} else if (lease_take(w, &job, 1, err) != RC_OK) {
 		return err->rc;
 	}

@@ -114,6 +114,9 @@ struct job {
 	bool was_accepted;            /* The message has passed the admission of some release. */
 	bool has_lease;               /* An earlier call has left a row in in_progress. */
 
+	/* In a trial, this stands in for an outside call, which is then not made. */
+	const struct bytes *earlier_result;
+
 	/* The members up to wait_ms serve handlers with an effect outside the database. */
 	struct lease *lease;
 	bool is_mismatch; /* An effect for other content of the key may have happened. */

@@ -3,6 +3,8 @@
 import hashlib
 import os
 import re
+import shutil
+import signal
 
 from author import Author, booking, plugin
 from harness import Daemon
@@ -68,8 +70,10 @@ class Known(Builds):
         self.assertEqual(self.site.sql("SELECT build FROM messaging.history_view ORDER BY id"),
                          [(good,), (good,), (bad,), (bad,)])
 
-        self.assertEqual(self.json("rollback", "p"), [{"consumer": "c", "handler": "p", "build": good}])
-        self.assertEqual([(b["build"], b["state"]) for b in self.json("builds")], [(bad, "kept"), (good, "running")])
+        self.assertEqual(self.json("rollback", "p"),
+                         [{"consumer": "c", "handler": "p", "build": good, "version": "1.0"}])
+        self.assertEqual([(b["build"], b["state"]) for b in self.json("builds")],
+                         [(bad, "withdrawn"), (good, "running")])
         self.assertEqual(self.booked(), 1)
         self.assertIn("abort", self.site.ctl("try", "--parked", number, "--build", "2.0", status=1).stdout)
         self.site.ctl("parked", "retry", "--build", good, "--yes", status=None)
@@ -92,13 +96,53 @@ class Known(Builds):
         self.site.ctl("rollback", "p")
         self.site.ctl("rollback", "p")
         self.assertEqual((self.booked(), self.shown()), (1, [(first, "1", "rolled back")]))
-        self.site.ctl("rollback", "p", "--to", second[:6])
+        self.site.ctl("rollback", "p", "--to", second)
         self.assertTrue(self.daemon.reload())
         self.assertEqual(self.booked(), 2)
         self.restart()
         self.assertEqual(self.booked(), 2)
         fourth = self.release(booking(4, "4"))
         self.assertEqual((self.booked(), self.shown()), (4, [(fourth, "4", "current")]))
+
+    def test_a_second_rollback_skips_the_build_of_the_first(self):
+        self.ship(booking(1, "1"))
+        self.start()
+        for version in 2, 3:
+            self.release(booking(version, version))
+            self.site.ctl("rollback", "p")
+            self.assertEqual(self.booked(), 1)
+        self.ship(booking(3, 3))
+        self.assertTrue(self.daemon.reload())
+        self.assertEqual((self.booked(), self.shown()[0][1:]), (1, ("1", "rolled back")))
+
+    def test_a_rollback_holds_for_new_consumers(self):
+        more = {name: {"queue": name, "handler": "p"} for name in "de"}
+        self.ship(booking(1, "1"))
+        self.start()
+        self.configure({"d": more["d"]})
+        self.release(booking(2, "2"))
+        self.assertEqual([self.booked(name) for name in "cd"], [2, 2])
+        self.site.ctl("rollback", "p")
+        self.configure(more)
+        self.assertTrue(self.daemon.reload())
+        self.assertEqual([self.booked(name) for name in "cde"], [1, 1, 1])
+
+    def test_a_rollback_that_is_not_stored_says_so(self):
+        self.ship(booking(1, "1"))
+        self.start()
+        self.release(booking(2, "2"))
+        (self.site.directory / "state/builds/c.accepted.new").mkdir()
+        self.assertIn("ends this rollback", self.site.ctl("rollback", "p", status=os.EX_CANTCREAT).stderr)
+        self.assertEqual(self.booked(), 1)
+
+    def test_a_reload_restores_a_removed_copy(self):
+        self.ship(booking(1, "1"))
+        self.start()
+        shutil.rmtree(self.site.directory / "state/builds")
+        os.kill(self.daemon.pids("worker")[0], signal.SIGKILL)
+        self.daemon.wait_for(lambda: "was removed: reload" in self.daemon.log())
+        self.assertTrue(self.daemon.reload())
+        self.assertEqual(self.booked(), 1)
 
     def test_a_rollback_is_checked_first(self):
         self.ship(booking(1, "1", 'static const char *const s[] = {"SELECT n FROM seen", 0};', ".statements = s"))
@@ -140,7 +184,7 @@ class Refused(Builds):
                 self.restart()
                 self.daemon.wait_for(lambda: self.shown() == [(good, "1", "fallback")])
                 self.assertEqual((self.booked(), self.booked("other")), (1, 0))
-                self.assertRegex(self.site.ctl("status").stdout, r"its file is refused.*\n +reason:? +\S")
+                self.assertRegex(self.site.ctl("status").stdout, r"is refused, so.*\n +reason:? +\S")
                 self.assertIn('inboxd_handler_refused{consumer="c",handler="p"} 1', self.site.ctl("metrics").stdout)
         fixed = self.release(booking(2, "2"))
         self.assertEqual((self.booked(), self.shown()), (2, [(fixed, "2", "current")]))

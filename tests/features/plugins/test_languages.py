@@ -54,7 +54,7 @@ class Language:
         self.token.write_text("sesame\n")
         self.token.chmod(0o600)
         self.site.declare("out")
-        self.configure(outbox=True, options={"token": self.token})
+        self.configure(outbox=True, options={"token": "token"})
 
     def assert_at(self, mark, backtrace):
         source, place = SOURCES[self.language]

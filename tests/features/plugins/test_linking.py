@@ -110,6 +110,18 @@ class Libraries(Linking):
         self.ship(self.handlers / "libtariff.so")
         self.assert_replaced_as_one()
 
+    def test_that_change_end_no_rollback(self):
+        flags = f"-L{self.handlers}", "-ltariff", "-Wl,-rpath,$ORIGIN"
+        self.ship(*flags)
+        self.compile(booking("100 * rate()", "2", "long rate(void);"), *flags)
+        self.assertTrue(self.daemon.reload())
+        self.daemon.wait_for(lambda: len(self.events("handler_loaded")) == 2)
+        self.site.ctl("rollback", "p")
+        self.tariff(2).replace(self.handlers / "libtariff.so")
+        self.daemon.stop()
+        self.start()
+        self.assertEqual(self.booked(), 1)
+
     def test_that_are_missing(self):
         self.tariff(1)
         self.compile(booking("rate()", "1", "long rate(void);"), f"-L{self.site.directory}", "-ltariff")

@@ -64,7 +64,7 @@ static Json reading(std::string_view what, Node v)
 	return of(v);
 }
 
-static Json answer(Context &in, std::string_view what, Node v)
+static Json answer(Context &in, std::string_view what, const Node &v)
 {
 	const auto insert = [&] { in.exec("INSERT INTO seen VALUES ($1)", v); };
 	if (what == "types")
