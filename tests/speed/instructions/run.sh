@@ -142,7 +142,7 @@ judge() {
 with_header() {
 	local all_twice
 	cc -O2 -shared -fPIC -I"$here/../src/include" -o "$dir/programs/plugin.so" \
-		-x c <(sed 's/INTO orders/INTO instructions.orders/' "$1") || exit 1
+		-x c <(sed 's/INTO orders/INTO instructions.orders (id, total)/' "$1") || exit 1
 	sed -i '/^    options:/,/^      parameters:/d; s/handler: sql/handler: plugin/' "$dir/inboxd.yaml"
 	profile worker "$2" "$MESSAGES"
 	profile worker $(($2 + MESSAGES)) $((2 * MESSAGES))
