@@ -117,6 +117,8 @@ class Scene:
             consumers["kept"] |= {"history": history, "group": {"by": "header:tenant"}}
             consumers["limited"] = {"queue": "limited", "handler": "sql", "options": {"statement": "SELECT 1"},
                                     "group": {"by": "header:tenant", "rate": "1/1h"}}
+        if "command inboxctl builds" in self.known:
+            add("plugin", "bulk")
         if "option http.url" in self.known:
             add("http", "http", url=f"{url}/orders")
         if "option traces.endpoint" in self.known:
@@ -256,6 +258,9 @@ def of_status(scene, daemon):
                      for label, value in re.findall(r'(\w+)="([^"]*)"', labels))
             yield f"metric {name}{{{','.join(sorted(shown))}}}"
     yield from scene.command("status", "status")
+    if "plugin" in scene.options["consumers"]:
+        daemon.wait_for(lambda: "bulk" in scene.ctl("builds").stdout, "an accepted build")
+        yield from scene.command("builds", "builds")
 
 
 def of_try(scene):
