@@ -28,6 +28,12 @@ void call_refuse_finally(struct inboxd_call *call, const char *fmt, ...)
 	call->is_final = call->has_own_reason = true;
 }
 
+void call_refuse_read(struct inboxd_call *call, const struct err *why)
+{
+	call_refuse_finally(call, "%s", why->text);
+	memcpy(call->item->err.said, why->said, sizeof why->said);
+}
+
 void call_attach_backtrace(struct inboxd_call *call)
 {
 	struct host *h = call->host;

@@ -25,19 +25,11 @@ static const struct inboxd_tree *remember(
 /* The statement's error comes first, because its empty result may have misled the plugin. */
 static void refuse(struct inboxd_call *call, const struct err *why)
 {
-	if (!lend_is_failed(call)) {
-		call_refuse_finally(call, "%s", why->text);
-		memcpy(call->item->err.said, why->said, sizeof why->said);
-	} else if (call->later_refusal == NULL) {
+	if (!lend_is_failed(call))
+		call_refuse_read(call, why);
+	else if (call->later_refusal == NULL)
 		call->later_refusal = memcpy(
 			arena_alloc(&call->host->entry.arena, sizeof *why), why, sizeof *why);
-	}
-}
-
-void call_resume_refusal(struct inboxd_call *call)
-{
-	if (call->later_refusal != NULL)
-		refuse(call, call->later_refusal);
 }
 
 /* ---- JSON ------------------------------------------------------------------------------------ */

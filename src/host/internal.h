@@ -403,11 +403,6 @@ bool conn_take_back(struct inboxd_call *call);
 /* Logs what the process has written, and attaches it to the message of the call. */
 void call_take_output(struct inboxd_call *call);
 
-/* ---- api_tree.c ------------------------------------------------------------------------------ */
-
-/* After a rollback to a savepoint, this fails the message for its later_refusal. */
-void call_resume_refusal(struct inboxd_call *call);
-
 /* ---- counters.c ------------------------------------------------------------------------------ */
 
 /* Adds an error and returns false if the handler's table of counters is wrong. */
@@ -534,6 +529,8 @@ void call_doubt(struct inboxd_call *call, bool is_misuse, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 /* Does nothing in a batch, whose failures are not stored. */
 void call_attach_backtrace(struct inboxd_call *call);
+/* Rejects finally, with a text for the log and one that is only stored. */
+void call_refuse_read(struct inboxd_call *call, const struct err *why);
 
 /* The copy is valid until the entry returns. */
 struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b);

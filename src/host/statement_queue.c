@@ -57,7 +57,8 @@ void queue_undo_failure(struct host *h)
 	if (f->is_set && !f->is_final && call->mark == HOST_DONE) {
 		f->is_set = false;
 		(void)err_set(&call->item->err, RC_OK, "%s", "");
-		call_resume_refusal(call);
+		if (call->later_refusal != NULL)
+			call_refuse_read(call, call->later_refusal);
 	}
 }
 
