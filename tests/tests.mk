@@ -417,7 +417,7 @@ define HELP_KINDS
 Tests by kind: check-NAME runs the folder tests/NAME/
   check-unit          functions in C, without servers
   check-integration   the daemon and inboxctl against real servers, in C
-  check-features      plugins, real commits, scheduling, history, the web UI and monitoring, in Python
+  check-features      plugins, real commits, scheduling, history, the web UI and monitoring
   check-crashes       killed processes, lost connections, failovers and restores
   check-generated     generated programs and histories, models, and fuzzing
   check-clients       frameworks, database drivers and publishers of other projects

@@ -129,6 +129,13 @@ static void report(struct buf *wrong, const char *name, const struct link_map *t
 		buf_add_str(wrong, wrong->size != 0 ? text : text + 2);
 }
 
+/* A relocation may lie where a sanitizer has padded a plugin's variables. */
+__attribute__((no_sanitize("address", "undefined"))) static uintptr_t read_slot(const void *slot)
+{
+	typedef uintptr_t __attribute__((aligned(1), may_alias)) word;
+	return *(const word *)slot;
+}
+
 static void bind_table(
 	const struct binding *b, const struct object *o, ElfW(Sxword) tag, size_t size)
 {
@@ -137,9 +144,7 @@ static void bind_table(
 		const size_t index = ELF64_R_SYM(all[i].r_info);
 		const char *name = o->names + o->symbols[index].st_name;
 		void *slot = pointer_to(o->map->l_addr + all[i].r_offset);
-		uintptr_t value;
-		memcpy(&value, slot, sizeof value);
-		const struct link_map *taken = index != 0 ? object_at(value) : NULL;
+		const struct link_map *taken = index != 0 ? object_at(read_slot(slot)) : NULL;
 		if (taken == NULL || is_new(b->mark, taken))
 			continue;
 		const uintptr_t own = find_own(b, o, index, taken);

@@ -153,8 +153,8 @@ class Linters(Scratch):
 
     def test_a_language_without_a_linter_fails_and_says_where_to_add_one(self):
         self.begin_with({})
-        self.write({"a.rs": "fn main() {}\n", "b": "#!/usr/bin/env lua\n", "c.md": "text\n", "d": "text\n"})
-        self.assertEqual(self.failures(), {("a.rs", "no linter"), ("b", "no linter")})
+        self.write({"a.zig": "fn main() {}\n", "b": "#!/usr/bin/env lua\n", "c.md": "text\n", "d": "text\n"})
+        self.assertEqual(self.failures(), {("a.zig", "no linter"), ("b", "no linter")})
         self.assertIn("tests/lint/languages.py", self.said)
 
     def test_a_linter_that_cannot_be_run_is_a_failure(self):

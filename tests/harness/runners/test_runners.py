@@ -113,8 +113,8 @@ class Ci(Scratch):
 
     ALWAYS = ["lint-new", "check", "lint-includes", "lint-calls", "lint-rules", "check-schema", "check-sanitizers",
               *["check-newest-core"] * bool(shutil.which("micromamba")), "check-slow", "check-released"]
-    IN_TURN = ["check-commits", "check-applications", "check-docs", "check-scheduling", "check-frameworks",
-               "check-timeline", "check-lint", "check-runners", "check-database"]
+    IN_TURN = ["check-plugins", "check-commits", "check-applications", "check-docs", "check-scheduling",
+               "check-frameworks", "check-timeline", "check-lint", "check-runners", "check-database"]
 
     def test_the_others_run_after_a_failure(self):
         self.assertEqual(self.finish(self.start("check: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
