@@ -38,7 +38,7 @@ static int64_t keep(enum note_kind kind, int64_t number, size_t n_keys)
 {
 	struct notes n = {0};
 	uint8_t store[200];
-	notes_begin(&n, (struct note){.kind = kind, .proof = number}, "orders");
+	notes_begin(&n, (struct note){.kind = (uint8_t)kind, .proof = number}, "orders");
 	for (size_t i = 0; i < n_keys; i++)
 		notes_add_key(&n, key_of(number, store));
 	const int64_t tick = witness_keep(w, &n);
