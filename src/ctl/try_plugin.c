@@ -17,7 +17,8 @@
 void try_start_gdb(const struct ctl *ctl)
 {
 	static const char hint[] = "echo \\nEach run is rolled back.  After a crash, type \"bt\".  "
-				   "To stop earlier: \"break FILE:LINE\", then \"run\".\\n";
+				   "To stop earlier: \"break FILE:LINE\", then \"run\".\\n"
+				   "Breakpoints are reliable only in code that is not optimized.\\n";
 	const char *const front[] = {"gdb", "-q", "-iex", "set debuginfod enabled off", "-ex",
 		"set breakpoint pending on", "-ex", "handle SIGPIPE SIGURG nostop noprint pass",
 		"-ex", "run", "-ex", hint, "--args"};

@@ -47,7 +47,7 @@ author() {
 	line=$(grep -niE -m1 'count\((in, )?"lines"' "$source" | cut -d: -f1)
 	as_author sed -i "${line}i $4" "$source"
 	as_author sed -i -E 's/(ersion[ =:(]+)"1[.0]*"/\1"2.0.0"/' "$source" "$name"/*.toml 2>/dev/null || true
-	ship "$name"
+	ship "$name" CFLAGS='-O0 -g' CXXFLAGS='-O0 -g' CARGO_PROFILE_RELEASE_OPT_LEVEL=0
 	within 30 runs "$name" 2.0.0 current
 	order "$name" "$name-1" ann
 	order "$name" "$name-2" bob
