@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "check/application.h"
 #include "config/config.h"
+#include "config/service.h"
 #include "config/yaml.h"
 #include "db/grants.h"
 #include "host/handlers.h"
@@ -377,6 +378,8 @@ static bool lacks_file(const struct yaml_node *node, bool is_file)
 static bool check_route(struct findings *f, const struct config_route *route, struct host *host)
 {
 	AUTO(buf) struct buf errors = {0};
+	if (f->lacks_secrets && host_has_secrets(host))
+		return false;
 	check_program_url(f, route);
 	if (strcmp(route->handler, "sql") == 0)
 		check_parameters(route, route->options, "", &errors);
@@ -558,7 +561,8 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 		config_free(config);
 		return NULL;
 	}
-	check_secrets(f, config);
+	if (!f->lacks_secrets)
+		check_secrets(f, config);
 	if (config_become_service(config, &err) != RC_OK) {
 		report(f, "secrets", RC_FATAL, err.text);
 		config_free(config);
@@ -579,6 +583,7 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 int check_main(const char *config_path, bool with_connect, bool is_quiet)
 {
 	struct findings *f = findings_new(FINDINGS_LOG, is_quiet);
+	f->lacks_secrets = !with_connect && service_hides_credentials();
 	struct config *config = check_config(f, config_path, with_connect);
 	const size_t n = config != NULL ? config->n_consumers : 0;
 	config_free(config);

@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "config/yaml.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <grp.h>
 #include <pwd.h>
@@ -125,6 +126,18 @@ void service_read_directory(struct config *c)
 	if (strncmp(file->text, "#/", 2) == 0)
 		file->directory = arena_printf(&c->source->memory, "%.*s",
 			(int)strcspn(file->text + 1, "\n"), file->text + 1);
+}
+
+bool service_hides_credentials(void)
+{
+	const char *directory = getenv("CREDENTIALS_DIRECTORY");
+	DIR *listing = directory != NULL ? opendir(directory) : NULL;
+	size_t n = 0;
+	while (listing != NULL && readdir(listing) != NULL)
+		n++;
+	if (listing != NULL)
+		(void)closedir(listing);
+	return directory != NULL && n <= 2; /* "." and ".." */
 }
 
 enum rc service_read_secret(const struct yaml_node *option, struct buf *ret, struct err *err)

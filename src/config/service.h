@@ -19,6 +19,10 @@ char *service_state_directory(const char *runtime_directory);
  * has none of that name, or there is no service. */
 char *service_secret(const char *directory, const char *credential);
 
+/* Whether systemd names a directory of credentials in which this process sees nothing.  Older
+ * versions hide the content from a sandboxed ExecReload=. */
+bool service_hides_credentials(void);
+
 /* Reads the secret that a handler's option names, by an absolute path or as a credential.  err has
  * an explanation and a hint, in two lines, and does not quote the option. */
 struct yaml_node;

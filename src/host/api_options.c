@@ -159,6 +159,20 @@ static void check_map(struct reading *r, const struct inboxd_option *options, st
 	}
 }
 
+static bool declares_secret(const struct inboxd_option *o)
+{
+	for (; o != NULL && o->name != NULL; o++)
+		if (o->type == INBOXD_SECRET ||
+			(o->type == INBOXD_OPTIONS && declares_secret(o->options)))
+			return true;
+	return false;
+}
+
+bool host_has_secrets(const struct host *h)
+{
+	return declares_secret(h->plugin->handler->options);
+}
+
 bool host_read_options(struct host *h, struct buf *errors)
 {
 	struct diags diags = {0};

@@ -162,6 +162,8 @@ const struct handler_traits *host_traits(const struct host *h);
 /* Reads the options by the handler's table and runs `check`.  Errors are added to errors in the
  * form of config_load.  RC_OK or RC_FATAL. */
 enum rc host_check(struct host *h, struct buf *errors) MUST_CHECK;
+/* Whether the handler's table has an option of the type INBOXD_SECRET. */
+bool host_has_secrets(const struct host *h);
 
 /* Runs `open` of all handlers on a fresh session, outside a transaction; db is borrowed until
  * host_close. RC_FATAL, or RC_UNAVAILABLE when a later try may succeed, with what the handler or

@@ -225,11 +225,13 @@ def start_prometheus():
 
 
 def check_series():
-    SITE.configure({"database": {"outbox": True}, "web": {"listen": f"127.0.0.1:{WEB}"}, "consumers": {
-        "orders": {"queue": "orders", "handler": "sql", "options": {"statement": "SELECT 1"}}}})
+    SITE.sql("CREATE TABLE orders (key text, size bigint, body bytea, pid integer)")
+    SITE.configure({"database": {"outbox": True}, "web": {"listen": f"127.0.0.1:{WEB}"},
+                    "handlers": {"directory": SITE.build.directory / "tests/handlers"}, "consumers": {
+        "orders": {"queue": "orders", "handler": "effect", "options": {"table": "orders"}}}})
     SITE.ctl("migrate")
     SITE.declare("orders")
-    SITE.publish("orders", "x", message_id="1")
+    SITE.publish("orders", "ok", message_id="1")
     daemon = SITE.start()
     names = set(re.findall(r"\binboxd_[a-z_]+", RULES.read_text() + (MONITORING / "dashboard.json").read_text()))
     for name in sorted(names):

@@ -3,6 +3,7 @@
 import os
 
 from author import Author, documents, plugin
+from harness import run
 
 # Each runs between a statement that fails with a duplicate row, and its inboxd_catch.  None means that all is well.
 BEHIND_A_FAILURE = [
@@ -102,3 +103,9 @@ class Errors(Author):
                             ".options = o"))
         self.configure(options={"token": "token"})
         self.assertIn("neither a file nor", self.site.ctl("try", "c", self.message({}), status=os.EX_CONFIG).stderr)
+        # The first step of `systemctl reload`, from which systemd may hide the credentials; the second one sees them.
+        check = [self.site.build.inboxd, "-c", self.site.config, "--check"]
+        hidden = self.site.environment | {"CREDENTIALS_DIRECTORY": str(self.site.directory / "hidden")}
+        run(check, env=hidden)
+        self.assertIn("neither a file nor", run([*check, "--connect"], os.EX_CONFIG, env=hidden).stderr)
+        self.assertIn("neither a file nor", run(check, os.EX_CONFIG, env=self.site.environment).stderr)
