@@ -238,9 +238,10 @@ void ctl_write_table(const struct table *t)
 
 struct config_database ctl_login(struct ctl *ctl)
 {
+	static const struct config *defaults;
 	struct buf errors = {0};
-	const struct config *defaults =
-		config_parse("defaults", bytes_str("database: {}"), &errors);
+	if (defaults == NULL)
+		defaults = config_parse("defaults", bytes_str("database: {}"), &errors);
 	struct config_database login = *defaults->databases[0];
 	if (ctl->conninfo == NULL || ctl->database != NULL)
 		login = *ctl_find_database(ctl, ctl->database);
