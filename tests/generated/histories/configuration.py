@@ -10,6 +10,7 @@ from steps import BREAKER_PAUSE_S, LIMIT, QUIET_S, Content, Settings
 CONSUMER = "payments"
 HANDLER_TIMEOUT_S = 3
 FIRST_VERSION_S = 1769860800
+LAST_TIME_S = 4200000000  # inboxd takes no greater number for a time in seconds
 KEYS = {"message_id": "message_id", "json": "json:/id", "routed": ["routing_key", "json:/id"]}
 TIMES = {"past": "2020-01-31T12:00:00Z", "far": "2099-01-31T12:00:00Z", "dotted": "31.01.2026",
          "digits": "20200131120000"}
@@ -60,10 +61,12 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
         consumer["not_before"] = "header:at"
     if settings.group != "none":
         consumer["group"] = {"by": "header:account" if settings.group == "account" else "json:/payee", "concurrency": 1}
+        consumer["group"] |= {"rate": f"{settings.rate}/s"} if settings.rate else {}
     if settings.is_debounced:
-        consumer["debounce"] = {"quiet": f"{QUIET_S * 1000:.0f}ms", "max_wait": "1h"}
+        consumer["debounce"] = {"quiet": f"{QUIET_S[settings.debounce] * 1000:.0f}ms", "max_wait": "1h"}
     if settings.history == "yes":
         consumer["history"] = {"keep": "1d", "search": {"content": "header:content"}}
+        consumer["history"]["search"] |= {"payee": "json:/payee"} if settings.search == "payee" else {}
     if settings.outbox == "yes":
         consumer["outbox"] = True
     if settings.dead_letter == "yes":
@@ -94,7 +97,8 @@ def iso(seconds: float) -> str:
 def message_of(content: Content, due_at: float) -> tuple[bytes, dict, dict]:
     """Returns the body, the properties and the headers of the AMQP message for a content."""
     seconds = FIRST_VERSION_S + 60 * content.version
-    version = {"s": seconds, "ms": seconds * 10**3, "us": seconds * 10**6, "iso": iso(seconds)}[content.unit]
+    version = {"s": seconds, "ms": seconds * 10**3, "us": seconds * 10**6, "iso": iso(seconds),
+               "count": LAST_TIME_S + 1000 * (content.version - 3)}[content.unit]
     headers = {"content": f"<{content.number}>", "account": content.account, "iban": f"DE-{content.account}",
                "version": str(version)}
     if content.at != "none":

@@ -18,8 +18,8 @@ from configuration import CONSUMER, HANDLER_TIMEOUT_S, consumer_of, message_of
 from director import Director
 from endpoint import Endpoint
 from harness import DEADLINE_S, ROOT, Daemon, Process, Site
-from record import Arrival, Call, Command, Period, Record, Replay, Row, Snapshot
-from steps import BURST, WITHOUT_BODY, Content, Settings, Step, content_of, step
+from record import Arrival, Call, Command, Erasure, Period, Record, Replay, Row, Snapshot
+from steps import BURST, RESENT, WITHOUT_BODY, Content, Settings, Step, content_of, step
 
 SOON_S = 3
 NOTICE_S = 2.5  # a daemon looks for the changes of operators every two seconds
@@ -27,12 +27,12 @@ LEASE_S = HANDLER_TIMEOUT_S + 4
 LONGEST_LEASE_S = 3 * HANDLER_TIMEOUT_S + 31  # a retry whose worker was killed stays leased this long
 ROWS = """SELECT id, p.properties, v.state, v.reason, date_part('epoch', v.next_at), date_part('epoch', v.changed_at),
             to_jsonb(v) ->> 'phase', to_jsonb(v) ->> 'effect',
-            date_part('epoch', (to_jsonb(v) ->> 'committed_at')::timestamptz)
+            date_part('epoch', (to_jsonb(v) ->> 'committed_at')::timestamptz), to_jsonb(v) ->> 'waits_for'
           FROM messaging.parked_view v JOIN messaging.parked p USING (id)
           WHERE to_jsonb(p) ->> 'replay' IS NULL ORDER BY id"""
 HANDLED = """SELECT btrim(search ->> 'content', '<>')::integer FROM messaging.timeline_view
              WHERE state = 'done' AND replay IS NULL ORDER BY id"""
-REPLAYS = """SELECT state, done, (SELECT count(*) FROM messaging.history WHERE replay = v.id AND outcome = 'stale'),
+REPLAYS = """SELECT state, done, date_part('epoch', started_at),
                ARRAY(SELECT content FROM replayed WHERE replay = v.id ORDER BY at) FROM messaging.replay_view v"""
 
 
@@ -61,13 +61,17 @@ class Driver(contextlib.ExitStack):
         self.replaying: Process | None = None
         self.logs: list = []
         self.is_paused = self.is_stuck = False
-        self.soon = 0.0
+        self.soon, self.rushed = 0.0, 0
         self.retried: list[int] = []
         self.resent_headers: dict[Content, dict] = {}
 
     def run(self, each: Step) -> None:
         self.record.steps.append(each)
         self.do(each)
+        if self.rushed:
+            self.rushed -= 1
+            self.await_parking()
+            return
         if self.is_stuck and each.verb in ("send", "copy", "answer", "change"):
             patience_s = 0.3
         else:
@@ -126,6 +130,13 @@ class Driver(contextlib.ExitStack):
                 return False
             time.sleep(min(0.03 + (now.ended - changed_at) / 2, 0.25))
 
+    def await_parking(self) -> None:
+        """Waits a moment for what was sent to be parked or done."""
+        with contextlib.suppress(AssertionError):
+            self.site.wait_for(lambda: self.is_paused or not self.look().queued, seconds=1, every_s=0.03)
+        time.sleep(0.1)
+        self.look()
+
     def is_taken(self, row: Row) -> bool:
         """While a row runs, next_at is the end of its lease."""
         return self.soon + 0.5 < row.next_at < time.time() + LONGEST_LEASE_S
@@ -169,6 +180,8 @@ class Driver(contextlib.ExitStack):
     def do_start(self, **fields) -> None:
         self.written = self.accepted = Settings(**fields)
         self.record.transitions = states.table(self.site)
+        # What a release up to 0.3.0 has not done within seconds, it never does.
+        self.patience_s = LEASE_S if states.is_released(self.site) else DEADLINE_S
         self.site.sql("SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity "
                       "WHERE usename = current_user AND pid <> pg_backend_pid(); CALL empty_tables()")
         self.site.channel.queue_purge("dead")
@@ -238,6 +251,27 @@ class Driver(contextlib.ExitStack):
         self.wait_for_consumer(self.daemon, known)
         self.end_periods()
 
+    def do_leave(self) -> None:
+        if self.standby or self.written != self.loaded or self.loaded != self.accepted or self.loaded.has_program:
+            return
+        self.do_release()
+        old, known = {*self.daemon.pids("worker")}, len(self.daemon.log())
+        self.site.declare("other")
+        self.site.configure({"consumers": {"other": consumer_of(Settings(), "other", "")}})
+        assert self.daemon.reload(), self.daemon.explain()
+        self.daemon.wait_for(lambda: not old & {*self.daemon.pids("worker")}, "the end of the workers")
+        if waiting := [row for row in self.look().rows if row.state in ("waiting", "delayed")]:
+            try:
+                self.site.wait_for(lambda: re.search(f"level=warning.*{self.name}.*wait", self.daemon.log()[known:]),
+                                   seconds=self.patience_s)
+                assert re.search(f"{self.name}.*wait", self.site.ctl("doctor", status=None).stdout)
+            except AssertionError:
+                self.record.hidden_backlog += waiting
+        self.configure(self.written, "inboxd")
+        known = len(self.daemon.log())
+        assert self.daemon.reload(), self.daemon.explain()
+        self.wait_for_consumer(self.daemon, known)
+
     def do_standby(self, **fields) -> None:
         self.standby = self.standby or self.start_daemon(replace(self.loaded, **fields), "standby")
 
@@ -284,6 +318,9 @@ class Driver(contextlib.ExitStack):
     def do_send(self, number: int, **fields) -> None:
         self.define(number, **fields)
         self.do_copy(number)
+
+    def do_rush(self, steps: int) -> None:
+        self.rushed = steps + 1
 
     def do_burst(self, first: int, **fields) -> None:
         for number in range(first, first + BURST):
@@ -346,13 +383,14 @@ class Driver(contextlib.ExitStack):
         return done
 
     def act(self, verb: str, target: int | str, option: str = "") -> None:
-        """Runs a command of `inboxctl parked` on a content, a state, or "all".  With --key the target is a key."""
+        """Runs a command of `inboxctl parked` on a content, a state, or "all", or on the value of an option."""
         before = self.look()
         if isinstance(target, int):
             rows = [row for row in before.rows if row.content.number == target]
             selection = [row.id for row in rows]
         else:
-            rows = [row for row in before.rows if model.is_selected(verb, target, row, before)]
+            rows = [row for row in before.rows if model.is_selected(verb, target, row, before) or
+                    (option, target, row.is_open) == ("--reason", row.reason, True)]
             option = option or ("--all" if target == "all" else "--state")
             selection = [option, "--yes"] if target == "all" else [option, target, "--yes"]
         if not selection or (target == "late" and not self.record.transitions):
@@ -369,12 +407,12 @@ class Driver(contextlib.ExitStack):
         contents = [row.content for row in rows if result.get("done") and row.id not in refusals]
         self.record.commands.append(Command(verb, target, before, after, contents, refusals, option))
 
-    def do_retry(self, target: int | str) -> None:
-        self.act("retry", target)
+    def do_retry(self, target: int | str, by: str = "id") -> None:
+        self.act("retry", target, "--reason" if by == "reason" else "")
 
     def do_discard(self, target: int | str, by: str = "id") -> None:
-        if by == "id":
-            self.act("discard", target)
+        if by != "key":
+            self.act("discard", target, "--reason" if by == "reason" else "")
         elif (content := self.record.contents.get(target)) and (key := model.key_of(content, self.loaded)):
             self.act("discard", key, "--key")
 
@@ -421,21 +459,43 @@ class Driver(contextlib.ExitStack):
     def do_forget(self, number: int) -> None:
         self.change_key("forget", number)
 
-    def do_erase(self, number: int) -> None:
-        if content := self.record.contents.get(number):
-            before, done = self.look(), self.ctl("erase", f"content=<{number}>", "--yes")
-            refusals = {0: done.stdout} if done.returncode else {}
-            contents = [each for each in self.record.contents.values() if each.name == content.name]
-            self.record.commands.append(Command("erase", number, before, self.look(), contents, refusals))
+    def do_erase(self, number: int, by: str = "value") -> None:
+        content, before = self.record.contents.get(number), self.look()
+        if not content or not (key := by == "value" or model.key_of(content, self.loaded)):
+            return
+        selection = [f"content=<{number}>"] if by == "value" else ["--key", key, "--outcome", "discarded"]
+        found = {row["id"] for row in json.loads(self.ctl("find", *selection, "--json").stdout or "[]")
+                 if row["kind"] == "parked"}
+        last = self.site.value("SELECT coalesce(max(id), 0) FROM messaging.action")
+        done = self.ctl("erase", *selection, "--yes")
+        erased = {id for id, in self.site.sql(
+            "SELECT parked FROM messaging.action WHERE action = 'erase' AND parked IS NOT NULL AND id > %s", last)}
+        if by == "value":  # its resends may still be in the outbox
+            contents = [each for each in self.record.contents.values()
+                        if each.number % RESENT == number % RESENT and each.number >= number]
+        else:
+            contents = [row.content for row in before.rows if row.state == "discarded" and row.id in found]
+        self.record.commands.append(Erasure(
+            "erase", number, before, self.look(), contents, {0: done.stdout} if done.returncode else {},
+            "" if by == "value" else "--outcome", found, erased, self.timeouts()))
 
-    def do_replay(self, is_new: bool = True) -> None:
+    def timeouts(self) -> set[str]:
+        return {name for name, in self.site.sql("SELECT name FROM messaging.timeout_view")}
+
+    def do_expire(self) -> None:
+        self.site.sql("DELETE FROM messaging.history")
+
+    def do_drop(self) -> None:
+        self.site.sql("DELETE FROM messaging.outbox_delayed")
+
+    def do_replay(self, is_new: bool = True, rate: int = 5) -> None:
         if self.replaying:
             self.replaying.kill()
         before = self.look()
         last = self.site.sql("SELECT id, state FROM messaging.replay_view ORDER BY id DESC LIMIT 1")
         again = [f"--again={id}" for id, state in last if state == "finished" and is_new]
         self.replaying = self.site.spawn(self.site.build.inboxctl, "-c", self.site.config, "replay", "--since", "1d",
-                                         "--rate", "5/s", "--caused", "run", "--yes", *again)
+                                         *[f"--rate={rate}/s"] * bool(rate), "--caused", "run", "--yes", *again)
         self.callback(self.replaying.kill)
         self.site.wait_for(lambda: "] " in self.replaying.log() or self.replaying.poll() is not None, "a replay")
         self.record.commands.append(Command("replay", "all", before, self.look(), []))
@@ -443,6 +503,20 @@ class Driver(contextlib.ExitStack):
     def do_halt(self) -> None:
         for id, in self.site.sql("SELECT id FROM messaging.replay_view WHERE state = 'running'"):
             self.ctl("replay", "--stop", id)
+
+    def do_abandon(self) -> None:
+        """Kills the command of a replay.  A replay that still runs must then have a parked message now and then."""
+        if not self.replaying or self.is_paused or self.loaded != self.accepted or self.loaded.limit != "none":
+            return
+        self.replaying.kill()
+        is_idle = ("SELECT state = 'running' AND NOT EXISTS (SELECT FROM messaging.parked WHERE replay = v.id), done "
+                   "FROM messaging.replay_view v ORDER BY id DESC LIMIT 1")
+        self.settle(LEASE_S)
+        if (first := self.site.sql(is_idle)) and first[0][0]:
+            try:
+                self.site.wait_for(lambda: self.site.sql(is_idle) != first, seconds=self.patience_s)
+            except AssertionError:
+                self.record.is_replay_stuck = True
 
     def finish_replay(self) -> None:
         """Waits until a replay has passed on all its messages, and discards those that cannot run."""
@@ -488,6 +562,7 @@ class Driver(contextlib.ExitStack):
     def finish(self) -> None:
         """Repairs everything, and lets an operator deal with all that is still parked."""
         self.note("-- the end of every history")
+        self.rushed = 0
         self.do(step("answer", 200))
         self.endpoint.may_hold = False  # A program that has its orders may reach its hold only now.
         self.do_release()
@@ -530,7 +605,7 @@ class Driver(contextlib.ExitStack):
         if failed and (failed != self.retried or not is_delayed):
             self.retried = failed
             return [step("retry", "all")]
-        return [step("retry", "delayed")] if is_delayed else []
+        return [step("retry", "delayed"), step("retry", "not_before", by="reason")] if is_delayed else []
 
     def collect(self) -> None:
         for number, kind, at in self.site.sql("SELECT content, kind, date_part('epoch', at) FROM booking ORDER BY at"):
@@ -539,9 +614,11 @@ class Driver(contextlib.ExitStack):
             "SELECT key FROM messaging.inbox_view WHERE key !~ '^.replay'")]
         if self.written.outbox == "yes":
             self.record.timeout_calls = self.site.sql("SELECT name, sets, answer FROM timeout_call ORDER BY n")
-            self.record.timeouts = {name for name, in self.site.sql("SELECT name FROM messaging.timeout_view")}
+            self.record.timeouts = self.timeouts()
         if self.written.history == "yes":
             self.record.handled = [self.record.contents.get(number) for number, in self.site.sql(HANDLED)]
+            self.record.falsely_sent = self.site.count(
+                "messaging.timeline_view WHERE state = 'sent' AND routing_key = 'never'")
             self.record.replays = [Replay(*row, [self.record.contents[number] for number in numbers])
                                    for *row, numbers in self.site.sql(REPLAYS)]
         # The counters of a daemon end with it.

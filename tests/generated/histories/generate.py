@@ -28,7 +28,7 @@ CHANGES = {"key": ("message_id", "json", "routed"), "fingerprint": ("body", "amo
            "entity": ("account", "iban", "account", "iban", "none"), "others": ("park", "ignore"),
            "not_before": ("no", "yes"), "version": ("no", "yes"), "max_bytes": ("16MiB", "1KiB"),
            "commit": ("real", "at_end"), "interrupted": ("ask", "retry"), "keyless": ("park", "process"),
-           "group": ("none", "account", "payee"), "debounce": ("no", "yes")}
+           "group": ("none", "account", "payee"), "debounce": ("no", "yes"), "search": ("content", "payee")}
 # Every fourth seed has a program as its handler, and further chances of these features.
 PROGRAM_FEATURES = {"failures": 0.9, "copies": 0.4, "kills": 0.25, "holds": 0.2, "commit": 0.3, "interrupted": 0.15,
                     "crashes": 0.15}
@@ -41,6 +41,13 @@ DATABASE_FEATURES = {"resends": 0.4, "no_keys": 0.2, "handshake": 0.2, "keyless"
 SCHEDULING_FEATURES = {"groups": 0.45, "group": 0.15, "debounced": 0.35, "debounce": 0.1}
 # Two of seven seeds have a history, and chances of these features.  A replay needs the handler sql.
 HISTORY_FEATURES = {"erase": 0.7, "replay": 0.6}
+# Every third seed has the features of one theme instead, and each other feature less often.
+THEMES = ["debounced routes mixed rush discard", "debounced versions counts rush failures discard",
+          "groups rate rush copies reasons", "groups delays retry leave", "groups order failures discard",
+          "history erase corrections failures discard", "history erase edit pause failures discard",
+          "history erase resends expire drop", "history replay forget corrections",
+          "history replay bursts search abandon", "history replay order versions",
+          "routes mixed refunds copies aging", "doubts edit corrections failures"]
 HANDSHAKE_ANSWERS = ["0-busy", "1-busy", "0-reject-spare", "0-retry-spare", "1-fail-spare", "1-retry-spare"]
 
 
@@ -61,11 +68,16 @@ class Generator(random.Random):
             self.features |= {"bursts"} | {name for name, share in SCHEDULING_FEATURES.items() if self.random() < share}
         if seed % 7 in (1, 5):
             self.features |= {"history"} | {name for name, share in HISTORY_FEATURES.items() if self.random() < share}
+        if seed % 3 == 0:
+            self.features = {name for name, share in FEATURES.items() if self.random() < share / 5}
+            self.features |= {"theme", *THEMES[seed // 3 % len(THEMES)].split()}
+            self.features -= {"key"} if self.has("resends") else set()
         self.features.update(needed for name, needed in NEEDS.items() if self.has(name))
-        if not self.features & {"failures", "delays", "damage"}:  # something must make messages wait
+        if not self.features & {"failures", "delays", "damage", "theme"}:  # something must make messages wait
             self.features.add(self.choice(["failures", "delays", "damage"]))
         self.settings = settings = self.new_settings()
         self.failures = [402, 500] + self.sample([429, 502, "lost", "lost"], 2) * (settings.handler != "sql")
+        self.failures = ["lost", 500, 500] if self.has("doubts") else self.failures
         self.holds = ["hold"] * 2
         if settings.has_program:
             self.failures, self.holds = self.sample(PROGRAM_ANSWERS, 4), ["0-hold", "1-hold"]
@@ -88,20 +100,26 @@ class Generator(random.Random):
                    "key": ["message_id", *CHANGES["key"]], "fingerprint": CHANGES["fingerprint"],
                    "retries": ["quick"] * 4 + ["slow"]}
         for feature, more in {
+                "theme": {"handler": ["sql"] * 3 + ["idempotent"], "dedup": ["inbox"], "workers": [1, 1, 3],
+                          "concurrency": [1]},
                 "holds": {"handler": ["http", "idempotent"]},
                 "history": {"history": ["yes"]}, "replay": {"handler": ["sql"]},
+                "doubts": {"handler": ["idempotent"], "retries": ["quick"]},
                 "database": {"handler": ["sql"], "dedup": ["inbox"] * 12 + ["none", "shadow"]},
                 "program": {"handler": ["script", "service"], "commit": ["real"], "dedup": ["inbox"] * 15 + ["none"],
                             "interrupted": ["ask", "ask", "retry"]},
                 "commit": {"commit": ["real", "real", "at_end"]},
                 "handshake": {"handler": ["service"], "handshake": ["yes"], "commit": CHANGES["commit"]},
                 "resends": {"outbox": ["yes"], "dedup": ["inbox"], "commit": CHANGES["commit"]},
+                "expire": {"handler": ["sql"]},
                 "no_keys": {"keyless": ["process"]}, "keyless": {"keyless": CHANGES["keyless"]},
                 "order": {"entity": ["account"], "version": ["no", "no", "yes"]},
                 "delays": {"not_before": ["yes"] * 9 + ["no"], "clock": ["right"] * 15 + ["ahead"]},
                 "routes": {"route": ["routing_key", "type"], "refunds": ["no", "no", "yes"],
                            "others": CHANGES["others"], "options": ["differ"] * 4 + ["same"]},
                 "groups": {"group": ["account", "payee"]}, "debounced": {"debounce": ["yes"]},
+                "mixed": {"refunds": ["yes"], "others": ["park"], "version": ["no"]}, "versions": {"version": ["yes"]},
+                "rate": {"rate": [2]}, "rush": {"debounce": ["long"] if self.has("debounced") else ["no"]},
                 "max_bytes": {"max_bytes": CHANGES["max_bytes"]},
                 "moves": {"dead_letter": ["yes", "yes", "no"]}, "limits": {"limit": ["parked", "breaker"]}}.items():
             if self.has(feature):
@@ -120,7 +138,7 @@ class Generator(random.Random):
             fields["account"] = self.choice("xxxxy")
         if self.settings.version == "yes" or self.has("version"):
             fields |= {"version": max(self.number + self.choice([0, 0, 0, -2, 3]), 1),
-                       "unit": self.choice(["s", "s", "ms", "us", "iso"])}
+                       "unit": "count" if self.has("counts") else self.choice(["s", "s", "ms", "us", "iso"])}
         if self.has("delays"):
             fields["at"] = self.choice(self.times)
         if self.has("routes"):
@@ -161,21 +179,25 @@ class Generator(random.Random):
         is_due = any(row.next_at and 0 < now.ended - row.next_at < 60 for row in now.rows)
         may_fail = has("failures") or (has("holds") and self.settings.handler != "sql")
         has_enough = len({row.content.message for row in now.rows if row.is_open}) >= self.messages
+        is_queued = any(row.reason in ("group", "debounce") and row.is_open for row in now.rows)
         return {
-            "send": 0.5 if has_enough else 5, "copy": has("copies") * is_sent,
+            "send": 5 if not has_enough or driver.rushed else 0.5, "copy": has("copies") * is_sent,
+            "rush": 15 * has("rush") * (not driver.rushed), "reason": 2 * has("reasons") * is_queued,
+            "leave": 1.5 * has("leave") * is_parked, "abandon": 30 * has("abandon") * bool(driver.replaying),
+            "expire": 2 * has("expire") * is_sent, "drop": 0.5 * has("drop") * is_sent,
             "twin": 3 * has("copies") * is_sent, "correct": (1.5 + 3 * is_parked) * has("corrections") * is_sent,
             "burst": 6 * (has("limits") or has("bursts") or bool(driver.standby)) *
             (self.number < 2 * BURST) * (len(now.rows) < BURST),
             "strand": has("moves"), "move": 3 * has("moves") * is_sent,
             "answer": may_fail * (2.5 if is_parked else 7), "release": (5 if is_parked else 20) * is_held,
             "wait": 3 * is_soon + 20 * (driver.is_paused and (is_soon or is_due)),
-            "age": 2 * has("maintenance") * is_sent,
+            "age": 2 * has("maintenance") * is_sent + 15 * has("aging") * is_parked * (not record.has_step("age")),
             "rename": has("maintenance") * is_parked, "migrate": 0.5 * has("maintenance") * is_parked,
             "remove": 0.3 * has("maintenance") * is_parked,
             "retry": 2.5 * has("retry") * is_parked, "discard": (2 + 10 * is_held) * has("discard") * is_parked,
             "restore": 2.5 * ("discarded" in states), "resolve": 2 * ("unresolved" in states),
             "edit": 3 * has("edit") * is_parked,
-            "mark": 1.5 * has("marks") * is_sent, "forget": has("marks") * is_sent,
+            "mark": 1.5 * has("marks") * is_sent, "forget": (has("marks") + 4 * has("forget")) * is_sent,
             "pause": (2 * has("pause") + 12 * has("late") * is_soon) * (not driver.is_paused),
             "resume": 2 * driver.is_paused, "late": 15 * any(row.phase == "late" for row in now.rows),
             "erase": 2.5 * has("erase") * is_sent, "halt": bool(driver.replaying),
@@ -204,13 +226,23 @@ class Generator(random.Random):
             case "burst":
                 content = self.new_content()
                 self.number += BURST - 1
-                return step(verb, content.number, at=content.at, kind=content.kind)
+                return step(verb, content.number, at=content.at, kind=content.kind,
+                            **{"unit": "count"} if self.has("counts") else {})
             case "twin" | "correct":
                 content = self.variant(target, verb == "correct")
                 return step("send", content.number, **fields_of(content))
             case "edit":
                 content = self.variant(target, True)
                 return step(verb, target.number, content.number, **fields_of(content))
+            case "erase" if self.random() < 0.3 and any(row.state == "discarded" for row in rows):
+                row = self.choice([row for row in rows if row.state == "discarded"])
+                return step(verb, row.content.number, by="key")
+            case "rush":
+                return step(verb, self.randint(2, 6))
+            case "reason":
+                return step(self.choice(["discard", "discard", "retry"]), "group", by="reason")
+            case "replay":
+                return step(verb, rate=self.choice([0, 0, 2] if self.has("abandon") else [0, 5]))
             case "copy" | "mark" | "forget" | "erase":
                 return step(verb, target.number)
             case "late":
@@ -218,7 +250,8 @@ class Generator(random.Random):
             case "discard" if self.random() < 0.3:
                 return step(verb, target.number, by="key")
             case "retry" | "discard" | "restore" | "resolve":
-                groups = ["all"] * (4 if verb == "retry" else 1) + ["delayed"] * (self.has("delays") and not state)
+                groups = ["all"] * (4 if verb == "retry" or self.has("groups") else 1)
+                groups += ["delayed"] * (self.has("delays") and not state) * (4 if self.settings.queues else 1)
                 return step(verb, self.choice([target.number] * 4 + groups))
             case "answer":
                 answers = self.failures * self.has("failures")

@@ -17,6 +17,7 @@ import yaml
 
 import model
 import model_history
+import model_waiting
 import steps as language
 from configuration import consumer_of
 from driver import Driver, new_site
@@ -25,7 +26,7 @@ from shrink import shrink
 from steps import Settings, Step, parse, text_of
 
 PROGRESS_S = 60
-RULES = model.RULES + model_history.RULES
+RULES = model.RULES + model_history.RULES + model_waiting.RULES
 
 
 @dataclasses.dataclass
@@ -42,6 +43,7 @@ def parse_arguments() -> argparse.Namespace:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seed", type=int, default=0, help="the first seed (0)")
     parser.add_argument("--count", type=int, default=1, help="the number of seeds (1)")
+    parser.add_argument("--every", type=int, default=1, metavar="N", help="only every Nth seed; 3 gives the themes (1)")
     parser.add_argument("--fixed", action="store_true", help="also run the histories of fixed.txt")
     parser.add_argument("--only", action="append", metavar="SEED|STEPS", help="run only this history; may be repeated")
     parser.add_argument("--rule", action="append", choices=[rule.__name__ for rule in RULES], metavar="NAME",
@@ -115,7 +117,7 @@ def tasks_of(options: argparse.Namespace) -> list[tuple[str, int | list[Step]]]:
                 for number, text in enumerate(options.only, 1)]
     paragraphs = Path(__file__).with_name("fixed.txt").read_text().split("\n\n") if options.fixed else []
     return ([(f"fixed {number}", steps) for number, steps in enumerate(filter(None, map(parse, paragraphs)), 1)] +
-            [(f"seed {seed}", seed) for seed in range(options.seed, options.seed + options.count)])
+            [(f"seed {seed}", seed) for seed in range(options.seed, 2**63, options.every)[:options.count]])
 
 
 def check_all(pool, options: argparse.Namespace) -> list[Result]:

@@ -178,6 +178,15 @@ def was_sent_too_large(record: Record, content: Content) -> bool:
     return any(is_too_large(content, *record.settings(each.begun, each.ended)) for each in record.arrivals_of(content))
 
 
+def may_be_erased(record: Record, content: Content, until: float) -> bool:
+    """Returns whether the content was erased, or has come or come back as a copy of an erased one."""
+    return any(content == other or (
+        any(are_copies(content, other, each) for each in record.settings()) and
+        (record.commands_on(content, "restore", erasure.before.begun, until) or any(
+            each.ended > erasure.before.begun for each in record.arrivals_of(content))))
+        for erasure in record.erasures() if erasure.before.begun < until for other in erasure.contents)
+
+
 def is_revived(record: Record, content: Content, begun: float, ended: float) -> bool:
     return bool(record.may_have_arrived(content, begun, ended) or
                 record.commands_on(content, "restore again", begun, ended))
@@ -328,7 +337,8 @@ def not_before_its_time(record: Record) -> Iterator[Violation]:
     for call in record.calls:
         content = call.content
         settings = record.settings(min(call.begun, unknown_since(record, content)), call.begun)
-        is_forced = any(each.target not in ("all", "late")
+        spared = ("all", "late", "group", "debounce") + ("delayed",) * all(each.queues for each in record.settings())
+        is_forced = any(each.target not in spared
                         for each in record.commands_on(content, "retry", ended=call.begun))
         if call.begun < record.due_at[content] and all(each.not_before == "yes" for each in settings):
             if not is_forced and content.at in ("soon", "far"):
@@ -374,7 +384,11 @@ def older_messages_first(record: Record) -> Iterator[Violation]:
         is_ordered = "none" not in entities and not any(is_ignored(older, each) for each in settings)
         is_settled = (any(each.message == older.message for each in completed(record, time)) or
                       any(not row.is_open for row in record.after(time).rows_of(older)))
-        is_pending = record.after(time).is_open(older) or any(
+        # A message that debounce replaces stays parked until the commit.
+        is_replaced = older.kind == content.kind and any(each.is_debounced for each in settings)
+        if is_replaced and record.commands_on(older, "restore", time):
+            continue
+        is_pending = record.after(time).is_open(older) and not is_replaced or any(
             other.content == older and other.begun > time for other in effects(record))
         if is_ordered and is_pending and not is_settled and was_always_open(record, older, time):
             yield Violation("{} is booked ahead of {}", content, older)
@@ -440,7 +454,7 @@ def nothing_is_lost(record: Record) -> Iterator[Violation]:
         may_ignore = any(is_ignored(content, each) for each in record.settings(last.begun, now.ended)) and (
             not last.rows_of(content) or record.commands_on(content, "retry edit again", ended=now.ended))
         if not (is_duplicate or is_superseded or may_ignore or (is_expired and last.rows_of(content)) or
-                record.commands_on(content, "mark erase", ended=now.ended)):
+                record.commands_on(content, "mark", ended=now.ended) or may_be_erased(record, content, now.ended)):
             yield Violation("{} is gone without an effect", content)
 
 
@@ -455,7 +469,7 @@ def nothing_is_silent(record: Record) -> Iterator[Violation]:
         for row in last.rows_of(content) if not is_same else ():
             if not re.search(rf"\b{name}\b|\b(parked|id)={row.id}\b", record.log(last.begun)):
                 yield Violation("the row of {} is deleted without a log line", content)
-    if record.skipped is not None and record.skipped < len(skipped):
+    if record.skipped is not None and record.skipped < len(skipped) and not record.has_step("leave"):
         yield Violation(f"{', '.join(['{}'] * len(skipped))}: skipped, but the count is {record.skipped}", *skipped)
 
 
@@ -539,7 +553,7 @@ def resends_follow_the_work(record: Record) -> Iterator[Violation]:
 
 
 def timeouts_follow_the_work(record: Record) -> Iterator[Violation]:
-    may_vanish = any(command.verb == "erase" for command in record.commands)
+    may_vanish = record.has_step("erase drop")
     waiting: set[str] = set()
     for name, sets, answer in record.timeout_calls:
         if answer != (name in waiting) and (answer or not may_vanish):
@@ -624,16 +638,18 @@ def groups_keep_their_limit(record: Record) -> Iterator[Violation]:
 def debounce_waits_and_skips(record: Record) -> Iterator[Violation]:
     if len(set(record.settings())) > 1 or not record.settings()[0].is_debounced or record.commands or record.kills:
         return
+    quiet_s = QUIET_S[record.settings()[0].debounce]
     for call in (call for call in record.calls if is_plain(record, call.content)):
         content, last = call.content, record.before(call.begun)
-        if call.begun < record.first_sent(content) + QUIET_S:
+        if call.begun < record.first_sent(content) + quiet_s:
             yield Violation("{} runs before its entity is quiet", content)
-        is_at_rest = any(row.reason == "debounce" and last.ended < row.next_at < last.ended + QUIET_S
+        is_at_rest = any(row.reason == "debounce" and last.ended < row.next_at < last.ended + quiet_s
                          for row in last.rows_of(content))
         for row in last.rows if is_at_rest else ():
-            if (row.reason == "debounce" and row.content.version > content.version and is_plain(record, row.content) and
-                    (row.content.account, row.content.kind) == (content.account, content.kind) and
-                    record.first_sent(row.content) > record.first_sent(content)):
+            between = [each.content for each in record.arrivals if each.content.account == content.account and
+                       record.first_sent(content) < each.begun <= record.first_sent(row.content)]
+            if (row.reason == "debounce" and row.content.version > content.version and row.content in between and
+                    all(each.kind == content.kind and is_plain(record, each) for each in between)):
                 yield Violation("{} runs, although the newer {} was stored", content, row.content)
 
 
@@ -658,12 +674,14 @@ def key_selects_all_contents(record: Record) -> Iterator[Violation]:
     for command in (each for each in record.commands if each.option == "--key" and not each.before.queued):
         before, after = command.before, command.after
         known = {row.id for row in before.rows if row.state != "discarded"}
-        # The copy of an edit has no key until a daemon takes it.
-        for row in (row for row in after.rows if row.id in known and not record.commands_on(row.content, "edit")):
-            content, settings = row.content, settings_since_sent(record, [row.content], after.ended)
-            keys = {key_of(content, each) for each in settings}
-            has_key = (keys == {command.target} and all(has_route(content, each) for each in settings) and
-                       not was_sent_too_large(record, content))
+        for row in (row for row in after.rows if row.id in known):
+            # The copy of an edit has the key of its original until a daemon takes it.
+            contents = [content := row.content] + [
+                other for each in record.commands_on(content, "edit") for other in each.contents]
+            settings = settings_since_sent(record, contents, after.ended)
+            keys = {key_of(one, each) for one in contents for each in settings}
+            has_key = keys == {command.target} and all(
+                has_route(one, each) and not was_sent_too_large(record, one) for one in contents for each in settings)
             if row.state == "discarded" and command.target not in keys:
                 yield Violation("discard --key discards {}, which has another key", content)
             if row.state != "discarded" and has_key and row.id not in command.refusals:
@@ -681,7 +699,7 @@ def commands_follow_the_table(record: Record) -> Iterator[Violation]:
         if not is_at_rest or len(rows) != 1:
             continue
         row, = rows
-        is_resolvable = (event, row.phase, row.effect) == ("resolve", "failed", "committed")
+        is_resolvable = (event, row.phase) == ("resolve", "failed") and row.effect in ("committed", "unknown")
         allowed = record.transitions.get(("unresolved" if is_resolvable else row.phase, event), set())
         phase = next((each.phase for each in after.rows if each.id == row.id), "gone")
         if row.id in command.refusals:

@@ -19,6 +19,7 @@ class Row:
     phase: str | None  # docs/states.md lists the phases; the first releases lack this column
     effect: str | None
     committed_at: float | None
+    waits_for: str | None  # the releases up to 0.3.0 lack this column
 
     @property
     def is_open(self) -> bool:
@@ -26,11 +27,13 @@ class Row:
 
     @property
     def awaits_its_time(self) -> bool:
+        if self.waits_for:
+            return self.waits_for == "time"
         return self.state == "delayed" and self.reason not in ("group", "debounce", "held_back", "behind")
 
     @property
     def is_behind(self) -> bool:
-        return self.state in ("waiting", "delayed") and self.next_at is None
+        return self.state in ("waiting", "delayed") and self.next_at is None and self.waits_for != "newer"
 
 
 @dataclass
@@ -97,7 +100,15 @@ class Command:
     after: Snapshot
     contents: list[Content]
     refusals: dict[int, str] = field(default_factory=dict)  # maps the id of a row to the reason
-    option: str = ""  # is --all, --state or --key, or empty if the command was given ids
+    option: str = ""  # is --all, --state, --reason or --key, or empty if the command was given ids
+
+
+@dataclass
+class Erasure(Command):
+    """Records inboxctl erase.  `contents` are those that it is meant to remove."""
+    found: set[int] = field(default_factory=set)     # find has shown these parked rows just before
+    erased: set[int] = field(default_factory=set)    # the actions say that these are erased
+    timeouts: set[str] = field(default_factory=set)  # these still wait afterwards
 
 
 @dataclass
@@ -114,7 +125,7 @@ class Replay:
     """Holds a row of replay_view at the end, and what the handler has booked for that replay."""
     state: str
     done: int
-    stale: int
+    started_at: float
     booked: list[Content]
 
 
@@ -131,6 +142,9 @@ class Record:
     snapshots: list[Snapshot] = field(default_factory=list)
     kills: list[float] = field(default_factory=list)
     hidden_late: list[Row] = field(default_factory=list)  # these rows were late, and inboxctl did not say so
+    hidden_backlog: list[Row] = field(default_factory=list)  # these rows lost their consumer without a warning
+    is_replay_stuck: bool = False                         # a replay did not go on without its command
+    falsely_sent: int = 0                                 # the history has so many timeouts of tomorrow as sent
     keys: list[str] = field(default_factory=list)         # inbox_view has these keys at the end
     skipped: int | None = None                            # the daemon counted so many as duplicate, stale or ignored
     interrupted: int | None = None                        # the daemon counted so many interrupted attempts
@@ -139,6 +153,12 @@ class Record:
     timeout_calls: list[tuple] = field(default_factory=list)  # the committed rows of timeout_call, in their order
     timeouts: set[str] = field(default_factory=set)           # timeout_view has these names at the end
     notes: list[tuple[float, str]] = field(default_factory=list)
+
+    def has_step(self, verbs: str) -> bool:
+        return any(each.verb in verbs.split() for each in self.steps)
+
+    def erasures(self) -> list[Erasure]:
+        return [command for command in self.commands if isinstance(command, Erasure)]
 
     def runs(self, content: Content | None = None) -> list[Run]:
         """Returns the attempts of programs: all, or those for any content of the same message."""

@@ -5,6 +5,7 @@ start SETTING=VALUE...    the first step: start a daemon with these Settings
 send N FIELD=VALUE...     publish Content number N
 burst N FIELD=VALUE...    publish ten messages, with the numbers from N on
 strand N FIELD=VALUE...   as send, but it expires into the dead-letter queue while the daemon is stopped
+rush K                    the next K steps do not wait for parked messages to run
 copy N                    publish content N again, byte for byte
 move                      move all dead letters back to the queue, as a shovel does
 answer A...               how the next attempts end; the last answer repeats.  endpoint.py and director.py list them
@@ -14,12 +15,18 @@ age                       make keys and discarded messages older than retention.
 retry | discard | restore N | all | delayed | late
                           inboxctl parked: with the id of the row of content N, --all, or --state
 discard N by=key          inboxctl parked discard --key, with the key of content N
+retry | discard R by=reason
+                          the same with --reason R
 resolve N | all | late    inboxctl parked resolve done or again, whichever is true.  The work of a program is done if
                           it has ended well or committed twice
 edit N M FIELD=VALUE...   inboxctl parked edit: content M replaces content N
 mark | forget N           inboxctl message, with the key of content N
 erase N                   inboxctl erase, with the search value of content N
-replay | halt             begin a replay of all handled messages, or kill and repeat its command; stop the replay
+erase N by=key            inboxctl erase --outcome discarded, with the key of content N
+expire | drop             the records of the history expire; an administrator deletes all timeouts
+replay rate=R             begin a replay of all handled messages, or kill and repeat its command; 0 is no limit
+halt | abandon            stop the replay; kill its command for good
+leave                     take the consumer out of the configuration, reload, and put it back
 pause | resume | restart  the commands of inboxctl with these names
 migrate | remove          inboxctl migrate; inboxctl consumers remove, which must refuse
 rename                    stop the daemon, run inboxctl consumers rename, and start it with the new name
@@ -40,7 +47,7 @@ RESENT = 100  # the resend of content N is content N + RESENT, and its message h
 WITHOUT_BODY = 1000  # a dead letter of content N that lacks the body counts as content N + WITHOUT_BODY
 LIMIT = 2  # the option that Settings.limit names has this value
 BREAKER_PAUSE_S = 1
-QUIET_S = 0.3
+QUIET_S = {"yes": 0.3, "long": 2}
 
 
 @dataclass(frozen=True)
@@ -53,7 +60,7 @@ class Content:
     payee: str = "ann"    # is a part of the fingerprint "body" only
     account: str = "x"    # is sent in the headers account and iban, which name the same entity in two ways
     version: int = 0      # counts minutes after a fixed time; the default is the number of the message
-    unit: str = "s"       # the version is written as s, ms, us or iso
+    unit: str = "s"       # the version is written as s, ms, us or iso; "count" is a counter that looks like a time
     at: str = "none"      # the time is none, past, soon, far, or one of the unusable values dotted and digits
     kind: str = "book"    # routing key and type are book, refund, or bok, which never has a route
     body: str = "json"    # with "damaged", the body has the label gzip, and cannot be decoded
@@ -108,13 +115,20 @@ class Settings:
     limit: str = "none"        # none, parked (parked.max) or breaker (breaker.failures)
     max_bytes: str = "16MiB"   # the option max_message_bytes is 16MiB or 1KiB
     group: str = "none"        # none, account or payee; one message of a group runs at a time
-    debounce: str = "no"       # "yes" applies while there is an entity
+    rate: int = 0              # so many messages of a group begin in a second; 0 is no limit
+    debounce: str = "no"       # "yes" and "long" apply while there is an entity
     history: str = "no"        # replay needs "yes", and the handler sql
+    search: str = "content"    # with "payee", history.search has that name, too
     clock: str = "right"       # with "ahead", the daemon's clock is an hour ahead
 
     @property
     def is_debounced(self) -> bool:
-        return self.debounce == "yes" and self.entity != "none" and self.dedup == "inbox"
+        return self.debounce != "no" and self.entity != "none" and self.dedup == "inbox"
+
+    @property
+    def queues(self) -> bool:
+        """Returns whether deliveries wait in the database."""
+        return self.group != "none" or self.is_debounced
 
     @property
     def has_program(self) -> bool:
