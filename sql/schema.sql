@@ -34,6 +34,9 @@ CREATE TABLE commit_mark (
   -- the server process that may go on committing after a mark
   backend integer,
   at      timestamptz NOT NULL,
+  -- commit, publishing or extension: see number
+  kind    text NOT NULL DEFAULT CASE WHEN number > 0 THEN 'commit' WHEN number = 0 THEN 'extension' ELSE 'publishing'
+      END,
   PRIMARY KEY (token, number)
 ) WITH (vacuum_truncate=false);
 
@@ -201,35 +204,40 @@ CREATE INDEX group_turn_name ON group_turn (name, rules);
 
 -- handled messages and those that they sent, written in the commit of the work
 CREATE TABLE history (
-  id          bigint NOT NULL,
+  id           bigint NOT NULL,
   -- when the last attempt began
-  at          timestamptz NOT NULL,
-  finished_at timestamptz NOT NULL,
-  expires_at  timestamptz NOT NULL,
-  parked_at   timestamptz,
-  erased_at   timestamptz,
-  replay_of   bigint,
-  replay      integer,
-  consumer    integer NOT NULL,
-  rules       integer,
-  attempts    integer,
+  at           timestamptz NOT NULL,
+  finished_at  timestamptz NOT NULL,
+  expires_at   timestamptz NOT NULL,
+  parked_at    timestamptz,
+  erased_at    timestamptz,
+  replay_of    bigint,
+  replay       integer,
+  consumer     integer NOT NULL,
+  rules        integer,
+  attempts     integer,
   -- the option history.omit has removed a part
-  has_omitted boolean NOT NULL DEFAULT false,
-  -- of a handled message: done, stale, superseded; of one that it published: sent, cancelled, withheld
-  outcome     text NOT NULL,
-  route       text,
-  host        text,
+  has_omitted  boolean NOT NULL DEFAULT false,
+  -- of a handled message: done, stale, superseded; of one that it published: outbox, sent, unconfirmed, cancelled,
+  -- withheld
+  outcome      text NOT NULL,
+  route        text,
+  host         text,
   -- of a published message, whose properties and body are not kept
-  message_id  text,
-  key         bytea,
-  entity      bytea,
-  group_name  bytea,
+  message_id   text,
+  key          bytea,
+  entity       bytea,
+  group_name   bytea,
   -- what the message is found by: see the function term
-  terms       text[] COLLATE "C" NOT NULL,
-  exchange    bytea,
-  routing_key bytea,
-  properties  bytea,
-  body        bytea,
+  terms        text[] COLLATE "C" NOT NULL,
+  exchange     bytea,
+  routing_key  bytea,
+  properties   bytea,
+  body         bytea,
+  -- as in parked; the messages that it has sent have it in the term ":of"
+  uid          bigint,
+  -- an operator has forgotten its key, so a later run replaces it
+  is_withdrawn boolean,
   PRIMARY KEY (id)
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 CREATE INDEX history_at ON history (at);
@@ -301,6 +309,9 @@ CREATE TABLE in_progress (
   committed_at timestamptz,
   -- with the effect unknown: the option `interrupted` is still to be applied, when the message comes back
   is_undecided boolean NOT NULL DEFAULT false,
+  -- call or program: the lease of a key; row: of a parked message without a key; entity: of the entity of either
+  kind         text NOT NULL DEFAULT CASE WHEN key >= '\xff' THEN 'entity' WHEN key >= '\xfd' THEN 'row' WHEN
+      began_at IS NULL THEN 'call' ELSE 'program' END,
   PRIMARY KEY (consumer, key),
   CHECK (effect IN ('none', 'unknown', 'done', 'denied', 'failed'))
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
@@ -404,6 +415,8 @@ CREATE TABLE outbox (
   -- of a message with an order_key: the transaction that wrote it
   writer         xid8,
   history        bigint,
+  -- the search values of the message that has sent it: see hash_term
+  cause_terms    text[] COLLATE "C",
   PRIMARY KEY (id),
   FOREIGN KEY (parked) REFERENCES parked(id) ON DELETE CASCADE,
   CHECK (parked IS NOT NULL OR broker IS NOT NULL AND exchange IS NOT NULL AND routing_key IS NOT NULL AND body IS
@@ -435,6 +448,8 @@ CREATE TABLE outbox_delayed (
   history     bigint,
   -- due_at of a timeout that is held after a gap; that is infinite then
   held_due_at timestamptz,
+  -- as in outbox
+  cause_terms text[] COLLATE "C",
   PRIMARY KEY (broker, due_at, id)
 ) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
 CREATE INDEX outbox_delayed_history ON outbox_delayed (history) WHERE history IS NOT NULL;
@@ -509,7 +524,8 @@ CREATE TABLE parked (
   is_released    boolean NOT NULL DEFAULT false,
   -- another content has taken its place in the order, so it has no entity
   is_replaced    boolean NOT NULL DEFAULT false,
-  -- urgent (by an operator), retry, delayed (for its first attempt), awaited (the same, and others wait for it)
+  -- urgent (by an operator) or retry; before the first attempt: delayed, awaited (the same, and others wait for it) or
+  -- replay
   lane           text NOT NULL DEFAULT 'retry',
   -- of its last attempt: see outcome_of
   last_outcome   text NOT NULL DEFAULT 'none',
@@ -519,7 +535,7 @@ CREATE TABLE parked (
   group_name     bytea,
   -- the end of its longest wait; NULL: it is not debounced
   debounce_until timestamptz,
-  -- of a debounced message, by order.version
+  -- of a debounced message: see compare_versions
   version        bigint,
   terms          text[] COLLATE "C",
   replay         integer,
@@ -527,24 +543,38 @@ CREATE TABLE parked (
   replay_of      bigint,
   -- of a replayed message: the key that its handler sees
   original_key   bytea,
+  -- names this content, here and in the history; NULL: stored before schema 14
+  uid            bigint,
+  -- the row that runs in its place: a newer variant, or the winner of a debounce
+  replaced_by    bigint,
+  -- at most so many rows lead here by replaced_by
+  replaces       integer NOT NULL DEFAULT 0,
+  -- an edited copy, which has the key and the facts of its original until a daemon reads it
+  is_unread      boolean NOT NULL DEFAULT false,
+  -- the consumer does not deduplicate, so this is no variant of the rows with its key
+  stands_alone   boolean NOT NULL DEFAULT false,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id),
-  CHECK (CASE WHEN next_at IS NULL THEN state <> 'waiting' OR entity IS NOT NULL ELSE state = 'waiting' END),
+  CHECK (CASE WHEN replaced_by IS NOT NULL THEN next_at IS NULL AND (state IN ('waiting', 'failed')) AND replaced_by
+      <> id WHEN next_at IS NULL THEN state <> 'waiting' OR entity IS NOT NULL ELSE state = 'waiting' END),
+  CHECK ((replay IS NULL) = (replay_of IS NULL) AND (lane <> 'replay' OR replay IS NOT NULL) AND (original IS NOT
+      NULL OR NOT is_unread)),
+  CHECK (lane IN ('urgent', 'retry', 'awaited', 'delayed', 'replay')),
+  CHECK (last_outcome IN ('none', 'refused', 'unanswered', 'harmful', 'unreadable', 'failed')),
   CHECK (state IN ('waiting', 'failed', 'mismatch', 'unresolved', 'discarded'))
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 CREATE INDEX parked_contents ON parked (consumer, key, id)
   WHERE key IS NOT NULL AND (state NOT IN ('mismatch', 'discarded'));
 CREATE INDEX parked_counted ON parked (consumer, state)
-  WHERE state <> 'discarded' AND (state <> 'waiting' OR (lane NOT IN ('delayed', 'awaited')));
-CREATE INDEX parked_debounced ON parked (rules, entity)
-  WHERE debounce_until IS NOT NULL AND (state IN ('waiting', 'failed'));
-CREATE INDEX parked_delayed ON parked (consumer) WHERE state = 'waiting' AND (lane IN ('delayed', 'awaited'));
+  WHERE state <> 'discarded' AND (state <> 'waiting' OR (lane IN ('urgent', 'retry')));
+CREATE INDEX parked_delayed ON parked (consumer) INCLUDE (not_before, is_released)
+  WHERE state = 'waiting' AND (lane NOT IN ('urgent', 'retry'));
 CREATE INDEX parked_discarded ON parked (consumer, changed_at) WHERE state = 'discarded';
 -- Messages that do not wait are in it, too, behind the others: they are read again when the rules change. The condition
 -- is always true.  It keeps statements that do not repeat it from this index.
 CREATE INDEX parked_due ON parked (consumer, rules, lane, next_at) WHERE rules >= 0;
 CREATE INDEX parked_entity ON parked (consumer, entity, place)
-  WHERE entity IS NOT NULL AND (state NOT IN ('mismatch', 'discarded'));
+  WHERE entity IS NOT NULL AND (state NOT IN ('mismatch', 'discarded')) AND replaced_by IS NULL;
 CREATE INDEX parked_group ON parked (rules, group_name, lane, next_at)
   WHERE group_name IS NOT NULL AND state = 'waiting';
 -- These messages run, or may have left a call behind that still runs.
@@ -555,10 +585,15 @@ CREATE UNIQUE INDEX parked_key ON parked (consumer, key, fingerprint) WHERE key 
 -- Messages that were parked before their first attempt: looked for after every attempt, among thousands that are due.
 CREATE INDEX parked_never_run ON parked (consumer, next_at)
   WHERE state = 'waiting' AND reason = 'redelivered' AND attempts = 0;
+CREATE INDEX parked_replaced ON parked (replaced_by) WHERE replaced_by IS NOT NULL;
 CREATE INDEX parked_replay ON parked (replay, replay_of) WHERE replay IS NOT NULL;
 CREATE INDEX parked_terms ON parked USING gin (terms) WITH (gin_pending_list_limit='64') WHERE terms IS NOT NULL;
+CREATE INDEX parked_unread ON parked (original) WHERE is_unread;
+CREATE TRIGGER parked_dependents AFTER DELETE OR UPDATE OF state, entity ON parked
+  FOR EACH ROW WHEN (old.replaces > 0)
+  EXECUTE FUNCTION release_replaced();
 CREATE TRIGGER parked_done AFTER DELETE ON parked
-  FOR EACH ROW WHEN (old.entity IS NOT NULL)
+  FOR EACH ROW WHEN (old.entity IS NOT NULL AND old.replaced_by IS NULL)
   EXECUTE FUNCTION wake_next();
 CREATE TRIGGER parked_failed AFTER INSERT ON parked
   FOR EACH ROW WHEN (new.state IN ('failed', 'mismatch'))
@@ -593,28 +628,46 @@ ALTER TABLE parked_chunk ALTER data SET STORAGE EXTERNAL;
 
 -- the requests to run handled messages again
 CREATE TABLE replay (
-  id         integer GENERATED ALWAYS AS IDENTITY,
-  consumer   integer NOT NULL,
+  id             integer GENERATED ALWAYS AS IDENTITY,
+  consumer       integer NOT NULL,
   -- a hash of the selection, by which a repeated command finds its replay
-  request    bytea NOT NULL,
+  request        bytea NOT NULL,
   -- whether the handlers may publish
-  sends      boolean NOT NULL,
+  sends          boolean NOT NULL,
   -- the routes or handlers that may have effects outside the database
-  effects    text[] NOT NULL,
-  messages   bigint NOT NULL DEFAULT 0,
+  effects        text[] NOT NULL,
+  messages       bigint NOT NULL DEFAULT 0,
   -- the number of its rows in replay_item
-  unparked   bigint NOT NULL DEFAULT 0,
+  unparked       bigint NOT NULL DEFAULT 0,
   -- the time between two messages
-  spacing    interval NOT NULL DEFAULT '00:00:00.000001'::interval,
-  -- messages that were erased or had expired before their turn
-  skipped    bigint NOT NULL DEFAULT 0,
-  started_at timestamptz NOT NULL DEFAULT clock_timestamp(),
+  spacing        interval NOT NULL DEFAULT '00:00:00.000001'::interval,
+  -- is not used any more
+  skipped        bigint NOT NULL DEFAULT 0,
+  started_at     timestamptz NOT NULL DEFAULT clock_timestamp(),
   -- the earliest time of the next message, by the rate
-  next_at    timestamptz NOT NULL DEFAULT clock_timestamp(),
-  stopped_at timestamptz,
+  next_at        timestamptz NOT NULL DEFAULT clock_timestamp(),
+  stopped_at     timestamptz,
+  -- messages run although their entity has a newer version
+  runs_stale     boolean NOT NULL DEFAULT false,
+  -- when a daemon has last looked for its next messages
+  fed_at         timestamptz,
+  -- so many messages had failed when it was last resumed
+  known_failures bigint NOT NULL DEFAULT 0,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id) ON DELETE CASCADE
 );
+
+-- the outcomes of replayed messages, written in the commit of their work
+CREATE TABLE replay_count (
+  replay     integer NOT NULL,
+  -- each server process has a row of its own, so workers do not wait for each other
+  backend    integer NOT NULL,
+  done       bigint NOT NULL,
+  stale      bigint NOT NULL,
+  duplicates bigint NOT NULL,
+  PRIMARY KEY (replay, backend),
+  FOREIGN KEY (replay) REFERENCES replay(id) ON DELETE CASCADE
+) WITH (fillfactor=50, vacuum_truncate=false);
 
 -- the messages of a replay that are not parked for it yet
 CREATE TABLE replay_item (

@@ -8,17 +8,19 @@ CREATE OR REPLACE VIEW @schema@.inbox_view AS
 
 -- Any stored detail may quote the message, and the route may be a value for which there is no route.  Roles that may
 -- not read messages therefore see only the SQLSTATE or a fixed beginning of the detail, and only configured routes.
--- A message that waits for the time of not_before has the state "delayed" here.
+-- A message that waits for its first attempt, or for its group, has the state "delayed" here; waits_for says what for.
 -- phase is the state of the function transitions.  A lease is that of a row if their
 -- fingerprints begin alike; fingerprints_differ is not granted to every reader.
 CREATE OR REPLACE VIEW @schema@.parked_view AS
   SELECT p.id, c.name AS consumer, @schema@.key_text(p.key) AS key,
-         CASE WHEN p.state = 'waiting' AND p.lane IN ('delayed', 'awaited') THEN 'delayed' ELSE p.state END AS state,
+         CASE WHEN p.state = 'waiting' AND p.lane NOT IN ('urgent', 'retry') THEN 'delayed' ELSE p.state END AS state,
          p.reason,
-         CASE WHEN p.reason = 'behind' THEN coalesce((
+         CASE WHEN p.replaced_by IS NOT NULL AND p.state = 'waiting'
+           THEN 'parked message ' || p.replaced_by || ' runs in its place'
+           WHEN p.reason = 'behind' THEN coalesce((
              SELECT 'it waits for parked message ' || f.id FROM @schema@.parked f
              WHERE f.consumer = p.consumer AND f.entity = p.entity AND f.state NOT IN ('mismatch', 'discarded') AND
-               f.place < p.place ORDER BY f.place LIMIT 1), '')
+               f.replaced_by IS NULL AND f.place < p.place ORDER BY f.place LIMIT 1), '')
            WHEN p.reason = 'not_before' AND p.not_before < statement_timestamp() THEN 'its time has come'
            WHEN (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT')) THEN p.detail
            WHEN p.sqlstate <> '' THEN 'SQLSTATE ' || p.sqlstate
@@ -33,29 +35,36 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
            THEN p.route END AS route,
          CASE WHEN p.state <> 'waiting' THEN p.state
            WHEN (SELECT i.until > statement_timestamp() AND position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1
-             FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = coalesce(p.key, '\xfd' || int8send(p.id)))
+             FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND
+               i.key = coalesce(CASE WHEN NOT p.is_unread THEN p.key END, '\xfd' || int8send(p.id)))
              THEN 'calling'
-           WHEN p.next_at IS NULL THEN 'behind'
+           WHEN p.next_at IS NULL AND p.replaced_by IS NULL THEN 'behind'
            WHEN p.next_at < statement_timestamp() - interval '1 minute' AND p.group_name IS NULL THEN 'late'
-           WHEN p.lane IN ('delayed', 'awaited') THEN 'delayed' ELSE 'waiting' END AS phase,
+           WHEN p.lane NOT IN ('urgent', 'retry') THEN 'delayed' ELSE 'waiting' END AS phase,
          p.not_before,
          coalesce((
            SELECT CASE WHEN i.effect = 'done' THEN 'done'
-             WHEN i.until > statement_timestamp() AND (i.began_at IS NULL OR p.state = 'waiting') THEN 'running'
+             WHEN i.until > statement_timestamp() AND (i.kind = 'call' OR p.state = 'waiting') THEN 'running'
              WHEN i.committed_at IS NOT NULL OR
-               (SELECT true FROM @schema@.commit_mark m WHERE m.token = i.token AND m.number > 0 LIMIT 1) THEN 'committed'
-             WHEN i.began_at IS NOT NULL AND NOT i.was_unknown THEN 'none' ELSE 'unknown' END
+               (SELECT true FROM @schema@.commit_mark m WHERE m.token = i.token AND m.kind = 'commit' LIMIT 1) THEN 'committed'
+             WHEN i.kind <> 'call' AND NOT i.was_unknown THEN 'none' ELSE 'unknown' END
            FROM @schema@.in_progress i
-           WHERE i.consumer = p.consumer AND i.key = coalesce(p.key, '\xfd' || int8send(p.id)) AND
+           WHERE i.consumer = p.consumer AND
+             i.key = coalesce(CASE WHEN NOT p.is_unread THEN p.key END, '\xfd' || int8send(p.id)) AND
              (i.was_unknown OR i.committed_at IS NOT NULL AND p.state <> 'mismatch' OR
                position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1)), 'none') AS effect,
-         (SELECT coalesce(i.committed_at, (SELECT min(m.at) FROM @schema@.commit_mark m WHERE m.token = i.token AND m.number > 0))
+         (SELECT coalesce(i.committed_at,
+           (SELECT min(m.at) FROM @schema@.commit_mark m WHERE m.token = i.token AND m.kind = 'commit'))
           FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) AS committed_at,
          @schema@.key_text(nullif(p.group_name, '')) AS group_name,
          (SELECT g.free_at FROM @schema@.group_limit g
           WHERE p.state = 'waiting' AND g.consumer = p.consumer AND g.name = p.group_name AND g.begun = 0 AND
             g.free_at > statement_timestamp()) AS held_until,
-         p.last_attempts #>> '{0, build}' AS build, p.last_attempts #>> '{0, version}' AS version
+         p.last_attempts #>> '{0, build}' AS build, p.last_attempts #>> '{0, version}' AS version,
+         CASE WHEN p.state <> 'waiting' THEN NULL
+           WHEN p.not_before > statement_timestamp() AND NOT p.is_released THEN 'time'
+           WHEN p.replaced_by IS NOT NULL THEN 'newer' WHEN p.next_at IS NULL THEN 'older'
+           WHEN p.lane IN ('urgent', 'retry') THEN 'attempt' ELSE 'turn' END AS waits_for, p.replaced_by
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- Parked messages whose details differ only in values, as one row.
@@ -82,7 +91,7 @@ CREATE OR REPLACE VIEW @schema@.outbox_view AS
 CREATE OR REPLACE VIEW @schema@.work_view AS
   SELECT c.name AS consumer, coalesce(sum(d.due), 0)::bigint AS due, min(d.since) AS due_since
   FROM @schema@.consumer c, LATERAL (SELECT r.id FROM @schema@.rules r WHERE r.consumer = c.id UNION ALL SELECT 0) r,
-    unnest('{urgent, retry, awaited, delayed}'::text[]) l (lane), LATERAL (
+    unnest('{urgent, retry, awaited, delayed, replay}'::text[]) l (lane), LATERAL (
       SELECT count(*) AS due, min(p.next_at) AS since FROM @schema@.parked p
       WHERE p.rules >= 0 AND p.consumer = c.id AND p.rules = r.id AND p.lane = l.lane AND
         p.next_at <= statement_timestamp() AND (p.group_name IS NULL OR (
@@ -131,32 +140,36 @@ CREATE OR REPLACE VIEW @schema@.history_view AS
           WHERE starts_with(t, ':build=')) COLLATE "default" AS build
   FROM @schema@.history h LEFT JOIN @schema@.consumer c ON c.id = h.consumer WHERE h.attempts IS NOT NULL;
 
--- `remaining` messages are still to run.  `parked` ones have `failed`, or wait behind a message that has.
+-- `remaining` messages are still to run.  `parked` ones have `failed`, or wait behind a message that has.  The
+-- handler has not run for `stale` ones and `duplicates`.  `skipped` ones were erased, discarded or ignored, or had expired.
 CREATE OR REPLACE VIEW @schema@.replay_view AS
   SELECT r.id, c.name AS consumer,
          CASE WHEN r.unparked + n.queued = 0 THEN 'finished' WHEN r.stopped_at IS NULL THEN 'running' ELSE 'stopped' END AS state,
-         r.messages, r.messages - r.skipped - r.unparked - n.stored AS done, r.unparked + n.queued AS remaining,
-         n.stored - n.queued - n.discarded AS parked, r.skipped + n.discarded AS skipped, r.sends AS follow_ups, r.effects,
-         r.started_at, n.failed
+         r.messages, k.done, r.unparked + n.queued AS remaining,
+         n.stored - n.queued - n.discarded AS parked,
+         r.messages - k.done - k.stale - k.duplicates - r.unparked - n.stored + n.discarded AS skipped, r.sends AS follow_ups,
+         r.effects, r.started_at, n.failed, k.stale, k.duplicates, r.fed_at
   FROM @schema@.replay r JOIN @schema@.consumer c ON c.id = r.consumer, LATERAL (
+    SELECT coalesce(sum(x.done), 0)::bigint AS done, coalesce(sum(x.stale), 0)::bigint AS stale,
+      coalesce(sum(x.duplicates), 0)::bigint AS duplicates FROM @schema@.replay_count x WHERE x.replay = r.id) k, LATERAL (
     SELECT count(*) AS stored,
       count(*) FILTER (WHERE p.next_at IS NOT NULL AND (p.last_outcome = 'none' OR p.crashes > 0)) AS queued,
       count(*) FILTER (WHERE p.state = 'discarded') AS discarded,
       count(*) FILTER (WHERE p.state <> 'discarded' AND (p.state <> 'waiting' OR p.last_outcome <> 'none')) AS failed
     FROM @schema@.parked p WHERE p.replay = r.id) n;
 
--- What the janitor measures for metrics.
+-- What the janitor measures for metrics.  `queued` are those of the `delayed` messages that do not wait for a time.
 CREATE OR REPLACE VIEW @schema@.parked_count_view AS
-  SELECT c.name AS consumer, n.*, (
-    SELECT count(*) FROM @schema@.parked p
-    WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('delayed', 'awaited')) AS delayed,
-    (SELECT w.due FROM @schema@.work_view w WHERE w.consumer = c.name) AS due
+  SELECT c.name AS consumer, n.*, d.delayed, (SELECT w.due FROM @schema@.work_view w WHERE w.consumer = c.name) AS due, d.queued
   FROM @schema@.consumer c, LATERAL (
+    SELECT count(*) AS delayed,
+      count(*) FILTER (WHERE p.is_released OR (p.not_before > statement_timestamp()) IS NOT TRUE) AS queued
+    FROM @schema@.parked p WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane NOT IN ('urgent', 'retry')) d, LATERAL (
     SELECT count(*) FILTER (WHERE p.state = 'waiting') AS waiting, count(*) FILTER (WHERE p.state = 'failed') AS failed,
            count(*) FILTER (WHERE p.state = 'mismatch') AS mismatch,
            count(*) FILTER (WHERE p.state = 'unresolved') AS unresolved
     FROM @schema@.parked p
-    WHERE p.consumer = c.id AND p.state <> 'discarded' AND (p.state <> 'waiting' OR p.lane NOT IN ('delayed', 'awaited'))) n;
+    WHERE p.consumer = c.id AND p.state <> 'discarded' AND (p.state <> 'waiting' OR p.lane IN ('urgent', 'retry'))) n;
 -- A large table is never read whole: then the planner's estimate is good enough.
 CREATE OR REPLACE VIEW @schema@.size_view AS
   SELECT greatest(i.reltuples, 0)::bigint AS inbox_rows, pg_total_relation_size(i.oid) AS inbox_bytes,

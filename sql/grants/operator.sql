@@ -6,7 +6,7 @@ GRANT USAGE ON SCHEMA @schema@ TO @role@;
 GRANT SELECT ON ALL TABLES IN SCHEMA @schema@ TO @role@;
 GRANT UPDATE ON @schema@.consumer, @schema@.consumer_entry TO @role@;
 GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token, changed_at, entry,
-  not_before, is_released, lane) ON @schema@.parked TO @role@;
+  not_before, is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by) ON @schema@.parked TO @role@;
 GRANT INSERT, DELETE ON @schema@.outbox, @schema@.outbox_delayed TO @role@;
 GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress, @schema@.entity, @schema@.stream TO @role@;
 GRANT INSERT ON @schema@.group_turn TO @role@;
@@ -23,12 +23,15 @@ GRANT EXECUTE ON FUNCTION
   @schema@.key_in_form, @schema@.key_texts, @schema@.identity_of, @schema@.is_key_taken,
   @schema@.why_running, @schema@.remove_consumer, @schema@.renamed_to, @schema@.accept_old_name,
   @schema@.accept_routes, @schema@.transitions, @schema@.phase_of, @schema@.lock_for, @schema@.begin_command,
-  @schema@.remark, @schema@.make_urgent, @schema@.keeps_its_turn, @schema@.discard_message, @schema@.is_by_inbox,
+  @schema@.remark, @schema@.revive, @schema@.settle_parked, @schema@.stop_parked, @schema@.postpone_parked, @schema@.winner_of,
+  @schema@.root_of, @schema@.folded_into, @schema@.keeps_its_turn, @schema@.discard_message, @schema@.is_by_inbox,
   @schema@.copies_of, @schema@.contents_up_to, @schema@.newer_content, @schema@.newest_of_key, @schema@.plain_fingerprint,
   @schema@.allow_repetition, @schema@.lock_attempt, @schema@.close_attempt, @schema@.cancel_timeout,
   @schema@.term, @schema@.term_value, @schema@.term_values, @schema@.terms_of, @schema@.names_of, @schema@.timeline_row,
   @schema@.read_selection, @schema@.select_history, @schema@.select_parked, @schema@.has_value, @schema@.select_outbox,
-  @schema@.follow_ups, @schema@.select_messages, @schema@.timeline, @schema@.erase, @schema@.erase_outbox,
+  @schema@.follow_ups, @schema@.select_messages, @schema@.timeline, @schema@.escaped_pattern, @schema@.has_text,
+  @schema@.hash_term, @schema@.outbox_rows, @schema@.same_content, @schema@.unsent_of, @schema@.select_unrelated,
+  @schema@.erase_unrelated, @schema@.erase, @schema@.erase_outbox,
   @schema@.plan_replay, @schema@.start_replay, @schema@.feed_replay, @schema@.stop_replay, @schema@.resume_replay,
   @schema@.select_matches, @schema@.unmatched_sources, @schema@.select_replayable,
   @schema@.history_chart, @schema@.message_chain, @schema@.chain_cause, @schema@.chain_effects,

@@ -18,7 +18,8 @@ BEGIN
     EXECUTE format('GRANT SELECT ON @schema@.consumer_view, @schema@.entry_view, @schema@.routes_view TO %s', v_role);
   END IF;
   IF has_column_privilege(v_role, '@schema@.parked'::regclass, 'next_at', 'UPDATE') THEN -- The role retries or discards.
-    EXECUTE format('GRANT UPDATE (not_before, is_released, lane) ON @schema@.parked TO %s', v_role);
+    EXECUTE format('GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, token, changed_at, entry, not_before, '
+      'is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by) ON @schema@.parked TO %s', v_role);
     EXECUTE format('GRANT INSERT ON @schema@.group_turn TO %s', v_role);
     EXECUTE format('GRANT SELECT, UPDATE (free_at) ON @schema@.group_limit TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.rules, @schema@.parked_view, @schema@.in_progress, @schema@.inbox TO %s',
@@ -30,9 +31,9 @@ BEGIN
     EXECUTE format('GRANT INSERT, UPDATE ON @schema@.rules TO %s', v_role);
     EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON @schema@.commit_mark, @schema@.due_batch, @schema@.group_turn, '
       '@schema@.group_limit TO %s', v_role);
-    EXECUTE format('GRANT SELECT ON @schema@.group_view, @schema@.replay TO %s', v_role);
+    EXECUTE format('GRANT SELECT ON @schema@.group_view, @schema@.replay, @schema@.parked_view TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.create_partitions, @schema@.forget_history, @schema@.record_handled, '
-      '@schema@.record_row, @schema@.count_history TO %s', v_role);
+      '@schema@.record_sent, @schema@.record_superseded, @schema@.feed_replay, @schema@.count_history TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, '
       '@schema@.mark_first_commit, @schema@.end_attempt TO %s', v_role);
   END IF;
@@ -51,6 +52,7 @@ BEGIN
   END IF;
   IF has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- The role is a publisher.
     EXECUTE format('GRANT SELECT, UPDATE (name), DELETE ON @schema@.outbox_delayed TO %s', v_role); -- It locks rows.
+    EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.end_sending TO %s', v_role);
   END IF;
   IF has_table_privilege(v_role, '@schema@.outbox_delayed'::regclass, 'INSERT') AND
     has_table_privilege(v_role, '@schema@.outbox_delayed'::regclass, 'DELETE') THEN -- The functions do no more than that.

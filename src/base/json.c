@@ -505,3 +505,18 @@ void json_add_string(struct buf *out, struct bytes text)
 	}
 	buf_add_byte(out, '"');
 }
+
+void json_add_visible(struct buf *out, struct bytes json)
+{
+	for (size_t i = 0; i < json.size;) {
+		uint32_t c = 0;
+		const size_t n = utf8_decode(json.data + i, json.size - i, &c);
+		if (n == 0)
+			buf_addf(out, "\\\\x%02x", json.data[i]);
+		else if (c > '~' && !utf8_is_visible(c))
+			add_escaped(out, c);
+		else
+			buf_add(out, json.data + i, n);
+		i += n != 0 ? n : 1;
+	}
+}

@@ -96,5 +96,7 @@ const char *json_pointer_error(const char *pointer);
 /* Appends text as a JSON string with quotes.  Bytes that are not UTF-8 become the text \xNN, and
  * characters that are not visible become escapes. */
 void json_add_string(struct buf *out, struct bytes text);
+/* Appends JSON that another program has written, and escapes what a terminal would not show. */
+void json_add_visible(struct buf *out, struct bytes json);
 
 #endif

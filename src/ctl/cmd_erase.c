@@ -17,11 +17,22 @@ struct erase {
 };
 
 /* These are the columns of the SQL function erase. */
-enum { HISTORY, PARKED, UNHANDLED, RESULTS, OUTBOX, N_COUNTS, REFUSED = N_COUNTS, NEXT };
+enum {
+	HISTORY,
+	PARKED,
+	UNHANDLED,
+	RESULTS,
+	OUTBOX,
+	N_COUNTS,
+	REFUSED = N_COUNTS,
+	NEXT,
+	UNCONFIRMED
+};
 
 struct erased {
 	uint64_t counts[N_COUNTS];
-	struct buf left; /* Has a line for each selected message that stays. */
+	uint64_t unconfirmed; /* So many messages of the outbox may have been sent. */
+	struct buf left;      /* Has a line for each selected message that stays. */
 };
 
 static const char *const out_of_reach[] = {
@@ -50,12 +61,13 @@ static uint64_t number(const struct db_result *res, size_t column)
 static void erase_unrelated(struct erase *e, const char *json, bool is_dry, struct erased *ret)
 {
 	static const char count_sql[] =
-		"SELECT count(*) FROM @.select_outbox($1, NULL, ARRAY(SELECT id FROM "
-		"@.select_messages($1, 1000, NULL) WHERE state = 'outbox'))";
+		"SELECT count(*), 0 FROM (SELECT $1::jsonb || '{\"outbox_rows\": 0}') t (s), "
+		"@.select_unrelated(s, ARRAY(SELECT m FROM @.select_messages(s, 1000, NULL) m))";
 	AUTO(result) struct db_result *res = e->with_outbox && !is_dry
-		? selection_run(&e->selection, "SELECT @.erase_outbox($1, $2)",
+		? selection_run(&e->selection, "SELECT * FROM @.erase_unrelated($1, $2)",
 			  VALUES(value_text(json), value_text(e->reason)))
 		: selection_run(&e->selection, count_sql, VALUES(value_text(json)));
+	ret->unconfirmed += number(res, 1);
 	if (e->with_outbox)
 		ret->counts[OUTBOX] += number(res, 0);
 	else if (number(res, 0) != 0)
@@ -81,6 +93,7 @@ static bool run_pass(struct erase *e, bool is_dry, struct erased *ret)
 					VALUE_INT(is_dry), value_text(e->reason)));
 			for (size_t i = 0; i < N_COUNTS; i++)
 				ret->counts[i] += number(res, i);
+			ret->unconfirmed += number(res, UNCONFIRMED);
 			if (ctl_text(res, 0, REFUSED) != NULL) {
 				buf_addf(&ret->left, "%s\n", ctl_text(res, 0, REFUSED));
 				has_refused = true;
@@ -107,7 +120,11 @@ static void add_text(struct buf *out, const struct erased *e, bool is_dry)
 		buf_addf(out,
 			"of these, %" PRIu64 " will never run, and %" PRIu64
 			" will never be sent\n",
-			n[UNHANDLED], n[OUTBOX]);
+			n[UNHANDLED], n[OUTBOX] - e->unconfirmed);
+	if (e->unconfirmed != 0)
+		buf_addf(out,
+			"%" PRIu64 " may have been sent already, or may still reach the broker\n",
+			e->unconfirmed);
 	if (e->left.size != 0)
 		buf_addf(out, "not erased:\n%.*s", (int)e->left.size, (const char *)e->left.data);
 	for (size_t i = 0; !is_dry && i < sizeof out_of_reach / sizeof out_of_reach[0]; i++)
@@ -121,7 +138,7 @@ static void add_json(struct buf *out, struct erased *e, bool is_dry)
 	buf_addf(out, "{\"action\": \"erase\", \"dry_run\": %s", is_dry ? "true" : "false");
 	for (size_t i = 0; i < N_COUNTS; i++)
 		buf_addf(out, ", \"%s\": %" PRIu64, names[i], e->counts[i]);
-	buf_add_str(out, ", \"not_erased\": [");
+	buf_addf(out, ", \"unconfirmed\": %" PRIu64 ", \"not_erased\": [", e->unconfirmed);
 	for (const char *line = buf_str(&e->left), *end; (end = strchr(line, '\n')) != NULL;
 		line = end + 1) {
 		json_add_string(out, bytes_of(line, (size_t)(end - line)));

@@ -4,6 +4,7 @@
 #include "ctl/selection.h"
 
 #include "base/fd.h"
+#include "base/json.h"
 
 #define UTC_US(column) \
 	"pg_catalog.to_char(" column " AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"
@@ -32,7 +33,7 @@ static const char timeline_sql[] =
 	"CASE WHEN erased_at IS NOT NULL THEN 'erased' END), ''), "
 	"to_jsonb(t) || jsonb_build_object('at', " UTC_US("at") ", 'finished_at', " UTC_US("finished_at")
 	", 'next_at', " UTC_US("next_at") ", 'erased_at', " UTC_US("erased_at") "), is_match "
-	"FROM @.timeline($1, $2) t";
+	"FROM @.timeline($1::jsonb || '{\"outbox_rows\": 0}', $2) t";
 /* clang-format on */
 
 /* Holds the timeline of one database. */
@@ -61,6 +62,14 @@ static void add_row(struct table *t, const struct cursor *c)
 		table_add(t, db_result_value(c->rows, c->next, k));
 }
 
+static void print_json(const struct cursor *c, bool is_first)
+{
+	AUTO(buf) struct buf out = {0};
+	buf_add_str(&out, is_first ? "[\n  " : ",\n  ");
+	json_add_visible(&out, db_result_value(c->rows, c->next, COLUMN_JSON));
+	ctl_write(buf_bytes(&out));
+}
+
 static int find(struct ctl *ctl)
 {
 	struct find *f = (struct find *)ctl;
@@ -80,8 +89,7 @@ static int find(struct ctl *ctl)
 		c->next++, n_rows++) {
 		n_matches += ctl_text(c->rows, c->next, COLUMN_IS_MATCH)[0] == 't';
 		if (ctl->json)
-			(void)printf("%s\n  %s", n_rows == 0 ? "[" : ",",
-				ctl_text(c->rows, c->next, COLUMN_JSON));
+			print_json(c, n_rows == 0);
 		else
 			add_row(&t, c);
 	}

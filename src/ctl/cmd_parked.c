@@ -19,14 +19,18 @@ struct parked {
 };
 
 /* Condition on parked_view for the parameters that select_parked fills. */
-#define SELECTED                                                                                 \
-	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "                 \
-	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "                    \
-	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) "                              \
-	"WHEN $2 IN ('late', 'behind') THEN phase = $2 ELSE state = $2 END AND "                 \
-	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                                 \
-	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND ($8::text IS NULL OR " \
-	"route = $8) AND ($9::boolean OR state <> 'waiting' OR next_at IS NOT NULL) AND "        \
+#define SELECTED                                                                                   \
+	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "                   \
+	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "                      \
+	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) OR "                             \
+	"waits_for = 'older' AND 'waiting' = ANY ($4::text[]) "                                    \
+	"WHEN $2 IN ('late', 'behind') THEN phase = $2 "                                           \
+	"WHEN $2 IN ('queued', 'scheduled') THEN "                                                 \
+	"state = 'delayed' AND (waits_for = 'time') = ($2 = 'scheduled') ELSE state = $2 END AND " \
+	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                                   \
+	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND ($8::text IS NULL OR "   \
+	"route = $8) AND ($9::boolean OR waits_for IS DISTINCT FROM 'older' OR "                   \
+	"state = 'delayed' AND $2 = 'behind') AND "                                                \
 	"($10::text IS NULL OR $10 IN (build, version)) "
 #define KNOWN "SELECT consumer FROM @.consumer_view WHERE consumer = @.identity_of($1)"
 #define WITH_DELAYED "{waiting,failed,mismatch,unresolved,delayed}"
@@ -37,11 +41,13 @@ static void select_parked(struct parked *p, const char *states, struct db_value 
 {
 	p->period = ctl_period(&p->ctl, p->since, p->until);
 	ret[0] = value_text(p->consumer);
-	bool is_delayed =
+	const bool is_by_time =
 		p->state == NULL && p->reason != NULL && strcmp(p->reason, "not_before") == 0;
-	ret[1] = value_text(is_delayed ? "delayed" : p->state);
+	ret[1] = value_text(is_by_time ? "delayed" : p->state);
 	ret[2] = value_text(p->reason);
-	ret[3] = value_text(states);
+	ret[3] = value_text(p->reason == NULL || strstr(states, "waiting") == NULL ? states
+			: strstr(states, "mismatch") != NULL                       ? WITH_DELAYED
+							     : "{waiting,failed,delayed}");
 	ret[4] = value_text(p->key);
 	ret[5] = value_text(p->period.since);
 	ret[6] = value_text(p->period.until);
@@ -112,15 +118,23 @@ static void write_list(
 	ctl_write_table(&t);
 }
 
-static void mention(struct ctl *ctl, const char *state, const struct db_value selected[N_SELECTED])
+static bool has_any(struct ctl *ctl, const char *state, const struct db_value selected[N_SELECTED])
 {
 	struct db_value args[N_SELECTED];
 	memcpy(args, selected, sizeof args);
 	args[1] = value_text(state);
+	args[8] = value_text("f");
 	AUTO(result) struct db_result *res = ctl_query(
 		ctl, "SELECT FROM @.parked_view" SELECTED "LIMIT 1", N_SELECTED, args, false);
-	if (db_result_rows(res) != 0)
-		(void)fprintf(stderr, "other messages are %s: see --state %s\n", state, state);
+	return db_result_rows(res) != 0;
+}
+
+static void mention_delayed(struct ctl *ctl, const struct db_value selected[N_SELECTED])
+{
+	if (has_any(ctl, "queued", selected))
+		(void)fputs("other messages wait for their turn: see --state queued\n", stderr);
+	if (has_any(ctl, "scheduled", selected))
+		(void)fputs("other messages are delayed: see --state scheduled\n", stderr);
 }
 
 static int list(struct ctl *ctl)
@@ -146,7 +160,7 @@ static int list(struct ctl *ctl)
 	}
 	write_list(ctl, p->group ? group_columns : list_columns, res, limit);
 	if (!ctl->json && p->state == NULL && p->reason == NULL && p->key == NULL)
-		mention(ctl, "delayed", args);
+		mention_delayed(ctl, args);
 	if (db_result_rows(res) > limit)
 		(void)fprintf(stderr, "and more: see --limit, --consumer, --state, --reason\n");
 	return EX_OK;
@@ -158,8 +172,8 @@ static int list(struct ctl *ctl)
 #define FACTS                                                                                \
 	"#id consumer state reason detail sqlstate #attempts #crashes parked_at changed_at " \
 	"next_at key fingerprint queue #body_size entry route phase not_before effect "      \
-	"committed_at group held_until"
-enum { COLUMN_EXCHANGE = 23, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
+	"committed_at group held_until waits_for"
+enum { COLUMN_EXCHANGE = 24, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
 enum { COLUMN_ATTEMPTS = COLUMN_PROPERTIES + 1 };
 
 /* clang-format off */
@@ -168,7 +182,7 @@ static const char facts_sql[] =
 	"p.attempts::text, p.crashes::text, " CTL_UTC("p.parked_at") ", " CTL_UTC("p.changed_at") ", "
 	CTL_UTC("p.next_at") ", @.key_text(p.key), pg_catalog.encode(p.fingerprint, 'hex'), p.queue, "
 	"p.body_size::text, v.entry, p.route, v.phase, " CTL_UTC("p.not_before") ", v.effect, "
-	CTL_UTC("v.committed_at") ", v.group_name, " CTL_UTC("v.held_until") ", "
+	CTL_UTC("v.committed_at") ", v.group_name, " CTL_UTC("v.held_until") ", v.waits_for, "
 	"p.exchange, p.routing_key, "
 	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties, p.last_attempts::text "
 	"FROM @.parked p JOIN @.parked_view v ON v.id = p.id WHERE p.id = $1::bigint";
@@ -283,7 +297,8 @@ static const struct action *take_action(struct ctl *ctl)
 /* clang-format off */
 static const char count_sql[] =
 	"SELECT pg_catalog.count(*)::text, coalesce(pg_catalog.max(id), 0)::text, $1::text IS NULL OR "
-	"EXISTS (" KNOWN ") FROM @.parked_view" SELECTED;
+	"EXISTS (" KNOWN "), (pg_catalog.count(*) FILTER (WHERE CASE state WHEN 'failed' THEN "
+	"effect = 'committed' END))::text FROM @.parked_view" SELECTED;
 /* Messages that were parked after the count are left alone. */
 static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $11::bigint";
 static const char given_sql[] = "SELECT id FROM pg_catalog.unnest($1::bigint[]) id";
@@ -363,6 +378,31 @@ static int change_all(struct ctl *ctl, const struct action *action, const char *
 	return refused != 0 ? CTL_NO : EX_OK;
 }
 
+/* "delayed" also names messages that wait for a turn.  Whoever hurries those does not mean to send
+ * the reminders of next year. */
+static void spare_scheduled(struct parked *p, struct db_value args[N_SELECTED])
+{
+	static const char sql[] = "SELECT FROM @.consumer c JOIN @.rules r ON r.consumer = c.id "
+				  "WHERE r.daemons <> '{}' AND "
+				  "c.name = coalesce(@.identity_of($1), c.name) AND "
+				  "(r.definition ? 'group' OR "
+				  "pg_catalog.jsonb_path_exists(r.traits, '$.*.debounces'))";
+	if (p->state == NULL || strcmp(p->state, "delayed") != 0 || p->key != NULL ||
+		(p->reason != NULL && strcmp(p->reason, "not_before") == 0))
+		return;
+	AUTO(result) struct db_result *queueing = ctl_query(&p->ctl, sql, 1, args, false);
+	args[1] = value_text("queued");
+	AUTO(result) struct db_result *debounced = ctl_query(&p->ctl,
+		"SELECT FROM @.parked_view" SELECTED "AND not_before IS NULL LIMIT 1", N_SELECTED,
+		args, false);
+	if (db_result_rows(queueing) + db_result_rows(debounced) == 0)
+		args[1] = value_text("delayed");
+	else if (has_any(&p->ctl, "scheduled", args))
+		(void)fputs("other messages wait for their time: to run them early, use --state "
+			    "scheduled\n",
+			stderr);
+}
+
 static int change(struct ctl *ctl)
 {
 	struct parked *p = (struct parked *)ctl;
@@ -380,19 +420,28 @@ static int change(struct ctl *ctl)
 			"or --all",
 			ctl->verb);
 	check_ids(ctl);
+	const bool is_retry = strcmp(action->verb, "retry") == 0;
 	if (is_selection) {
 		const bool is_cancel = p->key != NULL && strcmp(action->verb, "discard") == 0;
 		select_parked(p, is_cancel ? WITH_DELAYED : action->states, args);
+		if (is_retry)
+			spare_scheduled(p, args);
 		counted = ctl_query(ctl, count_sql, N_SELECTED, args, false);
 		/* An unknown name would select nothing and look like success. */
 		if (strcmp(ctl_text(counted, 0, 2), "f") == 0)
 			ctl_fail(ctl, CTL_NO, "there is no consumer \"%s\"", p->consumer);
 		if (!ctl->json && p->state == NULL && p->reason == NULL && !is_cancel &&
 			strstr(action->states, "waiting") != NULL)
-			mention(ctl, "delayed", args);
-		if (!ctl->json && p->state == NULL && p->build != NULL &&
-			strcmp(action->verb, "retry") == 0)
-			mention(ctl, "unresolved", args);
+			mention_delayed(ctl, args);
+		if (!ctl->json && p->state == NULL && p->build != NULL && is_retry &&
+			has_any(ctl, "unresolved", args))
+			(void)fputs(
+				"other messages are unresolved: see --state unresolved\n", stderr);
+		if (is_retry && strcmp(ctl_text(counted, 0, 3), "0") != 0)
+			(void)fprintf(stderr,
+				"%s of these messages have committed work, and their programs run "
+				"again from the beginning\n",
+				ctl_text(counted, 0, 3));
 		count = ctl_text(counted, 0, 0);
 		args[N_SELECTED] = value_text(ctl_text(counted, 0, 1));
 	}
@@ -406,8 +455,10 @@ static int change(struct ctl *ctl)
 	if (is_selection && !p->yes && strcmp(count, "0") != 0 && !ctl_says_yes(question))
 		ctl_fail(ctl, CTL_NO, "messages to %s: %s; nothing was done: add --yes", ctl->verb,
 			count);
-	if (is_selection && strcmp(action->verb, "retry") == 0 &&
-		(args[1].data == NULL || strcmp(args[1].data, "delayed") != 0))
+	if (is_selection && is_retry &&
+		(args[1].data == NULL ||
+			(strcmp(args[1].data, "delayed") != 0 &&
+				strcmp(args[1].data, "scheduled") != 0)))
 		action = &retry_in_time;
 	if (is_selection)
 		return change_all(ctl, action, selected_sql, N_SELECTED + 2, args);
@@ -469,7 +520,7 @@ static int edit(struct ctl *ctl)
 /* ---- the command line ------------------------------------------------------------------------ */
 
 static const char *const states[] = {"waiting", "failed", "mismatch", "unresolved", "discarded",
-	"delayed", "late", "behind", NULL};
+	"delayed", "late", "behind", "queued", "scheduled", NULL};
 static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too_large",
 	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
 	"daemon_crashed", "interrupted", "redelivered", "unknown", "behind", "edited", "sent_again",
@@ -481,7 +532,7 @@ static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too
 
 static const struct ctl_option options[] = {
 	{0, "consumer", "NAME", "only messages of this consumer", TO(consumer), .verbs = SELECTING},
-	{0, "state", "STATE", "such as failed, unresolved, discarded, delayed, late or behind",
+	{0, "state", "STATE", "such as failed, unresolved, discarded, queued, scheduled or late",
 		TO(state), .verbs = SELECTING, .values = states},
 	{0, "reason", "REASON", "only crashed, rejected, sql_error, too_large, ...", TO(reason),
 		.verbs = SELECTING, .values = reasons, .abbreviation = "r"},

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* inboxctl replay passes handled messages to the daemons again.  All its state is in the database,
- * so the command may be killed at any time: see sql/functions/commands/replay.sql. */
+/* inboxctl replay begins a replay, and shows its progress.  The daemons run it, so the command may
+ * be killed at any time: see sql/functions/scheduling/replay.sql. */
 #include "ctl/selection.h"
 
 #include "base/fd.h"
@@ -10,7 +10,7 @@
 #include <poll.h>
 #include <signal.h>
 
-enum { STEP_MS = 200, FAILURES_MAX = 100 };
+enum { STEP_MS = 200, UNFED_STEPS = 50 };
 
 struct replay {
 	struct selection selection;
@@ -18,17 +18,18 @@ struct replay {
 	struct buf effects; /* Holds the names of --effects, each after a line feed. */
 	const char *reason, *caused;
 	uint64_t again, stop, resume;
-	bool follow_ups, incomplete, yes, dry_run, list;
+	bool follow_ups, incomplete, runs_stale, yes, dry_run, list;
 };
 
 #define EFFECTS_SQL(parameter) "(string_to_array(" parameter ", E'\\n'))[2:]"
+#define SPACING_SQL(parameter) "nullif(" parameter "::float8, 0) * interval '1 us'"
 #define REQUEST_SQL(parameter) "sha256(convert_to(" parameter "::jsonb::text, 'UTF8'))"
 #define VIEW_SQL                                                                   \
 	"SELECT id, consumer, state, messages, done, remaining, parked, skipped, " \
 	"CASE WHEN follow_ups THEN 'yes' ELSE 'no' END, " CTL_UTC(                 \
-		"started_at") ", failed FROM @.replay_view "
-static const char view_columns[] =
-	"#id consumer state #messages #done #remaining #parked #skipped follow_ups started_at";
+		"started_at") ", stale, duplicates, failed, fed_at FROM @.replay_view "
+static const char view_columns[] = "#id consumer state #messages #done #remaining #parked #skipped "
+				   "follow_ups started_at #stale #duplicates";
 enum {
 	ID,
 	CONSUMER,
@@ -40,7 +41,10 @@ enum {
 	SKIPPED,
 	FOLLOW_UPS,
 	STARTED_AT,
-	FAILED
+	STALE,
+	DUPLICATES,
+	FAILED,
+	FED_AT
 };
 
 static uint64_t number(const struct db_result *res, size_t row, size_t column)
@@ -142,9 +146,10 @@ static void show_plan(const struct replay *r, const struct db_result *plan)
 		"undone.\n%s\n",
 		r->follow_ups ? "What it publishes is sent again, with new message ids."
 			      : "What it publishes is not sent: see --follow-ups.");
-	if (ctl_text(plan, 0, PLAN_VERSIONS)[0] == 't')
-		(void)fputs(
-			"With order.version, only the newest version of an entity runs.\n", stderr);
+	if (ctl_text(plan, 0, PLAN_VERSIONS)[0] == 't' && !r->runs_stale)
+		(void)fputs("With order.version, only the newest version of an entity runs: see "
+			    "--stale.\n",
+			stderr);
 	if (ctl_text(plan, 0, PLAN_EARLIER) != NULL)
 		(void)fprintf(stderr, "Replay %s may have run some of them already: see --list.\n",
 			ctl_text(plan, 0, PLAN_EARLIER));
@@ -170,12 +175,13 @@ static uint64_t start(struct replay *r, const char *request)
 		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
 	AUTO(result) struct db_result *res = run(r,
 		"SELECT @.start_replay($1, $2, $3, " REQUEST_SQL("$4") ", $5, $6, " EFFECTS_SQL(
-			"$7") ", $8, $9)",
+			"$7") ", $8, $9, " SPACING_SQL("$10") ", $11)",
 		VALUES(value_text(ctl_text(plan, 0, PLAN_CONSUMER)), value_text(json),
 			value_text(ctl_text(plan, 0, PLAN_LAST)), value_text(request),
 			VALUE_INT(r->again), VALUE_INT(r->follow_ups),
 			value_text(buf_str(&r->effects)), value_text(r->reason),
-			VALUE_INT(skips_caused)));
+			VALUE_INT(skips_caused), VALUE_INT(config_interval_us(r->rate)),
+			VALUE_INT(r->runs_stale)));
 	return number(res, 0, 0);
 }
 
@@ -227,33 +233,32 @@ static void stop(struct replay *r, uint64_t id)
 	db_result_free(run(r, "SELECT @.stop_replay($1)", VALUES(VALUE_INT(id))));
 }
 
-static void feed(struct replay *r, uint64_t id)
+static void watch(struct replay *r, uint64_t id)
 {
-	db_result_free(run(r,
-		"SELECT @.resume_replay($1, " EFFECTS_SQL(
-			"$2") ", nullif($3::float8, 0) * interval '1 us')",
-		VALUES(VALUE_INT(id), value_text(buf_str(&r->effects)),
-			VALUE_INT(config_interval_us(r->rate)))));
+	db_result_free(
+		run(r, "SELECT @.resume_replay($1, " EFFECTS_SQL("$2") ", " SPACING_SQL("$3") ")",
+			VALUES(VALUE_INT(id), value_text(buf_str(&r->effects)),
+				VALUE_INT(config_interval_us(r->rate)))));
 	(void)signal(SIGINT, interrupt);
-	(void)signal(SIGTERM, interrupt);
 	AUTO(result) struct db_result *first = read_state(r, id);
 	AUTO(free) char *name = xasprintf("replay %" PRIu64, id);
 	struct progress progress = progress_begin(name, number(first, 0, MESSAGES));
-	for (bool is_failing = false;;) {
-		if (is_failing)
-			(void)fprintf(stderr,
-				"\nthe replay stops, because %d messages have failed\n",
-				FAILURES_MAX);
-		if (is_interrupted || is_failing)
+	for (size_t step = 0;; step++) {
+		if (is_interrupted)
 			stop(r, id);
-		db_result_free(run(r, "SELECT @.feed_replay($1)", VALUES(VALUE_INT(id))));
 		AUTO(result) struct db_result *state = read_state(r, id);
 		progress_show(&progress, progress.all - number(state, 0, REMAINING),
 			!has_state(state, "running"));
+		if (has_state(state, "stopped") && !is_interrupted &&
+			number(state, 0, FAILED) > number(first, 0, FAILED))
+			(void)fprintf(stderr, "the replay stops, because %s messages have failed\n",
+				ctl_text(state, 0, FAILED));
 		if (!has_state(state, "running"))
 			return;
-		is_failing = number(state, 0, FAILED) >= number(first, 0, FAILED) + FAILURES_MAX;
-		(void)poll(NULL, 0, is_failing ? 0 : STEP_MS);
+		if (step == UNFED_STEPS && ctl_text(state, 0, FED_AT) == NULL)
+			(void)fputs("\nno daemon has begun the replay yet: see inboxctl status\n",
+				stderr);
+		(void)poll(NULL, 0, STEP_MS);
 	}
 }
 
@@ -268,8 +273,20 @@ static int report(struct replay *r, uint64_t id)
 		(void)fprintf(stderr,
 			"some messages have failed or wait: see inboxctl parked --consumer %s\n",
 			ctl_text(state, 0, CONSUMER));
+	if (number(state, 0, STALE) != 0)
+		(void)fprintf(stderr,
+			"%s messages did not run, because their entity has a newer version: to run "
+			"them, repeat the command with --stale --again %" PRIu64 "\n",
+			ctl_text(state, 0, STALE), id);
+	if (number(state, 0, DUPLICATES) != 0)
+		(void)fprintf(stderr,
+			"%s messages changed nothing, because their work exists already\n",
+			ctl_text(state, 0, DUPLICATES));
+	const bool is_in_vain = number(state, 0, DONE) == 0 &&
+		number(state, 0, STALE) + number(state, 0, DUPLICATES) != 0;
 	return r->stop != 0 || r->dry_run ||
-			(has_state(state, "finished") && number(state, 0, PARKED) == 0)
+			(has_state(state, "finished") && number(state, 0, PARKED) == 0 &&
+				!is_in_vain)
 		? EX_OK
 		: CTL_NO;
 }
@@ -290,7 +307,7 @@ static int replay(struct ctl *ctl)
 	}
 	const uint64_t id = r->stop + r->resume != 0 ? r->stop + r->resume : find_or_start(r);
 	if (!r->dry_run)
-		(r->stop != 0 ? stop : feed)(r, id);
+		(r->stop != 0 ? stop : watch)(r, id);
 	return report(r, id);
 }
 
@@ -326,6 +343,8 @@ static const struct ctl_option options[] = {
 		.values = caused_values},
 	{0, "again", "ID", "start a new replay, although replay ID had this selection", TO(again),
 		ctl_take_number},
+	{0, "stale", NULL, "also run messages whose entity has a newer version", TO(runs_stale),
+		.is_late = true},
 	{0, "reason", "TEXT", "the reason, for inboxctl actions", TO(reason)},
 	{0, "dry-run", NULL, "only show what would run", TO(dry_run)},
 	{0, "yes", NULL, "do not ask", TO(yes)},
@@ -338,8 +357,8 @@ const struct ctl_command ctl_replay = {.name = "replay",
 	.operands = "[NAME=VALUE...]",
 	.summary = "Runs handled messages from the history again, in their order",
 	.details = "\n"
-		   "Shows what would run, and asks.  If the command is killed, repeat it: it\n"
-		   "continues the same replay, and no message runs twice.",
+		   "Shows what would run, and asks.  The daemons run the replay, even if the\n"
+		   "command is killed.  Repeat it to see the progress: no message runs twice.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,

@@ -136,7 +136,8 @@ static int watch(struct status *st)
 		struct err err;
 		struct stats *s = map_counters(st, &err);
 		if (s != NULL)
-			status_add(&out, s, st->ctl.json, (uint64_t)time(NULL));
+			status_add(&out, s, st->ctl.json ? STATUS_JSON : STATUS_TEXT,
+				(uint64_t)time(NULL));
 		if (printf("%s%s", separator, buf_str(&out)) < 0 || fflush(stdout) != 0)
 			return EX_IOERR;
 		if (s == NULL)
@@ -155,7 +156,7 @@ static int run_status(struct ctl *ctl)
 	const struct stats *s = need_counters(ctl);
 	bool is_ready =
 		health_is_ready(s, &reasons) && health_is_publishing(s) && health_has_no_gap(s);
-	status_add(&out, s, ctl->json, (uint64_t)time(NULL));
+	status_add(&out, s, ctl->json ? STATUS_JSON : STATUS_TEXT, (uint64_t)time(NULL));
 	ctl_write(buf_bytes(&out));
 	if (!ctl->json && st->is_own_directory && ctl->config == NULL && geteuid() == 0)
 		(void)printf("\n%s has errors; inboxd runs with what it read earlier: see inboxd "

@@ -141,6 +141,7 @@ static void run_message(struct run *r)
 				? "its database lacks a function: run inboxctl migrate there"
 				: err_words(&err));
 	trial_trace(r->trial, &(struct host_hooks){.trace = note_statement, .trace_arg = r});
+	trial_keep_deferred(r->trial);
 	buf_add_str(&r->parameters, "[");
 	const uint64_t begun_us = clock_us();
 	const enum trial_outcome outcome =

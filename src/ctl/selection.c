@@ -12,8 +12,8 @@
 enum { TIMEOUT_MS = 10000, TIMEOUT_MAX_MS = 3600000 };
 
 const char *const selection_outcomes[] = {"done", "stale", "superseded", "delayed", "waiting",
-	"failed", "mismatch", "unresolved", "discarded", "outbox", "sent", "cancelled", "withheld",
-	NULL};
+	"failed", "mismatch", "unresolved", "discarded", "outbox", "sent", "unconfirmed",
+	"cancelled", "withheld", NULL};
 
 enum rc selection_take_timeout(void *to, const char *option, const char *argument, struct err *err)
 {
@@ -43,7 +43,7 @@ static bool is_used(const struct config *c, const struct config_database *databa
 	for (size_t i = 0; i < c->n_consumers; i++)
 		if (c->consumers[i]->database == database)
 			return true;
-	return false;
+	return database->outbox;
 }
 
 bool selection_next_database(struct selection *s)

@@ -206,6 +206,8 @@ void db_queue_rollback(struct db_conn *c);
  * done, and everything is rolled back when the session ends.  For the server they are one
  * transaction, at this level. */
 void db_conn_try(struct db_conn *c, enum db_isolation level);
+/* In a trial of one message: what deferred triggers write stays, until the trial ends. */
+void db_conn_keep_deferred(struct db_conn *c);
 bool db_is_trial(const struct db_conn *c);
 /* Rolls back now and so releases the locks: the server may notice the end of a session late. */
 void db_conn_end_trial(struct db_conn *c);

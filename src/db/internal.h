@@ -79,6 +79,7 @@ struct db_conn {
 	bool is_unsafe;    /* COMMIT did not wait for the standbys */
 
 	bool is_used;            /* by a handler, since the session was cleaned */
+	bool keeps_deferred;     /* See db_conn_keep_deferred. */
 	bool has_content;        /* db_queue_plain has sent some, and errors may quote it */
 	bool leaves_names;       /* handlers leave prepared statements, cursors or LISTEN behind */
 	bool keeps_state;        /* see db_conn_keep_state */

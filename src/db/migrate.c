@@ -26,7 +26,9 @@
 enum { CONVERTED_VERSION = 2 };
 
 /* The tables that migrations alter, in the order in which the claims of daemons lock them. */
-#define ALTERED "stream in_progress parked consumer outbox outbox_delayed action rules"
+#define ALTERED                                                                              \
+	"stream in_progress commit_mark parked consumer outbox outbox_delayed action rules " \
+	"replay history"
 #define CONVERTED "inbox parked consumer consumer_entry outgoing guard"
 
 static bool is_first_schema(const struct migrate_row *row)

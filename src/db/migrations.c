@@ -36,6 +36,7 @@ static const struct sql_file macros[] = {
 	{MACRO(NO_PARALLEL)},
 	{MACRO(PLAN_ONCE)},
 	{MACRO(PLAN_EACH_CALL)},
+	{MACRO(IS_IN_ORDER)},
 };
 enum { N_MACROS = sizeof macros / sizeof macros[0] };
 

@@ -29,4 +29,7 @@
 /* The plan is made for the arguments of each call, because they decide which conditions apply. */
 #define PLAN_EACH_CALL "SET plan_cache_mode = force_custom_plan"
 
+/* The parked row p holds back later messages of its entity.  This is the condition of an index. */
+#define IS_IN_ORDER "p.state NOT IN ('mismatch', 'discarded') AND p.replaced_by IS NULL"
+
 #endif

@@ -15,6 +15,11 @@ void db_conn_try(struct db_conn *c, enum db_isolation level)
 		   "EXCEPTION WHEN SQLSTATE 'IBXTR' THEN NULL; END $$";
 }
 
+void db_conn_keep_deferred(struct db_conn *c)
+{
+	c->keeps_deferred = true;
+}
+
 bool db_is_trial(const struct db_conn *c)
 {
 	return c->trial != NULL;
@@ -97,7 +102,11 @@ void db_queue_commit(struct db_conn *c)
 {
 	c->is_committing = c->trial == NULL;
 	c->is_inside = false;
-	db_queue_as(c, AWAIT_COMMIT, c->trial != NULL ? c->trial : "COMMIT");
+	db_queue_as(c, AWAIT_COMMIT,
+		c->trial == NULL ? "COMMIT"
+			: c->keeps_deferred && (c->is_used || c->has_content)
+			? "DO 'BEGIN SET CONSTRAINTS ALL IMMEDIATE; END'"
+			: c->trial);
 	db_queue_clean_session(c);
 }
 

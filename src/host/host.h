@@ -32,6 +32,7 @@ struct host_item {
 
 	struct bytes present_key; /* See resend_add_header. */
 	const struct replayed *replay; /* NULL: it is not replayed */
+	int64_t uid;                   /* See struct cause. */
 
 	enum host_outcome outcome;
 	bool is_duplicate, is_mismatch; /* as the handler says, by its own key */

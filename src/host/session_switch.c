@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "message/cause.h"
 #include "message/resend.h"
+#include "message/terms.h"
 
 void session_switch_begin(struct session_use *use)
 {
@@ -19,7 +20,7 @@ void session_switch_begin(struct session_use *use)
 static void add_cause(struct buf *out, const struct config_consumer *c,
 	const struct host_item *item, const char *occasion, uint32_t n)
 {
-	AUTO(buf) struct buf step = {0}, entity = {0};
+	AUTO(buf) struct buf step = {0}, entity = {0}, terms = {0};
 	const struct source_message *m = item->message;
 	buf_addf(&step, "inboxd %s %u ", occasion, n);
 	if (item->replay != NULL) /* The receivers have seen the ids of the original. */
@@ -31,6 +32,13 @@ static void add_cause(struct buf *out, const struct config_consumer *c,
 	}
 	if (item->route != NULL)
 		resend_add_entity(&entity, c->identity, item->route->name, &c->order, m);
+	for (size_t i = 0; item->uid != 0 && i < item->route->history.n_search; i++) {
+		AUTO(buf) struct buf value = {0};
+		struct err ignored;
+		(void)source_get(
+			&item->route->history.search[i], m, SOURCE_AS_KEY, &value, &ignored);
+		terms_add_hashed(&terms, item->route->history.named[i].name, buf_bytes(&value));
+	}
 	cause_add_json(out,
 		&(struct cause){.consumer = c->identity,
 			.broker = c->broker_name,
@@ -38,6 +46,8 @@ static void add_cause(struct buf *out, const struct config_consumer *c,
 			.present_key = item->present_key,
 			.entity = buf_bytes(&entity),
 			.history_s = item->route != NULL ? item->route->history.keep_s : 0,
+			.uid = item->uid,
+			.terms = buf_bytes(&terms),
 			.replay = item->replay,
 			.props = &m->props,
 			.step = buf_str(&step),

@@ -24,6 +24,7 @@ static void queue_answer(struct inbox *x, const char *sql, const struct claim *c
 			.key = c->key,
 			.props = c->props,
 			.history_s = c->history_s,
+			.uid = c->uid,
 			.step = is_stored ? "inboxd answer" : NULL});
 	const struct db_value args[] = {
 		VALUE_INT(x->id),

@@ -11,9 +11,11 @@ void history_rows_add(struct history_rows *rows, const struct handled *h)
 	const struct message *m = &h->message;
 	const struct bytes bytes[HISTORY_BYTES] = {h->key, h->terms, bytes_str(h->route->name),
 		h->entity, h->group, m->exchange, m->routing_key, m->properties, m->body};
-	const int64_t numbers[HISTORY_ARRAYS - HISTORY_BYTES] = {h->route->history.keep_s,
-		h->has_omitted + 2 * h->is_stale, h->attempts - 1, (int64_t)h->took_us,
-		(int64_t)h->parked_at_ms, h->replay->id, h->replay->history};
+	const int64_t numbers[HISTORY_ARRAYS - HISTORY_BYTES] = {
+		h->is_duplicate ? 0 : h->route->history.keep_s,
+		h->has_omitted + 2 * h->is_stale + 4 * h->is_duplicate, h->attempts - 1,
+		(int64_t)h->took_us, (int64_t)h->parked_at_ms, h->replay->id, h->replay->history,
+		h->uid};
 	for (size_t i = 0; i < HISTORY_BYTES; i++) {
 		struct array *a = &rows->arrays[i];
 		a->type = ARRAY_BYTEA;
@@ -36,12 +38,6 @@ void history_rows_free(struct history_rows *rows)
 	free(rows);
 }
 
-static bool is_needed(const struct config_consumer *c, const struct handler_traits *handler)
-{
-	(void)handler;
-	return c->has_history;
-}
-
 static void queue_rows(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
 	enum { N_SCALARS = 3 };
@@ -55,24 +51,30 @@ static void queue_rows(struct inbox *x, struct tx *tx, struct db_result **ret)
 			args[N_SCALARS + i] = array_value(&tx->history->arrays[i]);
 	inbox_queue(x,
 		"SELECT @.record_handled($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, "
-		"$14, $15, $16, $17, $18, $19)",
+		"$14, $15, $16, $17, $18, $19, $20)",
 		N_SCALARS + HISTORY_ARRAYS, args, NULL);
 }
 
-const struct tx_part history_part = {.is_needed = is_needed, .queue_commit = queue_rows};
+const struct tx_part history_part = {.queue_commit = queue_rows};
 
-/* Each route has "keep" in seconds, "omits", as "effect" a handler that acts outside, and
- * as "outside" the word of the SQL function outside_of. */
-static void add_traits(struct buf *out, const struct config_consumer *c, const struct handlers *h)
+/* Each route has "keep" in seconds, "omits", "debounces", as "effect" a handler that acts outside,
+ * and as "outside" the word of the SQL function outside_of. */
+void history_add_traits(struct buf *out, const struct config_consumer *c, const struct handlers *h)
 {
+	buf_add_byte(out, '{');
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct config_route *r = c->routes[i];
-		if (r->is_ignored)
+		if (r->is_ignored || (h == NULL && r->history.keep_s == 0))
 			continue;
-		buf_add_byte(out, out->size == 0 ? '{' : ',');
+		buf_add_str(out, out->size > 1 ? "," : "");
 		json_add_string(out, bytes_or_empty(bytes_str(r->name)));
 		buf_addf(out, ": {\"keep\": %u, \"omits\": %s", r->history.keep_s,
 			r->history.omitted.n != 0 ? "true" : "false");
+		if (h == NULL) {
+			buf_add_byte(out, '}');
+			continue;
+		}
+		buf_add_str(out, r->debounce.quiet_ms != 0 ? ", \"debounces\": true" : "");
 		const struct handler_traits *t = h->places[r->plugin].traits;
 		if (handler_acts_outside(t))
 			buf_addf(out, ", \"effect\": \"%s\"", r->handler);
@@ -88,7 +90,7 @@ static void add_traits(struct buf *out, const struct config_consumer *c, const s
 enum rc history_register(struct inbox *x, const struct handlers *h, struct err *err)
 {
 	AUTO(buf) struct buf traits = {0};
-	add_traits(&traits, x->consumer, h);
+	history_add_traits(&traits, x->consumer, h);
 	inbox_queue_begin(x);
 	inbox_queue(x,
 		"UPDATE @.rules SET traits = $2::jsonb WHERE id = $1::integer AND traits <> "

@@ -77,7 +77,7 @@ void inbox_queue_end(struct inbox *x, enum inbox_end end)
 
 void inbox_queue_begin(struct inbox *x)
 {
-	/* See sql/functions/parked/parked.sql. */
+	/* See own_entry in sql/functions/base/schema.sql. */
 	static const char entry_sql[] = "SELECT pg_catalog.set_config('inboxd.entry', $1, true), "
 					"pg_catalog.set_config('inboxd.other_entries', $2, true)";
 	/* Shows that the consumer runs: see why_running in sql/functions/commands/consumer.sql. */

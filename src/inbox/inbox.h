@@ -176,6 +176,7 @@ struct park {
 		uint64_t max_wait_ms; /* 0: it is not debounced */
 		int64_t version;
 	} debounce;
+	int64_t uid;                  /* 0: the database makes one */
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
 };
 
@@ -189,8 +190,6 @@ static inline bool park_is_untried(const struct park *p)
 struct park_rows {
 	int64_t id;    /* of its row */
 	size_t copies; /* parked ones that were deleted with a duplicate */
-	/* the keys that were superseded, by short_encode; the caller frees it */
-	struct buf debounced;
 };
 
 /* One round trip; committed when it returns RC_OK.  After RC_UNKNOWN and RC_UNAVAILABLE park it
@@ -235,7 +234,7 @@ enum rc inbox_park_end(struct inbox *x, struct err *err) MUST_CHECK;
 	"'recovered') END"
 
 struct due {
-	int64_t parked, token;
+	int64_t parked, token, uid;
 	uint32_t attempts, crashes;
 	uint32_t losses;  /* sessions that were lost while it ran, since its last attempt counted */
 	struct bytes key; /* absent: none */

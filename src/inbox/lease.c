@@ -66,6 +66,9 @@ const struct tx_part lease_part = {.is_needed = is_needed,
 
 /* ---- around the transaction ------------------------------------------------------------------ */
 
+/* The columns of open_leases begin with those of review_attempt. */
+enum { VERDICT, RESULT = 3, CONTENT_TYPE, POSITION, WAIT_MS, EFFECT, REVISION };
+
 static bool says(const struct db_result *res, size_t row, size_t column, const char *word)
 {
 	return bytes_equal(db_result_value(res, row, column), bytes_str(word));
@@ -73,15 +76,19 @@ static bool says(const struct db_result *res, size_t row, size_t column, const c
 
 static void read_answer(const struct db_result *res, size_t row, struct lease *l)
 {
-	l->is_taken = says(res, row, 0, "taken");
-	l->is_mismatch = says(res, row, 0, "mismatch");
-	l->wait_ms = (uint64_t)db_result_int(res, row, 1);
-	l->effect.revision = db_result_int(res, row, 5);
-	if (says(res, row, 2, "done"))
-		effect_set_done(
-			&l->effect, db_result_value(res, row, 3), db_result_text(res, row, 4));
+	l->is_taken = says(res, row, VERDICT, "free");
+	if (l->review != NULL) {
+		inbox_read_review(res, row, l->review);
+		return;
+	}
+	l->is_mismatch = says(res, row, VERDICT, "mismatch");
+	l->wait_ms = (uint64_t)db_result_int(res, row, WAIT_MS);
+	l->effect.revision = db_result_int(res, row, REVISION);
+	if (says(res, row, EFFECT, "done"))
+		effect_set_done(&l->effect, db_result_value(res, row, RESULT),
+			db_result_text(res, row, CONTENT_TYPE));
 	else
-		l->effect.state = says(res, row, 2, "none") ? EFFECT_NONE : EFFECT_UNKNOWN;
+		l->effect.state = says(res, row, EFFECT, "none") ? EFFECT_NONE : EFFECT_UNKNOWN;
 }
 
 static void queue_take_keys(
@@ -90,21 +97,29 @@ static void queue_take_keys(
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array fingerprints = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array locks = {.type = ARRAY_INT8}, rows = {.type = ARRAY_INT8};
+	const struct lease *first = leases[0];
+	const bool are_programs = first->review != NULL;
 	for (size_t i = 0; i < n; i++) {
+		leases[i]->is_taken = true;
+		leases[i]->token = first->token + (are_programs ? (int64_t)i : 0);
 		array_add_bytea(&keys, buf_bytes(&leases[i]->key));
 		array_add_bytea(&fingerprints, leases[i]->fingerprint);
 		if (leases[i]->parked != 0)
 			array_add_int8(&rows, leases[i]->parked);
 		array_add_int8(&locks, inbox_lock_id(x, buf_bytes(&leases[i]->key)));
 	}
-	inbox_queue(x, "SELECT * FROM @.lease_keys($1, $2, $3, $4, $5, $6, $7)",
+	inbox_queue(x, "SELECT * FROM @.open_leases($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)",
 		VALUES(VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints),
-			array_value(&locks), array_value(&rows), VALUE_INT(leases[0]->token),
-			VALUE_INT(lease_ms)),
+			array_value(&locks), array_value(&rows), VALUE_INT(first->token),
+			VALUE_INT(lease_ms),
+			are_programs ? VALUE_INT(db_conn_backend(x->db)) : value_text(NULL),
+			value_key(buf_bytes(&first->entity)),
+			VALUE_INT(!are_programs || inbox_decides(x)), VALUE_INT(!first->asks)),
 		ret);
 }
 
-void lease_queue_entities(struct inbox *x, struct lease **leases, size_t n, struct db_result **ret)
+static void queue_take_entities(
+	struct inbox *x, struct lease **leases, size_t n, struct db_result **ret)
 {
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
@@ -141,26 +156,28 @@ enum rc inbox_take_leases(
 {
 	AUTO(result) struct db_result *others = NULL;
 	AUTO(result) struct db_result *entities = NULL;
-	for (size_t i = 0; i < n; i++)
-		leases[i]->is_taken = true;
+	const bool are_programs = leases[0]->review != NULL;
 	FAULT("before-lease");
 	inbox_queue_begin(x);
 	queue_take_keys(x, leases, n, lease_ms, &others);
 	if (leases[0]->entity.size != 0)
-		lease_queue_entities(x, leases, n, &entities);
-	inbox_send_end(x, END_PROVEN);
+		queue_take_entities(x, leases, n, &entities);
+	/* A program need not wait for the disk: a mark that survives a crash comes later in the
+	 * WAL. */
+	inbox_send_end(x, are_programs ? END_QUICK : END_PROVEN);
 	if (inbox_wait(x, "taking the leases of keys", err) != RC_OK)
 		return err->rc;
 	FAULT("leased");
 	for (size_t i = 0; i < n; i++) {
-		leases[i]->effect.state = EFFECT_NONE;
+		if (!are_programs)
+			leases[i]->effect.state = EFFECT_NONE;
 		leases[i]->is_entity_busy = entities != NULL;
 	}
 	for (size_t row = 0; row < db_result_rows(others); row++)
-		read_answer(others, row, leases[db_result_int(others, row, 6) - 1]);
+		read_answer(others, row, leases[db_result_int(others, row, POSITION) - 1]);
 	for (size_t row = 0; entities != NULL && row < db_result_rows(entities); row++)
 		leases[db_result_int(entities, row, 0) - 1]->is_entity_busy = false;
-	if (x->lineage != NULL)
+	if (x->lineage != NULL && !are_programs)
 		note_calls(x, leases, n, lease_ms);
 	return RC_OK;
 }

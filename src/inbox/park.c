@@ -5,8 +5,12 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "base/json.h"
 #include "config/route.h"
 #include "inbox/part.h"
+
+#include <inttypes.h>
+#include <time.h>
 
 enum rc inbox_read_outcome(
 	const struct db_result *res, const char *doing, enum park_outcome *ret, struct err *err)
@@ -39,76 +43,132 @@ enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_res
 						  : err->rc;
 }
 
-enum { N_PARK_ARGS = 29 };
-#define PARK_SQL                                                                                 \
-	"@.park_message($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, " \
-	"$17, $18, $19, $20, $21, $22, $23, " INBOX_TIME_SQL("$24") ", $25, $26, $27, $28, $29) p"
+/* ---- a message as one value ------------------------------------------------------------------ */
+
+/* These append a member and a comma to a JSON object, unless the value is absent. */
+static void add_text(struct buf *out, const char *name, const char *value)
+{
+	if (value == NULL)
+		return;
+	buf_addf(out, "\"%s\": ", name);
+	json_add_string(out, bytes_str(value));
+	buf_add_byte(out, ',');
+}
+
+static void add_bytes(struct buf *out, const char *name, struct db_value value)
+{
+	const uint8_t *data = value.data;
+	if (data == NULL)
+		return;
+	buf_addf(out, "\"%s\": \"\\\\x", name);
+	for (size_t i = 0; i < 2 * value.size; i++)
+		buf_add_byte(out,
+			(uint8_t) "0123456789abcdef"[data[i / 2] >> (i % 2 == 0 ? 4 : 0) & 0xf]);
+	buf_add_str(out, "\",");
+}
+
+static void add_number(struct buf *out, const char *name, bool is_set, int64_t value)
+{
+	if (is_set)
+		buf_addf(out, "\"%s\": %" PRId64 ",", name, value);
+}
+
+static void add_time(struct buf *out, const char *name, uint64_t unix_ms)
+{
+	struct tm t;
+	if (unix_ms != 0 && gmtime_r(&(time_t){(time_t)(unix_ms / 1000)}, &t) != NULL)
+		buf_addf(out, "\"%s\": \"%04d-%02d-%02dT%02d:%02d:%02d.%03dZ\",", name,
+			t.tm_year + 1900, t.tm_mon + 1, t.tm_mday, t.tm_hour, t.tm_min, t.tm_sec,
+			(int)(unix_ms % 1000));
+}
+
+static void add_terms(struct buf *out, struct bytes terms)
+{
+	for (size_t at = 0, end; at < terms.size; at = end + 1) {
+		const uint8_t *line_feed = memchr(terms.data + at, '\n', terms.size - at);
+		end = line_feed != NULL ? (size_t)(line_feed - terms.data) : terms.size;
+		buf_add_str(out, at == 0 ? "\"terms\": [" : "");
+		json_add_string(out, bytes_of(terms.data + at, end - at));
+		buf_add_str(out, line_feed != NULL ? "," : "],");
+	}
+}
+
+/* Appends the columns of the parked row as a JSON object, without the body. */
+static void add_row(struct buf *out, const struct inbox *x, const struct park *p, bool has_body)
+{
+	const struct message *m = p->message;
+	buf_add_byte(out, '{');
+	add_number(out, "id", p->parked != 0, p->parked);
+	add_number(out, "token", p->parked != 0, p->parked_token);
+	add_number(out, "uid", p->uid != 0, p->uid);
+	add_number(out, "consumer", true, x->id);
+	add_number(out, "rules", true, x->rules);
+	add_text(out, "queue", x->consumer->queue);
+	add_bytes(out, "exchange", value_bytea_or_empty(m->exchange));
+	add_bytes(out, "routing_key", value_bytea_or_empty(m->routing_key));
+	add_bytes(out, "properties", value_bytea_or_empty(m->properties));
+	add_number(out, "body_size", true, (int64_t)m->body_size);
+	add_bytes(out, "key", value_key(has_body ? p->key : bytes_of(NULL, 0)));
+	add_bytes(out, "fingerprint",
+		value_bytea_or_empty(has_body ? p->fingerprint : bytes_of(NULL, 0)));
+	add_text(out, "route", p->route != NULL && p->route[0] != '\0' ? p->route : NULL);
+	add_bytes(out, "entity", value_key(p->entity));
+	add_bytes(out, "group_name", inbox_group(x, p->group));
+	add_time(out, "not_before", p->not_before_ms);
+	add_number(out, "version", p->debounce.max_wait_ms != 0, p->debounce.version);
+	add_number(out, "revision", p->has_revision, p->revision);
+	add_terms(out, p->terms);
+	add_text(out, "state", park_state_name(p->state));
+	add_text(out, "reason", park_reason_name(p->reason));
+	add_text(out, "detail", p->detail != NULL ? p->detail : "");
+	add_text(out, "sqlstate", p->sqlstate != NULL ? p->sqlstate : "");
+	add_number(out, "attempts", true, p->attempts);
+	add_number(out, "crashes", true, p->crashes);
+	/* A stream may be read again. */
+	buf_addf(out, "\"redelivered\": %s}",
+		m->redelivered || p->offsets.to != 0 ? "true" : "false");
+}
+
+/* ---- parking --------------------------------------------------------------------------------- */
+
+enum { N_PARK_ARGS = 7 };
+#define PARK_SQL                                                                            \
+	"@.park_row(pg_catalog.json_populate_record(NULL::@.parked, $1::pg_catalog.json), " \
+	"$2, $3, $4, $5, $6, $7) p"
 
 static void queue_park(struct inbox *x, const struct park *p, bool has_body, struct db_result **ret)
 {
-	static const char sql[] = "SELECT * FROM " PARK_SQL;
 	static const char attempt_sql[] =
-		"SELECT p.*, @.note_attempt(p.id, p.outcome, $30, $31, $32, $33, $34, $35, $36) "
+		"SELECT p.*, @.note_attempt(p.id, p.outcome, $8, $9, $10, $11, $12, $13, $14) "
 		"FROM " PARK_SQL;
-	static const char debounce_sql[] =
-		"SELECT * FROM " PARK_SQL
-		" LEFT JOIN @.debounce(p.id, p.outcome, $30, $31) d ON true";
-	const struct attached *a = p->attached;
-	const struct message *m = p->message;
-	const struct db_value none = {0};
+	AUTO(buf) struct buf row = {0};
+	const struct attached *a = p->attached != NULL ? p->attached : &(struct attached){0};
+	add_row(&row, x, p, has_body);
 	const struct db_value args[] = {
-		VALUE_INT(x->id),
-		has_body ? value_key(p->key) : none,
-		value_bytea_or_empty(has_body ? p->fingerprint : bytes_of(NULL, 0)),
-		value_text(park_state_name(p->state)),
-		value_text(park_reason_name(p->reason)),
-		value_text(p->detail != NULL ? p->detail : ""),
-		value_text(p->sqlstate != NULL ? p->sqlstate : ""),
-		VALUE_INT(p->attempts),
-		VALUE_INT(p->crashes),
+		value_text(buf_str(&row)),
+		has_body ? value_bytea_or_empty(p->message->body) : value_text(NULL),
 		VALUE_INT(p->delay_ms),
-		p->parked != 0 ? VALUE_INT(p->parked) : none,
-		p->parked != 0 ? VALUE_INT(p->parked_token) : none,
-		value_text(x->consumer->queue),
-		value_bytea_or_empty(m->exchange),
-		value_bytea_or_empty(m->routing_key),
-		VALUE_INT(m->redelivered || p->offsets.to != 0), /* a stream may be read again */
-		value_bytea_or_empty(m->properties),
-		has_body ? value_bytea_or_empty(m->body) : none,
-		VALUE_INT(m->body_size),
+		VALUE_INT(p->debounce.max_wait_ms),
 		VALUE_INT(inbox_decides(x)),
-		value_key(p->entity),
-		VALUE_INT(x->rules),
-		p->route != NULL && p->route[0] != '\0' ? value_text(p->route) : none,
-		VALUE_INT(p->not_before_ms),
-		p->has_revision ? VALUE_INT(p->revision) : none,
 		value_key(p->preliminary),
-		p->former != NULL ? array_value(p->former) : none,
-		inbox_group(x, p->group),
-		value_key(p->terms),
-		[N_PARK_ARGS] = a != NULL ? inbox_host_name() : VALUE_INT(p->debounce.max_wait_ms),
-		a != NULL ? value_text(a->output) : VALUE_INT(p->debounce.version),
-		a != NULL ? value_text(a->statement) : none,
-		a != NULL ? value_text(a->error) : none,
-		a != NULL ? value_text(a->backtrace) : none,
-		a != NULL ? value_text(a->build) : none,
-		a != NULL ? value_text(a->version) : none,
+		p->former != NULL ? array_value(p->former) : value_text(NULL),
+		[N_PARK_ARGS] = inbox_host_name(),
+		value_text(a->output),
+		value_text(a->statement),
+		value_text(a->error),
+		value_text(a->backtrace),
+		value_text(a->build),
+		value_text(a->version),
 	};
-	if (a != NULL)
+	if (p->attached != NULL)
 		inbox_queue(x, attempt_sql, sizeof args / sizeof args[0], args, ret);
-	else if (p->debounce.max_wait_ms != 0)
-		inbox_queue(x, debounce_sql, N_PARK_ARGS + 2, args, ret);
 	else
-		inbox_queue(x, sql, N_PARK_ARGS, args, ret);
+		inbox_queue(x, "SELECT * FROM " PARK_SQL, N_PARK_ARGS, args, ret);
 }
 
-static struct park_rows read_rows(const struct park *p, const struct db_result *res)
+static struct park_rows read_rows(const struct db_result *res)
 {
-	struct park_rows rows = {db_result_int(res, 0, 1), (size_t)db_result_int(res, 0, 2)};
-	for (size_t i = 0; p->debounce.max_wait_ms != 0 && i < db_result_rows(res); i++)
-		if (db_result_value(res, i, 3).data != NULL)
-			short_encode(&rows.debounced, db_result_value(res, i, 3));
-	return rows;
+	return (struct park_rows){db_result_int(res, 0, 1), (size_t)db_result_int(res, 0, 2)};
 }
 
 /* Where the transaction stays open, the body follows. */
@@ -123,7 +183,7 @@ static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end en
 	if (inbox_wait_for_outcome(x, "parking", &res, ret, err) != RC_OK)
 		return err->rc;
 	if (ret_rows != NULL)
-		*ret_rows = read_rows(p, res);
+		*ret_rows = read_rows(res);
 	return p->offsets.to != 0 ? inbox_move_offset(x, p, end, ret, err) : RC_OK;
 }
 
@@ -149,8 +209,7 @@ static bool are_stored(const enum park_outcome *outcomes, size_t n)
 	return true;
 }
 
-/* A redelivered message may have a row in `started`.  Without its key it is left to park_message.
- */
+/* A redelivered message may have a row in `started`.  Without its key it is left to park_row. */
 static void queue_untried(
 	struct inbox *x, const struct park *parks, size_t n, struct db_result **ret)
 {
@@ -187,7 +246,7 @@ static void queue_untried(
 
 /* Gives PARK_AGAIN to the messages that are still to be parked. */
 static enum rc park_untried(struct inbox *x, const struct park *parks, size_t n,
-	enum park_outcome *ret, struct park_rows *ret_rows, struct err *err)
+	enum park_outcome *ret, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
 	bool are_untried = true;
@@ -201,12 +260,8 @@ static enum rc park_untried(struct inbox *x, const struct park *parks, size_t n,
 	db_sync(x->db);
 	if (inbox_wait(x, "parking", err) != RC_OK)
 		return err->rc;
-	for (size_t row = 0; row < db_result_rows(res); row++) {
-		const size_t i = (size_t)db_result_int(res, row, 0) - 1;
-		ret[i] = PARK_PARKED;
-		if (db_result_value(res, row, 1).data != NULL)
-			short_encode(&ret_rows[i].debounced, db_result_value(res, row, 1));
-	}
+	for (size_t row = 0; row < db_result_rows(res); row++)
+		ret[db_result_int(res, row, 0) - 1] = PARK_PARKED;
 	return RC_OK;
 }
 
@@ -224,7 +279,7 @@ enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum
 	AUTO(free) struct db_result **res = xcalloc(n, sizeof(struct db_result *));
 	FAULT("before-park");
 	inbox_queue_begin(x);
-	enum rc rc = park_untried(x, parks, n, ret, ret_rows, err);
+	enum rc rc = park_untried(x, parks, n, ret, err);
 	for (size_t i = 0; i < n && rc == RC_OK; i++)
 		if (ret[i] == PARK_AGAIN)
 			queue_park(x, &parks[i], true, &res[i]);
@@ -238,7 +293,7 @@ enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum
 		if (rc == RC_OK)
 			rc = inbox_read_outcome(res[i], "parking", &ret[i], err);
 		if (rc == RC_OK)
-			ret_rows[i] = read_rows(&parks[i], res[i]);
+			ret_rows[i] = read_rows(res[i]);
 		db_result_free(res[i]);
 	}
 	*ret_is_done = rc == RC_OK && are_stored(ret, n);

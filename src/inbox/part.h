@@ -89,10 +89,6 @@ enum rc dedup_find_known(struct inbox *x, struct tx *tx, struct err *err) MUST_C
 /* Notes a transaction that has been committed. */
 void notes_add_transaction(struct inbox *x, const struct tx *tx);
 
-/* Leases the entities of keys that have just been leased.  *ret gets the positions of the
- * successful ones. */
-void lease_queue_entities(struct inbox *x, struct lease **leases, size_t n, struct db_result **ret);
-
 /* Advances the offset of a stream in the open transaction that has parked one of its messages.  If
  * the stored offset does not match the message, it rolls back and changes *outcome. */
 enum rc inbox_move_offset(struct inbox *x, const struct park *p, enum inbox_end end,

@@ -93,7 +93,7 @@ static void queue_complete(struct inbox *x, struct tx *tx, struct db_result **re
 	(void)ret;
 	if (tx->attempts.is_on)
 		tx_queue_for_some(
-			x, tx, "SELECT @.complete_attempts($1, $2)", 2, is_complete, NULL);
+			x, tx, "SELECT @.complete_leases($1, $2, '{}')", 2, is_complete, NULL);
 }
 
 const struct tx_part real_commits_part = {.is_needed = is_needed,
@@ -102,47 +102,6 @@ const struct tx_part real_commits_part = {.is_needed = is_needed,
 	.queue_commit = queue_complete};
 
 /* ---- around the program ---------------------------------------------------------------------- */
-
-/* The commit need not wait for the disk: a mark that survives a crash comes later in the WAL. */
-enum rc inbox_begin_attempts(struct inbox *x, const struct attempts *a, struct err *err)
-{
-	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
-	AUTO(array) struct array fingerprints = {.type = ARRAY_BYTEA};
-	AUTO(array) struct array locks = {.type = ARRAY_INT8};
-	AUTO(result) struct db_result *others = NULL, *entities = NULL;
-	struct lease *first = a->leases[0];
-	for (size_t i = 0; i < a->n; i++) {
-		struct lease *l = a->leases[i];
-		l->token = first->token + (int64_t)i;
-		array_add_bytea(&keys, buf_bytes(&l->key));
-		array_add_bytea(&fingerprints, l->fingerprint);
-		array_add_int8(&locks, inbox_lock_id(x, buf_bytes(&l->key)));
-		l->is_taken = true;
-	}
-	FAULT("before-attempts");
-	inbox_queue_begin(x);
-	inbox_queue(x,
-		"SELECT * FROM @.begin_attempts($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)",
-		VALUES(VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints),
-			array_value(&locks), value_key(buf_bytes(&first->entity)),
-			VALUE_INT(first->token), VALUE_INT(a->lease_ms),
-			VALUE_INT(db_conn_backend(x->db)), VALUE_INT(a->is_retry),
-			VALUE_INT(inbox_decides(x)), VALUE_INT(!a->asks)),
-		&others);
-	if (first->entity.size != 0)
-		lease_queue_entities(x, a->leases, 1, &entities);
-	inbox_send_end(x, END_QUICK);
-	if (inbox_wait(x, "beginning attempts", err) != RC_OK)
-		return err->rc;
-	FAULT("attempts-begun");
-	first->is_entity_busy = entities != NULL && db_result_rows(entities) == 0;
-	for (size_t row = 0; row < db_result_rows(others); row++) {
-		const int64_t i = db_result_int(others, row, POSITION) - 1;
-		inbox_read_review(others, row, a->reviews[i]);
-		a->leases[i]->is_taken = a->reviews[i]->verdict == REVIEW_FREE;
-	}
-	return RC_OK;
-}
 
 void inbox_send_attempt_done(struct inbox *x, const struct lease *l, struct db_result **ret)
 {
@@ -168,22 +127,22 @@ enum rc inbox_await_attempt_done(struct inbox *x, struct err *err)
 }
 
 enum rc inbox_end_attempts(
-	struct inbox *x, const struct attempts *a, enum host_ending first, struct err *err)
+	struct inbox *x, struct lease **leases, size_t n, enum host_ending first, struct err *err)
 {
 	FAULT("before-attempt-ended");
 	inbox_queue_begin(x);
-	for (size_t i = 0; i < a->n; i++)
+	for (size_t i = 0; i < n; i++)
 		inbox_queue(x, "SELECT @.end_attempt($1, $2, $3, $4)",
-			VALUES(VALUE_INT(x->id), value_bytea(buf_bytes(&a->leases[i]->key)),
-				VALUE_INT(a->leases[i]->token),
+			VALUES(VALUE_INT(x->id), value_bytea(buf_bytes(&leases[i]->key)),
+				VALUE_INT(leases[i]->token),
 				value_text(host_ending_name(i == 0 ? first : ENDING_AGAIN))),
 			NULL);
 	inbox_send_end(x, END_QUICK);
 	if (inbox_wait(x, "ending attempts", err) != RC_OK)
 		return err->rc;
 	FAULT("attempt-ended");
-	for (size_t i = 0; i < a->n; i++)
-		a->leases[i]->is_taken = false;
+	for (size_t i = 0; i < n; i++)
+		leases[i]->is_taken = false;
 	return RC_OK;
 }
 

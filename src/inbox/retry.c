@@ -8,8 +8,35 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/route.h"
+#include "inbox/history.h"
 
 /* ---- the part -------------------------------------------------------------------------------- */
+
+static void queue_finish_row(struct inbox *x, struct claimed_row *row, struct db_result **ret)
+{
+	AUTO(buf) struct buf traits = {0};
+	row->is_refused = false;
+	history_add_traits(&traits, x->consumer, NULL);
+	inbox_queue(x, "SELECT superseded FROM @.finish_row($1, $2, $3)",
+		VALUES(VALUE_INT(row->id), VALUE_INT(row->token), value_text(buf_str(&traits))),
+		ret);
+}
+
+static void read_finished_row(struct tx *tx, const struct db_result *res)
+{
+	struct claim *c = tx->claims;
+	size_t n_deleted = 0;
+	buf_clear(&c->row->superseded);
+	for (size_t i = 0; i < db_result_rows(res); i++) {
+		if (db_result_value(res, i, 0).data != NULL)
+			short_encode(&c->row->superseded, db_result_value(res, i, 0));
+		else
+			n_deleted++;
+	}
+	if (c->state != CLAIM_BUSY && n_deleted == 0)
+		c->state = CLAIM_EXISTS;
+	tx->retry.copies = n_deleted > 1 ? n_deleted - 1 : 0;
+}
 
 /* The row of a retry is deleted by the transaction of its work.  A batch may commit the work of
  * only some messages, so its claim just locks their rows. */
@@ -17,26 +44,27 @@ static void queue_take_rows(struct inbox *x, struct tx *tx, struct db_result **r
 {
 	if (!tx->retry.is_on)
 		return;
+	if (tx->n == 1) {
+		queue_finish_row(x, tx->claims->row, ret);
+		return;
+	}
 	AUTO(array) struct array ids = {.type = ARRAY_INT8}, tokens = {.type = ARRAY_INT8};
 	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
 		c->row->is_refused = false;
 		array_add_int8(&ids, c->row->id);
 		array_add_int8(&tokens, c->row->token);
 	}
-	inbox_queue(x,
-		tx->n == 1 ? "SELECT FROM @.finish_parked(($1::bigint[])[1], ($2::bigint[])[1])"
-			   : "SELECT @.claim_parked($1::bigint[], $2::bigint[])",
+	inbox_queue(x, "SELECT @.claim_parked($1::bigint[], $2::bigint[])",
 		VALUES(array_value(&ids), array_value(&tokens)), ret);
 }
 
 static void read_taken_rows(struct inbox *x, struct tx *tx, const struct db_result *res)
 {
-	const size_t n_rows = db_result_rows(res);
 	(void)x;
-	if (tx->n == 1 && tx->claims[0].state != CLAIM_BUSY && n_rows == 0)
-		tx->claims[0].state = CLAIM_EXISTS;
-	tx->retry.copies = tx->n == 1 && n_rows > 1 ? n_rows - 1 : 0;
-	for (size_t i = 0; tx->n > 1 && i < n_rows; i++)
+	tx->retry.copies = 0;
+	if (tx->n == 1)
+		read_finished_row(tx, res);
+	for (size_t i = 0; tx->n > 1 && i < db_result_rows(res); i++)
 		tx->claims[db_result_int(res, i, 0) - 1].row->is_refused = true;
 }
 
@@ -75,7 +103,8 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 /* Selects from the parked row d the columns that due_of_row reads.  A replayed message runs as a
  * retry, so that its failure does not count for the breaker. */
 #define DUE_COLUMNS(has_body, is_key_current) \
-	"d.id, d.token, d.attempts, d.crashes, d.key, @.plain_fingerprint(d.fingerprint), " \
+	"d.id, d.token, d.attempts, d.crashes, CASE WHEN NOT d.is_unread THEN d.key END, " \
+	"@.plain_fingerprint(d.fingerprint), " \
 	"d.exchange, d.routing_key, d.redelivered, d.properties, " \
 	"CASE WHEN " has_body " THEN coalesce(d.body, @.parked_body(d.id)) END, " \
 	"d.state, d.reason, CASE WHEN d.sqlstate = '' THEN d.detail " \
@@ -89,7 +118,7 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 	is_key_current ", " INBOX_MS_SQL("d.parked_at") ", d.replay, d.replay_of, d.original_key, " \
 	OF_REPLAY("NOT r.sends") ", " \
 	OF_REPLAY("pg_catalog.concat(E'\\n', pg_catalog.array_to_string(r.effects, E'\\n'), E'\\n')") ", " \
-	INBOX_WAS_ACCEPTED_SQL("d") " "
+	INBOX_WAS_ACCEPTED_SQL("d") ", d.uid, " OF_REPLAY("r.runs_stale")
 
 static const char take_due_sql[] =
 	"SELECT " DUE_COLUMNS("d.state = 'waiting'", "true")
@@ -144,7 +173,9 @@ struct due due_of_row(struct db_result *res, size_t row)
 			.history = db_result_int(res, row, 25),
 			.key = db_result_value(res, row, 26),
 			.withholds = db_result_int(res, row, 27) != 0,
-			.effects = db_result_value(res, row, 28)},
+			.effects = db_result_value(res, row, 28),
+			.runs_stale = db_result_int(res, row, 31) != 0},
+		.uid = db_result_int(res, row, 30),
 		.was_accepted = db_result_int(res, row, 29) != 0,
 	};
 }
@@ -348,14 +379,11 @@ enum rc inbox_is_at_risk(struct inbox *x, bool *ret, struct err *err)
 enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t delay_ms,
 	enum give_back how, struct err *err)
 {
-	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token), VALUE_INT(delay_ms),
-		VALUE_INT(how == GIVE_BACK_LOST)};
-	inbox_queue_begin(x);
-	if (how == GIVE_BACK_ALONE)
-		inbox_queue(x, "UPDATE @.parked SET runs_alone = true WHERE id = $1::bigint", 1,
-			args, NULL);
-	inbox_queue(x, "SELECT @.give_back($1, $2, $3, $4)", 4, args, NULL);
-	inbox_send_end(x, END_SAFE);
+	inbox_send(x, END_SAFE, "SELECT @.give_back($1, $2, $3, $4)",
+		VALUES(VALUE_INT(parked), VALUE_INT(token), VALUE_INT(delay_ms),
+			how == GIVE_BACK_ALONE ? value_text(NULL)
+					       : VALUE_INT(how == GIVE_BACK_LOST)),
+		NULL);
 	return inbox_wait(x, "giving an attempt back", err);
 }
 

@@ -70,8 +70,7 @@ enum rc rules_register(struct inbox *x, const char *config_path, struct err *err
 	AUTO(result) struct db_result *res = NULL;
 	add_definition(&definition, x->consumer);
 	inbox_send(x, END_SAFE,
-		"SELECT @.register_rules($1, $2, "
-		"pg_catalog.concat($3::text, ':', pg_catalog.encode($4::bytea, 'escape')), $5)",
+		"SELECT @.register_rules($1, $2, " RULES_DAEMON_SQL("$3", "$4") ", $5)",
 		VALUES(VALUE_INT(x->id), value_text(x->consumer->name), inbox_host_name(),
 			value_bytea(bytes_str(config_path)), value_text(buf_str(&definition))),
 		&res);
@@ -85,6 +84,21 @@ enum rc rules_register(struct inbox *x, const char *config_path, struct err *err
 			VALUE_INT(config_interval_us(x->consumer->group.rate))),
 		NULL);
 	return inbox_wait(x, "applying the rate of groups", err);
+}
+
+enum rc rules_have_keys_without(struct inbox *x, const char *part, bool *ret, struct err *err)
+{
+	static const char sql[] =
+		"SELECT FROM ((SELECT key FROM @.inbox WHERE consumer = $1::integer ORDER BY key "
+		"LIMIT 1) UNION ALL (SELECT key FROM @.inbox WHERE consumer = $1::integer ORDER BY "
+		"key DESC LIMIT 1)) k WHERE pg_catalog.get_byte(key, 0) IN (1, 4) AND "
+		"position($2::bytea IN key) = 0";
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_QUICK, sql, VALUES(VALUE_INT(x->id), value_bytea(bytes_str(part))), &res);
+	if (inbox_wait(x, "looking at the stored keys", err) != RC_OK)
+		return err->rc;
+	*ret = db_result_rows(res) != 0;
+	return RC_OK;
 }
 
 enum rc fingerprint_rules_load(struct inbox *x, struct fingerprint_rules *rules, struct err *err)

@@ -9,6 +9,14 @@
 
 /* Sets x->rules, after inbox_register.  config_path tells daemons on one host apart. */
 enum rc rules_register(struct inbox *x, const char *config_path, struct err *err) MUST_CHECK;
+/* Names a daemon in rules.daemons, by parameters with its host and the path of its configuration.
+ */
+#define RULES_DAEMON_SQL(host, path) \
+	"pg_catalog.concat(" host "::text, ':', pg_catalog.encode(" path "::bytea, 'escape'))"
+
+/* Says whether the consumer's first or last key is readable, and does not contain `part`. */
+enum rc rules_have_keys_without(
+	struct inbox *x, const char *part, bool *ret, struct err *err) MUST_CHECK;
 
 /* Lists the rules that may have made stored fingerprints.  It is empty if they never changed. */
 struct fingerprint_rules {

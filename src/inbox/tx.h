@@ -56,6 +56,9 @@ struct claimed_row {
 	int64_t id, token;
 	size_t position; /* Orders the messages that were taken together. */
 	bool is_refused; /* inbox_begin has found that the row of a batch cannot run now. */
+	/* Has the keys that debounce supersedes with this row's work, by short_encode.  Is owned.
+	 */
+	struct buf superseded;
 };
 
 /* A claim is what the inbox knows of one message of a transaction. */
@@ -79,6 +82,7 @@ struct claim {
 	struct bytes result; /* The handler's result, if any, is stored beside the inbox row. */
 	const char *content_type;
 	uint32_t history_s; /* The history keeps a record of the reply so long. */
+	int64_t uid;        /* The reply names this message by it. */
 };
 
 /* Describes one transaction.  The caller sets the members that it needs, and zeroes the rest. */
@@ -163,7 +167,8 @@ void inbox_queue_gate(
 
 /* ---- effects outside the transaction --------------------------------------------------------- */
 
-/* A lease is the committed row of in_progress that lets one attempt call the outside world. */
+/* A lease is the committed row of in_progress that lets one attempt act outside the transaction:
+ * by a call, or by a program with real commits. */
 struct lease {
 	struct buf key;
 	struct buf entity;        /* Names an entity to lease with the key, or is empty. */
@@ -171,6 +176,8 @@ struct lease {
 	int64_t token;
 	int64_t parked; /* Names the row of a retry, or is 0. */
 	struct effect effect;
+	struct review *review; /* Gets what earlier programs have left.  It is NULL for a call. */
+	bool asks;             /* A program has `interrupted: ask`. */
 
 	/* inbox_take_leases sets the members below, and loads earlier results into `effect`. */
 	bool is_taken;       /* The row has our token, or may have it, and is still to be ended. */
@@ -184,9 +191,10 @@ struct lease {
 	struct lease *next; /* Leases wait in a list if their session is lost. */
 };
 
-/* Takes leases that have the same token, and different keys and entities, with one commit.  All
- * or none of them belong to retries.  After a failure all leases count as
- * taken, because the commit may have happened. */
+/* Takes leases of different keys and entities with one commit.  All or none of them belong to
+ * retries, and to programs.  Calls get the first token, and programs the ones that follow it; a
+ * program with an entity is alone.  After a failure all leases count as taken, because the commit
+ * may have happened. */
 enum rc inbox_take_leases(struct inbox *x, struct lease **leases, size_t n, uint64_t lease_ms,
 	struct err *err) MUST_CHECK;
 /* Ends the leases of attempts that did not commit, and stores what is known of their effects, with
@@ -197,23 +205,12 @@ void lease_free(struct lease *lease);
 
 /* ---- programs with real commits -------------------------------------------------------------- */
 
-/* Describes the attempts of different keys.  A message with an entity is alone. */
-struct attempts {
-	struct lease **leases;
-	struct review **reviews;
-	size_t n;
-	uint64_t lease_ms;
-	bool is_retry, asks;
-};
-
-/* Opens the attempts with one commit.  Sets is_taken and the tokens, which follow the first one. */
-enum rc inbox_begin_attempts(struct inbox *x, const struct attempts *a, struct err *err) MUST_CHECK;
 /* Commits that a program has ended well, without waiting.  inbox_await_attempt_done must precede
  * any other use of the session.  Then *ret has a row unless the attempt was closed meanwhile. */
 void inbox_send_attempt_done(struct inbox *x, const struct lease *l, struct db_result **ret);
 enum rc inbox_await_attempt_done(struct inbox *x, struct err *err) MUST_CHECK;
 /* Ends attempts that are not done, with one commit.  Only the first one may have run. */
-enum rc inbox_end_attempts(struct inbox *x, const struct attempts *a, enum host_ending first,
+enum rc inbox_end_attempts(struct inbox *x, struct lease **leases, size_t n, enum host_ending first,
 	struct err *err) MUST_CHECK;
 /* Calls review_attempt in a transaction of its own.  inbox_read_review reads such a binary row. */
 enum rc inbox_review(struct inbox *x, struct bytes key, struct bytes fingerprint, bool asks,

@@ -10,6 +10,7 @@
 #include "db/migrate.h"
 #include "inbox/array.h"
 #include "inbox/lineage.h"
+#include "inbox/rules.h"
 
 #include <assert.h>
 #include <poll.h>
@@ -44,7 +45,8 @@ struct janitor {
 		int64_t total;
 		uint64_t at_ms, per_s;
 	} inserted;
-	bool has_unserved; /* it was logged */
+	bool has_unserved;  /* it was logged */
+	size_t n_abandoned; /* so many consumers were logged */
 	struct lineage lineage;
 	struct {
 		int64_t boot_us;   /* when this host has booted, by its clock at the last sweep */
@@ -315,7 +317,7 @@ static enum rc measure_parked(const struct janitor *j, struct db_conn *db, struc
 {
 	static const enum stats_counter states[] = {STATS_parked_waiting, STATS_parked_failed,
 		STATS_parked_mismatch, STATS_parked_unresolved, STATS_parked_delayed,
-		STATS_parked_due};
+		STATS_parked_due, STATS_parked_queued};
 	AUTO(result) struct db_result *res = NULL;
 	if (query(db, "parked_count_view", &res, err) != RC_OK)
 		return err->rc;
@@ -372,6 +374,37 @@ static enum rc find_unserved(struct janitor *j, struct db_conn *db, struct err *
 			LS("next",
 				"messages wait: set `outbox: true`, and check the broker's name"));
 	j->has_unserved = broker != NULL;
+	return RC_OK;
+}
+
+/* Warns of a backlog whose consumer was taken out of the configuration. */
+static enum rc find_abandoned(struct janitor *j, struct db_conn *db, struct err *err)
+{
+	static const char sql[] = "SELECT * FROM @.unserved_consumers(" RULES_DAEMON_SQL(
+		"$1", "$2") ", pg_catalog.string_to_array($3, ' '))";
+	AUTO(result) struct db_result *res = NULL;
+	AUTO(buf) struct buf own = {0};
+	uint64_t n = 0;
+	for (size_t i = 0; i < j->config->n_consumers; i++)
+		if (j->config->consumers[i]->database == j->database)
+			buf_addf(&own, "%s ", j->config->consumers[i]->identity);
+	if (db_exec(db, db_sql(db, sql),
+		    VALUES(inbox_host_name(), value_bytea(bytes_str(j->stats->config)),
+			    value_text(buf_str(&own))),
+		    true, &res, err) != RC_OK)
+		return err->rc;
+	for (size_t i = 0; i < db_result_rows(res); i++) {
+		n += (uint64_t)db_result_int(res, i, 1);
+		if (db_result_rows(res) > j->n_abandoned)
+			log_event(L_WARNING, "backlog_abandoned",
+				LS("consumer", db_result_text(res, i, 0)),
+				LI("messages", db_result_int(res, i, 1)),
+				LS("next",
+					"they wait for a consumer that no daemon runs: configure "
+					"it again, or discard them"));
+	}
+	j->n_abandoned = db_result_rows(res);
+	stats_set(j->slot, STATS_abandoned, n);
 	return RC_OK;
 }
 
@@ -434,6 +467,8 @@ static enum rc sweep(struct janitor *j, struct err *err)
 		rc = measure(j, db, err);
 	if (rc == RC_OK)
 		rc = find_unserved(j, db, err);
+	if (rc == RC_OK)
+		rc = find_abandoned(j, db, err);
 	if (rc == RC_OK && trusts_clock(j))
 		rc = work_by_clock(j, db, err);
 	db_conn_close(db);

@@ -7,6 +7,8 @@
 #include "message/resend.h"
 #include "message/trace.h"
 
+#include <inttypes.h>
+
 static void add_trace_header(struct buf *out, const struct props *props, const char *name)
 {
 	const struct bytes value = trace_header(props, name);
@@ -47,7 +49,12 @@ void cause_add_json(struct buf *out, const struct cause *c)
 		buf_add_str(out, ", \"inboxd-key\": ");
 		json_add_string(out, buf_bytes(&key));
 	}
+	if (c->history_s != 0 && c->uid != 0)
+		buf_addf(out, ", \"inboxd-cause\": \"%" PRIx64 "\"", (uint64_t)c->uid);
 	buf_add_str(out, "}");
+	if (c->terms.size != 0)
+		buf_addf(out, ", \"terms\": \"%.*s\"", (int)c->terms.size,
+			(const char *)c->terms.data);
 	if (c->history_s != 0)
 		buf_addf(out, ", \"history\": %u", c->history_s);
 	if (c->replay != NULL)

@@ -13,6 +13,7 @@
 struct replayed {
 	int32_t id;
 	bool withholds;       /* What the handler publishes is dropped. */
+	bool runs_stale;      /* It runs although its entity has a newer version. */
 	int64_t history;      /* Names the original's row. */
 	struct bytes key;     /* Holds the original's key, if it has one. */
 	struct bytes effects; /* Holds replay.effects, each between line feeds. */
@@ -24,15 +25,17 @@ struct cause {
 	struct bytes present_key;      /* See resend_add_header. */
 	struct bytes entity;           /* See resend_add_entity. */
 	const struct props *props;
-	const char *step; /* ids of different steps are different; NULL: they are random */
-	bool may_resend;  /* The messages get the header of message/resend.h. */
-	uint32_t history_s;            /* The history keeps a record of the messages so long. */
+	const char *step;   /* ids of different steps are different; NULL: they are random */
+	bool may_resend;    /* The messages get the header of message/resend.h. */
+	uint32_t history_s; /* The history keeps a record of the messages so long. */
+	int64_t uid;        /* With a history, they name their cause by it, unless it is 0. */
+	struct bytes terms; /* Has the search values, as terms_add_hashed writes them. */
 	const struct replayed *replay; /* NULL: it is not replayed */
 };
 
 /* Appends it as the JSON object that sql/functions/records/outbox.sql reads: "broker", "seed" for
  * derived ids, "headers" to pass on, "resend" with headers that replace a message's own, "history",
- * "replay" and "withholds". */
+ * "terms", "replay" and "withholds". */
 void cause_add_json(struct buf *out, const struct cause *c);
 
 #endif

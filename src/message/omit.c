@@ -75,18 +75,35 @@ static void omit_json(struct buf *body, const char *pointer)
 
 /* ---- the message ----------------------------------------------------------------------------- */
 
+static bool is_called(struct bytes name, const char *prefix, const char *rest)
+{
+	const size_t n = strlen(prefix);
+	return name.size == n + strlen(rest) &&
+		strncasecmp((const char *)name.data, prefix, n) == 0 &&
+		strncasecmp((const char *)name.data + n, rest, name.size - n) == 0;
+}
+
+/* A dead letter has moved some headers and properties to headers of its own. */
+static bool is_named_by(struct bytes name, const struct source *s)
+{
+	if (s->type.takes == TAKES_HEADER)
+		return is_called(name, "", s->argument) || is_called(name, "inboxd-", s->argument);
+	return s->type.takes == TAKES_PROPERTY &&
+		((s->property == PROP_USER_ID && is_called(name, "inboxd-", "user-id")) ||
+			(s->property == PROP_EXPIRATION &&
+				is_called(name, "inboxd-", "expiration")) ||
+			(s->property == PROP_REPLY_TO && is_called(name, "inboxd-", "reply-to")));
+}
+
 static void add_other_headers(
 	struct buf *out, struct bytes table, const struct source *parts, size_t n)
 {
 	struct reader r = reader_of(table);
 	struct field f;
 	for (const uint8_t *begin = r.p; field_next(&r, false, &f); begin = r.p) {
-		bool is_named = false;
+		bool is_named = is_called(f.name, "inboxd-", "detail"); /* It may quote any part. */
 		for (const struct source *s = parts; s < parts + n; s++)
-			is_named |= s->type.takes == TAKES_HEADER &&
-				f.name.size == strlen(s->argument) &&
-				strncasecmp((const char *)f.name.data, s->argument, f.name.size) ==
-					0;
+			is_named |= is_named_by(f.name, s);
 		if (!is_named)
 			buf_add(out, begin, (size_t)(r.p - begin));
 	}

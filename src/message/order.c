@@ -74,11 +74,6 @@ int order_compare(int64_t a, int64_t b)
 	return (a > b) - (a < b);
 }
 
-int64_t order_rank(int64_t version)
-{
-	return as_nanoseconds(version) != 0 ? as_nanoseconds(version) : version;
-}
-
 bool order_version(const struct order_rule *rule, const struct source_message *sm, int64_t *ret,
 	struct err *err)
 {

@@ -24,8 +24,6 @@ bool order_version(const struct order_rule *rule, const struct source_message *s
 /* Like strcmp.  Against a time, a whole number that looks like seconds, milliseconds or
  * microseconds since 1970 counts as those.  So do two such numbers within ten years. */
 int order_compare(int64_t a, int64_t b);
-/* A number that sorts versions which are close to each other as order_compare does. */
-int64_t order_rank(int64_t version);
 
 /* The time of a message in ms since 1970; 0: it names none.  False with err: its value is no time,
  * or the message is_new and its time is implausibly far from now_ms. */

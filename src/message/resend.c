@@ -139,3 +139,10 @@ enum resend_match resend_match_entity(const char *consumer, const char *route,
 		return RESEND_UNRELATED;
 	return bytes_equal(buf_bytes(&own), f.content) ? RESEND_SAME_ROUTE : RESEND_SAME_ENTITY;
 }
+
+bool resend_is_timeout(const struct props *props)
+{
+	struct field f;
+	return props_header(props, bytes_str(ENTITY_HEADER), &f) && f.content.size >= TAG_SIZE &&
+		memchr(f.content.data, ' ', f.content.size) == NULL;
+}

@@ -6,7 +6,8 @@
  * the further element "resend NUMBER".  A resend passes the hash on, with the next number.
  *
  * A framework's retry has a new key, or none.  So with `order`, the header inboxd-entity has a hash
- * of the consumer's name and the entity, a space, and a hash that also covers the route. */
+ * of the consumer's name and the entity, a space, and a hash that also covers the route.  A timeout
+ * has only the first hash. */
 #ifndef INBOXD_MESSAGE_RESEND_H
 #define INBOXD_MESSAGE_RESEND_H
 
@@ -38,5 +39,8 @@ void resend_add_entity(struct buf *out, const char *consumer, const char *route,
 enum resend_match { RESEND_UNRELATED, RESEND_SAME_ENTITY, RESEND_SAME_ROUTE };
 enum resend_match resend_match_entity(const char *consumer, const char *route,
 	const struct order_rule *rule, const struct source_message *sm);
+
+/* Returns whether the handler of a consumer with `order` has set the message as a timeout. */
+bool resend_is_timeout(const struct props *props);
 
 #endif

@@ -33,6 +33,20 @@ void terms_add(struct buf *out, const char *name, struct bytes value)
 	}
 }
 
+void terms_add_hashed(struct buf *out, const char *name, struct bytes value)
+{
+	struct buf term = {0};
+	uint8_t hash[HASH_SIZE];
+	if (value.size == 0)
+		return;
+	terms_add(&term, name, value);
+	hash_sha256(buf_bytes(&term), hash);
+	buf_done(&term);
+	buf_add_str(out, out->size != 0 ? " " : "");
+	for (size_t i = 0; i < HASH_SIZE / 2; i++)
+		buf_addf(out, "%02x", hash[i]);
+}
+
 /* Any publisher can set these headers, and the database reads them as text. */
 static bool read_text(const struct props *props, const char *name, struct field *ret)
 {
@@ -44,10 +58,12 @@ static bool read_text(const struct props *props, const char *name, struct field 
 /* In a dead letter, inboxd-consumer names the consumer that has failed, and not the sender. */
 void terms_add_cause(struct buf *out, const struct props *props)
 {
-	struct field key, consumer, queue;
-	if (!read_text(props, "inboxd-key", &key) || read_text(props, "inboxd-queue", &queue) ||
-		!read_text(props, "inboxd-consumer", &consumer))
+	struct field f, consumer;
+	if (!read_text(props, "inboxd-consumer", &consumer) || read_text(props, "inboxd-queue", &f))
 		return;
-	terms_add(out, ":cause", key.content);
+	if (read_text(props, "inboxd-key", &f))
+		terms_add(out, ":cause", f.content);
 	terms_add(out, ":from", consumer.content);
+	if (read_text(props, "inboxd-cause", &f))
+		terms_add(out, ":of", f.content);
 }

@@ -8,6 +8,9 @@
 
 /* Appends a term to the terms in `out`, unless the value is empty. */
 void terms_add(struct buf *out, const char *name, struct bytes value);
+/* Appends a term as the SQL function hash_term gives it, behind a space if `out` has one already.
+ */
+void terms_add_hashed(struct buf *out, const char *name, struct bytes value);
 /* Appends the terms that name the message whose handler has sent this one, if there is one. */
 void terms_add_cause(struct buf *out, const struct props *props);
 

@@ -68,6 +68,9 @@ static const struct family families[] = {
 		"Messages that wait for their first attempt: for not_before, their group, or "
 		"debounce.",
 		STATS_CONSUMER, NULL, {{"", STATS_BIT(parked_delayed)}}},
+	{"inboxd_queued", "gauge",
+		"Those of the delayed messages that wait for a turn, and not for a time.",
+		STATS_CONSUMER, NULL, {{"", STATS_BIT(parked_queued)}}},
 	{"inboxd_late_seconds", "gauge",
 		"For how long the oldest delayed or waiting message has been due.", STATS_CONSUMER,
 		NULL, {{"", STATS_BIT(late_s)}}},
@@ -254,6 +257,9 @@ static void add_databases(struct buf *out, const struct stats *s)
 			"Brokers whose messages wait in the outbox while no publisher works for "
 			"them.",
 			STATS_unserved},
+		{"inboxd_abandoned_messages",
+			"Parked messages that wait for a consumer which no daemon runs.",
+			STATS_abandoned},
 	};
 	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
 		add_head(out, metrics[i].name, "gauge", metrics[i].help);

@@ -100,6 +100,7 @@ enum stats_counter {
 	STATS_parked_mismatch,
 	STATS_parked_unresolved,
 	STATS_parked_delayed,
+	STATS_parked_queued,
 	STATS_group_wait_s, /* for how long the oldest message waits for its group */
 
 	/* gauges that are never added up, and so need no STATS_BIT */
@@ -131,6 +132,7 @@ enum stats_counter {
 	STATS_outbox_rows,
 	STATS_outbox_since_s, /* Unix time at which the oldest of them was written; 0: none */
 	STATS_unserved,       /* brokers whose messages wait, and for which no publisher works */
+	STATS_abandoned,      /* parked messages that wait for a consumer which no daemon runs */
 	STATS_gap_since_s,  /* Unix time after which commits are lost; 0: there is no unresolved gap
 			     */
 	STATS_gap_messages, /* acknowledged messages that are known to be lost */

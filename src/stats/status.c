@@ -203,10 +203,11 @@ static void add_consumer(
 	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "      \
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed "   \
 	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed #unprotected #warnings" \
-	" #delayed #ignored #late_s #superseded #work_left waiting_groups"
+	" #delayed #ignored #late_s #superseded #work_left waiting_groups #parked_queued"
 
 /* What only JSON has in its rows. */
-static void add_details(struct table *t, const struct stats *s, const struct consumer *c)
+static void add_details(
+	struct table *t, const struct stats *s, const struct consumer *c, enum status_form form)
 {
 	static const uint64_t counters[] = {STATS_BIT(batch_ms), STATS_BIT(unkeyed),
 		STATS_BIT(duplicates_redelivered), STATS_BIT(duplicates_republished),
@@ -224,7 +225,8 @@ static void add_details(struct table *t, const struct stats *s, const struct con
 	table_add_number(t, c->workers_alive);
 	for (size_t i = 0; i < sizeof counters / sizeof counters[0]; i++)
 		table_add_number(t, stats_sum(s, c->slot, counters[i]));
-	add_text(t, c->slot->groups);
+	add_text(t, form == STATUS_JSON ? c->slot->groups : "");
+	table_add_number(t, stats_get(c->slot, STATS_parked_queued));
 }
 
 static void add_line(struct buf *out, const char *label, const char *text)
@@ -241,7 +243,8 @@ static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 {
 	char label[64];
 	const uint64_t n_waiting = stats_get(c->slot, STATS_group_waiting);
-	if (c->next[0] == '\0' && n_waiting == 0 && c->slot->groups[0] == '\0' &&
+	const uint64_t n_queued = stats_get(c->slot, STATS_parked_queued);
+	if (c->next[0] == '\0' && n_waiting + n_queued == 0 && c->slot->groups[0] == '\0' &&
 		c->error_at_s + RECENT_S < now_s)
 		return;
 	buf_addf(out, "\n%s: %s since %s\n", c->slot->name, stats_state_name(c->state),
@@ -253,6 +256,9 @@ static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 	if (n_waiting != 0)
 		buf_addf(out, "  messages that wait for their groups: about %" PRIu64 "\n",
 			n_waiting);
+	else if (n_queued != 0)
+		buf_addf(out, "  messages that are queued in the database: about %" PRIu64 "\n",
+			n_queued);
 	add_line(out, "groups that wait longest", c->slot->groups);
 	SAY(label, "last error, %s", age_text(c->error_at_s, now_s).s);
 	if (strcmp(c->failed->error, c->reason) != 0)
@@ -318,7 +324,7 @@ static void add_publisher(struct table *t, struct buf *notes, const struct stats
 }
 
 #define DATABASE_COLUMNS \
-	"database #unserved_brokers next gap gap_since gap_until #lost_messages clock"
+	"database #unserved_brokers next gap gap_since gap_until #lost_messages clock #abandoned"
 
 static void describe_gap(const struct stats_slot *slot, struct buf *out)
 {
@@ -373,6 +379,12 @@ static void add_database(struct table *t, struct buf *notes, const struct stats_
 	add_text(t, clock_text(stats_get(slot, STATS_gap_until_s)).s);
 	table_add_number(t, stats_get(slot, STATS_gap_messages));
 	add_text(t, buf_str(&clock));
+	table_add_number(t, stats_get(slot, STATS_abandoned));
+	add_database_note(notes, slot->name,
+		stats_get(slot, STATS_abandoned) != 0
+			? "parked messages wait for a consumer that no daemon runs"
+			: "",
+		"see inboxctl doctor");
 	add_database_note(notes, slot->name, buf_str(&gap), STATS_GAP_NEXT);
 	add_database_note(notes, slot->name,
 		unserved != 0 ? "messages of the outbox have no publisher" : "", serve);
@@ -431,8 +443,9 @@ static size_t find(
 	return n;
 }
 
-void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t now_s)
+void status_add(struct buf *out, const struct stats *s, enum status_form form, uint64_t now_s)
 {
+	const bool is_json = form != STATUS_TEXT;
 	const struct stats_slot *found[STATS_SLOTS];
 	AUTO(table) struct table consumers = {0}, publishers = {0}, databases = {0}, builds = {0};
 	AUTO(buf) struct buf notes = {0};
@@ -444,7 +457,7 @@ void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t n
 		const struct consumer c = consumer_of(s, found[i]);
 		add_consumer(&consumers, s, &c, now_s);
 		if (is_json)
-			add_details(&consumers, s, &c);
+			add_details(&consumers, s, &c, form);
 		else
 			add_note(&notes, &c, now_s);
 		for (const struct stats_build *b = s->build; b < s->build + STATS_BUILDS; b++) {

@@ -6,7 +6,10 @@
 #include "base/buf.h"
 #include "stats/stats.h"
 
+/* The anonymous form lacks the names of groups, which come from messages. */
+enum status_form { STATUS_TEXT, STATUS_JSON, STATUS_ANONYMOUS_JSON };
+
 /* Adds the status, for people or as JSON.  now_s: Unix time. */
-void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t now_s);
+void status_add(struct buf *out, const struct stats *s, enum status_form form, uint64_t now_s);
 
 #endif

@@ -222,7 +222,10 @@ static enum MHD_Result get_status(
 	buf_add_str(&out, ", \"history\": ");
 	history_add_json(&out, web->history);
 	buf_add_str(&out, ", \"status\": ");
-	status_add(&out, web->stats, true, (uint64_t)time(NULL));
+	status_add(&out, web->stats,
+		web->session != NULL || web->config->token_file != NULL ? STATUS_JSON
+									: STATUS_ANONYMOUS_JSON,
+		(uint64_t)time(NULL));
 	buf_add_str(&out, "}\n");
 	return respond(connection, MHD_HTTP_OK, JSON, buf_bytes(&out));
 }

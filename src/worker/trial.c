@@ -74,6 +74,11 @@ void trial_end(struct trial *t)
 	free(t);
 }
 
+void trial_keep_deferred(struct trial *t)
+{
+	db_conn_keep_deferred(t->worker.session.db);
+}
+
 void trial_trace(struct trial *t, const struct host_hooks *tracing)
 {
 	for (size_t i = 0; i < t->worker.handlers.n_hosts; i++) {

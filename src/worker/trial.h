@@ -29,6 +29,8 @@ void trial_roll_back(struct trial *t);
 bool trial_has_programs(const struct trial *t);
 /* Sets the hooks of all hosts that trace statements, count, and take the output. */
 void trial_trace(struct trial *t, const struct host_hooks *tracing);
+/* See db_conn_keep_deferred.  The trial must be connected. */
+void trial_keep_deferred(struct trial *t);
 /* Whether the handler of this message has perform. */
 bool trial_has_effect_outside(struct trial *t, const struct message *m);
 

@@ -4,6 +4,7 @@
 The applications and their tests are those of that release, so no later change can adjust them.  With the present
 adapters they show that an application which was written for the release keeps working.
 """
+import fcntl
 import os
 import sys
 import unittest
@@ -89,8 +90,10 @@ class Conformance(Adapters):
         tests = source_of(self.commit) / "tests"
         case = f"conformance.test_libraries.{language.capitalize()}"
         chosen = [f"{case}.{name}" for name in CONFORMANCE] if IS_QUICK or self.has_present_adapters else [case]
-        run([sys.executable, "-c", WITH_PREFIX, *chosen], timeout=1800, cwd=next(tests.glob("**/applications")),
-            env={**os.environ, "INBOXD_TEST_PREFIX": self.prefix(), "PYTHONPATH": str(tests)})
+        with open(tests.parent / f"{language}.lock", "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)  # A release installs its packages without a lock.
+            run([sys.executable, "-c", WITH_PREFIX, *chosen], timeout=1800, cwd=next(tests.glob("**/applications")),
+                env={**os.environ, "INBOXD_TEST_PREFIX": self.prefix(), "PYTHONPATH": str(tests)})
 
 
 def load_tests(_loader, _tests, _pattern):

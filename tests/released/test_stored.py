@@ -96,7 +96,9 @@ class Migration(Base):
         site = self.restored()
         delayed = "parked p WHERE reason = 'not_before' AND to_jsonb(p) ->> 'entity' IS NULL"
         large = "inbox", "result", delayed, "parked_chunk"
-        files = f"SELECT oid, relfilenode {TABLES} AND relkind IN ('r', 'i')"
+        # Leases and marks exist only while work is under way or unresolved, so these tables are small.
+        files = (f"SELECT oid, relfilenode {TABLES} AND relkind IN ('r', 'i') "
+                 "AND relname !~ '^(in_progress|commit_mark)'")
         rows = " UNION ALL ".join(f"SELECT tableoid, ctid, xmin::text FROM @.{table}" for table in large)
         files_before, rows_before = dict(site.sql(files)), site.sql(rows)
         site.migrate()

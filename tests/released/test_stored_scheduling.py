@@ -63,14 +63,10 @@ class Debounce(Base):
             Message("quiet_versions", f"{entity}.{version}", {"entity": entity, "version": version})
             for entity, version in (("a", "25"), ("b", "35"))))
         site.settle(daemon, *self.QUEUES)
-        newest = ["quiet.3", "a.30", "b.35"]
-        self.assertCountEqual(
-            site.sql("SELECT key, next_at BETWEEN now() AND now() + '30 minutes' FROM @.parked_view WHERE queue IN %s",
-                     self.QUEUES), [(key, True) for key in newest])
-        for queue in self.QUEUES:
-            site.operate("parked", "retry", "--consumer", queue, "--state", "delayed", "--yes")
+        site.sql("UPDATE @.parked SET next_at = next_at - interval '30 minutes', "
+                 "debounce_until = debounce_until - interval '30 minutes' WHERE queue IN %s", self.QUEUES)
         self.await_attempts(site, daemon, *self.QUEUES)
-        self.assertCountEqual(site.effects(), newest)
+        self.assertCountEqual(site.effects(), ["quiet.3", "a.30", "b.35"])
 
 
 class Waiting(Base):

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Functions: keys, their locks, and how they are forgotten.
+-- Functions: keys, their fingerprints, locks and texts.
 
 -- The parts of a fingerprint, as src/message/key.h has them.  What is not there is NULL.  content: the first bytes of the
 -- hash of the decoded body, or else of the only hash.
@@ -104,124 +104,6 @@ BEGIN
   next := format('(%s,0)', c_first + 16);
 END $$;
 
--- False if another transaction deletes old rows of the same consumers.  A crash of the server may undo this transaction;
--- then its work is done again.
-CREATE OR REPLACE FUNCTION @schema@.begin_forgetting(p_consumers bigint[]) RETURNS boolean
-LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
-  SELECT set_config('synchronous_commit', 'off', true) IS NOT NULL AND
-    pg_try_advisory_xact_lock(hashtext(p_consumers::text), '@schema@.inbox'::regclass::integer)
-$$;
-
--- Deletes what is left of a consumer's messages after the retention: discarded ones, and rows of `started`,
--- `in_progress` and `commit_mark`.  It waits for no lock.  has_more: call it again.
-CREATE OR REPLACE FUNCTION @schema@.forget_messages(p_consumer bigint, OUT discarded bigint, OUT has_more boolean)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
-DECLARE
-  v_consumer integer := p_consumer;
-  v_before   timestamptz;
-  v_bytes    bigint := 0;
-  v_message  record;
-  v_pages    record;
-  v_deleted  bigint;
-  v_has_more boolean;
-BEGIN
-  discarded := 0;
-  IF NOT @schema@.begin_forgetting(ARRAY[p_consumer]) THEN
-    RETURN;
-  END IF;
-  SELECT now() - nullif(x.keep_s, 0) * interval '1 second' INTO v_before FROM @schema@.consumer x WHERE x.id = v_consumer;
-  -- With the consumer as a bigint expression, the planner has no index to prefer to the pages.
-  v_pages := @schema@.some_pages('@schema@.started');
-  DELETE FROM @schema@.started x WHERE x.ctid = ANY (ARRAY(
-    SELECT s.ctid FROM @schema@.started s
-    WHERE s.ctid >= v_pages.first AND s.ctid < v_pages.next AND s.consumer::bigint = p_consumer AND s.at < v_before
-    FOR UPDATE SKIP LOCKED));
-  GET DIAGNOSTICS v_deleted = ROW_COUNT;
-  v_has_more := v_deleted >= 500;
-  v_pages := @schema@.some_pages('@schema@.in_progress');
-  DELETE FROM @schema@.in_progress x WHERE x.ctid = ANY (ARRAY(
-    SELECT i.ctid FROM @schema@.in_progress i
-    WHERE i.ctid >= v_pages.first AND i.ctid < v_pages.next AND i.consumer::bigint = p_consumer AND i.until < v_before AND
-      (SELECT true FROM @schema@.parked p WHERE p.consumer = i.consumer AND p.key = i.key LIMIT 1) IS NULL
-    FOR UPDATE OF i SKIP LOCKED));
-  GET DIAGNOSTICS v_deleted = ROW_COUNT;
-  v_has_more := v_has_more OR v_deleted >= 500;
-  v_pages := @schema@.some_pages('@schema@.commit_mark');
-  DELETE FROM @schema@.commit_mark x WHERE x.ctid = ANY (ARRAY(
-    SELECT m.ctid FROM @schema@.commit_mark m
-    WHERE m.ctid >= v_pages.first AND m.ctid < v_pages.next AND CASE WHEN m.at < now() - interval '2 days' THEN
-      m.token NOT IN (SELECT i.token FROM @schema@.in_progress i WHERE i.backend IS NOT NULL) END
-    FOR UPDATE OF m SKIP LOCKED));
-  v_has_more := @schema@.forget_groups() OR v_has_more;
-  FOR v_message IN
-    SELECT x.id, x.body_size, x.key FROM @schema@.parked x
-    WHERE x.consumer = v_consumer AND x.state = 'discarded' AND x.changed_at < v_before
-    ORDER BY x.changed_at LIMIT 500 FOR UPDATE SKIP LOCKED
-  LOOP
-    CONTINUE WHEN NOT pg_try_advisory_xact_lock(@schema@.key_lock(v_consumer, v_message.key));
-    DELETE FROM @schema@.parked x WHERE x.id = v_message.id;
-    discarded := discarded + 1;
-    v_bytes := v_bytes + v_message.body_size;
-    -- To delete a large body takes long, so one of them is enough for a call.
-    has_more := discarded = 500 OR v_bytes > 16777216;
-    EXIT WHEN has_more;
-  END LOOP;
-  has_more := has_more OR v_has_more;
-END $$;
-
--- Deletes inbox rows of these consumers, if their work was committed too long ago by this server's clock.  The table has no
--- index on its time, which every claim would have to write.  So this reads p_pages pages from p_page on, and stops after
--- p_most old rows, or 16 MiB of their results.  A key with a parked message stays, because a retry needs it.  Locked keys
--- stay until another call, and so do those that a wrong clock has made look old.
---
--- It returns a row for each of p_consumers, in their order, or none if another call is at work.
--- next_page: the first page that may still have old rows
-CREATE OR REPLACE FUNCTION @schema@.forget_keys(
-  p_consumers bigint[], p_page bigint DEFAULT 0, p_pages bigint DEFAULT 256, p_most integer DEFAULT 500)
-RETURNS TABLE (forgotten bigint, next_page bigint)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-DECLARE
-  v_from   tid := format('(%s,0)', p_page);
-  v_to     tid := format('(%s,0)', p_page + p_pages);
-  v_before timestamptz[];
-  v_spared tstzrange[];
-  v_rows   tid[];
-BEGIN
-  IF NOT @schema@.begin_forgetting(p_consumers) THEN
-    RETURN;
-  END IF;
-  SELECT array_agg(now() - k.keep ORDER BY t.n), array_agg(@schema@.misdated_within(k.keep) ORDER BY t.n) INTO v_before, v_spared
-  FROM unnest(p_consumers) WITH ORDINALITY AS t (id, n), LATERAL (
-    SELECT (SELECT nullif(c.keep_s, 0) * interval '1 second' FROM @schema@.consumer c WHERE c.id = t.id) AS keep) k;
-  -- The look into parked is no join, so that the rows stay in the order of their pages.
-  WITH found AS MATERIALIZED (
-    SELECT x.ctid AS place, x.consumer, x.key,
-      (SELECT length(r.data) FROM @schema@.result r WHERE r.consumer = x.consumer AND r.key = x.key) AS size
-    FROM @schema@.inbox x
-    WHERE x.ctid >= v_from AND x.ctid < v_to AND x.at < v_before[array_position(p_consumers, x.consumer)] AND
-      (x.at <@ v_spared[array_position(p_consumers, x.consumer)]) IS NOT TRUE AND
-      (SELECT true FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key LIMIT 1) IS NULL
-    LIMIT p_most FOR UPDATE OF x SKIP LOCKED),
-  locked AS (
-    SELECT f.place, sum(f.size) OVER (ORDER BY f.place) - coalesce(f.size, 0) > 16777216 AS is_left
-    FROM found f WHERE pg_try_advisory_xact_lock(@schema@.key_lock(f.consumer, f.key)))
-  SELECT array_agg(l.place) FILTER (WHERE l.is_left IS NOT TRUE), (coalesce(min(l.place) FILTER (WHERE l.is_left),
-    (SELECT max(f.place) FROM found f HAVING count(*) = p_most), v_to)::text::point)[0]
-  INTO v_rows, next_page FROM locked l;
-  IF v_rows IS NULL THEN -- all are locked: they must not hold up the rest of the table
-    next_page := greatest(next_page, p_page + 1);
-  ELSE
-    PERFORM @schema@.note_sweep();
-  END IF;
-  -- A copy may have been parked before its key was locked.  This statement has a younger snapshot, and looks again.
-  RETURN QUERY WITH deleted AS (
-    DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (v_rows) AND
-      (SELECT true FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key LIMIT 1) IS NULL
-    RETURNING x.consumer)
-  SELECT (SELECT count(*) FROM deleted d WHERE d.consumer = t.id), next_page
-  FROM unnest(p_consumers) WITH ORDINALITY AS t (id, n) ORDER BY t.n;
-END $$;
-
 -- A value of a key as readable text.  The inner query splits it into characters, in hexadecimal, or into bytes where
 -- it is not UTF-8.  Those that utf8_is_visible (src/base/utf8.c) refuses are written as \x….
 CREATE OR REPLACE FUNCTION @schema@.value_text(p_value bytea) RETURNS text
@@ -281,3 +163,66 @@ BEGIN
   END IF;
   RETURN '?' || regexp_replace(encode(p_key, 'hex'), '..', '\\x\&', 'g');
 END $$;
+
+-- The key for a text, as the daemon makes it from one source (src/message/key.h).
+CREATE OR REPLACE FUNCTION @schema@.key_of(p_text text) RETURNS bytea
+LANGUAGE plpgsql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_bytes bytea := convert_to(p_text, 'UTF8');
+BEGIN
+  IF p_text COLLATE "C" ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN
+    RETURN '\x02' || uuid_send(p_text::uuid);
+  END IF;
+  RETURN CASE WHEN length(v_bytes) > 255 THEN '\x03' || sha256(v_bytes) ELSE '\x01' || v_bytes END;
+END $$;
+
+-- The key that key_text shows so, in a consumer's key_form.  A value that is too long for a key may also be given whole.
+CREATE OR REPLACE FUNCTION @schema@.key_in_form(p_text text, p_form integer) RETURNS bytea
+LANGUAGE plpgsql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_hash  text[] := regexp_match(p_text COLLATE "C", '^(|list-|body-)sha256:([0-9a-f]{64})$');
+  v_all   bytea[] := '{}';
+  v_list  bytea;
+  v_value bytea := '';
+  v_piece text;
+BEGIN
+  IF v_hash IS NOT NULL THEN
+    RETURN decode(CASE v_hash[1] WHEN '' THEN '03' WHEN 'list-' THEN '05' ELSE '06' END || v_hash[2], 'hex');
+  ELSIF p_text !~ '\\|, ' THEN
+    RETURN @schema@.key_of(nullif(p_text, ''));
+  END IF;
+  FOR v_piece IN SELECT m[1] FROM regexp_matches(p_text COLLATE "C", '\\x[0-9a-f]{2}|\\[\\,]|, |.', 'g') m LOOP
+    IF v_piece = ', ' THEN
+      v_all := v_all || v_value;
+      v_value := '';
+    ELSIF length(v_piece) = 4 THEN
+      v_value := v_value || decode(right(v_piece, 2), 'hex');
+    ELSE
+      v_value := v_value || convert_to(right(v_piece, 1), 'UTF8');
+    END IF;
+  END LOOP;
+  IF v_all = '{}' THEN
+    RETURN CASE WHEN length(v_value) > 255 THEN '\x03' || sha256(v_value) ELSE '\x01' || v_value END;
+  END IF;
+  SELECT string_agg(CASE WHEN p_form <> 1 THEN int4send(length(v))
+      WHEN length(v) < 65535 THEN substr(int4send(length(v)), 3)
+      ELSE '\xffff' || int8send(length(v)) END || v, '' ORDER BY n)
+  INTO v_list FROM unnest(v_all || v_value) WITH ORDINALITY t (v, n);
+  RETURN CASE WHEN length(v_list) > 255 THEN '\x05' || sha256(v_list) ELSE '\x04' || v_list END;
+END $$;
+
+-- The same in the form of new consumers.
+CREATE OR REPLACE FUNCTION @schema@.key_from_text(p_text text) RETURNS bytea
+LANGUAGE sql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$ SELECT @schema@.key_in_form(p_text, 2) $$;
+
+-- How the views may show that key, in any form.
+CREATE OR REPLACE FUNCTION @schema@.key_texts(p_text text) RETURNS text[]
+LANGUAGE plpgsql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN ARRAY(SELECT @schema@.key_text(@schema@.key_in_form(p_text, form)) FROM generate_series(1, 2) form);
+END $$;
+
+-- A call without a transaction holds no lock on its entity, so it leases the entity, too.  That is a row of in_progress
+-- with this key, which no message has.  Its column fingerprint has the key of the message.
+CREATE OR REPLACE FUNCTION @schema@.entity_lease_key(p_entity bytea) RETURNS bytea
+LANGUAGE sql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$ SELECT '\xff'::bytea || sha256(p_entity) $$;

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Functions: whether programs fit this schema, and the guard of transactions.
+-- Functions: whether programs fit this schema, who calls, and the guard of transactions.
 
 -- Whether a daemon that knows schema version p_version may use this schema.  If that began as 0001_inboxd, the daemon
 -- must know consumer.key_form.
@@ -25,3 +25,12 @@ BEGIN
 EXCEPTION WHEN invalid_cursor_name THEN
   RETURN;
 END $$;
+
+-- A consumer with the option identity has two settings in its own transactions.  This one has its name.
+CREATE OR REPLACE FUNCTION @schema@.own_entry() RETURNS text
+LANGUAGE sql STABLE RETURN nullif(current_setting('inboxd.entry', true), '');
+
+-- Returns the other entries of the caller's identity, whose messages the caller skips.
+CREATE OR REPLACE FUNCTION @schema@.other_entries() RETURNS text[]
+LANGUAGE sql STABLE
+RETURN string_to_array(coalesce(current_setting('inboxd.other_entries', true), ''), ' ');

@@ -1,61 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Functions: the record of what operators do, and their repairs of keys.  The repairs run with the owner's
--- rights, so that operators cannot make them without a record.
-
--- Records an action in the transaction that does it.  The setting inboxd.user names the person.
-CREATE OR REPLACE FUNCTION @schema@.record_action(
-  p_action text, p_consumer integer, p_key bytea DEFAULT NULL, p_parked bigint DEFAULT NULL, p_detail text DEFAULT NULL)
-RETURNS void LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
-  INSERT INTO @schema@.action (person, action, consumer, key, parked, detail)
-  VALUES (nullif(current_setting('inboxd.user', true), ''), p_action, p_consumer, p_key, p_parked, p_detail);
-  SELECT @schema@.leave_trace()
-$$;
-
--- The key that key_text shows so, in a consumer's key_form.  A value that is too long for a key may also be given whole.
-CREATE OR REPLACE FUNCTION @schema@.key_in_form(p_text text, p_form integer) RETURNS bytea
-LANGUAGE plpgsql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  v_hash  text[] := regexp_match(p_text COLLATE "C", '^(|list-|body-)sha256:([0-9a-f]{64})$');
-  v_all   bytea[] := '{}';
-  v_list  bytea;
-  v_value bytea := '';
-  v_piece text;
-BEGIN
-  IF v_hash IS NOT NULL THEN
-    RETURN decode(CASE v_hash[1] WHEN '' THEN '03' WHEN 'list-' THEN '05' ELSE '06' END || v_hash[2], 'hex');
-  ELSIF p_text !~ '\\|, ' THEN
-    RETURN @schema@.key_of(nullif(p_text, ''));
-  END IF;
-  FOR v_piece IN SELECT m[1] FROM regexp_matches(p_text COLLATE "C", '\\x[0-9a-f]{2}|\\[\\,]|, |.', 'g') m LOOP
-    IF v_piece = ', ' THEN
-      v_all := v_all || v_value;
-      v_value := '';
-    ELSIF length(v_piece) = 4 THEN
-      v_value := v_value || decode(right(v_piece, 2), 'hex');
-    ELSE
-      v_value := v_value || convert_to(right(v_piece, 1), 'UTF8');
-    END IF;
-  END LOOP;
-  IF v_all = '{}' THEN
-    RETURN CASE WHEN length(v_value) > 255 THEN '\x03' || sha256(v_value) ELSE '\x01' || v_value END;
-  END IF;
-  SELECT string_agg(CASE WHEN p_form <> 1 THEN int4send(length(v))
-      WHEN length(v) < 65535 THEN substr(int4send(length(v)), 3)
-      ELSE '\xffff' || int8send(length(v)) END || v, '' ORDER BY n)
-  INTO v_list FROM unnest(v_all || v_value) WITH ORDINALITY t (v, n);
-  RETURN CASE WHEN length(v_list) > 255 THEN '\x05' || sha256(v_list) ELSE '\x04' || v_list END;
-END $$;
-
--- The same in the form of new consumers.
-CREATE OR REPLACE FUNCTION @schema@.key_from_text(p_text text) RETURNS bytea
-LANGUAGE sql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$ SELECT @schema@.key_in_form(p_text, 2) $$;
-
--- How the views may show that key, in any form.
-CREATE OR REPLACE FUNCTION @schema@.key_texts(p_text text) RETURNS text[]
-LANGUAGE plpgsql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  RETURN ARRAY(SELECT @schema@.key_text(@schema@.key_in_form(p_text, form)) FROM generate_series(1, 2) form);
-END $$;
+-- These functions are the operators' repairs of keys.  They run with the owner's rights, so that each leaves a record.
 
 -- Finds and locks a key for the next two functions.
 CREATE OR REPLACE FUNCTION @schema@.lock_message(
@@ -86,6 +30,7 @@ BEGIN
   IF NOT FOUND THEN
     RETURN 'the key is not known as done';
   END IF;
+  PERFORM @schema@.withdraw_runs(m.consumer, m.key);
   PERFORM @schema@.record_action('forget', m.consumer, m.key, NULL, p_reason);
   RETURN NULL;
 END $$;

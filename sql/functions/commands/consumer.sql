@@ -165,7 +165,7 @@ BEGIN
   WHERE o.parked IS NOT NULL AND (
     SELECT p.consumer = c.id AND coalesce(p.entry, p_name) = p_entry FROM @schema@.parked p WHERE p.id = o.parked);
   -- So do those of other entries that have no broker, an hour after they were due.  But an entry of the same
-  -- configuration (see parked/parked.sql) is about to give them its own.
+  -- configuration is about to give them its own.
   UPDATE @schema@.outbox o
   SET broker = n.dead_letter_broker, exchange = n.dead_letter_exchange,
       routing_key = n.dead_letter_routing_key, next_at = o.next_at + interval '1 hour'
@@ -255,6 +255,7 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.rename_consumer(p_old text, p_new text) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
+  r          @schema@.parked;
   v_consumer integer;
   v_refused  text;
 BEGIN
@@ -274,9 +275,14 @@ BEGIN
       'let them end first, or see the column effect of parked_view';
   END IF;
   -- Each of the two conditions on the state has an index.
-  UPDATE @schema@.parked p SET entry = NULL
-  WHERE p.consumer = v_consumer AND p.entry = p_old AND (p.state = 'discarded' OR p.state <> 'discarded') AND
-    (SELECT x.has_own_entry FROM @schema@.consumer x WHERE x.id = v_consumer);
+  FOR r IN
+    SELECT * FROM @schema@.parked p
+    WHERE p.consumer = v_consumer AND p.entry = p_old AND (p.state = 'discarded' OR p.state <> 'discarded') AND
+      (SELECT x.has_own_entry FROM @schema@.consumer x WHERE x.id = v_consumer) FOR NO KEY UPDATE
+  LOOP
+    r.entry := NULL;
+    PERFORM @schema@.amend_parked(r);
+  END LOOP;
   -- If the new name is that of one of its entries, that entry takes the place of its own.
   UPDATE @schema@.consumer x SET name = p_new, has_own_entry = x.has_own_entry AND NOT EXISTS (
     SELECT FROM @schema@.consumer_entry e WHERE e.consumer = x.id AND e.entry = p_new)
@@ -341,7 +347,9 @@ BEGIN
     WHERE x.id = c.id;
     PERFORM @schema@.record_action('remove', c.id, p_detail => 'it was ' || p_name);
   END IF;
-  DELETE FROM @schema@.parked x WHERE x.id = ANY ((SELECT v_parked)::bigint[]) AND x.state || '' = 'discarded';
+  PERFORM @schema@.delete_parked(ARRAY(
+    SELECT x.id FROM @schema@.parked x WHERE x.id = ANY ((SELECT v_parked)::bigint[]) AND x.state || '' = 'discarded'
+    FOR UPDATE));
   -- A vacuum may have given a place to another row meanwhile.  "+ 0" keeps the planner from the consumer's whole index.
   DELETE FROM @schema@.entity x WHERE x.ctid = ANY (v_entity) AND x.consumer + 0 = c.id;
   DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (v_inbox) AND x.consumer + 0 = c.id;

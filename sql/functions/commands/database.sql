@@ -38,10 +38,8 @@ BEGIN
   ON CONFLICT (consumer, entry) DO NOTHING;
   UPDATE @schema@.consumer SET cluster = NULL, places = NULL;
   UPDATE @schema@.consumer_entry SET cluster = NULL, places = NULL;
-  UPDATE @schema@.parked p
-  SET state = 'discarded', next_at = NULL, token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
-  WHERE p.state <> 'discarded';
-  UPDATE @schema@.replay r SET skipped = r.skipped + r.unparked, unparked = 0 WHERE r.unparked > 0;
+  PERFORM @schema@.stop_parked(array_agg(p.id), 'discarded') FROM @schema@.parked p WHERE p.state <> 'discarded';
+  UPDATE @schema@.replay r SET unparked = 0 WHERE r.unparked > 0;
   UPDATE @schema@.gap g SET resolved_at = clock_timestamp(), is_settled = true WHERE g.resolved_at IS NULL;
   UPDATE @schema@.rules SET daemons = '{}', asked_at = NULL;
   DELETE FROM @schema@.replay_item;

@@ -13,7 +13,7 @@ BEGIN
     ceil(extract(epoch FROM now())) - nullif(c.keep_s, 0), ceil(extract(epoch FROM greatest(c.rekeyed_at,
       CASE WHEN @schema@.former_name(c.vhost, c.queue, c.id) IS NOT NULL THEN c.registered_at END))), (
       SELECT CASE WHEN bool_or(p.next_at IS NOT NULL) THEN count(*) ELSE 0 END FROM @schema@.parked p
-      WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane NOT IN ('delayed', 'awaited') AND
+      WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('urgent', 'retry') AND
         (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token)),
     @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL AND NOT EXISTS (SELECT FROM @schema@.original_queue)
   INTO key_form, key_rule, fingerprint_rule, gap_s, found_s, kept_s, rekeyed_s, waiting, is_ready
@@ -90,6 +90,7 @@ DECLARE
   c_piece    CONSTANT integer := 1048576;
   g          @schema@.gap;
   m          record;
+  r          @schema@.parked;
   v_parked   record;
   v_done     integer := 0;
 BEGIN
@@ -103,30 +104,32 @@ BEGIN
         p_exchanges, p_routing_keys, p_bodies)
       t (key, fingerprint, route, properties, size, at_us, verdict, reason, detail, entity, exchange, routing_key, body)
   LOOP
-    v_parked := @schema@.park_message(c_consumer, m.key, m.fingerprint,
-      CASE m.verdict WHEN 'failed' THEN 'failed' ELSE 'waiting' END,
+    r := NULL;
+    SELECT c_consumer, 0, p_queue, m.exchange, m.routing_key, false, m.properties, m.size, m.key, m.fingerprint, m.route,
+      m.entity, CASE m.verdict WHEN 'failed' THEN 'failed' ELSE 'waiting' END,
       CASE WHEN m.key IS NULL AND m.reason IS NOT NULL THEN m.reason ELSE 'recovered' END, CASE
         WHEN m.verdict <> 'failed' THEN 'the database had lost it'
         WHEN m.key IS NOT NULL THEN 'it was a duplicate of a key that is not known any more, or an operator had stopped it: '
           'see inboxctl actions, and retry it if its work is missing'
         WHEN m.reason IS NULL THEN 'it has no key, so nobody knows whether its work is lost: retry it if it is'
-        ELSE m.detail END,
-      '', 0, 0, 0, NULL, NULL, p_queue, m.exchange, m.routing_key, false, m.properties,
-      CASE WHEN m.reason IS DISTINCT FROM 'too_large' OR m.key IS NOT NULL THEN m.body END, m.size, true, m.entity, 0, m.route,
-      NULL, NULL, NULL, NULL);
+        ELSE m.detail END
+    INTO r.consumer, r.rules, r.queue, r.exchange, r.routing_key, r.redelivered, r.properties, r.body_size, r.key, r.fingerprint,
+      r.route, r.entity, r.state, r.reason, r.detail;
+    v_parked := @schema@.park_row(r, CASE WHEN m.reason IS DISTINCT FROM 'too_large' OR m.key IS NOT NULL THEN m.body END,
+      0, 0, true, NULL, NULL);
     EXIT WHEN v_parked.outcome = 'busy';
     v_done := v_done + 1;
     CONTINUE WHEN v_parked.outcome NOT IN ('parked', 'unresolved');
-    UPDATE @schema@.parked p
-    SET place = CASE WHEN p.place > g.first_place + g.places THEN g.first_place + g.places + v_done ELSE p.place END,
-        parked_at = m.at
-    WHERE p.id = v_parked.id;
+    SELECT * INTO r FROM @schema@.parked p WHERE p.id = v_parked.id;
+    r.place := CASE WHEN r.place > g.first_place + g.places THEN g.first_place + g.places + v_done ELSE r.place END;
+    r.parked_at := m.at;
+    PERFORM @schema@.amend_parked(r);
     INSERT INTO @schema@.parked_chunk (parked, seq, data)
     SELECT v_parked.id, i, substr(m.body, i * c_piece + 1, c_piece) FROM generate_series(0, (length(m.body) - 1) / c_piece) i
     WHERE m.reason = 'too_large' AND m.key IS NULL;
     PERFORM @schema@.doubt_parked(v_parked.id)
     WHERE m.verdict = 'unresolved' OR m.verdict = 'run' AND (g.is_settled AND g.has_all_calls) IS NOT TRUE;
-    PERFORM @schema@.wait_behind(p.id) FROM @schema@.parked p
+    PERFORM @schema@.wait_behind(p) FROM @schema@.parked p
     WHERE m.entity IS NOT NULL AND m.reason IS NULL AND p.id = v_parked.id AND p.state || '' = 'waiting';
   END LOOP;
   UPDATE @schema@.gap x SET places = x.places + v_done WHERE x.id = g.id;

@@ -83,9 +83,9 @@ BEGIN
 END $$;
 
 -- Returns the rows that have one of p_ids in the system column p_column, or why they cannot be had.  There are at most
--- p_count, and fewer if a row was written twice.
+-- p_count, and at least p_least: a row may have been written twice.
 CREATE OR REPLACE FUNCTION @schema@.rehearsal_rows(p_table regclass, p_column text, p_ids xid[], p_count bigint,
-  p_values text[], p_scan_bytes bigint, OUT documents jsonb[], OUT obstacle text)
+  p_least bigint, p_values text[], p_scan_bytes bigint, OUT documents jsonb[], OUT obstacle text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ AS $$
 DECLARE
   c_most   CONSTANT integer := 1000;
@@ -107,12 +107,13 @@ BEGIN
         'WHERE id = ANY ($2))', p_column, c_from, s.condition) INTO v_rows USING v_rows, p_ids;
     EXCEPTION WHEN data_exception THEN -- The value does not have the type of the column.
     END;
-    IF cardinality(v_rows) >= p_count OR s.is_whole AND NOT row_security_active(c_source) THEN
+    IF cardinality(v_rows) >= p_count OR s.is_whole AND cardinality(v_rows) >= p_least AND NOT row_security_active(c_source) THEN
       EXECUTE format('SELECT ARRAY(SELECT to_jsonb(t.*) FROM %s AND ctid = ANY ($1))', c_from) INTO documents USING v_rows;
       RETURN;
     END IF;
   END LOOP;
   obstacle := CASE WHEN row_security_active(c_source) THEN 'row security may hide written rows: use --ignore'
+    WHEN s.is_whole THEN 'more rows were written than are found, perhaps behind a savepoint: use --ignore'
     ELSE format('not all written rows were found in its %s: raise --scan, or use --ignore',
       pg_size_pretty(pg_relation_size(p_table))) END;
 EXCEPTION WHEN insufficient_privilege THEN
@@ -147,6 +148,18 @@ DECLARE
   t        record;
   r        record;
 BEGIN
+  -- A statement that writes locks its table so, and so does a foreign key that passes on a delete.
+  RETURN QUERY SELECT c.oid::regclass::text, '', 'a statement has found no row to write, perhaps because the message is done '
+    'already: use --copy with a database from before, or use --ignore', 0::bigint, false
+  FROM pg_locks l JOIN pg_class c ON c.oid = l.relation
+  WHERE l.pid = pg_backend_pid() AND l.mode = 'RowExclusiveLock' AND c.relkind IN ('r', 'p') AND c.relpersistence <> 't' AND
+    c.relnamespace NOT IN ('@schema@'::regnamespace, 'pg_catalog'::regnamespace) AND NOT p_is_rolled_back AND
+    NOT ARRAY[c.relname::text, c.oid::regclass::text] && p_ignored AND
+    NOT EXISTS (SELECT FROM pg_inherits i WHERE i.inhrelid = c.oid) AND NOT EXISTS (
+      SELECT FROM jsonb_each(p_after) w WHERE w.value IS DISTINCT FROM p_before -> w.key AND (
+        c.oid IN (w.key::oid, pg_partition_root(w.key::oid)) OR
+        EXISTS (SELECT FROM pg_inherits i WHERE (i.inhrelid, i.inhparent) = (w.key::oid, c.oid)) OR w.value -> 2 <> '0' AND
+        EXISTS (SELECT FROM pg_constraint k WHERE (k.conrelid, k.confrelid) = (c.oid, w.key::oid))));
   FOR t IN
     SELECT c.oid, c.oid::regclass::text AS name, n.counts, c.xmin = ANY (c_ids) AS is_altered,
       c.oid IN ('@schema@.outbox'::regclass, '@schema@.outbox_delayed'::regclass) AS is_outbox,
@@ -169,7 +182,9 @@ BEGIN
     CONTINUE WHEN t.names && p_ignored OR
       CASE WHEN p_is_rolled_back THEN t.counts[3] ELSE t.counts[1] + t.counts[2] END <= 0;
     r := @schema@.rehearsal_rows(t.oid, CASE WHEN p_is_rolled_back THEN 'xmax' ELSE 'xmin' END, c_ids,
-      t.counts[2] + t.counts[CASE WHEN p_is_rolled_back THEN 3 ELSE 1 END], c_values, p_scan_bytes);
+      t.counts[2] + t.counts[CASE WHEN p_is_rolled_back THEN 3 ELSE 1 END],
+      CASE WHEN p_is_rolled_back THEN t.counts[2] + t.counts[3] - t.counts[1] ELSE t.counts[1] - t.counts[3] END,
+      c_values, p_scan_bytes);
     RETURN QUERY SELECT t.name, '', r.obstacle, 0::bigint, false WHERE r.obstacle IS NOT NULL;
     RETURN QUERY SELECT
       t.name || CASE WHEN p_is_rolled_back THEN ' (removed)'

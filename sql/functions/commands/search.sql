@@ -12,6 +12,7 @@
 -- before     [at, id] of a timeline's oldest match, to get the matches before it
 -- in_history true leaves out all other tables
 -- erased     false leaves out erased messages
+-- outbox_rows  so many rows of each table of the outbox are read; 0 means all, and the default is 5000
 
 -- ---- terms
 
@@ -45,6 +46,28 @@ BEGIN
   RETURN (SELECT array_agg(@schema@.term(v.key, v.value)) FROM jsonb_each_text(p_selection -> 'values') v);
 END $$;
 
+-- Returns a regular expression for a text as JSON may escape it, also in a nested string.  It is for encode(body, 'escape').
+CREATE OR REPLACE FUNCTION @schema@.escaped_pattern(p_text text) RETURNS text
+LANGUAGE sql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+  SELECT string_agg(format('(?:%s|%s%s)', regexp_replace(encode(u.bytes, 'escape'), '[^0-9A-Za-z]', '\\\&', 'g'),
+    (SELECT string_agg('\\+u' || format('(?:%s|%s)', x, upper(x)), '')
+     FROM unnest(CASE WHEN u.code < 65536 THEN ARRAY[u.code] ELSE ARRAY[55232 + (u.code >> 10), 56320 + (u.code & 1023)] END) n,
+       lpad(to_hex(n), 4, '0') x),
+    '|\\+' || substr('"/\btnfr', nullif(strpos(E'"/\\\b\t\n\f\r', c.c), 0), 1) || CASE c.c WHEN '\' THEN '\' ELSE '' END), ''
+    ORDER BY c.n)
+  FROM regexp_split_to_table(p_text, '') WITH ORDINALITY c (c, n), LATERAL (
+    SELECT b AS bytes, CASE length(b) WHEN 1 THEN get_byte(b, 0) ELSE (
+      SELECT sum((get_byte(b, i) & CASE i WHEN 0 THEN 127 >> length(b) ELSE 63 END) << 6 * (length(b) - 1 - i))::integer
+      FROM generate_series(0, length(b) - 1) i) END AS code
+    FROM convert_to(c.c, 'UTF8') b) u
+$$;
+
+-- Returns whether a body has a text, as it is or escaped.  The planner inlines this function.
+CREATE OR REPLACE FUNCTION @schema@.has_text(p_body bytea, p_text bytea, p_pattern text) RETURNS boolean
+LANGUAGE sql IMMUTABLE
+RETURN position(p_text IN p_body) > 0 OR
+  position('\x5c'::bytea IN p_body) > 0 AND encode(p_body, 'escape') COLLATE "C" ~ p_pattern;
+
 -- Returns the present name of a consumer, and those that it had before.
 CREATE OR REPLACE FUNCTION @schema@.names_of(p_consumer text) RETURNS text[]
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -63,7 +86,7 @@ CREATE OR REPLACE VIEW @schema@.search_view AS
     pg_catalog.jsonb_each_text(t.value -> 'search') s;
 
 -- Has the rows of history and parked in one form, for operators.  The function timeline adds the kinds inbox, outbox and
--- outbox_delayed.  A sent message has the state "outbox" until the broker has it.
+-- outbox_delayed.  A sent message has the state "outbox" until the broker has it, and "cancelled" if its row has vanished.
 CREATE OR REPLACE VIEW @schema@.timeline_view AS
   SELECT m.at, m.kind, m.id, (SELECT c.name FROM @schema@.consumer c WHERE c.id = m.consumer) AS consumer, m.route,
     @schema@.key_text(m.key) AS key, m.state, m.attempts, m.detail, @schema@.term_values(m.terms) AS search,
@@ -71,21 +94,23 @@ CREATE OR REPLACE VIEW @schema@.timeline_view AS
     @schema@.term_value(m.terms, ':cause') COLLATE "default" AS cause_key,
     pg_catalog.encode(m.exchange, 'escape') AS exchange, pg_catalog.encode(m.routing_key, 'escape') AS routing_key,
     m.host, m.finished_at, m.next_at, m.replay, m.erased_at, true AS is_match,
-    m.build COLLATE "default" AS build, m.version COLLATE "default" AS version
+    m.build COLLATE "default" AS build, m.version COLLATE "default" AS version, pg_catalog.to_hex(m.uid) AS uid,
+    @schema@.term_value(m.terms, ':of') COLLATE "default" AS cause_uid
   FROM (
     SELECT h.at, 'history' AS kind, h.id, h.consumer, h.route, h.key,
-      CASE WHEN o.next_at IS NULL THEN h.outcome ELSE 'outbox' END AS state, h.attempts, nullif(o.error, '') AS detail,
-      h.terms, h.exchange, h.routing_key, h.host, h.finished_at, o.next_at, h.replay, h.erased_at,
-      @schema@.term_value(h.terms, ':build') AS build, @schema@.term_value(h.terms, ':version') AS version
+      CASE WHEN o.next_at IS NOT NULL THEN 'outbox' WHEN h.outcome = 'outbox' THEN 'cancelled' ELSE h.outcome END AS state,
+      h.attempts, nullif(o.error, '') AS detail, h.terms,
+      h.exchange, h.routing_key, h.host, h.finished_at, o.next_at, h.replay, h.erased_at,
+      @schema@.term_value(h.terms, ':build') AS build, @schema@.term_value(h.terms, ':version') AS version, h.uid
     FROM @schema@.history h LEFT JOIN LATERAL (
       SELECT x.next_at, x.error FROM @schema@.outbox x WHERE x.history = h.id UNION ALL
       SELECT x.due_at, '' FROM @schema@.outbox_delayed x WHERE x.history = h.id LIMIT 1) o ON true
     UNION ALL
     SELECT p.parked_at, 'parked', p.id, p.consumer, p.route, coalesce(p.original_key, p.key),
-      CASE WHEN p.state = 'waiting' AND p.lane IN ('delayed', 'awaited') THEN 'delayed' ELSE p.state END, p.attempts,
+      CASE WHEN p.state = 'waiting' AND p.lane NOT IN ('urgent', 'retry') THEN 'delayed' ELSE p.state END, p.attempts,
       pg_catalog.concat_ws(': ', p.reason, nullif(p.detail, '')), p.terms, p.exchange, p.routing_key,
       p.last_attempts #>> '{0, host}', NULL, p.next_at, p.replay, NULL,
-      p.last_attempts #>> '{0, build}', p.last_attempts #>> '{0, version}'
+      p.last_attempts #>> '{0, build}', p.last_attempts #>> '{0, version}', p.uid
     FROM @schema@.parked p) m;
 
 CREATE OR REPLACE FUNCTION @schema@.timeline_row(p_kind text, p_id bigint) RETURNS SETOF @schema@.timeline_view
@@ -115,11 +140,12 @@ END $$;
 -- consumer that shares the identity of another name.
 CREATE OR REPLACE FUNCTION @schema@.read_selection(p_selection jsonb,
   OUT terms text[], OUT key_terms text[], OUT consumer integer, OUT route text, OUT outcome text, OUT since timestamptz,
-  OUT until timestamptz, OUT text bytea, OUT id bigint, OUT before_at timestamptz, OUT before_id bigint, OUT entry text)
+  OUT until timestamptz, OUT text bytea, OUT id bigint, OUT before_at timestamptz, OUT before_id bigint, OUT entry text,
+  OUT pattern text, OUT outbox_rows bigint)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_members CONSTANT text[] :=
-    '{values, key, consumer, route, outcome, build, since, until, text, id, before, in_history, erased}';
+    '{values, key, consumer, route, outcome, build, since, until, text, id, before, in_history, erased, outbox_rows}';
 BEGIN
   IF jsonb_typeof(p_selection) IS DISTINCT FROM 'object' OR p_selection - c_members <> '{}' OR
     p_selection <> jsonb_strip_nulls(p_selection) THEN
@@ -138,6 +164,8 @@ BEGIN
   since := coalesce(p_selection ->> 'since', '-infinity');
   until := coalesce(p_selection ->> 'until', 'infinity');
   text := convert_to(p_selection ->> 'text', 'UTF8');
+  pattern := @schema@.escaped_pattern(p_selection ->> 'text');
+  outbox_rows := nullif(coalesce(p_selection ->> 'outbox_rows', '5000')::bigint, 0);
   id := p_selection ->> 'id';
   before_at := coalesce(p_selection #>> '{before, 0}', 'infinity');
   before_id := coalesce(p_selection #>> '{before, 1}', '0');
@@ -147,13 +175,14 @@ END $$;
 -- and would read the table by time to find it.  OFFSET 0 prevents that.
 CREATE OR REPLACE FUNCTION @schema@.select_history(p_selection jsonb, p_most bigint)
 RETURNS TABLE (id bigint, at timestamptz, consumer integer, route text, outcome text, replay integer, has_omitted boolean,
-  erased_at timestamptz, rules integer, terms text[])
+  erased_at timestamptz, rules integer, terms text[], uid bigint, is_withdrawn boolean)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_PARALLEL@ AS $$
 DECLARE
   s CONSTANT record := @schema@.read_selection(p_selection);
 BEGIN
   RETURN QUERY EXECUTE format($sql$
-    SELECT h.id, h.at, h.consumer, h.route, h.outcome, h.replay, h.has_omitted, h.erased_at, h.rules, h.terms
+    SELECT h.id, h.at, h.consumer, h.route, h.outcome, h.replay, h.has_omitted, h.erased_at, h.rules, h.terms, h.uid,
+      h.is_withdrawn
     FROM (
       SELECT * FROM @schema@.history x
       WHERE ($1 IS NULL OR x.terms @> $1) AND ($2 IS NULL OR x.terms && $2) AND ($9 IS NULL OR x.id = $9) AND
@@ -162,16 +191,17 @@ BEGIN
           SELECT o.history FROM @schema@.outbox o WHERE o.history IS NOT NULL UNION ALL
           SELECT o.history FROM @schema@.outbox_delayed o WHERE o.history IS NOT NULL))) %s) h
     WHERE ($3 IS NULL OR h.consumer = $3) AND ($4 IS NULL OR h.route = $4) AND
-      ($5 IS NULL OR $5 = 'outbox' OR h.outcome = $5 AND $5 IN ('done', 'stale', 'superseded', 'sent', 'cancelled', 'withheld'))
-      AND h.at >= $6 AND h.at < $7 AND ($8 IS NULL OR position($8 IN h.body) > 0) AND (h.at, h.id) < ($10, $11) AND
+      ($5 IS NULL OR $5 = 'outbox' OR CASE h.outcome WHEN 'outbox' THEN 'cancelled' ELSE h.outcome END = $5 AND
+        $5 IN ('done', 'stale', 'superseded', 'sent', 'unconfirmed', 'cancelled', 'withheld')) AND
+      h.at >= $6 AND h.at < $7 AND ($8 IS NULL OR @schema@.has_text(h.body, $8, $16)) AND (h.at, h.id) < ($10, $11) AND
       ($12 OR h.erased_at IS NULL) AND
       ($14 IS NULL OR h.rules = ANY (ARRAY(SELECT r.id FROM @schema@.rules r WHERE r.consumer = $3 AND r.entry = $14))) AND
-      ($5 IS DISTINCT FROM 'sent' OR NOT EXISTS (SELECT FROM @schema@.outbox o WHERE o.history = h.id) AND
+      (($5 IN ('sent', 'cancelled')) IS NOT TRUE OR NOT EXISTS (SELECT FROM @schema@.outbox o WHERE o.history = h.id) AND
         NOT EXISTS (SELECT FROM @schema@.outbox_delayed o WHERE o.history = h.id))
     ORDER BY h.at DESC, h.id DESC LIMIT $13 $sql$,
     CASE WHEN p_selection ?| '{key, id}' OR s.terms IS NOT NULL OR s.outcome = 'outbox' THEN 'OFFSET 0' END)
   USING s.terms, s.key_terms, s.consumer, s.route, s.outcome, s.since, s.until, s.text, s.id, s.before_at, s.before_id,
-    NOT p_selection @> '{"erased": false}', p_most, s.entry, p_selection ->> 'build';
+    NOT p_selection @> '{"erased": false}', p_most, s.entry, p_selection ->> 'build', s.pattern;
 END $$;
 
 -- Does the same for parked messages.  They are found by their key also without the option history.
@@ -182,20 +212,28 @@ DECLARE
   c_of_key CONSTANT bigint[] := ARRAY(
     SELECT p.id FROM @schema@.consumer c, @schema@.key_in_form(p_selection ->> 'key', c.key_form) k,
       LATERAL (SELECT x.id FROM @schema@.parked x WHERE x.consumer = c.id AND x.key = k OFFSET 0) p);
+  c_edited CONSTANT bigint[] := ARRAY( -- These still have the terms of their originals.
+    SELECT p.id FROM @schema@.parked p WHERE p.is_unread AND s.terms IS NOT NULL AND cardinality(s.terms) = (
+      SELECT count(DISTINCT x.name) FROM @schema@.search_view x
+      WHERE @schema@.has_value(x.source, p_selection -> 'values' ->> x.name, encode(p.routing_key, 'escape'), '{}', p.body)));
 BEGIN
   RETURN QUERY SELECT p.id, p.parked_at FROM (
     SELECT * FROM @schema@.parked x
-    WHERE (s.terms IS NULL OR x.terms @> s.terms) AND (s.key_terms IS NULL OR x.terms && s.key_terms OR x.id = ANY (c_of_key))
+    WHERE (s.terms IS NULL OR x.terms @> s.terms OR x.id = ANY (c_edited)) AND
+      (s.key_terms IS NULL OR x.terms && s.key_terms OR x.id = ANY (c_of_key))
     OFFSET 0) p
   WHERE (s.consumer IS NULL OR p.consumer = s.consumer) AND (s.route IS NULL OR p.route = s.route) AND
     (s.entry IS NULL OR p.entry = s.entry) AND
     (NOT p_selection ? 'build' OR
       p_selection ->> 'build' IN (p.last_attempts #>> '{0, build}', p.last_attempts #>> '{0, version}')) AND
     (s.outcome IS NULL OR
-      s.outcome = CASE WHEN p.state = 'waiting' AND p.lane IN ('delayed', 'awaited') THEN 'delayed' ELSE p.state END) AND
+      s.outcome = CASE WHEN p.state = 'waiting' AND p.lane NOT IN ('urgent', 'retry') THEN 'delayed' ELSE p.state END) AND
     p.parked_at >= s.since AND p.parked_at < s.until AND (p.parked_at, p.id) < (s.before_at, s.before_id) AND
-    (s.text IS NULL OR position(s.text IN p.body) > 0 OR p.body IS NULL AND
-      (SELECT true FROM @schema@.parked_chunk c WHERE c.parked = p.id AND position(s.text IN c.data) > 0 LIMIT 1))
+    (s.text IS NULL OR @schema@.has_text(p.body, s.text, s.pattern) OR p.body IS NULL AND (
+      SELECT true FROM @schema@.parked_chunk c WHERE c.parked = p.id AND @schema@.has_text(c.data || coalesce(
+        (SELECT substr(n.data, 1, 12 * length(s.text)) FROM @schema@.parked_chunk n
+          WHERE n.parked = p.id AND n.seq = c.seq + 1), ''),
+        s.text, s.pattern) LIMIT 1))
   ORDER BY p.parked_at DESC, p.id DESC LIMIT p_most;
 END $$;
 
@@ -213,6 +251,18 @@ BEGIN
 EXCEPTION WHEN data_exception OR statement_too_complex THEN
   RETURN false;
 END $$;
+
+-- Returns the first p_most rows of each table of the outbox.  A dead letter has the body of its parked message, and is left out.
+CREATE OR REPLACE FUNCTION @schema@.outbox_rows(p_most bigint)
+RETURNS TABLE (at timestamptz, kind text, id bigint, error text, exchange text, routing_key text, next_at timestamptz,
+  properties jsonb, body bytea, history bigint, cause_terms text[])
+LANGUAGE sql STABLE BEGIN ATOMIC
+  (SELECT x.created_at, 'outbox', x.id, nullif(x.error, ''), x.exchange, x.routing_key, x.next_at, x.properties, x.body,
+    x.history, x.cause_terms FROM @schema@.outbox x WHERE x.body IS NOT NULL LIMIT p_most)
+  UNION ALL
+  (SELECT x.due_at, 'outbox_delayed', x.id, NULL, x.exchange, x.routing_key, x.due_at, x.properties, x.body, x.history,
+    x.cause_terms FROM @schema@.outbox_delayed x LIMIT p_most);
+END;
 
 -- Returns matches among p_most rows of each table of the outbox, but for those that the history knows as p_known.  No
 -- consumer has read these messages, so the sources of all consumers are tried.
@@ -232,16 +282,10 @@ BEGIN
   SELECT 'outbox', coalesce(p_selection -> 'values', '{}'), false INTO r.state, r.search, r.is_match;
   FOR r.at, r.kind, r.id, r.detail, r.exchange, r.routing_key, r.next_at IN
     WITH sources AS MATERIALIZED (SELECT DISTINCT x.name, x.source FROM @schema@.search_view x)
-    SELECT o.at, o.kind, o.id, nullif(o.error, ''), o.exchange, o.routing_key, o.next_at FROM (
-      (SELECT x.created_at, 'outbox', x.id, x.error, x.exchange, x.routing_key, x.next_at, x.properties, x.body, x.history
-       FROM @schema@.outbox x LIMIT p_most)
-      UNION ALL
-      (SELECT x.due_at, 'outbox_delayed', x.id, '', x.exchange, x.routing_key, x.due_at, x.properties, x.body, x.history
-       FROM @schema@.outbox_delayed x LIMIT p_most)
-    ) o (at, kind, id, error, exchange, routing_key, next_at, properties, body, history)
-    WHERE o.body IS NOT NULL AND -- A dead letter has the body of its parked message.
-      o.at >= s.since AND o.at < s.until AND (s.text IS NULL OR position(s.text IN o.body) > 0) AND
-      (o.history IS NULL OR p_selection ?| '{values, text}' AND o.history <> ALL (p_known)) AND
+    SELECT o.at, o.kind, o.id, o.error, o.exchange, o.routing_key, o.next_at FROM @schema@.outbox_rows(p_most) o
+    WHERE o.at >= s.since AND o.at < s.until AND (s.text IS NULL OR @schema@.has_text(o.body, s.text, s.pattern)) AND
+      CASE WHEN p_selection ?| '{values, text}' THEN (o.history = ANY (p_known)) IS NOT TRUE
+        ELSE (SELECT true FROM @schema@.history h WHERE h.id = o.history) IS NULL END AND
       CASE WHEN c_plain IS NULL THEN true
         WHEN position(c_plain::bytea IN o.body) + strpos(o.routing_key || o.properties::text, c_plain) > 0 THEN (
           SELECT count(DISTINCT x.name) = cardinality(s.terms) FROM sources x
@@ -254,28 +298,75 @@ END $$;
 
 -- ---- timelines
 
--- Returns at most p_most rows about the messages that a handler has sent for p_cause: their sending, and what consumers with
--- a history have made of them.  They name only the key of their cause, so if a key was used again, their time decides.
+-- Returns at most p_most rows about the messages that a handler has sent for p_cause: their sending, and what consumers have
+-- made of them.  A cause without an id stands for all messages with its key.
+--
+-- Messages of a consumer without a history, or of release 0.3.0, name only the key of their cause.  They do not belong to a run
+-- if another run of the key lies between the two.
 CREATE OR REPLACE FUNCTION @schema@.follow_ups(p_cause @schema@.timeline_view, p_most bigint)
 RETURNS SETOF @schema@.timeline_view
 LANGUAGE plpgsql STABLE ROWS 3 SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
-  c_cause CONSTANT text[] := ARRAY[@schema@.term(':cause', p_cause.key)];
-  c_key   CONSTANT text[] := ARRAY[@schema@.term(':key', p_cause.key)];
+  c_own   CONSTANT text := @schema@.term(':of', p_cause.uid);
+  c_terms CONSTANT text[] := array_remove(ARRAY[c_own, @schema@.term(':cause', p_cause.key)], NULL);
 BEGIN
-  IF p_cause.key IS NULL OR p_cause.state IN ('mismatch', 'discarded') THEN
-    RETURN;
-  END IF;
   RETURN QUERY SELECT v.* FROM (
-    SELECT 'history' AS kind, h.id, h.at, h.terms FROM @schema@.history h WHERE h.terms @> c_cause UNION ALL
-    SELECT 'parked', p.id, p.parked_at, p.terms FROM @schema@.parked p WHERE p.terms @> c_cause OFFSET 0) m,
+    SELECT 'parked' AS kind, p.id, p.parked_at AS at, p.terms FROM @schema@.parked p WHERE p.terms && c_terms UNION ALL
+    SELECT 'history', h.id, h.at, h.terms FROM @schema@.history h WHERE h.terms && c_terms OFFSET 0) m,
     @schema@.timeline_row(m.kind, m.id) v
-  WHERE @schema@.term_value(m.terms, ':from') = ANY ((SELECT @schema@.names_of(p_cause.consumer))::text[]) AND m.at <@ (
-    SELECT tstzrange(max(o.finished_at) FILTER (WHERE o.finished_at < p_cause.at),
-      min(o.at) FILTER (WHERE o.at > p_cause.finished_at))
-    FROM (SELECT * FROM @schema@.history x WHERE x.terms @> c_key OFFSET 0) o
-    WHERE o.replay IS NULL AND o.consumer = (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_cause.consumer))
+  WHERE c_terms <> '{}' AND (c_own = ANY (m.terms) OR
+    @schema@.term_value(m.terms, ':from') = ANY ((SELECT @schema@.names_of(p_cause.consumer))::text[]) AND (p_cause.id IS NULL OR
+      @schema@.term_value(m.terms, ':of') IS NULL AND p_cause.state NOT IN ('mismatch', 'discarded') AND m.at <@ (
+        SELECT tstzrange(max(o.finished_at) FILTER (WHERE o.finished_at < p_cause.at),
+          min(o.at) FILTER (WHERE o.at > p_cause.finished_at))
+        FROM (SELECT * FROM @schema@.history x WHERE x.terms @> ARRAY[@schema@.term(':key', p_cause.key)] OFFSET 0) o
+        WHERE o.replay IS NULL AND o.consumer = (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_cause.consumer))))
   LIMIT p_most;
+END $$;
+
+-- Returns the rows that have the content of a message, too: its first run and all replays, or what it was edited from.
+CREATE OR REPLACE FUNCTION @schema@.same_content(p_kind text, p_id bigint) RETURNS SETOF @schema@.timeline_view
+LANGUAGE plpgsql STABLE ROWS 1 SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  c_first CONSTANT bigint := CASE WHEN NOT EXISTS (SELECT FROM @schema@.replay) THEN NULL
+    WHEN p_kind = 'history' THEN (SELECT coalesce(h.replay_of, h.id) FROM @schema@.history h WHERE h.id = p_id)
+    WHEN p_kind = 'parked' THEN (SELECT p.replay_of FROM @schema@.parked p WHERE p.id = p_id) END;
+BEGIN
+  RETURN QUERY SELECT v.* FROM (
+    SELECT 'history', c_first UNION ALL
+    SELECT 'history', h.id FROM @schema@.history h
+    WHERE c_first IS NOT NULL AND h.terms @> ARRAY[':replays=' || c_first] UNION ALL
+    SELECT 'parked', p.id FROM @schema@.parked p
+    WHERE p.replay = ANY (ARRAY(SELECT r.id FROM @schema@.replay r)) AND p.replay_of = c_first UNION ALL
+    SELECT 'parked', p.original FROM @schema@.parked p WHERE p_kind = 'parked' AND p.id = p_id) m (kind, id),
+    @schema@.timeline_row(m.kind, m.id) v
+  WHERE m.id IS NOT NULL AND (m.kind, m.id) <> (p_kind, p_id);
+END $$;
+
+-- Returns the unsent messages of p_causes, and of messages with the search values p_terms, among p_most rows of each table of the
+-- outbox.  It finds them without a record in the history, which may have expired.
+CREATE OR REPLACE FUNCTION @schema@.unsent_of(p_causes @schema@.timeline_view[], p_terms text[], p_most bigint, p_known bigint[])
+RETURNS SETOF @schema@.timeline_view
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ @PLAN_EACH_CALL@ AS $$
+DECLARE
+  c_hashes CONSTANT text[] := (SELECT array_agg(@schema@.hash_term(t)) FROM unnest(p_terms) t);
+  c_names  CONSTANT text[] := ARRAY(
+    SELECT concat_ws(' ', n, c.key, u) FROM unnest(p_causes) c, unnest(@schema@.names_of(c.consumer)) n,
+      unnest(ARRAY[c.uid, CASE WHEN c.id IS NULL THEN '*' WHEN c.state NOT IN ('mismatch', 'discarded') THEN '-' END]) u
+    WHERE u IS NOT NULL AND (c.key IS NOT NULL OR u = c.uid));
+  r        @schema@.timeline_view;
+BEGIN
+  SELECT 'outbox', '{}', false INTO r.state, r.search, r.is_match;
+  FOR r.at, r.kind, r.id, r.detail, r.exchange, r.routing_key, r.next_at, r.cause_consumer, r.cause_key, r.cause_uid IN
+    SELECT o.at, o.kind, o.id, o.error, o.exchange, o.routing_key, o.next_at, h.consumer, h.key, h.uid
+    FROM @schema@.outbox_rows(p_most) o, LATERAL (SELECT o.properties #>> '{headers, inboxd-consumer}' AS consumer,
+      o.properties #>> '{headers, inboxd-key}' AS key, o.properties #>> '{headers, inboxd-cause}' AS uid) h
+    WHERE (c_hashes IS NOT NULL OR c_names <> '{}') AND (o.cause_terms @> c_hashes OR c_names <> '{}' AND (
+      concat_ws(' ', h.consumer, h.key, coalesce(h.uid, '-')) = ANY (c_names) OR
+      concat_ws(' ', h.consumer, h.key, '*') = ANY (c_names))) AND (o.history = ANY (p_known)) IS NOT TRUE
+  LOOP
+    RETURN NEXT r;
+  END LOOP;
 END $$;
 
 -- Returns the newest p_most matches in history and parked.
@@ -288,41 +379,81 @@ BEGIN
     ORDER BY 3 DESC, 2 DESC LIMIT p_most) m, @schema@.timeline_row(m.kind, m.id) v;
 END $$;
 
--- Returns the newest p_most matches, and for values or a key up to p_most_related of their follow-ups, and of theirs.  A
--- follow-up with such a value of its own matches by itself, or is about something else.  The other members of the selection
--- narrow this list, so a follow-up may be returned without its cause.
+-- Returns the newest p_most matches, and up to p_most_related rows that belong to them.  Erase removes exactly these rows.
+--
+-- For values or a key, these are their follow-ups, and the follow-ups of those.  The other members of the selection narrow this
+-- list, so a follow-up may be returned without its cause.  Every message also brings the rows with the same content, and what it
+-- has sent that is still in the outbox.  A row that has such a value of its own matches by itself, or is about something else.
 CREATE OR REPLACE FUNCTION @schema@.select_messages(p_selection jsonb, p_most bigint, p_most_related bigint)
 RETURNS SETOF @schema@.timeline_view LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 DECLARE
   s         CONSTANT record := @schema@.read_selection(p_selection);
   c_names   CONSTANT text[] := ARRAY(SELECT jsonb_object_keys(p_selection -> 'values'));
-  c_all     CONSTANT boolean := NOT p_selection ?| '{id, in_history}';
+  c_all     CONSTANT boolean := NOT p_selection ? 'in_history';
   c_follows CONSTANT boolean := p_selection ?| '{values, key}';
+  c_is_wide CONSTANT boolean := c_follows AND NOT p_selection ?| '{before, text, id}';
   -- The same key of another consumer is another message.  An erased message has kept its key, and no value.
   c_wider   CONSTANT jsonb := p_selection - '{route, outcome, build, since}'::text[] -
     CASE WHEN p_selection ? 'key' THEN 'erased' ELSE 'consumer' END;
   c_causes  CONSTANT integer := 1000;
   v_rows    @schema@.timeline_view[] := ARRAY(SELECT m FROM @schema@.select_matches(p_selection, p_most) m);
-  v_hidden  @schema@.timeline_view[];
+  v_causes  @schema@.timeline_view[] := '{}';
+  v_related @schema@.timeline_view[];
   r         @schema@.timeline_view;
 BEGIN
   RETURN QUERY SELECT * FROM unnest(v_rows);
-  IF c_follows AND c_wider <> p_selection AND NOT p_selection ?| '{before, text}' THEN
-    v_hidden := ARRAY(
-      SELECT m FROM @schema@.select_matches(c_wider, c_causes) m
-      WHERE m.kind = 'parked' OR m.id NOT IN (SELECT h.id FROM @schema@.select_history(p_selection, c_causes) h));
+  FOR r.at, r.consumer, r.key, r.is_match IN
+    SELECT (SELECT x.at FROM @schema@.inbox x WHERE x.consumer = c.id AND x.key = k), c.name, @schema@.key_text(k), false
+    FROM @schema@.consumer c, @schema@.key_in_form(p_selection ->> 'key', c.key_form) k
+    WHERE c_is_wide AND k IS NOT NULL AND s.terms IS NULL AND c.id = coalesce(s.consumer, c.id)
+  LOOP
+    SELECT 'inbox', 'done', '{}' INTO r.kind, r.state, r.search;
+    v_causes := v_causes || r;
+    IF c_all AND NOT p_selection ?| '{route, build}' AND coalesce(s.outcome, 'done') = 'done' AND r.at >= s.since AND
+      r.at < s.until AND NOT EXISTS (SELECT FROM @schema@.select_history(
+        p_selection - '{since, until, outcome}'::text[] || jsonb_build_object('consumer', r.consumer), 1)) THEN
+      RETURN NEXT r; -- The inbox knows a key that is done without a history.
+    END IF;
+  END LOOP;
+  IF c_is_wide AND s.terms IS NOT NULL AND c_wider <> p_selection THEN
+    v_causes := ARRAY(SELECT m FROM @schema@.select_matches(c_wider, c_causes) m);
   END IF;
-  FOR r IN
+
+  v_related := ARRAY(
     WITH RECURSIVE related AS (
-      SELECT f.* FROM unnest(v_rows || v_hidden) m, @schema@.follow_ups(m, p_most_related) f
+      SELECT f.* FROM unnest(v_rows || v_causes) m, @schema@.follow_ups(m, p_most_related) f
       WHERE c_follows AND NOT f.search ?| c_names
       UNION
       SELECT f.* FROM related m, @schema@.follow_ups(m, p_most_related) f WHERE NOT f.search ?| c_names)
-    SELECT * FROM related f
-    WHERE f.at >= s.since AND f.at < s.until AND (c_all OR f.kind = 'history') AND
-      (s.route IS NULL OR f.route = s.route) AND (s.outcome IS NULL OR f.state = s.outcome) AND
+    SELECT f::@schema@.timeline_view FROM related f
+    WHERE f.at >= s.since AND f.at < s.until AND (s.route IS NULL OR f.route = s.route) AND
+      (s.outcome IS NULL OR f.state = s.outcome) AND
       (NOT p_selection ? 'build' OR p_selection ->> 'build' IN (f.build, f.version)) AND
-      (s.consumer IS NULL OR f.consumer = (SELECT c.name FROM @schema@.consumer c WHERE c.id = s.consumer)) AND
+      (s.consumer IS NULL OR f.consumer = (SELECT c.name FROM @schema@.consumer c WHERE c.id = s.consumer))
+    LIMIT p_most_related);
+  v_related := v_related || ARRAY(
+    WITH RECURSIVE same AS (
+      SELECT f.* FROM unnest(v_rows || v_related) m, @schema@.same_content(m.kind, m.id) f
+      WHERE NOT f.search ?| c_names OR f.replay > 0 OR m.replay > 0
+      UNION
+      SELECT f.* FROM same m, @schema@.same_content(m.kind, m.id) f
+      WHERE m.kind = 'parked' AND m.replay IS NULL AND NOT f.search ?| c_names)
+    SELECT f::@schema@.timeline_view FROM same f LIMIT p_most_related);
+  IF c_all AND p_most_related IS DISTINCT FROM 0 THEN
+    v_related := v_related || ARRAY(
+      SELECT f FROM unnest(v_rows || v_related) m, @schema@.follow_ups(m, NULL) f WHERE f.state = 'outbox' LIMIT p_most_related);
+    v_related := v_related || ARRAY(
+      SELECT o FROM @schema@.unsent_of(
+        ARRAY(SELECT m FROM unnest(v_rows || v_related || v_causes) m
+          WHERE m.kind = 'parked' AND m.attempts > 0 OR m.kind = 'inbox' AND coalesce(s.outcome, 'outbox') IN ('outbox', 'done')),
+        CASE WHEN c_is_wide AND NOT p_selection ?| '{key, consumer, route, build, until}' AND
+          coalesce(s.outcome, 'outbox') = 'outbox' THEN s.terms END,
+        s.outbox_rows, ARRAY(SELECT m.id FROM unnest(v_rows || v_related) m WHERE m.kind = 'history')) o
+      LIMIT p_most_related);
+  END IF;
+  FOR r IN
+    SELECT DISTINCT ON (f.kind, f.id) * FROM unnest(v_related) f
+    WHERE (c_all OR f.kind = 'history') AND
       (f.erased_at IS NULL OR f.state = 'outbox' OR NOT p_selection @> '{"erased": false}') AND
       (f.kind, f.id) NOT IN (SELECT m.kind, m.id FROM unnest(v_rows) m)
     LIMIT p_most_related
@@ -330,30 +461,23 @@ BEGIN
     r.is_match := false;
     RETURN NEXT r;
   END LOOP;
-
-  r := NULL; -- The inbox knows a key that is done without a history.
-  FOR r.at, r.kind, r.consumer, r.key, r.state, r.search, r.is_match IN
-    SELECT i.at, 'inbox', c.name, @schema@.key_text(k), 'done', '{}', false
-    FROM @schema@.consumer c, @schema@.key_in_form(p_selection ->> 'key', c.key_form) k,
-      LATERAL (SELECT x.at FROM @schema@.inbox x WHERE x.consumer = c.id AND x.key = k OFFSET 0) i
-    WHERE c_all AND NOT p_selection ?| '{values, route, build, text, before}' AND coalesce(s.outcome, 'done') = 'done' AND
-      c.id = coalesce(s.consumer, c.id) AND i.at >= s.since AND i.at < s.until AND NOT EXISTS (
-        SELECT FROM @schema@.select_history(p_selection - '{since, until, outcome}'::text[] ||
-          jsonb_build_object('consumer', c.name), 1))
-  LOOP
-    RETURN NEXT r;
-  END LOOP;
 END $$;
+
+-- Returns the matches in the outbox that do not belong to the rows p_found.
+CREATE OR REPLACE FUNCTION @schema@.select_unrelated(p_selection jsonb, p_found @schema@.timeline_view[])
+RETURNS SETOF @schema@.timeline_view LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  SELECT * FROM @schema@.select_outbox(p_selection, (@schema@.read_selection(p_selection)).outbox_rows,
+    ARRAY(SELECT f.id FROM unnest(p_found) f WHERE f.kind = 'history')) o
+  WHERE (o.kind, o.id) NOT IN (SELECT f.kind, f.id FROM unnest(p_found) f WHERE f.id IS NOT NULL)
+$$;
 
 -- Returns everything about the newest `most` matches of a selection, the oldest row first.
 CREATE OR REPLACE FUNCTION @schema@.timeline(selection jsonb, most bigint DEFAULT 100) RETURNS SETOF @schema@.timeline_view
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 DECLARE
-  c_outbox_rows CONSTANT integer := 5000;
+  c_found CONSTANT @schema@.timeline_view[] := ARRAY(SELECT m FROM @schema@.select_messages(selection, most, 10 * most) m);
 BEGIN
-  RETURN QUERY WITH found AS (SELECT * FROM @schema@.select_messages(selection, most, 10 * most))
-  SELECT * FROM found UNION ALL (
-    SELECT * FROM @schema@.select_outbox(selection, c_outbox_rows, ARRAY(SELECT f.id FROM found f WHERE f.kind = 'history'))
-    WHERE NOT selection ? 'before' LIMIT most)
+  RETURN QUERY SELECT * FROM unnest(c_found) UNION ALL (
+    SELECT * FROM @schema@.select_unrelated(selection, c_found) WHERE NOT selection ? 'before' LIMIT most)
   ORDER BY 1, 3;
 END $$;

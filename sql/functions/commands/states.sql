@@ -6,7 +6,7 @@
 -- is left in the setting inboxd.remark.
 
 -- Lists the allowed transitions from each phase of parked_view, by a daemon or by a command.  All others are refused,
--- except that resolve treats a message that has failed after a real commit as unresolved.
+-- except that resolve treats a message as unresolved if it has failed after a real commit, or after a call without an outcome.
 -- docs/states.md has the same table, and tests/generated/histories checks the daemon against it.
 CREATE OR REPLACE FUNCTION @schema@.transitions() RETURNS TABLE (state text, event text, next text[])
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -71,7 +71,7 @@ BEGIN
     RETURN CASE WHEN NOT EXISTS (
       SELECT FROM @schema@.parked x, LATERAL (
         SELECT FROM @schema@.in_progress i
-        WHERE i.consumer = x.consumer AND i.key = x.key AND i.began_at IS NOT NULL AND i.committed_at IS NOT NULL AND
+        WHERE i.consumer = x.consumer AND i.key = x.key AND (i.committed_at IS NOT NULL OR i.was_unknown) AND
           NOT @schema@.fingerprints_differ(i.fingerprint, x.fingerprint) OFFSET 0) i
       WHERE x.id = p_id) THEN 'it is failed, not unresolved: retry or discard it' END;
   END IF;
@@ -110,17 +110,6 @@ BEGIN
   RETURN set_config('inboxd.remark', concat_ws('; ', nullif(current_setting('inboxd.remark', true), ''), p_text), true);
 END $$;
 
--- Calls make_due for an operator, and puts the message ahead of all other due messages.
-CREATE OR REPLACE FUNCTION @schema@.make_urgent(p_id bigint) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-BEGIN
-  PERFORM @schema@.make_due(p_id);
-  UPDATE @schema@.parked x SET lane = 'urgent' WHERE x.id = p_id AND x.lane || '' = 'retry';
-  IF NOT FOUND THEN
-    PERFORM @schema@.remark('its time has not come, so it is delayed');
-  END IF;
-END $$;
-
 -- Lets a program that has failed after a real commit run again.
 CREATE OR REPLACE FUNCTION @schema@.allow_repetition(p_consumer integer, p_key bytea) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
@@ -139,7 +128,7 @@ DECLARE
   r record;
 BEGIN
   SELECT x.state, x.lane, x.rules, x.group_name INTO r FROM @schema@.parked x WHERE x.id = p_id;
-  RETURN (r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') AND (
+  RETURN (r.state = 'waiting' AND r.lane NOT IN ('urgent', 'retry') AND (
     SELECT true FROM @schema@.parked x
     WHERE x.rules = r.rules AND x.group_name = r.group_name AND x.state = 'waiting' AND x.lane = 'urgent'
     ORDER BY x.next_at LIMIT 1)) IS TRUE;
@@ -154,6 +143,7 @@ CREATE OR REPLACE FUNCTION @schema@.retry_message(p_id bigint, p_may_be_early bo
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   r         @schema@.parked;
+  n         @schema@.parked;
   v_refused text;
   v_newest  bigint;
   v_id      bigint;
@@ -176,7 +166,7 @@ BEGIN
     RETURN 'its key is taken by other content: discard it, or edit it to give it a new key';
   ELSIF r.state = 'unresolved' AND EXISTS (
     SELECT FROM @schema@.in_progress x
-    WHERE x.consumer = r.consumer AND x.key = r.key AND x.began_at IS NOT NULL AND x.effect = 'unknown')
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.kind <> 'call' AND x.effect = 'unknown')
   THEN
     RETURN 'its program was interrupted after a commit: use resolve again or resolve done';
   END IF;
@@ -191,23 +181,25 @@ BEGIN
   IF r.state = 'failed' THEN
     PERFORM @schema@.allow_repetition(r.consumer, r.key);
   END IF;
-  v_newest := @schema@.newer_content(p_id);
+  v_newest := @schema@.winner_of(p_id);
   PERFORM @schema@.remark('its newest content runs in its place: message ' || v_newest ||
     CASE WHEN v_newest IS NOT NULL AND @schema@.phase_of(v_newest) = 'behind'
       THEN ', which waits behind an older one' ELSE '' END);
+  -- A newer message of another key keeps its own time.
+  p_may_be_early := p_may_be_early AND r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') AND
+    (SELECT x.key = r.key FROM @schema@.parked x WHERE x.id = v_newest) IS NOT FALSE;
   FOREACH v_id IN ARRAY ARRAY[v_newest, p_id] LOOP
     CONTINUE WHEN v_id IS NULL OR v_id <> p_id AND (
       (SELECT x.state = 'waiting' AND x.lane = 'urgent' FROM @schema@.parked x WHERE x.id = v_id) OR
       @schema@.lock_for('retry', v_id) IS NOT NULL);
-    IF p_may_be_early AND r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') THEN
-      UPDATE @schema@.parked x SET is_released = true WHERE x.id = v_id;
-    END IF;
     IF @schema@.keeps_its_turn(v_id) THEN
-      UPDATE @schema@.parked x SET next_at = clock_timestamp(), token = nextval('@schema@.parked_token')
-      WHERE x.id = v_id AND x.is_released AND x.next_at > clock_timestamp();
-      PERFORM @schema@.remark('it waits for its turn, because another retried message of its group goes first');
-    ELSE
-      PERFORM @schema@.make_urgent(v_id);
+      SELECT * INTO n FROM @schema@.parked x WHERE x.id = v_id;
+      n.is_released := n.is_released OR p_may_be_early;
+      n.next_at := least(n.next_at, greatest(clock_timestamp(), CASE WHEN NOT n.is_released THEN n.not_before END));
+      PERFORM @schema@.settle_parked(n),
+        @schema@.remark('it waits for its turn, because another retried message of its group goes first');
+    ELSIF NOT @schema@.revive(v_id, true, p_may_be_early) THEN
+      PERFORM @schema@.remark('its time has not come, so it is delayed');
     END IF;
     PERFORM @schema@.record_action('retry', r.consumer, r.key, v_id);
   END LOOP;
@@ -223,7 +215,6 @@ CREATE OR REPLACE FUNCTION @schema@.discard_message(p_id bigint) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
   v_others  CONSTANT bigint[] := ARRAY(SELECT c.id FROM @schema@.contents_up_to(p_id) c WHERE c.id <> p_id ORDER BY 1);
-  v_now     CONSTANT timestamptz := clock_timestamp(); -- parked_restore finds the rows by this shared time.
   v_refused text;
   v_id      bigint;
 BEGIN
@@ -233,10 +224,7 @@ BEGIN
       RETURN format('message %s belongs to it, and %s', v_id, v_refused);
     END IF;
   END LOOP;
-  UPDATE @schema@.parked x
-  SET state = 'discarded', next_at = NULL, is_released = false, token = nextval('@schema@.parked_token'), changed_at = v_now,
-      not_before = coalesce(x.not_before, CASE WHEN x.lane IN ('delayed', 'awaited') THEN x.next_at END)
-  WHERE x.id = ANY (p_id || v_others);
+  PERFORM @schema@.stop_parked(p_id || v_others, 'discarded'); -- parked_restore finds the rows by their shared time.
   IF v_others <> '{}' THEN
     PERFORM @schema@.record_action('discard', x.consumer, x.key, x.id, 'with ' || p_id)
     FROM @schema@.parked x WHERE x.id = ANY (v_others);
@@ -250,6 +238,7 @@ CREATE OR REPLACE FUNCTION @schema@.parked_discard(p_id bigint) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
   v_was_waiting CONSTANT boolean := (SELECT x.state = 'waiting' FROM @schema@.parked x WHERE x.id = p_id);
+  v_folded      CONSTANT bigint[] := @schema@.folded_into(p_id);
   v_refused     text;
 BEGIN
   IF @schema@.begin_command('discard', p_id) THEN
@@ -263,6 +252,11 @@ BEGIN
       @schema@.remark((SELECT 'work for its key is committed already' FROM @schema@.inbox i
         WHERE v_was_waiting AND i.consumer = x.consumer AND i.key = x.key))
     FROM @schema@.parked x WHERE x.id = p_id;
+    PERFORM @schema@.remark(CASE
+      WHEN bool_or(x.next_at IS NOT NULL)
+        THEN 'the newest of the messages that it has replaced runs now, unless it is selected, too'
+      WHEN bool_and(x.state = 'discarded') THEN 'the messages that it has replaced are discarded, too' END)
+    FROM @schema@.parked x WHERE x.id = ANY (v_folded);
     PERFORM @schema@.remark(CASE v.effect WHEN 'none' THEN NULL
       WHEN 'committed' THEN 'the work that its program has committed stays'
       WHEN 'done' THEN 'its effect outside the database has happened'
@@ -293,19 +287,13 @@ BEGIN
   FOR r IN SELECT * FROM @schema@.parked x WHERE x.id = ANY ((SELECT v_ids)::bigint[]) LOOP
     r.state := CASE WHEN r.lane IN ('delayed', 'awaited') AND r.not_before > clock_timestamp()
       THEN 'waiting' ELSE 'failed' END;
-    IF EXISTS (
+    IF NOT r.is_unread AND EXISTS (
       SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = r.key
         AND @schema@.fingerprints_differ(x.fingerprint, r.fingerprint)) THEN
-      r.state := 'mismatch';
-      r.reason := 'mismatch';
-      r.detail := 'the key is known with other content';
-      r.sqlstate := '';
+      SELECT 'mismatch', 'mismatch', 'the key is known with other content', '' INTO r.state, r.reason, r.detail, r.sqlstate;
     END IF;
-    UPDATE @schema@.parked x
-    SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate,
-        next_at = CASE r.state WHEN 'waiting' THEN r.not_before END,
-        token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
-    WHERE x.id = r.id;
+    r.next_at := r.not_before;
+    PERFORM @schema@.settle_parked(r);
     PERFORM @schema@.record_action('restore', r.consumer, r.key, r.id);
   END LOOP;
   PERFORM @schema@.remark(coalesce('its newest content runs in its place: message ' || @schema@.newer_content(p_id),
@@ -333,7 +321,7 @@ BEGIN
     RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
   ELSIF p_is_done IS NULL THEN
     RETURN 'p_is_done must be true or false';
-  ELSIF EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.began_at IS NOT NULL)
+  ELSIF EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.kind <> 'call')
   THEN -- The token stays, so that the next attempt finds the program's sessions.
     UPDATE @schema@.in_progress x SET effect = CASE WHEN p_is_done THEN 'done' ELSE 'denied' END
     WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'done';
@@ -346,22 +334,24 @@ BEGIN
     RETURNING x.until INTO v_until;
   END IF;
   FOR v_id IN SELECT c.id FROM @schema@.copies_of(p_id) c WHERE c.state IN ('unresolved', 'failed') ORDER BY 1 DESC LOOP
-    PERFORM @schema@.make_urgent(v_id);
-    UPDATE @schema@.parked x SET next_at = greatest(x.next_at, v_until) WHERE x.id = v_id;
+    PERFORM @schema@.remark('its time has not come, so it is delayed') WHERE NOT @schema@.revive(v_id, true);
+    PERFORM @schema@.postpone_parked(ARRAY[v_id], v_until) FROM @schema@.parked x WHERE x.id = v_id AND x.next_at < v_until;
     PERFORM @schema@.record_action('resolve', r.consumer, r.key, v_id, CASE WHEN p_is_done THEN 'done' ELSE 'again' END);
   END LOOP;
   RETURN NULL;
 END $$;
 
 -- Discards a parked message, and parks a changed copy that is due now and has the original's place in the order.  A NULL
--- argument keeps that part.  The copy has no key until a daemon reads it.  The function runs with the owner's rights, so
--- that operators cannot change a message without a record.
+-- argument keeps that part.  The copy has the original's key and facts until a daemon reads it.  The function runs with the
+-- owner's rights, so that operators cannot change a message without a record.
 CREATE OR REPLACE FUNCTION @schema@.parked_edit(
   p_id bigint, p_body bytea, p_properties bytea DEFAULT NULL, p_exchange bytea DEFAULT NULL,
   p_routing_key bytea DEFAULT NULL, OUT refused text, OUT copy bigint)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  r @schema@.parked;
+  v_folded CONSTANT bigint[] := @schema@.folded_into(p_id);
+  r        @schema@.parked;
+  m        @schema@.parked;
 BEGIN
   PERFORM @schema@.begin_command('edit', p_id);
   refused := @schema@.lock_for('edit', p_id);
@@ -370,8 +360,12 @@ BEGIN
     refused := coalesce(refused, @schema@.parked_absent(p_id));
   ELSIF r.state <> 'mismatch' AND EXISTS (
     SELECT FROM @schema@.in_progress x
-    WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect NOT IN ('denied', 'failed')) THEN
+    WHERE x.consumer = r.consumer AND x.key = r.key AND (x.effect NOT IN ('denied', 'failed') OR x.was_unknown)) THEN
     refused := 'its effect outside the database may have happened with the old content: resolve or retry it';
+  ELSIF r.replaced_by IS NOT NULL AND
+    (SELECT x.key = r.key FROM @schema@.parked x WHERE x.id = @schema@.winner_of(p_id)) IS NOT TRUE
+  THEN
+    refused := format('the newer message %s runs in its place: edit that', @schema@.winner_of(p_id));
   ELSIF r.replay IS NOT NULL THEN
     refused := 'a replayed message cannot be edited: retry or discard it';
   ELSIF length(p_exchange) > 255 OR length(p_routing_key) > 255 THEN
@@ -384,14 +378,21 @@ BEGIN
   END IF;
   PERFORM @schema@.allow_repetition(r.consumer, r.key) WHERE r.state <> 'mismatch';
   p_body := coalesce(p_body, @schema@.parked_body(p_id));
-  INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, fingerprint, queue, exchange, routing_key,
-    redelivered, properties, body, body_size, entity, place, original, entry, rules, lane, group_name, terms)
-  VALUES (r.consumer, 'waiting', 'edited', '', clock_timestamp(), '', r.queue, coalesce(p_exchange, r.exchange),
-    coalesce(p_routing_key, r.routing_key), false, coalesce(p_properties, r.properties), p_body, length(p_body),
-    r.entity, r.place, p_id, r.entry, r.rules, 'urgent', r.group_name, r.terms)
-  RETURNING id INTO copy;
-  PERFORM @schema@.remark('a call with the old content may have had an effect, so the copy keeps its idempotency key')
-  FROM @schema@.parked_view v WHERE v.id = p_id AND v.effect = 'unknown';
+  SELECT r.consumer, r.entry, r.rules, r.queue, r.key, r.entity, r.place, r.group_name, r.version, r.terms, r.stands_alone
+  INTO m.consumer, m.entry, m.rules, m.queue, m.key, m.entity, m.place, m.group_name, m.version, m.terms, m.stands_alone;
+  m.original := p_id;
+  m.is_unread := true;
+  m.fingerprint := @schema@.unique_fingerprint(r.fingerprint);
+  m.exchange := coalesce(p_exchange, r.exchange);
+  m.routing_key := coalesce(p_routing_key, r.routing_key);
+  m.properties := coalesce(p_properties, r.properties);
+  m.body := p_body;
+  m.reason := 'edited';
+  m.lane := 'urgent';
+  m.next_at := clock_timestamp();
+  SELECT i.id INTO copy FROM @schema@.insert_parked(ARRAY[m]) i;
+  PERFORM @schema@.replace_parked(ARRAY(
+    SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v_folded) AND x.state || '' <> 'discarded'), copy, NULL);
   PERFORM @schema@.record_action('edit', r.consumer, r.key, p_id,
     format('the copy is %s; SHA-256 of its body: %s', copy, encode(sha256(p_body), 'hex')));
 END $$;

@@ -5,6 +5,14 @@
 -- that the commit has written: a key in the inbox, or else a row of `witness`.  Neither the position in the WAL nor the id
 -- of the transaction would do, because a server that has gone back uses both again.
 
+-- Returns a number that changes whenever commits may have been lost: with each start of a server, and with each restore.
+CREATE OR REPLACE FUNCTION @schema@.incarnation() RETURNS bigint
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT hashtextextended(
+    concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), d.oid, pg_relation_filenode('@schema@.lineage')), 0)
+  FROM pg_database d WHERE d.datname = current_database()
+$$;
+
 -- Leaves a proof of the caller's transaction, which daemons see and note.  It is for changes that no daemon makes, and whose
 -- loss lets something happen: a cancelled timeout is sent, or a discarded message runs.
 CREATE OR REPLACE FUNCTION @schema@.leave_trace() RETURNS void
@@ -64,10 +72,8 @@ BEGIN
       began_at = excluded.began_at, committed_at = coalesce(x.committed_at, c_began_at), is_undecided = excluded.is_undecided
   WHERE x.effect <> 'done' AND (x.backend IS NOT NULL AND x.began_at > p_until) IS NOT TRUE;
   IF FOUND AND p_is_certain THEN
-    UPDATE @schema@.parked p
-    SET state = 'unresolved', next_at = NULL, was_unknown = true, reason = 'unknown', sqlstate = '',
-        detail = 'it may have run while the database has lost its commits: see inboxctl database',
-        token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    PERFORM @schema@.stop_parked(array_agg(p.id), 'unresolved', 'unknown',
+      'it may have run while the database has lost its commits: see inboxctl database') FROM @schema@.parked p
     WHERE p.consumer = p_consumer AND p.key = p_key AND p.state || '' IN ('waiting', 'failed') AND
       @schema@.outside_of(p.consumer, p.route) IN ('call', 'program');
   END IF;
@@ -85,10 +91,8 @@ BEGIN
   IF r.key IS NOT NULL AND (r.rules = 0 OR @schema@.is_by_inbox(r.rules)) THEN
     PERFORM @schema@.doubt_key(r.consumer, r.key, r.outside, now(), now(), true);
   ELSIF r.outside IN ('call', 'program') THEN
-    UPDATE @schema@.parked p
-    SET state = 'failed', next_at = NULL, reason = 'unknown', sqlstate = '',
-        detail = 'it may have run while the database has lost its commits: see inboxctl database',
-        token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    PERFORM @schema@.stop_parked(ARRAY[p.id], 'failed', 'unknown',
+      'it may have run while the database has lost its commits: see inboxctl database') FROM @schema@.parked p
     WHERE p.id = p_id AND p.state || '' = 'waiting';
   END IF;
 END $$;
@@ -272,10 +276,8 @@ BEGIN
     SET paused_at = clock_timestamp(), paused_by = 'inboxd', pause_reason = 'the database had lost an operator''s pause'
     WHERE r.action = 'pause' AND r.next IS NULL AND c.id = r.consumer AND c.paused_at IS NULL;
     CONTINUE WHEN r.key IS NULL OR NOT @schema@.is_preventive(r.action);
-    UPDATE @schema@.parked p
-    SET state = 'failed', next_at = NULL, reason = 'unknown', sqlstate = '',
-        detail = format('the database has lost an operator''s %s of it: repeat that', r.action),
-        token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    PERFORM @schema@.stop_parked(array_agg(p.id), 'failed', 'unknown',
+      format('the database has lost an operator''s %s of it: repeat that', r.action)) FROM @schema@.parked p
     WHERE p.consumer = r.consumer AND p.key = r.key AND p.state || '' = 'waiting';
     PERFORM @schema@.doubt_key(r.consumer, r.key, @schema@.outside_of(r.consumer, NULL), now(), now(), true)
       WHERE r.action = 'mark';
@@ -340,7 +342,7 @@ BEGIN
     SELECT DISTINCT x.consumer, x.route, x.rules FROM @schema@.parked x) r
     ON (r.consumer, coalesce(r.route, ''), r.rules) = (p.consumer, coalesce(p.route, ''), p.rules) AND
       @schema@.outside_of(r.consumer, r.route) IS NOT NULL
-  WHERE p.state IN ('waiting', 'failed') AND p.changed_at < g.found_at AND
+  WHERE p.state IN ('waiting', 'failed') AND p.changed_at < g.found_at AND (p.replaced_by IS NULL OR p.key IS NULL) AND
     NOT (g.has_all_calls AND p.key IS NOT NULL AND (p.rules = 0 OR @schema@.is_by_inbox(p.rules))) AND
     (g.has_early_run OR (p.next_at > CASE WHEN c_have_all THEN g.until ELSE g.found_at END) IS NOT TRUE OR p.token = p.run_token);
   UPDATE @schema@.consumer c

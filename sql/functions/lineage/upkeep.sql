@@ -62,8 +62,8 @@ BEGIN
     INTO v_ahead;
   IF NOT isempty(v_ahead) THEN
     UPDATE @schema@.outbox o SET next_at = now(), created_at = least(o.created_at, now()) WHERE o.next_at > c_soon;
-    UPDATE @schema@.parked p SET next_at = greatest(p.next_at - (greatest(p.changed_at, lower(v_ahead)) - now()),
-        CASE WHEN NOT p.is_released THEN p.not_before END), changed_at = least(p.changed_at, now())
+    PERFORM @schema@.postpone_parked(ARRAY[p.id], greatest(p.next_at - (greatest(p.changed_at, lower(v_ahead)) - now()),
+      CASE WHEN NOT p.is_released THEN p.not_before END)) FROM @schema@.parked p
     WHERE p.next_at > c_soon AND (p.changed_at > c_soon OR p.next_at <@ v_ahead AND p.next_at IS DISTINCT FROM p.not_before);
     UPDATE @schema@.in_progress i SET until = c_soon WHERE i.until <@ v_ahead;
     UPDATE @schema@.due_batch b SET until = c_soon WHERE b.taken_at > c_soon;

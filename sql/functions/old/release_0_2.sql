@@ -98,3 +98,16 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
          o.is_answer, o.correlation_id
   FROM @schema@.read_outbox_messages(p_ids, p_bytes, p_commit) o
 $$;
+
+-- Calls lease_key for a call.
+CREATE OR REPLACE FUNCTION @schema@.take_lease(
+  p_consumer integer, p_key bytea, p_fingerprint bytea, p_is_retry boolean, p_token bigint, p_lease_ms bigint,
+  OUT outcome text, OUT wait_ms bigint, OUT effect text, OUT result bytea, OUT content_type text)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  l @schema@.in_progress;
+BEGIN
+  SELECT $1, $2, $3, $5, clock_timestamp() + $6 * interval '1 ms' INTO l.consumer, l.key, l.fingerprint, l.token, l.until;
+  SELECT replace(k.verdict, 'free', 'taken'), k.wait_ms, k.effect, k.result, k.content_type
+  INTO outcome, wait_ms, effect, result, content_type FROM @schema@.lease_key(l, p_is_retry, true, NULL) k;
+END $$;

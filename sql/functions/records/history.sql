@@ -4,20 +4,6 @@
 -- A partition has the rows that expire at one time, whatever their consumer.  If it is missing, its rows go to the parent
 -- table, so no message ever fails or waits for that reason.  Only the owner may write to partitions.
 
--- Returns the term for a named value, as src/message/terms.c writes it.  The names of history.search have no colon.  The
--- others are ":key", ":cause" and ":from" for the key and the consumer of the message that has sent this one, ":replays"
--- for replay_of, and in the history ":build" and ":version" for the plugin that has handled it.
-CREATE OR REPLACE FUNCTION @schema@.term(p_name text, p_value text) RETURNS text
-LANGUAGE sql STABLE
-RETURN p_name || '=' || CASE WHEN length(convert_to(p_value, 'UTF8')) > 255
-  THEN 'sha256:' || encode(sha256(convert_to(p_value, 'UTF8')), 'hex')
-  ELSE replace(encode(convert_to(p_value, 'UTF8'), 'escape'), chr(10), chr(92) || '012') END;
-
--- Splits terms as a daemon sends them.
-CREATE OR REPLACE FUNCTION @schema@.split_terms(p_terms bytea) RETURNS text[]
-LANGUAGE sql STABLE
-RETURN string_to_array(convert_from(p_terms, 'SQL_ASCII') COLLATE "C", chr(10));
-
 -- ---- partitions
 
 -- Returns when a row that is written at p_at expires.  The time is rounded up to an eighth of the retention.
@@ -139,58 +125,57 @@ END $$;
 
 -- ---- rows
 
--- Records the handled messages of the caller's transaction, in their order.  An empty value or 0 stands for NULL, and an
--- array may end early.  src/inbox/history.c describes the values.
+-- Is the only function that inserts into the history.  The statement that names a partition is planned each time, and is
+-- therefore short.
+CREATE OR REPLACE FUNCTION @schema@.write_history(p_rows @schema@.history[]) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @PLAN_ONCE@ AS $$
+DECLARE
+  v_expires timestamptz;
+BEGIN
+  FOR v_expires IN SELECT DISTINCT h.expires_at FROM unnest(p_rows) h LOOP
+    EXECUTE 'INSERT INTO ' || @schema@.history_table(v_expires) || ' SELECT * FROM unnest($1) WHERE expires_at = $2'
+    USING p_rows, v_expires;
+  END LOOP;
+END $$;
+
+-- Records the handled messages of the caller's transaction, in their order, and counts those of replays.  An empty value or 0
+-- stands for NULL, and an array may end early.  src/inbox/history.c describes the values.
 CREATE OR REPLACE FUNCTION @schema@.record_handled(
   p_consumer integer, p_rules integer, p_host text, p_keys bytea[], p_terms bytea[], p_routes bytea[], p_entities bytea[],
   p_groups bytea[], p_exchanges bytea[], p_routing_keys bytea[], p_properties bytea[], p_bodies bytea[], p_keeps bigint[],
-  p_flags bigint[], p_retries bigint[], p_took_us bigint[], p_parked_ms bigint[], p_replays bigint[], p_replays_of bigint[])
+  p_flags bigint[], p_retries bigint[], p_took_us bigint[], p_parked_ms bigint[], p_replays bigint[], p_replays_of bigint[],
+  p_uids bigint[] DEFAULT NULL)
 RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @PLAN_ONCE@ AS $$
 DECLARE
-  c_now     CONSTANT timestamptz := clock_timestamp();
-  v_rows    @schema@.history[];
-  v_expires timestamptz;
-  v_written timestamptz[] := '{}';
+  c_now CONSTANT timestamptz := clock_timestamp();
 BEGIN
-  -- This statement keeps its plan.  The one that names a partition is planned each time, and is therefore short.
-  v_rows := ARRAY(
+  PERFORM @schema@.write_history(ARRAY(
     SELECT (nextval('@schema@.history_id'), least(now(), c_now - took * interval '1 us'), c_now,
       @schema@.history_expiry(keep, c_now), to_timestamp(nullif(parked, 0)::float8 / 1000), NULL, nullif(replay_of, 0),
       nullif(replay, 0), p_consumer, p_rules, coalesce(retries, 0) + 1, flags & 1 = 1 IS TRUE,
       CASE flags & 2 WHEN 2 THEN 'stale' ELSE 'done' END, convert_from(route, 'UTF8'), p_host, NULL, nullif(key, ''),
       nullif(entity, ''), name, coalesce(@schema@.split_terms(terms), '{}'), coalesce(exchange, ''),
-      coalesce(routing_key, ''), properties, coalesce(body, ''))::@schema@.history
+      coalesce(routing_key, ''), properties, coalesce(body, ''), nullif(uid, 0), NULL)::@schema@.history
     FROM (
       SELECT unnest(p_keys) AS key, unnest(p_terms) terms, unnest(p_routes) route, unnest(p_entities) entity,
         unnest(p_groups) AS name, unnest(p_exchanges) exchange, unnest(p_routing_keys) routing_key,
         unnest(p_properties) properties, unnest(p_bodies) body, unnest(p_keeps) keep, unnest(p_flags) flags,
         unnest(p_retries) retries, unnest(p_took_us) took, unnest(p_parked_ms) parked, unnest(p_replays) replay,
-        unnest(p_replays_of) replay_of) t);
-  WHILE p_keeps <> '{}' LOOP
-    v_expires := @schema@.history_expiry(p_keeps[1], c_now);
-    p_keeps := array_remove(p_keeps, p_keeps[1]);
-    CONTINUE WHEN v_expires = ANY (v_written);
-    EXECUTE 'INSERT INTO ' || @schema@.history_table(v_expires) || ' SELECT * FROM unnest($1) WHERE expires_at = $2'
-    USING v_rows, v_expires;
-    v_written := v_written || v_expires;
-  END LOOP;
-END $$;
-
--- Completes a row with its id and times, inserts it, and returns the id.
-CREATE OR REPLACE FUNCTION @schema@.record_row(h @schema@.history, p_keep_s bigint) RETURNS bigint
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  h.id := nextval('@schema@.history_id');
-  h.at := clock_timestamp();
-  h.finished_at := h.at;
-  h.expires_at := @schema@.history_expiry(p_keep_s, h.at);
-  EXECUTE 'INSERT INTO ' || @schema@.history_table(h.expires_at) || ' SELECT * FROM unnest($1)' USING ARRAY[h];
-  RETURN h.id;
+        unnest(p_replays_of) replay_of, unnest(p_uids) uid) t
+    WHERE keep > 0));
+  IF p_replays IS NOT NULL THEN
+    INSERT INTO @schema@.replay_count AS c
+    SELECT t.replay, pg_backend_pid(), count(*) FILTER (WHERE coalesce(t.flags, 0) & 6 = 0),
+      count(*) FILTER (WHERE t.flags & 2 = 2), count(*) FILTER (WHERE t.flags & 4 = 4)
+    FROM unnest(p_replays, p_flags) t (replay, flags) WHERE t.replay <> 0 GROUP BY 1
+    ON CONFLICT (replay, backend) DO UPDATE
+    SET done = c.done + excluded.done, stale = c.stale + excluded.stale, duplicates = c.duplicates + excluded.duplicates;
+  END IF;
 END $$;
 
 -- Records a message that a handler publishes, and returns the value for outbox.history.  The cause has the member "history".
 CREATE OR REPLACE FUNCTION @schema@.record_sent(p_cause jsonb, p_exchange text, p_routing_key text, p_properties jsonb)
-RETURNS bigint LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_from CONSTANT text := p_cause #>> '{headers, inboxd-consumer}';
   h      @schema@.history;
@@ -198,31 +183,67 @@ BEGIN
   h.consumer := coalesce((SELECT c.id FROM @schema@.consumer c WHERE c.name = c_from), 0);
   h.replay := p_cause -> 'replay';
   h.has_omitted := false;
-  h.outcome := CASE WHEN p_cause ? 'withholds' THEN 'withheld' ELSE 'sent' END;
+  h.outcome := CASE WHEN p_cause ? 'withholds' THEN 'withheld' ELSE 'outbox' END;
   h.message_id := p_properties ->> 'message_id';
-  h.terms := array_remove(
-    ARRAY[@schema@.term(':cause', p_cause #>> '{headers, inboxd-key}'), @schema@.term(':from', c_from)], NULL);
+  h.terms := array_remove(ARRAY[@schema@.term(':cause', p_cause #>> '{headers, inboxd-key}'), @schema@.term(':from', c_from),
+    @schema@.term(':of', p_cause #>> '{headers, inboxd-cause}')], NULL);
   h.exchange := convert_to(p_exchange, 'UTF8');
   h.routing_key := convert_to(p_routing_key, 'UTF8');
-  RETURN @schema@.record_row(h, (p_cause -> 'history')::bigint);
+  SELECT nextval('@schema@.history_id'), t, t, @schema@.history_expiry((p_cause -> 'history')::bigint, t)
+  INTO h.id, h.at, h.finished_at, h.expires_at FROM clock_timestamp() t;
+  PERFORM @schema@.write_history(ARRAY[h]);
+  RETURN h.id;
 END $$;
 
--- Records a parked message that debounce supersedes.  No daemon reads it, so with history.omit its content is left out.
-CREATE OR REPLACE FUNCTION @schema@.record_superseded(p @schema@.parked) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  c_traits CONSTANT jsonb := (SELECT r.traits -> coalesce(p.route, '') FROM @schema@.rules r WHERE r.id = p.rules);
-  h        @schema@.history;
+-- Records what has become of published messages, for the caller who has seen it.
+CREATE OR REPLACE FUNCTION @schema@.end_sending(p_ids bigint[], p_outcome text) RETURNS void
+LANGUAGE plpgsql STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 BEGIN
-  IF (c_traits -> 'keep')::bigint > 0 THEN
-    SELECT p.parked_at, p.consumer, p.rules, p.attempts, 'superseded', p.route, p.key, p.terms, p.exchange, p.routing_key
-    INTO h.parked_at, h.consumer, h.rules, h.attempts, h.outcome, h.route, h.key, h.terms, h.exchange, h.routing_key;
-    h.has_omitted := c_traits -> 'omits';
-    h.properties := CASE WHEN h.has_omitted THEN '\x0000' ELSE p.properties END;
-    h.body := CASE WHEN h.has_omitted THEN '' ELSE p.body END;
-    PERFORM @schema@.record_row(h, (c_traits -> 'keep')::bigint);
-  END IF;
+  UPDATE @schema@.history h SET outcome = p_outcome, finished_at = clock_timestamp()
+  WHERE h.id = ANY (p_ids) AND h.attempts IS NULL;
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.create_partitions, @schema@.forget_history, @schema@.record_handled, @schema@.record_row
-  FROM PUBLIC;
+-- Records parked messages that debounce supersedes.  No daemon reads them, so with history.omit their content is left out.
+CREATE OR REPLACE FUNCTION @schema@.record_superseded(p_ids bigint[], p_traits jsonb) RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  c_now  CONSTANT timestamptz := clock_timestamp();
+  h      @schema@.history;
+  v_rows @schema@.history[] := '{}';
+BEGIN
+  SELECT c_now, c_now, 'superseded' INTO h.at, h.finished_at, h.outcome;
+  FOR h.id, h.expires_at, h.uid, h.parked_at, h.consumer, h.rules, h.attempts, h.route, h.key, h.terms, h.exchange, h.routing_key,
+    h.has_omitted, h.properties, h.body IN
+    SELECT nextval('@schema@.history_id'), @schema@.history_expiry(t.keep, c_now), p.uid, p.parked_at, p.consumer, p.rules,
+      p.attempts, p.route, p.key, coalesce(p.terms, '{}'), p.exchange, p.routing_key, t.omits,
+      CASE WHEN t.omits THEN '\x0000' ELSE p.properties END, CASE WHEN t.omits THEN '' ELSE p.body END
+    FROM unnest(p_ids) i (id), LATERAL (SELECT * FROM @schema@.parked x WHERE x.id = i.id OFFSET 0) p,
+      jsonb_to_record(p_traits -> coalesce(p.route, '')) t (keep bigint, omits boolean)
+    WHERE t.keep > 0
+  LOOP
+    v_rows := v_rows || h;
+    CONTINUE WHEN length(h.body) < 100000 AND cardinality(v_rows) < 500; -- The array must fit into memory.
+    PERFORM @schema@.write_history(v_rows);
+    v_rows := '{}';
+  END LOOP;
+  PERFORM @schema@.write_history(v_rows);
+END $$;
+
+-- Removes the content of records.
+CREATE OR REPLACE FUNCTION @schema@.erase_records(p_ids bigint[]) RETURNS void
+LANGUAGE sql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+  UPDATE @schema@.history h
+  SET erased_at = clock_timestamp(), message_id = NULL, entity = NULL, group_name = NULL, routing_key = NULL,
+    properties = NULL, body = NULL, terms = ARRAY(SELECT t FROM unnest(h.terms) t WHERE starts_with(t, ':'))
+  WHERE h.id = ANY (p_ids) AND h.erased_at IS NULL
+$$;
+
+-- Notes that an operator has forgotten a key, in the records of its runs.
+CREATE OR REPLACE FUNCTION @schema@.withdraw_runs(p_consumer integer, p_key bytea) RETURNS void
+LANGUAGE sql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+  UPDATE @schema@.history h SET is_withdrawn = true
+  WHERE h.terms @> ARRAY[@schema@.term(':key', @schema@.key_text(p_key))] AND h.consumer = p_consumer AND h.replay IS NULL
+$$;
+
+REVOKE ALL ON FUNCTION @schema@.create_partitions, @schema@.forget_history, @schema@.record_handled, @schema@.record_sent,
+  @schema@.end_sending, @schema@.record_superseded FROM PUBLIC;

@@ -27,7 +27,7 @@ BEGIN
       count(*) FILTER (WHERE h.outcome = 'done') AS done,
       count(*) FILTER (WHERE h.outcome IN ('stale', 'superseded')) AS skipped,
       count(*) FILTER (WHERE h.outcome = 'done' AND h.attempts > 1) AS retried,
-      count(*) FILTER (WHERE h.outcome IN ('sent', 'cancelled')) AS sent,
+      count(*) FILTER (WHERE h.outcome IN ('outbox', 'sent', 'unconfirmed', 'cancelled')) AS sent,
       coalesce(sum(h.finished_at - h.at) FILTER (WHERE h.outcome = 'done'), '0') AS took,
       range_agg(int8range(h.id, h.id + 1)) AS ids
     FROM unnest(p_ids) r, LATERAL (

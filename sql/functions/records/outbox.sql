@@ -14,6 +14,10 @@ BEGIN
       coalesce(p_cause -> 'resend', '{}'));
 END $$;
 
+-- Returns the value for outbox.cause_terms.
+CREATE OR REPLACE FUNCTION @schema@.cause_terms(p_cause jsonb) RETURNS text[]
+LANGUAGE sql IMMUTABLE RETURN string_to_array(p_cause ->> 'terms', ' ');
+
 -- Waits until no other transaction holds this order key, and holds it until the end of this one.
 --
 -- Usually that is an advisory lock.  A transaction that has many of them goes on with rows of order_lock: a row that
@@ -68,6 +72,29 @@ RETURN CASE
   WHEN p_key = 'mandatory' THEN jsonb_typeof(p_value) = 'boolean'
   ELSE false
 END;
+
+-- Returns the cause for the first message that a transaction publishes.  The setting inboxd.attempt has the cause of the
+-- whole attempt, and its token.  Each transaction gets the next number, whichever session it has, so that ids are the
+-- same in each attempt.  A read of the numbers could make serializable transactions fail, so they are tried in turn.
+CREATE OR REPLACE FUNCTION @schema@.cause_of_attempt(p_cause jsonb) RETURNS jsonb
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_token  CONSTANT bigint := p_cause ->> 'token';
+  c_last   CONSTANT text[] := string_to_array(current_setting('inboxd.last_number', true), ' ');
+  v_number bigint := CASE WHEN c_last[1] = c_token::text THEN c_last[2]::bigint ELSE 0 END;
+BEGIN
+  WHILE p_cause ? 'seed' LOOP
+    v_number := v_number - 1;
+    BEGIN
+      CONTINUE WHEN NOT pg_try_advisory_xact_lock(hashint8extended(c_token, v_number));
+      INSERT INTO @schema@.commit_mark (token, number, at) VALUES (c_token, v_number, clock_timestamp());
+      PERFORM set_config('inboxd.last_number', c_token || ' ' || v_number, false);
+      RETURN p_cause || jsonb_build_object('seed', (p_cause ->> 'seed') || v_number);
+    EXCEPTION WHEN unique_violation THEN
+    END;
+  END LOOP;
+  RETURN p_cause;
+END $$;
 
 -- Publishes a message after the commit of the caller's transaction.  The caller needs no rights on the
 -- tables.  Unless properties has a message_id, one is made here, so that a second copy can be recognized.  Rows with
@@ -142,16 +169,17 @@ BEGIN
     END IF;
   END IF;
   IF v_delay > '0' THEN
-    INSERT INTO @schema@.outbox_delayed (broker, due_at, order_key, exchange, routing_key, properties, body, history)
-    VALUES (broker, clock_timestamp() + v_delay, order_key, exchange, routing_key, properties, body, v_history);
+    INSERT INTO @schema@.outbox_delayed (broker, due_at, order_key, exchange, routing_key, properties, body, history, cause_terms)
+    VALUES (broker, clock_timestamp() + v_delay, order_key, exchange, routing_key, properties, body, v_history,
+      @schema@.cause_terms(v_cause));
     RETURN;
   END IF;
   INSERT INTO @schema@.outbox (broker, order_key, exchange, routing_key, properties, body, writer, is_answer, correlation_id,
-    history)
+    history, cause_terms)
   VALUES (broker, order_key, exchange,
     CASE WHEN v_answer THEN encode(convert_to(routing_key, 'UTF8'), 'escape') ELSE routing_key END, properties, body,
     CASE WHEN order_key IS NOT NULL THEN pg_current_xact_id() END, v_answer,
-    CASE WHEN v_answer THEN convert_to(properties ->> 'correlation_id', 'UTF8') END, v_history)
+    CASE WHEN v_answer THEN convert_to(properties ->> 'correlation_id', 'UTF8') END, v_history, @schema@.cause_terms(v_cause))
   RETURNING cmin INTO v_command;
   IF order_key IS NOT NULL THEN
     PERFORM @schema@.count_lock(v_command);

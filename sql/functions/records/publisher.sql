@@ -126,8 +126,8 @@ BEGIN
   LOOP
     WITH due AS (
       DELETE FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at = r.due_at AND d.id = r.id RETURNING d.*)
-    INSERT INTO @schema@.outbox (broker, next_at, order_key, exchange, routing_key, properties, body, history)
-    SELECT d.broker, now(), d.order_key, d.exchange, d.routing_key, d.properties, d.body, d.history FROM due d;
+    INSERT INTO @schema@.outbox (broker, next_at, order_key, exchange, routing_key, properties, body, history, cause_terms)
+    SELECT d.broker, now(), d.order_key, d.exchange, d.routing_key, d.properties, d.body, d.history, d.cause_terms FROM due d;
     v_bytes := v_bytes + r.size;
     EXIT WHEN v_bytes >= 16777216;
   END LOOP;
@@ -246,18 +246,25 @@ BEGIN
   END IF;
 END $$;
 
--- Deletes messages that were published.  The next message with the same order_key is due now.
+-- Deletes messages that the broker has confirmed, and records that.  The next message with the same order_key is due now.
 CREATE OR REPLACE FUNCTION @schema@.end_outbox(p_ids bigint[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_records bigint[];
 BEGIN
-  WITH published AS (DELETE FROM @schema@.outbox o WHERE o.id = ANY (p_ids) RETURNING o.id, o.broker, o.order_key)
-  UPDATE @schema@.outbox o SET next_at = now()
-  WHERE o.id = ANY (ARRAY(
-    SELECT (
-      SELECT n.id FROM @schema@.outbox n
-      WHERE n.broker = p.broker AND n.order_key BETWEEN p.order_key AND p.order_key AND n.id > p.id
-      ORDER BY n.order_key, n.id LIMIT 1)
-    FROM published p WHERE p.order_key IS NOT NULL));
+  WITH published AS (DELETE FROM @schema@.outbox o WHERE o.id = ANY (p_ids) RETURNING o.id, o.broker, o.order_key, o.history),
+  woken AS (
+    UPDATE @schema@.outbox o SET next_at = now()
+    WHERE o.id = ANY (ARRAY(
+      SELECT (
+        SELECT n.id FROM @schema@.outbox n
+        WHERE n.broker = p.broker AND n.order_key BETWEEN p.order_key AND p.order_key AND n.id > p.id
+        ORDER BY n.order_key, n.id LIMIT 1)
+      FROM published p WHERE p.order_key IS NOT NULL)))
+  SELECT array_agg(p.history) INTO v_records FROM published p WHERE p.history IS NOT NULL;
+  IF v_records IS NOT NULL THEN
+    PERFORM @schema@.end_sending(v_records, 'sent');
+  END IF;
 END $$;
 
 -- Postpones messages that could not be published: by 1 s, then twice as long each time, up to 5 min.  Replies are dropped

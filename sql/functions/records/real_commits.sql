@@ -2,7 +2,7 @@
 -- These functions keep the record of programs with `commit: real`.
 -- tests/generated/model/real_commits.pml checks their rules.
 --
--- An attempt is a row of in_progress.  It is open while the row has a backend.  Each session of the program leaves a mark
+-- An attempt is a lease: see leases.sql.  It is open while the row has a backend.  Each session of the program leaves a mark
 -- with its first commit, which fails unless the attempt is open.  So whoever locks the row and ends the marked sessions
 -- knows whether anything was committed.  A closed attempt has one of these effects:
 --
@@ -50,29 +50,6 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ A
   FOR SHARE RETURNING true
 $$;
 
--- Returns the cause for the first message that a transaction publishes.  The setting inboxd.attempt has the cause of the
--- whole attempt, and its token.  Each transaction gets the next number, whichever session it has, so that ids are the
--- same in each attempt.  A read of the numbers could make serializable transactions fail, so they are tried in turn.
-CREATE OR REPLACE FUNCTION @schema@.cause_of_attempt(p_cause jsonb) RETURNS jsonb
-LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  c_token  CONSTANT bigint := p_cause ->> 'token';
-  c_last   CONSTANT text[] := string_to_array(current_setting('inboxd.last_number', true), ' ');
-  v_number bigint := CASE WHEN c_last[1] = c_token::text THEN c_last[2]::bigint ELSE 0 END;
-BEGIN
-  WHILE p_cause ? 'seed' LOOP
-    v_number := v_number - 1;
-    BEGIN
-      CONTINUE WHEN NOT pg_try_advisory_xact_lock(hashint8extended(c_token, v_number));
-      INSERT INTO @schema@.commit_mark (token, number, at) VALUES (c_token, v_number, clock_timestamp());
-      PERFORM set_config('inboxd.last_number', c_token || ' ' || v_number, false);
-      RETURN p_cause || jsonb_build_object('seed', (p_cause ->> 'seed') || v_number);
-    EXCEPTION WHEN unique_violation THEN
-    END;
-  END LOOP;
-  RETURN p_cause;
-END $$;
-
 -- Publishes the p_number-th message that a program has given to inboxd.  p_message is JSON in UTF-8, with the members of
 -- the protocol.
 CREATE OR REPLACE FUNCTION @schema@.publish_for_program(p_cause bytea, p_number bigint, p_message bytea, p_body bytea)
@@ -98,8 +75,8 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDE
 BEGIN
   SELECT * INTO attempt FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key FOR UPDATE SKIP LOCKED;
   is_locked := FOUND OR NOT EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key);
-  SELECT array_agg(m.backend) FILTER (WHERE m.number > 0), max(m.at) FILTER (WHERE m.number > 0),
-    greatest(attempt.until, max(m.at) FILTER (WHERE m.number = 0))
+  SELECT array_agg(m.backend) FILTER (WHERE m.kind = 'commit'), max(m.at) FILTER (WHERE m.kind = 'commit'),
+    greatest(attempt.until, max(m.at) FILTER (WHERE m.kind = 'extension'))
   INTO backends, marked_at, attempt.until FROM @schema@.commit_mark m WHERE m.token = attempt.token;
 END $$;
 
@@ -145,11 +122,11 @@ BEGIN
   IF NOT FOUND THEN
     UPDATE @schema@.in_progress x SET effect = p_effect, is_undecided = false
     WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND x.is_undecided AND x.effect = 'unknown' AND
-      x.began_at IS NOT NULL AND p_effect IN ('unknown', 'denied');
+      x.kind <> 'call' AND p_effect IN ('unknown', 'denied');
     RETURN false;
   END IF;
-  WITH gone AS (DELETE FROM @schema@.commit_mark m WHERE m.token = p_token RETURNING m.number, m.at)
-  SELECT min(g.at) INTO v_at FROM gone g WHERE g.number > 0;
+  WITH gone AS (DELETE FROM @schema@.commit_mark m WHERE m.token = p_token RETURNING m.kind, m.at)
+  SELECT min(g.at) INTO v_at FROM gone g WHERE g.kind = 'commit';
   DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = r.entity_key AND x.token = p_token;
   IF coalesce(r.committed_at, v_at) IS NULL AND r.effect <> 'done' AND NOT r.was_unknown THEN
     DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key;
@@ -215,8 +192,8 @@ BEGIN
       SELECT a.pid, coalesce(a.backend_start, pg_postmaster_start_time()) AS since FROM pg_stat_get_activity(NULL) a
       WHERE a.pid <> pg_backend_pid()),
     lost AS MATERIALIZED (
-      SELECT i.key, i.fingerprint, i.token, i.began_at, i.backend, i.until FROM @schema@.in_progress i
-      WHERE i.consumer = p_consumer AND i.began_at IS NOT NULL AND CASE
+      SELECT i.key, i.fingerprint, i.token, i.began_at, i.backend, i.until, i.kind FROM @schema@.in_progress i
+      WHERE i.consumer = p_consumer AND i.kind IN ('program', 'row') AND CASE
         WHEN i.backend IS NULL THEN i.is_undecided AND i.effect = 'unknown'
         ELSE i.until <= now() OR
           i.backend <> 0 AND NOT EXISTS (SELECT FROM session s WHERE s.pid = i.backend AND s.since <= i.began_at) END),
@@ -230,7 +207,7 @@ BEGIN
         bool_and(convert_to(coalesce(x.route, ''), 'UTF8') = ANY (p_repeating))
           FILTER (WHERE x.state IN ('unresolved', 'discarded')) AS repeats
       FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = i.key) p
-    WHERE p.repeats IS NOT NULL OR i.backend IS NOT NULL AND (i.until <= now() OR i.key >= '\xfd' OR
+    WHERE p.repeats IS NOT NULL OR i.backend IS NOT NULL AND (i.until <= now() OR i.kind = 'row' OR
       p.is_parked AND (p.is_taken AND i.backend IN (SELECT w.backend FROM working w)) IS NOT TRUE)
     ORDER BY random() LIMIT 50 -- Attempts that cannot be closed yet must not hide the others.
   LOOP
@@ -239,15 +216,15 @@ BEGIN
     v := @schema@.review_attempt(p_consumer, r.key, r.fingerprint, r.repeats);
     CONTINUE WHEN v.verdict = 'busy';
     -- The message that the worker had taken, singly or in a batch, need not wait for the end of that lease either.
-    UPDATE @schema@.parked x SET next_at = c_soon WHERE x.id = ANY (ARRAY(
+    PERFORM @schema@.postpone_parked(ARRAY(
       SELECT p.id FROM @schema@.parked p
       WHERE p.consumer = p_consumer AND p.key = r.key AND p.token = ANY (r.tokens) AND p.token = p.run_token AND
-        p.changed_at <= r.began_at AND p.next_at > c_soon FOR UPDATE SKIP LOCKED));
+        p.changed_at <= r.began_at AND p.next_at > c_soon FOR UPDATE SKIP LOCKED), c_soon);
     UPDATE @schema@.due_batch x SET until = c_soon WHERE x.consumer = p_consumer AND x.id = ANY (ARRAY(
       SELECT b.id FROM @schema@.due_batch b
       WHERE b.consumer = p_consumer AND b.tokens && r.tokens AND b.taken_at <= r.began_at AND b.until > c_soon
       FOR UPDATE SKIP LOCKED));
-    UPDATE @schema@.parked x SET state = 'failed', token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    PERFORM @schema@.stop_parked(array_agg(x.id), 'failed') FROM @schema@.parked x
     WHERE v.verdict = 'free' AND x.consumer = p_consumer AND x.key = r.key AND x.state || '' = 'unresolved';
     RETURN QUERY SELECT r.key, v.committed_at WHERE v.is_interrupted;
   END LOOP;
@@ -263,7 +240,7 @@ CREATE OR REPLACE FUNCTION @schema@.end_attempt(p_consumer integer, p_key bytea,
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   IF p_how = 'interrupted' THEN
-    DELETE FROM @schema@.commit_mark m WHERE m.token = p_token AND m.number = 0;
+    DELETE FROM @schema@.commit_mark m WHERE m.token = p_token AND m.kind = 'extension';
   ELSE
     PERFORM @schema@.close_attempt(p_consumer, p_key, p_token, CASE p_how WHEN 'again' THEN 'denied' ELSE 'failed' END);
   END IF;
@@ -271,70 +248,6 @@ BEGIN
   SET until = clock_timestamp(),
       effect = CASE WHEN p_how = 'rejected' AND x.effect = 'denied' AND x.committed_at IS NOT NULL THEN 'failed' ELSE x.effect END
   WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token;
-END $$;
-
--- With the commit of their inbox rows: deletes the attempts of these keys, their marks and their leases of entities.
-CREATE OR REPLACE FUNCTION @schema@.complete_attempts(p_consumer integer, p_keys bytea[]) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
-DECLARE
-  v_tokens   bigint[];
-  v_entities bytea[];
-BEGIN
-  WITH gone AS (
-    DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (p_keys) RETURNING x.token, x.entity_key)
-  SELECT array_agg(g.token), array_agg(g.entity_key) INTO v_tokens, v_entities FROM gone g;
-  DELETE FROM @schema@.commit_mark m WHERE m.token = ANY (v_tokens);
-  DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (v_entities) AND x.token = ANY (v_tokens);
-END $$;
-
--- ---- the beginning of an attempt ----
-
--- Opens attempts for different keys, with the tokens p_token, p_token + 1 and so on.  p_locks has their key_lock.  p_entity
--- is that of an only key, for which lease_entities follows.  p_backend is the server process that the caller was told at
--- its login, which shows whether there is a pooler.
---
--- Most keys are new in every table, and return no row.  Each other key has a row of review_attempt with its position n,
--- from 1.  Its attempt is opened if the verdict is free.  A key that is done or parked counts as busy: a claim decides.
-CREATE OR REPLACE FUNCTION @schema@.begin_attempts(
-  p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_locks bigint[], p_entity bytea, p_token bigint,
-  p_lease_ms bigint, p_backend integer, p_is_retry boolean, p_by_inbox boolean, p_repeats boolean)
-RETURNS TABLE (verdict text, is_interrupted boolean, committed_at text, result bytea, content_type text, n bigint)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
-DECLARE
-  c_locked  CONSTANT boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
-  c_until   CONSTANT timestamptz := clock_timestamp() + p_lease_ms * interval '1 ms';
-  c_backend CONSTANT integer := CASE p_backend WHEN pg_backend_pid() THEN p_backend ELSE 0 END;
-  c_entity  CONSTANT bytea := @schema@.entity_lease_key(p_entity);
-  v_others  bigint[];
-BEGIN
-  PERFORM set_config('idle_session_timeout', '0', false) WHERE c_backend <> 0; -- The idle session is a sign of life.
-  WITH opened AS (
-    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)
-    SELECT p_consumer, t.key, t.fingerprint, p_token + t.o - 1, c_until, 'none', now(), c_backend, c_entity
-    FROM unnest(p_keys, p_fingerprints, c_locked) WITH ORDINALITY t (key, fingerprint, is_locked, o)
-    WHERE t.is_locked AND
-      (SELECT true FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
-      (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key LIMIT 1) IS NULL
-    ON CONFLICT (consumer, key) DO NOTHING RETURNING x.token - p_token + 1 AS o)
-  SELECT ARRAY(SELECT generate_subscripts(p_keys, 1) EXCEPT SELECT k.o FROM opened k) INTO v_others;
-  FOREACH n IN ARRAY v_others LOOP
-    SELECT * INTO verdict, is_interrupted, committed_at
-    FROM @schema@.review_attempt(p_consumer, p_keys[n], p_fingerprints[n], p_repeats) WHERE c_locked[n];
-    IF NOT c_locked[n] OR
-      p_by_inbox AND EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = p_consumer AND x.key = p_keys[n]) OR
-      NOT p_is_retry AND EXISTS (
-        SELECT FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_keys[n] AND x.fingerprint = p_fingerprints[n])
-    THEN
-      verdict := 'busy';
-    ELSIF verdict = 'free' THEN
-      INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)
-      VALUES (p_consumer, p_keys[n], p_fingerprints[n], p_token + n - 1, c_until, 'none', now(), c_backend, c_entity)
-      ON CONFLICT (consumer, key) DO UPDATE
-      SET fingerprint = excluded.fingerprint, token = excluded.token, until = c_until, effect = 'none', began_at = now(),
-          backend = c_backend, entity_key = c_entity;
-    END IF;
-    RETURN NEXT;
-  END LOOP;
 END $$;
 
 -- For a claim: returns review_attempt for each locked key that has an attempt, with its position n.  A key is also busy if
@@ -352,78 +265,13 @@ BEGIN
       RETURN QUERY SELECT 'busy', false, NULL, NULL::bytea, NULL, i::bigint;
     ELSIF EXISTS (
       SELECT FROM @schema@.in_progress x
-      WHERE x.consumer = p_consumer AND x.key = p_keys[i] AND (p_has_real_commits OR x.began_at IS NOT NULL)) AND
+      WHERE x.consumer = p_consumer AND x.key = p_keys[i] AND (p_has_real_commits OR x.kind <> 'call')) AND
       pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, p_keys[i])) THEN
       RETURN QUERY SELECT *, i::bigint FROM @schema@.review_attempt(p_consumer, p_keys[i], p_fingerprints[i], p_repeats);
     END IF;
   END LOOP;
 END $$;
 
--- ---- the jobs of inboxctl once ----
-
-CREATE OR REPLACE FUNCTION @schema@.find_job(p_name text, p_key text,
-  OUT consumer integer, OUT key bytea, OUT is_outside_call boolean)
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-BEGIN
-  SELECT c.id, @schema@.key_of(p_key) INTO consumer, key FROM @schema@.consumer c WHERE c.name = p_name;
-  is_outside_call := EXISTS (
-    SELECT FROM @schema@.in_progress x WHERE x.consumer = find_job.consumer AND x.key = find_job.key AND x.began_at IS NULL);
-END $$;
-
--- Opens an attempt for a job, and returns its name, or NULL if the job is done.  It waits and fails like claim.  Behind a
--- pooler the lease lasts for p_lease_ms, and otherwise as long as the caller's session.
-CREATE OR REPLACE FUNCTION @schema@.begin_job(
-  p_name text, p_key text, p_fingerprint text, p_token bigint, p_lease_ms bigint, p_backend integer) RETURNS text
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-DECLARE
-  j    record := @schema@.find_job(p_name, p_key);
-  v_at timestamptz := (SELECT x.committed_at FROM @schema@.in_progress x WHERE x.consumer = j.consumer AND x.key = j.key);
-BEGIN
-  IF NOT @schema@.claim(p_name, p_key, p_fingerprint) THEN
-    RETURN NULL;
-  END IF;
-  PERFORM set_config('idle_session_timeout', '0', false) WHERE p_backend <> 0;
-  j := @schema@.find_job(p_name, p_key);
-  WITH claimed AS (DELETE FROM @schema@.inbox x WHERE x.consumer = j.consumer AND x.key = j.key RETURNING x.fingerprint)
-  INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, effect, began_at, backend, committed_at, until)
-  SELECT j.consumer, j.key, c.fingerprint, p_token, 'none', now(), p_backend, v_at,
-    clock_timestamp() + CASE p_backend WHEN 0 THEN p_lease_ms * interval '1 ms' ELSE interval '1 year' END
-  FROM claimed c;
-  RETURN concat_ws(':', j.consumer, p_token, encode(j.key, 'hex'));
-END $$;
-
--- Extends a lease.  A change of in_progress itself would make marks fail above READ COMMITTED.
-CREATE OR REPLACE FUNCTION @schema@.extend_job(p_token bigint, p_lease_ms bigint) RETURNS void
-LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-  INSERT INTO @schema@.commit_mark (token, number, at) VALUES (p_token, 0, clock_timestamp() + p_lease_ms * interval '1 ms')
-  ON CONFLICT (token, number) DO UPDATE SET at = excluded.at
-$$;
-
--- Makes a job done, or lets it run again, and returns whether its attempt was found.  Without p_token, a person decides
--- about a closed attempt that has no parked message.
-CREATE OR REPLACE FUNCTION @schema@.finish_job(p_consumer integer, p_key bytea, p_token bigint, p_is_done boolean)
-RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@
-AS $$
-DECLARE
-  r @schema@.in_progress;
-BEGIN
-  SELECT * INTO r FROM @schema@.in_progress x
-  WHERE x.consumer = p_consumer AND x.key = p_key AND x.began_at IS NOT NULL AND CASE
-    WHEN p_token IS NOT NULL THEN x.token = p_token AND x.effect = 'none'
-    ELSE x.backend IS NULL AND NOT EXISTS (SELECT FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = p_key) END
-  FOR UPDATE;
-  IF NOT FOUND THEN
-    RETURN false;
-  END IF;
-  INSERT INTO @schema@.inbox (consumer, key, fingerprint) SELECT p_consumer, p_key, r.fingerprint WHERE p_is_done
-  ON CONFLICT (consumer, key) DO NOTHING;
-  PERFORM @schema@.complete_attempts(p_consumer, ARRAY[p_key]);
-  PERFORM @schema@.record_action('resolve', p_consumer, p_key, NULL, CASE WHEN p_is_done THEN 'done' ELSE 'again' END)
-  WHERE p_token IS NULL;
-  RETURN true;
-END $$;
-
 REVOKE ALL ON FUNCTION
-  @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, @schema@.end_attempt, @schema@.find_job,
-  @schema@.begin_job, @schema@.extend_job, @schema@.finish_job, @schema@.mark_first_commit
+  @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, @schema@.end_attempt, @schema@.mark_first_commit
   FROM PUBLIC;

@@ -26,9 +26,7 @@ BEGIN
   LOOP
     DELETE FROM @schema@.outbox_delayed d WHERE d.name = delete_timeout.name COLLATE "C" RETURNING d.history INTO v_history;
     IF FOUND THEN
-      IF v_history IS NOT NULL THEN
-        UPDATE @schema@.history h SET outcome = 'cancelled', finished_at = clock_timestamp() WHERE h.id = v_history;
-      END IF;
+      PERFORM @schema@.end_sending(ARRAY[v_history], 'cancelled') WHERE v_history IS NOT NULL;
       PERFORM @schema@.leave_trace();
       RETURN true;
     END IF;
@@ -93,18 +91,18 @@ BEGIN
     SELECT true FROM @schema@.gap_key k WHERE (k.gap, k.consumer, k.key) = (g.id, '', convert_to(name, 'UTF8'))) FOR KEY SHARE;
   v_is_held := FOUND;
   properties := @schema@.caused_properties(c_cause - 'seed', '', properties);
-  -- A timeout is a new event, so debounce must not take it for a retry: see src/message/resend.h.
+  -- Without its route, the header says that this is a timeout and no retry: see src/message/resend.h.
   properties := jsonb_set_lax(properties, '{headers,inboxd-entity}',
     to_jsonb(split_part(properties #>> '{headers,inboxd-entity}', ' ', 1)), false, 'return_target');
   IF c_cause ? 'history' THEN
     v_history := @schema@.record_sent(c_cause, exchange, routing_key, properties);
   END IF;
   INSERT INTO @schema@.outbox_delayed (name, broker, due_at, held_due_at, order_key, exchange, routing_key, properties, body,
-    history)
+    history, cause_terms)
   SELECT name, coalesce(broker, c_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default'),
     CASE WHEN v_is_held THEN 'infinity' ELSE t.due_at END, CASE WHEN v_is_held THEN t.due_at END, order_key, exchange,
       routing_key,
-    properties, body, v_history
+    properties, body, v_history, @schema@.cause_terms(c_cause)
   FROM (SELECT clock_timestamp() + greatest(delay, '0')) t (due_at)
   WHERE NOT c_cause ? 'withholds';
   RETURN v_was_waiting;

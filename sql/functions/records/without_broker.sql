@@ -1,18 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: the inbox for anybody's own transactions.  The callers need no rights on the tables.
 
--- The key for a text, as the daemon makes it from one source (src/message/key.h).
-CREATE OR REPLACE FUNCTION @schema@.key_of(p_text text) RETURNS bytea
-LANGUAGE plpgsql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  v_bytes bytea := convert_to(p_text, 'UTF8');
-BEGIN
-  IF p_text COLLATE "C" ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN
-    RETURN '\x02' || uuid_send(p_text::uuid);
-  END IF;
-  RETURN CASE WHEN length(v_bytes) > 255 THEN '\x03' || sha256(v_bytes) ELSE '\x01' || v_bytes END;
-END $$;
-
 -- Inserts the inbox row of a key in the caller's transaction.  True: do the work.  False: it is committed already.
 -- Waits for a transaction that holds the key, and raises an error if the key is known with another fingerprint.
 --
@@ -62,7 +50,7 @@ BEGIN
   -- A daemon commits that row, then inserts the inbox row, and then calls.  So no call begins after our insert.
   IF EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = v_consumer AND i.key = v_key) THEN
     DELETE FROM @schema@.in_progress i -- A job with real commits may run again.
-    WHERE i.consumer = v_consumer AND i.key = v_key AND i.began_at IS NOT NULL AND i.backend IS NULL AND i.effect = 'denied';
+    WHERE i.consumer = v_consumer AND i.key = v_key AND i.kind <> 'call' AND i.backend IS NULL AND i.effect = 'denied';
     IF NOT FOUND THEN
       RAISE EXCEPTION 'consumer "%" has the key "%" in progress', consumer, @schema@.key_text(v_key)
         USING ERRCODE = 'object_in_use', HINT = 'its effect may have happened; try again later';

@@ -7,12 +7,11 @@
 
 -- ---- single messages
 
--- Takes a due row that the caller has locked: attempts + 1, a new token, and due again after the lease.  So an attempt is
--- counted even if the worker dies.  The row is returned with the state "waiting".
+-- Takes a due row that the caller has locked, or the one that replaces it, and returns it with the state "waiting".
 --
 -- Rows that need no attempt are finished, and returned with another state.  If the work is committed, the row is deleted,
--- and has the state "duplicate"; for "debounced", see supersede.  A message with other content than the committed one, with
--- a newer content that has failed, without attempts left, or with a body over p_body_max bytes becomes mismatch or failed.
+-- and has the state "duplicate".  A message with other content than the committed one, with a newer variant that has failed,
+-- without attempts left, or with a body over p_body_max bytes becomes mismatch or failed.
 -- A message whose key is busy is due again a little later, so that the messages behind it can run.
 --
 -- If nobody has reported how an attempt ended, the whole daemon ended, and each message that ran then may be the
@@ -25,125 +24,102 @@ CREATE OR REPLACE FUNCTION @schema@.take_row(
 RETURNS SETOF @schema@.parked
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
-  r            @schema@.parked;
-  v_committed  bytea;
-  v_newer      bigint;
-  v_unanswered boolean;
-  v_token      bigint;
-  v_is_old     boolean;
-  v_entry      text := nullif(current_setting('inboxd.entry', true), '');
+  r           @schema@.parked;
+  v_committed bytea;
+  v_newer     bigint;
+  v_has_key   boolean;
 BEGIN
   SELECT * INTO STRICT r FROM @schema@.parked x WHERE x.ctid = p_row;
-  IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
-    UPDATE @schema@.parked x SET next_at = clock_timestamp() + interval '500 ms' WHERE x.id = r.id;
-    RETURN;
-  ELSIF r.debounce_until IS NOT NULL AND p_rules IS NOT NULL THEN
-    RETURN QUERY SELECT * FROM @schema@.supersede(r.rules, r.entity, r.route);
-    IF FOUND THEN -- The row is gone, or is still due.
-      RETURN;
-    END IF;
-  END IF;
-  v_unanswered := r.run_token IS NOT DISTINCT FROM r.token;
-  v_is_old := p_rules IS NULL AND @schema@.has_old_key(r.consumer, r.key, r.parked_at);
-  SELECT x.fingerprint INTO v_committed FROM @schema@.inbox x
-  WHERE p_by_inbox AND NOT v_is_old AND x.consumer = r.consumer AND x.key = r.key AND
-    @schema@.are_comparable(x.fingerprint, r.fingerprint); -- Otherwise the attempt ends in park_message.
-  IF v_committed IS NULL THEN
-    v_newer := @schema@.newer_content(r.id);
-    IF v_newer IS NOT NULL AND @schema@.wait_for_newer(r.id, v_newer) THEN
-      RETURN;
-    END IF;
-    -- The claim looks at the entity only if the consumer still has an order, and only after a group has used its rate.
-    IF r.entity IS NOT NULL THEN
-      IF (r.group_name IS NOT NULL OR r.debounce_until IS NOT NULL OR
-          EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND NOT u.definition ? 'entity')) AND
-        @schema@.wait_behind(r.id) THEN
+  v_newer := CASE WHEN r.debounce_until IS NOT NULL THEN @schema@.fold_entity(r) END;
+  LOOP
+    IF v_newer IS NOT NULL THEN -- It runs in this turn, or a client that keeps repeating a request would never get one.
+      SELECT x.ctid INTO p_row FROM @schema@.parked x
+      WHERE x.id = v_newer AND x.next_at <= clock_timestamp() AND x.rules + 0 = r.rules AND
+        x.group_name IS NOT DISTINCT FROM r.group_name AND x.token <> ALL (@schema@.tokens_in_batches(r.consumer))
+      FOR UPDATE SKIP LOCKED;
+      IF NOT FOUND THEN
         RETURN;
       END IF;
+      SELECT * INTO r FROM @schema@.parked x WHERE x.ctid = p_row;
     END IF;
-  ELSIF NOT @schema@.fingerprints_differ(v_committed, r.fingerprint) THEN
-    r.state := 'duplicate';
-    r.body := NULL;
-    FOR r.id IN SELECT @schema@.finish_parked(r.id, r.token) LOOP
+    IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
+      PERFORM @schema@.postpone_parked(ARRAY[r.id], clock_timestamp() + interval '500 ms');
+      RETURN;
+    END IF;
+    v_has_key := NOT r.is_unread AND (p_rules IS NOT NULL OR NOT @schema@.has_old_key(r.consumer, r.key, r.parked_at));
+    SELECT x.fingerprint INTO v_committed FROM @schema@.inbox x
+    WHERE p_by_inbox AND v_has_key AND x.consumer = r.consumer AND x.key = r.key AND
+      @schema@.are_comparable(x.fingerprint, r.fingerprint); -- Otherwise the attempt ends in park_row.
+    v_newer := CASE WHEN v_committed IS NULL AND NOT r.is_unread THEN @schema@.newer_content(r.id) END;
+    EXIT WHEN v_newer IS NULL OR NOT @schema@.yield_to_variant(r, v_newer);
+  END LOOP;
+
+  IF NOT @schema@.fingerprints_differ(v_committed, r.fingerprint) THEN
+    SELECT NULL INTO r.body;
+    FOR r.id, r.state, r.key IN
+      SELECT coalesce(f.id, r.id), CASE WHEN f.id IS NULL THEN 'debounced' ELSE 'duplicate' END, coalesce(f.superseded, r.key)
+      FROM @schema@.finish_row(r.id, r.token, NULL) f
+    LOOP
       RETURN NEXT r;
     END LOOP;
     RETURN;
+  -- The claim looks at the entity only if the consumer still has an order, and only after a group has used its rate.
+  ELSIF v_committed IS NULL AND r.entity IS NOT NULL THEN
+    IF (r.group_name IS NOT NULL OR r.debounce_until IS NOT NULL OR
+        EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND NOT u.definition ? 'entity')) AND
+      v_newer IS NULL AND @schema@.wait_behind(r) THEN
+      RETURN;
+    END IF;
   END IF;
-  v_token := nextval('@schema@.parked_token');
   r.state := 'failed';
   IF v_committed IS NOT NULL THEN
-    r.state := 'mismatch';
-    r.reason := 'mismatch';
-    r.detail := 'the key is known with other content';
-    r.sqlstate := '';
+    SELECT 'mismatch', 'mismatch', 'the key is known with other content', '' INTO r.state, r.reason, r.detail, r.sqlstate;
   ELSIF v_newer IS NOT NULL THEN
-    r.reason := 'superseded';
-    r.detail := format('parked message %s is its newer content', v_newer);
-    r.sqlstate := '';
-  ELSIF v_unanswered AND r.unanswered > p_crashes_max THEN
-    r.last_outcome := 'harmful';
-    r.reason := 'daemon_crashed';
-    r.detail := format('the whole daemon ended each of the last %s times that it ran', r.unanswered + 1);
-    r.sqlstate := '';
-  ELSIF NOT v_unanswered AND (r.attempts >= p_attempts_max OR r.crashes >= p_crashes_max) THEN
+    SELECT 'superseded', format('parked message %s is its newer content', v_newer), '' INTO r.reason, r.detail, r.sqlstate;
+  ELSIF r.token = r.run_token AND r.unanswered > p_crashes_max THEN
+    SELECT 'harmful', 'daemon_crashed',
+      format('the whole daemon ended each of the last %s times that it ran', r.unanswered + 1), ''
+    INTO r.last_outcome, r.reason, r.detail, r.sqlstate;
+  ELSIF r.token IS DISTINCT FROM r.run_token AND (r.attempts >= p_attempts_max OR r.crashes >= p_crashes_max) THEN
     -- It had more attempts when it was parked, with another configuration.
     r.detail := format('it has no runs left (runs %s of %s, crashes %s of %s); before: %s',
       r.attempts, p_attempts_max, r.crashes, p_crashes_max, r.detail);
   ELSIF r.body_size > p_body_max THEN
-    r.reason := 'too_large';
-    r.detail := format('body of %s bytes is over max_message_bytes = %s', r.body_size, p_body_max);
-    r.sqlstate := '';
-  ELSIF v_unanswered AND r.unanswered > 0 AND NOT p_alone THEN
-    RETURN QUERY SELECT * FROM @schema@.parked x WHERE x.id = r.id;
+    SELECT 'too_large', format('body of %s bytes is over max_message_bytes = %s', r.body_size, p_body_max), ''
+    INTO r.reason, r.detail, r.sqlstate;
+  ELSIF r.token = r.run_token AND r.unanswered > 0 AND NOT p_alone THEN
+    r.state := 'waiting';
+    RETURN NEXT r;
     RETURN;
   ELSE
-    UPDATE @schema@.parked x
-    SET attempts = x.attempts + (NOT v_unanswered)::integer,
-        unanswered = CASE WHEN v_unanswered THEN x.unanswered + 1 ELSE 0 END,
-        token = v_token, run_token = v_token, entry = v_entry,
-        is_released = x.is_released OR (x.not_before > clock_timestamp()) IS TRUE, -- Somebody has changed next_at.
-        -- Messages of the first schema have no place.  Theirs are before all others, in the order of their ids.
-        place = CASE x.place WHEN 0 THEN coalesce(x.original, x.id) - 9223372036854775807 ELSE x.place END,
-        next_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
-        changed_at = clock_timestamp()
-    WHERE x.id = r.id
-    RETURNING x.* INTO r;
-    r.key := CASE WHEN NOT v_is_old THEN r.key END;
+    SELECT * INTO r FROM @schema@.take_parked(ARRAY[p_row], p_lease_ms);
+    r.key := CASE WHEN v_has_key THEN r.key END; -- Without a key, the daemon reads the message, and calls readmit.
     r.fingerprint := @schema@.plain_fingerprint(r.fingerprint);
     RETURN NEXT r;
     RETURN;
   END IF;
-  RETURN QUERY
-  UPDATE @schema@.parked x
-  SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, next_at = NULL,
-      last_outcome = r.last_outcome, token = v_token, entry = v_entry, changed_at = clock_timestamp()
-  WHERE x.id = r.id
-  RETURNING x.*;
-END $$;
-
--- Returns the tokens of the messages that are in batches.
-CREATE OR REPLACE FUNCTION @schema@.tokens_in_batches(p_consumer integer) RETURNS bigint[]
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ AS $$
-BEGIN
-  RETURN ARRAY(SELECT unnest(b.tokens) FROM @schema@.due_batch b WHERE b.consumer = p_consumer AND b.until > now());
+  r.entry := @schema@.own_entry();
+  PERFORM @schema@.settle_parked(r);
+  RETURN QUERY SELECT * FROM @schema@.parked x WHERE x.id = r.id;
 END $$;
 
 -- Locks and returns up to p_most due rows of the rules p_rules, in the order in which they came due.  They are of one of
--- p_lanes: the urgent one, or else the lane whose first message is due longest.  p_rules NULL is for take_due, and stands
--- for all messages but those of other entries.
+-- p_lanes: the urgent one, or else the lane whose first message is due longest.  A replay goes first every other time.
+-- p_rules NULL is for take_due, and stands for all messages but those of other entries.
 CREATE OR REPLACE FUNCTION @schema@.lock_due(p_consumer integer, p_rules integer, p_lanes text[], p_most integer)
 RETURNS tid[] LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
 DECLARE
   c_now   CONSTANT timestamptz := clock_timestamp();
   c_taken CONSTANT bigint[] := @schema@.tokens_in_batches(p_consumer);
-  c_limit CONSTANT record := @schema@.replay_limit(p_consumer);
+  c_limit CONSTANT record := @schema@.replay_limit(p_consumer, p_most);
+  c_coin  CONSTANT boolean := random() < 0.5;
   l       record;
   v_rows  tid[] := '{}';
 BEGIN
   FOR l IN
     SELECT * FROM @schema@.parked_lanes(p_consumer) x
     WHERE x.rules <> p_rules OR x.next_at <= c_now AND (p_rules IS NULL OR x.lane = ANY (p_lanes))
-    ORDER BY x.rules = p_rules, x.lane <> 'urgent', x.next_at
+    ORDER BY x.rules = p_rules, x.lane <> 'urgent', (x.lane = 'replay') = c_coin, x.next_at
   LOOP
     IF l.rules <> p_rules THEN -- Another daemon may have renamed a part of an entity's messages just now.
       EXIT WHEN (@schema@.compare_rules(p_rules, l.rules)).orders_differ;
@@ -177,25 +153,23 @@ DECLARE
 BEGIN
   FOR r IN
     SELECT x.* FROM unnest(p_rows) t (at), LATERAL (
-      SELECT p.id, p.consumer, p.entity, p.place, p.body_size,
-        p.key IS NULL OR p.runs_alone OR p.token = p.run_token OR p.crashes + p.losses + p.unanswered > 0 OR
+      SELECT p.id, p.consumer, p.entity, p.place, p.body_size, p.debounce_until,
+        p.key IS NULL OR p.is_unread OR p.replaces > 0 OR p.runs_alone OR
+        p.token = p.run_token OR p.crashes + p.losses + p.unanswered > 0 OR
         p.last_outcome = 'harmful' OR p.attempts >= p_attempts_max OR p.body_size > p_body_max OR p.place = 0 OR
         p.not_before > clock_timestamp() AND NOT p.is_released OR
-        (SELECT true FROM @schema@.parked o WHERE o.consumer = p.consumer AND o.key = p.key AND o.id <> p.id LIMIT 1) OR
-        p.debounce_until IS NOT NULL AND (
-          SELECT true FROM @schema@.parked o
-          WHERE o.rules = p.rules AND o.entity = p.entity AND o.debounce_until IS NOT NULL AND
-            o.state IN ('waiting', 'failed') AND o.id <> p.id LIMIT 1) AS is_special
+        (SELECT true FROM @schema@.parked o WHERE o.consumer = p.consumer AND o.key = p.key AND o.id <> p.id LIMIT 1)
+          AS is_special
       FROM @schema@.parked p WHERE p.ctid = t.at OFFSET 0) x
   LOOP
     p_bytes := p_bytes - r.body_size;
     EXIT WHEN r.is_special OR p_bytes < 0;
-    IF r.entity IS NOT NULL THEN
+    IF r.entity IS NOT NULL THEN -- A debounced message may also be replaced by a later one.
       SELECT p.ctid AS at, p.token INTO v_older FROM @schema@.parked p
-      WHERE p.consumer = r.consumer AND p.entity = r.entity AND p.state NOT IN ('mismatch', 'discarded') AND
-        p.place <= r.place AND p.id <> r.id
+      WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.id <> r.id AND
+        p.place <= CASE WHEN r.debounce_until IS NULL THEN r.place ELSE 9223372036854775807 END
       ORDER BY p.place DESC LIMIT 1;
-      IF FOUND AND NOT (p_may_follow AND v_older.at = ANY (p_rows[:v_count])) THEN
+      IF FOUND AND NOT (p_may_follow AND r.debounce_until IS NULL AND v_older.at = ANY (p_rows[:v_count])) THEN
         RETURN CASE WHEN v_count > 0 OR NOT EXISTS (
           SELECT FROM @schema@.due_batch b
           WHERE b.consumer = r.consumer AND v_older.token = ANY (b.tokens) AND b.taken_at > now() - interval '500 ms')
@@ -207,25 +181,13 @@ BEGIN
   RETURN v_count;
 END $$;
 
--- Takes locked rows together, and returns them in their order.  p_batch is the id of the new batch.  It is NULL for calls,
--- which end one by one, and are therefore taken as take_row does it.
-CREATE OR REPLACE FUNCTION @schema@.take_together(p_rows tid[], p_batch bigint, p_lease_ms bigint)
-RETURNS SETOF @schema@.parked
+-- Takes locked rows as the batch p_batch, and returns them in their order.
+CREATE OR REPLACE FUNCTION @schema@.take_batch(p_rows tid[], p_batch bigint, p_lease_ms bigint) RETURNS SETOF @schema@.parked
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
-DECLARE
-  c_now   CONSTANT timestamptz := clock_timestamp();
-  c_until CONSTANT timestamptz := c_now + p_lease_ms * interval '1 ms';
 BEGIN
-  IF p_batch IS NULL THEN
-    RETURN QUERY UPDATE @schema@.parked x
-    SET attempts = x.attempts + 1, next_at = c_until, changed_at = c_now,
-        (token, run_token) = (SELECT t, t FROM (SELECT nextval('@schema@.parked_token') t, x.id OFFSET 0) n)
-    WHERE x.ctid = ANY (p_rows) RETURNING x.*;
-    RETURN;
-  END IF;
   INSERT INTO @schema@.due_batch (consumer, id, rules, taken_at, until, parked, tokens, groups)
-  SELECT min(x.consumer), p_batch, min(x.rules), c_now, c_until, array_agg(x.id), array_agg(x.token),
-    array_agg(DISTINCT x.group_name) FILTER (WHERE x.group_name IS NOT NULL)
+  SELECT min(x.consumer), p_batch, min(x.rules), clock_timestamp(), clock_timestamp() + p_lease_ms * interval '1 ms',
+    array_agg(x.id), array_agg(x.token), array_agg(DISTINCT x.group_name) FILTER (WHERE x.group_name IS NOT NULL)
   FROM @schema@.parked x WHERE x.ctid = ANY (p_rows);
   RETURN QUERY SELECT x.* FROM unnest(p_rows) t (at), LATERAL (SELECT * FROM @schema@.parked p WHERE p.ctid = t.at OFFSET 0) x;
 END $$;
@@ -236,6 +198,7 @@ CREATE OR REPLACE FUNCTION @schema@.end_batch(p_consumer integer, p_batch bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
   b @schema@.due_batch;
+  r @schema@.parked;
 BEGIN
   SELECT * INTO b FROM @schema@.due_batch x WHERE x.consumer = p_consumer AND x.id = p_batch FOR UPDATE SKIP LOCKED;
   IF NOT FOUND THEN
@@ -250,10 +213,13 @@ BEGIN
       WHERE p.id = ANY (b.parked) AND p.token = ANY (b.tokens)));
   END IF;
   IF p_alone IS DISTINCT FROM '{}' THEN
-    UPDATE @schema@.parked x SET runs_alone = true, token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
-    WHERE x.id = ANY (ARRAY(
-      SELECT p.id FROM @schema@.parked p WHERE p.id = ANY (coalesce(p_alone, b.parked)) AND p.token = ANY (b.tokens)
-      FOR UPDATE SKIP LOCKED));
+    FOR r IN
+      SELECT * FROM @schema@.parked p WHERE p.id = ANY (coalesce(p_alone, b.parked)) AND p.token = ANY (b.tokens)
+      FOR UPDATE SKIP LOCKED
+    LOOP
+      r.runs_alone := true;
+      PERFORM @schema@.settle_parked(r);
+    END LOOP;
     IF p_alone IS NULL AND EXISTS (SELECT FROM @schema@.parked p WHERE p.id = ANY (b.parked) AND p.token = ANY (b.tokens)) THEN
       UPDATE @schema@.due_batch x SET until = least(x.until, now()) WHERE x.consumer = p_consumer AND x.id = p_batch;
       RETURN;
@@ -273,23 +239,23 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @P
 BEGIN
   RETURN QUERY SELECT t.n FROM unnest(p_ids, p_tokens) WITH ORDINALITY t (id, token, n) WHERE (
     SELECT (SELECT true FROM @schema@.parked o WHERE o.consumer = p.consumer AND o.key = p.key AND o.id <> p.id LIMIT 1) IS NULL
-    FROM @schema@.parked p WHERE p.id = t.id AND p.token = t.token AND p.state || '' = 'waiting'
+    FROM @schema@.parked p WHERE p.id = t.id AND p.token = t.token AND p.state || '' = 'waiting' AND p.replaces = 0
     FOR UPDATE SKIP LOCKED) IS NOT TRUE;
 END $$;
 
 -- Deletes rows that claim_parked has locked, with the commit of their work.
 CREATE OR REPLACE FUNCTION @schema@.finish_claimed(p_ids bigint[]) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  DELETE FROM @schema@.parked x WHERE x.id = ANY (p_ids);
+  PERFORM @schema@.delete_parked(p_ids);
 END $$;
 
 -- ---- what workers call
 
--- Takes the next due messages: up to p_most of them with p_bytes by take_together, or else one by take_row.  The rows that
+-- Takes the next due messages: up to p_most of them with p_bytes together, or else one by take_row.  The rows that
 -- were finished on the way come first.  A last row of NULLs says that nothing was taken, but that there is more to look at.
 -- Messages of a group begin p_interval apart, unless that is NULL.  p_concurrency of them run at once: 0 sets no limit, and
--- NULL says that the rules have no groups.
+-- NULL says that the rules have no groups.  p_batch is NULL for calls, which end one by one.
 CREATE OR REPLACE FUNCTION @schema@.take_messages(
   p_consumer integer, p_attempts_max integer, p_crashes_max integer, p_lease_ms bigint, p_body_max bigint, p_alone boolean,
   p_by_inbox boolean, p_rules integer, p_lanes text[], p_most integer, p_bytes bigint, p_batch bigint,
@@ -308,6 +274,9 @@ DECLARE
 BEGIN
   PERFORM @schema@.end_batch(p_consumer, b.id, NULL) FROM @schema@.due_batch b
   WHERE b.consumer = p_consumer AND b.until <= now();
+  IF 'awaited' = ANY (p_lanes) THEN -- New messages of their entities may wait for those of a replay.
+    p_lanes := p_lanes || 'replay'::text;
+  END IF;
   WHILE v_locks_left > 0 LOOP
     IF p_concurrency IS NULL THEN
       v_rows := @schema@.lock_due(p_consumer, p_rules, p_lanes, p_most);
@@ -328,9 +297,11 @@ BEGIN
         p_batch IS NOT NULL AND (SELECT u.definition ? 'entity' FROM @schema@.rules u WHERE u.id = p_rules));
     END IF;
     v_is_over := v_taken IS NULL OR v_taken > 1;
-    IF v_taken > 1 THEN
-      RETURN QUERY SELECT * FROM @schema@.take_together(v_rows[:v_taken], p_batch, p_lease_ms);
-      IF p_batch IS NOT NULL AND p_concurrency IS NULL THEN -- Such a batch counts nothing that a crash could undo.
+    IF v_taken > 1 AND p_batch IS NULL THEN
+      RETURN QUERY SELECT * FROM @schema@.take_parked(v_rows[:v_taken], p_lease_ms);
+    ELSIF v_taken > 1 THEN
+      RETURN QUERY SELECT * FROM @schema@.take_batch(v_rows[:v_taken], p_batch, p_lease_ms);
+      IF p_concurrency IS NULL THEN -- Such a batch counts nothing that a crash could undo.
         PERFORM set_config('inboxd.commit', 'off', true);
       ELSIF p_interval > '50 ms' THEN
         UPDATE @schema@.due_batch b SET spacing = p_interval WHERE b.consumer = p_consumer AND b.id = p_batch;

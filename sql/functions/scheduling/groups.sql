@@ -18,14 +18,6 @@ BEGIN
   RETURN NULL;
 END $$;
 
--- Returns when the next group has its turn, or when the lease of a batch ends.
-CREATE OR REPLACE FUNCTION @schema@.next_turn(p_consumer integer, p_rules integer) RETURNS timestamptz
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ AS $$
-BEGIN
-  RETURN least((SELECT t.at FROM @schema@.group_turn t WHERE t.rules = p_rules ORDER BY t.at LIMIT 1),
-    (SELECT min(b.until) FROM @schema@.due_batch b WHERE b.consumer = p_consumer));
-END $$;
-
 -- Returns the lock of a group, as that of a key which no message has.
 CREATE OR REPLACE FUNCTION @schema@.group_lock(p_consumer integer, p_name bytea) RETURNS bigint
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -55,7 +47,7 @@ BEGIN
 END $$;
 
 -- Locks and returns up to p_most due rows of these groups, and the group of each.  Each group gets an equal share, as far as
--- its limits allow.  Within a group, urgent messages come first, then retries.
+-- its limits allow.  Within a group, urgent messages come first, then retries.  A replay goes first every other time.
 --
 -- A batch runs its messages one after the other, and so counts once.  A call that a worker has left behind counts until its
 -- lease is over.  After a refusal, one message is tried, and each that ends makes room for two.
@@ -66,6 +58,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITM
 DECLARE
   c_now     CONSTANT timestamptz := clock_timestamp();
   c_rules   CONSTANT integer := (p_turns[1]).rules;
+  c_coin    CONSTANT boolean := random() < 0.5;
   c_share   CONSTANT integer := ceil(p_most::numeric / greatest(cardinality(p_turns), 1));
   c_taken   CONSTANT bigint[] := @schema@.tokens_in_batches(p_consumer);
   c_batched CONSTANT bytea[] := ARRAY(SELECT unnest(b.groups) FROM @schema@.due_batch b WHERE b.consumer = p_consumer);
@@ -96,7 +89,7 @@ BEGIN
         WHERE p.rules = c_rules AND p.group_name = t.name AND p.state = 'waiting' AND p.lane = l.lane AND
           p.next_at <= c_now AND p.token NOT IN (SELECT unnest(c_taken))
         ORDER BY p.next_at LIMIT room.n FOR UPDATE SKIP LOCKED) x
-      ORDER BY l.lane <> 'urgent', l.lane <> 'retry', x.next_at, x.id LIMIT room.n) m
+      ORDER BY l.lane <> 'urgent', l.lane <> 'retry', (l.lane = 'replay') = c_coin, x.next_at, x.id LIMIT room.n) m
     LIMIT p_most) d;
 END $$;
 
@@ -133,7 +126,7 @@ BEGIN
   FROM unnest(p_turns) WITH ORDINALITY t, LATERAL (
     SELECT greatest(min(x.next_at),
       (SELECT g.free_at FROM @schema@.group_limit g WHERE g.consumer = p_consumer AND g.name = t.name)) AS next_at
-    FROM unnest('{urgent, retry, awaited, delayed}'::text[]) l (lane), LATERAL (
+    FROM unnest('{urgent, retry, awaited, delayed, replay}'::text[]) l (lane), LATERAL (
       SELECT p.next_at FROM @schema@.parked p
       WHERE p.rules = t.rules AND p.group_name = t.name AND p.state = 'waiting' AND p.lane = l.lane AND
         p.next_at IS NOT NULL AND p.token NOT IN (SELECT unnest(c_taken))

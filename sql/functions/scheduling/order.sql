@@ -25,7 +25,7 @@ BEGIN
       SELECT CASE WHEN t.last IS NULL AND clock_timestamp() - CASE p.token WHEN p.run_token THEN p.changed_at ELSE p.next_at END
         BETWEEN '0' AND '500 ms' THEN 3 ELSE 2 END
       FROM @schema@.parked p
-      WHERE p.consumer = p_consumer AND p.entity = t.entity AND p.state NOT IN ('mismatch', 'discarded') AND
+      WHERE p.consumer = p_consumer AND p.entity = t.entity AND @IS_IN_ORDER@ AND
         p.id <> ALL (p_parked) AND p.place < CASE WHEN t.last IS NULL THEN 9223372036854775807
           ELSE (SELECT x.place FROM @schema@.parked x WHERE x.id = t.last) END
       ORDER BY p.place LIMIT 1), 0) END,
@@ -33,77 +33,26 @@ BEGIN
   FROM unnest(p_entities, v_locked, p_last) WITH ORDINALITY t (entity, is_locked, last, n) ORDER BY t.n;
 END $$;
 
--- Whether an older parked message of the entity will wake the one at this place.  The lock keeps that
--- message until our commit, so its trigger sees ours.  One that is locked may be leaving, and does not count.
--- The row is also written: a retry whose snapshot is older than our commit then fails, and runs again.
--- If it is delayed, parked.max must not hold it back: those behind it may be what fills the table.
-CREATE OR REPLACE FUNCTION @schema@.will_be_woken(p_consumer integer, p_entity bytea, p_place bigint) RETURNS boolean
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
-BEGIN
-  UPDATE @schema@.parked x SET lane = CASE x.lane WHEN 'delayed' THEN 'awaited' ELSE x.lane END WHERE x.id = (
-    SELECT p.id FROM @schema@.parked p
-    WHERE p.consumer = p_consumer AND p.entity = p_entity AND p.state NOT IN ('mismatch', 'discarded') AND
-      p.place < p_place
-    ORDER BY p.place DESC LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED);
-  RETURN FOUND;
-END $$;
-
--- Lets a waiting message sleep behind an older one of its stored entity.  False: there is none.  A message of a
--- group keeps its lane, and so its bound.  So does a debounced one, which looks again while it may supersede the older one.
-CREATE OR REPLACE FUNCTION @schema@.wait_behind(p_id bigint) RETURNS boolean
+-- Lets a waiting message sleep behind an older one of its stored entity.  False: there is none.  A message that waits for a turn
+-- keeps its lane, and so its bound.  A debounced one looks again while it may yet replace the only one before it.
+CREATE OR REPLACE FUNCTION @schema@.wait_behind(r @schema@.parked) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
-  r             record;
-  v_looks_again boolean;
+  c_may_replace CONSTANT boolean[] := ARRAY(
+    SELECT r.debounce_until IS NOT NULL AND p.debounce_until IS NOT NULL AND p.state = 'waiting' AND
+      p.route IS NOT DISTINCT FROM r.route
+    FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place < r.place
+    ORDER BY p.place LIMIT 2);
 BEGIN
-  SELECT x.consumer, x.entity, x.place, x.debounce_until, x.route INTO r FROM @schema@.parked x WHERE x.id = p_id;
-  SELECT r.debounce_until IS NOT NULL AND p.debounce_until IS NOT NULL AND p.state = 'waiting' AND
-    p.route IS NOT DISTINCT FROM r.route INTO v_looks_again
-  FROM @schema@.parked p
-  WHERE p.consumer = r.consumer AND p.entity = r.entity AND p.state NOT IN ('mismatch', 'discarded') AND p.place < r.place
-  ORDER BY p.place LIMIT 1;
-  IF NOT FOUND THEN
+  IF c_may_replace = '{}' THEN
     RETURN false;
   END IF;
-  UPDATE @schema@.parked x
-  SET reason = 'behind', detail = '', sqlstate = '', token = nextval('@schema@.parked_token'),
-      lane = CASE WHEN x.replay IS NOT NULL THEN 'awaited'
-        WHEN x.group_name IS NULL AND x.debounce_until IS NULL OR x.lane = 'urgent' THEN 'retry' ELSE x.lane END,
-      next_at = CASE WHEN NOT @schema@.will_be_woken(r.consumer, r.entity, r.place) OR v_looks_again
-        THEN clock_timestamp() + interval '500 ms' END
-  WHERE x.id = p_id;
-  RETURN true;
-END $$;
-
--- A parked message holds back its entity no longer, so the next one is due.  If that is still behind another one, its
--- claim finds it.  In a group it gets its old place, ahead of its own followers.
-CREATE OR REPLACE FUNCTION @schema@.wake_next() RETURNS trigger
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
-DECLARE
-  v_place bigint;
-  v_id    bigint;
-BEGIN
-  IF TG_OP = 'DELETE' AND OLD.state = 'waiting' THEN -- its key is done, so older contents of it will never run
-    UPDATE @schema@.parked p
-    SET entity = NULL, is_replaced = true,
-        next_at = CASE p.state WHEN 'waiting' THEN greatest(clock_timestamp(), p.not_before) END
-    WHERE p.consumer = OLD.consumer AND p.key = OLD.key AND p.place = OLD.place AND
-      (p.id + 0 < OLD.id OR p.state || '' <> 'waiting');
-  END IF;
-  SELECT p.place INTO v_place FROM @schema@.parked p
-  WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND p.state NOT IN ('mismatch', 'discarded') AND
-    p.place >= OLD.place
-  ORDER BY p.place LIMIT 1 FOR NO KEY UPDATE;
-  FOR v_id IN
-    SELECT p.id FROM @schema@.parked p
-    WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND p.state NOT IN ('mismatch', 'discarded') AND
-      p.place BETWEEN v_place AND v_place
-    ORDER BY p.place, p.id FOR NO KEY UPDATE
-  LOOP
-    UPDATE @schema@.parked p SET next_at = CASE WHEN p.group_name IS NULL THEN clock_timestamp() ELSE p.parked_at END
-    WHERE p.id = v_id AND p.state || '' = 'waiting' AND p.next_at IS NULL;
-  END LOOP;
-  RETURN NULL;
+  SELECT 'behind', '', '', CASE WHEN r.replay IS NOT NULL THEN 'replay'
+      WHEN r.group_name IS NULL AND r.debounce_until IS NULL OR r.lane = 'urgent' THEN 'retry' ELSE r.lane END,
+    CASE WHEN NOT @schema@.will_be_woken(r.consumer, r.entity, r.place) OR true = ALL (c_may_replace)
+      THEN clock_timestamp() + interval '500 ms' END
+  INTO r.reason, r.detail, r.sqlstate, r.lane, r.next_at;
+  RETURN @schema@.settle_parked(r) IS NOT NULL;
 END $$;
 
 -- Where a stream goes on.  One that is not known begins with its oldest message.

@@ -4,11 +4,6 @@
 -- A daemon runs only messages that are stored under its own rules.  The daemon with the newest rules reads the other
 -- messages again, and stores their facts under its rules.  docs/states.md says when it may.
 
--- Returns the other entries of the caller's identity (see parked/parked.sql), whose messages the caller skips.
-CREATE OR REPLACE FUNCTION @schema@.other_entries() RETURNS text[]
-LANGUAGE sql STABLE
-RETURN string_to_array(coalesce(current_setting('inboxd.other_entries', true), ''), ' ');
-
 -- A daemon says which rules it has, and gets their id.  Rules that are known become the newest again only if this daemon
 -- had others before, or if an operator has accepted them.  So the restart of an outdated daemon changes nothing.
 CREATE OR REPLACE FUNCTION @schema@.register_rules(p_consumer integer, p_entry text, p_daemon text, p_definition jsonb)
@@ -146,7 +141,16 @@ BEGIN
   END LOOP;
 END $$;
 
--- Summarizes the waiting messages for a daemon.  It also clears asked_at, which answers are_rules_in_use.
+-- Returns when the next group has its turn, or when the lease of a batch ends.
+CREATE OR REPLACE FUNCTION @schema@.next_turn(p_consumer integer, p_rules integer) RETURNS timestamptz
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ AS $$
+BEGIN
+  RETURN least((SELECT t.at FROM @schema@.group_turn t WHERE t.rules = p_rules ORDER BY t.at LIMIT 1),
+    (SELECT min(b.until) FROM @schema@.due_batch b WHERE b.consumer = p_consumer));
+END $$;
+
+-- Summarizes the waiting messages for a daemon.  It also clears asked_at, which answers are_rules_in_use, and
+-- feeds the consumer's replay.
 --
 -- next_at says when take_messages has a message for these rules, and is NULL if none waits.  other_at says the same for all
 -- other rules, except those of other entries.  Among these, readmit names the rules for which need_to_readmit is highest,
@@ -154,7 +158,7 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.survey_parked(
   p_consumer integer, p_rules integer, p_patience_ms bigint,
   OUT next_at timestamptz, OUT other_at timestamptz, OUT readmit integer, OUT need integer)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   l      record;
   v_need integer;
@@ -163,6 +167,9 @@ BEGIN
     UPDATE @schema@.rules SET asked_at = NULL
     WHERE id = (SELECT r.id FROM @schema@.rules r WHERE r.id = p_rules FOR UPDATE SKIP LOCKED);
   END IF;
+  PERFORM @schema@.feed_replay(r.id) FROM @schema@.replay r
+  WHERE r.consumer = p_consumer AND r.stopped_at IS NULL AND (r.unparked > 0 OR (
+    SELECT true FROM @schema@.parked p WHERE p.replay = r.id ORDER BY p.replay_of LIMIT 1));
   need := 0;
   FOR l IN SELECT * FROM @schema@.parked_lanes(p_consumer) LOOP
     IF l.rules = p_rules THEN
@@ -184,7 +191,7 @@ BEGIN
 END $$;
 
 -- Gives a message another key or fingerprint.  The caller has locked its row and both keys.  The lease moves with the
--- message, and remembers the key that the called service knows.  An edited copy has the lease of its original.
+-- message, and remembers the key that the called service knows.  An edited copy gets the lease of its original.
 --
 -- Returns 'parked' if the row was changed.  Returns 'kept', and changes nothing, if the message has a lease and the new
 -- key is already in use.  Returns 'present', and deletes the row, if the same content is parked under the new key.
@@ -195,49 +202,60 @@ DECLARE
   v_other  @schema@.parked;
   v_lease  @schema@.in_progress;
   v_called @schema@.parked;
-  v_stored bytea;
+  v_own    bytea;
 BEGIN
   SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked;
+  v_own := CASE WHEN NOT r.is_unread THEN r.key END;
   v_called := r;
-  WHILE v_called.key IS NULL AND v_called.original IS NOT NULL LOOP
+  WHILE v_called.key IS NULL AND v_called.original IS NOT NULL LOOP -- Release 0.3.0 has stored edited copies without a key.
     SELECT * INTO v_called FROM @schema@.parked x WHERE x.id = v_called.original;
   END LOOP;
   SELECT * INTO v_lease FROM @schema@.in_progress x
   WHERE x.consumer = r.consumer AND x.key = v_called.key AND @schema@.are_comparable(x.fingerprint, v_called.fingerprint) AND
     NOT @schema@.fingerprints_differ(x.fingerprint, v_called.fingerprint);
-  IF FOUND AND p_key = r.key THEN
+  IF FOUND AND p_key = v_own THEN
     UPDATE @schema@.in_progress x SET fingerprint = p_fingerprint WHERE x.consumer = r.consumer AND x.key = r.key;
   ELSIF FOUND THEN
     v_lease.called_key := coalesce(v_lease.called_key, v_called.key);
-    IF r.key IS NOT NULL AND (
+    IF v_own IS NOT NULL AND (
       EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = p_key) OR
       EXISTS (SELECT FROM @schema@.in_progress x
         WHERE x.consumer = r.consumer AND x.key = p_key AND coalesce(x.called_key, x.key) <> v_lease.called_key)) THEN
       RETURN 'kept';
     END IF;
-    v_lease.key := p_key;
-    v_lease.fingerprint := p_fingerprint;
-    INSERT INTO @schema@.in_progress SELECT v_lease.* ON CONFLICT (consumer, key) DO NOTHING;
-    DELETE FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND
+    INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, until, effect, result, content_type, revision,
+      was_unknown, called_key, began_at, backend, entity_key, committed_at, is_undecided)
+    SELECT l.consumer, p_key, p_fingerprint, l.token, l.until, l.effect, l.result, l.content_type, l.revision, l.was_unknown,
+      l.called_key, l.began_at, l.backend, l.entity_key, l.committed_at, l.is_undecided
+    FROM (SELECT v_lease.*) l ON CONFLICT (consumer, key) DO NOTHING;
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = v_own AND
       NOT EXISTS (SELECT FROM @schema@.copies_of(r.id) c WHERE c.id <> r.id);
   END IF;
 
-  v_stored := @schema@.stored_fingerprint(
-    r.consumer, p_key, p_fingerprint, r.exchange, r.routing_key, r.properties, @schema@.parked_body(r.id), r.id);
+  IF p_key <> v_own AND (r.replaces > 0 OR r.replaced_by IS NOT NULL) THEN -- What debounce has decided stays.
+    PERFORM @schema@.separate_parked(array_agg(x.id)) FROM @schema@.parked x
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.debounce_until IS NULL;
+  END IF;
+  r.fingerprint := CASE WHEN r.stands_alone THEN @schema@.unique_fingerprint(p_fingerprint) ELSE @schema@.stored_fingerprint(
+    r.consumer, p_key, p_fingerprint, r.exchange, r.routing_key, r.properties, @schema@.parked_body(r.id), r.id) END;
   SELECT * INTO v_other FROM @schema@.parked x
-  WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = v_stored AND x.id <> r.id;
+  WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = r.fingerprint AND x.id <> r.id FOR NO KEY UPDATE;
   IF FOUND AND r.state = 'discarded' THEN
-    p_key := NULL;
+    r.fingerprint := @schema@.unique_fingerprint(p_fingerprint);
   ELSIF v_other.state = 'discarded' OR v_other.id < r.id AND r.original IS NOT NULL THEN -- An edit replaces older rows.
-    UPDATE @schema@.parked x SET key = NULL, state = 'discarded', next_at = NULL WHERE x.id = v_other.id;
+    v_other.fingerprint := @schema@.unique_fingerprint(p_fingerprint);
+    PERFORM @schema@.amend_parked(v_other);
+    PERFORM @schema@.stop_parked(ARRAY[v_other.id], 'discarded') WHERE v_other.state <> 'discarded';
   ELSIF FOUND THEN
-    UPDATE @schema@.parked x SET place = r.place WHERE x.id = v_other.id AND x.entity = r.entity AND x.place > r.place;
-    UPDATE @schema@.parked x SET key = NULL WHERE x.id = r.id; -- Else wake_next would treat the old key as done.
-    DELETE FROM @schema@.parked x WHERE x.id = r.id;
-    PERFORM @schema@.make_due(v_other.id) WHERE r.state = 'waiting' AND v_other.state = 'failed';
+    v_other.place := least(v_other.place, CASE WHEN v_other.entity = r.entity THEN r.place END);
+    PERFORM @schema@.amend_parked(v_other);
+    PERFORM @schema@.stop_parked(ARRAY[r.id], 'discarded'); -- Else wake_next would treat the old key as done.
+    PERFORM @schema@.delete_parked(ARRAY[r.id]);
+    PERFORM @schema@.revive(v_other.id, false) WHERE r.state = 'waiting' AND v_other.state = 'failed';
     RETURN 'present';
   END IF;
-  UPDATE @schema@.parked x SET key = p_key, fingerprint = v_stored WHERE x.id = r.id;
+  SELECT p_key, false INTO r.key, r.is_unread;
+  PERFORM @schema@.amend_parked(r);
   RETURN 'parked';
 END $$;
 
@@ -257,6 +275,7 @@ CREATE OR REPLACE FUNCTION @schema@.readmit(
 RETURNS text LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
   r         @schema@.parked;
+  v_was     @schema@.parked;
   v_outcome text := 'parked';
   v_has_version CONSTANT boolean := EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND u.definition ? 'version');
 BEGIN
@@ -271,51 +290,49 @@ BEGIN
     RETURN 'dropped';
   END IF;
 
-  IF p_key IS NOT NULL AND (p_key, p_fingerprint) IS DISTINCT FROM (r.key, @schema@.plain_fingerprint(r.fingerprint)) THEN
+  v_was := r;
+  IF p_key IS NOT NULL AND
+    (r.is_unread OR (p_key, p_fingerprint) IS DISTINCT FROM (r.key, @schema@.plain_fingerprint(r.fingerprint))) THEN
     IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) OR
       NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, p_key)) OR
       NOT p_is_taken AND r.token = ANY (r.run_token || @schema@.tokens_in_batches(r.consumer)) AND
-        @schema@.phase_of(r.id) = 'calling' THEN
+        (SELECT v.phase FROM @schema@.parked_view v WHERE v.id = r.id) = 'calling' THEN
       RETURN 'busy';
     END IF;
     v_outcome := CASE @schema@.change_key(r.id, p_key, p_fingerprint)
       WHEN 'parked' THEN 'again' WHEN 'kept' THEN 'parked' ELSE 'present' END;
+    SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked;
     IF v_outcome = 'present' THEN
       RETURN v_outcome;
-    ELSIF p_key <> r.key AND r.state IN ('waiting', 'failed') AND @schema@.is_by_inbox(p_rules) AND EXISTS (
-      SELECT FROM @schema@.inbox i, @schema@.rules u
-      WHERE i.consumer = r.consumer AND i.key = r.key AND u.id = p_rules AND i.at BETWEEN r.parked_at AND u.since) THEN
-      v_outcome := 'mismatch';
-      r.state := 'mismatch';
-      r.reason := 'mismatch';
-      r.detail := 'other content was committed under the key that it had before the rules changed';
-      r.sqlstate := '';
-      r.next_at := NULL;
+    ELSIF p_key <> v_was.key AND NOT v_was.is_unread AND r.state IN ('waiting', 'failed') AND @schema@.is_by_inbox(p_rules) AND
+      EXISTS (
+        SELECT FROM @schema@.inbox i, @schema@.rules u
+        WHERE i.consumer = r.consumer AND i.key = v_was.key AND u.id = p_rules AND i.at BETWEEN r.parked_at AND u.since) THEN
+      SELECT 'mismatch', 'mismatch', 'mismatch',
+        'other content was committed under the key that it had before the rules changed', ''
+      INTO v_outcome, r.state, r.reason, r.detail, r.sqlstate;
     END IF;
   END IF;
 
   -- Earlier releases did not store is_replaced, and a correction that runs as a delivery does not set it.
-  r.is_replaced := r.is_replaced OR p_entity IS NOT NULL AND r.entity IS NULL AND r.key IS NOT NULL AND CASE
-    WHEN @schema@.is_by_inbox(p_rules) THEN
-      EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = r.consumer AND i.key = r.key)
+  r.is_replaced := r.is_replaced OR p_entity IS NOT NULL AND r.entity IS NULL AND v_was.key IS NOT NULL AND
+    NOT v_was.is_unread AND
+    CASE WHEN @schema@.is_by_inbox(p_rules) THEN
+      EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = r.consumer AND i.key = v_was.key)
     ELSE r.rules = 0 AND r.state = 'failed' END;
   IF p_entity IS NOT NULL AND p_entity IS DISTINCT FROM r.entity AND (r.entity IS NOT NULL OR NOT r.is_replaced) THEN
     IF r.entity IS NULL AND v_has_version THEN -- Later messages may already have taken effect.
       r.place := nextval('@schema@.parked_token');
     END IF;
     r.entity := p_entity;
-    r.next_at := coalesce(r.next_at, CASE r.state WHEN 'waiting' THEN clock_timestamp() END);
+    r.next_at := coalesce(r.next_at, clock_timestamp());
   END IF;
 
   IF r.state = 'waiting' AND NOT r.is_released AND p_not_before > clock_timestamp() AND
     p_not_before IS DISTINCT FROM r.not_before THEN
-    v_outcome := 'again';
-    r.entity := CASE WHEN NOT v_has_version OR r.last_outcome <> 'none' THEN r.entity END;
-    r.lane := CASE WHEN r.entity IS NOT NULL AND r.lane <> 'delayed' THEN 'awaited' ELSE 'delayed' END;
-    r.reason := 'not_before';
-    r.detail := 'its time has not come';
-    r.sqlstate := '';
-    r.next_at := p_not_before;
+    r.entity := CASE WHEN NOT v_has_version OR r.last_outcome <> 'none' OR r.debounce_until IS NOT NULL THEN r.entity END;
+    SELECT 'again', CASE WHEN r.entity IS NOT NULL AND r.lane <> 'delayed' THEN 'awaited' ELSE 'delayed' END, 'not_before',
+      'its time has not come', '', p_not_before INTO v_outcome, r.lane, r.reason, r.detail, r.sqlstate, r.next_at;
   ELSIF r.token = r.run_token AND v_outcome = 'again' THEN
     r.next_at := clock_timestamp();
   ELSIF r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') AND r.token IS DISTINCT FROM r.run_token AND
@@ -323,20 +340,35 @@ BEGIN
     r.next_at := least(r.next_at, greatest(coalesce(p_not_before, r.not_before), clock_timestamp()));
   END IF;
 
-  UPDATE @schema@.parked x
-  SET rules = p_rules, entry = nullif(current_setting('inboxd.entry', true), ''),
-      route = CASE r.state WHEN 'waiting' THEN coalesce(p_route, x.route) ELSE x.route END,
-      entity = r.entity, place = r.place, is_replaced = r.is_replaced, group_name = p_group,
-      terms = coalesce(@schema@.split_terms(p_terms), x.terms),
-      debounce_until = CASE WHEN x.debounce_until IS NULL OR x.rules = p_rules OR
-        (x.entity, x.route) IS NOT DISTINCT FROM (p_entity, p_route) AND (
-          SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) = 1 AND count(*) = 2
-          FROM @schema@.rules u WHERE u.id IN (x.rules, p_rules)) THEN x.debounce_until END,
-      not_before = coalesce(p_not_before, x.not_before), lane = r.lane,
-      reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, next_at = r.next_at, state = r.state,
-      attempts = CASE WHEN v_outcome <> 'parked' AND x.token = x.run_token THEN greatest(x.attempts - 1, 0)
-        ELSE x.attempts END,
-      token = CASE v_outcome WHEN 'parked' THEN x.token ELSE nextval('@schema@.parked_token') END
-  WHERE x.id = r.id;
+  IF r.debounce_until IS NOT NULL AND r.replaced_by IS NULL AND r.rules <> p_rules AND (
+    (v_was.entity, r.route) IS DISTINCT FROM (p_entity, p_route) OR (
+      SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) > 1 OR count(*) < 2
+      FROM @schema@.rules u WHERE u.id IN (r.rules, p_rules))) THEN
+    r.debounce_until := NULL;
+  END IF;
+  SELECT p_rules, @schema@.own_entry(), CASE r.state WHEN 'waiting' THEN coalesce(p_route, r.route) ELSE r.route END, p_group,
+    coalesce(@schema@.split_terms(p_terms), r.terms), coalesce(p_not_before, r.not_before),
+    CASE WHEN v_outcome <> 'parked' AND r.token = r.run_token THEN greatest(r.attempts - 1, 0) ELSE r.attempts END
+  INTO r.rules, r.entry, r.route, r.group_name, r.terms, r.not_before, r.attempts;
+  IF v_outcome = 'mismatch' OR v_outcome = 'again' AND r.state = 'waiting' THEN
+    PERFORM @schema@.settle_parked(r);
+  ELSIF r.next_at IS DISTINCT FROM v_was.next_at THEN
+    PERFORM @schema@.postpone_parked(ARRAY[r.id], r.next_at);
+  END IF;
+  PERFORM @schema@.amend_parked(r);
   RETURN v_outcome;
+END $$;
+
+-- Returns the consumers whose messages wait although no daemon runs them.  p_daemon asks, and runs only the consumers p_own.
+CREATE OR REPLACE FUNCTION @schema@.unserved_consumers(p_daemon text, p_own text[]) RETURNS TABLE (name text, waiting bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  c_patience_ms CONSTANT bigint := 120000;
+BEGIN
+  RETURN QUERY SELECT c.name, n.waiting FROM @schema@.consumer c,
+    LATERAL (SELECT v.waiting + v.delayed AS waiting FROM @schema@.parked_count_view v WHERE v.consumer = c.name OFFSET 0) n
+  WHERE c.name <> ALL (p_own) AND CASE WHEN n.waiting > 0 THEN (
+    SELECT bool_or(@schema@.are_rules_in_use(r.id, c_patience_ms)) FROM @schema@.rules r
+    WHERE r.consumer = c.id AND array_remove(r.daemons, p_daemon) <> '{}') IS NOT TRUE END
+  ORDER BY 1;
 END $$;

@@ -123,12 +123,13 @@ static void check_missing_indexes(const struct visit *v)
 		"key,"
 		"action_names,order_lock_pkey,outbox_refused,outbox_untried,"
 		"outbox_delayed_pkey,parked_counted,parked_delayed,parked_contents,rules_pkey,"
-		"rules_consumer,parked_group,parked_group_running,parked_debounced,due_batch_pkey,"
+		"rules_consumer,parked_group,parked_group_running,parked_replaced,due_batch_pkey,"
 		"group_turn_due,group_turn_name,group_limit_pkey,outbox_delayed_name_key,"
 		"history_pkey,history_at,history_terms,replay_pkey,replay_item_pkey,parked_terms,"
 		"parked_replay,outbox_history,outbox_delayed_history,"
 		"history_count_pkey,history_count_expiry,history_cursor_pkey,history_gap_pkey,"
 		"daemon_pkey,gap_pkey,gap_key_pkey,lineage_pkey,original_queue_pkey,witness_pkey,"
+		"parked_unread,replay_count_pkey,"
 		"parked_never_run,parked_pkey,result_pkey,started_pkey,stream_pkey}'::text[]) name "
 		"WHERE to_regclass('@.' || name) IS NULL";
 	AUTO(result) struct db_result *res = query(v, "index", sql, 0, NULL);
@@ -275,13 +276,13 @@ static void check_pause(const struct visit *v, const struct config_consumer *c)
 }
 
 /* Lists keys that no parked message shows.  The message of a lease that has only just ended is
- * probably about to run.  Keys from \xfd on are no keys of messages. */
+ * probably about to run. */
 static void check_unresolved(const struct visit *v, const struct config_consumer *c)
 {
 	static const char sql[] =
 		"SELECT @.key_text(i.key) FROM @.in_progress i "
 		"JOIN @.consumer c ON c.id = i.consumer WHERE c.name = $1 AND "
-		"i.key < decode('fd', 'hex') AND i.effect IN ('none', 'unknown', 'failed') AND "
+		"i.kind IN ('call', 'program') AND i.effect IN ('none', 'unknown', 'failed') AND "
 		"(i.is_undecided AND i.effect = 'unknown' OR "
 		"i.until < now() - interval '1 minute') AND NOT EXISTS (SELECT FROM @.parked p "
 		"WHERE p.consumer = c.id AND p.key = i.key AND p.state <> 'mismatch') "
@@ -371,6 +372,29 @@ static void check_history(const struct visit *v, const struct config_consumer *c
 			db_result_text(res, i, 0), (int)db_result_int(res, i, 1));
 }
 
+/* With `group` or `debounce` the queue is empty, and its backlog is in the database. */
+static void check_abandoned(const struct visit *v)
+{
+	static const char sql[] =
+		"SELECT n.consumer, n.waiting + n.delayed FROM @.parked_count_view n JOIN "
+		"@.consumer c ON c.name = n.consumer WHERE CASE WHEN n.waiting + n.delayed > 0 AND "
+		"c.name <> ALL (string_to_array($1, ' ')) THEN @.why_running(c.id) IS NULL END "
+		"ORDER BY 1";
+	AUTO(buf) struct buf own = {0};
+	for (size_t i = 0; i < v->config->n_consumers; i++)
+		if (v->config->consumers[i]->database == v->database)
+			buf_addf(&own, "%s ", v->config->consumers[i]->identity);
+	AUTO(result) struct db_result *res =
+		query(v, "abandoned", sql, VALUES(value_text(buf_str(&own))));
+	for (size_t i = 0; res != NULL && i < db_result_rows(res); i++)
+		findings_add(v->f, FINDING_WARNING, "abandoned",
+			"consumer \"%s\" has %lld parked messages that wait, but no daemon runs "
+			"it" FINDING_NEXT "configure it again, or see them: inboxctl parked "
+			"--consumer %s --state delayed",
+			db_result_text(res, i, 0), (long long)db_result_int(res, i, 1),
+			db_result_text(res, i, 0));
+}
+
 /* Whether check_config has logged in to it, and has reported what is wrong. */
 static bool was_checked(const struct visit *v)
 {
@@ -405,6 +429,7 @@ void doctor_check_database(
 		check_invalid_indexes(&v);
 		doctor_check_size(f, v.db);
 		doctor_check_lineage(f, config, database, v.db);
+		check_abandoned(&v);
 	}
 	if (findings_has_batches(f, database))
 		check_keys_over_time(&v);

@@ -32,6 +32,8 @@ export const replaysView = ({ replays }) => h('section', {}, h('h1', {}, 'Replay
       h('progress', { max: r.messages, value: r.messages - r.remaining, 'aria-label': `Replay ${r.id}` }),
       `${number(r.messages - r.remaining)} of ${number(r.messages)}`),
     'Done': (r) => number(r.done),
+    ...(replays.some((r) => r.stale > 0) && { 'Stale': (r) => number(r.stale) }),
+    ...(replays.some((r) => r.duplicates > 0) && { 'Duplicates': (r) => number(r.duplicates) }),
     'Parked': (r) => r.parked > 0 ? link('parked', { consumer: r.consumer }, number(r.parked)) : 0,
     'Skipped': (r) => number(r.skipped),
     'Follow-ups': (r) => r.follow_ups ? 'sent' : 'withheld',

@@ -39,7 +39,7 @@ export const messages = (n) => `${number(n)} ${n === 1 ? 'message' : 'messages'}
 
 const toneOf = (state) => /^(consuming|running|done|finished)$/.test(state) ? 'good'
   : /^(sent|stale|superseded|cancelled|withheld|unknown)$/.test(state) ? 'quiet'
-    : /^(waiting|delayed|outbox|starting|draining|pausing|stopped|held back|discarded)$|operator/.test(state) ? 'warn' : 'bad';
+    : /^(waiting|delayed|outbox|unconfirmed|starting|draining|pausing|stopped|held back|discarded)$|operator/.test(state) ? 'warn' : 'bad';
 export const badge = (state, tone = toneOf(state)) => h('span', { class: `state ${tone}` }, state);
 
 // Links to a row of a timeline.  Rows of the inbox and the outbox have no view, so they get the plain text.

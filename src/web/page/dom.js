@@ -44,7 +44,7 @@ export const number = (n) => n?.toLocaleString('en', { maximumFractionDigits: n 
 export const code = (text) => text ? h('code', {}, text) : null;
 export const button = (text, onclick) => h('button', { type: 'button', onclick }, text);
 export const time = (at, length = 19) => at && h('time', { datetime: at },
-  `${new Date(at).toISOString().slice(0, length).replace('T', ' ')} UTC`);
+  new Date(at).toJSON() ? `${new Date(at).toJSON().slice(0, length).replace('T', ' ')} UTC` : at); // It may be "infinity".
 export const exactTime = (at) => time(at, 23);
 
 export function duration(ms) {

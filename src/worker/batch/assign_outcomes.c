@@ -4,6 +4,7 @@
 #include "worker/batch/batch.h"
 
 #include "base/fault.h"
+#include "message/resend.h"
 
 void conclude_failed(struct worker *w, struct job *job)
 {
@@ -64,7 +65,7 @@ static void conclude_ignored(struct worker *w, struct job *job)
 		job_log(L_INFO, "ignored", job, "its route is ignore", NULL);
 }
 
-/* Parks a message whose handler did not run.  With PARK_STATE_NONE, the SQL function park_message
+/* Parks a message whose handler did not run.  With PARK_STATE_NONE, the SQL function park_row
  * decides whether it is parked. */
 static void park_unhandled(
 	struct worker *w, struct job *job, enum park_state state, enum park_reason reason)
@@ -109,8 +110,15 @@ static void conclude_stale(struct worker *w, struct job *job)
 {
 	static const char same[] = "a message was skipped: another one of its entity had the same "
 				   "version; if both matter, set order.same_version: run";
+	static const char timeout[] = "a timeout was skipped: its entity has a newer version";
 	job->outcome = OUTCOME_STALE;
 	job_count(&w->jobs, job->route, STATS_stale);
+	if (resend_is_timeout(&job->message.props) && job->replay.id == 0) {
+		stats_set_error(w->slot, "%s", timeout);
+		job_log(L_WARNING, "stale_timeout", job, timeout,
+			"if it must run all the same, send it to a consumer without order.version");
+		return;
+	}
 	if (job->turn == TURN_STALE || w->consumer->dedup != DEDUP_INBOX ||
 		job->item.key.size == 0) {
 		job_log(job->row.id != 0 || log_is_interactive() ? L_INFO : L_DEBUG, "stale", job,
@@ -129,6 +137,9 @@ static void conclude_turn(struct batch *b, struct job *job)
 	if (job->row.id != 0 && job->claim->is_handled)
 		parking_note_deleted(
 			b->w, job->route, job->item.key, &job->item.message, b->tx.retry.copies);
+	struct reader keys = reader_of(buf_bytes(&job->row.superseded));
+	while (job->claim->is_handled && reader_left(&keys) != 0)
+		parking_note_debounced(b->w, job->route, short_decode(&keys));
 	if (job->review != NULL && !job_is_barred(job))
 		earlier_commits_note(b->w, job);
 	switch (job->turn) {

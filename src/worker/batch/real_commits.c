@@ -15,27 +15,6 @@
 
 enum { CLAIM_WAIT_MS = 25, CLAIM_WAITS = 200 };
 
-static void auto_attempts(struct attempts *a)
-{
-	free(a->leases);
-	free(a->reviews);
-}
-
-static struct attempts attempts_of(struct job **jobs, size_t n, bool (*is)(const struct job *job))
-{
-	struct attempts a = {.leases = xcalloc(n + 1, sizeof(struct lease *)),
-		.reviews = xcalloc(n + 1, sizeof(struct review *))};
-	JOBS_EACH (job, jobs, n) {
-		if (!is(job))
-			continue;
-		a.leases[a.n] = job->lease;
-		a.reviews[a.n++] = job->review;
-		a.is_retry = job->row.id != 0;
-		a.asks = job->route->interrupted == INTERRUPTED_ASK;
-	}
-	return a;
-}
-
 static bool needs_attempt(const struct job *job)
 {
 	return job->lease != NULL && job->item.key.size != 0;
@@ -63,11 +42,9 @@ static enum rc lease_row(
 	buf_add_byte(&l->key, 0xfd);
 	for (int shift = 56; shift >= 0; shift -= 8)
 		buf_add_byte(&l->key, (uint8_t)(job->row.id >> shift));
-	const struct attempts a = {.leases = &l,
-		.reviews = &job->review,
-		.n = 1,
-		.lease_ms = lease_duration_ms(pattern)};
-	const enum rc rc = inbox_begin_attempts(w->session.inbox, &a, err);
+	l->review = job->review;
+	const enum rc rc =
+		inbox_take_leases(w->session.inbox, &l, 1, lease_duration_ms(pattern), err);
 	job->turn = l->is_taken ? TURN_NOW : TURN_BUSY;
 	return rc;
 }
@@ -75,10 +52,9 @@ static enum rc lease_row(
 /* If the session is lost, earlier_commits_sweep ends the attempt. */
 static void release_row(struct worker *w, struct lease *l)
 {
-	const struct attempts a = {.leases = &l, .n = 1};
 	struct err err;
 	if (l->is_taken && w->session.db != NULL &&
-		inbox_end_attempts(w->session.inbox, &a, ENDING_AGAIN, &err) != RC_OK)
+		inbox_end_attempts(w->session.inbox, &l, 1, ENDING_AGAIN, &err) != RC_OK)
 		session_lost(w, &err);
 	buf_done(&l->key);
 }
@@ -92,18 +68,14 @@ static enum rc begin(struct worker *w, struct real_run *r, struct err *err)
 	JOBS_EACH (job, jobs, n) {
 		if (job->is_left_out || !job->has_handler)
 			continue;
-		lease_prepare(job, &pattern, true);
 		job->review = xcalloc(1, sizeof *job->review);
+		lease_prepare(job, &pattern, true);
+		job->lease->review = job->review;
 	}
-	AUTO(attempts) struct attempts a = attempts_of(jobs, n, needs_attempt);
-	a.lease_ms = lease_duration_ms(&pattern);
-	if (a.n != 0 && inbox_begin_attempts(w->session.inbox, &a, err) != RC_OK)
+	if (lease_open(w, jobs, n, &pattern, err) != RC_OK)
 		return err->rc;
 	JOBS_EACH (job, jobs, n) {
-		const bool may_run = needs_attempt(job)
-			? job->lease->is_taken && !job->lease->is_entity_busy
-			: job->lease != NULL;
-		job->turn = may_run ? TURN_NOW : TURN_BUSY;
+		job->turn = lease_turn(job);
 		if (job->review != NULL)
 			earlier_commits_note(w, job);
 	}
@@ -248,10 +220,15 @@ static bool connect_again(struct worker *w, const struct real_run *r, const stru
 static enum rc end_some(struct worker *w, struct job **jobs, size_t n,
 	bool (*is)(const struct job *job), enum host_ending first, struct err *err)
 {
-	AUTO(attempts) struct attempts a = attempts_of(jobs, n, is);
-	if (a.n == 0)
+	AUTO(free) struct lease **leases = xcalloc(n + 1, sizeof(struct lease *));
+	size_t n_open = 0;
+	JOBS_EACH (job, jobs, n)
+		if (is(job))
+			leases[n_open++] = job->lease;
+	if (n_open == 0)
 		return RC_OK;
-	return inbox_end_attempts(w->session.inbox, &a, is(jobs[0]) ? first : ENDING_AGAIN, err);
+	return inbox_end_attempts(
+		w->session.inbox, leases, n_open, is(jobs[0]) ? first : ENDING_AGAIN, err);
 }
 
 static enum rc end_unfinished(struct worker *w, const struct real_run *r, struct err *err)

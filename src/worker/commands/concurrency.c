@@ -214,8 +214,7 @@ static bool lease(struct worker *w, struct job **jobs, size_t n)
 		session_choose(w, jobs[0]->route);
 	enum rc rc = lease_take(w, jobs, n, &err);
 	JOBS_EACH (job, jobs, n)
-		job->turn =
-			job->lease->is_taken && !job->lease->is_entity_busy ? TURN_NOW : TURN_BUSY;
+		job->turn = lease_turn(job);
 	if (rc == RC_OK && (jobs[0]->row.id != 0 || config_is_ordered(w->consumer)))
 		rc = transact_check_turns(w, jobs, n, &err);
 	if (rc != RC_OK)

@@ -45,6 +45,29 @@ static void check_ignored(const struct config_consumer *c, const struct job *job
 			"retry it");
 }
 
+/* A shovel replaces the routing key with the name of the queue, which gives a message another key.
+ * Publishers may use the default exchange on purpose, so this needs a sign that some do not. */
+static bool has_lost_its_key(struct worker *w, const struct job *job)
+{
+	enum { LOOK_EVERY_MS = 1000 };
+	const struct config_consumer *c = w->consumer;
+	const char *route = job->route->name;
+	struct err err;
+	if (job->origin != ORIGIN_UNKNOWN || !job->route->key.reads_routing_key ||
+		!job->has_handler || (route != NULL && strcmp(route, c->queue) == 0) ||
+		c->dedup != DEDUP_INBOX || job->was_accepted || job->replay.id != 0 ||
+		w->trial.is_on || (job->row.id != 0 && job->lane == LANE_URGENT))
+		return false;
+	w->has_other_origins |= c->topology.n_bindings != 0;
+	if (!w->has_other_origins && w->session.db != NULL && clock_ms() >= w->origins_at_ms) {
+		w->origins_at_ms = clock_ms() + LOOK_EVERY_MS;
+		if (rules_have_keys_without(
+			    w->session.inbox, c->queue, &w->has_other_origins, &err) != RC_OK)
+			session_lost(w, &err);
+	}
+	return w->has_other_origins;
+}
+
 /* The key rule depends on the route, so a message without a route gets a preliminary key. */
 static void read_preliminary_key(struct worker *w, struct job *job)
 {
@@ -101,7 +124,12 @@ void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *r
 		(void)route_find(w->consumer, &job->message, &w->jobs.scratch, &err);
 		refuse(ret, PARK_NO_ROUTE, &err);
 	}
-	if (!job->has_handler)
+	if (has_lost_its_key(w, job)) {
+		job->item.key = bytes_of(NULL, 0);
+		refuse_with(ret, PARK_UNUSABLE_KEY,
+			"it came by the default exchange, so the routing key for its key is not "
+			"known: edit it; a retry runs it with the name of the queue in its key");
+	} else if (!job->has_handler)
 		read_preliminary_key(w, job);
 	else if (job->replay.id == 0)
 		read_key(w, job, ret);
@@ -178,6 +206,7 @@ static struct job job_of(const struct due *due)
 			.message = due->message},
 		.attempts = due->attempts,
 		.row = {due->parked, due->token},
+		.uid = due->uid,
 		.lane = due->lane,
 		.stored_entity = due->entity,
 		.parked_at_ms = due->parked_at_ms,

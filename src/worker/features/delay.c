@@ -4,6 +4,7 @@
 #include "worker/features/features.h"
 
 #include "base/fd.h"
+#include "message/resend.h"
 
 /* database_ms is never ahead of the database's clock, so no message runs early. */
 static bool is_early(const struct worker *w, const struct job *job)
@@ -20,18 +21,26 @@ uint64_t delay_left_ms(struct worker *w, const struct job *job)
 	return is_early(w, job) ? job->not_before_ms - w->database_ms : 0;
 }
 
+/* A timeout has what its handler knew when it set it, so it must not replace a later change. */
+static uint64_t quiet_ms(const struct job *job)
+{
+	return job->route->debounce.quiet_ms != 0 && resend_is_timeout(&job->message.props)
+		? 0
+		: job->route->debounce.quiet_ms;
+}
+
 static bool must_wait(const struct worker *w, const struct job *job)
 {
 	return is_early(w, job) ||
 		(job->has_handler && !job->is_left_out &&
-			(config_has_groups(w->consumer) || job->route->debounce.quiet_ms != 0));
+			(config_has_groups(w->consumer) || quiet_ms(job) != 0));
 }
 
 /* A message that is sent again is as old as its cause, and so older than those that still wait. */
-static int64_t debounce_rank(const struct worker *w, const struct job *job)
+static int64_t debounce_version(const struct worker *w, const struct job *job)
 {
 	if (job->version != VERSION_NONE)
-		return order_rank(job->version);
+		return job->version;
 	return order_match_cause(w->consumer, job) == RESEND_SAME_ROUTE ? VERSION_NONE
 									: VERSION_NONE + 1;
 }
@@ -41,10 +50,10 @@ static struct park park_of(const struct worker *w, const struct job *job)
 	struct park park = job_to_park(job);
 	park.state = PARK_STATE_WAITING;
 	park.attempts = job->attempts - 1;
-	park.delay_ms = job->route->debounce.quiet_ms;
+	park.delay_ms = quiet_ms(job);
 	if (park.delay_ms != 0) {
 		park.debounce.max_wait_ms = config_max_wait_ms(job->route);
-		park.debounce.version = debounce_rank(w, job);
+		park.debounce.version = debounce_version(w, job);
 	}
 	if (job->not_before_ms > w->database_ms + park.delay_ms) {
 		park.reason = PARK_NOT_BEFORE;

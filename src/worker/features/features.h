@@ -69,7 +69,12 @@ struct lease lease_pattern(const struct worker *w, uint64_t more_ms);
 uint64_t lease_duration_ms(const struct lease *pattern);
 /* Gives the job a lease that is not taken yet. */
 void lease_prepare(struct job *job, const struct lease *pattern, bool leases_entity);
-/* Tries to take the leases of the jobs, with one commit.  After an error, close the session. */
+/* Tries to take the prepared leases, with one commit.  After an error, close the session. */
+enum rc lease_open(struct worker *w, struct job **jobs, size_t n, const struct lease *pattern,
+	struct err *err) MUST_CHECK;
+/* Returns whether the job may act now, as far as its lease says. */
+enum turn lease_turn(const struct job *job);
+/* Prepares and opens the leases of calls. */
 enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *err) MUST_CHECK;
 /* Returns whether enough of the job's lease is left for a call. */
 bool lease_has_time(struct worker *w, const struct job *job);

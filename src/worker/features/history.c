@@ -22,7 +22,9 @@ static void add_row(struct worker *w, const struct job *job, struct history_rows
 		.key = job_public_key(job),
 		.terms = buf_bytes(&terms),
 		.group = buf_bytes(&group),
+		.uid = job->uid,
 		.is_stale = job->turn != TURN_NOW,
+		.is_duplicate = job->is_already_done || job_is_duplicate(job),
 		.attempts = job->attempts,
 		.took_us = job->begun_us != 0 ? clock_us() - job->begun_us : 0,
 		.parked_at_ms = job->parked_at_ms,
@@ -37,16 +39,17 @@ static void add_row(struct worker *w, const struct job *job, struct history_rows
 	}
 	history_rows_add(rows, &h);
 	job->claim->history_s = options->keep_s;
+	job->claim->uid = job->uid;
 }
 
 struct history_rows *history_collect(struct worker *w, struct job **jobs, size_t n)
 {
-	if (!w->consumer->has_history || w->trial.is_on)
+	if ((!w->consumer->has_history && jobs[0]->row.id == 0) || w->trial.is_on)
 		return NULL;
 	struct history_rows *rows = xcalloc(1, sizeof *rows);
 	JOBS_EACH (job, jobs, n)
 		if (job->claim != NULL && job->claim->is_handled && job->has_handler &&
-			job->route->history.keep_s != 0 && !job_is_duplicate(job))
+			(job->route->history.keep_s != 0 || job->replay.id != 0))
 			add_row(w, job, rows);
 	return rows;
 }

@@ -44,23 +44,45 @@ void lease_prepare(struct job *job, const struct lease *pattern, bool leases_ent
 	struct lease *l = job->lease;
 	*l = *pattern;
 	l->parked = job->row.id;
+	l->asks = job->route->interrupted == INTERRUPTED_ASK;
 	l->fingerprint = buf_bytes(&job->fingerprint);
 	buf_add(&l->key, job->item.key.data, job->item.key.size);
 	if (leases_entity)
 		buf_add(&l->entity, job->own_entity.name.data, job->own_entity.name.size);
 }
 
-enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *err)
+/* A program may run a message without a key. */
+static bool needs_row(const struct job *job)
+{
+	return job->lease != NULL && (job->lease->review == NULL || job->item.key.size != 0);
+}
+
+enum rc lease_open(
+	struct worker *w, struct job **jobs, size_t n, const struct lease *pattern, struct err *err)
 {
 	AUTO(free) struct lease **leases = xcalloc(n, sizeof(struct lease *));
+	size_t n_keys = 0;
+	JOBS_EACH (job, jobs, n)
+		if (needs_row(job))
+			leases[n_keys++] = job->lease;
+	if (n_keys == 0)
+		return RC_OK;
+	return inbox_take_leases(w->session.inbox, leases, n_keys, lease_duration_ms(pattern), err);
+}
+
+enum turn lease_turn(const struct job *job)
+{
+	const struct lease *l = job->lease;
+	return l != NULL && (!needs_row(job) || (l->is_taken && !l->is_entity_busy)) ? TURN_NOW
+										     : TURN_BUSY;
+}
+
+enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *err)
+{
 	const struct lease pattern = lease_pattern(w, 0);
-	for (size_t i = 0; i < n; i++) {
-		/* No transaction locks the entity of a concurrent call. */
-		lease_prepare(jobs[i], &pattern, jobs[i]->call != NULL);
-		leases[i] = jobs[i]->lease;
-	}
-	if (inbox_take_leases(w->session.inbox, leases, n, lease_duration_ms(&pattern), err) !=
-		RC_OK)
+	JOBS_EACH (job, jobs, n) /* No transaction locks the entity of a concurrent call. */
+		lease_prepare(job, &pattern, job->call != NULL);
+	if (lease_open(w, jobs, n, &pattern, err) != RC_OK)
 		return err->rc;
 	JOBS_EACH (job, jobs, n) {
 		job->wait_ms = job->lease->wait_ms;

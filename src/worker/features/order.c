@@ -69,7 +69,7 @@ static enum turn turn_of(
 				order_match_cause(c, job) != RESEND_UNRELATED
 			? TURN_NOW
 			: TURN_SAME;
-	return age < 0 ? TURN_STALE : TURN_NOW;
+	return age < 0 && !job->replay.runs_stale ? TURN_STALE : TURN_NOW;
 }
 
 /* Whether younger messages may go on.  A message that is parked after the commit is in nobody's
@@ -133,7 +133,10 @@ static struct position decide(
 		} else if (!job->is_left_out && job->turn != TURN_PASSED) {
 			offset = job->item.offsets.to;
 			last = offset != 0 && has_run ? &job->item.message : NULL;
-			if (e != NULL && job->turn == TURN_NOW && job->claim->state != CLAIM_EXISTS)
+			if (e != NULL && job->turn == TURN_NOW &&
+				job->claim->state != CLAIM_EXISTS &&
+				!(job->replay.runs_stale &&
+					order_compare(job->version, e->version) < 0))
 				e->version = job->version;
 		}
 	}

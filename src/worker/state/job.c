@@ -103,6 +103,7 @@ void job_add_group(const struct job_context *context, const struct job *job, str
 
 void job_add_terms(const struct job *job, struct buf *out)
 {
+	terms_add_cause(out, &job->message.props);
 	if (!config_has_terms(job->route))
 		return;
 	AUTO(buf) struct buf value = {0};
@@ -111,7 +112,6 @@ void job_add_terms(const struct job *job, struct buf *out)
 	if (job_public_key(job).size != 0)
 		key_text(job_public_key(job), &value);
 	terms_add(out, ":key", buf_bytes(&value));
-	terms_add_cause(out, &job->message.props);
 	if (job->replay.id != 0)
 		terms_add(out, ":replays", bytes_str(VALUE_INT(job->replay.history).data));
 	for (size_t i = 0; i < h->n_search; i++) {
@@ -161,6 +161,8 @@ void job_read(struct job_context *context, struct job *job)
 void job_begin(struct job_context *context, struct job *job)
 {
 	job_read(context, job);
+	if (job->uid == 0 && config_has_terms(job->route) && context->uids != 0)
+		job->uid = (int64_t)(context->uids++ & INT64_MAX);
 	if (context->has_first_form && job->row.id == 0 && job->item.key.size != 0)
 		make_first_key(context, job);
 	if (context->spans.is_on)
@@ -190,6 +192,7 @@ void job_done(struct job *job)
 	buf_done(&job->fingerprint);
 	buf_done(&job->cause);
 	buf_done(&job->own_entity.name);
+	buf_done(&job->row.superseded);
 	lease_free(job->lease);
 	if (job->review != NULL) {
 		effect_clear(&job->review->effect);
@@ -209,6 +212,7 @@ void job_fill_item(struct job *job)
 	job->run->attempt = job->attempts - 1;
 	/* Corrections have positive revisions, so each replay has its own idempotency keys. */
 	job->run->revision = job->revision - job->replay.id;
+	job->run->uid = job->uid;
 	job->run->replay = job->replay.id != 0 ? &job->replay : NULL;
 	if (job->lease == NULL)
 		return;
@@ -242,6 +246,7 @@ struct park job_to_park(const struct job *job)
 		.crashes = job->item.crashes,
 		.has_revision = job->has_revision,
 		.revision = job->revision,
+		.uid = job->uid,
 		.parked = job->row.id,
 		.parked_token = job->row.token,
 	};

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The function park_message in sql/ decides; this file tells operators what it has done. */
+/* The function park_row in sql/ decides; this file tells operators what it has done. */
 #include "worker/state/state.h"
 
 #include "base/fault.h"
@@ -224,7 +224,9 @@ static struct park complete(
 		clean.attached = &m->attached;
 	}
 	clean.entity = entity_to_hold(w, job, park);
-	if (clean.entity.size != 0 && config_has_routes(w->consumer))
+	/* Under a key of its route, it is no correction of a message that has no route. */
+	if (clean.entity.size != 0 && config_has_routes(w->consumer) &&
+		job->route->key.scope == NULL)
 		job_add_preliminary_key(&w->jobs, job, &m->preliminary);
 	clean.preliminary = buf_bytes(&m->preliminary);
 	job_add_group(&w->jobs, job, &m->group);
@@ -265,10 +267,6 @@ static enum outcome conclude_stored(struct worker *w, const struct job *job,
 	}
 	FAULT("parked");
 	parking_note_deleted(w, job->route, park->key, park->message, rows->copies);
-	/* In a stream, another outcome means that the parking was rolled back. */
-	struct reader keys = reader_of(buf_bytes(&rows->debounced));
-	while (outcome == PARK_PARKED && reader_left(&keys) != 0)
-		parking_note_debounced(w, job->route, short_decode(&keys));
 	const enum outcome v = parking_conclude(w, job, park, outcome);
 	return outcome == PARK_UNRESOLVED && ran_in_gap(w, park->key) ? OUTCOME_OWN_FAILURE : v;
 }
@@ -297,7 +295,6 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 		session_lost(w, &err);
 	else
 		v = conclude_stored(w, job, &clean, outcome, &rows);
-	buf_done(&rows.debounced);
 	return v;
 }
 
@@ -325,7 +322,6 @@ bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *p
 			jobs[i]->outcome =
 				conclude_stored(w, jobs[i], &parks[i], outcomes[i], &rows[i]);
 		auto_park_memory(&memory[i]);
-		buf_done(&rows[i].debounced);
 	}
 	return is_done;
 }

@@ -290,6 +290,7 @@ static enum rc begin_stream(struct worker *w, struct err *err)
 static enum rc register_rules(struct worker *w, struct err *err)
 {
 	struct session *s = &w->session;
+	w->jobs.uids = random_u64() | 1;
 	if (rules_register(s->inbox, w->stats->config, err) != RC_OK)
 		return err->rc;
 	for (size_t i = 0; i < w->handlers.n_hosts; i++)

@@ -59,6 +59,7 @@ struct job_context {
 	struct stats_route **counters; /* Holds counters per route, then for unrouted messages. */
 	struct buf scratch;
 	struct spans spans;
+	uint64_t uids; /* Has the next uid.  Each session begins at a random one; a trial has 0. */
 };
 
 /* Says whether a message may run in the transaction that has claimed its key. */
@@ -102,6 +103,10 @@ struct job {
 	struct entity *entity; /* Points to own_entity of the frame's first job of the entity. */
 	int64_t version;
 	uint64_t not_before_ms; /* Holds the message's not_before as Unix time, or 0. */
+
+	/* Names the content in parked and in the history.  It is 0 if nothing stores its
+	 * follow-ups. */
+	int64_t uid;
 
 	/* The members up to has_lease come from a retry's parked row, and are 0 for a delivery. */
 	struct claimed_row row;
@@ -486,15 +491,17 @@ struct worker {
 	} retry;
 	bool has_held_back; /* A handler has called hold_back during this command. */
 	struct failing_group failing_groups[FAILING_GROUPS];
-	bool has_outbox_rows;  /* The current command may have written to the outbox. */
-	bool has_counted;      /* This worker has counted attempts of redelivered messages. */
-	struct buf committed;  /* Holds encoded messages that wait for resume or after_commit. */
-	uint32_t put_off;      /* Counts the messages that conflicts have postponed. */
-	uint32_t busy_retries; /* Counts busy retries; a completed attempt halves the count. */
-	uint64_t database_ms;  /* Holds the last time that was read from the database's clock. */
-	uint64_t origin_at_ms; /* Holds the earliest time to warn again of an unknown origin. */
-	uint64_t sweep_at_ms;  /* Holds the earliest time for earlier_commits_sweep. */
-	uint64_t count_at_ms;  /* Holds the earliest time to count the parked messages again. */
+	bool has_outbox_rows;   /* The current command may have written to the outbox. */
+	bool has_counted;       /* This worker has counted attempts of redelivered messages. */
+	struct buf committed;   /* Holds encoded messages that wait for resume or after_commit. */
+	uint32_t put_off;       /* Counts the messages that conflicts have postponed. */
+	uint32_t busy_retries;  /* Counts busy retries; a completed attempt halves the count. */
+	uint64_t database_ms;   /* Holds the last time that was read from the database's clock. */
+	uint64_t origin_at_ms;  /* Holds the earliest time to warn again of an unknown origin. */
+	bool has_other_origins; /* Its keys show that messages come by an exchange, too. */
+	uint64_t origins_at_ms; /* Says when to look at the keys again. */
+	uint64_t sweep_at_ms;   /* Holds the earliest time for earlier_commits_sweep. */
+	uint64_t count_at_ms;   /* Holds the earliest time to count the parked messages again. */
 };
 
 /* Limits the messages of a batch that are listed as running, so that a batch has a fixed cost. */

@@ -18,8 +18,8 @@ static const struct point {
 	size_t n_bodies;  /* So many bodies take turns as the first message. */
 	bool is_in_doubt; /* A program has ended, and the database does not know how. */
 } points[] = {
-	{"before-attempts", 1, false},
-	{"attempts-begun", 1, false},
+	{"before-lease", 1, false},
+	{"leased", 1, false},
 	{"before-program", 1, false},
 	{"program-ended", 4, true},
 	{"before-attempt-ended", 2, true}, /* Only attempts that fail come here. */

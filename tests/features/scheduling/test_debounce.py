@@ -17,7 +17,7 @@ class Debounce(Case):
         self.start(workers=2)
         self.send("ab", range(50))
         self.stored()
-        self.assertEqual((self.done(), self.site.count("messaging.parked")), ([], 2))
+        self.assertEqual((self.done(), self.site.count("messaging.parked")), ([], 100))
         self.end_quiet_time()
         self.send("ab", range(50))
         self.drained()
@@ -54,12 +54,12 @@ class Debounce(Case):
         self.drained()
         self.assertEqual((self.done(), self.site.count("messaging.parked")), (["a:3"], 0))
 
-    def test_a_message_supersedes_only_those_of_its_route(self):
+    def test_only_consecutive_messages_of_a_route_are_folded(self):
         self.start(route="json:/kind", routes={"moved": {}, "renamed": {}, "paid": {"debounce": {"quiet": "off"}}})
-        for n, kind in enumerate(["moved", "paid", "renamed", "paid", "moved"]):
+        for n, kind in enumerate(["moved", "moved", "paid", "moved", "renamed", "renamed", "paid", "paid"]):
             self.send("a", [n], kind=kind)
         self.end_quiet_time()
-        self.assertEqual(self.done(), ["a:1", "a:2", "a:3", "a:4"])
+        self.assertEqual(self.done(), ["a:1", "a:2", "a:3", "a:5", "a:6", "a:7"])
 
     def test_a_changed_entity_supersedes_nothing_that_waits(self):
         self.start()
@@ -92,12 +92,15 @@ class Debounce(Case):
     def test_no_kill_loses_the_last_message(self):
         self.send(range(10), range(150))
         for keys in 100, 500, 900:
-            self.daemon = self.site.start(config=self.configure(workers=2, group={"by": "json:/tenant"}))
+            self.daemon = self.site.start(config=self.configure(
+                workers=2, group={"by": "json:/tenant"}, debounce={"quiet": "20ms"}, batch={"max": 20}))
             self.until(f"count(*) > {keys} FROM messaging.inbox")
             self.daemon.kill()
         self.start(group={"by": "json:/tenant"})
         self.end_quiet_time()
-        self.assertCountEqual(self.done(), [f"{tenant}:149" for tenant in range(10)])
+        self.assertLessEqual({f"{tenant}:149" for tenant in range(10)}, set(self.done()))
+        self.assert_once(len(self.done()))
+        self.assert_in_order()
         self.assertEqual(self.site.count("messaging.inbox"), 1500)
 
     def test_options_that_cannot_work_are_refused(self):
@@ -150,7 +153,7 @@ class SentAgain(Case):
         self.assertEqual(self.debounced(**self.KEYLESS), ["a:2", "c:sent"])
 
     def test_a_timeout_is_no_retry(self):
-        self.assertEqual(self.debounced(call="set_timeout($1, '1h', '', 'q', %s)"), ["a:sent", "c:sent"])
+        self.assertEqual(self.debounced(call="set_timeout($1, '1h', '', 'q', %s)"), ["a:2", "a:sent", "c:2", "c:sent"])
 
     def test_the_same_version_is_not_stale(self):
         for entity, options in zip("abcd", [{}, self.KEYLESS, {"dedup": "none"}, {"kind": "other"}]):

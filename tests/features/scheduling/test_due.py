@@ -85,12 +85,12 @@ class Due(Case):
             CREATE FUNCTION discard() RETURNS trigger LANGUAGE plpgsql AS
               'BEGIN PERFORM messaging.parked_discard(NEW.parked[2]); RETURN NULL; END';
             CREATE TRIGGER discard AFTER INSERT ON messaging.due_batch FOR EACH ROW EXECUTE FUNCTION discard()""")
-        self.site.sql("ALTER FUNCTION messaging.take_together RENAME TO take_unchanged")
+        self.site.sql("ALTER FUNCTION messaging.take_batch RENAME TO take_unchanged")
         self.site.sql(f"""
-            CREATE FUNCTION messaging.take_together(tid[], bigint, bigint) RETURNS SETOF messaging.parked
+            CREATE FUNCTION messaging.take_batch(tid[], bigint, bigint) RETURNS SETOF messaging.parked
               LANGUAGE plpgsql AS 'BEGIN RETURN QUERY SELECT * FROM messaging.parked WHERE ctid = ANY ($1);
                 PERFORM messaging.take_unchanged($1, $2, $3); END';
-            GRANT ALL ON FUNCTION messaging.take_together TO {self.role}""")
+            GRANT ALL ON FUNCTION messaging.take_batch TO {self.role}""")
         self.send("b", range(50), at=LATER)
         self.come_due()
         self.drained()

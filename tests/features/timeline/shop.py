@@ -58,6 +58,11 @@ class Shop(Case):
         self.send(*arguments, **more)
         self.drained()
 
+    def feed(self):
+        """Parks the next messages of a replay as a daemon would, and returns the number of parked messages."""
+        self.site.sql("SELECT messaging.feed_replay(id) FROM messaging.replay")
+        return self.site.count("messaging.parked")
+
     def is_stored(self, value):
         dump = run([postgres_program("pg_dump"), "-n", "messaging", self.site.conninfo()]).stdout
         return value in dump or value.encode().hex() in dump

@@ -37,8 +37,9 @@ class Erase(Shop):
         self.assertEqual([erased[name] for name in ("history", "parked", "results", "outbox")], [4, 5, 2, 3])
         self.assertIn("backups", str(erased["out_of_reach"]))
         self.assertIn("request 7", self.ctl("actions").stdout)
-        self.send_all("SECRET", "a")
         self.assertFalse(self.is_stored("SECRET"))
+        self.send_all("SECRET", "a")
+        self.assertCountEqual(self.find("tenant=SECRET"), [("adone", "mismatch"), ("afailed", "mismatch")])
         self.assertEqual((self.find("tenant=OTHER"), self.done()), (others, rows))
 
     def test_a_key_is_erased_without_a_history(self):
@@ -104,8 +105,9 @@ class Erase(Shop):
         self.daemon.stop()
         command = self.site.spawn(self.site.build.inboxctl, "replay", "tenant=a", "--yes", "--rate", "100/s",
                                   *self.login)
-        command.wait_for(lambda: self.site.count("messaging.parked") > 2)
+        command.wait_for(lambda: self.feed() > 2)
         self.assertEqual(self.json("erase", "--outcome", "done", "--yes")["history"], 1400)
+        self.start()
         self.assertEqual(command.wait(60), 0)
         self.assertEqual([(r["done"], r["skipped"]) for r in self.json("replay", "--list")], [(0, 700)])
         self.assertEqual(self.json("erase", "--consumer", "c", "--only-history", "--yes")["parked"], 0)

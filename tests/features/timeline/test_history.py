@@ -68,10 +68,11 @@ class History(Shop):
         self.handle("a", [1])
         self.restart(order=order, debounce={"quiet": "1h"})
         self.send("a", [3, 4])
-        self.stored()
+        self.come_due()
+        self.drained()
         self.assertCountEqual(self.find("tenant=a", columns=["key", "state", "attempts"]),
                               [("a:2", "done", 3), ("a:1", "stale", 1), ("a:3", "superseded", 0),
-                               ("a:4", "delayed", 0)])
+                               ("a:4", "done", 1)])
 
     def test_routes_have_their_own_retention_and_keep_their_order(self):
         self.send("abcd", range(20))

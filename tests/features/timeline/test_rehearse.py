@@ -281,3 +281,31 @@ class Selection(Rehearsal):
             done = self.ctl("rehearse", *arguments, status=status)
             self.assertEqual((done.stdout, done.stderr.count("inboxctl rehearse: ")), ("", 1))
             self.assertIn(words, done.stderr)
+
+
+class Hidden(Rehearsal):
+    def test_a_deferred_trigger_is_compared(self):
+        self.site.sql("""
+            CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS
+              $$ BEGIN INSERT INTO bill (tenant) VALUES (current_setting('app.user')); RETURN NULL; END $$;
+            CREATE CONSTRAINT TRIGGER audit AFTER INSERT ON t INITIALLY DEFERRED
+              FOR EACH ROW EXECUTE FUNCTION audit()""")
+        text = "INSERT INTO t (id) SELECT id FROM m, set_config('app.user', '%s', true)"
+        self.given(**sql(text % "ann"))
+        self.site.sql("DELETE FROM bill")
+        self.assertIn(('"ann"', '"bob"'), differences(self.rehearse(1, **sql(text % "bob"))).values())
+
+    def test_a_statement_that_finds_no_row_is_inconclusive_beside_one_that_writes(self):
+        text = (", u AS (UPDATE bill SET amount = %s WHERE tenant = 'a' AND amount = 0) "
+                "INSERT INTO t (id) SELECT id FROM m")
+        self.given(**sql(text % 1))
+        self.assert_inconclusive("found no row to write", **sql(text % 100))
+
+    def test_a_row_that_is_deleted_behind_a_savepoint_is_not_the_same(self):
+        self.site.sql("""CREATE FUNCTION remove(name text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+            PERFORM FROM bill WHERE tenant = name FOR UPDATE;
+            BEGIN DELETE FROM bill WHERE tenant = name; EXCEPTION WHEN division_by_zero THEN END; END $$""")
+        self.given(**sql("SELECT remove('none')"))
+        self.restart(**sql("SELECT remove('a')"))
+        done = self.ctl("rehearse", "--new-config", self.configure("new", **sql("SELECT remove('b')")), status=None)
+        self.assertIn(done.returncode, (1, os.EX_DATAERR), done.stdout)

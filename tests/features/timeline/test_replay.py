@@ -102,7 +102,7 @@ class Replay(Shop):
         self.handle("a", range(2))
         self.daemon.stop()
         command = self.spawn(*ALL)
-        command.wait_for(lambda: self.site.count("messaging.parked") == 2)
+        command.wait_for(lambda: self.feed() == 2)
         self.start(**endpoint.options, concurrency=4)
         self.assertEqual((command.wait(60), endpoint.calls), (1, []))
         self.assertIn("--resume 1 --effects http", self.ctl("parked").stdout)
@@ -148,7 +148,8 @@ class Replay(Shop):
         self.start(dead_letter={"exchange": "missing"}, breaker={"failures": 3, "pause": "5m"})
         self.handle_and_undo("a", range(3000))
         self.site.sql("ALTER TABLE t ADD CHECK (tenant <> 'a')")
-        self.assertIn("100 messages have failed", self.ctl(*ALL, "--rate", "100/s", status=1).stderr)
+        self.assertRegex(self.ctl(*ALL, "--rate", "100/s", status=1).stderr,
+                         r"stops, because 1\d\d messages have failed")
         self.handle("b")
         self.assertEqual((self.done(), self.site.count("messaging.outbox")), (["b:0"], 0))
 

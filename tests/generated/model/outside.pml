@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Effects outside the transaction: src/worker/features/perform.c and sql/functions/records/outside.sql.
+/* Effects outside the transaction: src/worker/features/perform.c and sql/functions/records/leases.sql.
  *
  * One key; two workers, each with a copy of the message.  A retry is the same loop again.  A request is in flight
  * until the other side does or drops it; it does so before the lease is over, unless SLOW_REMOTE.  A gateway may answer
@@ -32,7 +32,7 @@ inline unlock() { if :: lock == w -> lock = 0 :: else fi }
 
 proctype Worker(byte w) {
 	mtype known; byte attempts;
-NEXT:	atomic {                                /* take_lease */
+NEXT:	atomic {                                /* lease_key */
 		lock == 0 && (inbox || parked != ABSENT || !lease || attempts == LIMIT
 #ifdef BUG_NOWAIT
 			|| true
@@ -60,7 +60,7 @@ NEXT:	atomic {                                /* take_lease */
 	:: w <= CALLS
 	:: atomic { w > CALLS && lock == 0 && !inbox && parked == ABSENT && token == w -> lock = w }
 	:: atomic { lock != 0 || inbox || parked != ABSENT || token != w -> goto REPORT }
-	:: atomic { FAULT -> faults++; known = UNKNOWN; goto REPORT }      /* the answer of take_lease is lost */
+	:: atomic { FAULT -> faults++; known = UNKNOWN; goto REPORT }      /* the answer of lease_key is lost */
 	:: atomic { FAULT -> faults++; goto DIE }
 	fi;
 	if

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Models a replay of two messages (sql/functions/commands/replay.sql).  Its command is killed and repeated, two workers take the
- * parked rows and may die, the broker delivers a late copy, and an operator stops the replay and erases the second message.
+/* Models a replay of two messages (sql/functions/scheduling/replay.sql).  Its feeder is killed, and its command repeated.  Two
+ * workers take the parked rows and may die, the broker delivers a late copy, and an operator stops the replay and erases the second message.
  *
  * Each message runs once and in its order, unless it is erased.  No content is left after a successful erase.
  *

@@ -12,8 +12,8 @@ static struct daemon d;
  * the request: p publishes, q too, with a further header, e edits the newest parked message, h
  * edits only its routing key, r retries it, f the first one, o marks all as parked by an earlier
  * release, x deletes those that are discarded, and u leaves the lease of a daemon that has died in
- * the call.  w withdraws the correction.   `keys` has a letter for the idempotency key of each
- * request. */
+ * the call.  w withdraws the correction.  E is an edit that must be refused.  `keys` has a letter
+ * for the idempotency key of each request. */
 static const struct {
 	const char *name, *steps[5], *keys;
 } cases[] = {
@@ -31,17 +31,17 @@ static const struct {
 	{"no refusal", {"pstatus:500", "ework"}, "aaa"},
 	{"no refusal, then one", {"pstatus:500", "pstatus:422", "ework"}, "aaaa"},
 	{"refused, then none", {"pstatus:400", "estatus:500", "ework"}, "abbb"},
-	{"unknown before", {"pdrop status:401", "ework"}, "aaa"},
-	{"503 before", {"pstatus:503 status:401", "ework"}, "aaa"},
+	{"unknown before", {"pdrop status:401", "E"}, "aa"},
+	{"503 before", {"pstatus:503 status:401", "E"}, "aa"},
 	{"503 before a resend", {"pstatus:503 status:401 work", "qstatus:503 status:401 work"},
 		"aaa"},
 	{"original retried", {"pstatus:400", "p- status:400 work", "f"}, "abb"},
 	{"correction withdrawn", {"pstatus:400 - work", "p- status:400", "w", "f"}, "aba"},
 	{"original after an unknown correction",
-		{"pstatus:400 - - work", "p- drop status:500", "w", "f"}, "abbb"},
-	{"daemon died", {"u", "pstatus:401", "ework"}, "aa"},
-	{"daemon died, retry", {"u", "pstatus:401", "r", "ework"}, "aaa"},
-	{"daemon died, busy", {"u", "pstatus:429 status:401", "ework"}, "aaa"},
+		{"pstatus:400 - - work", "p- drop status:500", "w", "f"}, "abb"},
+	{"daemon died", {"u", "pstatus:401", "E"}, "a"},
+	{"daemon died, retry", {"u", "pstatus:401", "r", "E"}, "aa"},
+	{"daemon died, busy", {"u", "pstatus:429 status:401", "E"}, "aa"},
 	{"refused earlier", {"pstatus:400", "o", "ework"}, "ab"},
 	{"copied earlier", {"pstatus:400", "p- status:400 work", "o", "r"}, "aba"},
 };
@@ -59,6 +59,11 @@ static void take_step(const char *name, const char *step)
 	else if (step[0] == 'e')
 		refused =
 			sql_text(&w, "SELECT refused FROM parked_edit(%s, '%s')", newest, step + 1);
+	else if (step[0] == 'E')
+		refused = sql_text(&w,
+			"SELECT CASE WHEN refused IS NULL THEN 'it was edited' ELSE '' END "
+			"FROM parked_edit(%s, 'work')",
+			newest);
 	else if (step[0] == 'h')
 		refused = sql_text(
 			&w, "SELECT refused FROM parked_edit(%s, NULL, NULL, NULL, 'x')", newest);

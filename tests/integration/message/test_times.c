@@ -119,7 +119,7 @@ START_TEST(delayed_messages_show_apart_and_count_neither_for_the_breaker_nor_for
 	ck_assert_ptr_nonnull(strstr(said, "\"parked\": 0"));
 	inboxctl_ok(&w, ARGS("status"));
 	ck_assert(!shows(ARGS("parked", "list"), "later7"));
-	ck_assert_ptr_nonnull(strstr(said, "see --state delayed"));
+	ck_assert_ptr_nonnull(strstr(said, "see --state scheduled"));
 	ck_assert(shows(ARGS("message", "show", "main", "later7"), " delayed"));
 	ck_assert(shows(ARGS("parked", "list", "--state", "delayed"), "2099-01-01"));
 	ck_assert(shows(ARGS("parked", "list", "--reason", "not_before"), "later7"));

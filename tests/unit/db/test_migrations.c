@@ -79,8 +79,10 @@ START_TEST(functions_and_views_can_be_created_again_and_have_a_search_path)
 		expect_without(name, text, "SET plan_cache_mode");
 		expect_without(name, text, "SET jit");
 		while ((text = strstr(text, "\nCREATE OR REPLACE FUNCTION")) != NULL) {
-			const char *body = strstr(++text, "$$");
-			ck_assert_ptr_nonnull(body);
+			const char *body = strstr(++text, "$$"), *end = strstr(text, ";\n");
+			if (body == NULL ||
+				end < body) /* Its names are bound when it is created. */
+				continue;
 			ck_assert_msg(memmem(text, (size_t)(body - text),
 					      "SET search_path = pg_catalog, pg_temp", 37) != NULL,
 				"%s: %.80s", name, text);
@@ -224,9 +226,10 @@ START_TEST(refuses_schema_names_that_would_break_out_of_quotes)
 END_TEST
 
 /* Only functions with the owner's rights write these tables, and these views are for operators. */
-static const char withheld[] = " history history_id replay replay_item timeline_view search_view "
-			       "history_count history_cursor history_gap lineage daemon gap gap_key "
-			       "original_queue ";
+static const char withheld[] =
+	" history history_id replay replay_item timeline_view search_view "
+	"replay_count history_count history_cursor history_gap lineage daemon gap gap_key "
+	"original_queue ";
 
 /* Every other name that `text` creates as `what` stands in the template. */
 static void expect_granted(const char *text, const char *what, const char *in)

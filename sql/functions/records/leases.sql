@@ -1,42 +1,45 @@
 -- SPDX-License-Identifier: MIT
--- Functions: effects outside the transaction.  The transaction of the work deletes the row of in_progress.
-
--- Takes the lease of a key for one attempt.  The caller commits before it calls the outside world.
+-- These functions lease keys for work that acts outside the transaction.  The transaction of the work deletes the lease.
 --
--- outcome: taken      the lease has p_token; effect, result and content_type are what earlier attempts have left
---          known      no lease is needed: the work is committed, or this delivery is parked already
---          busy       another transaction has locked the key, or another lease lasts for wait_ms
---          mismatch   an effect for other content of this key may have happened
-CREATE OR REPLACE FUNCTION @schema@.take_lease(
-  p_consumer integer, p_key bytea, p_fingerprint bytea, p_is_retry boolean, p_token bigint, p_lease_ms bigint,
-  OUT outcome text, OUT wait_ms bigint, OUT effect text, OUT result bytea, OUT content_type text)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+-- A lease is a row of in_progress.  It covers a call, or a program with real commits, which is a call that leaves marks.
+
+-- Takes the lease of a key for one attempt.  The caller commits before it acts.  l is the row to store: it has a backend for a
+-- program.  p_repeats: see review_attempt.
+--
+-- verdict: free        the lease is taken; effect, result and content_type are what earlier calls have left
+--          known       no lease is needed: the work is committed, or this delivery is parked already
+--          busy        another transaction has locked the key, or another lease lasts, for a call wait_ms longer
+--          mismatch    an effect for other content of this key may have happened
+--          done, unknown, failed: the effect of the last program.  A call goes on, because it can ask for its effect.
+CREATE OR REPLACE FUNCTION @schema@.lease_key(l @schema@.in_progress, p_is_retry boolean, p_by_inbox boolean, p_repeats boolean,
+  OUT verdict text, OUT is_interrupted boolean, OUT committed_at text, OUT result bytea, OUT content_type text,
+  OUT wait_ms bigint, OUT effect text)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   r @schema@.in_progress;
 BEGIN
-  IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, p_key)) THEN
-    outcome := 'busy';
+  IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(l.consumer, l.key)) THEN
+    verdict := 'busy';
     RETURN;
-  END IF;
-  SELECT * INTO r FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key FOR UPDATE;
-  IF EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = p_consumer AND x.key = p_key) OR
-    NOT p_is_retry AND EXISTS (
-      SELECT FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_key AND x.fingerprint = p_fingerprint)
-  THEN
-    outcome := 'known';
-  ELSIF r.until > clock_timestamp() THEN
-    outcome := 'busy';
-    wait_ms := greatest(ceil(extract(epoch FROM r.until - clock_timestamp()) * 1000), 1);
-  ELSIF @schema@.fingerprints_differ(r.fingerprint, p_fingerprint) AND
-    (r.effect <> 'denied' OR r.called_key IS NOT NULL AND NOT p_is_retry) THEN
-    outcome := 'mismatch';
+  ELSIF l.backend IS NOT NULL THEN
+    SELECT * INTO verdict, is_interrupted, committed_at FROM @schema@.review_attempt(l.consumer, l.key, l.fingerprint, p_repeats);
   ELSE
-    outcome := 'taken';
-    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect)
-    VALUES (p_consumer, p_key, p_fingerprint, p_token, clock_timestamp() + p_lease_ms * interval '1 ms', 'none')
+    SELECT * INTO r FROM @schema@.in_progress x WHERE x.consumer = l.consumer AND x.key = l.key FOR UPDATE;
+    wait_ms := CASE WHEN r.until > clock_timestamp()
+      THEN greatest(ceil(extract(epoch FROM r.until - clock_timestamp()) * 1000), 1) END;
+    verdict := CASE WHEN wait_ms > 0 THEN 'busy'
+      WHEN @schema@.fingerprints_differ(r.fingerprint, l.fingerprint) AND
+        (r.effect <> 'denied' OR r.was_unknown OR r.called_key IS NOT NULL AND NOT p_is_retry) THEN 'mismatch' ELSE 'free' END;
+  END IF;
+  IF p_by_inbox AND EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = l.consumer AND x.key = l.key) OR NOT p_is_retry AND
+    EXISTS (SELECT FROM @schema@.parked x WHERE x.consumer = l.consumer AND x.key = l.key AND x.fingerprint = l.fingerprint) THEN
+    SELECT 'known', NULL INTO verdict, wait_ms;
+  ELSIF verdict = 'free' THEN
+    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)
+    VALUES (l.consumer, l.key, l.fingerprint, l.token, l.until, 'none', l.began_at, l.backend, l.entity_key)
     ON CONFLICT (consumer, key) DO UPDATE
-    SET token = excluded.token, until = excluded.until, began_at = NULL, backend = NULL,
-        fingerprint = CASE x.effect WHEN 'denied' THEN excluded.fingerprint ELSE x.fingerprint END,
+    SET token = l.token, until = l.until, began_at = l.began_at, backend = l.backend, entity_key = l.entity_key,
+        fingerprint = CASE x.effect WHEN 'denied' THEN l.fingerprint ELSE x.fingerprint END,
         effect = CASE x.effect WHEN 'done' THEN 'done' WHEN 'denied' THEN 'none' ELSE 'unknown' END
     RETURNING x.effect, x.result, x.content_type INTO effect, result, content_type;
   END IF;
@@ -82,13 +85,14 @@ BEGIN
   RETURN v_revision;
 END $$;
 
--- After take_lease, with the effect that it has returned: the revision for this attempt.  It is stored, so that it stays
+-- After lease_key, with the effect that it has returned: the revision for this attempt.  It is stored, so that it stays
 -- when the earlier contents are deleted or change.  After a call without an outcome, all contents have that call's.
 CREATE OR REPLACE FUNCTION @schema@.revise_lease(p_consumer integer, p_key bytea, p_parked bigint, p_effect text)
 RETURNS bigint LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   v_revision    bigint;
   v_was_unknown boolean;
+  r             @schema@.parked;
 BEGIN
   SELECT x.revision, x.was_unknown OR p_effect = 'unknown' INTO v_revision, v_was_unknown
   FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key;
@@ -98,10 +102,13 @@ BEGIN
       UPDATE @schema@.in_progress x SET revision = v_revision WHERE x.consumer = p_consumer AND x.key = p_key;
     END IF;
   END IF;
-  IF p_parked <> 0 THEN
-    UPDATE @schema@.parked x SET revision = v_revision, was_unknown = x.was_unknown OR v_was_unknown
-    WHERE x.id = p_parked AND (x.revision IS DISTINCT FROM v_revision OR v_was_unknown AND NOT x.was_unknown);
-  END IF;
+  FOR r IN
+    SELECT * FROM @schema@.parked x
+    WHERE x.id = p_parked AND (x.revision IS DISTINCT FROM v_revision OR v_was_unknown AND NOT x.was_unknown) FOR NO KEY UPDATE
+  LOOP
+    SELECT v_revision, r.was_unknown OR v_was_unknown INTO r.revision, r.was_unknown;
+    PERFORM @schema@.amend_parked(r);
+  END LOOP;
   RETURN v_revision;
 END $$;
 
@@ -120,28 +127,39 @@ BEGIN
   SET until = clock_timestamp(), effect = coalesce(nullif(coalesce(p_effect, x.effect), 'none'), 'denied'),
       was_unknown = x.was_unknown OR coalesce(p_effect, x.effect) = 'none', result = coalesce(p_result, x.result),
       content_type = coalesce(p_content_type, x.content_type), backend = NULL
-  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND (x.began_at IS NULL OR x.effect = 'none');
+  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND (x.kind = 'call' OR x.effect = 'none');
 END $$;
 
--- take_lease and revise_lease for different keys, which share the token.  p_locks has their key_lock.  p_parked has the
--- rows of retries, and is empty for deliveries.
+-- Does lease_key for different keys, and revise_lease for calls.  p_locks has their key_lock.  p_parked has the rows of retries,
+-- and is empty for deliveries.  p_backend is NULL for calls, which share the token.  For programs it is the server process that
+-- the caller was told at its login, which shows whether there is a pooler; their tokens are p_token, p_token + 1 and so on.
+-- p_entity is that of an only program, for which lease_entities follows.
 --
 -- Most keys have had no attempt, and one statement takes their leases.  No row is returned for these: they are taken,
 -- with the effect none and the revision 0.  Each other key has a row with its position n, from 1.
-CREATE OR REPLACE FUNCTION @schema@.lease_keys(
+CREATE OR REPLACE FUNCTION @schema@.open_leases(
   p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_locks bigint[], p_parked bigint[], p_token bigint,
-  p_lease_ms bigint)
-RETURNS TABLE (outcome text, wait_ms bigint, effect text, result bytea, content_type text, revision bigint, n bigint)
+  p_lease_ms bigint, p_backend integer, p_entity bytea, p_by_inbox boolean, p_repeats boolean)
+RETURNS TABLE (verdict text, is_interrupted boolean, committed_at text, result bytea, content_type text, n bigint,
+  wait_ms bigint, effect text, revision bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
-  v_locked boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
-  v_until  timestamptz := clock_timestamp() + p_lease_ms * interval '1 ms';
+  c_locked CONSTANT boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(x) FROM unnest(p_locks) x);
+  c_step   CONSTANT integer := (p_backend IS NOT NULL)::integer;
+  l        @schema@.in_progress;
   v_others bigint[];
 BEGIN
+  l.consumer := p_consumer;
+  l.until := clock_timestamp() + p_lease_ms * interval '1 ms';
+  IF p_backend IS NOT NULL THEN
+    SELECT now(), CASE p_backend WHEN pg_backend_pid() THEN p_backend ELSE 0 END, @schema@.entity_lease_key(p_entity)
+    INTO l.began_at, l.backend, l.entity_key;
+    PERFORM set_config('idle_session_timeout', '0', false) WHERE l.backend <> 0; -- The idle session is a sign of life.
+  END IF;
   WITH taken AS (
-    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect)
-    SELECT p_consumer, t.key, t.fingerprint, p_token, v_until, 'none'
-    FROM unnest(p_keys, p_fingerprints, v_locked, p_parked) t (key, fingerprint, is_locked, parked)
+    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)
+    SELECT p_consumer, t.key, t.fingerprint, p_token + c_step * (t.o - 1), l.until, 'none', l.began_at, l.backend, l.entity_key
+    FROM unnest(p_keys, p_fingerprints, c_locked, p_parked) WITH ORDINALITY t (key, fingerprint, is_locked, parked, o)
     WHERE t.is_locked AND
       (SELECT true FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
       (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key AND
@@ -150,19 +168,15 @@ BEGIN
   SELECT ARRAY(SELECT t.o FROM unnest(p_keys) WITH ORDINALITY t (key, o) WHERE t.key NOT IN (SELECT k.key FROM taken k))
   INTO v_others;
   FOREACH n IN ARRAY v_others LOOP
-    SELECT * INTO outcome, wait_ms, effect, result, content_type
-    FROM @schema@.take_lease(p_consumer, p_keys[n], p_fingerprints[n], p_parked <> '{}', p_token, p_lease_ms);
-    revision := @schema@.revise_lease(p_consumer, p_keys[n], coalesce(p_parked[n], 0), effect);
+    SELECT p_keys[n], p_fingerprints[n], p_token + c_step * (n - 1) INTO l.key, l.fingerprint, l.token;
+    SELECT * INTO verdict, is_interrupted, committed_at, result, content_type, wait_ms, effect
+    FROM @schema@.lease_key(l, p_parked <> '{}', p_by_inbox, p_repeats);
+    revision := CASE WHEN p_backend IS NULL THEN @schema@.revise_lease(p_consumer, l.key, coalesce(p_parked[n], 0), effect) END;
     RETURN NEXT;
   END LOOP;
 END $$;
 
--- A call without a transaction holds no lock on its entity, so it leases the entity, too.  That is a row of in_progress
--- with this key, which no message has.  Its column fingerprint has the key of the message.
-CREATE OR REPLACE FUNCTION @schema@.entity_lease_key(p_entity bytea) RETURNS bytea
-LANGUAGE sql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$ SELECT '\xff'::bytea || sha256(p_entity) $$;
-
--- After lease_keys: leases the entities, which differ, of the keys that have p_token, for the same time.  p_locks are
+-- After open_leases: leases the entities, which differ, of the keys that have p_token, for the same time.  p_locks are
 -- those of claim_entities.  Returns the positions of those that it has leased, from 1.
 CREATE OR REPLACE FUNCTION @schema@.lease_entities(
   p_consumer integer, p_keys bytea[], p_entities bytea[], p_locks bigint[], p_token bigint) RETURNS SETOF bigint
@@ -187,12 +201,22 @@ BEGIN
   SELECT w.o FROM wanted w WHERE w.name IN (SELECT k.key FROM taken k);
 END $$;
 
--- With the commit of their work: deletes the leases of these keys, and those that they have on these entities.
--- p_entities is empty without order.
+-- With the commit of their work: deletes the leases of these keys, their marks, and the leases that they have on entities.
+-- Calls name those in p_entities, which is empty without order.
 CREATE OR REPLACE FUNCTION @schema@.complete_leases(p_consumer integer, p_keys bytea[], p_entities bytea[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_tokens   bigint[];
+  v_entities bytea[];
 BEGIN
-  DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (p_keys);
+  WITH gone AS (
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (p_keys)
+    RETURNING x.kind, x.token, x.entity_key)
+  SELECT array_agg(g.token), array_agg(g.entity_key) INTO v_tokens, v_entities FROM gone g WHERE g.kind <> 'call';
+  IF v_tokens IS NOT NULL THEN
+    DELETE FROM @schema@.commit_mark m WHERE m.token = ANY (v_tokens);
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (v_entities) AND x.token = ANY (v_tokens);
+  END IF;
   FOR i IN 1 .. cardinality(p_entities) LOOP
     DELETE FROM @schema@.in_progress x
     WHERE x.consumer = p_consumer AND x.key = @schema@.entity_lease_key(p_entities[i]) AND x.fingerprint = p_keys[i];

@@ -1,0 +1,164 @@
+-- SPDX-License-Identifier: MIT
+-- These functions decide that a newer message runs in place of older ones, and finish those with its work.
+--
+-- A correction replaces the other variants of its key.  With the option debounce, the newest of consecutive messages of an
+-- entity and route replaces the others.  Both are decided when a message is taken.  See tests/generated/model/debounce.pml.
+
+-- Folds the debounced messages at the head of r's entity into the newest of them, and returns its id.  The series ends before a
+-- message of another route, or one that runs or may have had an effect.  Returns NULL if r is not in it.  The winner is due
+-- when the entity is quiet, at the earliest deadline, or when it stands for c_most messages, which share its transaction.
+CREATE OR REPLACE FUNCTION @schema@.fold_entity(r @schema@.parked) RETURNS bigint
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+DECLARE
+  c_most  CONSTANT integer := 10000;
+  c_now   CONSTANT timestamptz := clock_timestamp();
+  c_taken CONSTANT bigint[] := @schema@.tokens_in_batches(r.consumer);
+  n       record;
+  w       record;
+  v_ids   bigint[] := '{}';
+  v_older bigint[] := '{}'; -- These rows have the newer variants v_newer.  They never win, and join the series only with those.
+  v_newer bigint[] := '{}';
+  v_count integer := 0;
+  v_quiet timestamptz;
+  v_until timestamptz;
+BEGIN
+  FOR n IN
+    SELECT p.id, p.place, p.version, p.replaces, p.next_at, p.debounce_until,
+      p.run_token IS NULL AND p.last_outcome = 'none' AS is_new,
+      CASE WHEN NOT p.is_released THEN p.not_before END AS not_before, (
+        SELECT @schema@.newer_content(p.id) FROM @schema@.parked o
+        WHERE o.consumer = p.consumer AND o.key = p.key AND o.id + 0 > p.id
+        LIMIT 1) AS newer,
+      CASE WHEN p.debounce_until IS NOT NULL AND p.state <> 'unresolved' AND p.rules = r.rules AND
+        p.route IS NOT DISTINCT FROM r.route AND (p.token = p.run_token AND p.next_at > c_now) IS NOT TRUE AND
+        p.token <> ALL (c_taken) AND
+        (SELECT true FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL AND
+        (SELECT true FROM @schema@.inbox i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL
+      THEN (SELECT true FROM @schema@.parked l WHERE l.ctid = p.ctid FOR UPDATE SKIP LOCKED) IS NOT NULL END AS is_locked
+    FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ ORDER BY p.place
+  LOOP
+    EXIT WHEN n.is_locked IS NOT TRUE OR v_count >= c_most;
+    v_count := v_count + 1 + n.replaces;
+    IF n.is_new THEN
+      v_quiet := greatest(v_quiet, nullif(n.next_at, n.not_before));
+      v_until := least(v_until, n.debounce_until);
+    END IF;
+    IF n.newer IS NOT NULL THEN
+      v_older := v_older || n.id;
+      v_newer := v_newer || n.newer;
+      CONTINUE;
+    ELSIF v_ids = '{}' THEN
+      w := n;
+    ELSIF (@schema@.compare_versions(n.version, w.version), n.place, n.id) > (0, w.place, w.id) THEN
+      w := n;
+    END IF;
+    v_ids := v_ids || n.id;
+  END LOOP;
+  v_ids := v_ids || ARRAY(SELECT t.id FROM unnest(v_older, v_newer) t (id, newer) WHERE t.newer IN (SELECT unnest(v_ids)));
+  IF r.id <> ALL (v_ids) THEN
+    RETURN NULL;
+  END IF;
+  v_quiet := CASE WHEN v_count >= c_most OR r.lane = 'urgent' THEN r.next_at
+    ELSE least(greatest(v_quiet, r.next_at), v_until) END;
+  PERFORM @schema@.replace_parked(array_remove(v_ids, w.id), w.id, CASE WHEN w.is_new THEN greatest(v_quiet, w.not_before) END);
+  IF NOT n.is_locked THEN -- Another worker looks at a newer message just now.
+    PERFORM @schema@.postpone_parked(ARRAY[w.id], greatest(p.next_at, c_now + random() * interval '50 ms' + '10 ms'))
+    FROM @schema@.parked p WHERE p.id = w.id AND p.next_at IS NOT NULL;
+  END IF;
+  RETURN w.id;
+END $$;
+
+-- Lets the newer variant p_newer take the place and the turn of the due row r.  Returns false if it will not run without an
+-- operator.  The caller has locked the row and the key.
+CREATE OR REPLACE FUNCTION @schema@.yield_to_variant(r @schema@.parked, p_newer bigint) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  n @schema@.parked;
+BEGIN
+  SELECT * INTO n FROM @schema@.parked x WHERE x.id = p_newer FOR NO KEY UPDATE SKIP LOCKED;
+  IF NOT FOUND OR n.state = 'waiting' AND (n.is_unread OR n.token = n.run_token AND n.next_at > clock_timestamp()) THEN
+    r.next_at := clock_timestamp() + interval '500 ms';
+    r.lane := CASE r.lane WHEN 'urgent' THEN 'retry' ELSE r.lane END;
+    RETURN @schema@.settle_parked(r) IS NOT NULL;
+  ELSIF n.state = 'failed' AND r.lane = 'urgent' AND n.changed_at < r.changed_at THEN -- parked_retry missed the newer row.
+    PERFORM @schema@.revive(n.id, true);
+    SELECT * INTO n FROM @schema@.parked x WHERE x.id = p_newer;
+  END IF;
+  IF n.entity <> r.entity THEN
+    SELECT NULL, true INTO r.entity, r.is_replaced;
+    PERFORM @schema@.amend_parked(r);
+  END IF;
+  IF n.state = 'waiting' THEN -- Only a first attempt moves forward, and not before its time or the end of its quiet.
+    PERFORM @schema@.replace_parked(ARRAY[r.id], n.id, CASE WHEN n.last_outcome = 'none' AND n.run_token IS NULL THEN greatest(
+      least(n.next_at, CASE WHEN n.debounce_until IS NULL THEN r.next_at ELSE r.debounce_until END),
+      CASE WHEN NOT n.is_released THEN n.not_before END) END);
+  ELSIF n.entity = r.entity AND n.place > r.place THEN
+    n.place := r.place;
+    PERFORM @schema@.amend_parked(n);
+  END IF;
+  RETURN n.state = 'waiting';
+END $$;
+
+-- Commits the keys of the debounced messages that the rows p_ids replace, records them, and deletes them.  Returns their keys.
+-- A row stays, and becomes a mismatch, if other content of its key is committed.  p_traits has the form of rules.traits.
+CREATE OR REPLACE FUNCTION @schema@.finish_folded(p_ids bigint[], p_key bytea, p_traits jsonb) RETURNS SETOF bytea
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_ids bigint[];
+BEGIN
+  WITH RECURSIVE tree AS (
+    SELECT unnest(p_ids) AS id, 1 AS replaces UNION ALL
+    SELECT p.id, p.replaces FROM tree t, LATERAL (
+      SELECT x.id, x.replaces FROM @schema@.parked x WHERE x.replaced_by = t.id FOR UPDATE) p WHERE t.replaces > 0),
+  folded AS MATERIALIZED (
+    SELECT p.* FROM tree t, LATERAL (
+      SELECT x.id, x.consumer, x.key, x.fingerprint FROM @schema@.parked x
+      WHERE x.id = t.id AND x.debounce_until IS NOT NULL AND (x.key = p_key) IS NOT TRUE OFFSET 0) p WHERE t.id <> ALL (p_ids)),
+  committed AS (
+    INSERT INTO @schema@.inbox (consumer, key, fingerprint)
+    SELECT DISTINCT ON (f.key) f.consumer, f.key, @schema@.plain_fingerprint(f.fingerprint) FROM folded f
+    WHERE f.key IS NOT NULL ORDER BY f.key, f.id DESC ON CONFLICT (consumer, key) DO NOTHING RETURNING key, fingerprint)
+  SELECT array_agg(f.id ORDER BY f.id) INTO v_ids FROM folded f
+  WHERE f.key IS NULL OR (f.key, @schema@.plain_fingerprint(f.fingerprint)) IN (TABLE committed);
+  PERFORM @schema@.record_superseded(v_ids, p_traits) WHERE p_traits @? '$.*.keep ? (@ > 0)';
+  RETURN QUERY SELECT coalesce((SELECT x.key FROM @schema@.parked x WHERE x.id = t.id), '') FROM unnest(v_ids) t (id);
+  PERFORM @schema@.delete_parked(v_ids);
+END $$;
+
+-- Deletes a parked message whose work is committed, now or earlier, if its row still has this token.  Also deletes its copies,
+-- which are duplicates now, and finishes what it replaces.  Returns an id for itself and for each copy, and a key for each
+-- superseded message.  p_traits are those of the caller; NULL: those that a daemon has last stored.
+--
+-- A remaining copy could run again, so the function waits for locked copies, but only while it holds the key's lock.
+CREATE OR REPLACE FUNCTION @schema@.finish_row(p_id bigint, p_token bigint, p_traits jsonb)
+RETURNS TABLE (id bigint, superseded bytea)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  r record;
+  v record;
+BEGIN
+  SELECT x.consumer, CASE WHEN NOT (x.is_unread OR x.stands_alone) THEN x.key END AS key, x.fingerprint, x.rules, x.replaces
+  INTO r FROM @schema@.parked x WHERE x.id = p_id AND x.state || '' = 'waiting' AND x.token = p_token AND
+    pg_try_advisory_xact_lock(@schema@.key_lock(x.consumer, x.key)) IS NOT FALSE;
+  IF NOT FOUND THEN
+    RETURN;
+  END IF;
+  SELECT array_agg(x.id) AS ids, bool_or(x.replaces > 0) AS replaces,
+    array_agg(x.id) FILTER (WHERE @schema@.plain_fingerprint(x.fingerprint) = @schema@.plain_fingerprint(r.fingerprint) AND
+      (nullif(x.rules, 0) = r.rules OR NOT @schema@.has_old_key(x.consumer, x.key, x.parked_at))) AS copies
+  INTO v FROM @schema@.parked x WHERE x.consumer = r.consumer AND x.key = r.key AND x.id <> p_id AND
+    x.state || '' <> 'discarded' AND NOT (x.is_unread OR x.stands_alone);
+  IF r.replaces > 0 OR v.replaces THEN
+    PERFORM FROM @schema@.parked x WHERE x.id = p_id AND x.token = p_token FOR UPDATE;
+    RETURN QUERY SELECT NULL::bigint, f FROM @schema@.finish_folded(p_id || v.ids, r.key,
+      coalesce(p_traits, (SELECT u.traits FROM @schema@.rules u WHERE u.id = r.rules))) f WHERE FOUND;
+  END IF;
+  RETURN QUERY SELECT d, NULL::bytea FROM @schema@.delete_parked(ARRAY[p_id], p_token) d;
+  IF FOUND AND v.ids IS NOT NULL THEN
+    RETURN QUERY SELECT d, NULL::bytea FROM @schema@.delete_parked(ARRAY(
+      SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v.copies) AND x.state || '' <> 'discarded' FOR UPDATE)) d;
+    -- Other variants are mismatches now.  They become due, because a delay would hide that and block their entity.
+    PERFORM @schema@.postpone_parked(array_agg(x.id), clock_timestamp()) FROM @schema@.parked x
+    WHERE x.id = ANY (v.ids) AND x.next_at > clock_timestamp() AND x.rules + 0 = r.rules AND @schema@.is_by_inbox(x.rules);
+  END IF;
+END $$;

@@ -1,0 +1,131 @@
+-- SPDX-License-Identifier: MIT
+-- These functions pass the messages of a replay to the workers.
+--
+-- A replay lists its messages in replay_item.  Any daemon's feed_replay moves some of them to parked, in one commit, and they
+-- run like any due message.  So a message is in exactly one of these tables until the commit of its work.  It is parked
+-- under a key of its own, which leaves the inbox row of the original alone.  See tests/generated/model/replay.pml.
+
+CREATE OR REPLACE FUNCTION @schema@.replay_key(p_replay integer, p_history bigint) RETURNS bytea
+LANGUAGE sql STABLE
+RETURN '\x01' || convert_to(format('(replay %s of history %s)', p_replay, p_history), 'UTF8');
+
+-- Returns the parked messages of a replay that are to run next, in their order.  A message that has failed, or that is
+-- behind an older one of its entity, holds back no other.  A message whose worker was killed does.
+CREATE OR REPLACE FUNCTION @schema@.replay_queue(p_replay integer)
+RETURNS TABLE (replay_of bigint, token bigint, rules integer, is_untouched boolean, body_size bigint)
+LANGUAGE sql STABLE BEGIN ATOMIC
+  SELECT p.replay_of, p.token, p.rules, p.next_at = p.parked_at, p.body_size FROM @schema@.parked p
+  WHERE p.replay = p_replay AND p.next_at IS NOT NULL AND (p.last_outcome = 'none' OR p.crashes > 0) ORDER BY p.replay_of;
+END;
+
+-- For lock_due: returns the last replay_of in the queue of the consumer's replay that may be taken now.  So the messages run
+-- in their order, in one worker at a time, also if they are stored under different rules.
+CREATE OR REPLACE FUNCTION @schema@.replay_limit(p_consumer integer, p_most integer, OUT replay integer, OUT last bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ SET enable_sort = off AS $$
+DECLARE
+  q       record;
+  v_rules integer;
+BEGIN
+  SELECT r.id INTO replay FROM @schema@.replay r
+  WHERE r.consumer = p_consumer AND r.stopped_at IS NULL AND (SELECT true FROM @schema@.replay_queue(r.id) LIMIT 1);
+  IF FOUND AND pg_try_advisory_xact_lock('@schema@.replay'::regclass::integer, replay) THEN
+    FOR q IN SELECT * FROM @schema@.replay_queue(replay_limit.replay) LIMIT p_most LOOP
+      EXIT WHEN CASE WHEN last IS NULL THEN q.token = ANY (@schema@.tokens_in_batches(p_consumer)) ELSE q.rules <> v_rules END;
+      last := q.replay_of;
+      v_rules := q.rules;
+      EXIT WHEN NOT q.is_untouched;
+    END LOOP;
+  END IF;
+END $$;
+
+-- Stops a replay, and takes back the parked messages that have had no attempt.  Returns false if nothing is to stop.
+CREATE OR REPLACE FUNCTION @schema@.stop_replay(p_replay integer) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+DECLARE
+  v_consumer integer;
+  v_rows     bigint[];
+BEGIN
+  UPDATE @schema@.replay r SET stopped_at = clock_timestamp()
+  WHERE r.id = p_replay AND r.stopped_at IS NULL AND
+    (SELECT v.remaining + v.parked FROM @schema@.replay_view v WHERE v.id = p_replay) > 0
+  RETURNING r.consumer INTO v_consumer;
+  IF NOT FOUND THEN
+    RETURN false;
+  END IF;
+  PERFORM pg_advisory_xact_lock('@schema@.replay'::regclass::integer, p_replay); -- No worker is taking any now.
+  WITH taken AS MATERIALIZED (
+    SELECT p.id, p.replay_of FROM @schema@.parked p
+    WHERE p.replay = p_replay AND p.state || '' = 'waiting' AND p.attempts = 0 AND p.last_outcome = 'none' AND
+      (SELECT true FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL FOR UPDATE SKIP LOCKED),
+  listed AS (INSERT INTO @schema@.replay_item SELECT p_replay, t.replay_of FROM taken t)
+  SELECT coalesce(array_agg(t.id), '{}') INTO v_rows FROM taken t;
+  PERFORM @schema@.delete_parked(v_rows);
+  UPDATE @schema@.replay r SET unparked = r.unparked + cardinality(v_rows) WHERE r.id = p_replay;
+  PERFORM @schema@.record_action('stop', v_consumer, p_detail => 'replay ' || p_replay);
+  RETURN true;
+END $$;
+
+-- Parks the next messages of a replay, at most five times a second, or stops it after c_failures further failures.  It looks as
+-- far ahead as a daemon may take to call again.  The messages get the newest rules, unless those have to read them again.
+CREATE OR REPLACE FUNCTION @schema@.feed_replay(p_replay integer) RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+DECLARE
+  c_ahead    CONSTANT interval := '3 s';
+  c_rows     CONSTANT integer := 5000;
+  c_bytes    CONSTANT bigint := 64 * 1024 * 1024;
+  c_failures CONSTANT integer := 100;
+  r          @schema@.replay;
+  m          @schema@.parked;
+  v_rows     @schema@.parked[] := '{}';
+  v_room     integer;
+  v_bytes    bigint;
+  v_ids      bigint[];
+BEGIN
+  SELECT * INTO r FROM @schema@.replay x WHERE x.id = p_replay AND x.stopped_at IS NULL AND
+    (clock_timestamp() - x.fed_at BETWEEN '0' AND '200 ms') IS NOT TRUE FOR NO KEY UPDATE SKIP LOCKED;
+  SELECT v.failed, v.remaining INTO v_room, v_bytes FROM @schema@.replay_view v WHERE v.id = r.id;
+  IF NOT FOUND OR v_bytes = 0 THEN
+    RETURN;
+  ELSIF v_room >= r.known_failures + c_failures THEN
+    PERFORM @schema@.stop_replay(p_replay);
+    RETURN;
+  END IF;
+  r.next_at := greatest(r.next_at, clock_timestamp());
+  SELECT CASE WHEN r.next_at > clock_timestamp() + c_ahead THEN 0
+      ELSE least(ceil(date_part('epoch', c_ahead) / date_part('epoch', r.spacing)), c_rows) - count(*) END,
+    c_bytes - coalesce(sum(q.body_size), 0)
+  INTO v_room, v_bytes FROM @schema@.replay_queue(p_replay) q;
+  v_ids := ARRAY(
+    SELECT n.id FROM (
+      SELECT i.history AS id, sum((SELECT length(h.body) FROM @schema@.history h WHERE h.id = i.history))
+        OVER (ORDER BY i.history ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before
+      FROM (SELECT x.history FROM @schema@.replay_item x WHERE x.replay = p_replay ORDER BY 1 LIMIT greatest(v_room, 0)) i) n
+    WHERE coalesce(n.before, 0) < v_bytes);
+  DELETE FROM @schema@.replay_item i WHERE i.replay = p_replay AND i.history = ANY (v_ids);
+  SELECT r.consumer, 'replay', 'replay', '', p_replay INTO m.consumer, m.reason, m.lane, m.fingerprint, m.replay;
+  FOR m.queue, m.exchange, m.routing_key, m.properties, m.body, m.entity, m.entry, m.route, m.rules, m.group_name, m.terms,
+    m.replay_of, m.original_key IN
+    WITH rules AS MATERIALIZED (
+      SELECT u.id, c.queue, nullif(u.entry, c.name) AS entry, u.definition ? 'group' AS has_groups, (
+        SELECT CASE WHEN n.definition - '{routes, max_bytes}'::text[] = u.definition - '{routes, max_bytes}'::text[] AND
+          n.definition -> 'routes' ?& ARRAY(SELECT jsonb_object_keys(u.definition -> 'routes')) THEN n.id ELSE u.id END
+        FROM @schema@.rules n WHERE n.consumer = u.consumer AND n.entry = u.entry ORDER BY n.since DESC LIMIT 1) AS newest
+      FROM @schema@.rules u JOIN @schema@.consumer c ON c.id = u.consumer WHERE c.id = r.consumer)
+    SELECT u.queue, h.exchange, h.routing_key, h.properties, h.body, h.entity, u.entry, h.route, u.newest,
+      CASE WHEN u.has_groups THEN coalesce(h.group_name, '') END,
+      ARRAY(SELECT t FROM unnest(h.terms) t WHERE split_part(t, '=', 1) NOT IN (':build', ':version')), h.id, h.key
+    FROM (SELECT * FROM @schema@.history x WHERE x.id = ANY (v_ids) AND x.erased_at IS NULL ORDER BY x.id) h,
+      LATERAL (SELECT * FROM rules x WHERE x.id = h.rules OFFSET 0) u
+  LOOP
+    m.key := @schema@.replay_key(p_replay, m.replay_of);
+    m.next_at := r.next_at;
+    m.parked_at := r.next_at;
+    r.next_at := r.next_at + r.spacing;
+    v_rows := v_rows || m;
+  END LOOP;
+  PERFORM @schema@.insert_parked(v_rows);
+  UPDATE @schema@.replay x SET next_at = r.next_at, fed_at = clock_timestamp(), unparked = x.unparked - cardinality(v_ids)
+  WHERE x.id = p_replay;
+END $$;
+
+REVOKE ALL ON FUNCTION @schema@.feed_replay, @schema@.stop_replay FROM PUBLIC;

@@ -1,0 +1,189 @@
+# SPDX-License-Identifier: MIT
+"""Tests what a message inherits from those that it replaces, and what is no replacement."""
+import http.client
+import itertools
+import json
+import random
+
+import pika
+
+from harness.consumers import SQL, Case
+
+ORDER = {"entity": "json:/tenant"}
+LATER = "2090-01-01T00:00:00Z"
+
+
+class Newest(Case):
+    def repeat(self, n):
+        self.site.publish("q", {"id": "again", "tenant": "a", "n": 0, "sleep": 0}, message_id="again",
+                          correlation_id=str(n))
+
+    def test_a_repeated_request_runs_at_the_turn_of_its_first_copy(self):
+        self.start(group={"by": "json:/tenant", "rate": "1/h"}, batch={"max": 1})
+        self.send("a", range(5))
+        for n in range(1, 6):
+            self.repeat(n)
+            self.send("a", [4 + n])
+        self.stored()
+        self.daemon.stop()
+        self.start(group={"by": "json:/tenant"}, batch={"max": 1})
+        self.drained()
+        self.assertEqual(self.done(), [*(f"a:{n}" for n in range(5)), "again", *(f"a:{n}" for n in range(5, 10))])
+        self.assertEqual(self.site.count("messaging.parked"), 0)
+
+    def test_a_repeated_request_keeps_the_deadline_of_its_debounce(self):
+        self.start(order=ORDER, debounce={"quiet": "1s", "max_wait": "2s"})
+        numbers = itertools.count()
+        self.daemon.wait_for(lambda: self.repeat(next(numbers)) or self.done())
+        self.drained()
+        self.assertEqual(self.done(), ["again"])
+
+    def test_discarding_the_newest_lets_the_one_before_it_run(self):
+        self.start(order=ORDER, debounce={"quiet": "1h"})
+        self.send("a", [1, 2, -3])
+        self.come_due()
+        self.until("EXISTS (SELECT FROM messaging.parked WHERE state = 'failed')")
+        self.assertEqual(self.site.count("messaging.inbox"), 0)
+        self.assertIn("has replaced runs now", self.site.ctl("parked", "discard", "3").stderr)
+        self.drained()
+        self.assertEqual((self.done(), self.site.count("messaging.inbox")), (["a:2"], 2))
+
+    def test_the_database_compares_versions_as_the_daemon_does(self):
+        chance = random.Random(1)
+        edges = [base * 1000 ** unit + step for base in (10 ** 9, 1_800_000_000, 4_200_000_000)
+                 for unit in range(4) for step in (-1000, -1, 0, 1000)]
+        pairs = [(4199999000, 4200001000), *(chance.sample([5, *edges], 2) for _ in range(300))]
+        self.start(order=ORDER | {"version": "json:/v"}, batch={"max": 1},
+                   options=SQL | {"parameters": ["json:/id", "json:/tenant", "json:/n", "json:/n"]})
+        channel = self.site.channel
+        for (tenant, pair), n in itertools.product(enumerate(pairs), (0, 1)):
+            channel.basic_publish("", "q", json.dumps({"id": f"{tenant}:{n}", "tenant": tenant, "n": 0, "v": pair[n]}),
+                                  pika.BasicProperties(message_id=f"{tenant}:{n}"))
+        self.drained()
+        done = self.done()
+        self.assertEqual([pair for tenant, pair in enumerate(pairs) if (f"{tenant}:1" in done) !=
+                          self.site.value("SELECT messaging.compare_versions(%s, %s) < 0", *pair)], [])
+
+    def test_without_deduplication_each_delivery_of_a_group_runs(self):
+        self.start(group={"by": "json:/tenant", "rate": "1/h"}, dedup="none", order=ORDER)
+        self.send("a", [9])
+        for n in 1, 0, 1:
+            self.send("a", [n], id="switch")
+        self.stored()
+        self.daemon.stop()
+        self.start(group={"by": "json:/tenant"}, dedup="none", order=ORDER)
+        self.drained()
+        self.assertEqual(self.site.sql("SELECT n FROM t ORDER BY serial"), [(9,), (1,), (0,), (1,)])
+
+    def test_a_cancelled_reminder_can_be_booked_for_its_first_time_again(self):
+        self.start(not_before="json:/at", fingerprint=["json:/tenant"])
+        for at in "2080-01-01T00:00:00Z", LATER:
+            self.send("a", at=at)
+        self.stored()
+        self.site.ctl("parked", "discard", "--key", "a:0", "--yes")
+        self.send("a", at="2080-01-01T00:00:00Z")
+        self.stored()
+        self.assertEqual(self.site.sql("SELECT extract(year FROM next_at) FROM messaging.parked "
+                                       "WHERE state = 'waiting'"), [(2080,)])
+
+    def test_a_message_without_a_route_is_not_overtaken_by_one_with_its_key(self):
+        self.start(order=ORDER, key="json:/tenant", route="json:/kind", routes={"paid": {"key": "json:/tenant"}})
+        self.send("a", [1], kind="placed")
+        self.send("a", [2], kind="paid")
+        self.stored()
+        self.assertEqual(self.site.sql("SELECT phase FROM messaging.parked_view ORDER BY id"),
+                         [("failed",), ("behind",)])
+
+    def test_a_key_stays_while_a_copy_without_a_route_is_parked(self):
+        routes = {"route": "json:/kind", "routes": {"paid": {"key": "json:/id"}, "other": {}}}
+        self.start(**routes)
+        self.send("a", kind="paid")
+        self.drained()
+        self.daemon.stop()
+        self.start(**routes | {"routes": {"other": {}}})
+        self.send("a", kind="paid")
+        self.stored()
+        self.site.sql("UPDATE messaging.inbox SET at = at - interval '10 years'")
+        self.site.sql("SELECT messaging.forget_keys('{1}')")
+        self.daemon.stop()
+        self.start(**routes)
+        self.site.ctl("parked", "retry", "--all", "--yes")
+        self.until("NOT EXISTS (TABLE messaging.parked)")
+        self.assert_once(1)
+
+    def test_a_moved_backlog_whose_key_needs_the_routing_key_is_parked(self):
+        self.site.bind("q", "shop")
+        self.start(key=["routing_key", "json:/tenant"])
+        self.site.publish("placed", {"id": "1", "tenant": "a", "n": 1, "sleep": 0}, exchange="shop")
+        self.drained()
+        self.send("a", [1, 2])
+        self.stored()
+        self.assertEqual((self.done(), self.site.sql("SELECT reason FROM messaging.parked")),
+                         (["1"], [("unusable_key",)] * 2))
+
+
+class Backlog(Case):
+    options = {"group": {"by": "json:/tenant", "rate": "1/h"}, "not_before": "json:/at"}
+
+    def count(self, *selection):
+        return len(json.loads(self.site.ctl("parked", "list", "--json", *selection).stdout))
+
+    def test_waiting_for_a_turn_is_told_from_waiting_for_a_time(self):
+        self.start()
+        self.send("a", range(4))
+        self.send("b", range(2), at=LATER)
+        self.until("EXISTS (TABLE t)")
+        self.stored()
+        self.assertEqual([self.count("--state", state) for state in ("queued", "scheduled", "delayed")], [3, 2, 5])
+        self.assertEqual(self.count("--reason", "group"), 3)
+        self.daemon.stop()  # The janitor counts at the start.
+        self.start().wait_for(lambda: 'inboxd_queued{consumer="c"} 3' in self.site.ctl("metrics").stdout)
+        self.assertEqual(self.status()["parked_queued"], 3)
+        self.site.ctl("parked", "discard", "--reason", "group", "--yes")
+        self.assertEqual(self.site.sql("SELECT waits_for FROM messaging.parked_view WHERE state <> 'discarded'"),
+                         [("time",)] * 2)
+
+    def test_ending_a_debounce_runs_no_reminder(self):
+        self.start(group=None, order=ORDER, debounce={"quiet": "1h"})
+        self.send("a")
+        self.send("b", at=LATER)
+        self.stored()
+        self.site.ctl("parked", "retry", "--state", "delayed", "--yes")
+        self.until("EXISTS (TABLE t)")
+        self.assertEqual((self.done(), self.site.sql("SELECT key, waits_for FROM messaging.parked_view")),
+                         (["a:0"], [("b:0", "time")]))
+
+    def test_discarding_all_takes_the_followers_of_a_failed_message(self):
+        self.start(group={"by": "json:/tenant"}, order=ORDER)
+        self.send("a", [-1, 1, 2, 3])
+        self.until("count(*) = 3 FROM messaging.parked_view WHERE phase = 'behind'")
+        self.site.ctl("parked", "discard", "--all", "--yes")
+        self.assertEqual((self.done(), self.count("--state", "discarded")), ([], 4))
+
+    def test_the_backlog_of_a_removed_consumer_is_seen(self):
+        self.start()
+        self.send("a", range(4))
+        self.until("EXISTS (TABLE t)")
+        self.stored()
+        self.site.declare("other")
+        self.site.configure({"consumers": {"d": {"queue": "other", "handler": "sql", "options": SQL}}}, role=self.role)
+        self.daemon.reload()
+        self.daemon.wait_for(lambda: "event=backlog_abandoned" in self.daemon.log())
+        self.assertRegex(self.site.ctl("metrics").stdout, r"inboxd_abandoned_messages\S* 3")
+        self.assertIn('"c" has 3 parked messages that wait', self.site.ctl("doctor", status=1).stdout)
+
+    def test_the_status_page_shows_no_group_to_strangers(self):
+        port = self.site.reserve_port()
+        consumer = {"queue": "q", "handler": "sql", "options": SQL, **self.options}
+        config = self.site.configure({"web": {"listen": f"127.0.0.1:{port}"}, "consumers": {"c": consumer}})
+        self.send(["ann@example.org"], range(3))
+        for is_first in True, False:  # The janitor counts at the start.
+            self.daemon = self.site.start(config=config).wait_until_ready()
+            self.stored()
+            if is_first:
+                self.daemon.stop()
+        self.daemon.wait_for(lambda: self.status()["waiting_groups"])
+        page = http.client.HTTPConnection("127.0.0.1", port)
+        page.request("POST", "/api/status", "{}", {"Content-Type": "application/json"})
+        self.assertIsNone(json.load(page.getresponse())["status"]["consumers"][0]["waiting_groups"])
+        page.close()
