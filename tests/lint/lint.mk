@@ -46,6 +46,7 @@ CALLS_GROUPS = $(call obj,src/main.c $(ROLE_SRC) $(LIB_SRC)) -- $(call obj,$(CTL
 lint-calls:
 	$(call prepare,lint-new,all)
 	$(Q)NM="$(NM)" tests/lint/calls.py --layers docs/internals.md $(B) $(CALLS_GROUPS)
+	$(Q)tests/lint/sql_calls.py sql
 
 lint-rules:
 	$(call prepare,lint-new)
@@ -98,7 +99,7 @@ Linters
   lint-licence        every file says its licence
   lint-scripts        shellcheck over the scripts
   lint-includes       files include each other in no circle
-  lint-calls          files and folders call each other in no circle, and folders only downwards (docs/internals.md)
+  lint-calls          files and folders call each other in no circle, and folders only downwards, in C and in SQL
   lint-rules          who may use libpq and rabbitmq-c, and that each file begins with its job (docs/internals.md)
   lint-headers        every header compiles alone, the public ones also strictly
   lint-cppcheck       cppcheck over src/
