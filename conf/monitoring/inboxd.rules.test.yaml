@@ -64,6 +64,31 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 5m, exp_samples: []}
       - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="InboxdLate"}', value: 1}]}
+  - name: a backlog in the database is a backlog, unless it is being worked off
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_queued{consumer="orders", instance="a"}', values: '900x60'}
+      - {series: 'inboxd_work_left{consumer="orders", instance="a"}', values: '900x60'}
+      - {series: 'inboxd_consumer_up{consumer="orders", instance="a"}', values: '1x60'}
+      - {series: 'inboxd_messages_total{consumer="orders", instance="a", outcome="delayed"}', values: '0+200x60'}
+      - {series: 'inboxd_messages_total{consumer="orders", instance="a", outcome="processed"}', values: '0+200x30 6000+10x30'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 30m, exp_samples: []}
+      - {expr: *firing, eval_time: 55m, exp_samples: [{labels: '{alertname="InboxdQueuedBacklog"}', value: 1}]}
+  - name: a tenant is held back for a day
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_group_wait_seconds{consumer="orders", instance="a"}', values: '0+60x70'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 60m, exp_samples: []}
+      - {expr: *firing, eval_time: 61m, exp_samples: [{labels: '{alertname="InboxdGroupWaits"}', value: 1}]}
+  - name: a consumer is removed with its backlog
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_abandoned_messages{database="default", instance="a"}', values: '0 20x20'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
+      - {expr: *firing, eval_time: 12m, exp_samples: [{labels: '{alertname="InboxdBacklogAbandoned"}', value: 1}]}
   - name: an open breaker is one alert
     interval: 1m
     input_series:

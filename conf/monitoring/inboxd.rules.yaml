@@ -99,6 +99,28 @@ groups:
         annotations:
           summary: "The queue of consumer {{ $labels.consumer }} holds more than ten minutes of work"
           next: "inboxctl status shows the rate; look for a slow handler or database, or raise workers"
+      - alert: InboxdQueuedBacklog
+        expr: >
+          max by (job, consumer) (inboxd_queued and inboxd_consumer_up == 1 and inboxd_work_left > 0)
+          > sum by (job, consumer) (increase(inboxd_messages_total{outcome!="delayed"}[10m]))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Consumer {{ $labels.consumer }} has more than ten minutes of work in the database"
+          next: "inboxctl status shows the groups that wait; raise workers, or the limits of group"
+      - alert: InboxdGroupWaits
+        expr: inboxd_group_wait_seconds > 3600 unless inboxd_consumer_paused == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "A group of consumer {{ $labels.consumer }} has waited for more than an hour"
+          next: "inboxctl status names it; inboxctl parked retry ends its hold"
+      - alert: InboxdBacklogAbandoned
+        expr: inboxd_abandoned_messages > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Parked messages in database {{ $labels.database }} wait for a consumer that no daemon runs"
+          next: "inboxctl doctor names it; configure it again, or discard them"
       - alert: InboxdLate
         expr: inboxd_late_seconds > 300 unless inboxd_consumer_paused == 1
         labels: {severity: warning}
