@@ -280,7 +280,8 @@ static int remove_consumer(struct ctl *ctl)
 	(void)fputs(
 		"This would delete the consumer's keys, results, versions, offsets and discarded "
 		"messages.\nIf it ever runs again, copies of its old messages take effect a "
-		"second time.\nIts history stays until it expires: see inboxctl erase.\n",
+		"second time.\nIts history stays until it expires.  inboxctl erase then finds it "
+		"by a value, --key or --text, but not by --consumer.\n",
 		stderr);
 	if (!((struct consumers_options *)ctl)->yes && !ctl_says_yes(""))
 		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");

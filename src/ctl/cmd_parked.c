@@ -23,7 +23,8 @@ struct parked {
 	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "                   \
 	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "                      \
 	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) OR "                             \
-	"waits_for = 'older' AND 'waiting' = ANY ($4::text[]) "                                    \
+	"(waits_for = 'older' OR waits_for <> 'time' AND $5::text IS NOT NULL) AND 'waiting' = "   \
+	"ANY ($4::text[]) "                                                                        \
 	"WHEN $2 IN ('late', 'behind') THEN phase = $2 "                                           \
 	"WHEN $2 IN ('queued', 'scheduled') THEN "                                                 \
 	"state = 'delayed' AND (waits_for = 'time') = ($2 = 'scheduled') ELSE state = $2 END AND " \
@@ -550,7 +551,8 @@ static const struct ctl_option options[] = {
 		.verbs = "list"},
 	{0, "body", NULL, "show, edit: only the body, byte for byte", TO(body),
 		.verbs = "show edit"},
-	{0, "all", NULL, "with a VERB: select all messages", TO(all), .verbs = CHANGING},
+	{0, "all", NULL, "with a VERB: select all but delayed messages", TO(all),
+		.verbs = CHANGING},
 	{0, "yes", NULL, "with a VERB: do not ask", TO(yes), .verbs = CHANGING},
 	{0, "dry-run", NULL, "with a VERB: only count the selected messages", TO(dry_run),
 		.verbs = CHANGING},

@@ -146,7 +146,12 @@ static void show_plan(const struct replay *r, const struct db_result *plan)
 		"undone.\n%s\n",
 		r->follow_ups ? "What it publishes is sent again, with new message ids."
 			      : "What it publishes is not sent: see --follow-ups.");
-	if (ctl_text(plan, 0, PLAN_VERSIONS)[0] == 't' && !r->runs_stale)
+	const char *has_versions = ctl_text(plan, 0, PLAN_VERSIONS);
+	if (has_versions != NULL && (has_versions[0] == 'f' || r->runs_stale))
+		(void)fputs("They run after newer messages of their entities, also those that "
+			    "still wait, and may undo them.\n",
+			stderr);
+	else if (has_versions != NULL)
 		(void)fputs("With order.version, only the newest version of an entity runs: see "
 			    "--stale.\n",
 			stderr);

@@ -123,6 +123,20 @@ static void add_names(struct ctl *ctl, const char *sql, struct buf *names)
 			buf_addf(names, "%s%s ", names->size == 0 ? " " : "", ctl_text(res, i, 0));
 }
 
+/* The records of a consumer that was removed outlast its rules. */
+static void add_recorded_name(struct ctl *ctl, const char *operand, struct buf *names)
+{
+	AUTO(free) char *name = name_of(operand);
+	if (has_name(names, name))
+		return;
+	AUTO(result) struct db_result *res = ctl_query(ctl,
+		"SELECT FROM @.select_history(jsonb_build_object('values', "
+		"jsonb_build_object($1::text, $2::text)), 1)",
+		VALUES(value_text(name), value_text(operand + strlen(name) + 1)), false);
+	if (db_result_rows(res) != 0)
+		buf_addf(names, "%s%s ", names->size == 0 ? " " : "", name);
+}
+
 /* A misspelt name would select nothing, and look like an answer. */
 static void check_name(const struct ctl *ctl, const char *what, const char *name, struct buf *names)
 {
@@ -147,6 +161,8 @@ void selection_check(struct selection *s)
 		selection_require_one_database(s);
 	while (selection_next_database(s)) {
 		add_names(ctl, "SELECT name FROM @.search_view ORDER BY 1", &names);
+		for (int i = 0; i < ctl->n_operands; i++)
+			add_recorded_name(ctl, ctl->operands[i], &names);
 		add_names(ctl,
 			"SELECT name FROM @.consumer UNION SELECT entry FROM @.rules ORDER BY 1",
 			&consumers);

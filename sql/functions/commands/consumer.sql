@@ -317,7 +317,7 @@ BEGIN
     RETURN;
   ELSIF EXISTS (SELECT FROM @schema@.parked x WHERE x.consumer = c.id AND x.state <> 'discarded') THEN
     refused := format('it has parked messages, which would be lost: see `inboxctl parked --consumer %s`, '
-      'and let them run or discard them', p_name);
+      'also with --state delayed, and let them run or discard them', p_name);
     RETURN;
   END IF;
   v_is_first := from_key IS NULL OR from_entity IS NULL;

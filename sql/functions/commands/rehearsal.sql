@@ -172,7 +172,7 @@ BEGIN
       SELECT coalesce(p_after -> c.oid::text ->> i, '0')::bigint - coalesce(p_before -> c.oid::text ->> i, '0')::bigint
       FROM generate_series(0, 2) i)) n (counts)
     WHERE (p_after ? c.oid::text OR c.xmin = ANY (c_ids) AND c.relkind = 'r' AND c.relpersistence <> 't') AND
-      c.oid NOT IN ('@schema@.history'::regclass, '@schema@.order_lock'::regclass) AND
+      c.oid NOT IN ('@schema@.history'::regclass, '@schema@.order_lock'::regclass, '@schema@.witness'::regclass) AND
       c.oid NOT IN (SELECT i.inhrelid FROM pg_inherits i WHERE i.inhparent = '@schema@.history'::regclass)
   LOOP
     RETURN QUERY SELECT t.name, c.name, c.n::text, 0::bigint, false

@@ -14,7 +14,7 @@ BEGIN
       SELECT FROM (
         SELECT * FROM @schema@.history l
         WHERE l.terms && ARRAY(SELECT t FROM unnest(x.terms) t WHERE starts_with(t, ':key=')) OFFSET 0) l
-      WHERE l.consumer = x.consumer AND l.id > x.id AND l.replay IS NULL AND l.outcome = 'done') ELSE true END),
+      WHERE l.consumer = x.consumer AND l.id > x.id AND l.replay IS NULL AND l.attempts IS NOT NULL) ELSE true END),
   own AS MATERIALIZED (
     SELECT c.id, ARRAY(SELECT @schema@.term(':from', unnest(@schema@.names_of(c.name)))) AS terms FROM @schema@.consumer c)
   SELECT h.id, h.at, h.consumer, h.rules, h.route, h.has_omitted, h.erased_at IS NOT NULL, h.terms && o.terms AND (
@@ -25,13 +25,14 @@ BEGIN
 END $$;
 
 -- Counts what a selection would replay, by consumer and route.  `effect` names a handler that acts outside the database.
+-- has_versions is NULL without order.
 CREATE OR REPLACE FUNCTION @schema@.plan_replay(p_selection jsonb, p_skips_caused boolean)
 RETURNS TABLE (consumer text, route text, messages bigint, oldest timestamptz, newest timestamptz, incomplete bigint,
   erased bigint, caused bigint, effect text, has_versions boolean, last_id bigint)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RETURN QUERY SELECT c.name, g.route, g.n - g.erased, g.oldest, g.newest, g.incomplete, g.erased, g.caused,
-    r.traits -> coalesce(g.route, '') ->> 'effect', r.definition ? 'version', max(g.last_id) OVER ()
+    r.traits -> coalesce(g.route, '') ->> 'effect', CASE WHEN r.definition ? 'entity' THEN r.definition ? 'version' END, max(g.last_id) OVER ()
   FROM (
     SELECT h.consumer, u.entry, h.route, count(*) AS n, min(h.at) AS oldest, max(h.at) AS newest, max(h.id) AS last_id,
       count(*) FILTER (WHERE h.is_erased) AS erased, count(*) FILTER (WHERE h.is_caused AND NOT h.is_erased) AS caused,

@@ -3,23 +3,33 @@
 
 -- Deletes a parked message with its attempts and its dead letter.  Returns NULL, or why it did nothing.  When no variant is left
 -- to run, its key and fingerprint are committed, so that a copy is a duplicate and other content a mismatch.
+--
+-- Erasing starts no work.  Content that the message has corrected fails.  What it has replaced by debounce may be selected,
+-- too, so that waits until the command has had the time to reach it.
 CREATE OR REPLACE FUNCTION @schema@.erase_parked(p_id bigint, p_is_by_value boolean) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
-  r record;
+  r        record;
+  v_folded bigint[];
 BEGIN
-  SELECT x.consumer, CASE WHEN NOT x.is_unread THEN x.key END AS key, x.fingerprint, x.rules, x.state, x.is_unread INTO r
+  SELECT x.consumer, x.key, x.fingerprint, x.rules, x.state, x.is_unread, x.replaces INTO r
   FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
   IF NOT FOUND OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) OR EXISTS (
     SELECT FROM @schema@.in_progress i
-    WHERE i.consumer = r.consumer AND i.key = coalesce(r.key, '\xfd' || int8send(p_id)) AND
+    WHERE i.consumer = r.consumer AND i.key IN (r.key, '\xfd' || int8send(p_id)) AND
       (i.until > clock_timestamp() OR i.backend IS NOT NULL)) THEN
     RETURN 'it is running: repeat the command';
   ELSIF r.is_unread AND r.state = 'waiting' AND p_is_by_value THEN
     RETURN 'it was edited, and may have other values now: repeat the command when a daemon has read it, or discard it first';
   END IF;
+  v_folded := CASE WHEN r.replaces > 0 THEN @schema@.folded_into(p_id) END;
+  PERFORM @schema@.stop_parked(array_agg(x.id), 'failed', 'superseded', 'its newer content was erased') FROM @schema@.parked x
+  WHERE x.consumer = r.consumer AND x.key = r.key AND x.state || '' = 'waiting' AND NOT x.stands_alone AND
+    @schema@.newer_content(x.id) = p_id;
   PERFORM @schema@.stop_parked(ARRAY[p_id], 'discarded'); -- Else its variants would be treated as done.
   PERFORM @schema@.delete_parked(ARRAY[p_id]);
+  PERFORM @schema@.postpone_parked(ARRAY[x.id], greatest(x.next_at, clock_timestamp() + (100 + r.replaces) * interval '50 ms'))
+  FROM @schema@.parked x WHERE x.id = ANY (v_folded);
   IF r.key IS NOT NULL AND r.state <> 'mismatch' AND @schema@.newest_of_key(r.consumer, r.key) IS NULL THEN
     DELETE FROM @schema@.in_progress i WHERE i.consumer = r.consumer AND i.key = r.key;
     INSERT INTO @schema@.inbox (consumer, key, fingerprint)
@@ -34,7 +44,7 @@ END $$;
 -- broker already: those are `unconfirmed`.
 CREATE OR REPLACE FUNCTION @schema@.erase_unsent(p_rows @schema@.timeline_view[], p_is_dry boolean, OUT messages bigint,
   OUT unconfirmed bigint)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ @PLAN_EACH_CALL@ AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   c_records CONSTANT bigint[] := ARRAY(SELECT m.id FROM unnest(p_rows) m WHERE m.kind = 'history' AND m.state = 'outbox');
   v_table   text;

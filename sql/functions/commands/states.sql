@@ -192,7 +192,9 @@ BEGIN
     CONTINUE WHEN v_id IS NULL OR v_id <> p_id AND (
       (SELECT x.state = 'waiting' AND x.lane = 'urgent' FROM @schema@.parked x WHERE x.id = v_id) OR
       @schema@.lock_for('retry', v_id) IS NOT NULL);
-    IF @schema@.keeps_its_turn(v_id) THEN
+    IF v_id = p_id AND r.replaced_by IS NOT NULL AND r.state = 'waiting' THEN
+      NULL; -- It sleeps on, and keeps its lane, so that it does not count for parked.max.
+    ELSIF @schema@.keeps_its_turn(v_id) THEN
       SELECT * INTO n FROM @schema@.parked x WHERE x.id = v_id;
       n.is_released := n.is_released OR p_may_be_early;
       n.next_at := least(n.next_at, greatest(clock_timestamp(), CASE WHEN NOT n.is_released THEN n.not_before END));
@@ -380,6 +382,7 @@ BEGIN
   p_body := coalesce(p_body, @schema@.parked_body(p_id));
   SELECT r.consumer, r.entry, r.rules, r.queue, r.key, r.entity, r.place, r.group_name, r.version, r.terms, r.stands_alone
   INTO m.consumer, m.entry, m.rules, m.queue, m.key, m.entity, m.place, m.group_name, m.version, m.terms, m.stands_alone;
+  m.route := r.route;
   m.original := p_id;
   m.is_unread := true;
   m.fingerprint := @schema@.unique_fingerprint(r.fingerprint);
@@ -391,8 +394,12 @@ BEGIN
   m.lane := 'urgent';
   m.next_at := clock_timestamp();
   SELECT i.id INTO copy FROM @schema@.insert_parked(ARRAY[m]) i;
+  -- The copy stands for what the original has replaced, unless it may have a lower version.  readmit checks the other facts.
   PERFORM @schema@.replace_parked(ARRAY(
-    SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v_folded) AND x.state || '' <> 'discarded'), copy, NULL);
+    SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v_folded) AND x.state || '' <> 'discarded'), copy, NULL)
+  WHERE NOT EXISTS (SELECT FROM @schema@.rules u WHERE u.id = r.rules AND u.definition ? 'version');
+  PERFORM @schema@.remark('the copy waits for older messages of its entity') WHERE EXISTS (
+    SELECT FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place < r.place);
   PERFORM @schema@.record_action('edit', r.consumer, r.key, p_id,
     format('the copy is %s; SHA-256 of its body: %s', copy, encode(sha256(p_body), 'hex')));
 END $$;

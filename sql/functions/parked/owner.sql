@@ -99,7 +99,8 @@ BEGIN
   RETURN p_id;
 END $$;
 
--- Lets p_winner run in place of other rows.  It inherits their earliest place, deadline and lane, and with p_at their turn.
+-- Lets p_winner run in place of other rows.  It inherits their earliest deadline and lane, with p_at their turn, and the place
+-- of its variants.  Others are at the head of its entity, so it becomes the head, and each keeps its place in case it comes back.
 -- They leave the order, and sleep until its work is committed with their keys, or until it is withdrawn.  If one of
 -- them has replaced p_winner, that link is cut, so links never form a circle.
 CREATE OR REPLACE FUNCTION @schema@.replace_parked(p_ids bigint[], p_winner bigint, p_at timestamptz) RETURNS void
@@ -108,10 +109,10 @@ BEGIN
   PERFORM @schema@.separate_parked(ARRAY[p_winner]) WHERE @schema@.root_of(p_winner) = ANY (p_ids);
   WITH lost AS (
     UPDATE @schema@.parked x SET replaced_by = p_winner, next_at = NULL, token = nextval('@schema@.parked_token')
-    WHERE x.id = ANY (p_ids) RETURNING x.entity, x.place, x.replaces, x.debounce_until, x.lane, x.last_outcome)
+    WHERE x.id = ANY (p_ids) RETURNING x.key, x.entity, x.place, x.replaces, x.debounce_until, x.lane, x.last_outcome)
   UPDATE @schema@.parked w SET (replaces, entity, place, debounce_until, lane, next_at) = (
     SELECT w.replaces + sum(l.replaces + 1), coalesce(w.entity, (array_agg(l.entity))[1]),
-      least(w.place, min(l.place) FILTER (WHERE l.entity IS NOT NULL)),
+      least(w.place, min(l.place) FILTER (WHERE l.entity IS NOT NULL AND l.key = w.key)),
       CASE WHEN w.debounce_until IS NOT NULL
         THEN least(w.debounce_until, min(l.debounce_until) FILTER (WHERE l.last_outcome = 'none')) END,
       CASE WHEN w.lane = 'delayed' AND bool_or(l.lane <> 'delayed') THEN 'awaited' ELSE w.lane END,
@@ -225,7 +226,8 @@ DECLARE
     SELECT p.id FROM @schema@.parked p WHERE p.id = OLD.replaced_by AND p.state || '' NOT IN ('mismatch', 'discarded'));
 BEGIN
   IF NEW.state = 'discarded' AND c_heir IS NULL AND
-    EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = OLD.consumer AND i.key = OLD.key) THEN
+    EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = OLD.consumer AND i.key = OLD.key UNION ALL
+      SELECT FROM @schema@.inbox i WHERE i.consumer = OLD.consumer AND i.key = OLD.key) THEN
     PERFORM @schema@.stop_parked(ARRAY(
       WITH RECURSIVE tree (id) AS (
         SELECT OLD.id UNION ALL

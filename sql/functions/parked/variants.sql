@@ -169,3 +169,13 @@ BEGIN
       SELECT l.id, l.key FROM @schema@.parked l WHERE l.replaced_by = c.id OFFSET 0) x
     WHERE w.id = p_id AND w.replaces > 0 AND (x.key = w.key) IS NOT TRUE);
 END $$;
+
+-- Undoes what debounce has decided about r, whose message gets another entity, route or version.  It decides again when the
+-- rows are taken.  What r has replaced stays so if r may have had its effect.
+CREATE OR REPLACE FUNCTION @schema@.unfold(r @schema@.parked) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  PERFORM @schema@.separate_parked(ARRAY[r.id]) WHERE r.debounce_until IS NOT NULL;
+  PERFORM @schema@.separate_parked(@schema@.folded_into(r.id))
+  WHERE NOT EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = r.consumer AND i.key = r.key);
+END $$;

@@ -19,6 +19,7 @@ DECLARE
   v_older bigint[] := '{}'; -- These rows have the newer variants v_newer.  They never win, and join the series only with those.
   v_newer bigint[] := '{}';
   v_count integer := 0;
+  v_is_full boolean := false;
   v_quiet timestamptz;
   v_until timestamptz;
 BEGIN
@@ -37,8 +38,9 @@ BEGIN
       THEN (SELECT true FROM @schema@.parked l WHERE l.ctid = p.ctid FOR UPDATE SKIP LOCKED) IS NOT NULL END AS is_locked
     FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ ORDER BY p.place
   LOOP
-    EXIT WHEN n.is_locked IS NOT TRUE OR v_count >= c_most;
+    EXIT WHEN n.is_locked IS NOT TRUE OR v_is_full;
     v_count := v_count + 1 + n.replaces;
+    v_is_full := v_count >= c_most AND n.is_new; -- A failed message can always be superseded.
     IF n.is_new THEN
       v_quiet := greatest(v_quiet, nullif(n.next_at, n.not_before));
       v_until := least(v_until, n.debounce_until);

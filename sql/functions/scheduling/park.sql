@@ -153,9 +153,10 @@ BEGIN
   END IF;
 
   IF m.key IS NOT NULL AND r.id IS NULL THEN
-    -- Without the inbox, each delivery runs.  Waiting for a turn must not change that.
-    m.stands_alone := NOT p_by_inbox AND m.reason = 'group' AND EXISTS (
+    -- Without the inbox, each delivery runs.  Waiting for a turn, or behind another message, must not change that.
+    m.stands_alone := NOT p_by_inbox AND EXISTS (
       SELECT FROM @schema@.parked x WHERE x.consumer = m.consumer AND x.key = m.key AND x.state || '' = 'waiting' AND
+        (m.reason = 'group' OR c_looks AND NOT m.redelivered AND x.next_at IS NULL AND x.entity = m.entity) AND
         x.last_outcome = 'none' AND x.not_before IS NULL AND @schema@.plain_fingerprint(x.fingerprint) = c_plain);
     m.fingerprint := CASE WHEN m.stands_alone THEN @schema@.unique_fingerprint(c_plain) ELSE
       @schema@.stored_fingerprint(m.consumer, m.key, c_plain, m.exchange, m.routing_key, m.properties, p_body, NULL) END;
@@ -198,10 +199,9 @@ BEGIN
   END IF;
 
   IF r.id IS NULL THEN
-    -- A correction with another route or a lower version cannot stand for what its original has replaced.
-    PERFORM @schema@.separate_parked(@schema@.folded_into(x.id)) FROM @schema@.parked x
-    WHERE m.entity IS NOT NULL AND x.consumer = m.consumer AND x.key = m.key AND x.replaces > 0 AND
-      (x.route IS DISTINCT FROM m.route OR @schema@.compare_versions(m.version, x.version) < 0);
+    PERFORM @schema@.unfold(x) FROM @schema@.parked x
+    WHERE m.entity IS NOT NULL AND x.consumer = m.consumer AND x.key = m.key AND (x.replaces > 0 OR x.replaced_by + 0 > 0) AND
+      ((x.entity, x.route) IS DISTINCT FROM (m.entity, m.route) OR @schema@.compare_versions(m.version, x.version) < 0);
     SELECT v_state, v_outcome, p_body, @schema@.own_entry(), clock_timestamp() + nullif(p_max_wait_ms, 0) * interval '1 ms'
     INTO m.state, m.last_outcome, m.body, m.entry, m.debounce_until;
     SELECT i.id, i.state INTO id, v_state FROM @schema@.insert_parked(ARRAY[m]) i;

@@ -277,6 +277,7 @@ DECLARE
   r         @schema@.parked;
   v_was     @schema@.parked;
   v_outcome text := 'parked';
+  v_has_moved   boolean;
   v_has_version CONSTANT boolean := EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND u.definition ? 'version');
 BEGIN
   -- lock_for takes this lock exclusively, to wait until this transaction ends.
@@ -291,6 +292,10 @@ BEGIN
   END IF;
 
   v_was := r;
+  v_has_moved := (r.debounce_until IS NOT NULL AND r.rules <> p_rules OR r.is_unread AND r.replaces > 0) AND (
+    (r.entity, r.route) IS DISTINCT FROM (p_entity, p_route) OR r.rules <> p_rules AND (
+      SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) > 1 OR count(*) < 2
+      FROM @schema@.rules u WHERE u.id IN (r.rules, p_rules)));
   IF p_key IS NOT NULL AND
     (r.is_unread OR (p_key, p_fingerprint) IS DISTINCT FROM (r.key, @schema@.plain_fingerprint(r.fingerprint))) THEN
     IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) OR
@@ -312,6 +317,11 @@ BEGIN
         'other content was committed under the key that it had before the rules changed', ''
       INTO v_outcome, r.state, r.reason, r.detail, r.sqlstate;
     END IF;
+  END IF;
+
+  IF v_has_moved THEN
+    PERFORM @schema@.unfold(r);
+    SELECT x.replaced_by, x.next_at, NULL INTO r.replaced_by, r.next_at, r.debounce_until FROM @schema@.parked x WHERE x.id = r.id;
   END IF;
 
   -- Earlier releases did not store is_replaced, and a correction that runs as a delivery does not set it.
@@ -340,12 +350,6 @@ BEGIN
     r.next_at := least(r.next_at, greatest(coalesce(p_not_before, r.not_before), clock_timestamp()));
   END IF;
 
-  IF r.debounce_until IS NOT NULL AND r.replaced_by IS NULL AND r.rules <> p_rules AND (
-    (v_was.entity, r.route) IS DISTINCT FROM (p_entity, p_route) OR (
-      SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) > 1 OR count(*) < 2
-      FROM @schema@.rules u WHERE u.id IN (r.rules, p_rules))) THEN
-    r.debounce_until := NULL;
-  END IF;
   SELECT p_rules, @schema@.own_entry(), CASE r.state WHEN 'waiting' THEN coalesce(p_route, r.route) ELSE r.route END, p_group,
     coalesce(@schema@.split_terms(p_terms), r.terms), coalesce(p_not_before, r.not_before),
     CASE WHEN v_outcome <> 'parked' AND r.token = r.run_token THEN greatest(r.attempts - 1, 0) ELSE r.attempts END

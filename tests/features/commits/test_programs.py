@@ -476,7 +476,7 @@ class Operators(Case):
         for command in "retry", "discard":
             result = self.site.ctl("parked", command, "1", status=1)
             self.assertIn("is running", result.stdout + result.stderr)
-        self.assertIn("is running", self.site.value("SELECT messaging.erase_parked(1)"))
+        self.assertIn("is running", self.site.value("SELECT messaging.erase_parked(1, false)"))
         self.site.sql("SELECT pg_advisory_unlock(1)")
         self.settle()
         self.assertEqual(self.site.sql("SELECT value FROM t"), [("3",)])

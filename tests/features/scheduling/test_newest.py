@@ -75,6 +75,16 @@ class Newest(Case):
         self.drained()
         self.assertEqual(self.site.sql("SELECT n FROM t ORDER BY serial"), [(9,), (1,), (0,), (1,)])
 
+    def test_without_deduplication_each_delivery_behind_a_failed_one_runs(self):
+        self.start(dedup="none", order=ORDER)
+        self.send("a", [-1])
+        for n in 1, 0, 1:
+            self.send("a", [n], id="switch")
+        self.stored()
+        self.site.ctl("parked", "discard", "1")
+        self.drained()
+        self.assertEqual(self.site.sql("SELECT n FROM t ORDER BY serial"), [(1,), (0,), (1,)])
+
     def test_a_cancelled_reminder_can_be_booked_for_its_first_time_again(self):
         self.start(not_before="json:/at", fingerprint=["json:/tenant"])
         for at in "2080-01-01T00:00:00Z", LATER:
@@ -122,6 +132,81 @@ class Newest(Case):
                          (["1"], [("unusable_key",)] * 2))
 
 
+class Folded(Case):
+    """In each test, a:1 is folded into a:-2, which fails."""
+    options = {"order": ORDER, "debounce": {"quiet": "1h"}, "route": "json:/kind", "fingerprint": ["json:/id"],
+               "routes": {"address": {}, "ship": {"debounce": {"quiet": "off"}}}}
+
+    def fold(self, numbers=(1, -2), **options):
+        self.start(**options)
+        self.send("a", numbers, kind="address")
+        self.come_due()
+        self.until("EXISTS (SELECT FROM messaging.parked WHERE state = 'failed')")
+
+    def correct(self, key, tenant="a", n=5, kind="address"):
+        self.site.publish("q", {"id": key, "tenant": tenant, "n": n, "sleep": 0, "kind": kind}, message_id=key)
+
+    def edit(self, key, tenant="a", n=5, kind="address"):
+        self.site.ctl("parked", "edit", "2", "-", "--body",
+                      input=json.dumps({"id": key, "tenant": tenant, "n": n, "sleep": 0, "kind": kind}))
+
+    def finish(self):
+        self.daemon.wait_for(lambda: self.come_due() or
+                             not self.site.count("messaging.parked WHERE next_at IS NOT NULL"))
+        return self.site.sql("SELECT tenant, n FROM t ORDER BY serial")
+
+    def test_a_correction_or_an_edit_stands_for_the_older_ones_only_with_the_same_facts(self):
+        cases = [({}, [("a", 5)]), ({"tenant": "b"}, [("a", 1), ("b", 5)]), ({"kind": "ship"}, [("a", 1), ("a", 5)])]
+        for how, (change, expected) in itertools.product((self.correct, self.edit), cases):
+            with self.subTest(how=how.__name__, change=change):
+                self.site.sql("TRUNCATE t, messaging.inbox, messaging.parked RESTART IDENTITY CASCADE")
+                self.fold()
+                how("a:-2", **change)
+                self.assertEqual(sorted(self.finish(), key=lambda row: row[0]), expected)
+                self.daemon.stop()
+
+    def test_an_older_message_that_is_sent_again_stays_older(self):
+        self.fold()
+        self.site.sql("ALTER TABLE t DROP CONSTRAINT t_n_check")
+        self.correct("a:1")
+        self.finish()
+        self.site.ctl("parked", "retry", "--all", "--yes")
+        self.assertEqual(self.finish(), [("a", -2)])
+
+    def test_an_older_message_that_is_corrected_to_another_entity_runs(self):
+        self.fold()
+        self.correct("a:1", tenant="b")
+        self.correct("a:3", n=3)
+        self.assertCountEqual(self.finish(), [("b", 5), ("a", 3)])
+
+    def test_a_new_rule_for_entities_undoes_the_fold(self):
+        self.fold()
+        self.daemon.stop()
+        self.start(order={"entity": "json:/id"})
+        self.until("EXISTS (TABLE t)")
+
+    def test_marking_the_newest_as_done_runs_no_older_one(self):
+        self.fold()
+        self.site.ctl("message", "mark", "c", "a:-2", "--yes")
+        self.assertEqual(self.finish(), [])
+
+    def test_retrying_replaced_messages_does_not_fill_the_table(self):
+        self.fold([*range(30), -1], parked={"max": 10})
+        self.site.ctl("parked", "retry", "--state", "queued", "--yes")
+        self.assertEqual(self.site.value("SELECT queued FROM messaging.parked_count_view"), 30)
+
+    def test_erasing_runs_none_of_them(self):
+        self.fold([*range(450), -1])
+        self.site.ctl("erase", "--consumer", "c", "--yes")
+        self.assertEqual(self.finish(), [])
+
+    def test_a_failed_message_is_superseded_however_many_it_stands_for(self):
+        self.fold()
+        self.site.sql("UPDATE messaging.parked SET replaces = 10000 WHERE state = 'failed'")
+        self.correct("a:3")
+        self.assertEqual(self.finish(), [("a", 5)])
+
+
 class Backlog(Case):
     options = {"group": {"by": "json:/tenant", "rate": "1/h"}, "not_before": "json:/at"}
 
@@ -145,13 +230,15 @@ class Backlog(Case):
 
     def test_ending_a_debounce_runs_no_reminder(self):
         self.start(group=None, order=ORDER, debounce={"quiet": "1h"})
-        self.send("a")
+        self.send("ac")
         self.send("b", at=LATER)
         self.stored()
-        self.site.ctl("parked", "retry", "--state", "delayed", "--yes")
+        self.site.ctl("parked", "retry", "--key", "c:0", "--yes")
         self.until("EXISTS (TABLE t)")
+        self.site.ctl("parked", "retry", "--state", "delayed", "--yes")
+        self.until("count(*) = 2 FROM t")
         self.assertEqual((self.done(), self.site.sql("SELECT key, waits_for FROM messaging.parked_view")),
-                         (["a:0"], [("b:0", "time")]))
+                         (["c:0", "a:0"], [("b:0", "time")]))
 
     def test_discarding_all_takes_the_followers_of_a_failed_message(self):
         self.start(group={"by": "json:/tenant"}, order=ORDER)

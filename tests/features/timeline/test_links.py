@@ -4,7 +4,7 @@ import json
 import signal
 
 from harness.consumers import SQL
-from shop import HISTORY, PUBLISHING, Shop, and_call, statement
+from shop import HISTORY, MAIL, PUBLISHING, Shop, and_call, statement
 
 ALL = ("replay", "--consumer", "c", "--since", "1h", "--yes")
 LATER = "2090-01-01T00:00:00Z"
@@ -24,11 +24,28 @@ class Erasing(Shop):
         self.drained()
         self.assertEqual(self.site.sql("SELECT tenant FROM t"), [("bob",)])
 
+    def test_the_content_that_an_erased_message_has_corrected_does_not_run(self):
+        self.start(not_before="json:/at")
+        for tenant in "ann", "bob":
+            self.send([tenant], id="1", at=LATER)
+        self.stored()
+        self.ctl("erase", "tenant=bob", "--yes")
+        self.assertEqual(self.find("tenant=ann"), [("1", "failed")])
+
+    def test_the_history_of_a_removed_consumer_is_erased_by_its_values(self):
+        self.start()
+        self.handle(["SECRET"], id="1")
+        self.daemon.stop()
+        self.site.configure({"consumers": {"mail": MAIL}})
+        self.site.ctl("consumers", "remove", "c", "--yes")
+        self.ctl("erase", "tenant=SECRET", "--yes")
+        self.assertFalse(self.is_stored("SECRET"))
+
     def edit(self):
         self.start()
         self.handle("a", [-1])
         self.daemon.stop()
-        self.ctl("parked", "edit", "1", "-", "--body", input='{"id": "edited", "tenant": "a", "n": 1, "sleep": 0}')
+        self.ctl("parked", "edit", "1", "-", "--body", input='{"id": "edited", "tenant": "b", "n": 1, "sleep": 0}')
 
     def test_an_edited_copy_outlasts_its_original(self):
         self.edit()
@@ -36,6 +53,12 @@ class Erasing(Shop):
         self.start()
         self.drained()
         self.assertEqual(self.done(), ["edited"])
+
+    def test_an_edited_copy_is_found_by_its_own_values_and_leaves_its_key(self):
+        self.edit()
+        self.assertIn(("a:-1", "waiting"), self.find("tenant=b"))
+        self.ctl("erase", "--key", "a:-1", "--yes")
+        self.assertEqual(self.site.sql("SELECT key FROM messaging.inbox_view"), [("a:-1",)])
 
     def test_an_edited_copy_is_discarded_by_its_key(self):
         self.edit()

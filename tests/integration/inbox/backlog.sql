@@ -180,7 +180,7 @@ INSERT INTO cases (name, statement) VALUES
   ('wake_group', $$UPDATE parked SET group_name = 'g' WHERE id = 1000002$$),
   ('debounce', $$SELECT debounce(1, 'parked', 1000, 0), debounce(2, 'parked', 1000, 0)$$),
   ('park_untried', $$SELECT park_untried(1, 1, 'q', true, false, k, k, k, k, k, k, k, k, k, '{e, e}', k, k, k, n, n, n, n, n)
-    FROM (VALUES ('{new, same}'::bytea[], '{1, 2}'::bigint[])) t (k, n)$$),
+    FROM (VALUES ('{new, same}'::bytea[], '{1, 1}'::bigint[])) t (k, n)$$),
   ('term', $$SELECT term('a', 'b')$$),
   ('split_terms', $$SELECT split_terms('a')$$),
   ('history_expiry', $$SELECT history_expiry(60, now())$$),
@@ -189,7 +189,7 @@ INSERT INTO cases (name, statement) VALUES
   ('create_partitions', $$SELECT create_partitions()$$),
   ('forget_history', $$SELECT forget_history()$$),
   ('record_handled', $$SELECT record_handled(1, 1, 'h', k, k, k, k, k, k, k, k, k, n, n, n, n, n, n, n)
-    FROM (VALUES ('{a, b}'::bytea[], '{1, 2}'::bigint[])) t (k, n)$$),
+    FROM (VALUES ('{a, b}'::bytea[], '{1, 1}'::bigint[])) t (k, n)$$),
   ('record_sent', $$SELECT record_sent('{"history": 60}', '', '', '{}')$$),
   ('record_superseded', $$SELECT record_superseded('{1}', '{"": {"keep": 60, "omits": false}}')$$),
   ('current_cause', $$SELECT current_cause()$$),
@@ -319,6 +319,7 @@ INSERT INTO cases (name, statement) VALUES
   ('postpone_parked', $$SELECT postpone_parked('{1, 1000002}', now())$$),
   ('replace_parked', $$SELECT replace_parked('{1000001}', 1000002, now())$$),
   ('root_of', $$SELECT root_of(1)$$),
+  ('unfold', $$SELECT unfold(p) FROM parked p WHERE id = 1000002$$),
   ('revive', $$SELECT revive(1000001, true), revive(1000002, false)$$),
   ('same_content', $$SELECT same_content('history', -7), same_content('parked', 1000001)$$),
   ('select_unrelated', $$SELECT select_unrelated('{"values": {"order": "7"}, "outbox_rows": 20}', '{}')$$),
