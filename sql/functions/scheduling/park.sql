@@ -153,10 +153,11 @@ BEGIN
   END IF;
 
   IF m.key IS NOT NULL AND r.id IS NULL THEN
-    -- Without the inbox, each delivery runs.  Waiting for a turn, or behind another message, must not change that.
+    -- Without the inbox, each delivery runs.  Waiting for a turn must not change that, nor may "on, off, on" end as "off".
     m.stands_alone := NOT p_by_inbox AND EXISTS (
       SELECT FROM @schema@.parked x WHERE x.consumer = m.consumer AND x.key = m.key AND x.state || '' = 'waiting' AND
-        (m.reason = 'group' OR c_looks AND NOT m.redelivered AND x.next_at IS NULL AND x.entity = m.entity) AND
+        (m.reason = 'group' OR c_looks AND NOT m.redelivered AND x.next_at IS NULL AND x.entity = m.entity AND
+          x.id < @schema@.newest_of_key(m.consumer, m.key)) AND
         x.last_outcome = 'none' AND x.not_before IS NULL AND @schema@.plain_fingerprint(x.fingerprint) = c_plain);
     m.fingerprint := CASE WHEN m.stands_alone THEN @schema@.unique_fingerprint(c_plain) ELSE
       @schema@.stored_fingerprint(m.consumer, m.key, c_plain, m.exchange, m.routing_key, m.properties, p_body, NULL) END;

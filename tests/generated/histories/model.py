@@ -121,7 +121,10 @@ def may_be_interrupted(record: Record, run: Run) -> bool:
     settled = next((each.ended for each in record.snapshots if each.begun > run.ended and not each.queued and
                     not any(row.next_at for row in each.rows if row.content.message == message)), math.inf)
     name = "" if run.content.lacks_key else rf"\b{run.content.name}[ab]?\b.*"
-    return (run.answer == "killed" or bool(re.search(name + TIMEOUT, record.log(run.begun))) or
+    log = record.log(run.begun)
+    # On a machine that is so slow, another worker may find the interruption before its own worker has logged it.
+    was_found = "(handler_timeout)" in log and bool(re.search("event=interrupted .*" + name, log))
+    return (run.answer == "killed" or bool(re.search(name + TIMEOUT, log)) or was_found or
             any(time < settled and record.after(time).begun > run.begun for time in record.kills))
 
 
