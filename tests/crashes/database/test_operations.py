@@ -51,7 +51,13 @@ class Restore(Case):
         shop.create_database()
 
     def adopt(self, shop):
-        self.expect(lambda: shop.says("inboxctl database adopt"), "the advice to adopt the database")
+        advised = set()  # Logins take turns, so on a busy machine some consumers always say that they wait.
+
+        def are_all_advised():
+            reasons = {each["consumer"]: each["reason"] or "" for each in shop.status()["consumers"]}
+            advised.update(name for name, reason in reasons.items() if "inboxctl database adopt" in reason)
+            return reasons and advised >= set(reasons)
+        self.expect(are_all_advised, "the advice to adopt the database")
         shop.ctl("database", "adopt", "--moved", "--yes", status=None)
         shop.is_open = True
 

@@ -53,6 +53,13 @@ class Search(Case):
         b.shows("postcode", "#error")
         wait_for(self.edges, to_shipping)
 
+    def test_a_timeout_without_a_date_is_shown(self) -> None:
+        shop, b = self.begin(CONSUMERS)
+        place_order(shop)
+        shop.sql("UPDATE messaging.outbox_delayed SET due_at = 'infinity'")
+        self.find(values="order=17")
+        b.shows("infinity")
+
     def test_the_views_of_the_history_fit_a_phone(self) -> None:
         shop, b = self.begin(CONSUMERS)
         place_order(shop)
