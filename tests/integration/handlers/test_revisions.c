@@ -45,7 +45,8 @@ static const struct {
 	{"refused earlier", {"pstatus:400", "o", "ework"}, "ab"},
 	{"copied earlier", {"pstatus:400", "p- status:400 work", "o", "r"}, "aba"},
 };
-enum { N_CASES = sizeof cases / sizeof cases[0] };
+/* After an unknown outcome no other content runs, so six messages stay parked. */
+enum { N_CASES = sizeof cases / sizeof cases[0], N_PARKED = 6 };
 
 static void take_step(const char *name, const char *step)
 {
@@ -121,8 +122,8 @@ START_TEST(only_a_correction_of_what_was_definitely_refused_gets_a_new_idempoten
 		ck_assert_msg(strcmp(keys, cases[i].keys) == 0, "%s: %s, not %s", cases[i].name,
 			keys, cases[i].keys);
 	}
-	ck_assert_int_eq(effects(&w), N_CASES);
-	ck_assert_int_eq(effect_keys(&w), N_CASES);
+	ck_assert_int_eq(effects(&w), N_CASES - N_PARKED);
+	ck_assert_int_eq(effect_keys(&w), N_CASES - N_PARKED);
 	world_end(&w);
 }
 END_TEST
