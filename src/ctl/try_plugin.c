@@ -16,9 +16,10 @@
 /* gdb runs the same command, which then finds that it is being debugged. */
 void try_start_gdb(const struct ctl *ctl)
 {
-	static const char hint[] = "echo \\nEach run is rolled back.  After a crash, type \"bt\".  "
-				   "To stop earlier: \"break FILE:LINE\", then \"run\".\\n"
-				   "Breakpoints are reliable only in code that is not optimized.\\n";
+	static const char hint[] =
+		"echo \\nEach run is rolled back.  After a crash, type \"bt\".  "
+		"To stop earlier: \"break FILE:LINE\", then \"run\".\\n"
+		"Breakpoints are reliable only in code that is not optimized.\\n";
 	const char *const front[] = {"gdb", "-q", "-iex", "set debuginfod enabled off", "-ex",
 		"set breakpoint pending on", "-ex", "handle SIGPIPE SIGURG nostop noprint pass",
 		"-ex", "run", "-ex", hint, "--args"};

@@ -32,7 +32,8 @@ static void add_cause(struct buf *out, const struct config_consumer *c,
 	}
 	if (item->route != NULL)
 		resend_add_entity(&entity, c->identity, item->route->name, &c->order, m);
-	for (size_t i = 0; item->uid != 0 && i < item->route->history.n_search; i++) {
+	const bool is_recorded = item->uid != 0 && item->route != NULL;
+	for (size_t i = 0; is_recorded && i < item->route->history.n_search; i++) {
 		AUTO(buf) struct buf value = {0};
 		struct err ignored;
 		(void)source_get(
