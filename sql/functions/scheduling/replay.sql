@@ -67,6 +67,9 @@ END $$;
 
 -- Parks the next messages of a replay, at most five times a second, or stops it after c_failures further failures.  It looks as
 -- far ahead as a daemon may take to call again.  The messages get the newest rules, unless those have to read them again.
+--
+-- Versions keep the order by themselves, unless stale messages run.  Release 0.3.0 has recorded no entity beside a version.
+-- In groups, such a message and its followers therefore share the entity c_unknown, until a worker takes and reads them.
 CREATE OR REPLACE FUNCTION @schema@.feed_replay(p_replay integer) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
@@ -74,12 +77,14 @@ DECLARE
   c_rows     CONSTANT integer := 5000;
   c_bytes    CONSTANT bigint := 64 * 1024 * 1024;
   c_failures CONSTANT integer := 100;
+  c_unknown  CONSTANT bytea := @schema@.replay_key(p_replay, 0);
   r          @schema@.replay;
   m          @schema@.parked;
   v_rows     @schema@.parked[] := '{}';
   v_room     integer;
   v_bytes    bigint;
   v_ids      bigint[];
+  v_shared   bytea;
 BEGIN
   SELECT * INTO r FROM @schema@.replay x WHERE x.id = p_replay AND x.stopped_at IS NULL AND
     (clock_timestamp() - x.fed_at BETWEEN '0' AND '200 ms') IS NOT TRUE FOR NO KEY UPDATE SKIP LOCKED;
@@ -103,20 +108,27 @@ BEGIN
     WHERE coalesce(n.before, 0) < v_bytes);
   DELETE FROM @schema@.replay_item i WHERE i.replay = p_replay AND i.history = ANY (v_ids);
   SELECT r.consumer, 'replay', 'replay', '', p_replay INTO m.consumer, m.reason, m.lane, m.fingerprint, m.replay;
+  SELECT p.entity INTO v_shared FROM @schema@.parked p
+  WHERE p.consumer = r.consumer AND p.entity = c_unknown AND @IS_IN_ORDER@ ORDER BY p.place LIMIT 1;
   FOR m.queue, m.exchange, m.routing_key, m.properties, m.body, m.entity, m.entry, m.route, m.rules, m.group_name, m.terms,
     m.replay_of, m.original_key IN
     WITH rules AS MATERIALIZED (
-      SELECT u.id, c.queue, nullif(u.entry, c.name) AS entry, u.definition ? 'group' AS has_groups, (
+      SELECT u.id, c.queue, nullif(u.entry, c.name) AS entry, u.definition ? 'group' AS has_groups,
+        u.definition ? 'version' AS has_versions, (
         SELECT CASE WHEN n.definition - '{routes, max_bytes}'::text[] = u.definition - '{routes, max_bytes}'::text[] AND
           n.definition -> 'routes' ?& ARRAY(SELECT jsonb_object_keys(u.definition -> 'routes')) THEN n.id ELSE u.id END
         FROM @schema@.rules n WHERE n.consumer = u.consumer AND n.entry = u.entry ORDER BY n.since DESC LIMIT 1) AS newest
       FROM @schema@.rules u JOIN @schema@.consumer c ON c.id = u.consumer WHERE c.id = r.consumer)
-    SELECT u.queue, h.exchange, h.routing_key, h.properties, h.body, h.entity, u.entry, h.route, u.newest,
-      CASE WHEN u.has_groups THEN coalesce(h.group_name, '') END,
+    SELECT u.queue, h.exchange, h.routing_key, h.properties, h.body,
+      CASE WHEN NOT u.has_versions THEN h.entity
+        WHEN r.runs_stale THEN coalesce(h.entity, CASE WHEN u.has_groups THEN c_unknown END) END,
+      u.entry, h.route, u.newest, CASE WHEN u.has_groups THEN coalesce(h.group_name, '') END,
       ARRAY(SELECT t FROM unnest(h.terms) t WHERE split_part(t, '=', 1) NOT IN (':build', ':version')), h.id, h.key
     FROM (SELECT * FROM @schema@.history x WHERE x.id = ANY (v_ids) AND x.erased_at IS NULL ORDER BY x.id) h,
       LATERAL (SELECT * FROM rules x WHERE x.id = h.rules OFFSET 0) u
   LOOP
+    m.entity := coalesce(v_shared, m.entity);
+    v_shared := CASE m.entity WHEN c_unknown THEN c_unknown END;
     m.key := @schema@.replay_key(p_replay, m.replay_of);
     m.next_at := r.next_at;
     m.parked_at := r.next_at;

@@ -331,7 +331,7 @@ BEGIN
       EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = r.consumer AND i.key = v_was.key)
     ELSE r.rules = 0 AND r.state = 'failed' END;
   IF p_entity IS NOT NULL AND p_entity IS DISTINCT FROM r.entity AND (r.entity IS NOT NULL OR NOT r.is_replaced) THEN
-    IF r.entity IS NULL AND v_has_version THEN -- Later messages may already have taken effect.
+    IF r.entity IS NULL AND v_has_version AND r.replay IS NULL THEN -- Later messages may already have taken effect.
       r.place := nextval('@schema@.parked_token');
     END IF;
     r.entity := p_entity;

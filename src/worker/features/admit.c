@@ -225,7 +225,7 @@ static bool has_real_key(const struct due *due)
 }
 
 /* Returns the facts to store, after admit_read.  With order.version, a message holds back its
- * entity only from its first call on. */
+ * entity only from its first call on, unless a replay runs it whatever its version. */
 static struct facts facts_of(
 	const struct worker *w, const struct job *job, const struct due *due, bool is_taken)
 {
@@ -244,6 +244,7 @@ static struct facts facts_of(
 	if (job->has_handler)
 		f.route = job->route->name;
 	if (w->consumer->order.version.text == NULL || due->entity.size != 0 ||
+		job->replay.runs_stale ||
 		(is_taken && traits_of(w, job)->has_perform && !job->is_refused))
 		f.entity = buf_bytes(&job->own_entity.name);
 	return f;

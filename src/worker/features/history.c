@@ -21,6 +21,7 @@ static void add_row(struct worker *w, const struct job *job, struct history_rows
 		.message = job->item.message,
 		.key = job_public_key(job),
 		.terms = buf_bytes(&terms),
+		.entity = buf_bytes(&job->own_entity.name),
 		.group = buf_bytes(&group),
 		.uid = job->uid,
 		.is_stale = job->turn != TURN_NOW,
@@ -29,8 +30,6 @@ static void add_row(struct worker *w, const struct job *job, struct history_rows
 		.took_us = job->begun_us != 0 ? clock_us() - job->begun_us : 0,
 		.parked_at_ms = job->parked_at_ms,
 		.replay = &job->replay};
-	if (w->consumer->order.version.text == NULL) /* Versions keep the order by themselves. */
-		h.entity = buf_bytes(&job->own_entity.name);
 	if (options->omitted.n != 0 &&
 		omit_parts(options->omit, options->omitted.n, &job->message, &properties, &body)) {
 		h.has_omitted = true;

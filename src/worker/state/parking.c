@@ -188,7 +188,7 @@ static struct bytes entity_to_hold(
 	const struct worker *w, const struct job *job, const struct park *park)
 {
 	bool has_version = w->consumer->order.version.text != NULL && park->reason != PARK_GROUP &&
-		(job->route->debounce.quiet_ms == 0 || job->is_refused);
+		!job->replay.runs_stale && (job->route->debounce.quiet_ms == 0 || job->is_refused);
 	bool may_have_effect = job->has_lease ||
 		((traits_of(w, job)->has_perform || job->route->commit == COMMIT_REAL) &&
 			!job->is_refused && !park_is_untried(park));

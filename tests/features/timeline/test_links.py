@@ -220,6 +220,27 @@ class Replaying(Shop):
         command.send_signal(signal.SIGHUP)
         self.until("state = 'finished' AND done = 100 FROM messaging.replay_view")
 
+    def test_stale_messages_keep_the_order_of_their_entity_in_a_group(self):
+        self.start(order={"entity": "json:/tenant", "version": "json:/n"}, group={"by": "json:/tenant"}, workers=3,
+                   batch={"max": 5})
+        self.handle("ab", range(40), sleep=0.005)
+        for again in (), ("--again", "1"):
+            self.site.sql("DELETE FROM t")
+            self.ctl(*ALL, "--stale", *again)
+            self.assert_once(80)
+            self.assert_in_order()
+            self.site.sql("UPDATE messaging.history SET entity = NULL WHERE id < 50")  # as release 0.3.0 writes them
+
+    def test_stale_messages_wait_for_a_failed_one_of_their_entity(self):
+        self.start(order={"entity": "json:/tenant", "version": "json:/n"})
+        self.handle("a", range(4))
+        self.site.sql("DELETE FROM t; ALTER TABLE t ADD CONSTRAINT bug CHECK (n <> 1)")
+        self.ctl(*ALL, "--stale", status=1)
+        self.site.sql("ALTER TABLE t DROP CONSTRAINT bug")
+        self.ctl("parked", "retry", "--all", "--yes")
+        self.drained()
+        self.assertEqual(self.done(), ["a:0", "a:1", "a:2", "a:3"])
+
     def test_stale_messages_are_counted_and_run_on_request(self):
         self.start(order={"entity": "json:/tenant", "version": "json:/n"}, route="json:/kind",
                    routes={"paid": {}, "shipped": {}})
