@@ -589,6 +589,7 @@ CREATE INDEX parked_replaced ON parked (replaced_by) WHERE replaced_by IS NOT NU
 CREATE INDEX parked_replay ON parked (replay, replay_of) WHERE replay IS NOT NULL;
 CREATE INDEX parked_terms ON parked USING gin (terms) WITH (gin_pending_list_limit='64') WHERE terms IS NOT NULL;
 CREATE INDEX parked_unread ON parked (original) WHERE is_unread;
+CREATE INDEX parked_winners ON parked (consumer, entity, place) WHERE replaces > 0;
 CREATE TRIGGER parked_dependents AFTER DELETE OR UPDATE OF state, entity ON parked
   FOR EACH ROW WHEN (old.replaces > 0)
   EXECUTE FUNCTION release_replaced();

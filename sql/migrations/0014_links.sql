@@ -39,6 +39,7 @@ CREATE INDEX parked_delayed ON @schema@.parked (consumer) INCLUDE (not_before, i
   WHERE state = 'waiting' AND lane NOT IN ('urgent', 'retry');
 CREATE INDEX parked_entity ON @schema@.parked (consumer, entity, place)
   WHERE entity IS NOT NULL AND state NOT IN ('mismatch', 'discarded') AND replaced_by IS NULL;
+CREATE INDEX parked_winners ON @schema@.parked (consumer, entity, place) WHERE replaces > 0;
 CREATE INDEX parked_unread ON @schema@.parked (original) WHERE is_unread;
 CREATE INDEX parked_replaced ON @schema@.parked (replaced_by) WHERE replaced_by IS NOT NULL;
 

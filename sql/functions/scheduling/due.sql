@@ -65,7 +65,9 @@ BEGIN
     RETURN;
   -- The claim looks at the entity only if the consumer still has an order, and only after a group has used its rate.
   ELSIF v_committed IS NULL AND r.entity IS NOT NULL THEN
-    IF (r.group_name IS NOT NULL OR r.debounce_until IS NOT NULL OR
+    IF @schema@.unfold_from(r) THEN
+      RETURN;
+    ELSIF (r.group_name IS NOT NULL OR r.debounce_until IS NOT NULL OR
         EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND NOT u.definition ? 'entity')) AND
       v_newer IS NULL AND @schema@.wait_behind(r) THEN
       RETURN;
@@ -158,6 +160,10 @@ BEGIN
         p.token = p.run_token OR p.crashes + p.losses + p.unanswered > 0 OR
         p.last_outcome = 'harmful' OR p.attempts >= p_attempts_max OR p.body_size > p_body_max OR p.place = 0 OR
         p.not_before > clock_timestamp() AND NOT p.is_released OR
+        p.entity IS NOT NULL AND (
+          SELECT true FROM @schema@.parked w
+          WHERE w.consumer = p.consumer AND w.entity = p.entity AND w.place > p.place AND w.replaces > 0 AND
+            (w.debounce_until IS NOT NULL OR w.original IS NOT NULL) ORDER BY w.place LIMIT 1) OR
         (SELECT true FROM @schema@.parked o WHERE o.consumer = p.consumer AND o.key = p.key AND o.id <> p.id LIMIT 1)
           AS is_special
       FROM @schema@.parked p WHERE p.ctid = t.at OFFSET 0) x

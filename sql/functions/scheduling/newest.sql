@@ -70,6 +70,38 @@ BEGIN
   RETURN w.id;
 END $$;
 
+-- A series is folded at the head of its entity.  If r is ahead of its winner now, r has come back or has got another route, and
+-- may need the work of a folded message.  So this undoes the folds from r on, unless their winner may have had its effect.
+-- Returns true if r must be taken again.
+CREATE OR REPLACE FUNCTION @schema@.unfold_from(r @schema@.parked) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_winners bigint[];
+  v_folded  bigint[];
+BEGIN
+  WITH RECURSIVE tree AS (
+    SELECT w.id AS winner, w.id, w.key, false AS is_folded FROM @schema@.parked w
+    WHERE w.consumer = r.consumer AND w.entity = r.entity AND w.place >= r.place AND w.replaces > 0 AND
+      w.replaced_by + 0 IS NULL AND (
+        SELECT true FROM @schema@.parked p
+        WHERE p.consumer = r.consumer AND p.entity = r.entity AND p.place > r.place AND p.replaces > 0 LIMIT 1) AND
+      (SELECT true FROM @schema@.in_progress i WHERE i.consumer = w.consumer AND i.key = w.key) IS NULL AND
+      (SELECT true FROM @schema@.inbox i WHERE i.consumer = w.consumer AND i.key = w.key) IS NULL
+    UNION ALL
+    SELECT t.winner, p.id, p.key, (p.key = t.key) IS NOT TRUE
+    FROM tree t, LATERAL (SELECT x.id, x.key FROM @schema@.parked x WHERE x.replaced_by = t.id OFFSET 0) p)
+  SELECT array_agg(DISTINCT t.winner), array_agg(t.id) INTO v_winners, v_folded FROM tree t WHERE t.is_folded;
+  IF v_winners IS NULL OR v_winners = ARRAY[r.id] THEN
+    RETURN false;
+  END IF;
+  PERFORM @schema@.separate_parked(v_folded) WHERE NOT EXISTS (
+    SELECT FROM unnest(v_winners || v_folded) t (id) WHERE (
+      SELECT (x.token = x.run_token AND x.next_at > clock_timestamp()) IS NOT TRUE FROM @schema@.parked x WHERE x.id = t.id
+      FOR UPDATE SKIP LOCKED) IS NOT TRUE);
+  PERFORM @schema@.postpone_parked(ARRAY[r.id], clock_timestamp() + interval '100 ms');
+  RETURN true;
+END $$;
+
 -- Lets the newer variant p_newer take the place and the turn of the due row r.  Returns false if it will not run without an
 -- operator.  The caller has locked the row and the key.
 CREATE OR REPLACE FUNCTION @schema@.yield_to_variant(r @schema@.parked, p_newer bigint) RETURNS boolean

@@ -179,6 +179,42 @@ class Folded(Case):
         self.correct("a:3", n=3)
         self.assertCountEqual(self.finish(), [("b", 5), ("a", 3)])
 
+    def fold_around(self, kind, discards=False, **options):
+        """Folds a:1 into a:-3, which fails.  a:2 lies between them."""
+        self.start(**options)
+        for n, each in (1, "address"), (2, kind), (-3, "address"):
+            self.send("a", [n], kind=each)
+        self.stored()
+        if discards:
+            self.site.ctl("parked", "discard", "2")
+        self.assertEqual(self.finish(), [])
+
+    def test_a_restored_message_splits_the_fold(self):
+        self.fold_around("ship", discards=True)
+        self.daemon.stop()
+        self.site.ctl("parked", "restore", "2")
+        self.site.ctl("parked", "retry", "2")
+        self.site.ctl("parked", "retry", "3")
+        self.start()
+        self.assertEqual(self.finish(), [("a", 1), ("a", 2)])
+
+    def test_a_discarded_message_that_is_sent_again_splits_the_fold(self):
+        self.fold_around("ship", discards=True)
+        self.send("a", [2], kind="ship")
+        self.assertEqual(self.finish(), [("a", 1), ("a", 2)])
+
+    def test_a_correction_to_another_route_splits_the_fold(self):
+        self.fold_around("address")
+        self.correct("a:2", kind="ship")
+        self.assertEqual(self.finish(), [("a", 1), ("a", 5)])
+
+    def test_a_new_route_splits_the_fold(self):
+        self.fold_around("ship", routes={"#": {}})
+        self.daemon.stop()
+        self.start(routes={"#": {}, "ship": {}})
+        self.until("EXISTS (TABLE t)")
+        self.assertEqual(self.finish(), [("a", 1), ("a", 2)])
+
     def test_a_new_rule_for_entities_undoes_the_fold(self):
         self.fold()
         self.daemon.stop()
