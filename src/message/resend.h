@@ -7,7 +7,7 @@
  *
  * A framework's retry has a new key, or none.  So with `order`, the header inboxd-entity has a hash
  * of the consumer's name and the entity, a space, and a hash that also covers the route.  A timeout
- * has only the first hash. */
+ * has only the first hash, or a fixed text of TAG_SIZE bytes if its sender has no entity. */
 #ifndef INBOXD_MESSAGE_RESEND_H
 #define INBOXD_MESSAGE_RESEND_H
 
@@ -40,7 +40,7 @@ enum resend_match { RESEND_UNRELATED, RESEND_SAME_ENTITY, RESEND_SAME_ROUTE };
 enum resend_match resend_match_entity(const char *consumer, const char *route,
 	const struct order_rule *rule, const struct source_message *sm);
 
-/* Returns whether the handler of a consumer with `order` has set the message as a timeout. */
+/* Returns whether the message was set as a timeout. */
 bool resend_is_timeout(const struct props *props);
 
 #endif

@@ -92,8 +92,8 @@ BEGIN
   v_is_held := FOUND;
   properties := @schema@.caused_properties(c_cause - 'seed', '', properties);
   -- Without its route, the header says that this is a timeout and no retry: see src/message/resend.h.
-  properties := jsonb_set_lax(properties, '{headers,inboxd-entity}',
-    to_jsonb(split_part(properties #>> '{headers,inboxd-entity}', ' ', 1)), false, 'return_target');
+  properties := jsonb_set(properties, '{headers,inboxd-entity}',
+    to_jsonb(coalesce(split_part(properties #>> '{headers,inboxd-entity}', ' ', 1), 'timeout-without-entity')));
   IF c_cause ? 'history' THEN
     v_history := @schema@.record_sent(c_cause, exchange, routing_key, properties);
   END IF;

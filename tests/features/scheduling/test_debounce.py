@@ -89,6 +89,15 @@ class Debounce(Case):
         self.end_quiet_time()
         self.assertEqual(self.done(), ["a:0", "a:1"])
 
+    def test_a_timeout_of_the_application_supersedes_nothing(self):
+        self.start(outbox=True)
+        self.send("a")
+        self.site.sql("SELECT messaging.set_timeout('x', '0', '', 'q', %s)",
+                      '{"id": "timeout", "tenant": "a", "n": 0, "sleep": 0}')
+        self.until("count(*) = 2 FROM messaging.parked")
+        self.end_quiet_time()
+        self.assertEqual(self.done(), ["a:0", "timeout"])
+
     def test_no_kill_loses_the_last_message(self):
         self.send(range(10), range(150))
         for keys in 100, 500, 900:
