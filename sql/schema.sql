@@ -236,7 +236,7 @@ CREATE TABLE history (
   body         bytea,
   -- as in parked; the messages that it has sent have it in the term ":of"
   uid          bigint,
-  -- an operator has forgotten its key, so a later run replaces it
+  -- an operator has forgotten its key, so it is not replayed
   is_withdrawn boolean,
   PRIMARY KEY (id)
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);

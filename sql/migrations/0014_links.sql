@@ -52,7 +52,7 @@ CREATE TRIGGER parked_done AFTER DELETE ON @schema@.parked
 
 ALTER TABLE @schema@.history ADD COLUMN uid bigint, ADD COLUMN is_withdrawn boolean;
 COMMENT ON COLUMN @schema@.history.uid IS 'as in parked; the messages that it has sent have it in the term ":of"';
-COMMENT ON COLUMN @schema@.history.is_withdrawn IS 'an operator has forgotten its key, so a later run replaces it';
+COMMENT ON COLUMN @schema@.history.is_withdrawn IS 'an operator has forgotten its key, so it is not replayed';
 COMMENT ON COLUMN @schema@.history.outcome IS
   'of a handled message: done, stale, superseded; of one that it published: outbox, sent, unconfirmed, cancelled, withheld';
 UPDATE @schema@.history h SET is_withdrawn = true FROM @schema@.action a

@@ -95,7 +95,7 @@ static int forget(struct ctl *ctl)
 	return change(ctl, true, "SELECT @.message_forget($1, $2, $3)",
 		"The next message with this key will run, also a copy that is still in the queue.\n"
 		"Its effect then happens a second time, unless you have undone the first one.\n"
-		"The stored result is deleted.\n");
+		"The stored result is deleted.  Replays leave out the forgotten run.\n");
 }
 
 static int mark(struct ctl *ctl)

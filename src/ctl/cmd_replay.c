@@ -169,8 +169,9 @@ static uint64_t start(struct replay *r, const char *request)
 		&r->selection, plan_sql, VALUES(value_text(json), VALUE_INT(skips_caused)));
 	if (db_result_rows(plan) == 0)
 		ctl_fail(ctl, CTL_NO,
-			"the history has no such message that is done and not erased; for a failed "
-			"message, see inboxctl parked retry; for a follow-up without the value, "
+			"the history has no such message that is done and not erased or forgotten; "
+			"for a failed message, see inboxctl parked retry; for a follow-up without "
+			"the value, "
 			"use --id");
 	show_plan(r, plan);
 	check_plan(r, plan);

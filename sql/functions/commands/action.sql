@@ -17,20 +17,30 @@ BEGIN
   END IF;
 END $$;
 
--- Deletes the inbox row of a key, and its result.  Returns NULL, or the reason why it did nothing.
+-- Deletes the inbox row of a key, and its result, and takes its runs out of replays.  Returns NULL, or why it did nothing.
 CREATE OR REPLACE FUNCTION @schema@.message_forget(p_name text, p_key text, p_reason text DEFAULT NULL) RETURNS text
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
-  m record := @schema@.lock_message(p_name, p_key);
+  m      record := @schema@.lock_message(p_name, p_key);
+  v_rows bigint[];
 BEGIN
   IF m.refused IS NOT NULL THEN
     RETURN m.refused;
+  END IF;
+  PERFORM FROM @schema@.replay x WHERE x.consumer = m.consumer ORDER BY x.id FOR NO KEY UPDATE; -- This waits for feed_replay.
+  v_rows := ARRAY(
+    SELECT p.id FROM (
+      SELECT * FROM @schema@.parked x WHERE x.terms @> ARRAY[@schema@.term(':key', @schema@.key_text(m.key))] OFFSET 0) p
+    WHERE p.consumer = m.consumer AND p.replay IS NOT NULL AND p.state <> 'discarded');
+  IF EXISTS (SELECT FROM unnest(v_rows) t (id) WHERE @schema@.lock_for('discard', t.id) IS NOT NULL) THEN
+    RETURN 'a replay runs it at this moment: try again';
   END IF;
   DELETE FROM @schema@.inbox x WHERE x.consumer = m.consumer AND x.key = m.key;
   IF NOT FOUND THEN
     RETURN 'the key is not known as done';
   END IF;
   PERFORM @schema@.withdraw_runs(m.consumer, m.key);
+  PERFORM @schema@.parked_discard(t.id) FROM unnest(v_rows) t (id);
   PERFORM @schema@.record_action('forget', m.consumer, m.key, NULL, p_reason);
   RETURN NULL;
 END $$;

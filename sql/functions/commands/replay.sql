@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: MIT
 -- These functions select handled messages for a replay, and begin or resume it.  See scheduling/replay.sql for how it runs.
 
--- Returns the first runs among a selection, but none whose key was forgotten and has run again.  is_caused: another of them has
+-- Returns the first runs among a selection, but none whose key was forgotten afterwards.  is_caused: another of them has
 -- sent the message to its own consumer, as a framework does for a retry.
 CREATE OR REPLACE FUNCTION @schema@.select_replayable(p_selection jsonb)
 RETURNS TABLE (id bigint, at timestamptz, consumer integer, rules integer, route text, has_omitted boolean, is_erased boolean,
@@ -10,11 +10,7 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RETURN QUERY WITH runs AS (
     SELECT * FROM @schema@.select_history(p_selection, NULL) x
-    WHERE x.outcome = 'done' AND x.replay IS NULL AND CASE WHEN x.is_withdrawn THEN NOT EXISTS (
-      SELECT FROM (
-        SELECT * FROM @schema@.history l
-        WHERE l.terms && ARRAY(SELECT t FROM unnest(x.terms) t WHERE starts_with(t, ':key=')) OFFSET 0) l
-      WHERE l.consumer = x.consumer AND l.id > x.id AND l.replay IS NULL AND l.attempts IS NOT NULL) ELSE true END),
+    WHERE x.outcome = 'done' AND x.replay IS NULL AND x.is_withdrawn IS NOT TRUE),
   own AS MATERIALIZED (
     SELECT c.id, ARRAY(SELECT @schema@.term(':from', unnest(@schema@.names_of(c.name)))) AS terms FROM @schema@.consumer c)
   SELECT h.id, h.at, h.consumer, h.rules, h.route, h.has_omitted, h.erased_at IS NOT NULL, h.terms && o.terms AND (

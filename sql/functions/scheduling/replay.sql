@@ -124,7 +124,9 @@ BEGIN
         WHEN r.runs_stale THEN coalesce(h.entity, CASE WHEN u.has_groups THEN c_unknown END) END,
       u.entry, h.route, u.newest, CASE WHEN u.has_groups THEN coalesce(h.group_name, '') END,
       ARRAY(SELECT t FROM unnest(h.terms) t WHERE split_part(t, '=', 1) NOT IN (':build', ':version')), h.id, h.key
-    FROM (SELECT * FROM @schema@.history x WHERE x.id = ANY (v_ids) AND x.erased_at IS NULL ORDER BY x.id) h,
+    FROM (
+      SELECT * FROM @schema@.history x
+      WHERE x.id = ANY (v_ids) AND x.erased_at IS NULL AND x.is_withdrawn IS NOT TRUE ORDER BY x.id) h,
       LATERAL (SELECT * FROM rules x WHERE x.id = h.rules OFFSET 0) u
   LOOP
     m.entity := coalesce(v_shared, m.entity);

@@ -201,6 +201,26 @@ class Replaying(Shop):
         self.ctl(*ALL)
         self.assertEqual(self.site.sql("SELECT n FROM t"), [(10,)])
 
+    def begin_without_a_daemon(self):
+        self.daemon.stop()
+        self.site.sql("DELETE FROM t")
+        command = self.site.spawn(self.site.build.inboxctl, *ALL, *self.login)
+        self.site.wait_for(lambda: self.site.count("messaging.replay"))
+        command.kill()
+
+    def test_a_forgotten_run_is_left_out_at_each_stage(self):
+        self.start()
+        self.handle("a", range(4))
+        self.ctl("message", "forget", "c", "a:0", "--yes")
+        self.begin_without_a_daemon()
+        self.ctl("message", "forget", "c", "a:1", "--yes")
+        self.feed()
+        self.ctl("message", "forget", "c", "a:2", "--yes")
+        self.start()
+        self.drained()
+        self.assertEqual(self.done(), ["a:3"])
+        self.assertEqual(self.site.sql("SELECT messages, skipped FROM messaging.replay_view"), [(3, 2)])
+
     def test_new_messages_of_a_group_take_turns_with_it(self):
         self.start()
         self.handle("a", range(200))

@@ -53,14 +53,14 @@ def replays_keep_the_order(record: Record) -> Iterator[Violation]:
 
 
 def replays_leave_out_withdrawn_runs(record: Record) -> Iterator[Violation]:
-    """A run is withdrawn if its key was forgotten, and has run again."""
+    """A run is withdrawn if its key was forgotten."""
     effects = model.effects(record)
     for replay in record.replays:
         kept = Counter(first.content for first in effects if not any(
-            model.share_key(first.content, second.content, *record.settings()) and
-            first.ended < forget.before.begun and forget.after.ended < second.begun < replay.started_at - 1 and
+            model.share_key(first.content, first.content, *record.settings()) and
+            first.ended < forget.before.begun and forget.after.ended < replay.started_at - 1 and
             forget.target == model.key_of(first.content, record.settings()[0])
-            for second in effects for forget in record.commands_on(first.content, "forget")))
+            for forget in record.commands_on(first.content, "forget")))
         for content in Counter(replay.booked) - kept if not record.has_step("expire") else ():
             yield Violation("a replay books the run of {} that forget has withdrawn", content)
 
