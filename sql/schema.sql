@@ -75,6 +75,8 @@ CREATE TABLE consumer (
   rekeyed_at              timestamptz,
   -- the routes that have handled messages, with their key rules: see src/config/route_keys.h; NULL: it runs without
   routes                  bytea,
+  -- hides its search values in the header inboxd-about: see salt_term
+  salt                    uuid DEFAULT gen_random_uuid(),
   PRIMARY KEY (id),
   UNIQUE (name)
 );

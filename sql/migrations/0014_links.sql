@@ -63,6 +63,10 @@ ALTER TABLE @schema@.outbox_delayed ADD COLUMN cause_terms text[] COLLATE "C";
 COMMENT ON COLUMN @schema@.outbox.cause_terms IS 'the search values of the message that has sent it: see hash_term';
 COMMENT ON COLUMN @schema@.outbox_delayed.cause_terms IS 'as in outbox';
 
+ALTER TABLE @schema@.consumer ADD COLUMN salt uuid, ALTER COLUMN salt SET DEFAULT gen_random_uuid();
+UPDATE @schema@.consumer SET salt = DEFAULT;
+COMMENT ON COLUMN @schema@.consumer.salt IS 'hides its search values in the header inboxd-about: see salt_term';
+
 ALTER TABLE @schema@.replay
   ADD COLUMN runs_stale boolean NOT NULL DEFAULT false,
   ADD COLUMN fed_at timestamptz,

@@ -37,6 +37,21 @@ static void add_resend(struct buf *out, const struct cause *c)
 	buf_add_str(out, "}");
 }
 
+/* Any publisher can set this header, so only a short text in ASCII is passed on. */
+static void add_inherited_terms(struct buf *out, const struct props *props)
+{
+	enum { ABOUT_MAX = 4096 };
+	struct field f;
+	if (!props_header(props, bytes_str("inboxd-about"), &f) || f.kind != FIELD_STRING ||
+		f.content.size > ABOUT_MAX)
+		return;
+	for (size_t i = 0; i < f.content.size; i++)
+		if (f.content.data[i] < ' ' || f.content.data[i] > '~')
+			return;
+	buf_add_str(out, ", \"inboxd-about\": ");
+	json_add_string(out, f.content);
+}
+
 void cause_add_json(struct buf *out, const struct cause *c)
 {
 	AUTO(buf) struct buf key = {0};
@@ -44,6 +59,7 @@ void cause_add_json(struct buf *out, const struct cause *c)
 		c->consumer);
 	add_trace_header(out, c->props, "traceparent");
 	add_trace_header(out, c->props, "tracestate");
+	add_inherited_terms(out, c->props);
 	if (c->key.size != 0) {
 		key_text(c->key, &key);
 		buf_add_str(out, ", \"inboxd-key\": ");

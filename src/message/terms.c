@@ -42,7 +42,7 @@ void terms_add_hashed(struct buf *out, const char *name, struct bytes value)
 	terms_add(&term, name, value);
 	hash_sha256(buf_bytes(&term), hash);
 	buf_done(&term);
-	buf_add_str(out, out->size != 0 ? " " : "");
+	buf_addf(out, "%s%s=", out->size != 0 ? " " : "", name);
 	for (size_t i = 0; i < HASH_SIZE / 2; i++)
 		buf_addf(out, "%02x", hash[i]);
 }

@@ -132,4 +132,8 @@ RETURN string_to_array(convert_from(p_terms, 'SQL_ASCII') COLLATE "C", chr(10));
 
 -- Returns a term as outbox.cause_terms has it.  These values pass through a setting, so they are not readable.
 CREATE OR REPLACE FUNCTION @schema@.hash_term(p_term text) RETURNS text
-LANGUAGE sql STABLE RETURN left(encode(sha256(convert_to(p_term, 'UTF8')), 'hex'), 32);
+LANGUAGE sql STABLE RETURN split_part(p_term, '=', 1) || '=' || left(encode(sha256(convert_to(p_term, 'UTF8')), 'hex'), 32);
+
+-- Returns a result of hash_term as the header inboxd-about has it.  Without the salt, a receiver cannot test a guessed value.
+CREATE OR REPLACE FUNCTION @schema@.salt_term(p_hashed text, p_salt uuid) RETURNS text
+LANGUAGE sql STABLE RETURN @schema@.hash_term(p_hashed || p_salt::text);

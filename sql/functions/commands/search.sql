@@ -344,12 +344,13 @@ BEGIN
 END $$;
 
 -- Returns the unsent messages of p_causes, and of messages with the search values p_terms, among p_most rows of each table of the
--- outbox.  It finds them without a record in the history, which may have expired.
+-- outbox.  Inherited values count, too.  It finds them without a record in the history, which may have expired.
 CREATE OR REPLACE FUNCTION @schema@.unsent_of(p_causes @schema@.timeline_view[], p_terms text[], p_most bigint, p_known bigint[])
 RETURNS SETOF @schema@.timeline_view
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ @PLAN_EACH_CALL@ AS $$
 DECLARE
   c_hashes CONSTANT text[] := (SELECT array_agg(@schema@.hash_term(t)) FROM unnest(p_terms) t);
+  c_salted CONSTANT text[] := ARRAY(SELECT @schema@.salt_term(t, c.salt) FROM unnest(c_hashes) t, @schema@.consumer c);
   c_names  CONSTANT text[] := ARRAY(
     SELECT concat_ws(' ', n, c.key, u) FROM unnest(p_causes) c, unnest(@schema@.names_of(c.consumer)) n,
       unnest(ARRAY[c.uid, CASE WHEN c.id IS NULL THEN '*' WHEN c.state NOT IN ('mismatch', 'discarded') THEN '-' END]) u
@@ -360,8 +361,10 @@ BEGIN
   FOR r.at, r.kind, r.id, r.detail, r.exchange, r.routing_key, r.next_at, r.cause_consumer, r.cause_key, r.cause_uid IN
     SELECT o.at, o.kind, o.id, o.error, o.exchange, o.routing_key, o.next_at, h.consumer, h.key, h.uid
     FROM @schema@.outbox_rows(p_most) o, LATERAL (SELECT o.properties #>> '{headers, inboxd-consumer}' AS consumer,
-      o.properties #>> '{headers, inboxd-key}' AS key, o.properties #>> '{headers, inboxd-cause}' AS uid) h
-    WHERE (c_hashes IS NOT NULL OR c_names <> '{}') AND (o.cause_terms @> c_hashes OR c_names <> '{}' AND (
+      o.properties #>> '{headers, inboxd-key}' AS key, o.properties #>> '{headers, inboxd-cause}' AS uid,
+      string_to_array(o.properties #>> '{headers, inboxd-about}', ' ') AS about) h
+    WHERE (c_hashes IS NOT NULL OR c_names <> '{}') AND (o.cause_terms @> c_hashes OR h.about && c_salted AND
+      cardinality(c_hashes) = (SELECT count(*) FROM unnest(h.about) t WHERE t = ANY (c_salted)) OR c_names <> '{}' AND (
       concat_ws(' ', h.consumer, h.key, coalesce(h.uid, '-')) = ANY (c_names) OR
       concat_ws(' ', h.consumer, h.key, '*') = ANY (c_names))) AND (o.history = ANY (p_known)) IS NOT TRUE
   LOOP
@@ -446,9 +449,11 @@ BEGIN
       SELECT o FROM @schema@.unsent_of(
         ARRAY(SELECT m FROM unnest(v_rows || v_related || v_causes) m
           WHERE m.kind = 'parked' AND m.attempts > 0 OR m.kind = 'inbox' AND coalesce(s.outcome, 'outbox') IN ('outbox', 'done')),
-        CASE WHEN c_is_wide AND NOT p_selection ?| '{key, consumer, route, build, until}' AND
+        CASE WHEN c_is_wide AND NOT p_selection ?| '{key, route, build, until}' AND
           coalesce(s.outcome, 'outbox') = 'outbox' THEN s.terms END,
         s.outbox_rows, ARRAY(SELECT m.id FROM unnest(v_rows || v_related) m WHERE m.kind = 'history')) o
+      WHERE s.consumer IS NULL OR
+        o.cause_consumer IN (SELECT unnest(@schema@.names_of(c.name)) FROM @schema@.consumer c WHERE c.id = s.consumer)
       LIMIT p_most_related);
   END IF;
   FOR r IN

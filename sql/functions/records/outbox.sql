@@ -3,12 +3,23 @@
 
 -- The properties of a message that has a cause (src/message/cause.h).  Its own properties and headers win.  Its id is
 -- derived from the cause and p_which, and has the form of a UUID of version 8.
+--
+-- The header inboxd-about passes search values down a chain of messages, so that erase needs no record of its links.  A value
+-- of the cause replaces an inherited one with the same name.
 CREATE OR REPLACE FUNCTION @schema@.caused_properties(p_cause jsonb, p_which text, p_own jsonb) RETURNS jsonb
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   v_hash text := left(encode(sha256(convert_to((p_cause ->> 'seed') || p_which, 'UTF8')), 'hex'), 32);
   v_id   uuid := overlay(overlay(v_hash PLACING '8' FROM 13) PLACING '8' FROM 17);
 BEGIN
+  IF p_cause ? 'terms' THEN
+    p_own := p_own || jsonb_build_object('headers', coalesce(p_own -> 'headers', '{}') || jsonb_build_object('inboxd-about',
+      array_to_string(ARRAY(
+        SELECT @schema@.salt_term(t, c.salt) FROM @schema@.consumer c, unnest(@schema@.cause_terms(p_cause)) t
+        WHERE c.name = p_cause #>> '{headers, inboxd-consumer}' UNION ALL
+        SELECT t FROM string_to_table(p_cause #>> '{headers, inboxd-about}', ' ') t
+        WHERE strpos(' ' || (p_cause ->> 'terms'), ' ' || split_part(t, '=', 1) || '=') = 0), ' ')));
+  END IF;
   RETURN jsonb_build_object('message_id', coalesce(v_id, gen_random_uuid()), 'delivery_mode', 2) || p_own ||
     jsonb_build_object('headers', coalesce(p_cause -> 'headers', '{}') || coalesce(p_own -> 'headers', '{}') ||
       coalesce(p_cause -> 'resend', '{}'));

@@ -85,6 +85,36 @@ class Erasing(Shop):
             self.assertEqual(self.json("erase", *selection, "--yes")["outbox"], 1)
             self.assertEqual(self.site.count("messaging.outbox_delayed"), 0)
 
+    def test_a_timeout_of_a_follow_up_is_erased_without_any_record(self):
+        self.start(**PUBLISHING)
+        self.start_mail(history={"keep": "off"}, **REMINDING)
+        self.handle(["ann", "bob"])
+        self.until("count(*) = 2 FROM messaging.timeout_view")
+        self.site.sql("DELETE FROM messaging.history")
+        self.assertEqual(self.site.count(  # A receiver could guess the value from its plain hash.
+            "messaging.outbox_delayed WHERE properties::text ~ messaging.hash_term('tenant=ann')"), 0)
+        self.ctl("erase", "tenant=ann", "--yes")
+        self.assertEqual(self.site.sql("SELECT name FROM messaging.timeout_view"), [("bob:0",)])
+
+    def test_a_timeout_of_a_follow_up_about_somebody_else_stays(self):
+        self.start(outbox=True, options=and_call("publish('', 'mail', replace($4::text, 'ann', 'bob'))"))
+        self.start_mail(history=HISTORY, **REMINDING)
+        self.handle(["ann"])
+        self.until("EXISTS (TABLE messaging.timeout_view)")
+        self.ctl("erase", "tenant=ann", "--yes")
+        self.assertEqual(self.site.count("messaging.timeout_view"), 1)
+
+    def test_a_timeout_that_renews_itself_is_erased_at_its_consumer(self):
+        self.start(outbox=True, options=statement(
+            "SELECT messaging.set_timeout('x', $1::integer / 3 * interval '1 day', '', 'q', "
+            "json_build_object('n', $1::integer + 1)::text)", "json:/n"))
+        self.start_mail(history=HISTORY)
+        self.handle(["ann"])
+        self.until("EXISTS (SELECT FROM messaging.timeout_view WHERE due_at > now() + '1 h')")
+        self.site.sql("DELETE FROM messaging.history")
+        self.assertEqual([self.json("erase", "tenant=ann", "--consumer", name, "--yes")["outbox"]
+                          for name in ("mail", "c")], [0, 1])
+
     def test_a_follow_up_is_erased_at_a_consumer_without_a_history(self):
         self.start(**PUBLISHING)
         self.start_mail(history={"keep": "off"}, options=statement("SELECT 1 / 0"), retry={"delays": []})

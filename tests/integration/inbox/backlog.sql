@@ -307,6 +307,7 @@ INSERT INTO cases (name, statement) VALUES
   ('finish_row', $$SELECT finish_row(1000002, 2, NULL)$$),
   ('fold_entity', $$SELECT fold_entity(p) FROM parked p WHERE id = 1000002$$),
   ('folded_into', $$SELECT folded_into(1), folded_into(1000002)$$),
+  ('salt_term', $$SELECT salt_term('a=1', gen_random_uuid())$$),
   ('hash_term', $$SELECT hash_term('a')$$),
   ('insert_parked', $$SELECT insert_parked(ARRAY[jsonb_populate_record(p, '{"key": "new"}')]) FROM parked p WHERE id = 1000002$$),
   ('keys_needed_until', $$SELECT keys_needed_until(1)$$),
