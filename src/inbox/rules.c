@@ -39,6 +39,8 @@ static void add_routes(struct buf *out, const struct config_consumer *c, bool ar
 		add_option(out, "key", r->key.text);
 		add_option(out, "fingerprint", r->fingerprint.text);
 		add_option(out, "not_before", r->not_before.text);
+		if (r->debounce.quiet_ms != 0)
+			add_option(out, "debounce", "last");
 		if (config_has_terms(r))
 			add_search(out, &r->history);
 		buf_addf(out, "\"has_own_key\": %s}", r->key.scope != NULL ? "true" : "false");

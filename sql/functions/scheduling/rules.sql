@@ -261,7 +261,7 @@ END $$;
 
 -- Stores the facts that the rules p_rules find in a parked message.  A NULL argument other than p_group keeps the stored
 -- value.  p_is_taken says that the caller has taken the message for an attempt.  A debounced message is no longer
--- superseded if its entity, version or route may have changed.
+-- superseded if its entity, version or route may have changed, or if its route has lost the option.
 --
 -- outcome: parked    the facts are stored, and the attempt goes on
 --          again     the facts are stored, but key or time has changed, so the attempt does not count
@@ -294,7 +294,10 @@ BEGIN
   v_was := r;
   v_has_moved := (r.debounce_until IS NOT NULL AND r.rules <> p_rules OR r.is_unread AND r.replaces > 0) AND (
     (r.entity, r.route) IS DISTINCT FROM (p_entity, p_route) OR r.rules <> p_rules AND (
-      SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) > 1 OR count(*) < 2
+      SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) > 1 OR count(*) < 2 OR
+        bool_and((u.definition -> 'routes' -> coalesce(r.route, '#') ? 'debounce') = (u.id = r.rules)) AND (
+          SELECT (SELECT true FROM @schema@.in_progress i WHERE i.consumer = w.consumer AND i.key = w.key)
+          FROM @schema@.parked w WHERE w.id = (SELECT @schema@.root_of(r.replaced_by))) IS NULL -- It could undo that effect.
       FROM @schema@.rules u WHERE u.id IN (r.rules, p_rules)));
   IF p_key IS NOT NULL AND
     (r.is_unread OR (p_key, p_fingerprint) IS DISTINCT FROM (r.key, @schema@.plain_fingerprint(r.fingerprint))) THEN

@@ -221,6 +221,14 @@ class Folded(Case):
         self.start(order={"entity": "json:/id"})
         self.until("EXISTS (TABLE t)")
 
+    def test_each_message_runs_when_debounce_is_removed(self):
+        self.fold([1, 2, -3])
+        self.send("b", [1, 2], kind="address")
+        self.stored()
+        self.daemon.stop()
+        self.start(debounce=None)
+        self.assertCountEqual(self.finish(), [("a", 1), ("a", 2), ("b", 1), ("b", 2)])
+
     def test_marking_the_newest_as_done_runs_no_older_one(self):
         self.fold()
         self.site.ctl("message", "mark", "c", "a:-2", "--yes")
