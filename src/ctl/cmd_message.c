@@ -104,7 +104,8 @@ static int mark(struct ctl *ctl)
 		"Messages with this key will be acknowledged as duplicates, whatever their "
 		"content.\n"
 		"Their effect never happens, unless you have made it yourself.\n"
-		"Parked messages with this key are discarded.\n");
+		"Parked messages with this key are discarded.\n"
+		"So are the older messages that they supersede by debounce.\n");
 }
 
 #define TO(member) offsetof(struct message_options, member)

@@ -45,13 +45,41 @@ BEGIN
   RETURN NULL;
 END $$;
 
+-- Returns the debounced messages that the row p_id would supersede: the older ones of its series that have had no effect.
+CREATE OR REPLACE FUNCTION @schema@.older_in_series(p_id bigint) RETURNS bigint[]
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+DECLARE
+  r     @schema@.parked;
+  n     record;
+  v_ids bigint[] := '{}';
+BEGIN
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id AND x.debounce_until IS NOT NULL AND x.replaced_by + 0 IS NULL;
+  FOR n IN
+    SELECT p.id, p.place, p.version, p.debounce_until IS NOT NULL AND p.route IS NOT DISTINCT FROM r.route AND
+      (SELECT true FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL AS may_fold
+    FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place <> r.place
+    ORDER BY p.place
+  LOOP
+    IF NOT n.may_fold THEN
+      EXIT WHEN n.place > r.place;
+      v_ids := '{}';
+    ELSIF (@schema@.compare_versions(n.version, r.version), n.place) < (0, r.place) THEN
+      v_ids := v_ids || n.id;
+    END IF;
+  END LOOP;
+  RETURN v_ids;
+END $$;
+
 -- Inserts the inbox row of a key without any work, for any content, and discards its parked messages.  Returns the same.
+-- The debounced messages that these supersede are discarded with them, because they would bring back an older state.
 CREATE OR REPLACE FUNCTION @schema@.message_mark(p_name text, p_key text, p_reason text DEFAULT NULL) RETURNS text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   m record := @schema@.lock_message(p_name, p_key);
   l record;
   p record;
+  v_newest bigint;
+  v_older  bigint[];
 BEGIN
   IF m.refused IS NOT NULL THEN
     RETURN m.refused;
@@ -70,12 +98,19 @@ BEGIN
     RETURN format('its program has committed work for an entity, and a mark records no version: '
       'use inboxctl parked resolve done %s', p.id);
   END IF;
+  v_newest := @schema@.newest_of_key(m.consumer, m.key);
+  v_older := @schema@.older_in_series(v_newest);
+  IF v_older <> '{}' AND
+    EXISTS (SELECT FROM unnest(v_older || v_newest) t (id) WHERE @schema@.lock_for('discard', t.id) IS NOT NULL) THEN
+    RETURN 'a worker runs a message of its entity at this moment: try again';
+  END IF;
   INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (m.consumer, m.key, '') ON CONFLICT (consumer, key) DO NOTHING;
   IF NOT FOUND THEN
     RETURN 'the key is known as done already';
   END IF;
   DELETE FROM @schema@.in_progress x WHERE x.consumer = m.consumer AND x.key = m.key;
   PERFORM @schema@.record_action('mark', m.consumer, m.key, NULL, p_reason);
+  PERFORM @schema@.replace_parked(v_older, v_newest, NULL) WHERE v_older <> '{}';
   PERFORM @schema@.parked_discard(x.id) FROM @schema@.parked x WHERE x.consumer = m.consumer AND x.key = m.key;
   RETURN NULL;
 END $$;

@@ -234,6 +234,14 @@ class Folded(Case):
         self.site.ctl("message", "mark", "c", "a:-2", "--yes")
         self.assertEqual(self.finish(), [])
 
+    def test_marking_a_message_before_the_fold_discards_the_older_ones_of_its_series(self):
+        self.start()
+        for n, kind in enumerate(["address", "ship", "address", "address", "address", "ship", "address"]):
+            self.send("a", [n], kind=kind)
+        self.stored()
+        self.site.ctl("message", "mark", "c", "a:4", "--yes")
+        self.assertEqual([n for _, n in self.finish()], [0, 1, 5, 6])
+
     def test_retrying_replaced_messages_does_not_fill_the_table(self):
         self.fold([*range(30), -1], parked={"max": 10})
         self.site.ctl("parked", "retry", "--state", "queued", "--yes")

@@ -330,6 +330,7 @@ INSERT INTO cases (name, statement) VALUES
   ('take_parked', $$SELECT take_parked(lock_due(1, 1, '{retry}', 20), 1000)$$),
   ('unique_fingerprint', $$SELECT unique_fingerprint('')$$),
   ('unfold_from', $$SELECT unfold_from(p) FROM parked p WHERE id IN (1, 1000002)$$),
+  ('older_in_series', $$SELECT older_in_series(1000002)$$),
   ('unsent_of', $$SELECT unsent_of(ARRAY[pg_temp.seven()], '{order=7}', 20, '{}')$$),
   ('winner_of', $$SELECT winner_of(1), winner_of(1000002)$$),
   ('withdraw_runs', $$SELECT withdraw_runs(1, key_of('7'))$$),
