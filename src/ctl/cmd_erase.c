@@ -26,13 +26,15 @@ enum {
 	N_COUNTS,
 	REFUSED = N_COUNTS,
 	NEXT,
-	UNCONFIRMED
+	UNCONFIRMED,
+	FAILED
 };
 
 struct erased {
 	uint64_t counts[N_COUNTS];
 	uint64_t unconfirmed; /* So many messages of the outbox may have been sent. */
 	struct buf left;      /* Has a line for each selected message that stays. */
+	struct buf failed;    /* Has one for each other message whose correction is erased. */
 };
 
 static const char *const out_of_reach[] = {
@@ -94,6 +96,8 @@ static bool run_pass(struct erase *e, bool is_dry, struct erased *ret)
 			for (size_t i = 0; i < N_COUNTS; i++)
 				ret->counts[i] += number(res, i);
 			ret->unconfirmed += number(res, UNCONFIRMED);
+			if (ctl_text(res, 0, FAILED) != NULL)
+				buf_addf(&ret->failed, "%s\n", ctl_text(res, 0, FAILED));
 			if (ctl_text(res, 0, REFUSED) != NULL) {
 				buf_addf(&ret->left, "%s\n", ctl_text(res, 0, REFUSED));
 				has_refused = true;
@@ -125,11 +129,25 @@ static void add_text(struct buf *out, const struct erased *e, bool is_dry)
 		buf_addf(out,
 			"%" PRIu64 " may have been sent already, or may still reach the broker\n",
 			e->unconfirmed);
+	if (e->failed.size != 0)
+		buf_addf(out,
+			"these lose their correction, so they fail and hold back their entities; "
+			"retry or discard them:\n%.*s",
+			(int)e->failed.size, (const char *)e->failed.data);
 	if (e->left.size != 0)
 		buf_addf(out, "not erased:\n%.*s", (int)e->left.size, (const char *)e->left.data);
 	for (size_t i = 0; !is_dry && i < sizeof out_of_reach / sizeof out_of_reach[0]; i++)
 		buf_addf(
 			out, "%s  %s\n", i == 0 ? "inboxctl cannot erase:\n" : "", out_of_reach[i]);
+}
+
+static void add_json_lines(struct buf *out, struct buf *lines)
+{
+	for (const char *line = buf_str(lines), *end; (end = strchr(line, '\n')) != NULL;
+		line = end + 1) {
+		json_add_string(out, bytes_of(line, (size_t)(end - line)));
+		buf_add_str(out, end[1] != '\0' ? ", " : "");
+	}
 }
 
 static void add_json(struct buf *out, struct erased *e, bool is_dry)
@@ -139,11 +157,9 @@ static void add_json(struct buf *out, struct erased *e, bool is_dry)
 	for (size_t i = 0; i < N_COUNTS; i++)
 		buf_addf(out, ", \"%s\": %" PRIu64, names[i], e->counts[i]);
 	buf_addf(out, ", \"unconfirmed\": %" PRIu64 ", \"not_erased\": [", e->unconfirmed);
-	for (const char *line = buf_str(&e->left), *end; (end = strchr(line, '\n')) != NULL;
-		line = end + 1) {
-		json_add_string(out, bytes_of(line, (size_t)(end - line)));
-		buf_add_str(out, end[1] != '\0' ? ", " : "");
-	}
+	add_json_lines(out, &e->left);
+	buf_add_str(out, "], \"failed\": [");
+	add_json_lines(out, &e->failed);
 	for (size_t i = 0; i < sizeof out_of_reach / sizeof out_of_reach[0]; i++)
 		buf_addf(
 			out, "%s\"%s\"", i == 0 ? "], \"out_of_reach\": [" : ", ", out_of_reach[i]);
@@ -161,6 +177,7 @@ static void report(const struct ctl *ctl, struct erased *e, bool is_dry)
 	(void)fflush(stdout);
 	if (total(e) == 0 && e->left.size == 0)
 		(void)fputs(SELECTION_NO_MATCH, stderr);
+	buf_done(&e->failed);
 	buf_done(&e->left);
 }
 

@@ -1,6 +1,15 @@
 -- SPDX-License-Identifier: MIT
 -- These functions remove the content of selected messages from all tables, and keep their keys.
 
+-- Returns the waiting rows whose newest content is p_id.
+CREATE OR REPLACE FUNCTION @schema@.corrected_by(p_id bigint) RETURNS TABLE (id bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  RETURN QUERY SELECT x.id FROM @schema@.parked r, LATERAL (
+    SELECT * FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.key = r.key OFFSET 0) x
+  WHERE r.id = p_id AND x.state = 'waiting' AND NOT x.stands_alone AND @schema@.newer_content(x.id) = p_id;
+END $$;
+
 -- Deletes a parked message with its attempts and its dead letter.  Returns NULL, or why it did nothing.  When no variant is left
 -- to run, its key and fingerprint are committed, so that a copy is a duplicate and other content a mismatch.
 --
@@ -23,9 +32,8 @@ BEGIN
     RETURN 'it was edited, and may have other values now: repeat the command when a daemon has read it, or discard it first';
   END IF;
   v_folded := CASE WHEN r.replaces > 0 THEN @schema@.folded_into(p_id) END;
-  PERFORM @schema@.stop_parked(array_agg(x.id), 'failed', 'superseded', 'its newer content was erased') FROM @schema@.parked x
-  WHERE x.consumer = r.consumer AND x.key = r.key AND x.state || '' = 'waiting' AND NOT x.stands_alone AND
-    @schema@.newer_content(x.id) = p_id;
+  PERFORM @schema@.stop_parked(array_agg(x.id), 'failed', 'superseded', 'its newer content was erased')
+  FROM @schema@.corrected_by(p_id) x;
   PERFORM @schema@.stop_parked(ARRAY[p_id], 'discarded'); -- Else its variants would be treated as done.
   PERFORM @schema@.delete_parked(ARRAY[p_id]);
   PERFORM @schema@.postpone_parked(ARRAY[x.id], greatest(x.next_at, clock_timestamp() + (100 + r.replaces) * interval '50 ms'))
@@ -70,10 +78,10 @@ END $$;
 
 -- Erases the newest matches of a selection with the rows that belong to them; with p_is_dry it only counts.  `unhandled` counts
 -- the parked messages that could still have run.  `refused` has a line for each message that stays.  Unless `next` is NULL,
--- it is the selection for another call.
+-- it is the selection for another call.  `failed` has a line for each other message that fails, because its correction is erased.
 CREATE OR REPLACE FUNCTION @schema@.erase(p_selection jsonb, p_is_dry boolean, p_reason text DEFAULT NULL,
   OUT history bigint, OUT parked bigint, OUT unhandled bigint, OUT results bigint, OUT outbox bigint, OUT refused text,
-  OUT next jsonb, OUT unconfirmed bigint)
+  OUT next jsonb, OUT unconfirmed bigint, OUT failed text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   c_step    CONSTANT integer := 200;
@@ -81,6 +89,7 @@ DECLARE
   v_history bigint[];
   v_results tid[];
   v_refused text;
+  v_failed  text;
   r         record;
 BEGIN
   PERFORM FROM @schema@.replay x WHERE NOT p_is_dry ORDER BY x.id FOR NO KEY UPDATE; -- feed_replay copies content.
@@ -94,9 +103,14 @@ BEGIN
   FROM unnest(v_rows) m WHERE m.kind = 'history' AND m.attempts IS NOT NULL AND m.erased_at IS NULL;
 
   FOR r IN SELECT * FROM unnest(v_rows) m WHERE m.kind = 'parked' ORDER BY m.id LOOP
+    SELECT string_agg(format('parked message %s of %s with the key %s', x.id, r.consumer, r.key), E'\n' ORDER BY x.id)
+    INTO v_failed FROM @schema@.corrected_by(r.id) x
+    WHERE x.id NOT IN (SELECT m.id FROM unnest(v_rows) m WHERE m.kind = 'parked') AND
+      x.id NOT IN (SELECT p.id FROM @schema@.select_parked(jsonb_build_object('key', r.key) || p_selection, NULL) p);
     v_refused := CASE WHEN NOT p_is_dry THEN @schema@.erase_parked(r.id, p_selection ? 'values') END;
     refused := nullif(concat_ws(E'\n', refused,
       format('parked message %s of %s with the key %s: ', r.id, r.consumer, r.key) || v_refused), '');
+    failed := nullif(concat_ws(E'\n', failed, CASE WHEN v_refused IS NULL THEN v_failed END), '');
     parked := parked + (v_refused IS NULL)::integer;
     unhandled := unhandled + (v_refused IS NULL AND r.state <> 'discarded')::integer;
   END LOOP;

@@ -32,6 +32,15 @@ class Erasing(Shop):
         self.ctl("erase", "tenant=bob", "--yes")
         self.assertEqual(self.find("tenant=ann"), [("1", "failed")])
 
+    def test_the_report_names_the_content_that_fails(self):
+        self.start(not_before="json:/at")
+        for n, tenant in enumerate(["ann", "bob", "bob"]):
+            self.send([tenant], [n], id="k", at=LATER)
+        self.stored()
+        line = "parked message 1 of c with the key k"
+        self.assertIn(line, self.ctl("erase", "tenant=bob", "--dry-run").stdout)
+        self.assertEqual(self.json("erase", "tenant=bob", "--yes")["failed"], [line])
+
     def test_the_history_of_a_removed_consumer_is_erased_by_its_values(self):
         self.start()
         self.handle(["SECRET"], id="1")

@@ -212,6 +212,7 @@ INSERT INTO cases (name, statement) VALUES
   ('unmatched_sources', $$SELECT unmatched_sources('none')$$),
   ('select_messages', $$SELECT select_messages('{"values": {"order": "7"}}', 10, 10)$$),
   ('timeline', $$SELECT timeline('{"key": "7"}')$$),
+  ('corrected_by', $$SELECT corrected_by(1000001)$$),
   ('erase_parked', $$SELECT erase_parked(1000001, false)$$),
   ('erase', $$SELECT erase('{"id": -7, "in_history": true}', false)$$),
   ('replay_key', $$SELECT replay_key(1, 1)$$),
