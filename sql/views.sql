@@ -88,16 +88,21 @@ CREATE OR REPLACE VIEW @schema@.outbox_view AS
   LEFT JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- The parked messages whose time has come and whose group is not held back, for an autoscaler.  It needs no daemon.
+-- What a running replay has yet to park counts, too, because only a daemon parks it.
 CREATE OR REPLACE VIEW @schema@.work_view AS
-  SELECT c.name AS consumer, coalesce(sum(d.due), 0)::bigint AS due, min(d.since) AS due_since
-  FROM @schema@.consumer c, LATERAL (SELECT r.id FROM @schema@.rules r WHERE r.consumer = c.id UNION ALL SELECT 0) r,
+  SELECT c.name AS consumer, (coalesce(sum(d.due), 0) + coalesce(y.due, 0))::bigint AS due,
+         least(min(d.since), y.since) AS due_since
+  FROM @schema@.consumer c, LATERAL (
+      SELECT sum(x.unparked) AS due, min(least(x.next_at, statement_timestamp())) AS since FROM @schema@.replay x
+      WHERE x.consumer = c.id AND x.stopped_at IS NULL AND x.unparked > 0) y,
+    LATERAL (SELECT r.id FROM @schema@.rules r WHERE r.consumer = c.id UNION ALL SELECT 0) r,
     unnest('{urgent, retry, awaited, delayed, replay}'::text[]) l (lane), LATERAL (
       SELECT count(*) AS due, min(p.next_at) AS since FROM @schema@.parked p
       WHERE p.rules >= 0 AND p.consumer = c.id AND p.rules = r.id AND p.lane = l.lane AND
         p.next_at <= statement_timestamp() AND (p.group_name IS NULL OR (
           SELECT g.begun = 0 AND g.free_at > statement_timestamp() FROM @schema@.group_limit g
           WHERE g.consumer = c.id AND g.name = p.group_name) IS NOT TRUE)) d
-  GROUP BY c.name;
+  GROUP BY c.name, y.due, y.since;
 
 -- The groups of the option `group` that have messages to run.  Those behind an older one of their entity count, too.
 CREATE OR REPLACE VIEW @schema@.group_view AS

@@ -401,7 +401,7 @@ static enum rc find_abandoned(struct janitor *j, struct db_conn *db, struct err 
 				LI("messages", db_result_int(res, i, 1)),
 				LS("next",
 					"they wait for a consumer that no daemon runs: configure "
-					"it again, or discard them"));
+					"it again, or discard them and stop its replay"));
 	}
 	j->n_abandoned = db_result_rows(res);
 	stats_set(j->slot, STATS_abandoned, n);

@@ -320,6 +320,11 @@ BEGIN
       'also with --state delayed, and let them run or discard them', p_name);
     RETURN;
   END IF;
+  SELECT format('its replay is not finished: let it run, or end it with `inboxctl replay --stop %s`', r.id) INTO refused
+  FROM @schema@.replay r WHERE r.consumer = c.id AND r.stopped_at IS NULL AND r.unparked > 0;
+  IF FOUND THEN
+    RETURN;
+  END IF;
   v_is_first := from_key IS NULL OR from_entity IS NULL;
   IF v_is_first THEN
     from_key := '';

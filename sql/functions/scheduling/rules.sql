@@ -373,7 +373,11 @@ DECLARE
   c_patience_ms CONSTANT bigint := 120000;
 BEGIN
   RETURN QUERY SELECT c.name, n.waiting FROM @schema@.consumer c,
-    LATERAL (SELECT v.waiting + v.delayed AS waiting FROM @schema@.parked_count_view v WHERE v.consumer = c.name OFFSET 0) n
+    LATERAL (
+      SELECT v.waiting + v.delayed + (
+        SELECT coalesce(sum(y.unparked), 0)::bigint FROM @schema@.replay y WHERE y.consumer = c.id AND y.stopped_at IS NULL)
+        AS waiting
+      FROM @schema@.parked_count_view v WHERE v.consumer = c.name OFFSET 0) n
   WHERE c.name <> ALL (p_own) AND CASE WHEN n.waiting > 0 THEN (
     SELECT bool_or(@schema@.are_rules_in_use(r.id, c_patience_ms)) FROM @schema@.rules r
     WHERE r.consumer = c.id AND array_remove(r.daemons, p_daemon) <> '{}') IS NOT TRUE END

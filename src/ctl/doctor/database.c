@@ -376,8 +376,10 @@ static void check_history(const struct visit *v, const struct config_consumer *c
 static void check_abandoned(const struct visit *v)
 {
 	static const char sql[] =
-		"SELECT n.consumer, n.waiting + n.delayed FROM @.parked_count_view n JOIN "
-		"@.consumer c ON c.name = n.consumer WHERE CASE WHEN n.waiting + n.delayed > 0 AND "
+		"SELECT n.consumer, n.waiting + n.delayed, r.id, r.unparked "
+		"FROM @.parked_count_view n JOIN @.consumer c ON c.name = n.consumer LEFT JOIN "
+		"@.replay r ON r.consumer = c.id AND r.stopped_at IS NULL AND r.unparked > 0 "
+		"WHERE CASE WHEN (n.waiting + n.delayed > 0 OR r.id IS NOT NULL) AND "
 		"c.name <> ALL (string_to_array($1, ' ')) THEN @.why_running(c.id) IS NULL END "
 		"ORDER BY 1";
 	AUTO(buf) struct buf own = {0};
@@ -386,13 +388,24 @@ static void check_abandoned(const struct visit *v)
 			buf_addf(&own, "%s ", v->config->consumers[i]->identity);
 	AUTO(result) struct db_result *res =
 		query(v, "abandoned", sql, VALUES(value_text(buf_str(&own))));
-	for (size_t i = 0; res != NULL && i < db_result_rows(res); i++)
-		findings_add(v->f, FINDING_WARNING, "abandoned",
-			"consumer \"%s\" has %lld parked messages that wait, but no daemon runs "
-			"it" FINDING_NEXT "configure it again, or see them: inboxctl parked "
-			"--consumer %s --state delayed",
-			db_result_text(res, i, 0), (long long)db_result_int(res, i, 1),
-			db_result_text(res, i, 0));
+	for (size_t i = 0; res != NULL && i < db_result_rows(res); i++) {
+		if (db_result_int(res, i, 2) != 0)
+			findings_add(v->f, FINDING_WARNING, "abandoned",
+				"consumer \"%s\" has %lld messages to replay, but no daemon runs "
+				"it" FINDING_NEXT
+				"configure it again, or run inboxctl replay --stop %d",
+				db_result_text(res, i, 0), (long long)db_result_int(res, i, 3),
+				(int)db_result_int(res, i, 2));
+		if (db_result_int(res, i, 1) != 0)
+			findings_add(v->f, FINDING_WARNING, "abandoned",
+				"consumer \"%s\" has %lld parked messages that wait, but no daemon "
+				"runs "
+				"it" FINDING_NEXT
+				"configure it again, or see them: inboxctl parked "
+				"--consumer %s --state delayed",
+				db_result_text(res, i, 0), (long long)db_result_int(res, i, 1),
+				db_result_text(res, i, 0));
+	}
 }
 
 /* Whether check_config has logged in to it, and has reported what is wrong. */

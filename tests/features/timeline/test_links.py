@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Tests that search, erase and replay follow the stored links between messages, and that records say what was seen."""
 import json
+import re
 import signal
 
 from harness.consumers import SQL
@@ -270,6 +271,19 @@ class Replaying(Shop):
         self.send("a", [1000])
         self.until("EXISTS (SELECT FROM t WHERE n = 1000)")
         self.assertLess(self.done().index("a:1000"), 150)
+
+    def test_it_is_a_backlog_while_no_daemon_runs_it(self):
+        self.start()
+        self.handle("a", range(3))
+        self.begin_without_a_daemon()
+        self.assertEqual(self.site.value("SELECT due FROM messaging.work_view"), 3)
+        self.site.configure({"consumers": {"mail": MAIL}})
+        self.site.start().wait_for(lambda: re.search(r"inboxd_abandoned_messages\S* 3",
+                                                     self.site.ctl("metrics", status=None).stdout))
+        self.assertIn('"c" has 3 ', self.site.ctl("doctor", status=1).stdout)
+        self.assertIn("replay --stop 1", self.site.ctl("consumers", "remove", "c", "--yes", status=1).stderr)
+        self.ctl("replay", "--stop", "1")
+        self.assertEqual(self.site.value("SELECT sum(due) FROM messaging.work_view"), 0)
 
     def test_it_goes_on_without_its_command(self):
         self.start()
