@@ -28,6 +28,8 @@ static void add_search(struct buf *out, const struct config_history *h)
 
 static void add_routes(struct buf *out, const struct config_consumer *c, bool are_ignored)
 {
+	const bool skips_same =
+		c->order.version.text != NULL && c->same_version != SAME_VERSION_RUN;
 	const char *comma = "";
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct config_route *r = c->routes[i];
@@ -39,8 +41,8 @@ static void add_routes(struct buf *out, const struct config_consumer *c, bool ar
 		add_option(out, "key", r->key.text);
 		add_option(out, "fingerprint", r->fingerprint.text);
 		add_option(out, "not_before", r->not_before.text);
-		if (r->debounce.quiet_ms != 0)
-			add_option(out, "debounce", "last");
+		if (r->debounce.quiet_ms != 0) /* The value says which of equal versions wins. */
+			add_option(out, "debounce", skips_same ? "first" : "last");
 		if (config_has_terms(r))
 			add_search(out, &r->history);
 		buf_addf(out, "\"has_own_key\": %s}", r->key.scope != NULL ? "true" : "false");

@@ -7,15 +7,22 @@
 -- Folds the debounced messages at the head of r's entity into the newest of them, and returns its id.  The series ends before a
 -- message of another route, or one that runs or may have had an effect.  Returns NULL if r is not in it.  The winner is due
 -- when the entity is quiet, at the earliest deadline, or when it stands for c_most messages, which share its transaction.
+--
+-- Under same_version: skip, later messages with the winner's version stay behind it, so that a worker skips and reports them.
 CREATE OR REPLACE FUNCTION @schema@.fold_entity(r @schema@.parked) RETURNS bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
   c_most  CONSTANT integer := 10000;
   c_now   CONSTANT timestamptz := clock_timestamp();
   c_taken CONSTANT bigint[] := @schema@.tokens_in_batches(r.consumer);
+  c_most_ties  CONSTANT integer := 100; -- Each of them reads the others again.
+  c_first_wins CONSTANT boolean := (
+    SELECT u.definition -> 'routes' -> coalesce(r.route, '#') ->> 'debounce' = 'first' FROM @schema@.rules u
+    WHERE u.id = r.rules);
   n       record;
   w       record;
   v_ids   bigint[] := '{}';
+  v_ties  bigint[] := '{}';
   v_older bigint[] := '{}'; -- These rows have the newer variants v_newer.  They never win, and join the series only with those.
   v_newer bigint[] := '{}';
   v_count integer := 0;
@@ -41,6 +48,13 @@ BEGIN
     EXIT WHEN n.is_locked IS NOT TRUE OR v_is_full;
     v_count := v_count + 1 + n.replaces;
     v_is_full := v_count >= c_most AND n.is_new; -- A failed message can always be superseded.
+    IF c_first_wins AND v_ids <> '{}' AND n.newer IS NULL THEN
+      IF w.is_new AND @schema@.compare_versions(n.version, w.version) = 0 THEN
+        v_ties := v_ties || n.id;
+        EXIT WHEN cardinality(v_ties) = c_most_ties;
+        CONTINUE;
+      END IF;
+    END IF;
     IF n.is_new THEN
       v_quiet := greatest(v_quiet, nullif(n.next_at, n.not_before));
       v_until := least(v_until, n.debounce_until);
@@ -53,6 +67,9 @@ BEGIN
       w := n;
     ELSIF (@schema@.compare_versions(n.version, w.version), n.place, n.id) > (0, w.place, w.id) THEN
       w := n;
+      IF v_ties <> '{}' THEN
+        SELECT v_ids || v_ties, '{}' INTO v_ids, v_ties;
+      END IF;
     END IF;
     v_ids := v_ids || n.id;
   END LOOP;

@@ -44,6 +44,16 @@ class Debounce(Case):
         self.end_quiet_time()
         self.assertEqual(self.done(), ["a:9"])
 
+    def test_the_option_same_version_decides_between_equal_versions(self):
+        for tenant, same_version, winner, skipped in ("a", "skip", 3, 1), ("b", "run", 4, 0):
+            self.start(order={"entity": "json:/tenant", "version": "json:/v", "same_version": same_version})
+            for n, version in (1, 1), (2, 1), (3, 2), (4, 2), (5, 1):
+                self.send(tenant, [n], v=version)
+            self.end_quiet_time()
+            self.assertEqual(self.site.sql("SELECT n FROM t WHERE tenant = %s", tenant), [(winner,)])
+            self.daemon.stop()
+            self.assertGreaterEqual(self.daemon.log().count("event=same_version"), skipped)
+
     def test_a_failed_message_is_superseded(self):
         self.start(workers=2, debounce={"quiet": "10ms"})
         self.send("a", [-1])

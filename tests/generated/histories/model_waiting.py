@@ -39,6 +39,11 @@ def debounce_folds_only_neighbours(record: Record) -> Iterator[Violation]:
         if model.has_versions(settings):
             if all(each.version < content.version for each in done):
                 yield Violation("{} is skipped, although no newer version is booked", content)
+            later = [each for each in done if each.version >= content.version]
+            if (len(later) == 1 and later[0].version == content.version and model.is_undisturbed(record) and
+                    not record.commands and all(call.answer == 200 for call in record.calls) and
+                    not record.due_at[content] and record.first_sent(content) < first_sent(record, later[0])):
+                yield Violation("{} is skipped for {}, which came later with the same version", content, later[0])
             continue
         winners = [each for each in done if record.first_sent(each) > record.first_sent(content)]
         if not winners:
