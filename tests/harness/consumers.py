@@ -8,6 +8,7 @@ import time
 import unittest
 
 import pika
+import psycopg2.errors
 
 from .http_server import Answer, HttpServer
 from .sites import Site
@@ -111,8 +112,11 @@ class Case(unittest.TestCase):
     def come_due(self):
         """Moves the time of all stored messages into the past, in the order of their arrival."""
         self.stored()
-        self.site.sql("UPDATE messaging.parked SET next_at = now() - interval '10 s' + id * interval '1 us', "
-                      "is_released = true WHERE next_at IS NOT NULL")
+        try:
+            self.site.sql("UPDATE messaging.parked SET next_at = now() - interval '10 s' + id * interval '1 us', "
+                          "is_released = true WHERE next_at IS NOT NULL")
+        except psycopg2.errors.DeadlockDetected:  # A worker locks the rows in another order.
+            self.come_due()
 
     def done(self):
         return [row[0] for row in self.site.sql("SELECT id FROM t ORDER BY serial")]
