@@ -349,7 +349,7 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.parked_edit(
   p_id bigint, p_body bytea, p_properties bytea DEFAULT NULL, p_exchange bytea DEFAULT NULL,
   p_routing_key bytea DEFAULT NULL, OUT refused text, OUT copy bigint)
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
   v_folded CONSTANT bigint[] := @schema@.folded_into(p_id);
   r        @schema@.parked;
@@ -398,8 +398,9 @@ BEGIN
   PERFORM @schema@.replace_parked(ARRAY(
     SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v_folded) AND x.state || '' <> 'discarded'), copy, NULL)
   WHERE NOT EXISTS (SELECT FROM @schema@.rules u WHERE u.id = r.rules AND u.definition ? 'version');
-  PERFORM @schema@.remark('the copy waits for older messages of its entity') WHERE EXISTS (
-    SELECT FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place < r.place);
+  PERFORM @schema@.remark('the copy waits for older messages of its entity') WHERE r.place > (
+    SELECT p.place FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@
+    ORDER BY p.place LIMIT 1);
   PERFORM @schema@.record_action('edit', r.consumer, r.key, p_id,
     format('the copy is %s; SHA-256 of its body: %s', copy, encode(sha256(p_body), 'hex')));
 END $$;
