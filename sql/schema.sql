@@ -35,8 +35,8 @@ CREATE TABLE commit_mark (
   backend integer,
   at      timestamptz NOT NULL,
   -- commit, publishing or extension: see number
-  kind    text NOT NULL DEFAULT CASE WHEN number > 0 THEN 'commit' WHEN number = 0 THEN 'extension' ELSE 'publishing'
-      END,
+  kind    text NOT NULL GENERATED ALWAYS AS (CASE WHEN number > 0 THEN 'commit' WHEN number = 0 THEN 'extension' ELSE
+      'publishing' END) STORED,
   PRIMARY KEY (token, number)
 ) WITH (vacuum_truncate=false);
 
@@ -312,8 +312,8 @@ CREATE TABLE in_progress (
   -- with the effect unknown: the option `interrupted` is still to be applied, when the message comes back
   is_undecided boolean NOT NULL DEFAULT false,
   -- call or program: the lease of a key; row: of a parked message without a key; entity: of the entity of either
-  kind         text NOT NULL DEFAULT CASE WHEN key >= '\xff' THEN 'entity' WHEN key >= '\xfd' THEN 'row' WHEN
-      began_at IS NULL THEN 'call' ELSE 'program' END,
+  kind         text NOT NULL GENERATED ALWAYS AS (CASE WHEN key >= '\xff' THEN 'entity' WHEN key >= '\xfd' THEN 'row'
+      WHEN began_at IS NULL THEN 'call' ELSE 'program' END) STORED,
   PRIMARY KEY (consumer, key),
   CHECK (effect IN ('none', 'unknown', 'done', 'denied', 'failed'))
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);

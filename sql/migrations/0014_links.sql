@@ -15,11 +15,11 @@ ALTER TABLE @schema@.parked
   ADD CONSTRAINT parked_check CHECK (CASE
     WHEN replaced_by IS NOT NULL THEN next_at IS NULL AND state IN ('waiting', 'failed') AND replaced_by <> id
     WHEN next_at IS NULL THEN state <> 'waiting' OR entity IS NOT NULL ELSE state = 'waiting' END),
-  ADD CONSTRAINT parked_kind_check CHECK (
+  ADD CONSTRAINT parked_check1 CHECK (
     (replay IS NULL) = (replay_of IS NULL) AND (lane <> 'replay' OR replay IS NOT NULL) AND
       (original IS NOT NULL OR NOT is_unread)),
   ADD CONSTRAINT parked_lane_check CHECK (lane IN ('urgent', 'retry', 'awaited', 'delayed', 'replay')),
-  ADD CONSTRAINT parked_outcome_check
+  ADD CONSTRAINT parked_last_outcome_check
     CHECK (last_outcome IN ('none', 'refused', 'unanswered', 'harmful', 'unreadable', 'failed'));
 COMMENT ON COLUMN @schema@.parked.uid IS 'names this content, here and in the history; NULL: stored before schema 14';
 COMMENT ON COLUMN @schema@.parked.replaced_by IS 'the row that runs in its place: a newer variant, or the winner of a debounce';

@@ -29,7 +29,8 @@ COLUMNS = """
     SELECT attname, concat_ws(' ', format_type(atttypid, atttypmod),
         'COLLATE ' || nullif(attcollation, typcollation)::regcollation,
         CASE WHEN attidentity = 'a' THEN 'GENERATED ALWAYS AS IDENTITY' WHEN attnotnull THEN 'NOT NULL' END,
-        'DEFAULT ' || pg_get_expr(adbin, adrelid, true)),
+        CASE attgenerated WHEN 's' THEN 'GENERATED ALWAYS AS (' || pg_get_expr(adbin, adrelid, true) || ') STORED'
+          ELSE 'DEFAULT ' || pg_get_expr(adbin, adrelid, true) END),
       CASE nullif(attstorage, typstorage) WHEN 'e' THEN 'EXTERNAL' WHEN 'm' THEN 'MAIN' WHEN 'p' THEN 'PLAIN' END,
       col_description(attrelid, attnum)
     FROM pg_attribute JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
