@@ -200,6 +200,8 @@ class Migration(Base):
         site, printed = self.restored(None), self.restored(None)
         site.migrate()
         printed.psql(printed.migrate("--print").stdout)
+        for each in printed, site:
+            each.sql("UPDATE @.consumer SET salt = NULL")  # It is random.
         self.assert_same_dump(*(each.dump("--exclude-table-data", "*.(migration|lineage)") for each in (printed, site)))
         self.assertCountEqual(*(each.sql("SELECT version, name, sha256 FROM @.migration") for each in (printed, site)))
 
