@@ -157,6 +157,7 @@ BEGIN
     SELECT x.* FROM unnest(p_rows) t (at), LATERAL (
       SELECT p.id, p.consumer, p.entity, p.place, p.body_size, p.debounce_until,
         p.key IS NULL OR p.is_unread OR p.replaces > 0 OR p.runs_alone OR
+        p.replay IS NOT NULL AND p.entity = @schema@.replay_key(p.replay, 0) OR -- Its entity is not known: see feed_replay.
         p.token = p.run_token OR p.crashes + p.losses + p.unanswered > 0 OR
         p.last_outcome = 'harmful' OR p.attempts >= p_attempts_max OR p.body_size > p_body_max OR p.place = 0 OR
         p.not_before > clock_timestamp() AND NOT p.is_released OR
