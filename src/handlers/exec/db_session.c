@@ -5,13 +5,15 @@
 #include "base/clock.h"
 
 #include <sysexits.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 enum {
 	CANCEL_AFTER_MS = 50, /* Delays the cancellation of a failed program's statement. */
 	/* PostgreSQL caches 64 subtransactions of a transaction.  With more of them all other
 	   sessions become slower. */
-	MOST_SAVEPOINTS = 50,
+	MOST_SAVEPOINTS = 64,
+	SPARE_SAVEPOINTS = 14, /* The next message may need so many, whatever the others did. */
 	WATCH_LEAST_MS = 2,
 	WATCH_MOST_MS = 100,
 	WATCH_PART = 8,
@@ -176,6 +178,18 @@ static int32_t say_broken(struct exec *x)
 		x->call, report->sqlstate[0] != '\0' ? report->sqlstate : NULL, report->reason);
 }
 
+/* Returns whether the transaction has room for the subtransactions of one more message like its
+ * largest. */
+static bool has_room_for_next(struct exec *x, unsigned total)
+{
+	if (x->savepoints.transaction != x->loan.transaction || total < x->savepoints.total)
+		x->savepoints.total = x->savepoints.most = 0;
+	x->savepoints.transaction = x->loan.transaction;
+	x->savepoints.most = MAX(x->savepoints.most, total - x->savepoints.total);
+	x->savepoints.total = total;
+	return total + MAX(x->savepoints.most, SPARE_SAVEPOINTS) < MOST_SAVEPOINTS;
+}
+
 int32_t exec_take_back(struct exec *x, bool is_good)
 {
 	struct relay *relay = x->sockets.relay;
@@ -204,7 +218,7 @@ int32_t exec_take_back(struct exec *x, bool is_good)
 		: RELAY_PATIENCE_MS;
 	if (report->has_settings)
 		x->host->changed_limits(x->call);
-	if (report->savepoints >= MOST_SAVEPOINTS || (x->is_long_running && report->has_traces))
+	if (!has_room_for_next(x, report->savepoints) || (x->is_long_running && report->has_traces))
 		x->host->end_batch(x->call);
 	if (relay_is_stopped(relay))
 		return exec_say_stopped(x, was_impatient);

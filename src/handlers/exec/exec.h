@@ -52,6 +52,10 @@ struct exec {
 	/* The relay has stopped the program, which may clean up until this time.  Nothing that it
 	 * says counts any more.  The time is 0 for a program that was not stopped. */
 	uint64_t unwinds_until_ms;
+	struct { /* Counts the subtransactions of a transaction, and of its largest message. */
+		uint64_t transaction;
+		unsigned total, most;
+	} savepoints;
 
 	/* The members up to publish_result describe a message with `commit: real`. */
 	bool is_real;
