@@ -125,6 +125,8 @@ CREATE TABLE due_batch (
   spacing  interval,
   PRIMARY KEY (consumer, id)
 ) WITH (toast_tuple_target=8160, vacuum_truncate=false, toast.vacuum_truncate=false);
+-- The expression keeps the planner from taking it for the primary key.
+CREATE INDEX due_batch_taken ON due_batch ((consumer + 0), taken_at);
 
 -- the last committed version of each entity; never deleted by inboxd
 CREATE TABLE entity (
@@ -198,11 +200,14 @@ CREATE TABLE group_limit (
 CREATE TABLE group_turn (
   at    timestamptz NOT NULL,
   rules integer NOT NULL,
-  name  bytea NOT NULL
+  name  bytea NOT NULL,
+  -- the earliest next_at of the messages that rely on this turn; NULL: none does
+  since timestamptz
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 ALTER TABLE group_turn REPLICA IDENTITY FULL;
-CREATE INDEX group_turn_due ON group_turn (rules, at);
-CREATE INDEX group_turn_name ON group_turn (name, rules);
+-- The condition is always true.  It keeps a lookup by name from this index.
+CREATE INDEX group_turn_due ON group_turn (rules, at) WHERE rules >= 0;
+CREATE INDEX group_turn_name ON group_turn (name, at);
 
 -- handled messages and those that they sent, written in the commit of the work
 CREATE TABLE history (
@@ -424,7 +429,8 @@ CREATE TABLE outbox (
   CHECK (parked IS NOT NULL OR broker IS NOT NULL AND exchange IS NOT NULL AND routing_key IS NOT NULL AND body IS
       NOT NULL)
 ) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
-CREATE INDEX outbox_due ON outbox (broker, next_at, id);
+-- The condition keeps a lookup by id from this index.
+CREATE INDEX outbox_due ON outbox (broker, next_at, id) WHERE broker IS NOT NULL;
 CREATE INDEX outbox_history ON outbox (history) WHERE history IS NOT NULL;
 CREATE INDEX outbox_order ON outbox (broker, order_key, id) WHERE order_key IS NOT NULL;
 CREATE UNIQUE INDEX outbox_parked ON outbox (parked) WHERE parked IS NOT NULL;
@@ -582,7 +588,6 @@ CREATE INDEX parked_group ON parked (rules, group_name, lane, next_at)
 -- These messages run, or may have left a call behind that still runs.
 CREATE INDEX parked_group_running ON parked (group_name, consumer, changed_at)
   WHERE group_name IS NOT NULL AND (token = run_token OR runs_alone OR crashes > 0 OR last_outcome = 'unanswered');
-CREATE INDEX parked_held ON parked (consumer) WHERE state <> 'discarded';
 CREATE UNIQUE INDEX parked_key ON parked (consumer, key, fingerprint) WHERE key IS NOT NULL;
 -- Messages that were parked before their first attempt: looked for after every attempt, among thousands that are due.
 CREATE INDEX parked_never_run ON parked (consumer, next_at)

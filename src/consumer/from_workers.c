@@ -119,7 +119,7 @@ static void note_summary(struct consumer *c, const struct summary *s, uint64_t n
 {
 	if (s->parked == PARKED_UNKNOWN)
 		return;
-	schedule_note_summary(&c->schedule, s->flags, now_ms);
+	schedule_note_summary(&c->schedule, s, now_ms);
 	status_note_summary(&c->status, s->flags, s->late_s, now_ms);
 	limits_check_parked(&c->limits, s->parked);
 	pause_note_operator(&c->limits.pause, s->pause, now_ms);
@@ -182,7 +182,7 @@ static void take_notice(
 		p->is_delayed = m->taken.lane >= LANE_AWAITED;
 		if (p->is_delayed)
 			breaker_try(&c->limits.breaker);
-		schedule_retry_in(&c->schedule, 0, now_ms); /* More retries may be due. */
+		schedule_note_taken(&c->schedule, m->taken.n, now_ms);
 		FAULT("retry-noted");
 		break;
 	case FROM_DELAYED:

@@ -6,6 +6,7 @@
 #include "base/json.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
 
 /* A message may move from parked to the history behind a pass, so passes are repeated. */
 enum { PASSES = 10, PAUSE_US = 300000 };
@@ -27,7 +28,8 @@ enum {
 	REFUSED = N_COUNTS,
 	NEXT,
 	UNCONFIRMED,
-	FAILED
+	FAILED,
+	COUNTED
 };
 
 struct erased {
@@ -35,6 +37,7 @@ struct erased {
 	uint64_t unconfirmed; /* So many messages of the outbox may have been sent. */
 	struct buf left;      /* Has a line for each selected message that stays. */
 	struct buf failed;    /* Has one for each other message whose correction is erased. */
+	struct buf counted;   /* Names the rows that the steps of a dry run have counted. */
 };
 
 static const char *const out_of_reach[] = {
@@ -79,33 +82,64 @@ static void erase_unrelated(struct erase *e, const char *json, bool is_dry, stru
 			ctl_text(res, 0, 0));
 }
 
+/* Returns the selection of the remaining matches, which the caller frees, or NULL. */
+static char *run_step(struct erase *e, const char *json, bool is_dry, struct erased *ret)
+{
+	AUTO(result) struct db_result *res = selection_run(&e->selection,
+		"SELECT * FROM @.erase($1::jsonb || $2::jsonb, $3, $4)",
+		VALUES(value_text(json),
+			value_text(e->only_history ? "{\"in_history\": true}" : "{}"),
+			VALUE_INT(is_dry), value_text(e->reason)));
+	for (size_t i = 0; i < N_COUNTS; i++)
+		ret->counts[i] += number(res, i);
+	ret->unconfirmed += number(res, UNCONFIRMED);
+	if (ctl_text(res, 0, COUNTED) != NULL)
+		buf_addf(&ret->counted, "%s ", ctl_text(res, 0, COUNTED));
+	if (ctl_text(res, 0, FAILED) != NULL)
+		buf_addf(&ret->failed, "%s\n", ctl_text(res, 0, FAILED));
+	if (ctl_text(res, 0, REFUSED) != NULL)
+		buf_addf(&ret->left, "%s\n", ctl_text(res, 0, REFUSED));
+	return ctl_text(res, 0, NEXT) != NULL ? xstrdup(ctl_text(res, 0, NEXT)) : NULL;
+}
+
+static int compare_words(const void *a, const void *b)
+{
+	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+static void subtract_repeated(struct erased *e)
+{
+	AUTO(free) char *text = xstrdup(buf_str(&e->counted));
+	AUTO(free) char **words = xcalloc(e->counted.size / 2 + 1, sizeof *words);
+	size_t n = 0;
+	for (char *rest = text; rest != NULL && *rest != '\0';)
+		words[n++] = strsep(&rest, " ");
+	qsort(words, n, sizeof *words, compare_words);
+	for (size_t i = 1; i < n; i++) {
+		uint64_t *count = &e->counts[(unsigned)(words[i][0] - '0') % N_COUNTS];
+		*count -= *count != 0 && strcmp(words[i], words[i - 1]) == 0;
+	}
+	e->unconfirmed = MIN(e->unconfirmed, e->counts[OUTBOX]);
+	buf_done(&e->counted);
+}
+
 /* Returns whether a message was refused. */
 static bool run_pass(struct erase *e, bool is_dry, struct erased *ret)
 {
 	bool has_refused = false;
 	buf_clear(&ret->left);
 	while (selection_next_database(&e->selection)) {
+		const size_t n_left = ret->left.size;
 		AUTO(free) char *json = selection_json(&e->selection, false);
-		for (char *next = xstrdup(json); next != NULL;) {
-			AUTO(result) struct db_result *res = selection_run(&e->selection,
-				"SELECT * FROM @.erase($1::jsonb || $2::jsonb, $3, $4)",
-				VALUES(value_text(next),
-					value_text(
-						e->only_history ? "{\"in_history\": true}" : "{}"),
-					VALUE_INT(is_dry), value_text(e->reason)));
-			for (size_t i = 0; i < N_COUNTS; i++)
-				ret->counts[i] += number(res, i);
-			ret->unconfirmed += number(res, UNCONFIRMED);
-			if (ctl_text(res, 0, FAILED) != NULL)
-				buf_addf(&ret->failed, "%s\n", ctl_text(res, 0, FAILED));
-			if (ctl_text(res, 0, REFUSED) != NULL) {
-				buf_addf(&ret->left, "%s\n", ctl_text(res, 0, REFUSED));
-				has_refused = true;
-			}
-			free(next);
-			next = ctl_text(res, 0, NEXT) != NULL ? xstrdup(ctl_text(res, 0, NEXT))
-							      : NULL;
-		}
+		AUTO(free) char *rest = run_step(e, json, is_dry, ret);
+		AUTO(result) struct db_result *steps = rest != NULL
+			? selection_run(&e->selection, "SELECT * FROM @.erase_steps($1)",
+				  VALUES(value_text(rest)))
+			: NULL;
+		for (size_t i = 0; steps != NULL && i < db_result_rows(steps); i++)
+			free(run_step(e, ctl_text(steps, i, 0), is_dry, ret));
+		subtract_repeated(ret);
+		has_refused |= ret->left.size != n_left;
 		if (!e->only_history)
 			erase_unrelated(e, json, is_dry, ret);
 	}

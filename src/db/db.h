@@ -137,8 +137,12 @@ void db_queue_clean(struct db_conn *c, enum db_wait wait);
 /* After the last message of several: fails the transaction if a function has prepared a statement
  * that db_queue_clean did not remove.  From then on it does. */
 void db_queue_check_names(struct db_conn *c);
-/* After statements that may have taken a number: no later message gets it from lastval. */
+/* Notes that statements may have taken a number of a sequence. */
+void db_note_numbers(struct db_conn *c);
+/* Before a handler's statement: it gets no such number from lastval. */
 void db_queue_forget_numbers(struct db_conn *c);
+/* Whether a statement outside a transaction has our role and settings, at READ COMMITTED. */
+bool db_may_read_outside(const struct db_conn *c);
 /* Whether a handler used the session since it was last cleaned; db_conn_reset is due then. */
 bool db_is_used(const struct db_conn *c);
 
@@ -171,7 +175,7 @@ void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_valu
 enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, size_t n,
 	const struct db_value *args, struct err *err) MUST_CHECK;
 /* The same for a statement that names all types, and leaves nothing in the session but the values
- * of sequences.  The session does not count as used: db_queue_forget_numbers must undo those. */
+ * of sequences.  The session does not count as used: db_note_numbers must follow. */
 enum rc db_queue_plain(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
 	struct err *err) MUST_CHECK;
 /* Before a later transaction, the server lets go of all statements that it has parsed for us. */

@@ -33,6 +33,7 @@ struct db_pending {
 	enum db_awaited kind;
 	struct db_statement *statement; /* AWAIT_PREPARE, AWAIT_DEALLOCATE */
 	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
+	bool cleans;                    /* See db_queue_cleaning. */
 };
 
 /* statement_timeout and lock_timeout; 0: none. */
@@ -54,6 +55,7 @@ struct db_setter {
 	struct db_times times;
 	struct buf set;     /* until the transaction ends */
 	struct buf restore; /* the same after RESET ALL, with the role and all else that we need */
+	struct buf clean;   /* Does reset_session and `restore`; it is made at its first use. */
 };
 
 struct db_conn {
@@ -82,6 +84,8 @@ struct db_conn {
 	bool keeps_deferred;     /* See db_conn_keep_deferred. */
 	bool has_content;        /* db_queue_plain has sent some, and errors may quote it */
 	bool leaves_names;       /* handlers leave prepared statements, cursors or LISTEN behind */
+	bool has_numbers;        /* See db_note_numbers. */
+	bool cleans_in_steps;    /* A handler's role may not call the function reset_session. */
 	bool keeps_state;        /* see db_conn_keep_state */
 	bool has_changed_limits; /* see db_conn_changed_limits */
 
@@ -137,6 +141,10 @@ void db_queue_own_settings(struct db_conn *c);
  * statements in this transaction. */
 void db_queue_reset_session(struct db_conn *c, enum db_awaited kind);
 void db_queue_reset_for_handler(struct db_conn *c, enum db_wait wait);
+/* Does the usual work of db_queue_clean in one statement. */
+void db_queue_clean_at_once(struct db_conn *c, enum db_wait wait);
+/* Queues that statement.  If it fails for a lack of rights, cleans_in_steps is set. */
+void db_queue_cleaning(struct db_conn *c, const char *sql);
 /* db_find_overrides in a session with is_bare. */
 enum rc db_compare_settings(struct db_conn *bare, const struct config_database *database,
 	struct db_limits limits,

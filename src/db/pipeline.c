@@ -174,9 +174,20 @@ enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, si
 	return c->is_lost ? db_lost(c, err) : RC_OK;
 }
 
+static bool discards_sequences(const struct db_conn *c)
+{
+	return !c->catalog.has_cached_sequences || c->limits.is_for_programs;
+}
+
+void db_queue_cleaning(struct db_conn *c, const char *sql)
+{
+	queue(c, (struct db_pending){AWAIT_QUERY, .cleans = true}, sql, false, 1,
+		&(struct db_value){.data = discards_sequences(c) ? "true" : "false"}, false);
+}
+
 void db_queue_discard_sequences(struct db_conn *c, enum db_awaited kind)
 {
-	if (!c->catalog.has_cached_sequences || c->limits.is_for_programs)
+	if (discards_sequences(c))
 		db_queue_as(c, kind, "DISCARD SEQUENCES");
 }
 
@@ -253,6 +264,13 @@ static void note_clean(struct db_conn *c, const PGresult *res)
 	c->is_used = has_names;
 }
 
+static bool is_for_cleaning(const struct db_conn *c, struct db_pending p)
+{
+	return p.kind == AWAIT_PREPARE && c->pending_taken < c->pending_n
+		? c->pending[c->pending_taken].cleans
+		: p.cleans;
+}
+
 /* Takes the oldest result, which is that of p. */
 static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 {
@@ -262,6 +280,8 @@ static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 	enum rc rc = p.kind == AWAIT_COMMIT ? judge_commit(c, res, err) : judge(c, res, err);
 	if (state != NULL && db_error_cause(state) == DB_CAUSE_STALE_STATEMENT)
 		db_drop_statements(c);
+	if (state != NULL && db_error_is_invalid_statement(state) && is_for_cleaning(c, p))
+		c->cleans_in_steps = true;
 	if (p.statement != NULL && rc == RC_OK)
 		p.statement->is_there = p.kind == AWAIT_PREPARE;
 	else if (p.statement != NULL)

@@ -41,6 +41,10 @@ void db_queue_clean(struct db_conn *c, enum db_wait wait)
 	if (c->keeps_state)
 		return;
 	c->is_used = true; /* The session needs our settings again after the transaction. */
+	if (!c->leaves_names && !c->cleans_in_steps) {
+		db_queue_clean_at_once(c, wait);
+		return;
+	}
 	db_queue_as(c, AWAIT_QUERY, "RESET SESSION AUTHORIZATION");
 	db_queue_reset_for_handler(c, wait);
 	queue_undo(c, AWAIT_QUERY);
@@ -54,10 +58,16 @@ void db_queue_check_names(struct db_conn *c)
 		db_queue_as(c, AWAIT_QUERY, check);
 }
 
+void db_note_numbers(struct db_conn *c)
+{
+	c->has_numbers = !c->limits.is_for_programs;
+}
+
 void db_queue_forget_numbers(struct db_conn *c)
 {
-	if (!c->limits.is_for_programs)
+	if (c->has_numbers)
 		db_queue_discard_sequences(c, AWAIT_QUERY);
+	c->has_numbers = false;
 }
 
 /* Advisory locks are released only after the transaction, since they may protect its work. */

@@ -337,6 +337,7 @@ static void setter_done(struct db_setter *s)
 {
 	buf_done(&s->set);
 	buf_done(&s->restore);
+	buf_done(&s->clean);
 }
 
 void db_settings_done(struct db_conn *c)
@@ -458,6 +459,22 @@ void db_queue_reset_for_handler(struct db_conn *c, enum db_wait wait)
 	db_queue_as(c, AWAIT_QUERY, "RESET ALL");
 	db_queue_as(c, AWAIT_QUERY, buf_str(&c->handlers[wait].restore));
 	c->times = c->handlers[wait].times;
+}
+
+void db_queue_clean_at_once(struct db_conn *c, enum db_wait wait)
+{
+	struct db_setter *to = &c->handlers[wait];
+	if (to->clean.size == 0) /* PostgreSQL evaluates the arguments of concat in their order. */
+		buf_addf(&to->clean, SET_BEGIN ", %s.reset_session($1)%s", buf_str(&c->schema),
+			buf_str(&to->restore) + strlen(SET_BEGIN));
+	db_queue_cleaning(c, buf_str(&to->clean));
+	c->times = to->times;
+}
+
+bool db_may_read_outside(const struct db_conn *c)
+{
+	return c->keep_statements && !c->has_changed_limits && !c->is_inside && c->trial == NULL &&
+		c->user.isolation == DB_READ_COMMITTED;
 }
 
 /* ---- what we override ------------------------------------------------------------------------ */

@@ -177,12 +177,19 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 	if (!h->consumer->outbox)
 		return refuse(call,
 			"the handler publishes messages: set `outbox: true` for its consumer");
+	if (!may_queue(call, "publish"))
+		return INBOXD_REJECT;
+	properties = properties != NULL ? properties : "{}";
+	if (order_key == NULL && join_buffer_has_all(call) &&
+		publications_add(
+			call, exchange, routing_key, bytes_of(body.data, body.size), properties))
+		return INBOXD_DONE;
 	if (!may_execute(call, "publish"))
 		return INBOXD_REJECT;
 	/* Calls of publish are numbered, so that message ids do not depend on the batch. */
 	session_switch_set_cause(call, "call", call->publications++);
 	const struct inboxd_value args[] = {inboxd_text(exchange), inboxd_text(routing_key),
-		lend_bytea(call, body), inboxd_text(properties != NULL ? properties : "{}"),
+		lend_bytea(call, body), inboxd_text(properties),
 		inboxd_text(h->consumer->broker_name), inboxd_text(order_key)};
 	const char *sql = arena_printf(&h->entry.arena,
 		"SELECT %s.publish($1, $2, $3::pg_catalog.bytea, $4, $5, $6)",

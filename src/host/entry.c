@@ -220,6 +220,7 @@ static void begin_transaction(struct host *h)
 	h->raw.has_left_transaction = false;
 	buf_clear(&h->counts);
 	join_buffer_reset(&h->join);
+	publications_clear(&h->publications);
 	session_switch_begin(&h->use);
 	sharing_begin(h);
 	queue_begin_transaction(h);

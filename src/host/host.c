@@ -105,6 +105,7 @@ void host_free(struct host *h)
 	free(h->trace.stack);
 	buf_done(&h->queue.owners);
 	join_rows_done(&h->join.rows);
+	buf_done(&h->publications.json);
 	for (size_t i = 0; i < h->n_plugins; i++) {
 		if (h->plugins[i] == NULL)
 			continue;

@@ -144,6 +144,13 @@ struct join_buffer {
 	size_t n_lanes;
 };
 
+/* Published messages that wait for those of the next calls: see publications.c. */
+struct publications {
+	struct buf json; /* Has a comma and an array for each. */
+	size_t owner;    /* Holds the index of the last call that has added one, or SIZE_MAX. */
+	size_t owner_at; /* Says where those of that call begin. */
+};
+
 /* What is known of a text that handlers use again and again: a source, or a statement. */
 struct cached_text {
 	UT_hash_handle hh; /* by text */
@@ -272,6 +279,7 @@ struct host {
 	struct open_sql sql;
 	struct raw_conn raw;
 	struct join_buffer join;
+	struct publications publications;
 	struct text_cache cache;
 	struct session_use use;
 	struct statement_queue queue;
@@ -424,14 +432,27 @@ bool join_buffer_is_only_insert(struct inboxd_call *call, struct cached_text *st
 /* Keeps a row of a queued statement.  False: the statement must be queued now. */
 bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, uint32_t n,
 	const struct db_value *values);
-/* Queues the statements for all rows.  next: the index of the call that needs the session;
- * SIZE_MAX: none does. */
+/* Returns whether all that the call has done so far, and all other rows, will be joined. */
+bool join_buffer_has_all(const struct inboxd_call *call);
+/* Queues the statements for all rows and publications.  next: the index of the call that needs the
+ * session; SIZE_MAX: none does. */
 void join_buffer_send(struct host *h, size_t next);
 /* Returns whether join_buffer_sift is due in this transaction.  Then handle must be called, because
  * a row of handle_batch may hold the work of several messages. */
 bool join_buffer_will_sift(const struct host *h);
 /* After the last call of handle: inserts the rows if that is due, and singles out bad ones. */
 void join_buffer_sift(struct host *h);
+
+/* ---- publications.c -------------------------------------------------------------------------- */
+
+void publications_clear(struct publications *p);
+/* Keeps a message to publish.  False: its statement must be queued now. */
+bool publications_add(struct inboxd_call *call, const char *exchange, const char *routing_key,
+	struct bytes body, const char *properties);
+/* These two queue all publications.  Those of the call `next` come last and in its own use of the
+ * session, because the ids of what its SQL publishes follow from theirs. */
+void publications_send_others(struct host *h, size_t next);
+void publications_send_own(struct host *h, size_t next);
 
 /* ---- text_cache.c ---------------------------------------------------------------------------- */
 
@@ -456,6 +477,9 @@ void session_switch_note_use(struct host *h, size_t index, size_t owner);
 /* Tells the SQL function publish which message is handled.  That function counts from the start
  * each time, so `occasion` and `n` must not repeat for a message. */
 void session_switch_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n);
+/* Appends the JSON value that session_switch_set_cause would set. */
+void session_switch_add_cause(
+	struct buf *out, const struct inboxd_call *call, const char *occasion, uint32_t n);
 /* After the last entry of a transaction. */
 void session_switch_end(struct host *h);
 

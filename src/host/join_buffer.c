@@ -101,7 +101,7 @@ static void end_joined(struct host *h, bool uses_sequences, enum rc rc, struct e
 {
 	h->queue.joined_ms = h->join.now_ms;
 	if (uses_sequences)
-		db_queue_forget_numbers(h->db);
+		db_note_numbers(h->db);
 	queue_note_owner(h, h->calls.n);
 	if (rc != RC_OK)
 		queue_note_failure(h, h->calls.n, err, true);
@@ -165,25 +165,12 @@ static bool send_lanes(struct host *h, size_t n)
 	return true;
 }
 
-/* The last rows of the message with the index `next` are not joined, because its next statement may
- * read the session state that they leave, for example with lastval(). */
-void join_buffer_send(struct host *h, size_t next)
+/* Sends a range of the buffered rows with the handler's own statements. */
+static void send_singly(struct host *h, size_t begin, size_t end)
 {
-	struct join_buffer *buffer = &h->join;
+	const struct join_buffer *buffer = &h->join;
 	struct err err;
-	size_t n = buffer->rows.n;
-	if (n == 0)
-		return;
-	if (h->hooks.before_sending != NULL)
-		h->hooks.before_sending(h->hooks.after_entry_arg);
-	while (n != 0 && buffer->rows.items[n - 1].owner == next)
-		n--;
-	size_t each = is_row_by_row(h) ? 1 : n;
-	bool may_pay = n != 0 &&
-		(each > 1 || (is_frequent(buffer) && h->consumer->database->prepared_statements));
-	const bool are_sent = buffer->n_lanes > 1 ? n != 0 && send_lanes(h, n)
-						  : may_pay && send_joined(h, n, each);
-	for (size_t i = are_sent ? n : 0; i < buffer->rows.n; i++) {
+	for (size_t i = begin; i < end; i++) {
 		const struct join_row *row = &buffer->rows.items[i];
 		const struct cached_text *statement = buffer->lanes[row->lane];
 		session_switch_to(&h->calls.each[row->owner]);
@@ -194,7 +181,30 @@ void join_buffer_send(struct host *h, size_t next)
 			queue_note_text(h, statement->text);
 		queue_note_owner(h, row->owner);
 	}
+}
+
+/* The last rows of the message with the index `next` are not joined, because its next statement may
+ * read the session state that they leave, for example with lastval(). */
+void join_buffer_send(struct host *h, size_t next)
+{
+	struct join_buffer *buffer = &h->join;
+	size_t n = buffer->rows.n;
+	if (!host_has_waiting(h))
+		return;
+	if (h->hooks.before_sending != NULL)
+		h->hooks.before_sending(h->hooks.after_entry_arg);
+	while (n != 0 && buffer->rows.items[n - 1].owner == next)
+		n--;
+	size_t each = is_row_by_row(h) ? 1 : n;
+	bool may_pay = n != 0 &&
+		(each > 1 || (is_frequent(buffer) && h->consumer->database->prepared_statements));
+	const bool are_sent = buffer->n_lanes > 1 ? n != 0 && send_lanes(h, n)
+						  : may_pay && send_joined(h, n, each);
+	send_singly(h, are_sent ? n : 0, n);
+	publications_send_others(h, next);
+	send_singly(h, n, buffer->rows.n);
 	join_rows_clear(&buffer->rows);
+	publications_send_own(h, next);
 }
 
 /* ---- leaving out the messages whose rows fail ------------------------------------------------ */
@@ -321,11 +331,19 @@ static bool may_add_lane(const struct host *h, const struct cached_text *stateme
 	return may;
 }
 
+static bool is_known_plain(const struct host *h, const struct cached_text *statement)
+{
+	return statement->joined.many != NULL && !must_ask(h, &statement->joined);
+}
+
 /* The rows of one message stay in one lane, and so in their order. */
 void join_buffer_make_way(struct inboxd_call *call, const struct cached_text *statement)
 {
 	struct host *h = call->host;
 	const struct join_buffer *buffer = &h->join;
+	if (h->publications.owner != SIZE_MAX &&
+		(h->publications.owner >= call->index || !is_known_plain(h, statement)))
+		join_buffer_send(h, call->index);
 	if (buffer->rows.n == 0)
 		return;
 	const struct join_row *last = &buffer->rows.items[buffer->rows.n - 1];
@@ -378,7 +396,27 @@ bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, ui
 		&buffer->rows, (struct join_row){call->index, n, values, (uint32_t)lane});
 }
 
+bool join_buffer_has_all(const struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	const struct join_buffer *buffer = &h->join;
+	if (!buffer->is_on || is_row_by_row(h) || call->switches != 0 || h->sharing.is_one_user ||
+		h->use.is_dirty || h->queue.failure.is_set)
+		return false;
+	if (buffer->rows.n == 0)
+		return true;
+	if (!is_frequent(buffer))
+		return false;
+	/* If there are several lanes, all are known to be plain. */
+	if (must_ask(h, &buffer->lanes[0]->joined)) {
+		if (h->hooks.before_sending != NULL)
+			h->hooks.before_sending(h->hooks.after_entry_arg);
+		(void)begin_joined(h, buffer->lanes[0]);
+	}
+	return is_known_plain(h, buffer->lanes[0]);
+}
+
 bool host_has_waiting(const struct host *h)
 {
-	return h->join.rows.n != 0;
+	return h->join.rows.n != 0 || h->publications.json.size != 0;
 }

@@ -61,6 +61,12 @@ void host_add_first_cause(
 	add_cause(out, c, item, "turn", 0);
 }
 
+void session_switch_add_cause(
+	struct buf *out, const struct inboxd_call *call, const char *occasion, uint32_t n)
+{
+	add_cause(out, call->host->consumer, call->item, occasion, n);
+}
+
 void session_switch_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n)
 {
 	struct host *h = call->host;
@@ -90,8 +96,10 @@ static void pass_session(struct host *h, size_t user)
 		if (h->use.only_insert == NULL)
 			db_queue_clean(h->db, wait);
 		else if (h->use.has_used_sequences)
-			db_queue_forget_numbers(h->db);
+			db_note_numbers(h->db);
 	}
+	if (user != SIZE_MAX)
+		db_queue_forget_numbers(h->db);
 	if (s->is_on)
 		db_queue_handler_limits(h->db, wait);
 	if (is_checked && !s->is_over)

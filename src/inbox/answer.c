@@ -60,7 +60,7 @@ enum rc inbox_answer_again(struct inbox *x, const struct park *duplicate, struct
 {
 	struct props props;
 	(void)props_decode(duplicate->message->properties, &props);
-	db_queue_begin(x->db);
+	inbox_queue_begin(x, END_SAFE);
 	queue_answer(x, ANSWER_SQL,
 		&(struct claim){.key = duplicate->key,
 			.fingerprint = duplicate->fingerprint,

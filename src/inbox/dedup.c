@@ -29,11 +29,17 @@ static const char insert_one_sql[] =
 	"WHERE ((SELECT pg_catalog.current_setting('inboxd.held') = '*') OR pg_catalog.get_bit(" \
 	"(SELECT nullif(pg_catalog.current_setting('inboxd.held'), '*')::bit varying), "         \
 	"t.o::integer - 1) = 1) "
+#define IS_NOT_PARKED_SQL                                                                  \
+	"(SELECT true FROM @.parked p WHERE p.consumer = $1::integer AND p.key = t.k AND " \
+	"p.fingerprint = t.f) IS NULL"
 static const char insert_many_sql[] = INSERT_LOCKED_SQL
 	"AND (NOT (SELECT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
-	"p.key IS NOT NULL)) OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
-	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) "
+	"p.key IS NOT NULL)) OR " IS_NOT_PARKED_SQL ") "
 	"ORDER BY t.o ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
+/* Under an old snapshot, that one lookup would visit all deleted rows. */
+static const char insert_each_sql[] =
+	INSERT_LOCKED_SQL "AND " IS_NOT_PARKED_SQL
+			  " ORDER BY t.o ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
 static const char insert_retries_sql[] =
 	INSERT_LOCKED_SQL "ORDER BY t.o ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
 /* Reads the fingerprints of existing keys.  The transactions that inserted the keys may not have
@@ -64,8 +70,11 @@ static void queue_insert(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
 	const struct claim *last = &tx->claims[tx->n - 1];
 	if (tx->n - tx_count_unkeyed(tx) != 1)
-		tx_queue_for_some(x, tx, tx->retry.is_on ? insert_retries_sql : insert_many_sql, 3,
-			has_key, ret);
+		tx_queue_for_some(x, tx,
+			tx->retry.is_on               ? insert_retries_sql
+				: x->floor.at_ms != 0 ? insert_each_sql
+						      : insert_many_sql,
+			3, has_key, ret);
 	else
 		inbox_queue(x, insert_one_sql,
 			VALUES(VALUE_INT(x->id), value_bytea(last->key),

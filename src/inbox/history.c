@@ -91,7 +91,7 @@ enum rc history_register(struct inbox *x, const struct handlers *h, struct err *
 {
 	AUTO(buf) struct buf traits = {0};
 	history_add_traits(&traits, x->consumer, h);
-	inbox_queue_begin(x);
+	inbox_queue_begin(x, END_QUICK);
 	inbox_queue(x,
 		"UPDATE @.rules SET traits = $2::jsonb WHERE id = $1::integer AND traits <> "
 		"$2::jsonb",

@@ -44,54 +44,53 @@ void inbox_abandon(struct inbox *x)
 		(void)!inbox_rollback(x, &ignored);
 }
 
-/* COMMIT may wait for a standby longer than a statement may take. */
-#define DURABLE_SQL                                                      \
-	"SELECT pg_catalog.set_config('synchronous_commit', $1, true), " \
-	"pg_catalog.set_config('statement_timeout', '0', true), "        \
-	"pg_catalog.set_config('client_min_messages', 'warning', true)"
-static const char proven_sql[] =
-	"WITH w AS (INSERT INTO @.witness VALUES ($2::bigint, $3::bigint)) " DURABLE_SQL;
+/* The first statement of a transaction shows that the consumer runs, and says how to commit. */
+#define FIRST_SQL                                                                              \
+	"SELECT " INBOX_RUNNING_SQL(                                                           \
+		"nullif($1::integer, 0)") ", " LINEAGE_SIGN_SQL                                \
+					  ", pg_catalog.set_config('synchronous_commit', $2, " \
+					  "true), "                                            \
+					  "pg_catalog.set_config('client_min_messages', "      \
+					  "'warning', true), "                                 \
+					  "pg_catalog.set_config('inboxd.entry', $3, true), "  \
+					  "pg_catalog.set_config('inboxd.other_entries', $4, " \
+					  "true), " FLOOR_SET_SQL("$5")
+#define PROOF_SQL(daemon, tick) \
+	"INSERT INTO @.witness VALUES (" daemon "::bigint, " tick "::bigint)"
 
-void inbox_queue_end(struct inbox *x, enum inbox_end end)
+bool inbox_has_entries(const struct inbox *x)
 {
-	const char *level = end == END_QUICK ? "off" : x->consumer->database->synchronous_commit;
-	if (end == END_LATER)
-		return;
-	db_queue_forget_numbers(x->db);
-	if (end == END_PROVEN && x->lineage != NULL) {
-		x->proof = witness_tick(x->lineage->witness);
-		inbox_queue(x, proven_sql,
-			VALUES(value_text(level), VALUE_INT(x->lineage->witness->daemon),
-				VALUE_INT(x->proof)),
-			NULL);
-	} else {
-		inbox_queue(x, DURABLE_SQL, VALUES(value_text(level)), NULL);
-	}
-	if (end == END_AS_ASKED)
-		inbox_queue(x,
-			"SELECT pg_catalog.set_config('synchronous_commit', 'off', true) "
-			"WHERE pg_catalog.current_setting('inboxd.commit', true) = 'off'",
-			0, NULL, NULL);
-	db_queue_commit(x->db);
+	const struct config_consumer *c = x->consumer;
+	return c->other_entries != NULL || strcmp(c->identity, c->name) != 0;
 }
 
-void inbox_queue_begin(struct inbox *x)
+void inbox_queue_begin(struct inbox *x, enum inbox_end end)
 {
-	/* See own_entry in sql/functions/base/schema.sql. */
-	static const char entry_sql[] = "SELECT pg_catalog.set_config('inboxd.entry', $1, true), "
-					"pg_catalog.set_config('inboxd.other_entries', $2, true)";
-	/* Shows that the consumer runs: see why_running in sql/functions/commands/consumer.sql. */
-	static const char running_sql[] =
-		"SELECT pg_catalog.pg_advisory_xact_lock_shared("
-		"'@.consumer'::pg_catalog.regclass::integer, $1::integer), " LINEAGE_SIGN_SQL;
 	const struct config_consumer *c = x->consumer;
+	const bool proves = end == END_PROVEN && x->lineage != NULL;
+	x->proof = proves ? witness_tick(x->lineage->witness) : 0;
+	const struct db_value args[] = {VALUE_INT(x->id),
+		value_text(end == END_QUICK ? "off" : c->database->synchronous_commit),
+		value_text(inbox_has_entries(x) ? c->name : ""),
+		value_text(c->other_entries != NULL ? c->other_entries : ""),
+		VALUE_INT(end == END_TAKEN ? x->floor.at_ms : 0),
+		VALUE_INT(proves ? x->lineage->witness->daemon : 0), VALUE_INT(x->proof)};
 	db_queue_begin(x->db);
-	if (x->id != 0)
-		inbox_queue(x, running_sql, VALUES(VALUE_INT(x->id)),
-			x->lineage != NULL ? &x->sign : NULL);
-	if (c->other_entries != NULL || strcmp(c->identity, c->name) != 0)
-		inbox_queue(x, entry_sql, VALUES(value_text(c->name), value_text(c->other_entries)),
-			NULL);
+	inbox_queue(x, proves ? "WITH w AS (" PROOF_SQL("$6", "$7") ") " FIRST_SQL : FIRST_SQL,
+		proves ? 7 : 5, args, x->id != 0 && x->lineage != NULL ? &x->sign : NULL);
+	db_note_numbers(x->db);
+}
+
+/* COMMIT may wait long for a standby, but statement_timeout does not apply to that wait. */
+void inbox_queue_end(struct inbox *x, enum inbox_end end)
+{
+	if (end == END_PROVEN && x->lineage != NULL && x->proof == 0) {
+		x->proof = witness_tick(x->lineage->witness);
+		inbox_queue(x, PROOF_SQL("$1", "$2"),
+			VALUES(VALUE_INT(x->lineage->witness->daemon), VALUE_INT(x->proof)), NULL);
+	}
+	if (end != END_LATER)
+		db_queue_commit(x->db);
 }
 
 void inbox_send_end(struct inbox *x, enum inbox_end end)
@@ -104,9 +103,21 @@ void inbox_send_end(struct inbox *x, enum inbox_end end)
 void inbox_send(struct inbox *x, enum inbox_end end, const char *sql, size_t n,
 	const struct db_value *args, struct db_result **ret)
 {
-	inbox_queue_begin(x);
+	inbox_queue_begin(x, end);
 	inbox_queue(x, sql, n, args, ret);
 	inbox_send_end(x, end);
+}
+
+void inbox_send_read(struct inbox *x, const char *sql, size_t n, const struct db_value *args,
+	struct db_result **ret)
+{
+	if (!db_may_read_outside(x->db)) {
+		inbox_send(x, END_SAFE, sql, n, args, ret);
+		return;
+	}
+	db_queue_own_limits(x->db);
+	inbox_queue(x, sql, n, args, ret);
+	db_sync(x->db);
 }
 
 enum rc inbox_wait(struct inbox *x, const char *doing, struct err *err)

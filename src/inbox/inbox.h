@@ -7,6 +7,7 @@
 #include "db/db.h"
 #include "host/attached.h"
 #include "inbox/array.h"
+#include "inbox/floor.h"
 #include "inbox/lineage.h"
 #include "ipc/protocol.h"
 #include "message/cause.h"
@@ -33,6 +34,7 @@ struct inbox {
 	uint64_t lock_room;     /* Says how many messages all daemons may lock at once. */
 	struct db_result *sign; /* Holds the sign of our own transaction, until inbox_wait. */
 	int64_t proof;          /* Names the row of `witness` that END_PROVEN has written. */
+	struct floor floor;     /* Applies to the scans for due messages. */
 	const struct tx_part *parts[TX_PARTS_MAX + 1]; /* see inbox_choose_parts; NULL ends it */
 };
 

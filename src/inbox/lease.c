@@ -157,14 +157,15 @@ enum rc inbox_take_leases(
 	AUTO(result) struct db_result *others = NULL;
 	AUTO(result) struct db_result *entities = NULL;
 	const bool are_programs = leases[0]->review != NULL;
+	/* A program need not wait for the disk: a mark that survives a crash comes later in the
+	 * WAL. */
+	const enum inbox_end end = are_programs ? END_QUICK : END_PROVEN;
 	FAULT("before-lease");
-	inbox_queue_begin(x);
+	inbox_queue_begin(x, end);
 	queue_take_keys(x, leases, n, lease_ms, &others);
 	if (leases[0]->entity.size != 0)
 		queue_take_entities(x, leases, n, &entities);
-	/* A program need not wait for the disk: a mark that survives a crash comes later in the
-	 * WAL. */
-	inbox_send_end(x, are_programs ? END_QUICK : END_PROVEN);
+	inbox_send_end(x, end);
 	if (inbox_wait(x, "taking the leases of keys", err) != RC_OK)
 		return err->rc;
 	FAULT("leased");
@@ -204,7 +205,7 @@ static void queue_end(struct inbox *x, const struct lease *l)
 enum rc inbox_end_leases(struct inbox *x, struct lease **leases, size_t n, struct err *err)
 {
 	FAULT("before-lease-ended");
-	inbox_queue_begin(x);
+	inbox_queue_begin(x, END_SAFE);
 	for (size_t i = 0; i < n; i++)
 		queue_end(x, leases[i]);
 	inbox_send_end(x, END_SAFE);

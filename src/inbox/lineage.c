@@ -229,7 +229,11 @@ enum rc lineage_watch(struct lineage *l, struct db_conn *db, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
 	l->alarms = l->witness->seen.alarms;
-	db_queue_begin(db);
+	const bool is_outside = l->misdated_us == 0 && db_may_read_outside(db);
+	if (is_outside)
+		db_queue_own_limits(db);
+	else
+		db_queue_begin(db);
 	queue(db, "SELECT *, " LINEAGE_SIGN_SQL " FROM @.watch_lineage()", 0, NULL, &res);
 	if (l->misdated_us != 0) {
 		queue(db, "SELECT @.note_misdated($1::timestamptz, $2::timestamptz)",
@@ -239,7 +243,7 @@ enum rc lineage_watch(struct lineage *l, struct db_conn *db, struct err *err)
 		queue_commit(l, db, false);
 		l->reported_us = l->misdated_us;
 		l->misdated_us = 0;
-	} else {
+	} else if (!is_outside) {
 		db_queue_commit(db);
 	}
 	if (db_run(db, err) != RC_OK)

@@ -2,6 +2,7 @@
 /* Statements on the outbox; inbox/sql.h has the rules for their texts. */
 #include "inbox/outbox.h"
 
+#include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/utf8.h"
@@ -62,10 +63,11 @@ void auto_outbox_outcomes(struct outbox_outcomes *o)
 static void begin(struct outbox *x, struct db_result **ret_sign)
 {
 	/* read_outbox_messages changes the setting if it returns any messages. */
-	static const char sql[] = "SELECT " LINEAGE_SIGN_SQL
-				  ", pg_catalog.set_config('synchronous_commit', 'off', true)";
+	static const char sql[] =
+		"SELECT " LINEAGE_SIGN_SQL ", pg_catalog.set_config('synchronous_commit', 'off', "
+		"true), @.visited_in_outbox(), " FLOOR_SET_SQL("$1");
 	db_queue_begin(x->db);
-	db_queue(x->db, db_sql(x->db, sql), 0, NULL, true, ret_sign);
+	db_queue(x->db, db_sql(x->db, sql), VALUES(VALUE_INT(x->floor.at_ms)), true, ret_sign);
 }
 
 /* A server that has lost commits gives their ids to other messages, and a pooler hides the change.
@@ -89,18 +91,35 @@ enum rc outbox_record(struct outbox *x, struct outbox_outcomes *o, struct err *e
 	return lineage_check_sign(&x->lineage, sign_of(sign, 0), err);
 }
 
+static enum rc renew_floor(struct outbox *x, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	const uint64_t begun_ms = clock_ms();
+	if (!floor_is_due(&x->floor, begun_ms))
+		return RC_OK;
+	if (db_exec(x->db, db_sql(x->db, "SELECT * FROM @.outbox_floor($1)"),
+		    VALUES(value_text(x->broker)), true, &res, err) != RC_OK)
+		return err_ctx(err, "looking for the oldest message of the outbox");
+	floor_set(&x->floor, db_result_int(res, 0, 0), db_result_int(res, 0, 1), begun_ms,
+		clock_ms());
+	return RC_OK;
+}
+
 enum rc outbox_take(struct outbox *x, const struct outbox_request *request,
 	struct outbox_taken *ret, struct err *err)
 {
-	/* Without messages it has one row, in which only the last two columns have values. */
+	/* Without messages it has one row, in which only the last three columns have values. */
 	static const char take[] =
-		"WITH c AS (SELECT * FROM @.choose_outbox($1, $2, $3, $4, $5, $6)), w AS (INSERT "
+		"WITH c AS (SELECT *, @.visited_in_outbox() AS visited "
+		"FROM @.choose_outbox($1, $2, $3, $4, $5, $6)), w AS (INSERT "
 		"INTO @.witness SELECT $9::bigint, $10::bigint FROM c WHERE c.ids[1] IS NOT NULL) "
-		"SELECT m.*, c.has_more, c.waits_for FROM c LEFT JOIN "
+		"SELECT m.*, c.has_more, c.waits_for, c.visited FROM c LEFT JOIN "
 		"@.read_outbox_messages(c.ids, $7, $8) m ON true";
-	enum { HAS_MORE = 19, WAITS_FOR };
+	enum { HAS_MORE = 19, WAITS_FOR, VISITED, VISITED_BEFORE = 5 };
 	AUTO(result) struct db_result *sign = NULL;
 	struct lineage *l = &x->lineage;
+	if (renew_floor(x, err) != RC_OK)
+		return err->rc;
 	const int64_t proof = witness_tick(l->witness);
 	begin(x, &sign);
 	db_queue(x->db, db_sql(x->db, take),
@@ -118,6 +137,9 @@ enum rc outbox_take(struct outbox *x, const struct outbox_request *request,
 	if (lineage_check_sign(l, sign_of(sign, 0), err) != RC_OK)
 		return err->rc;
 	ret->n = db_result_value(ret->rows, 0, 0).data != NULL ? db_result_rows(ret->rows) : 0;
+	floor_note(&x->floor,
+		db_result_int(ret->rows, 0, VISITED) - db_result_int(sign, 0, VISITED_BEFORE) -
+			(int64_t)(ret->n + request->held->n));
 	if (ret->n != 0) {
 		lineage_note(l, (struct note){.kind = NOTE_PUBLISHED, .proof = proof}, "");
 		lineage_keep(l);

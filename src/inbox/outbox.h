@@ -4,6 +4,7 @@
 #define INBOXD_INBOX_OUTBOX_H
 
 #include "inbox/array.h"
+#include "inbox/floor.h"
 #include "inbox/lineage.h"
 #include "message/dead_letter.h"
 
@@ -14,6 +15,7 @@ struct outbox {
 	const char *broker;                     /* its name; borrowed */
 	int64_t token;                          /* the publisher's, for its lease */
 	struct lineage lineage;                 /* entered by the publisher */
+	struct floor floor;
 };
 
 /* Whether the database is an adopted copy, whose original uses this virtual host of this broker. */

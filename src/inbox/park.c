@@ -176,7 +176,7 @@ static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end en
 	enum park_outcome *ret, struct park_rows *ret_rows, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	inbox_queue_begin(x);
+	inbox_queue_begin(x, p->offsets.to != 0 ? END_LATER : end);
 	queue_park(x, p, end != END_LATER, &res);
 	inbox_send_end(x, p->offsets.to != 0 ? END_LATER : end);
 	FAULT("park-sent");
@@ -278,7 +278,7 @@ enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum
 {
 	AUTO(free) struct db_result **res = xcalloc(n, sizeof(struct db_result *));
 	FAULT("before-park");
-	inbox_queue_begin(x);
+	inbox_queue_begin(x, END_LATER);
 	enum rc rc = park_untried(x, parks, n, ret, err);
 	for (size_t i = 0; i < n && rc == RC_OK; i++)
 		if (ret[i] == PARK_AGAIN)

@@ -16,17 +16,25 @@ static bool is_needed(const struct config_consumer *c, const struct handler_trai
 	return handler->uses_conn;
 }
 
+/* Programs with real commits have run before the claim. */
+static bool runs_handler(const struct tx *tx)
+{
+	return !tx->attempts.is_on || tx->attempts.has_other_commits;
+}
+
 static void queue_open(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
-	(void)tx, (void)ret;
-	inbox_queue(x, block_commit_sql, 0, NULL, NULL);
+	(void)ret;
+	if (runs_handler(tx))
+		inbox_queue(x, block_commit_sql, 0, NULL, NULL);
 }
 
 static void queue_close(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
-	(void)tx, (void)ret;
-	inbox_queue(
-		x, db_keeps_state(x->db) ? "SELECT @.close_guard()" : "CLOSE ALL", 0, NULL, NULL);
+	(void)ret;
+	if (runs_handler(tx))
+		inbox_queue(x, db_keeps_state(x->db) ? "SELECT @.close_guard()" : "CLOSE ALL", 0,
+			NULL, NULL);
 }
 
 const struct tx_part guard_part = {

@@ -130,7 +130,7 @@ enum rc inbox_end_attempts(
 	struct inbox *x, struct lease **leases, size_t n, enum host_ending first, struct err *err)
 {
 	FAULT("before-attempt-ended");
-	inbox_queue_begin(x);
+	inbox_queue_begin(x, END_QUICK);
 	for (size_t i = 0; i < n; i++)
 		inbox_queue(x, "SELECT @.end_attempt($1, $2, $3, $4)",
 			VALUES(VALUE_INT(x->id), value_bytea(buf_bytes(&leases[i]->key)),
@@ -163,6 +163,13 @@ enum rc inbox_review(struct inbox *x, struct bytes key, struct bytes fingerprint
 enum rc inbox_review_parked(struct inbox *x, struct db_result **ret, struct err *err)
 {
 	AUTO(array) struct array repeating = {.type = ARRAY_BYTEA};
+	AUTO(result) struct db_result *any = NULL;
+	inbox_send_read(x, "SELECT FROM @.in_progress WHERE consumer = $1::integer LIMIT 1",
+		VALUES(VALUE_INT(x->id)), &any);
+	if (inbox_wait(x, "looking for interrupted attempts", err) != RC_OK)
+		return err->rc;
+	if (db_result_rows(any) == 0)
+		return RC_OK;
 	for (size_t i = 0; i < x->consumer->n_routes; i++)
 		if (x->consumer->routes[i]->interrupted == INTERRUPTED_RETRY)
 			array_add_bytea(&repeating,

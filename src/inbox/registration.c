@@ -27,7 +27,7 @@ static enum rc register_routes(struct inbox *x, struct buf *ret_refused, struct 
 	AUTO(result) struct db_result *res = NULL;
 	AUTO(buf) struct buf stored = {0}, present = {0}, merged = {0}, was = {0}, is = {0};
 	const struct config_consumer *c = x->consumer;
-	inbox_queue_begin(x);
+	inbox_queue_begin(x, END_LATER);
 	inbox_queue(x, "SELECT FROM @.consumer WHERE name = $1::text FOR NO KEY UPDATE",
 		VALUES(value_text(c->identity)), NULL);
 	inbox_queue(x, STORED_ROUTES_SQL, VALUES(value_text(c->identity)), &res);

@@ -216,13 +216,30 @@ static void note_early_runs(struct lineage *l, const struct due_list *list)
 			l->known->early = witness_tick(l->witness);
 }
 
+static enum rc renew_floor(struct inbox *x, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	const uint64_t begun_ms = clock_ms();
+	if (!floor_is_due(&x->floor, begun_ms))
+		return RC_OK;
+	inbox_send_read(x, "SELECT * FROM @.parked_floor($1, $2)",
+		VALUES(VALUE_INT(x->id), VALUE_INT(x->rules)), &res);
+	if (inbox_wait(x, "looking for the oldest parked message", err) != RC_OK)
+		return err->rc;
+	floor_set(&x->floor, db_result_int(res, 0, 0), db_result_int(res, 0, 1), begun_ms,
+		clock_ms());
+	return RC_OK;
+}
+
 enum rc inbox_take_due(
 	struct inbox *x, const struct due_request *r, struct due_list *ret, struct err *err)
 {
 	const struct config_consumer *c = x->consumer;
 	*ret = (struct due_list){0};
+	if (renew_floor(x, err) != RC_OK)
+		return err->rc;
 	FAULT("before-due-taken");
-	inbox_send(x, END_AS_ASKED, take_due_sql,
+	inbox_send(x, END_TAKEN, take_due_sql,
 		VALUES(VALUE_INT(x->id), VALUE_INT(attempts_of_any_route(c)),
 			VALUE_INT(c->crash_limit), VALUE_INT(r->lease_ms),
 			VALUE_INT(c->max_message_bytes), VALUE_INT(r->is_alone),
@@ -301,8 +318,7 @@ enum rc inbox_read_parked(struct inbox *x, int32_t rules, struct db_result **ret
 enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_QUICK, "SELECT " INBOX_MS_SQL("pg_catalog.clock_timestamp()"), 0, NULL,
-		&res);
+	inbox_send_read(x, "SELECT " INBOX_MS_SQL("pg_catalog.clock_timestamp()"), 0, NULL, &res);
 	if (inbox_wait(x, "reading the time", err) != RC_OK)
 		return err->rc;
 	*ret_ms = (uint64_t)db_result_int(res, 0, 0);
@@ -315,6 +331,7 @@ enum { PATIENCE_MS = 60000 };
 
 /* `waiting` has the rows that take_messages may take.  $4 is other_entries, and $5 the identity.
  * The factor 1000.0 is numeric, so that only the built-in operator can match. */
+/* clang-format off */
 static const char summarize_sql[] =
 	"WITH waiting AS NOT MATERIALIZED (SELECT * FROM @.parked WHERE consumer = $1::integer AND "
 	"state = 'waiting' AND ($4::text IS NULL OR "
@@ -326,22 +343,47 @@ static const char summarize_sql[] =
 	"next_at <= pg_catalog.clock_timestamp() AND reason = 'redelivered' AND attempts = 0), "
 	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer LIMIT 1), "
 	"s.next, s.mark, p.need, p.readmit, extract(epoch FROM pg_catalog.clock_timestamp() - "
-	"least(p.next_at, p.other_at))::bigint, p.other_at < coalesce(p.next_at, 'infinity') "
+	"least(p.next_at, p.other_at))::bigint, p.other_at < coalesce(p.next_at, 'infinity'), "
+	"p.visited, " INBOX_RUNNING_SQL("$1::integer") ", " LINEAGE_SIGN_SQL " "
 	"FROM @.stream_position($1::integer, $3::text) s, "
-	"@.survey_parked($1::integer, $6::integer, $7::bigint) p";
+	"@.survey_from($8::text, $1::integer, $6::integer, $7::bigint) p";
+/* clang-format on */
+enum { SUMMARY_NEED = 6, SUMMARY_VISITED = 10, SUMMARY_SIGN = 12 };
 
-enum rc inbox_summarize_parked(
-	struct inbox *x, bool must_count, struct parked_summary *ret, struct err *err)
+static enum rc ask_summary(
+	struct inbox *x, bool must_count, bool may_write, struct db_result **ret, struct err *err)
 {
 	const struct db_value args[] = {VALUE_INT(x->id),
 		must_count ? VALUE_INT(x->consumer->parked_max) : value_text(NULL),
 		value_text(x->consumer->stream ? x->consumer->queue : NULL),
 		value_text(x->consumer->other_entries), value_text(x->consumer->identity),
-		VALUE_INT(x->rules), VALUE_INT(PATIENCE_MS + x->consumer->handler_timeout_ms)};
-	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE, summarize_sql, 7, args, &res);
+		VALUE_INT(x->rules), VALUE_INT(PATIENCE_MS + x->consumer->handler_timeout_ms),
+		VALUE_INT(x->floor.at_ms)};
+	db_result_free(*ret);
+	*ret = NULL;
+	if (may_write)
+		inbox_send(x, END_SAFE, summarize_sql, sizeof args / sizeof args[0], args, ret);
+	else
+		inbox_send_read(x, summarize_sql, sizeof args / sizeof args[0], args, ret);
 	if (inbox_wait(x, "looking for parked messages", err) != RC_OK)
 		return err->rc;
+	return x->lineage != NULL ? lineage_check_sign(x->lineage, sign_of(*ret, SUMMARY_SIGN), err)
+				  : RC_OK;
+}
+
+/* Most summaries write nothing, and are a single statement. */
+enum rc inbox_summarize_parked(
+	struct inbox *x, bool must_count, struct parked_summary *ret, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	if (renew_floor(x, err) != RC_OK ||
+		ask_summary(x, must_count, x->consumer->stream || inbox_has_entries(x), &res,
+			err) != RC_OK)
+		return err->rc;
+	if (db_result_value(res, 0, SUMMARY_NEED).data == NULL &&
+		ask_summary(x, must_count, true, &res, err) != RC_OK)
+		return err->rc;
+	floor_note(&x->floor, db_result_int(res, 0, SUMMARY_VISITED));
 	int64_t ms = db_result_int(res, 0, 0);
 	bool does_one_wait = db_result_value(res, 0, 0).data != NULL;
 	ret->next_due_ms = !does_one_wait ? UINT64_MAX : ms > 0 ? (uint64_t)ms : 0;
@@ -349,7 +391,7 @@ enum rc inbox_summarize_parked(
 	ret->position.offset = (uint64_t)db_result_int(res, 0, 4);
 	ret->position.mark = (uint64_t)db_result_int(res, 0, 5);
 	ret->has_never_run = db_result_int(res, 0, 2) != 0;
-	ret->readmit = (enum readmit)db_result_int(res, 0, 6);
+	ret->readmit = (enum readmit)db_result_int(res, 0, SUMMARY_NEED);
 	ret->other_rules = (int32_t)db_result_int(res, 0, 7);
 	ret->late_s = db_result_int(res, 0, 8) > 0 ? (uint32_t)db_result_int(res, 0, 8) : 0;
 	ret->is_late_elsewhere = !readmit_is_due(ret->readmit) && db_result_int(res, 0, 9) != 0;

@@ -139,7 +139,7 @@ enum rc rules_store_facts(
 			"$9") ", $10, $11)";
 	static const char doing[] = "storing the facts of a parked message";
 	AUTO(free) struct db_result **res = xcalloc(n, sizeof(struct db_result *));
-	inbox_queue_begin(x);
+	inbox_queue_begin(x, END_SAFE);
 	for (const struct facts *f = facts; f < facts + n; f++)
 		inbox_queue(x, sql,
 			VALUES(VALUE_INT(f->parked), VALUE_INT(f->token), VALUE_INT(x->rules),

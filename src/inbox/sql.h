@@ -37,20 +37,32 @@ void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_val
 	"'epoch'::timestamptz + nullif(" ms "::float8, 0::float8) * '1 ms'::interval"
 #define INBOX_MS_SQL(time) "pg_catalog.floor(extract(epoch FROM " time ") * 1000.0)::bigint"
 
+/* Shows that a consumer runs: see why_running in sql/functions/commands/consumer.sql. */
+#define INBOX_RUNNING_SQL(id)                                                                     \
+	"pg_catalog.pg_advisory_xact_lock_shared('@.consumer'::pg_catalog.regclass::integer, " id \
+	")"
+
+/* Whether the consumer needs the settings of own_entry in sql/functions/base/schema.sql. */
+bool inbox_has_entries(const struct inbox *x);
+
 enum inbox_end {
-	END_SAFE,     /* COMMIT, as safe as synchronous_commit asks for */
-	END_PROVEN,   /* END_SAFE, with a row of `witness` for a note: see inbox_note */
-	END_QUICK,    /* COMMIT, which a crash of the server may take back */
-	END_AS_ASKED, /* END_SAFE, unless a statement has set inboxd.commit to off */
-	END_LATER,    /* the transaction stays open */
+	END_SAFE,   /* COMMIT, as safe as synchronous_commit asks for */
+	END_PROVEN, /* END_SAFE, with a row of `witness` for a note: see inbox_note */
+	END_QUICK,  /* COMMIT, which a crash of the server may take back */
+	END_TAKEN,  /* END_SAFE, unless take_messages asks for less; scans begin at the floor */
+	END_LATER,  /* the transaction stays open */
 };
 void inbox_queue_end(struct inbox *x, enum inbox_end end);
 
 /* Sends one statement in a transaction of its own; inbox_wait follows. */
 void inbox_send(struct inbox *x, enum inbox_end end, const char *sql, size_t n,
 	const struct db_value *args, struct db_result **ret);
-/* The two halves of inbox_send, for several statements. */
-void inbox_queue_begin(struct inbox *x);
+/* Does the same for a statement that only reads, if possible without BEGIN and COMMIT. */
+void inbox_send_read(struct inbox *x, const char *sql, size_t n, const struct db_value *args,
+	struct db_result **ret);
+/* The two halves of inbox_send, for several statements.  Both get the same `end`, except that
+ * END_LATER may be followed by END_SAFE or END_PROVEN. */
+void inbox_queue_begin(struct inbox *x, enum inbox_end end);
 void inbox_send_end(struct inbox *x, enum inbox_end end);
 /* db_sync_end.  After a failure no transaction is open, and `doing` (may be NULL) is in err. */
 enum rc inbox_wait(struct inbox *x, const char *doing, struct err *err) MUST_CHECK;

@@ -114,6 +114,7 @@ struct tx {
 		bool is_on;
 		bool asks;             /* A route has `interrupted: ask`. */
 		bool has_real_commits; /* The routes have `commit: real`. */
+		bool has_other_commits; /* A handler may run in the transaction. */
 	} attempts;
 	/* For deliveries from a stream, inbox_begin reads the stored offset, or OFFSET_UNKNOWN if
 	 * another transaction has locked it.  inbox_commit writes `reached`, unless it is 0. */

@@ -28,6 +28,7 @@ enum {
 	MOST_STEP_KEYS = 500,   /* while new keys come fast */
 	RATE_MS = 3000,         /* the server updates its statistics once a second */
 	STEP_PAGES = 256,
+	STEP_CONSUMERS = 64,
 	SWEEP_PAGES = 1024,    /* at least; a smaller inbox is read whole in each sweep */
 	STEP_LIMIT_MS = 10000, /* of one statement, enforced by the server */
 	JUMP_MS = 3600000,     /* how long nothing is deleted after this host's clock has jumped */
@@ -137,22 +138,34 @@ static enum rc step(struct janitor *j, struct db_conn *db, const char *sql, size
 	return RC_OK;
 }
 
-static enum rc forget_messages(struct janitor *j, struct db_conn *db,
-	const struct db_result *consumers, size_t i, struct err *err)
+/* A step goes through the consumers until one of them has had something to delete. */
+static enum rc forget_messages(
+	struct janitor *j, struct db_conn *db, const struct db_result *consumers, struct err *err)
 {
-	const struct db_value id = VALUE_INT(db_result_int(consumers, i, CONSUMER_ID));
-	uint64_t discarded = 0;
+	static const char sql[] =
+		"SELECT f.*, c.n - 1 FROM pg_catalog.unnest($1::bigint[]) WITH ORDINALITY c (id, "
+		"n), "
+		"@.forget_messages(c.id) f WHERE f.discarded > 0 OR f.has_more LIMIT 1";
+	const size_t n = db_result_rows(consumers);
+	AUTO(free) uint64_t *discarded = xcalloc(n + 1, sizeof *discarded);
 	enum rc rc = RC_OK;
-	for (bool has_more = true; has_more;) {
+	for (size_t next = 0; next < n;) {
 		AUTO(result) struct db_result *res = NULL;
-		rc = step(j, db, "SELECT * FROM @.forget_messages($1)", 1, &id, &res, err);
-		discarded += rc == RC_OK ? (uint64_t)db_result_int(res, 0, 0) : 0;
-		has_more = rc == RC_OK && db_result_int(res, 0, 1) != 0;
+		AUTO(array) struct array ids = {.type = ARRAY_INT8};
+		for (size_t i = next; i < n && ids.n < STEP_CONSUMERS; i++)
+			array_add_int8(&ids, db_result_int(consumers, i, CONSUMER_ID));
+		rc = step(j, db, sql, VALUES(array_value(&ids)), &res, err);
+		if (rc != RC_OK)
+			break;
+		next += db_result_rows(res) != 0 ? (size_t)db_result_int(res, 0, 2) : ids.n - 1;
+		discarded[next] += (uint64_t)db_result_int(res, 0, 0);
+		next += db_result_int(res, 0, 1) == 0;
 	}
-	if (discarded != 0)
-		log_event(L_INFO, "discarded_deleted",
-			LS("consumer", db_result_text(consumers, i, CONSUMER_NAME)),
-			LU("messages", discarded));
+	for (size_t i = 0; i < n; i++)
+		if (discarded[i] != 0)
+			log_event(L_INFO, "discarded_deleted",
+				LS("consumer", db_result_text(consumers, i, CONSUMER_NAME)),
+				LU("messages", discarded[i]));
 	return rc;
 }
 
@@ -240,8 +253,8 @@ static enum rc forget(struct janitor *j, struct db_conn *db, struct err *err)
 {
 	AUTO(result) struct db_result *consumers = NULL;
 	enum rc rc = find_consumers(j, db, &consumers, err);
-	for (size_t i = 0; rc == RC_OK && i < db_result_rows(consumers); i++)
-		rc = forget_messages(j, db, consumers, i, err);
+	if (rc == RC_OK)
+		rc = forget_messages(j, db, consumers, err);
 	if (rc == RC_OK && db_result_rows(consumers) != 0)
 		rc = forget_keys(j, db, consumers, err);
 	return rc;
@@ -295,6 +308,8 @@ static enum rc measure_groups(const struct config_consumer *c, struct stats_slot
 		"WHERE consumer = $1::text AND $2::boolean ORDER BY since LIMIT 5";
 	AUTO(result) struct db_result *res = NULL;
 	AUTO(buf) struct buf text = {0};
+	if (!config_has_groups(c) && slot->groups[0] == '\0')
+		return RC_OK;
 	queue_no_jit(db);
 	if (db_exec(db, db_sql(db, sql),
 		    VALUES(value_text(c->identity), VALUE_INT(config_has_groups(c))), true, &res,
@@ -408,6 +423,17 @@ static enum rc find_abandoned(struct janitor *j, struct db_conn *db, struct err 
 	return RC_OK;
 }
 
+static enum rc find_snapshot(const struct janitor *j, struct db_conn *db, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	if (db_exec(db, db_sql(db, "SELECT * FROM @.old_snapshot()"), 0, NULL, true, &res, err) !=
+		RC_OK)
+		return err->rc;
+	stats_set_snapshot(j->slot, db_result_rows(res) != 0 ? db_result_text(res, 0, 0) : "");
+	stats_set(j->slot, STATS_snapshot_age, (uint64_t)db_result_int(res, 0, 1));
+	return RC_OK;
+}
+
 /* ---- the whole ----------------------------------------------------------------------------- */
 
 /* Server and daemon may share a clock, so a jump of this host's clock is a reason for doubt, too.
@@ -471,6 +497,8 @@ static enum rc sweep(struct janitor *j, struct err *err)
 		rc = find_abandoned(j, db, err);
 	if (rc == RC_OK && trusts_clock(j))
 		rc = work_by_clock(j, db, err);
+	if (rc == RC_OK)
+		rc = find_snapshot(j, db, err);
 	db_conn_close(db);
 	return rc;
 }

@@ -31,6 +31,7 @@ struct publisher {
 	struct backoff db_backoff;
 	uint64_t next_db_ms;
 	uint64_t poll_at_ms;    /* Holds the latest time for the next poll of the outbox. */
+	uint64_t idle_at_ms;    /* From then on, the outbox is probably empty. */
 	bool has_more;          /* The last poll has left due messages in the outbox. */
 	bool has_lease;         /* The last poll has asked for the lease, and may hold it. */
 	uint32_t step;          /* Limits the outbox messages that one transaction handles. */

@@ -11,6 +11,7 @@
 enum {
 	BATCH_BYTES = 16 << 20, /* Roughly limits the bytes that one poll reads from the outbox. */
 	POLL_EVERY_MS = 900,    /* Other programs write to the outbox without waking us. */
+	IDLE_AFTER_MS = 5000, /* So long after the last message, a poll first asks if one is due. */
 	LEASE_MS = 10000,
 	LEASE_STALLED_MS = 15000, /* Says when a lease holder stuck at one message is reported. */
 	STATEMENT_MS = 30000,
@@ -151,6 +152,8 @@ static enum rc take(struct publisher *p, struct outbox_taken *ret, struct err *e
 	if (outbox_take(&p->outbox, &request, ret, err) != RC_OK)
 		return err->rc;
 	p->has_lease = is_taking;
+	if (ret->n != 0 || ret->has_more || ret->waits_for != 0 || held.n != 0)
+		p->idle_at_ms = clock_ms() + IDLE_AFTER_MS;
 	if (is_taking && p->failing_polls != 0)
 		p->failing_polls--;
 	note_lease(p, ret->waits_for);
@@ -199,7 +202,11 @@ void publisher_poll(struct publisher *p)
 	if (rc == RC_OK && p->mq == NULL && now >= p->next_mq_ms)
 		rc = connect_if_due(p, &err);
 	now = clock_ms(); /* The lease starts after connecting, which may take long. */
-	if (rc == RC_OK && (p->mq != NULL || p->has_lease))
+	bool is_due = true;
+	if (rc == RC_OK && p->mq != NULL && now >= p->idle_at_ms && p->waits_for == 0 &&
+		p->outbox.floor.at_ms == 0)
+		rc = outbox_is_due(&p->outbox, &is_due, &err);
+	if (rc == RC_OK && is_due && (p->mq != NULL || p->has_lease))
 		rc = take(p, &taken, &err);
 	AUTO(result) struct db_result *rows = taken.rows;
 	if (rc != RC_OK) {

@@ -38,7 +38,7 @@ bool alone_ask(struct stats *s, const struct stats_slot *slot)
 
 bool alone_has_others(const struct stats *s, const struct stats_slot *slot)
 {
-	for (size_t i = 0; i < STATS_SLOTS; i++)
+	for (size_t i = 0; i < s->n_slots; i++)
 		if (&s->slot[i] != slot && atomic_load(&s->slot[i].is_running))
 			return true;
 	return false;

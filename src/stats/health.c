@@ -11,7 +11,7 @@ static bool is_looked_at(enum stats_role role)
 bool health_is_alive(const struct stats *s, struct buf *out)
 {
 	bool is_alive = true;
-	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++) {
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++) {
 		enum stats_role role = atomic_load(&slot->role);
 		if (!is_looked_at(role) || stats_is_alive(slot))
 			continue;
@@ -27,7 +27,7 @@ bool health_is_alive(const struct stats *s, struct buf *out)
 bool health_is_ready(const struct stats *s, struct buf *out)
 {
 	bool is_ready = true;
-	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++) {
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++) {
 		enum consumer_state state = stats_state(slot);
 		if (atomic_load(&slot->role) != STATS_CONSUMER || stats_state_is_well(state))
 			continue;
@@ -42,7 +42,7 @@ bool health_is_ready(const struct stats *s, struct buf *out)
 
 bool health_is_publishing(const struct stats *s)
 {
-	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++) {
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++) {
 		enum stats_role role = atomic_load(&slot->role);
 		if (role == STATS_JANITOR && stats_get(slot, STATS_unserved) != 0)
 			return false;
@@ -54,7 +54,7 @@ bool health_is_publishing(const struct stats *s)
 
 bool health_has_no_gap(const struct stats *s)
 {
-	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++)
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++)
 		if (atomic_load(&slot->role) == STATS_JANITOR &&
 			stats_get(slot, STATS_gap_since_s) != 0)
 			return false;

@@ -164,7 +164,7 @@ static bool is_kept_by_route(const struct family *f)
 static void add_family(struct buf *out, const struct stats *s, const struct family *f)
 {
 	add_head(out, f->name, f->type, f->help);
-	for (const struct stats_slot *place = s->slot; place < s->slot + STATS_SLOTS; place++) {
+	for (const struct stats_slot *place = s->slot; place < s->slot + s->n_slots; place++) {
 		if (atomic_load(&place->role) != f->role ||
 			(is_kept_by_route(f) && add_routes(out, s, place->name, f)))
 			continue;
@@ -205,7 +205,7 @@ static void add_states(struct buf *out, const struct stats *s)
 	};
 	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
 		add_head(out, metrics[i].name, "gauge", metrics[i].help);
-		for (const struct stats_slot *c = s->slot; c < s->slot + STATS_SLOTS; c++) {
+		for (const struct stats_slot *c = s->slot; c < s->slot + s->n_slots; c++) {
 			if (atomic_load(&c->role) == STATS_CONSUMER)
 				buf_addf(out, "%s{consumer=\"%s\"} %d\n", metrics[i].name, c->name,
 					(metrics[i].states >> stats_state(c) & 1) != 0);
@@ -216,7 +216,7 @@ static void add_states(struct buf *out, const struct stats *s)
 static void add_publishers(struct buf *out, const struct stats *s)
 {
 	add_head(out, "inboxd_publisher_up", "gauge", "Whether the publisher can do its work.");
-	for (const struct stats_slot *p = s->slot; p < s->slot + STATS_SLOTS; p++)
+	for (const struct stats_slot *p = s->slot; p < s->slot + s->n_slots; p++)
 		if (atomic_load(&p->role) == STATS_PUBLISHER)
 			buf_addf(out, "inboxd_publisher_up{publisher=\"%s\"} %d\n", p->name,
 				stats_publisher_state(p) == PUBLISHER_WELL);
@@ -242,6 +242,10 @@ static void add_databases(struct buf *out, const struct stats *s)
 			"How far the clocks of host and database differ, if that stops the "
 			"retention; else 0.",
 			STATS_clock_differs_s},
+		{"inboxd_snapshot_age_transactions",
+			"Age of a snapshot that keeps VACUUM from cleaning inboxd's tables; else "
+			"0.",
+			STATS_snapshot_age},
 		{"inboxd_inbox_rows", "Rows of the table inbox, as PostgreSQL estimates them.",
 			STATS_inbox_rows},
 		{"inboxd_inbox_bytes", "Size of the table inbox with its indexes.",
@@ -263,7 +267,7 @@ static void add_databases(struct buf *out, const struct stats *s)
 	};
 	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
 		add_head(out, metrics[i].name, "gauge", metrics[i].help);
-		for (const struct stats_slot *j = s->slot; j < s->slot + STATS_SLOTS; j++)
+		for (const struct stats_slot *j = s->slot; j < s->slot + s->n_slots; j++)
 			if (atomic_load(&j->role) == STATS_JANITOR)
 				buf_addf(out, "%s{database=\"%s\"} %" PRIu64 "\n", metrics[i].name,
 					j->name, stats_get(j, metrics[i].gauge));
@@ -293,7 +297,7 @@ static void add_build_family(struct buf *out, const struct stats *s, bool is_inf
 	add_head(out, is_info ? "inboxd_handler_info" : "inboxd_handler_refused", "gauge",
 		is_info ? "1; the build of a plugin and its version are labels."
 			: "Whether a plugin's file is refused, so that an earlier build runs.");
-	for (const struct stats_slot *c = s->slot; c < s->slot + STATS_SLOTS; c++)
+	for (const struct stats_slot *c = s->slot; c < s->slot + s->n_slots; c++)
 		if (atomic_load(&c->role) == STATS_CONSUMER)
 			add_builds(out, s, c->name, is_info);
 }
@@ -309,7 +313,7 @@ static void add_own_family(struct buf *out, const struct stats *s, const struct 
 	for (const char *p = first->help; *p != '\0'; p++)
 		buf_add(out, *p == '\\' ? "\\\\" : p, 1 + (*p == '\\'));
 	buf_addf(out, "\n# TYPE inboxd_plugin_%s_total counter\n", first->name);
-	for (const struct stats_slot *place = s->slot; place < s->slot + STATS_SLOTS; place++) {
+	for (const struct stats_slot *place = s->slot; place < s->slot + s->n_slots; place++) {
 		uint64_t sum = 0;
 		bool has_it = false;
 		for (const struct stats_own *c = first;
@@ -385,7 +389,7 @@ static void add_distribution(struct buf *out, const struct stats *s, const struc
 static void add_histogram(struct buf *out, const struct stats *s, enum stats_histogram h)
 {
 	add_head(out, histograms[h].name, "histogram", histograms[h].help);
-	for (const struct stats_slot *place = s->slot; place < s->slot + STATS_SLOTS; place++)
+	for (const struct stats_slot *place = s->slot; place < s->slot + s->n_slots; place++)
 		if (atomic_load(&place->role) == STATS_CONSUMER)
 			add_distribution(out, s, place, h);
 }

@@ -22,8 +22,10 @@
 static struct stats *map(int fd, int protection, struct err *err)
 {
 	void *p = mmap(NULL, sizeof(struct stats), protection, MAP_SHARED, fd, 0);
-	if (p != MAP_FAILED)
+	if (p != MAP_FAILED) {
+		(void)madvise(p, sizeof(struct stats), MADV_RANDOM); /* Most of it is never used. */
 		return p;
+	}
 	(void)err_set(err, RC_FATAL, "shared counters: %s", strerror(errno));
 	return NULL;
 }
@@ -41,6 +43,8 @@ enum rc stats_create(const char *directory, int *ret_fd, struct stats **ret, str
 	if (directory != NULL && flock(fd, LOCK_EX | LOCK_NB) != 0)
 		return err_set(err, RC_FATAL, "%s belongs to an inboxd that is running", path);
 	(void)fchmod(fd, 0644); /* for monitoring, whatever the umask is */
+	const bool is_zero = fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0,
+				     sizeof(struct stats)) == 0;
 	/* Without space on the disk the first write to the map would kill us, so reserve it now. */
 	int failed = ftruncate(fd, sizeof(struct stats)) != 0 ? errno : 0;
 	if (failed == 0)
@@ -51,7 +55,8 @@ enum rc stats_create(const char *directory, int *ret_fd, struct stats **ret, str
 	if (s == NULL)
 		return RC_FATAL;
 	/* Only now: a file cut to nothing would kill the processes that have it mapped. */
-	memset(s, 0, sizeof *s);
+	if (!is_zero)
+		memset(s, 0, sizeof *s);
 	s->magic = STATS_MAGIC;
 	s->version = STATS_VERSION;
 	s->life = random_u64();
@@ -89,7 +94,7 @@ void stats_unmap(struct stats *s)
 struct stats_slot *stats_slot_find(
 	struct stats *s, enum stats_role role, const char *name, uint32_t index)
 {
-	for (size_t i = 0; i < STATS_SLOTS; i++) {
+	for (size_t i = 0; i < s->n_slots; i++) {
 		struct stats_slot *slot = &s->slot[i];
 		if (atomic_load(&slot->role) != role)
 			continue;
@@ -108,6 +113,8 @@ struct stats_slot *stats_slot_take(
 	if (slot != NULL)
 		return slot;
 	slot = stats_slot_find(s, STATS_FREE, NULL, 0);
+	if (slot == NULL && s->n_slots < STATS_SLOTS)
+		slot = &s->slot[s->n_slots++];
 	if (slot == NULL)
 		return NULL;
 	memset(slot->counter, 0, sizeof slot->counter);
@@ -153,7 +160,7 @@ bool stats_belongs_to(const struct stats_slot *slot, const struct stats_slot *pl
 uint64_t stats_sum(const struct stats *s, const struct stats_slot *place, uint64_t counters)
 {
 	uint64_t total = 0;
-	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++)
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++)
 		for (uint64_t left = stats_belongs_to(slot, place) ? counters : 0; left != 0;
 			left &= left - 1)
 			total += stats_get(slot, (enum stats_counter)__builtin_ctzll(left));
@@ -170,6 +177,11 @@ static void set_text(char to[STATS_TEXT_MAX], const char *text)
 }
 
 void stats_set_trouble(struct stats_slot *slot, const char *text)
+{
+	set_text(slot->trouble, text);
+}
+
+void stats_set_snapshot(struct stats_slot *slot, const char *text)
 {
 	set_text(slot->trouble, text);
 }
@@ -202,7 +214,7 @@ struct stats_buckets stats_sum_buckets(
 	const struct stats *s, const struct stats_slot *place, enum stats_histogram h)
 {
 	struct stats_buckets b = {0};
-	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++) {
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++) {
 		uint64_t n = 0;
 		if (!stats_belongs_to(slot, place))
 			continue;

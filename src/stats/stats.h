@@ -140,6 +140,7 @@ enum stats_counter {
 	STATS_gap_until_s,     /* with STATS_gap_since_s, by whichever process sees the gap */
 	STATS_gap_timeouts,    /* that were held */
 	STATS_gap_is_partial,  /* 1: more messages may be lost than are known */
+	STATS_snapshot_age,    /* of a snapshot that holds back vacuum, in transactions; 0: none */
 	STATS_COUNT
 };
 
@@ -254,6 +255,7 @@ struct stats {
 		alone;     /* number of the slot, from 1, whose worker is to run alone; 0: none */
 	char config[1024]; /* the supervisor's file; written before it has a slot */
 	char store[1024];  /* likewise: where it keeps builds; "": nowhere */
+	_Atomic uint32_t n_slots; /* No later slot was ever taken, so those need no memory. */
 	struct stats_slot slot[STATS_SLOTS];
 	struct stats_route route[STATS_ROUTES];
 	struct stats_build build[STATS_BUILDS];
@@ -325,6 +327,10 @@ struct stats_buckets stats_sum_buckets(
 /* Texts are stored as one line. */
 void stats_set_trouble(struct stats_slot *slot, const char *text);
 void stats_set_groups(struct stats_slot *slot, const char *text);
+/* Describes an old snapshot in the `trouble` of a janitor. */
+void stats_set_snapshot(struct stats_slot *slot, const char *text);
+#define STATS_SNAPSHOT_NEXT \
+	"let a backup finish; end a forgotten transaction, or drop an unused slot"
 void stats_set_error(struct stats_slot *slot, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
 /* Sets a consumer's state and its trouble.  The time of a change is noted. */

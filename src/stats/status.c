@@ -124,7 +124,7 @@ static void advise(struct consumer *c)
 static struct consumer consumer_of(const struct stats *s, const struct stats_slot *slot)
 {
 	struct consumer c = {.slot = slot, .failed = slot, .state = stats_state(slot)};
-	for (const struct stats_slot *other = s->slot; other < s->slot + STATS_SLOTS; other++) {
+	for (const struct stats_slot *other = s->slot; other < s->slot + s->n_slots; other++) {
 		if (!stats_belongs_to(other, slot))
 			continue;
 		c.workers += other != slot;
@@ -323,8 +323,9 @@ static void add_publisher(struct table *t, struct buf *notes, const struct stats
 	}
 }
 
-#define DATABASE_COLUMNS \
-	"database #unserved_brokers next gap gap_since gap_until #lost_messages clock #abandoned"
+#define DATABASE_COLUMNS                                                                           \
+	"database #unserved_brokers next gap gap_since gap_until #lost_messages clock #abandoned " \
+	"snapshot"
 
 static void describe_gap(const struct stats_slot *slot, struct buf *out)
 {
@@ -380,6 +381,7 @@ static void add_database(struct table *t, struct buf *notes, const struct stats_
 	table_add_number(t, stats_get(slot, STATS_gap_messages));
 	add_text(t, buf_str(&clock));
 	table_add_number(t, stats_get(slot, STATS_abandoned));
+	add_text(t, slot->trouble);
 	add_database_note(notes, slot->name,
 		stats_get(slot, STATS_abandoned) != 0
 			? "parked messages wait for a consumer that no daemon runs"
@@ -389,6 +391,7 @@ static void add_database(struct table *t, struct buf *notes, const struct stats_
 	add_database_note(notes, slot->name,
 		unserved != 0 ? "messages of the outbox have no publisher" : "", serve);
 	add_database_note(notes, slot->name, buf_str(&clock), synchronize);
+	add_database_note(notes, slot->name, slot->trouble, STATS_SNAPSHOT_NEXT);
 }
 
 #define BUILD_COLUMNS "consumer handler build version state"
@@ -436,7 +439,7 @@ static size_t find(
 	const struct stats *s, enum stats_role role, const struct stats_slot *found[STATS_SLOTS])
 {
 	size_t n = 0;
-	for (size_t i = 0; i < STATS_SLOTS; i++)
+	for (size_t i = 0; i < s->n_slots; i++)
 		if (atomic_load(&s->slot[i].role) == role)
 			found[n++] = &s->slot[i];
 	qsort(found, n, sizeof(const struct stats_slot *), by_name);

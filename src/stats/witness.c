@@ -234,7 +234,11 @@ static void begin_anew(struct witness *w)
 static struct witness *map(int fd, int flags)
 {
 	void *p = mmap(NULL, FILE_BYTES, PROT_READ | PROT_WRITE, flags, fd, 0);
-	return p != MAP_FAILED ? p : NULL;
+	if (p == MAP_FAILED)
+		return NULL;
+	(void)madvise(
+		p, FILE_BYTES, MADV_RANDOM); /* Reading ahead would load rings that are not used. */
+	return p;
 }
 
 static bool is_sound(const struct witness *w)

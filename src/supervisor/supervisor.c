@@ -141,7 +141,7 @@ static struct unit *find_unit(struct unit *units, const struct unit *like)
 static uint64_t sum(const struct supervisor *s, enum stats_counter c)
 {
 	uint64_t total = 0;
-	for (size_t i = 0; i < STATS_SLOTS; i++)
+	for (size_t i = 0; i < s->host.stats->n_slots; i++)
 		if (atomic_load(&s->host.stats->slot[i].role) != STATS_FREE)
 			total += stats_get(&s->host.stats->slot[i], c);
 	return total;

@@ -69,7 +69,8 @@ void running_add_json(struct buf *out, const struct stats *stats)
 {
 	AUTO(free) struct oldest *o = xcalloc(1, sizeof *o);
 	size_t n_unreadable = 0;
-	for (const struct stats_slot *slot = stats->slot; slot < stats->slot + STATS_SLOTS; slot++)
+	for (const struct stats_slot *slot = stats->slot; slot < stats->slot + stats->n_slots;
+		slot++)
 		if (atomic_load(&slot->role) == STATS_WORKER && !activity_read(slot, collect, o))
 			n_unreadable += stats_get(slot, STATS_in_batch) != 0;
 	keep_oldest(o);

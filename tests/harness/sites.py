@@ -129,6 +129,22 @@ class Site(contextlib.ExitStack):
     def count(self, table):
         return self.value(f"SELECT count(*) FROM {table}")
 
+    def hold_snapshot(self):
+        """Holds a snapshot as pg_dump does, in the session that it returns.  Then it leaves so many deleted rows in
+        the schema `messaging` that running daemons use floors."""
+        holder = self.connect(application_name="a dump")
+        query(holder, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT")
+        self.sql("""
+            INSERT INTO messaging.parked (consumer, rules, state, reason, lane, next_at, fingerprint, queue, exchange,
+              routing_key, redelivered, properties, body_size)
+            SELECT consumer, id, 'waiting', 'retry', 'awaited', '2001-01-01', '', 'deleted', '', '', false, '', 0
+            FROM (SELECT * FROM messaging.rules ORDER BY since DESC LIMIT 1) r, generate_series(1, 600);
+            INSERT INTO messaging.outbox (broker, next_at, exchange, routing_key, body)
+            SELECT 'default', '2001-01-01', 'deleted', '', '' FROM generate_series(1, 600);
+            DELETE FROM messaging.parked WHERE queue = 'deleted';
+            DELETE FROM messaging.outbox WHERE exchange = 'deleted'""")
+        return holder
+
     def psql(self, script, status=0):
         """Lets psql execute a script as the owner."""
         return run([postgres_program("psql"), "-Xq", "-v", "ON_ERROR_STOP=1", "-d", self.conninfo()], status,

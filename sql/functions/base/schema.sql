@@ -34,3 +34,16 @@ LANGUAGE sql STABLE RETURN nullif(current_setting('inboxd.entry', true), '');
 CREATE OR REPLACE FUNCTION @schema@.other_entries() RETURNS text[]
 LANGUAGE sql STABLE
 RETURN string_to_array(coalesce(current_setting('inboxd.other_entries', true), ''), ' ');
+
+-- Returns the time at which scans for waiting messages begin.  src/inbox/floor.h explains it.
+CREATE OR REPLACE FUNCTION @schema@.scan_floor() RETURNS timestamptz
+LANGUAGE sql STABLE RETURN to_timestamp(
+  coalesce(nullif(nullif(current_setting('inboxd.floor', true), ''), '0'), '-infinity')::float8 / 1000);
+
+-- Returns the value of the setting inboxd.floor for a time.  An operator may have stored any time, also -infinity.
+CREATE OR REPLACE FUNCTION @schema@.floor_at(p_at timestamptz) RETURNS bigint
+LANGUAGE sql STABLE RETURN CASE WHEN p_at > '2000-01-01Z' THEN floor(extract(epoch FROM p_at) * 1000) - 1 ELSE 1 END;
+
+-- Counts the entries of an index that this session has visited.  Only a difference within one transaction has a meaning.
+CREATE OR REPLACE FUNCTION @schema@.visited(p_index text) RETURNS bigint
+LANGUAGE sql STABLE RETURN coalesce(pg_stat_get_xact_tuples_returned(to_regclass('@schema@.' || p_index)), 0);

@@ -169,7 +169,7 @@ BEGIN
   UPDATE @schema@.outbox o
   SET broker = n.dead_letter_broker, exchange = n.dead_letter_exchange,
       routing_key = n.dead_letter_routing_key, next_at = o.next_at + interval '1 hour'
-  WHERE o.broker IS NULL AND n.dead_letter_broker IS NOT NULL AND (
+  WHERE o.parked IS NOT NULL AND o.broker IS NULL AND n.dead_letter_broker IS NOT NULL AND (
     SELECT p.consumer = c.id AND (o.exchange IS NOT NULL AND
       coalesce(p.entry, p_name) = ANY (string_to_array(current_setting('inboxd.other_entries', true), ' '))) IS NOT TRUE
     FROM @schema@.parked p WHERE p.id = o.parked);
@@ -213,7 +213,7 @@ $$;
 -- row, so the caller locks that first.
 --
 -- Behind a pooler a daemon has no session of its own, and users choose the names of sessions.  But a daemon asks for a
--- summary every two seconds and after each long transaction, and shares a lock for that (src/inbox/inbox.c).  So this
+-- summary within four seconds and after each long transaction, and shares a lock for that (src/inbox/inbox.c).  So this
 -- holds that lock for a while, and looks whether somebody waits.  Daemons of 0.1.0 are known only by their sessions' names.
 CREATE OR REPLACE FUNCTION @schema@.why_running(p_consumer integer) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
@@ -221,7 +221,7 @@ DECLARE
   v_class    CONSTANT regclass := '@schema@.consumer';
   v_database CONSTANT oid := (SELECT d.oid FROM pg_database d WHERE d.datname = current_database());
   v_begun    CONSTANT timestamptz := clock_timestamp();
-  v_until    timestamptz := v_begun + interval '4 seconds';
+  v_until    timestamptz := v_begun + interval '5500 ms';
   v_writers  text[]; -- transactions that may be the consumer's
   v_pid      integer;
   v_is_seen  boolean := NOT pg_try_advisory_xact_lock(v_class::integer, p_consumer) OR EXISTS (
@@ -230,14 +230,14 @@ DECLARE
 BEGIN
   WHILE NOT v_is_seen AND clock_timestamp() < v_until LOOP
     PERFORM pg_sleep(0.05);
-    -- After three seconds the consumer begins no transaction without a summary.
+    -- After four seconds the consumer begins no transaction without a summary.
     SELECT bool_or(l.locktype = 'advisory'), array_agg(l.virtualtransaction) FILTER (WHERE l.locktype = 'relation'),
       coalesce(min(l.pid) FILTER (WHERE l.locktype = 'relation'), 0)
     INTO v_is_seen, v_writers, v_pid FROM pg_locks l
     WHERE l.database = v_database AND l.pid IS DISTINCT FROM pg_backend_pid() AND (
       (l.locktype, l.classid, l.objid, l.objsubid) = ('advisory', v_class::oid, p_consumer::oid, 2) OR
       l.relation = '@schema@.inbox'::regclass AND l.mode = 'RowExclusiveLock' AND
-        (clock_timestamp() < v_begun + interval '3 seconds' OR l.virtualtransaction = ANY (v_writers)));
+        (clock_timestamp() < v_begun + interval '4 seconds' OR l.virtualtransaction = ANY (v_writers)));
     v_is_seen := coalesce(v_is_seen, false);
     IF v_writers IS NOT NULL AND clock_timestamp() > v_begun + interval '1 minute' THEN
       RETURN format('server process %s has been writing to the inbox for a minute, perhaps for this consumer: '
@@ -277,7 +277,7 @@ BEGIN
   -- Each of the two conditions on the state has an index.
   FOR r IN
     SELECT * FROM @schema@.parked p
-    WHERE p.consumer = v_consumer AND p.entry = p_old AND (p.state = 'discarded' OR p.state <> 'discarded') AND
+    WHERE p.consumer = v_consumer AND p.entry = p_old AND p.rules >= 0 AND
       (SELECT x.has_own_entry FROM @schema@.consumer x WHERE x.id = v_consumer) FOR NO KEY UPDATE
   LOOP
     r.entry := NULL;
@@ -315,7 +315,9 @@ BEGIN
   IF NOT FOUND THEN
     refused := format('no consumer "%s" is registered in this database', p_name);
     RETURN;
-  ELSIF EXISTS (SELECT FROM @schema@.parked x WHERE x.consumer = c.id AND x.state <> 'discarded') THEN
+  ELSIF EXISTS (SELECT FROM @schema@.parked x WHERE x.consumer = c.id AND x.state <> 'discarded' AND
+      (x.state <> 'waiting' OR x.lane IN ('urgent', 'retry')) UNION ALL -- Each half has an index.
+    SELECT FROM @schema@.parked x WHERE x.consumer = c.id AND x.state = 'waiting' AND x.lane NOT IN ('urgent', 'retry')) THEN
     refused := format('it has parked messages, which would be lost: see `inboxctl parked --consumer %s`, '
       'also with --state delayed, and let them run or discard them', p_name);
     RETURN;

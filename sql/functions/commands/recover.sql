@@ -48,7 +48,7 @@ BEGIN
       WITH ORDINALITY t (key, fingerprint, route, properties, size, at_us, is_duplicate, exchange, routing_key, body, o)
     WHERE CASE WHEN t.key = '' THEN NOT EXISTS (
         SELECT FROM @schema@.parked p
-        WHERE p.consumer = c_consumer AND (p.state = 'discarded' OR p.state <> 'discarded') AND p.key IS NULL AND
+        WHERE p.consumer = c_consumer AND p.rules >= 0 AND p.key IS NULL AND
           p.properties = t.properties AND p.body_size = t.size AND
           p.parked_at - ('epoch'::timestamptz + t.at_us * interval '1 us') BETWEEN '-1 second' AND '0')
       ELSE (SELECT @schema@.fingerprints_differ(i.fingerprint, t.fingerprint) FROM @schema@.inbox i

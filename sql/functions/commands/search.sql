@@ -10,6 +10,7 @@
 -- text       occurs in the body; it needs since, and the caller should set statement_timeout
 -- id         of a row of history
 -- before     [at, id] of a timeline's oldest match, to get the matches before it
+-- among      the ids of the only rows that may match, for each table: see erase_steps
 -- in_history true leaves out all other tables
 -- erased     false leaves out erased messages
 -- outbox_rows  so many rows of each table of the outbox are read; 0 means all, and the default is 5000
@@ -145,7 +146,7 @@ CREATE OR REPLACE FUNCTION @schema@.read_selection(p_selection jsonb,
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_members CONSTANT text[] :=
-    '{values, key, consumer, route, outcome, build, since, until, text, id, before, in_history, erased, outbox_rows}';
+    '{values, key, consumer, route, outcome, build, since, until, text, id, before, in_history, erased, outbox_rows, among}';
 BEGIN
   IF jsonb_typeof(p_selection) IS DISTINCT FROM 'object' OR p_selection - c_members <> '{}' OR
     p_selection <> jsonb_strip_nulls(p_selection) THEN
@@ -171,6 +172,10 @@ BEGIN
   before_id := coalesce(p_selection #>> '{before, 1}', '0');
 END $$;
 
+-- Returns the ids to which the member `among` limits the matches in a table, or NULL.  Such rows are fetched by their ids alone.
+CREATE OR REPLACE FUNCTION @schema@.among(p_selection jsonb, p_table text) RETURNS bigint[]
+LANGUAGE sql STABLE RETURN (p_selection -> 'among' ->> p_table)::bigint[];
+
 -- Returns the newest p_most matching rows of history; NULL means all.  The planner believes that any term is frequent,
 -- and would read the table by time to find it.  OFFSET 0 prevents that.
 CREATE OR REPLACE FUNCTION @schema@.select_history(p_selection jsonb, p_most bigint)
@@ -184,7 +189,7 @@ BEGIN
     SELECT h.id, h.at, h.consumer, h.route, h.outcome, h.replay, h.has_omitted, h.erased_at, h.rules, h.terms, h.uid,
       h.is_withdrawn
     FROM (
-      SELECT * FROM @schema@.history x
+      SELECT * FROM %s x
       WHERE ($1 IS NULL OR x.terms @> $1) AND ($2 IS NULL OR x.terms && $2) AND ($9 IS NULL OR x.id = $9) AND
         ($15 IS NULL OR x.attempts > 0 AND x.terms && ARRAY[@schema@.term(':build', $15), @schema@.term(':version', $15)]) AND
         ($5 IS DISTINCT FROM 'outbox' OR x.id = ANY (ARRAY(
@@ -199,9 +204,12 @@ BEGIN
       (($5 IN ('sent', 'cancelled')) IS NOT TRUE OR NOT EXISTS (SELECT FROM @schema@.outbox o WHERE o.history = h.id) AND
         NOT EXISTS (SELECT FROM @schema@.outbox_delayed o WHERE o.history = h.id))
     ORDER BY h.at DESC, h.id DESC LIMIT $13 $sql$,
+    CASE WHEN p_selection ? 'among' THEN '(SELECT * FROM @schema@.history WHERE id = ANY ($17) OFFSET 0)'
+      ELSE '@schema@.history' END,
     CASE WHEN p_selection ?| '{key, id}' OR s.terms IS NOT NULL OR s.outcome = 'outbox' THEN 'OFFSET 0' END)
   USING s.terms, s.key_terms, s.consumer, s.route, s.outcome, s.since, s.until, s.text, s.id, s.before_at, s.before_id,
-    NOT p_selection @> '{"erased": false}', p_most, s.entry, p_selection ->> 'build', s.pattern;
+    NOT p_selection @> '{"erased": false}', p_most, s.entry, p_selection ->> 'build', s.pattern,
+    @schema@.among(p_selection, 'history');
 END $$;
 
 -- Does the same for parked messages.  They are found by their key also without the option history.
@@ -209,6 +217,7 @@ CREATE OR REPLACE FUNCTION @schema@.select_parked(p_selection jsonb, p_most bigi
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_PARALLEL@ @PLAN_EACH_CALL@ AS $$
 DECLARE
   s        CONSTANT record := @schema@.read_selection(p_selection);
+  c_among  CONSTANT bigint[] := @schema@.among(p_selection, 'parked');
   c_of_key CONSTANT bigint[] := ARRAY(
     SELECT p.id FROM @schema@.consumer c, @schema@.key_in_form(p_selection ->> 'key', c.key_form) k,
       LATERAL (SELECT x.id FROM @schema@.parked x WHERE x.consumer = c.id AND x.key = k OFFSET 0) p);
@@ -218,7 +227,9 @@ DECLARE
       WHERE @schema@.has_value(x.source, p_selection -> 'values' ->> x.name, encode(p.routing_key, 'escape'), '{}', p.body)));
 BEGIN
   RETURN QUERY SELECT p.id, p.parked_at FROM (
-    SELECT * FROM @schema@.parked x
+    SELECT * FROM (
+      SELECT * FROM @schema@.parked a WHERE c_among IS NULL UNION ALL
+      (SELECT * FROM @schema@.parked a WHERE a.id = ANY (c_among) OFFSET 0)) x
     WHERE (s.terms IS NULL OR x.terms @> s.terms OR x.id = ANY (c_edited)) AND
       (s.key_terms IS NULL OR x.terms && s.key_terms OR x.id = ANY (c_of_key))
     OFFSET 0) p
@@ -338,7 +349,7 @@ BEGIN
     WHERE c_first IS NOT NULL AND h.terms @> ARRAY[':replays=' || c_first] UNION ALL
     SELECT 'parked', p.id FROM @schema@.parked p
     WHERE p.replay = ANY (ARRAY(SELECT r.id FROM @schema@.replay r)) AND p.replay_of = c_first UNION ALL
-    SELECT 'parked', p.original FROM @schema@.parked p WHERE p_kind = 'parked' AND p.id = p_id) m (kind, id),
+    SELECT 'parked', p.original FROM @schema@.parked p WHERE p_kind = 'parked' AND p.id = p_id OFFSET 0) m (kind, id),
     @schema@.timeline_row(m.kind, m.id) v
   WHERE m.id IS NOT NULL AND (m.kind, m.id) <> (p_kind, p_id);
 END $$;

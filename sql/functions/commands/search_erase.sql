@@ -24,9 +24,9 @@ BEGIN
   SELECT x.consumer, x.key, x.fingerprint, x.rules, x.state, x.is_unread, x.replaces INTO r
   FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
   IF NOT FOUND OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) OR EXISTS (
-    SELECT FROM @schema@.in_progress i
-    WHERE i.consumer = r.consumer AND i.key IN (r.key, '\xfd' || int8send(p_id)) AND
-      (i.until > clock_timestamp() OR i.backend IS NOT NULL)) THEN
+    SELECT FROM unnest(ARRAY[r.key, '\xfd' || int8send(p_id)]) k WHERE (
+      SELECT i.until > clock_timestamp() OR i.backend IS NOT NULL FROM @schema@.in_progress i
+      WHERE i.consumer = r.consumer AND i.key = k)) THEN
     RETURN 'it is running: repeat the command';
   ELSIF r.is_unread AND r.state = 'waiting' AND p_is_by_value THEN
     RETURN 'it was edited, and may have other values now: repeat the command when a daemon has read it, or discard it first';
@@ -79,9 +79,12 @@ END $$;
 -- Erases the newest matches of a selection with the rows that belong to them; with p_is_dry it only counts.  `unhandled` counts
 -- the parked messages that could still have run.  `refused` has a line for each message that stays.  Unless `next` is NULL,
 -- it is the selection for another call.  `failed` has a line for each other message that fails, because its correction is erased.
+--
+-- Dry calls may count a row that belongs to several matches again.  So `counted` names the rows, each in a word that begins with
+-- the position of its count.
 CREATE OR REPLACE FUNCTION @schema@.erase(p_selection jsonb, p_is_dry boolean, p_reason text DEFAULT NULL,
   OUT history bigint, OUT parked bigint, OUT unhandled bigint, OUT results bigint, OUT outbox bigint, OUT refused text,
-  OUT next jsonb, OUT unconfirmed bigint, OUT failed text)
+  OUT next jsonb, OUT unconfirmed bigint, OUT failed text, OUT counted text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   c_step    CONSTANT integer := 200;
@@ -90,6 +93,7 @@ DECLARE
   v_results tid[];
   v_refused text;
   v_failed  text;
+  v_delayed jsonb; -- Has the record of each delayed message that was found without it.
   r         record;
 BEGIN
   PERFORM FROM @schema@.replay x WHERE NOT p_is_dry ORDER BY x.id FOR NO KEY UPDATE; -- feed_replay copies content.
@@ -106,7 +110,7 @@ BEGIN
     SELECT string_agg(format('parked message %s of %s with the key %s', x.id, r.consumer, r.key), E'\n' ORDER BY x.id)
     INTO v_failed FROM @schema@.corrected_by(r.id) x
     WHERE x.id NOT IN (SELECT m.id FROM unnest(v_rows) m WHERE m.kind = 'parked') AND
-      x.id NOT IN (SELECT p.id FROM @schema@.select_parked(jsonb_build_object('key', r.key) || p_selection, NULL) p);
+      x.id NOT IN (SELECT p.id FROM @schema@.select_parked(jsonb_build_object('key', r.key) || (p_selection - 'among'), NULL) p);
     v_refused := CASE WHEN NOT p_is_dry THEN @schema@.erase_parked(r.id, p_selection ? 'values') END;
     refused := nullif(concat_ws(E'\n', refused,
       format('parked message %s of %s with the key %s: ', r.id, r.consumer, r.key) || v_refused), '');
@@ -132,6 +136,17 @@ BEGIN
         LATERAL (SELECT s.ctid AS at FROM @schema@.result s WHERE s.consumer = k.consumer AND s.key = k.key OFFSET 0) x);
     results := cardinality(v_results);
   END IF;
+  SELECT jsonb_object_agg(o.id, o.history) INTO v_delayed FROM @schema@.outbox_delayed o
+  WHERE p_is_dry AND EXISTS (SELECT FROM unnest(v_rows) m WHERE m.kind = 'outbox_delayed') AND o.history IS NOT NULL AND
+    (o.id IN (SELECT m.id FROM unnest(v_rows) m WHERE m.kind = 'outbox_delayed')) IS TRUE;
+  SELECT string_agg(w.word, ' ') INTO counted FROM (
+    SELECT concat(c.n - 1, coalesce('history' || CASE m.kind
+      WHEN 'outbox' THEN (SELECT o.history FROM @schema@.outbox o WHERE o.id = m.id)
+      WHEN 'outbox_delayed' THEN (v_delayed ->> m.id::text)::bigint END, m.kind || m.id))
+    FROM unnest(v_rows) m, unnest(ARRAY[
+      m.kind = 'history' AND m.attempts IS NOT NULL AND m.erased_at IS NULL, m.kind = 'parked',
+      m.kind = 'parked' AND m.state <> 'discarded', false, m.state = 'outbox' AND outbox > 0]) WITH ORDINALITY c (counts, n)
+    WHERE c.counts UNION ALL SELECT concat(3, t) FROM unnest(v_results) t) w (word) WHERE p_is_dry;
   IF p_is_dry OR parked + results + outbox = 0 AND v_history = '{}' THEN
     RETURN;
   END IF;
@@ -142,6 +157,20 @@ BEGIN
     p_detail => concat_ws('; ', 'rows of the timeline: ' || count(*), p_reason))
   FROM unnest(v_rows) m LEFT JOIN @schema@.consumer c ON c.name = m.consumer GROUP BY c.id;
 END $$;
+
+-- Divides the matches of a selection into selections for erase, the newest first.  Each names its rows, so that the matches
+-- are searched once, and not in each step.
+CREATE OR REPLACE FUNCTION @schema@.erase_steps(p_selection jsonb) RETURNS SETOF jsonb
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  SELECT p_selection || jsonb_build_object('among', jsonb_build_object(
+    'history', coalesce(array_agg(n.id) FILTER (WHERE NOT n.is_parked), '{}')::text,
+    'parked', coalesce(array_agg(n.id) FILTER (WHERE n.is_parked), '{}')::text))
+  FROM (
+    SELECT m.*, (row_number() OVER (ORDER BY m.at DESC, m.id DESC) - 1) / 200 AS step FROM (
+      SELECT h.id, h.at, false AS is_parked FROM @schema@.select_history(p_selection || '{"erased": false}', NULL) h UNION ALL
+      SELECT p.id, p.at, true FROM @schema@.select_parked(p_selection, NULL) p WHERE NOT p_selection ?| '{id, in_history}') m) n
+  GROUP BY n.step ORDER BY n.step
+$$;
 
 -- Deletes the matches of select_outbox.  Returns their number, and how many of them may have been sent.
 CREATE OR REPLACE FUNCTION @schema@.erase_unrelated(p_selection jsonb, p_reason text, OUT messages bigint, OUT unconfirmed bigint)

@@ -206,6 +206,19 @@ BEGIN
   PERFORM @schema@.publish(exchange, routing_key, convert_to(body, 'UTF8'), properties, broker, order_key);
 END $$;
 
+-- Publishes for several handlers.  Each element has a cause, an exchange, a routing key, properties, and a body in Base64.
+CREATE OR REPLACE FUNCTION @schema@.publish_all(p_messages jsonb, p_broker text) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  m         jsonb;
+  v_ignored text; -- An assignment costs less than PERFORM.
+BEGIN
+  FOR m IN SELECT jsonb_array_elements(p_messages) LOOP
+    v_ignored := set_config('inboxd.cause', m ->> 0, true);
+    v_ignored := @schema@.publish(m ->> 1, m ->> 2, decode(m ->> 4, 'base64'), (m ->> 3)::jsonb, p_broker);
+  END LOOP;
+END $$;
+
 -- Writes the answer to a message.  p_result NULL: the stored result, if the inbox has this key with this content.  Work
 -- without a result is answered with an empty body.  A last parameter content-encoding of the type becomes a property.
 CREATE OR REPLACE FUNCTION @schema@.write_answer(

@@ -98,7 +98,24 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.is_delayed_due(p_broker text) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 BEGIN
-  RETURN (SELECT d.due_at <= now() FROM @schema@.outbox_delayed d WHERE d.broker = p_broker ORDER BY d.due_at LIMIT 1) IS TRUE;
+  RETURN (
+    SELECT true FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at BETWEEN @schema@.scan_floor() AND now()
+    ORDER BY d.due_at LIMIT 1) IS TRUE;
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.visited_in_outbox() RETURNS bigint
+LANGUAGE sql STABLE RETURN @schema@.visited('outbox_due') + @schema@.visited('outbox_delayed_pkey');
+
+-- Returns a new floor for the messages of a broker, and counts the rows that it has visited.
+CREATE OR REPLACE FUNCTION @schema@.outbox_floor(p_broker text, OUT at bigint, OUT visited bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+BEGIN
+  visited := @schema@.visited_in_outbox();
+  SELECT @schema@.floor_at(t.at) INTO at FROM (SELECT least(now(),
+    (SELECT o.next_at FROM @schema@.outbox o WHERE o.broker = p_broker AND o.next_at <= now() ORDER BY 1 LIMIT 1),
+    (SELECT d.due_at FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at <= now() ORDER BY 1 LIMIT 1))
+    OFFSET 0) t (at);
+  visited := @schema@.visited_in_outbox() - visited;
 END $$;
 
 -- Returns whether a message for this broker is due, in the outbox or among the delayed messages.
@@ -120,7 +137,7 @@ DECLARE
 BEGIN
   FOR r IN
     SELECT d.due_at, d.id, octet_length(d.body) AS size FROM @schema@.outbox_delayed d
-    WHERE d.broker = p_broker AND d.due_at <= now() AND (d.name IS NULL OR (
+    WHERE d.broker = p_broker AND d.due_at BETWEEN @schema@.scan_floor() AND now() AND (d.name IS NULL OR (
       SELECT true FROM @schema@.outbox_delayed l WHERE l.ctid = d.ctid FOR UPDATE SKIP LOCKED))
     ORDER BY d.due_at, d.id LIMIT p_most
   LOOP
@@ -135,7 +152,8 @@ END $$;
 
 -- Chooses at most p_most messages for a broker, except those in p_held, which the caller already has.  The caller,
 -- identified by p_token, gets a lease: for p_lease_ms, no other caller is given any messages.  The lease is released if
--- p_lease_ms is 0, or if no message is due.
+-- p_lease_ms is 0, or if no message is due.  But under an old snapshot, each version of the lease slows down later calls.  So
+-- with a floor, the lease is written at most once a second.
 --
 -- A message holds back later messages with the same order_key.  One call postpones up to 1000 of these, so that they are
 -- not scanned again and again.  Each becomes due when its predecessor is published.
@@ -152,24 +170,34 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ON
 DECLARE
   c_followers CONSTANT integer := 1000;
   c_lease     CONSTANT interval := p_lease_ms * interval '1 millisecond';
+  c_floor     CONSTANT timestamptz := @schema@.scan_floor();
+  c_spare     CONSTANT interval := isfinite(c_floor)::integer * interval '1 second';
   c_first     CONSTANT bigint := (
-    SELECT o.id FROM @schema@.outbox o WHERE o.broker = p_broker AND o.next_at <= now() ORDER BY o.next_at, o.id LIMIT 1);
+    SELECT o.id FROM @schema@.outbox o WHERE o.broker = p_broker AND o.next_at BETWEEN c_floor AND now()
+    ORDER BY o.next_at, o.id LIMIT 1);
   c_is_delayed_due CONSTANT boolean := @schema@.is_delayed_due(p_broker);
   v_followers bigint[] := '{}';
   v_id        bigint;
   v_head      bigint;
+  v_has_lease boolean := false;
 BEGIN
   ids := '{}';
   has_more := false;
+  IF c_spare > '0' AND p_lease_ms > 0 THEN
+    v_has_lease := EXISTS (
+      SELECT FROM @schema@.outbox_lease l
+      WHERE l.broker = p_broker AND l.token = p_token AND l.until - clock_timestamp() BETWEEN c_lease AND c_lease + c_spare);
+  END IF;
   IF p_lease_ms = 0 OR (c_first IS NULL AND NOT c_is_delayed_due) THEN
-    DELETE FROM @schema@.outbox_lease l WHERE l.broker = p_broker AND l.token = p_token;
+    DELETE FROM @schema@.outbox_lease l WHERE l.broker = p_broker AND l.token = p_token AND NOT v_has_lease;
     RETURN;
   END IF;
   -- A lease that ends much later than a new one was given before the clock was set back.
-  INSERT INTO @schema@.outbox_lease AS l (broker, token, until) VALUES (p_broker, p_token, clock_timestamp() + c_lease)
+  INSERT INTO @schema@.outbox_lease AS l (broker, token, until)
+  SELECT p_broker, p_token, clock_timestamp() + c_lease + c_spare WHERE NOT v_has_lease
   ON CONFLICT (broker) DO UPDATE SET token = excluded.token, until = excluded.until
     WHERE l.token = excluded.token OR l.until NOT BETWEEN clock_timestamp() AND clock_timestamp() + c_lease + '1 minute';
-  IF NOT FOUND THEN
+  IF NOT FOUND AND NOT v_has_lease THEN
     waits_for := c_first;
     RETURN;
   ELSIF c_is_delayed_due THEN
@@ -180,7 +208,7 @@ BEGIN
       SELECT e.id FROM @schema@.outbox e WHERE e.broker = p_broker AND e.order_key BETWEEN o.order_key AND o.order_key
       ORDER BY e.order_key, e.id LIMIT 1) END
     FROM @schema@.outbox o
-    WHERE o.broker = p_broker AND o.next_at <= now() AND o.id NOT IN (SELECT unnest(p_held))
+    WHERE o.broker = p_broker AND o.next_at BETWEEN c_floor AND now() AND o.id NOT IN (SELECT unnest(p_held))
     ORDER BY o.next_at, o.id LIMIT p_most + c_followers
   LOOP
     EXIT WHEN cardinality(ids) = p_most OR cardinality(v_followers) = c_followers;
@@ -310,7 +338,7 @@ DECLARE
   r       record;
   v_found text[] := '{}';
 BEGIN
-  SELECT o.broker, o.next_at INTO r FROM @schema@.outbox o ORDER BY o.broker, o.next_at LIMIT 1;
+  SELECT o.broker, o.next_at INTO r FROM @schema@.outbox o WHERE o.broker IS NOT NULL ORDER BY o.broker, o.next_at LIMIT 1;
   FOR i IN 1 .. 100 LOOP
     EXIT WHEN r.broker IS NULL;
     v_found := v_found || CASE WHEN r.next_at < now() - interval '15 seconds' THEN r.broker END;

@@ -22,7 +22,7 @@ CREATE OR REPLACE FUNCTION @schema@.take_row(
   p_row tid, p_attempts_max integer, p_crashes_max integer, p_lease_ms bigint, p_body_max bigint, p_alone boolean,
   p_by_inbox boolean, p_rules integer)
 RETURNS SETOF @schema@.parked
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
 DECLARE
   r           @schema@.parked;
   v_committed bytea;
@@ -119,7 +119,7 @@ DECLARE
   v_rows  tid[] := '{}';
 BEGIN
   FOR l IN
-    SELECT * FROM @schema@.parked_lanes(p_consumer) x
+    SELECT * FROM @schema@.due_lanes(p_consumer, p_rules) x
     WHERE x.rules <> p_rules OR x.next_at <= c_now AND (p_rules IS NULL OR x.lane = ANY (p_lanes))
     ORDER BY x.rules = p_rules, x.lane <> 'urgent', (x.lane = 'replay') = c_coin, x.next_at
   LOOP
@@ -178,8 +178,8 @@ BEGIN
       ORDER BY p.place DESC LIMIT 1;
       IF FOUND AND NOT (p_may_follow AND r.debounce_until IS NULL AND v_older.at = ANY (p_rows[:v_count])) THEN
         RETURN CASE WHEN v_count > 0 OR NOT EXISTS (
-          SELECT FROM @schema@.due_batch b
-          WHERE b.consumer = r.consumer AND v_older.token = ANY (b.tokens) AND b.taken_at > now() - interval '500 ms')
+          SELECT FROM @schema@.batches_of(r.consumer) b
+          WHERE v_older.token = ANY (b.tokens) AND b.taken_at > now() - interval '500 ms')
           THEN v_count END;
       END IF;
     END IF;
@@ -233,9 +233,12 @@ BEGIN
     END IF;
   END IF;
   DELETE FROM @schema@.due_batch x WHERE x.consumer = b.consumer AND x.id = b.id;
-  IF b.groups IS NOT NULL THEN
-    INSERT INTO @schema@.group_turn (at, rules, name) SELECT now(), b.rules, g FROM unnest(b.groups) g
-    WHERE (SELECT true FROM @schema@.parked p WHERE p.rules = b.rules AND p.group_name = g AND p.state = 'waiting' LIMIT 1);
+  IF b.groups IS NOT NULL THEN -- A group with other messages has got a turn since, and may be waiting for room.
+    INSERT INTO @schema@.group_turn (at, rules, name, since) SELECT now(), b.rules, g.name, min(g.since) FROM (
+      SELECT p.group_name, p.next_at FROM @schema@.parked p WHERE p.id = ANY (b.parked) UNION ALL
+      SELECT n, NULL FROM unnest(b.groups) n
+      WHERE (SELECT true FROM @schema@.group_turn t WHERE t.name = n AND t.at >= b.taken_at LIMIT 1)) g (name, since)
+    WHERE g.name IS NOT NULL GROUP BY g.name;
   END IF;
 END $$;
 
@@ -279,8 +282,7 @@ DECLARE
   v_groups     integer := p_most;
   v_locks_left integer := 100;
 BEGIN
-  PERFORM @schema@.end_batch(p_consumer, b.id, NULL) FROM @schema@.due_batch b
-  WHERE b.consumer = p_consumer AND b.until <= now();
+  PERFORM @schema@.end_batch(p_consumer, b.id, NULL) FROM @schema@.batches_of(p_consumer) b WHERE b.until <= now();
   IF 'awaited' = ANY (p_lanes) THEN -- New messages of their entities may wait for those of a replay.
     p_lanes := p_lanes || 'replay'::text;
   END IF;
@@ -309,7 +311,7 @@ BEGIN
     ELSIF v_taken > 1 THEN
       RETURN QUERY SELECT * FROM @schema@.take_batch(v_rows[:v_taken], p_batch, p_lease_ms);
       IF p_concurrency IS NULL THEN -- Such a batch counts nothing that a crash could undo.
-        PERFORM set_config('inboxd.commit', 'off', true);
+        PERFORM set_config('synchronous_commit', 'off', true);
       ELSIF p_interval > '50 ms' THEN
         UPDATE @schema@.due_batch b SET spacing = p_interval WHERE b.consumer = p_consumer AND b.id = p_batch;
       END IF;

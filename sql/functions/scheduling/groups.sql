@@ -10,8 +10,8 @@ CREATE OR REPLACE FUNCTION @schema@.wake_group() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   IF TG_ARGV[0] = 'due' THEN
-    INSERT INTO @schema@.group_turn (at, rules, name)
-    VALUES (greatest(NEW.next_at, clock_timestamp()), NEW.rules, NEW.group_name);
+    INSERT INTO @schema@.group_turn (at, rules, name, since)
+    VALUES (greatest(NEW.next_at, clock_timestamp()), NEW.rules, NEW.group_name, NEW.next_at);
   ELSE
     INSERT INTO @schema@.group_turn (at, rules, name) VALUES (clock_timestamp(), OLD.rules, OLD.group_name);
   END IF;
@@ -26,6 +26,7 @@ BEGIN
 END $$;
 
 -- Locks up to p_most groups whose turn has come, and returns their turns in order.  end_turns must follow.
+-- It lowers the floor to the messages that rely on these turns, or end_turns would leave them without one.
 CREATE OR REPLACE FUNCTION @schema@.begin_turns(p_consumer integer, p_rules integer, p_most integer)
 RETURNS @schema@.group_turn[] LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
 @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
@@ -34,15 +35,26 @@ DECLARE
   t       @schema@.group_turn;
   v_turns @schema@.group_turn[] := '{}';
   v_seen  bytea[] := '{}';
+  v_since timestamptz;
 BEGIN
-  FOR t IN SELECT * FROM @schema@.group_turn x WHERE x.rules = p_rules AND x.at <= c_now ORDER BY x.at LOOP
+  FOR t IN
+    SELECT * FROM @schema@.group_turn x
+    WHERE x.rules >= 0 AND x.rules = p_rules AND x.at BETWEEN @schema@.scan_floor() AND c_now ORDER BY x.at
+  LOOP
     CONTINUE WHEN t.name = ANY (v_seen);
     v_seen := v_seen || t.name;
     CONTINUE WHEN NOT pg_try_advisory_xact_lock(@schema@.group_lock(p_consumer, t.name));
     v_turns := v_turns || t;
     EXIT WHEN cardinality(v_turns) = p_most;
   END LOOP;
-  DELETE FROM @schema@.group_turn x WHERE x.name = ANY (ARRAY(SELECT u.name FROM unnest(v_turns) u)) AND x.rules + 0 = p_rules;
+  WITH ended AS (
+    DELETE FROM @schema@.group_turn x
+    WHERE x.name = ANY (ARRAY(SELECT u.name FROM unnest(v_turns) u)) AND x.at >= @schema@.scan_floor() AND x.rules + 0 = p_rules
+    RETURNING x.since)
+  SELECT min(e.since) INTO v_since FROM ended e;
+  IF v_since < @schema@.scan_floor() THEN
+    PERFORM set_config('inboxd.floor', @schema@.floor_at(v_since)::text, true);
+  END IF;
   RETURN v_turns;
 END $$;
 
@@ -57,16 +69,17 @@ CREATE OR REPLACE FUNCTION @schema@.lock_due_of_groups(
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
   c_now     CONSTANT timestamptz := clock_timestamp();
+  c_floor   CONSTANT timestamptz := @schema@.scan_floor();
   c_rules   CONSTANT integer := (p_turns[1]).rules;
   c_coin    CONSTANT boolean := random() < 0.5;
   c_share   CONSTANT integer := ceil(p_most::numeric / greatest(cardinality(p_turns), 1));
   c_taken   CONSTANT bigint[] := @schema@.tokens_in_batches(p_consumer);
-  c_batched CONSTANT bytea[] := ARRAY(SELECT unnest(b.groups) FROM @schema@.due_batch b WHERE b.consumer = p_consumer);
+  c_batched CONSTANT bytea[] := ARRAY(SELECT unnest(b.groups) FROM @schema@.batches_of(p_consumer) b);
 BEGIN
   -- Another daemon may have renamed a part of an entity's messages just now.
   SELECT CASE WHEN bool_or(l.rules <> c_rules AND (@schema@.compare_rules(c_rules, l.rules)).orders_differ) THEN NULL
     ELSE array_agg(l.lane) FILTER (WHERE l.rules = c_rules AND l.lane = ANY (p_lanes) AND l.next_at <= c_now) END
-  INTO p_lanes FROM @schema@.parked_lanes(p_consumer) l;
+  INTO p_lanes FROM @schema@.due_lanes(p_consumer, c_rules) l;
   SELECT coalesce(array_agg(d.at), '{}'), coalesce(array_agg(d.name), '{}') INTO places, names FROM (
     SELECT m.at, t.name FROM unnest(p_turns) t
     LEFT JOIN LATERAL (SELECT * FROM @schema@.group_limit x WHERE x.consumer = p_consumer AND x.name = t.name OFFSET 0) g ON true,
@@ -87,7 +100,7 @@ BEGIN
       SELECT x.at FROM unnest(p_lanes) l (lane), LATERAL (
         SELECT p.ctid AS at, p.next_at, p.id FROM @schema@.parked p
         WHERE p.rules = c_rules AND p.group_name = t.name AND p.state = 'waiting' AND p.lane = l.lane AND
-          p.next_at <= c_now AND p.token NOT IN (SELECT unnest(c_taken))
+          p.next_at BETWEEN c_floor AND c_now AND p.token NOT IN (SELECT unnest(c_taken))
         ORDER BY p.next_at LIMIT room.n FOR UPDATE SKIP LOCKED) x
       ORDER BY l.lane <> 'urgent', l.lane <> 'retry', (l.lane = 'replay') = c_coin, x.next_at, x.id LIMIT room.n) m
     LIMIT p_most) d;
@@ -106,6 +119,7 @@ CREATE OR REPLACE FUNCTION @schema@.end_turns(
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
   c_now    CONSTANT timestamptz := clock_timestamp();
+  c_floor  CONSTANT timestamptz := @schema@.scan_floor();
   c_taken  CONSTANT bigint[] := @schema@.tokens_in_batches(p_consumer);
   c_served CONSTANT bytea[] := p_found[:greatest(p_taken, p_is_served::integer)];
   c_last   CONSTANT bigint := (SELECT max(t.ordinality) FROM unnest(p_turns) WITH ORDINALITY t WHERE t.name = ANY (c_served));
@@ -119,17 +133,17 @@ BEGIN
 
   -- A group that has no room is woken when a message ends.  It also looks again by itself, since that may be a message of
   -- other rules, or a call that was left behind.
-  INSERT INTO @schema@.group_turn (at, rules, name)
+  INSERT INTO @schema@.group_turn (at, rules, name, since)
   SELECT greatest(d.next_at, CASE WHEN t.name = ANY (c_served) THEN c_now
       WHEN t.name = ANY (p_found) OR t.ordinality > c_last THEN t.at
-      WHEN d.next_at <= now() THEN c_now + interval '500 ms' END), t.rules, t.name
+      WHEN d.next_at <= now() THEN c_now + interval '500 ms' END), t.rules, t.name, d.since
   FROM unnest(p_turns) WITH ORDINALITY t, LATERAL (
-    SELECT greatest(min(x.next_at),
+    SELECT min(x.next_at) AS since, greatest(min(x.next_at),
       (SELECT g.free_at FROM @schema@.group_limit g WHERE g.consumer = p_consumer AND g.name = t.name)) AS next_at
     FROM unnest('{urgent, retry, awaited, delayed, replay}'::text[]) l (lane), LATERAL (
       SELECT p.next_at FROM @schema@.parked p
       WHERE p.rules = t.rules AND p.group_name = t.name AND p.state = 'waiting' AND p.lane = l.lane AND
-        p.next_at IS NOT NULL AND p.token NOT IN (SELECT unnest(c_taken))
+        p.next_at >= c_floor AND p.token NOT IN (SELECT unnest(c_taken))
       ORDER BY p.next_at LIMIT 1) x
     HAVING count(*) > 0) d;
 END $$;

@@ -109,7 +109,7 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.park_row(
   m @schema@.parked, p_body bytea, p_delay_ms bigint, p_max_wait_ms bigint, p_by_inbox boolean, p_preliminary bytea,
   p_former bytea[], OUT outcome text, OUT id bigint, OUT copies bigint)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
   c_plain   CONSTANT bytea := m.fingerprint;
   c_looks   CONSTANT boolean := m.state IS NULL;

@@ -11,11 +11,16 @@
 
 /* ---- schedule.c ------------------------------------------------------------------------------ */
 
+enum { IDLE_AFTER_MS = 10000 }; /* So long after its last work, a consumer is idle. */
+
 struct schedule {
 	const struct config_consumer *config;
 	struct dispatch dispatch;
 	uint64_t retry_at_ms;     /* Says when a worker should next look for a due retry. */
 	uint64_t last_summary_ms; /* Says when the last summary came, or is 0 before the first. */
+	uint64_t idle_at_ms; /* The consumer is idle from then on; 0 before the first summary. */
+	bool is_behind;      /* Retries were due at the last summary, or were taken since. */
+	uint64_t look_at_ms; /* Unless a summary comes first, retry_at_ms is this; 0: no time. */
 	uint64_t last_batch_us;   /* Holds the duration of the last batch. */
 	struct crash *crashes;    /* The schedule owns crashes until the database counts them. */
 	bool has_older_retry;     /* A due parked message is older than all deliveries. */
@@ -77,7 +82,9 @@ bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f
 uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_facts *f);
 /* Notes that a retry is due after in_ms.  UINT64_MAX changes nothing. */
 void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms);
-void schedule_note_summary(struct schedule *s, uint8_t flags, uint64_t now_ms);
+void schedule_note_summary(struct schedule *s, const struct summary *summary, uint64_t now_ms);
+/* Notes that a worker has taken n due messages. */
+void schedule_note_taken(struct schedule *s, uint32_t n, uint64_t now_ms);
 /* Notes the answer to TASK_RETRY, TASK_CRASH or TASK_SUMMARY, before workers_end_task. */
 void schedule_note_answer(struct schedule *s, struct worker_process *p, enum outcome v,
 	uint64_t due_in_ms, uint64_t now_ms);

@@ -7,6 +7,7 @@
 
 enum {
 	SUMMARY_EVERY_MS = 2000, /* Operators and other daemons change the database, too. */
+	SUMMARY_IDLE_MS = 3700,  /* Applies without work, parked messages or a pause. */
 	SUMMARY_STALE_MS = 4000, /* A summary older than SUMMARY_STALE_MS blocks new work. */
 	EXPECTED_MS = 25,        /* The broker needs a moment to replace a full batch. */
 };
@@ -149,6 +150,10 @@ bool schedule_must_park_in_drain(const struct schedule_facts *f)
 
 static struct assignment assign_retry(struct schedule *s, const struct schedule_facts *f)
 {
+	if (s->look_at_ms != 0 && f->now_ms >= s->look_at_ms) {
+		schedule_retry_in(s, 0, f->now_ms);
+		s->look_at_ms = 0;
+	}
 	if (!schedule_may_retry(s, f))
 		return nothing;
 	/* retry_at_ms is reset now, as other workers may report retries before the answer comes. */
@@ -164,9 +169,17 @@ static struct assignment assign_in_turn(struct schedule *s, const struct schedul
 	struct assignment a = s->was_retry ? assign_delivery(s, f) : assign_retry(s, f);
 	if (a.task == TASK_NONE)
 		a = s->was_retry ? assign_retry(s, f) : assign_delivery(s, f);
-	if (a.task != TASK_NONE)
+	if (a.task != TASK_NONE) {
 		s->was_retry = a.task == TASK_RETRY;
+		s->idle_at_ms = f->now_ms + IDLE_AFTER_MS;
+	}
 	return a;
+}
+
+static uint64_t summary_every_ms(const struct schedule *s)
+{
+	return s->idle_at_ms != 0 && s->last_summary_ms >= s->idle_at_ms ? SUMMARY_IDLE_MS
+									 : SUMMARY_EVERY_MS;
 }
 
 /* Usually one worker asks for the summary.  After long tasks each free worker asks, so that no
@@ -175,7 +188,7 @@ static bool needs_summary(const struct schedule *s, const struct schedule_facts 
 {
 	uint64_t age_ms = f->now_ms - s->last_summary_ms;
 	bool must_readmit = s->readmit_at_ms != 0 && f->now_ms >= s->readmit_at_ms;
-	return !f->is_draining && (age_ms >= SUMMARY_EVERY_MS || must_readmit) &&
+	return !f->is_draining && (age_ms >= summary_every_ms(s) || must_readmit) &&
 		(age_ms >= SUMMARY_STALE_MS || f->workers.summarizing == 0);
 }
 
@@ -198,7 +211,8 @@ struct assignment schedule_next(struct schedule *s, const struct schedule_facts 
 uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms)
 {
 	uint64_t next = if_future(now_ms, s->retry_at_ms);
-	next = earlier(next, if_future(now_ms, s->last_summary_ms + SUMMARY_EVERY_MS));
+	next = earlier(next, if_future(now_ms, s->last_summary_ms + summary_every_ms(s)));
+	next = earlier(next, if_future(now_ms, s->look_at_ms));
 	next = earlier(next, if_future(now_ms, s->readmit_at_ms));
 	next = earlier(next, if_future(now_ms, s->expected_until_ms));
 	return earlier(next, if_future(now_ms, dispatch_next_ms(&s->dispatch)));

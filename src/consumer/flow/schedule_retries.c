@@ -11,6 +11,7 @@
 enum {
 	READMIT_EVERY_MS = 250, /* Spaces the rereading of messages parked under other rules. */
 	BUSY_RETRY_MS = 500,    /* Delays a retry, or the count of a crash, whose key was busy. */
+	SINGLE_RETRY_MS = 25,   /* Delays the look for a second retry while the first one runs. */
 	/* A small group's message may stand behind a backlog in the queue.  So parking gets up to
 	 * PARKING_TIMES as much time as handlers. */
 	PARKING_TIMES = 4,
@@ -60,8 +61,25 @@ void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms)
 		s->retry_at_ms = earlier(s->retry_at_ms, now_ms + in_ms);
 }
 
-void schedule_note_summary(struct schedule *s, uint8_t flags, uint64_t now_ms)
+/* More retries may be due.  But a single one mostly has no followers, and ends soon with a summary
+ * that shows it. */
+void schedule_note_taken(struct schedule *s, uint32_t n, uint64_t now_ms)
 {
+	if (n > 1 || s->is_behind)
+		schedule_retry_in(s, 0, now_ms);
+	else
+		s->look_at_ms = now_ms + SINGLE_RETRY_MS;
+	s->is_behind = true;
+}
+
+void schedule_note_summary(struct schedule *s, const struct summary *summary, uint64_t now_ms)
+{
+	const uint8_t flags = summary->flags;
+	if (s->idle_at_ms == 0 || summary->parked != 0 || summary->next_due_ms != UINT64_MAX ||
+		summary->pause.size != 0 || flags != 0)
+		s->idle_at_ms = now_ms + IDLE_AFTER_MS;
+	s->is_behind = summary->next_due_ms == 0;
+	s->look_at_ms = 0;
 	s->last_summary_ms = now_ms;
 	s->has_older_retry = (flags & SUMMARY_NEVER_RUN) != 0;
 	s->has_other_rules = (flags & SUMMARY_OTHER_RULES) != 0;

@@ -119,7 +119,7 @@ static void check_missing_indexes(const struct visit *v)
 		"inbox_pkey,commit_mark_pkey,"
 		"migration_pkey,outbox_due,outbox_lease_pkey,outbox_order,outbox_parked,outbox_"
 		"pkey,"
-		"parked_chunk_pkey,parked_discarded,parked_due,parked_entity,parked_held,parked_"
+		"parked_chunk_pkey,parked_discarded,parked_due,parked_entity,parked_"
 		"key,"
 		"action_names,order_lock_pkey,outbox_refused,outbox_untried,"
 		"outbox_delayed_pkey,parked_counted,parked_delayed,parked_contents,rules_pkey,"
@@ -129,7 +129,7 @@ static void check_missing_indexes(const struct visit *v)
 		"parked_replay,outbox_history,outbox_delayed_history,"
 		"history_count_pkey,history_count_expiry,history_cursor_pkey,history_gap_pkey,"
 		"daemon_pkey,gap_pkey,gap_key_pkey,lineage_pkey,original_queue_pkey,witness_pkey,"
-		"parked_unread,parked_winners,replay_count_pkey,"
+		"parked_unread,parked_winners,replay_count_pkey,due_batch_taken,"
 		"parked_never_run,parked_pkey,result_pkey,started_pkey,stream_pkey}'::text[]) name "
 		"WHERE to_regclass('@.' || name) IS NULL";
 	AUTO(result) struct db_result *res = query(v, "index", sql, 0, NULL);
@@ -229,6 +229,15 @@ static void check_clock(const struct visit *v)
 			"deleted" FINDING_NEXT "synchronize both clocks by NTP",
 			DURATION((difference_ms + 500) / 1000 * 1000),
 			is_ahead ? "ahead of" : "behind");
+}
+
+static void check_snapshot(const struct visit *v)
+{
+	AUTO(result) struct db_result *res =
+		query(v, "snapshot", "SELECT * FROM @.old_snapshot()", 0, NULL);
+	if (res != NULL && db_result_rows(res) != 0)
+		findings_add(v->f, FINDING_NOTE, "snapshot", "%s" FINDING_NEXT STATS_SNAPSHOT_NEXT,
+			db_result_text(res, 0, 0));
 }
 
 /* ---- consumers ------------------------------------------------------------------------------- */
@@ -443,6 +452,7 @@ void doctor_check_database(
 		doctor_check_size(f, v.db);
 		doctor_check_lineage(f, config, database, v.db);
 		check_abandoned(&v);
+		check_snapshot(&v);
 	}
 	if (findings_has_batches(f, database))
 		check_keys_over_time(&v);

@@ -5,7 +5,8 @@
 enum { FEW_PARKED = 200, COUNT_EVERY_MS = 2000 };
 
 /* When many messages are parked, they are not counted for each answer.  Otherwise the time for
- * retrying all of them would grow with the square of their number. */
+ * retrying all of them would grow with the square of their number.  With a floor, the count visits
+ * many deleted rows. */
 static struct parked_summary summarize(struct worker *w, bool must_count)
 {
 	struct parked_summary summary = {.next_due_ms = UINT64_MAX, .parked = PARKED_UNKNOWN};
@@ -18,7 +19,9 @@ static struct parked_summary summarize(struct worker *w, bool must_count)
 	else if (!must_count)
 		summary.parked = PARKED_NOT_COUNTED;
 	else
-		w->count_at_ms = summary.parked > FEW_PARKED ? clock_ms() + COUNT_EVERY_MS : 0;
+		w->count_at_ms = summary.parked > FEW_PARKED || w->session.inbox->floor.at_ms != 0
+			? clock_ms() + COUNT_EVERY_MS
+			: 0;
 	return summary;
 }
 

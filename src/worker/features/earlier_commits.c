@@ -17,6 +17,7 @@ void earlier_commits_prepare(const struct worker *w, struct job *job, struct tx 
 	tx->attempts.is_on = true;
 	tx->attempts.asks |= job->route->interrupted == INTERRUPTED_ASK;
 	tx->attempts.has_real_commits |= job->route->commit == COMMIT_REAL;
+	tx->attempts.has_other_commits |= !has_real_commits(w, job->route);
 }
 
 static void say_interrupted(
@@ -49,7 +50,7 @@ void earlier_commits_sweep(struct worker *w)
 		session_lost(w, &err);
 		return;
 	}
-	for (size_t row = 0; row < db_result_rows(res); row++)
+	for (size_t row = 0; res != NULL && row < db_result_rows(res); row++)
 		say_interrupted(w, &(struct job){.item.key = db_result_value(res, row, 0)},
 			db_result_text(res, row, 1),
 			"unless the message runs again, see inboxctl parked and inboxctl doctor");

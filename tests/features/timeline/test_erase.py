@@ -42,6 +42,34 @@ class Erase(Shop):
         self.assertCountEqual(self.find("tenant=SECRET"), [("adone", "mismatch"), ("afailed", "mismatch")])
         self.assertEqual((self.find("tenant=OTHER"), self.done()), (others, rows))
 
+    def test_the_rows_that_it_reads_grow_no_faster_than_its_selection(self):
+        def rows_read():
+            self.site.wait_for(lambda: self.site.count("pg_stat_activity WHERE datname = current_database()") == 1)
+            return self.site.value("SELECT sum(seq_tup_read + idx_tup_fetch) FROM pg_stat_user_tables "
+                                   "WHERE relname ~ '^(history_until|parked$)'")
+        self.start(not_before="json:/at")
+        for tenant, count in ("few", 300), ("many", 3000):
+            self.send([tenant], range(count))
+            self.send([tenant], range(count, count + count // 3), at="2099-01-01T00:00:00Z")
+        self.stored()
+        self.daemon.stop()
+        costs = []
+        for tenant, count in ("few", 300), ("many", 3000):
+            before = rows_read()
+            erased = self.json("erase", f"tenant={tenant}", "--yes")
+            self.assertEqual((erased["history"], erased["parked"]), (count, count // 3))
+            costs.append(rows_read() - before)
+        self.assertLess(costs[1], 12 * costs[0])
+
+    def test_a_dry_run_counts_a_row_once_although_it_belongs_to_several_steps(self):
+        self.start(**EVERYWHERE)
+        self.handle(["a"], range(250))
+        self.ctl("replay", "tenant=a", "--yes")
+        self.daemon.stop()
+        planned = self.json("erase", "tenant=a", "--dry-run")
+        self.assertEqual(planned["history"], 500)
+        self.assertEqual(self.json("erase", "tenant=a", "--yes"), planned | {"dry_run": False})
+
     def test_a_key_is_erased_without_a_history(self):
         self.start(**EVERYWHERE, history=None)
         self.handle(["SECRET"], id="a")

@@ -275,6 +275,9 @@ class Driver(contextlib.ExitStack):
     def do_standby(self, **fields) -> None:
         self.standby = self.standby or self.start_daemon(replace(self.loaded, **fields), "standby")
 
+    def do_dump(self) -> None:
+        self.callback(self.site.hold_snapshot().close)
+
     def do_kill(self, what: str) -> None:
         self.record.kills.append(time.time())
         if what == "daemon":

@@ -54,6 +54,7 @@ HANDSHAKE_ANSWERS = ["0-busy", "1-busy", "0-reject-spare", "0-retry-spare", "1-f
 class Generator(random.Random):
     def __init__(self, seed: int):
         super().__init__(seed)
+        self.has_dump = seed % 3 == 2
         self.features = {name for name, share in FEATURES.items() if self.random() < share}
         if seed % 5 == 4:
             self.features |= {"database", self.choice(list(DATABASE_FEATURES)[:3])}
@@ -273,6 +274,8 @@ class Generator(random.Random):
     def steps(self, driver: Driver, most: int) -> Iterator[Step]:
         """The caller runs each step before it asks for the next."""
         yield step("start", **fields_of(self.settings))
+        if self.has_dump:
+            yield step("dump")
         verb = ""
         if self.settings.has_program and self.has("failures"):
             yield self.next_step(verb := "answer", driver)

@@ -34,6 +34,7 @@ change SETTING=VALUE...   edit the configuration file
 accept                    inboxctl consumers accept
 reload                    send SIGHUP to the first daemon
 standby SETTING=VALUE...  start a second daemon, which differs so from the first one and is never reloaded
+dump                      hold a snapshot until the end, so that scans begin at a floor
 kill daemon | workers     send SIGKILL; the daemon is started again
 
 A step that does not apply, such as the retry of a content that is not parked, does nothing.

@@ -79,6 +79,7 @@ static void begin_world(void)
 		t.schema);
 	AUTO(buf) struct buf functions = {0};
 	sql_add_filled(&functions, migrations_template("functions/base/join"), t.schema, "");
+	sql_add_filled(&functions, migrations_template("functions/base/batch"), t.schema, "");
 	PQclear(PQexec(t.admin, buf_str(&functions)));
 	ck_assert_str_eq(PQerrorMessage(t.admin), "");
 }
@@ -876,8 +877,8 @@ START_TEST(sequences_are_discarded_exactly_if_the_table_may_use_one)
 	static const char *const columns[] = {"integer DEFAULT 1", "serial",
 		"integer GENERATED ALWAYS AS IDENTITY", "bigint DEFAULT 1 + nextval('s'::text)",
 		"integer CHECK (nextval('s') > 0)", "numbered", "counted DEFAULT 1"};
-	static const char discards[] =
-		"SELECT FROM pg_prepared_statements WHERE statement = 'DISCARD SEQUENCES'";
+	static const char discards[] = "SELECT FROM pg_prepared_statements WHERE statement ~ "
+				       "'SEQUENCES$|reset_session[(]'";
 	for (size_t i = 0; i < 2 * sizeof columns / sizeof columns[0]; i++) {
 		AUTO(result) struct db_result *res = NULL;
 		const char *step = i % 2 == 0 ? "i" : "w";
@@ -889,6 +890,7 @@ START_TEST(sequences_are_discarded_exactly_if_the_table_may_use_one)
 			columns[i / 2]);
 		add_letters((const char *const[]){step, step, NULL});
 		ck_assert(handle() == RC_OK && settle_and_commit() == RC_OK);
+		db_queue_forget_numbers(t.db);
 		ck_assert_int_eq(db_exec(t.db, discards, 0, NULL, false, &res, &t.err), RC_OK);
 		ck_assert_msg(db_result_rows(res) == (i > 1), "%s, %s", step, columns[i / 2]);
 		end();
@@ -898,8 +900,8 @@ END_TEST
 
 START_TEST(awaited_inserts_need_no_reset_until_their_table_gets_a_trigger)
 {
-	static const char resets[] =
-		"SELECT FROM pg_prepared_statements WHERE statement = 'RESET ALL'";
+	static const char resets[] = "SELECT FROM pg_prepared_statements WHERE statement ~ 'RESET "
+				     "ALL$|reset_session[(]'";
 	AUTO(result) struct db_result *res = NULL;
 	begin_letters();
 	ck_assert_str_eq(run_letters("w", "w", "ww"), "a b c c");
@@ -924,6 +926,7 @@ START_TEST(a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing)
 	ck_assert_int_eq(db_conn_reset(t.db, &t.err), RC_OK);
 	ck_assert_str_eq(run_letters("i"), "a");
 	ck_assert(!db_is_used(t.db));
+	db_queue_forget_numbers(t.db);
 	ck_assert_int_ne(db_exec(t.db, "SELECT lastval()", 0, NULL, false, NULL, &t.err), RC_OK);
 	ck_assert_str_eq(t.err.sqlstate, "55000");
 	/* Nor does one that fails. */

@@ -170,6 +170,21 @@ INSERT INTO cases (name, statement) VALUES
   ('finish_claimed', $$SELECT finish_claimed('{2, 1000002}')$$),
   ('claim_entities', $$SELECT claim_entities(1, '{e}', '{1}', 'rule', '{1, 2}', '{2}')$$),
   ('lease_keys', $$SELECT lease_keys(1, '{waits,called}', '{"",""}', '{1,2}', '{1000002,1000004}', 1, 1000)$$),
+  ('among', $$SELECT select_matches('{"among": {"history": "{-1, -2}", "parked": "{1, 2}"}}', 200)$$),
+  ('batches_of', $$SELECT tokens_in_batches(1)$$),
+  ('due_lanes', $$SET LOCAL inboxd.floor = 1; SELECT due_lanes(1, 1), due_lanes(2, 0)$$),
+  ('erase_steps', $$SELECT erase_steps('{"key": "7"}')$$),
+  ('floor_at', $$SELECT floor_at(now()), floor_at('-infinity')$$),
+  ('old_snapshot', $$SELECT WHERE false -- It reads only statistics, and may wait.$$),
+  ('outbox_floor', $$SELECT outbox_floor('b'), outbox_floor('rare')$$),
+  ('parked_floor', $$SELECT parked_floor(1, 1)$$),
+  ('publish_all', $$SELECT publish_all('[["{}", "x", "k", "{}", ""]]', 'b')$$),
+  ('reset_session', $$SELECT WHERE false -- It reads no table, and would drop those of this test.$$),
+  ('scan_floor', $$SET LOCAL inboxd.floor = 1; SELECT choose_outbox('b', 1, 1000, '{}', 100, false)$$),
+  ('snapshot_holders', $$SELECT snapshot_holders()$$),
+  ('survey_from', $$SELECT survey_from('1', 1, 1, 1000), survey_from('1', 2, 0, 1000)$$),
+  ('visited', $$SELECT visited('parked_due')$$),
+  ('visited_in_outbox', $$SELECT visited_in_outbox()$$),
   ('begin_turns', $$SELECT begin_turns(1, 1, 20)$$),
   ('lock_due_of_groups', $$SELECT lock_due_of_groups(1, begin_turns(1, 1, 5), '{retry}', 20, '1 s', 2, true, 1000)$$),
   ('end_turns', $$SELECT end_turns(1, begin_turns(1, 1, 5), '{g, g}', 1, false, '1 s')$$),
@@ -312,7 +327,8 @@ INSERT INTO cases (name, statement) VALUES
   ('hash_term', $$SELECT hash_term('a')$$),
   ('insert_parked', $$SELECT insert_parked(ARRAY[jsonb_populate_record(p, '{"key": "new"}')]) FROM parked p WHERE id = 1000002$$),
   ('keys_needed_until', $$SELECT keys_needed_until(1)$$),
-  ('lease_key', $$SELECT lease_key(i, true, true, NULL) FROM in_progress i WHERE consumer = 1 AND key IN ('called', 'real')$$),
+  ('lease_key', $$SELECT lease_key(i, true, true, NULL) FROM in_progress i WHERE consumer = 1 AND key = 'called'$$),
+  ('lease_key', $$SELECT lease_key(i, true, true, NULL) FROM in_progress i WHERE consumer = 1 AND key = 'real'$$),
   ('meet_copy', $$SELECT meet_copy(p, p) FROM parked p WHERE id = 1000001$$),
   ('open_leases', $$SELECT open_leases(1, '{new,real,waits}', '{"","",""}', '{1,2,3}', '{}', 1, 1000, 0, NULL, true, true)$$),
   ('outbox_rows', $$SELECT outbox_rows(20)$$),
@@ -475,6 +491,13 @@ CREATE FUNCTION pg_temp.forget_statistics() RETURNS void LANGUAGE sql AS $$
   DELETE FROM pg_statistic s USING pg_class c WHERE c.oid = s.starelid AND c.relnamespace = current_schema()::regnamespace
 $$;
 
+-- Leaves what VACUUM ANALYZE does if a table has no rows, but keeps its pages.  The planner then expects none, whatever its size.
+CREATE FUNCTION pg_temp.seem_empty() RETURNS void LANGUAGE sql AS $$
+  UPDATE pg_class c SET reltuples = 0, relpages = 1 + pg_relation_size(c.oid) / 8192
+  WHERE c.relnamespace = current_schema()::regnamespace AND c.relname ~ '^(parked|outbox|in_progress|started|commit_mark|group_)'
+    AND c.relkind IN ('r', 'i')
+$$;
+
 CREATE FUNCTION pg_temp.run(p_statement text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN EXECUTE p_statement; END $$;
 
 -- Counts the buffers that a statement and its triggers read, and undoes their changes.
@@ -511,7 +534,9 @@ CREATE TEMP VIEW grown AS
   SELECT DISTINCT ON (a.statement)
     format('%s: %s buffers with %s rows, %s with %s (%s)', left(a.statement, 60), a.buffers, a.n, b.buffers, b.n, a.situation)
   FROM measured a JOIN measured b ON (b.statement, b.situation) = (a.statement, a.situation) AND b.n > a.n
-  WHERE b.buffers > 2 * a.buffers + 20
+  WHERE b.buffers > 2 * a.buffers + 20 AND
+    -- A view has no planner settings, so this one may sort the messages of an entity to name the first.
+    NOT (a.name = 'parked_view' AND a.situation LIKE 'ordered, seems empty%')
   ORDER BY a.statement, b.buffers DESC;
 
 DO $$

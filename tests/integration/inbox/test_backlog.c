@@ -59,6 +59,9 @@ START_TEST(no_statement_reads_more_in_a_larger_backlog)
 			sql(&w, "%s", analyze);
 			sql(&w, "SELECT pg_temp.measure('%s, analyzed', %d, %d, '%s')", shapes[k],
 				sizes[i], sizes[0], plans);
+			sql(&w, "SELECT pg_temp.seem_empty()");
+			sql(&w, "SELECT pg_temp.measure('%s, seems empty', %d, %d, '%s')",
+				shapes[k], sizes[i], sizes[0], plans);
 		}
 	}
 	is_empty("grown");

@@ -236,6 +236,42 @@ START_TEST(the_timer_is_for_the_next_summary_retry_or_batch)
 }
 END_TEST
 
+START_TEST(only_an_idle_consumer_without_parked_messages_or_a_pause_asks_less_often)
+{
+	const struct summary summaries[] = {{.next_due_ms = UINT64_MAX}, {.next_due_ms = 90000},
+		{.next_due_ms = UINT64_MAX, .parked = 1},
+		{.next_due_ms = UINT64_MAX, .pause = bytes_str("paused")}};
+	for (size_t i = 0; i < sizeof summaries / sizeof summaries[0]; i++) {
+		begin("", 0);
+		schedule_note_summary(&s, &summaries[i], NOW_MS - IDLE_AFTER_MS);
+		schedule_note_summary(&s, &summaries[i], NOW_MS - 1);
+		ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS), NOW_MS + 1999);
+		schedule_note_summary(&s, &summaries[i], NOW_MS);
+		ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS), NOW_MS + (i == 0 ? 3700 : 2000));
+		end();
+	}
+}
+END_TEST
+
+START_TEST(a_second_retry_is_looked_for_unless_the_first_ends_at_once)
+{
+	for (int has_ended = 0; has_ended <= 1; has_ended++) {
+		begin("", 0);
+		s.last_summary_ms = NOW_MS;
+		schedule_note_taken(&s, 1, NOW_MS);
+		ck_assert_int_eq(schedule_next(&s, &facts).task, TASK_NONE);
+		facts.now_ms = schedule_next_ms(&s, NOW_MS);
+		if (has_ended)
+			schedule_note_summary(&s, &(struct summary){.next_due_ms = 9}, NOW_MS);
+		ck_assert_int_eq(
+			schedule_next(&s, &facts).task, has_ended ? TASK_NONE : TASK_RETRY);
+		schedule_note_taken(&s, has_ended ? 2 : 1, facts.now_ms);
+		ck_assert_int_eq(schedule_next(&s, &facts).task, TASK_RETRY);
+		end();
+	}
+}
+END_TEST
+
 START_TEST(an_answer_says_when_to_look_for_a_retry_and_which_crashes_remain)
 {
 	static const struct {
@@ -302,6 +338,8 @@ UNIT_SUITE("consumer/schedule", a_free_worker_gets_the_task_of_the_table,
 	retries_and_deliveries_take_turns,
 	ready_deliveries_are_due_if_a_worker_is_free_and_no_more_are_expected,
 	the_timer_is_for_the_next_summary_retry_or_batch,
+	only_an_idle_consumer_without_parked_messages_or_a_pause_asks_less_often,
+	a_second_retry_is_looked_for_unless_the_first_ends_at_once,
 	an_answer_says_when_to_look_for_a_retry_and_which_crashes_remain,
 	a_death_is_a_crash_of_a_retry_only_if_the_worker_had_taken_one,
 	only_the_end_of_a_batch_changes_the_size_of_the_next)
