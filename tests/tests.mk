@@ -132,7 +132,7 @@ check-clients: check-applications check-frameworks check-drivers check-publisher
 check-manual: check-docs check-schema check-examples demo
 check-packaging: check-install check-completion check-systemd check-packages
 check-packages: check-deb check-image
-check-speed: check-instructions
+check-speed: check-instructions check-footprint
 check-harness: check-runners
 
 check-unit:
@@ -254,6 +254,14 @@ check-instructions:
 	$(call prepare,instructions,all $(B)/tests/neighbours)
 	$(Q)tests/speed/instructions/run.sh $(B) $(VARIANT) $(filter-out cc gcc,$(CC)) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS)
 
+# Counts what a message costs PostgreSQL.  Page images and autovacuum would add WAL and transaction ids at random.
+FOOTPRINT_OPTIONS ?=
+.PHONY: check-footprint
+check-footprint:
+	$(call prepare,harness,all)
+	$(PYTHON_RUN) $(NO_DISK) $(addprefix --set ,shared_preload_libraries=pg_stat_statements full_page_writes=off \
+	  autovacuum=off log_parameter_max_length=0) $(B) tests/speed/footprint/footprint.py $(FOOTPRINT_OPTIONS)
+
 # These targets run the tests of kills and of memory with ten times as many messages.
 check-kills check-memory: export INBOXD_TEST_MESSAGES ?= 200000
 check-kills: SUITES := integration/kills integration/outside integration/streams
@@ -351,7 +359,7 @@ demo:
 	$(call prepare,demo,all)
 	$(Q)tests/manual/demo/demo.sh $(B)
 
-# QUICK=1 runs fewer contestants and messages, in two minutes instead of twelve.  BENCH_SETTINGS are for PostgreSQL;
+# QUICK=1 runs fewer contestants and messages, in two minutes.  BENCH_SETTINGS are for PostgreSQL;
 # wal_level is for a peer, pg-transactional-outbox.
 QUICK ?=
 bench-retention: BENCH_OPTIONS := --retention 2000000
@@ -359,11 +367,12 @@ bench-search: BENCH_OPTIONS := --search 10000000
 bench-large: BENCH_OPTIONS := --large 30000000
 bench-sized: BENCH_OPTIONS := --large 30000000 --sized
 bench-sized: export BENCH_SETTINGS ?= shared_buffers=2560MB max_wal_size=7168MB
-bench bench-retention bench-large bench-sized bench-search:
+.PHONY: bench-all
+bench bench-all bench-retention bench-large bench-sized bench-search:
 	$(call prepare,bench,bench-programs)
 	$(Q)tests/speed/bench/peers/install.sh $(B)
 	$(PYTHON_RUN) $(addprefix --set ,track_commit_timestamp=on wal_level=logical $(BENCH_SETTINGS)) $(B) \
-	  tests/speed/bench/bench.py $(B)/bench/bench.json $(BENCH_OPTIONS) $(if $(QUICK),--quick)
+	  tests/speed/bench/$(if $(filter bench,$@),targets,bench).py $(B)/bench/$@.json $(BENCH_OPTIONS) $(if $(QUICK),--quick)
 
 COVERAGE_OF ?= check-unit
 coverage:
@@ -412,7 +421,7 @@ define HELP_KINDS
   check-slow          the tests that check leaves out, because they wait long or need much data
   check-all           all tests at their full size, for hours; ends with a list of the results
   lint                all linters
-  bench               inboxd beside what people write themselves, in 12 minutes; QUICK=1 in two
+  bench               says for each speed target whether it is met, in 15 minutes; QUICK=1 in two
 
 Tests by kind: check-NAME runs the folder tests/NAME/
   check-unit          functions in C, without servers
@@ -424,7 +433,7 @@ Tests by kind: check-NAME runs the folder tests/NAME/
   check-released      the data, handlers and names of each release still work
   check-manual        the links and examples of the manual, and the demo
   check-packaging     installation, systemd units, Debian packages and the image; needs root
-  check-speed         instructions for each message
+  check-speed         instructions, statements, WAL and buffers for each message
   check-harness check-lint   the scripts that run the tests, and those that run the linters
 endef
 
@@ -482,9 +491,11 @@ Parts of check-packaging
   check-image         the container image, run by podman
 Parts of check-speed and check-harness
   check-instructions  instructions per message of worker and consumer, against tests/speed/instructions/expected
+  check-footprint     what a message costs PostgreSQL, against the tables of docs/footprint.md
   check-runners       check-all forgets no target; each target installs its packages; the runners hide no failure and
                       leave no process behind
 Further benchmarks
+  bench-all           inboxd beside what people write themselves, in all modes; half an hour
   bench-retention     latency at 500 messages a second while 2 000 000 old keys are deleted; 30 minutes
   bench-large         an inbox of 30 000 000 random keys against an empty one, and what doctor advises for it;
                       about 15 minutes, 6 GB of disk
@@ -518,10 +529,11 @@ with the variables
   DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; --help lists them
   FRAMEWORKS_OPTIONS= of check-frameworks, such as --only retry; --help lists them
   SUITES_OPTIONS=     of check-suites, such as --commit at_end; --help lists them
+  FOOTPRINT_OPTIONS=  of check-footprint, such as --verbose; --help lists them
   HISTORIES_SEED=0 HISTORIES_COUNT=1000   the first seed of check-histories, and the number of generated histories
   HISTORIES_OPTIONS=  such as --keep-going; --help lists them, and explains the steps
   HISTORY=            a seed, or steps: check-histories runs only this history
-  QUICK=              1: bench does the shortest round only
+  QUICK=              1: bench and bench-all measure only the main ratios
   COMMIT=             the commit that release-record records
   FUZZ_SECONDS=60     for each target
   COVERAGE_OF=check-unit   targets that coverage runs

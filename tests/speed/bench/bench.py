@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""`make bench`: inboxd beside the floor and beside what its users would write themselves, in one run.
+"""`make bench-all`: inboxd beside the floor and beside what its users would write themselves, in one run.
 
     bench.py OUT [--quick] [--only PATTERN] [--memory COUNT] [--retention ROWS] [--large ROWS [--sized]] [--search ROWS]
 
@@ -79,9 +79,9 @@ class Stage(harness.Site):
         self.with_channel(declare)
 
     def server_cpu(self):
-        """Seconds so far, of the broker and of PostgreSQL."""
+        """Seconds so far, of the broker and of PostgreSQL without the session that watches the turn."""
         def of(name):
-            return sum(map(cpu_of, tree_of(harness.Servers().pid(name))))
+            return sum(map(cpu_of, set(tree_of(harness.Servers().pid(name))) - {self.connection.get_backend_pid()}))
         return {"broker": of("rabbitmq"), "postgres": of("postgres")}
 
     def forget_slots(self):
@@ -287,7 +287,7 @@ class Due(Inboxd):
         expected, storing = stage.fill(count, **mix), Inboxd(more="group: {by: json:/none}", **SQL)
         stage.sql("INSERT INTO messaging.group_limit VALUES (1, '', now() + interval '1 day', 0, 0)")
         processes = storing.start(stage, count)
-        until(lambda: stage.count("messaging.parked") == expected, 0.5)
+        until(lambda: stage.count("messaging.parked") == expected, 0.2)
         end(processes)
         stage.sql("UPDATE messaging.parked SET group_name = NULL; "
                   "UPDATE messaging.rules SET definition = definition - 'group'")
@@ -361,8 +361,8 @@ def give_out(stage, count):
 
 
 def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=False, checkpoints=True, **mix):
-    """One turn of one contestant.  CPU time is in microseconds for a message; that of the contestant counts from the
-    second fifth on, because starting is no part of a message's cost."""
+    """One turn of one contestant.  CPU time is in microseconds for a message.  It counts from the second fifth on,
+    because starting is no part of a message's cost."""
     stage.forget_slots()
     contestant.prepare(stage)
     stage.begin(queue_type, queues, is_for_backlog=True)
@@ -371,16 +371,16 @@ def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=Fals
         give_out(stage, count)
     if checkpoints:
         stage.sql("CHECKPOINT")
-    servers = stage.server_cpu()
     processes = contestant.start(stage, count)
     try:
         until(lambda: stage.rows() > expected // 5, 0.04)
-        first_cpu, first_rows, sessions = cpu_s(processes), stage.rows(), stage.sessions()
+        first_cpu, servers = cpu_s(processes), stage.server_cpu()
+        rest, sessions = count * (1 - stage.rows() / (expected + 1)), stage.sessions()
         until_done(stage, processes, expected, queues)
-        result = {"cpu": (cpu_s(processes) - first_cpu) * 1e6 / (count * (1 - first_rows / (expected + 1))),
+        result = {"cpu": (cpu_s(processes) - first_cpu) * 1e6 / rest,
                   "memory": memory_mib(processes), "sessions": sessions,
-                  **{name: (now - servers[name]) * 1e6 / count for name, now in stage.server_cpu().items()}}
-        time.sleep(0.2)  # for the last acknowledgements
+                  **{name: (now - servers[name]) * 1e6 / rest for name, now in stage.server_cpu().items()}}
+        until(lambda: not any(map(stage.queued, queues)))  # The last acknowledgements have come.
     finally:
         end(processes)
     rows, ids = stage.effects()
@@ -579,48 +579,47 @@ def turns(fast):
         yield queue("classic", name, contestant, count, rounds=1, **more)
 
 
-def targets():
-    """Yields section, who, against the best of whom, by which figure, and the target.  None: there is none, because the
-    broker or the noise decides the figure, or the machine."""
+def comparisons():
+    """Yields section, who, against the best of whom, and by which figure.  targets.py has the targets."""
     for section in "classic", "quorum":
-        yield section, "inboxd", ["floor"], "rate", 1.0
-        yield section, "inboxd, sql", ["floor"], "rate", None
-        yield section, "inboxd, sql", BATCHED, "rate", None
-        yield section, "inboxd, sql", SINGLES, "rate", None
-        yield section, "inboxd, sql, history", ["inboxd, sql"], "rate", 0.7
-        yield section, "inboxd, routes: sql", ["inboxd, sql"], "rate", 0.9
-        yield section, "inboxd, routes: sql and C", ["inboxd, sql"], "rate", 0.9
-        yield section, "inboxd", [], "cpu", None
-        yield section, "inboxd", [], "memory", 25
-    yield "classic", "inboxd, waits for each row", ["floor, waits for each row, 2 copies"], "rate", 0.85
-    yield "classic", "inboxd, waits for each row, with resets", ["floor, waits for each row, 2 copies"], "rate", None
+        yield section, "inboxd", ["floor"], "rate"
+        yield section, "inboxd, sql", ["floor"], "rate"
+        yield section, "inboxd, sql", BATCHED, "rate"
+        yield section, "inboxd, sql", SINGLES, "rate"
+        yield section, "inboxd, sql, history", ["inboxd, sql"], "rate"
+        yield section, "inboxd, routes: sql", ["inboxd, sql"], "rate"
+        yield section, "inboxd, routes: sql and C", ["inboxd, sql"], "rate"
+        yield section, "inboxd", [], "cpu"
+        yield section, "inboxd", [], "memory"
+    yield "classic", "inboxd, waits for each row", ["floor, waits for each row, 2 copies"], "rate"
+    yield "classic", "inboxd, waits for each row, with resets", ["floor, waits for each row, 2 copies"], "rate"
     for workers in 1, 2:
-        yield "waiting", f"due, workers {workers}", [f"delivered, workers {workers}"], "rate", 0.7
-    yield "waiting", "100 000 groups", ["50 groups"], "postgres", 1.0
+        yield "waiting", f"due, workers {workers}", [f"delivered, workers {workers}"], "rate"
+    yield "waiting", "100 000 groups", ["50 groups"], "postgres"
     for section in HOT:
-        yield section, "inboxd", SINGLES, "rate", 2
-    yield "classic", "inboxd, batch 1, 10 workers", SINGLES, "rate", 1.1
-    yield "classic", "inboxd, 50 % duplicates", ["inboxd, no duplicates"], "rate", None
-    yield "classic", "inboxd, 1 % fail", ["inboxd, no duplicates"], "rate", 0.8
-    yield "classic", "inboxd, 2 daemons", ["inboxd"], "rate", 0.95
-    yield "classic", "inboxd, 4 workers", ["inboxd"], "rate", None
-    yield "classic", "inboxd, order by entity", ["inboxd, 4 workers"], "rate", 0.7
-    yield "classic", "inboxd, order by version", ["inboxd, 4 workers"], "rate", 0.7
-    yield "classic", "floor, set-based, one round trip", ["floor"], "rate", None
+        yield section, "inboxd", SINGLES, "rate"
+    yield "classic", "inboxd, batch 1, 10 workers", SINGLES, "rate"
+    yield "classic", "inboxd, 50 % duplicates", ["inboxd, no duplicates"], "rate"
+    yield "classic", "inboxd, 1 % fail", ["inboxd, no duplicates"], "rate"
+    yield "classic", "inboxd, 2 daemons", ["inboxd"], "rate"
+    yield "classic", "inboxd, 4 workers", ["inboxd"], "rate"
+    yield "classic", "inboxd, order by entity", ["inboxd, 4 workers"], "rate"
+    yield "classic", "inboxd, order by version", ["inboxd, 4 workers"], "rate"
+    yield "classic", "floor, set-based, one round trip", ["floor"], "rate"
     for figure in "rate", "postgres":
-        yield "quorum", "floor, set-based, one round trip", ["floor, set-based"], figure, None
-    for figure, target in ("p50", 1.25), ("p99", 1.5):
-        yield "at 200/s", "inboxd", ["floor"], figure, target if figure == "p99" else None
-        yield "at 2000/s", "inboxd", ["floor"], figure, target
-    yield "program", "long-running, singly", ["long-running, by hand"], "rate", 0.95
-    yield "program", "long-running, real commits", ["long-running, by hand"], "rate", 0.85
-    yield "program", "long-running, real commits, 0.2 ms", ["long-running, by hand, 0.2 ms"], "rate", 0.85
-    yield "program", "long-running, in batches", ["long-running, by hand"], "rate", 1.2
-    yield "program", "a start for each", ["a start for each, shell loop"], "rate", 0.9
-    yield "calls", CALLS[0], CALLS[1:], "rate", 1.0
-    yield "calls", CALLS[0], [], "sessions", 4
-    yield "calls", CALLS[0], [], "memory", 60
-    yield "outbox", "inboxd", ["published from memory"], "rate", 0.7
+        yield "quorum", "floor, set-based, one round trip", ["floor, set-based"], figure
+    for figure in "p50", "p99":
+        yield "at 200/s", "inboxd", ["floor"], figure
+        yield "at 2000/s", "inboxd", ["floor"], figure
+    yield "program", "long-running, singly", ["long-running, by hand"], "rate"
+    yield "program", "long-running, real commits", ["long-running, by hand"], "rate"
+    yield "program", "long-running, real commits, 0.2 ms", ["long-running, by hand, 0.2 ms"], "rate"
+    yield "program", "long-running, in batches", ["long-running, by hand"], "rate"
+    yield "program", "a start for each", ["a start for each, shell loop"], "rate"
+    yield "calls", CALLS[0], CALLS[1:], "rate"
+    yield "calls", CALLS[0], [], "sessions"
+    yield "calls", CALLS[0], [], "memory"
+    yield "outbox", "inboxd", ["published from memory"], "rate"
 
 
 def play(stage, pattern, most_rounds):
@@ -642,7 +641,7 @@ def judge(runs):
     def median(section, name, figure):
         return statistics.median(result[figure] for result in runs[section, name])
 
-    for section, name, others, figure, target in targets():
+    for section, name, others, figure in comparisons():
         known = [other for other in others if (section, other) in runs]
         if (section, name) not in runs or (others and not known):
             continue
@@ -652,9 +651,7 @@ def judge(runs):
             values = [value / result[figure] for value, result in zip(values, runs[section, best])]
             name += f" / {best}"
         value = statistics.median(values)
-        yield {"what": f"{section}: {name}: {figure}", "value": value, "least": min(values), "most": max(values),
-               "target": target, "sign": ">=" if figure == "rate" else "<=",
-               "met": target is None or (value >= target if figure == "rate" else value <= target)}
+        yield {"what": f"{section}: {name}: {figure}", "value": value, "least": min(values), "most": max(values)}
 
 
 def table(runs, lines):
@@ -667,9 +664,7 @@ def table(runs, lines):
             for figure, (_, digits) in columns.items())).rstrip()
     yield ""
     for line in lines:
-        target = "" if line["target"] is None else f"{line['sign']} {line['target']}"
-        yield (f"{line['what']:76}{line['value']:6.2f}  ({line['least']:.2f} to {line['most']:.2f})  {target}"
-               f"{'' if line['met'] else '  MISSED'}").rstrip()
+        yield f"{line['what']:76}{line['value']:6.2f}  ({line['least']:.2f} to {line['most']:.2f})"
 
 
 def inbox_rows(stage, names, seconds, rows=0):
@@ -878,10 +873,11 @@ def main(stack):
             print("\nwhat an inbox row costs:")
             inbox_rows(stage, ["inboxd", "by-time", "narrow", "text"], 1)
         with open(args.out, "w", encoding="utf-8") as f:
-            json.dump({"machine": machine(), "targets": lines,
+            json.dump({"machine": machine(), "ratios": lines,
                        "runs": [{"section": s, "name": n, "runs": r} for (s, n), r in runs.items()]}, f, indent=1)
     print(f"took {time.monotonic() - begin:.0f} s; steal time {steal():.0f} %")
 
 
-with contextlib.ExitStack() as cleanup:
-    main(cleanup)
+if __name__ == "__main__":
+    with contextlib.ExitStack() as cleanup:
+        main(cleanup)

@@ -6,6 +6,7 @@ queue when the process dies (task_reject_on_worker_lost); retried while the data
 tasks: a large prefetch, and no results.  Processes are as many as processors, its default.
 """
 import os
+import time
 
 import psycopg2
 from celery import Celery, bootsteps, signals
@@ -13,6 +14,8 @@ from kombu import Queue
 from kombu.common import QoS
 
 QUEUE = os.environ["BENCH_QUEUE"]
+TASK_S = float(os.environ.get("BENCH_TASK_S", 0))
+HAS_INBOX = "BENCH_HAS_INBOX" in os.environ  # inboxd runs the tasks, and claims their keys.
 CLAIM = "INSERT INTO bench_inbox (consumer, key) VALUES (1, %s) ON CONFLICT DO NOTHING"
 ROW = "INSERT INTO bench_row (id, account, amount, sent_us) VALUES (%(id)s, %(account)s, %(amount)s, %(sent_us)s)"
 
@@ -62,6 +65,8 @@ def book(order):
     if Database.connection is None or Database.connection.closed:
         connect()
     with Database.connection, Database.connection.cursor() as cursor:
-        cursor.execute(CLAIM, (order["id"],))
-        if cursor.rowcount == 1:
+        if not HAS_INBOX:
+            cursor.execute(CLAIM, (order["id"],))
+        if HAS_INBOX or cursor.rowcount == 1:
+            time.sleep(TASK_S)
             cursor.execute(ROW, order)
