@@ -15,3 +15,6 @@ CREATE INDEX group_turn_due ON @schema@.group_turn (rules, at) WHERE rules >= 0;
 COMMENT ON INDEX @schema@.group_turn_due IS 'The condition is always true.  It keeps a lookup by name from this index.';
 CREATE INDEX outbox_due ON @schema@.outbox (broker, next_at, id) WHERE broker IS NOT NULL;
 COMMENT ON INDEX @schema@.outbox_due IS 'The condition keeps a lookup by id from this index.';
+
+-- These get further columns.
+DROP FUNCTION IF EXISTS @schema@.erase, @schema@.plan_replay;

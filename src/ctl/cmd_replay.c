@@ -97,7 +97,8 @@ enum {
 /* clang-format off */
 static const char plan_sql[] =
 	"SELECT consumer, route, messages, " CTL_UTC("oldest") ", " CTL_UTC("newest") ", incomplete, "
-	"erased, caused, effect, has_versions, last_id, max((SELECT max(r.id) FROM @.replay_view r "
+	"erased, caused, effect, CASE WHEN has_order THEN has_versions END, "
+	"last_id, max((SELECT max(r.id) FROM @.replay_view r "
 	"WHERE r.consumer = p.consumer AND r.started_at > p.oldest)) OVER () "
 	"FROM @.plan_replay($1, $2) p WHERE messages > 0";
 /* clang-format on */

@@ -78,6 +78,9 @@ class Migration(Base):
             "FROM information_schema.columns JOIN information_schema.views USING (table_schema, table_name) "
             "WHERE table_schema = '@' AND column_name NOT IN ('inbox_rows', 'inbox_bytes') "
             "AND (table_name, column_name) <> ('parked_group_view', 'detail') GROUP BY table_name")]
+        # The due work of a release lacks what a replay has yet to park.
+        statements = [statement.replace("due::text", "CASE WHEN consumer <> 'replayed' THEN due END")
+                      for statement in statements]
         before = {statement: site.sql(statement) for statement in statements}
         site.migrate()
         self.assertEqual(site.schemas(), [site.schema])

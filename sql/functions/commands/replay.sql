@@ -21,14 +21,13 @@ BEGIN
 END $$;
 
 -- Counts what a selection would replay, by consumer and route.  `effect` names a handler that acts outside the database.
--- has_versions is NULL without order.
 CREATE OR REPLACE FUNCTION @schema@.plan_replay(p_selection jsonb, p_skips_caused boolean)
 RETURNS TABLE (consumer text, route text, messages bigint, oldest timestamptz, newest timestamptz, incomplete bigint,
-  erased bigint, caused bigint, effect text, has_versions boolean, last_id bigint)
+  erased bigint, caused bigint, effect text, has_versions boolean, last_id bigint, has_order boolean)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RETURN QUERY SELECT c.name, g.route, g.n - g.erased, g.oldest, g.newest, g.incomplete, g.erased, g.caused,
-    r.traits -> coalesce(g.route, '') ->> 'effect', CASE WHEN r.definition ? 'entity' THEN r.definition ? 'version' END, max(g.last_id) OVER ()
+    r.traits -> coalesce(g.route, '') ->> 'effect', r.definition ? 'version', max(g.last_id) OVER (), r.definition ? 'entity'
   FROM (
     SELECT h.consumer, u.entry, h.route, count(*) AS n, min(h.at) AS oldest, max(h.at) AS newest, max(h.id) AS last_id,
       count(*) FILTER (WHERE h.is_erased) AS erased, count(*) FILTER (WHERE h.is_caused AND NOT h.is_erased) AS caused,
