@@ -228,9 +228,13 @@ static int accept_consumer(struct ctl *ctl)
 		has_changed_routes ? value_bytea(buf_bytes(&change.record)) : value_text(NULL);
 	if (ctl_change(ctl, accept_sql, N_IDENTITY + 1, new.args, &none, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
-	(void)fprintf(stderr,
-		"accepted; under another key, a copy of a message that is done takes effect "
-		"again\n");
+	bool has_other_keys = has_changed_routes;
+	for (size_t i = 0; i < db_result_rows(differences); i++)
+		has_other_keys |= strcmp(ctl_text(differences, i, 0), "key") == 0;
+	(void)fprintf(stderr, "accepted%s\n",
+		has_other_keys
+			? "; under another key, a copy of a message that is done takes effect again"
+			: "");
 	return EX_OK;
 }
 

@@ -168,6 +168,10 @@ static void check_adoption(const struct database *d, const struct db_result *res
 		ctl_fail(ctl, CTL_NO,
 			"this database looks like the original; if it is a copy all the same, such "
 			"as a clone of its disk, add --force");
+	if (!d->copy && has_state(res, "adopted copy"))
+		ctl_fail(ctl, CTL_NO,
+			"this database is an adopted copy, and would take the original's messages; "
+			"if the original is gone for good, add --force");
 	if (!d->copy && has_state(res, "not adopted") && ctl_text(res, 0, ORIGINAL) != NULL)
 		ctl_fail(ctl, CTL_NO,
 			"the original \"%s\" is in this cluster, and still takes writes: make it "

@@ -83,7 +83,7 @@ BEGIN
   THEN
     consumer := 0;
     refused := 'this database is a copy, and the queue is that of the original; give it another broker or virtual host; '
-      'if the original is gone for good, run `inboxctl database adopt --moved`';
+      'if the original is gone for good, run `inboxctl database adopt --moved --force`';
     RETURN;
   END IF;
   LOOP

@@ -74,7 +74,7 @@ BEGIN
   PERFORM @schema@.take_over(NULL);
   IF p_how = 'copy' THEN
     PERFORM @schema@.make_copy();
-  ELSE
+  ELSIF d.kinship = 'same' THEN -- A copy that was moved or restored is still a copy.
     DELETE FROM @schema@.original_queue;
   END IF;
   IF p_how = 'restored' THEN

@@ -43,7 +43,8 @@ static void check_state(
 	else if (is(facts, IS_FOREIGN))
 		findings_add(f, FINDING_WARNING, "lineage",
 			"it is a copy, or was moved, and no daemon of the original has taken it "
-			"over" FINDING_NEXT "start such a daemon, or run inboxctl database adopt");
+			"over" FINDING_NEXT "in a copy, run inboxctl database adopt --copy; after "
+					    "a move, start such a daemon, or use --moved");
 	if (!is(facts, HAS_IDENTITY))
 		findings_add(f, FINDING_NOTE, "lineage",
 			"the server hides its identity, so a daemon would work in a copy as in the "

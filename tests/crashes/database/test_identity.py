@@ -88,6 +88,8 @@ class Identity(unittest.TestCase):
         pending = {"parked messages": WAITING, "timeouts": WAITING}
         self.assertEqual([pending] * 3, [adopt("--dry-run"), adopt(status=1), adopt("--yes")])
         self.assertEqual({}, adopt("--force", "--dry-run"))
+        for how in "--moved", "--restored":
+            self.assertIn("gone for good", shop.ctl("database", "adopt", how, "--yes", config=config, status=1).stderr)
         self.assertEqual(WAITING, shop.count("messaging.timeout_view"))
 
         shop.take("sales")
