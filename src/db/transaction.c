@@ -100,6 +100,8 @@ uint64_t db_transaction(const struct db_conn *c)
 
 void db_queue_commit(struct db_conn *c)
 {
+	if (!c->keep_statements) /* A pooler passes the session on. */
+		db_queue_forget_numbers(c);
 	c->is_committing = c->trial == NULL;
 	c->is_inside = false;
 	db_queue_as(c, AWAIT_COMMIT,

@@ -8,7 +8,8 @@ enum {
 	FEW_ROWS = 256,  /* So many deleted rows need no floor. */
 	MARGIN_MS = 100, /* Most transactions that are open during the scan are younger. */
 	VALID_MS = 1800, /* The next summary of a consumer finds the floor expired. */
-	TIME_PART = 20,  /* Expiry costs at most this part of the time. */
+	LONGEST_MS = 10000,
+	ROWS_PER_MS = 500, /* A long scan is valid for longer, about ten times its duration. */
 };
 
 void floor_note(struct floor *f, int64_t visited)
@@ -24,9 +25,10 @@ bool floor_is_due(const struct floor *f, uint64_t now_ms)
 
 /* A scan marks the index entries that no snapshot needs, and the next one skips them.  The whole
  * scan follows another scan, so it visits many rows only under an old snapshot. */
-void floor_set(struct floor *f, int64_t at_ms, int64_t visited, uint64_t begun_ms, uint64_t now_ms)
+void floor_set(struct floor *f, int64_t at_ms, int64_t visited, uint64_t now_ms)
 {
 	*f = (struct floor){.at_ms = visited > FEW_ROWS ? at_ms - MARGIN_MS : 0,
-		.until_ms = now_ms + MAX(VALID_MS, TIME_PART * (now_ms - begun_ms)),
+		.until_ms =
+			now_ms + (uint64_t)MIN(MAX(VALID_MS, visited / ROWS_PER_MS), LONGEST_MS),
 		.cost = visited};
 }

@@ -28,7 +28,7 @@ struct floor {
 void floor_note(struct floor *f, int64_t visited);
 /* Returns whether it is time for a whole scan. */
 bool floor_is_due(const struct floor *f, uint64_t now_ms);
-/* Takes the result of a whole scan, which ran from begun_ms to now_ms. */
-void floor_set(struct floor *f, int64_t at_ms, int64_t visited, uint64_t begun_ms, uint64_t now_ms);
+/* Takes the result of a whole scan. */
+void floor_set(struct floor *f, int64_t at_ms, int64_t visited, uint64_t now_ms);
 
 #endif

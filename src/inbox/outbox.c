@@ -94,14 +94,12 @@ enum rc outbox_record(struct outbox *x, struct outbox_outcomes *o, struct err *e
 static enum rc renew_floor(struct outbox *x, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	const uint64_t begun_ms = clock_ms();
-	if (!floor_is_due(&x->floor, begun_ms))
+	if (!floor_is_due(&x->floor, clock_ms()))
 		return RC_OK;
 	if (db_exec(x->db, db_sql(x->db, "SELECT * FROM @.outbox_floor($1)"),
 		    VALUES(value_text(x->broker)), true, &res, err) != RC_OK)
 		return err_ctx(err, "looking for the oldest message of the outbox");
-	floor_set(&x->floor, db_result_int(res, 0, 0), db_result_int(res, 0, 1), begun_ms,
-		clock_ms());
+	floor_set(&x->floor, db_result_int(res, 0, 0), db_result_int(res, 0, 1), clock_ms());
 	return RC_OK;
 }
 

@@ -219,15 +219,13 @@ static void note_early_runs(struct lineage *l, const struct due_list *list)
 static enum rc renew_floor(struct inbox *x, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	const uint64_t begun_ms = clock_ms();
-	if (!floor_is_due(&x->floor, begun_ms))
+	if (!floor_is_due(&x->floor, clock_ms()))
 		return RC_OK;
 	inbox_send_read(x, "SELECT * FROM @.parked_floor($1, $2)",
 		VALUES(VALUE_INT(x->id), VALUE_INT(x->rules)), &res);
 	if (inbox_wait(x, "looking for the oldest parked message", err) != RC_OK)
 		return err->rc;
-	floor_set(&x->floor, db_result_int(res, 0, 0), db_result_int(res, 0, 1), begun_ms,
-		clock_ms());
+	floor_set(&x->floor, db_result_int(res, 0, 0), db_result_int(res, 0, 1), clock_ms());
 	return RC_OK;
 }
 

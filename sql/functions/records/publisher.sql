@@ -134,13 +134,22 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ON
 DECLARE
   r       record;
   v_bytes bigint := 0;
+  v_floor timestamptz := @schema@.scan_floor();
 BEGIN
+  IF isfinite(v_floor) AND (
+    SELECT count(d.order_key) > 0 FROM (
+      SELECT x.order_key FROM @schema@.outbox_delayed x WHERE x.broker = p_broker AND x.due_at BETWEEN v_floor AND now()
+      ORDER BY x.due_at, x.id LIMIT p_most) d)
+  THEN
+    v_floor := '-infinity'; -- An earlier message of the same order key may be below the floor.
+  END IF;
   FOR r IN
-    SELECT d.due_at, d.id, octet_length(d.body) AS size FROM @schema@.outbox_delayed d
-    WHERE d.broker = p_broker AND d.due_at BETWEEN @schema@.scan_floor() AND now() AND (d.name IS NULL OR (
+    SELECT d.due_at, d.id, octet_length(d.body) AS size, d.order_key FROM @schema@.outbox_delayed d
+    WHERE d.broker = p_broker AND d.due_at BETWEEN v_floor AND now() AND (d.name IS NULL OR (
       SELECT true FROM @schema@.outbox_delayed l WHERE l.ctid = d.ctid FOR UPDATE SKIP LOCKED))
     ORDER BY d.due_at, d.id LIMIT p_most
   LOOP
+    EXIT WHEN r.order_key IS NOT NULL AND isfinite(v_floor);
     WITH due AS (
       DELETE FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at = r.due_at AND d.id = r.id RETURNING d.*)
     INSERT INTO @schema@.outbox (broker, next_at, order_key, exchange, routing_key, properties, body, history, cause_terms)

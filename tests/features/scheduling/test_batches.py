@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: MIT
 """Tests that what a batch saves on statements changes no result."""
+import contextlib
 import json
 import sys
 
-from harness import administer
+import psycopg2.errors
+
+from harness import administer, connect, query
 from harness.consumers import Case
 
 INSERT = "INSERT INTO t (id, tenant, n) VALUES ($1, $2, $3)"
@@ -70,6 +73,16 @@ class Batches(Case):
         self.assert_once(500)
         self.assertEqual(self.site.sql("SELECT DISTINCT tenant FROM t"), [(self.role,)])
         self.assertLess(self.site.value("SELECT count(DISTINCT tx) FROM t"), 250)
+
+    def test_the_next_client_of_a_pooler_gets_no_number_from_lastval(self):
+        pooled = self.site.start_pooler(size=1)
+        self.send("a", range(100))
+        self.site.configure({"database": {"conninfo": pooled, "prepared_statements": False}, "consumers": {"c": {
+            "queue": "q", "handler": "sql", "options": {"statement": INSERT, "parameters": PARAMETERS}}}})
+        self.daemon = self.site.start()
+        self.drained()
+        with contextlib.closing(connect(pooled)) as other:
+            self.assertRaises(psycopg2.errors.ObjectNotInPrerequisiteState, query, other, "SELECT lastval()")
 
     def test_no_batch_of_a_program_passes_64_subtransactions(self):
         for commits in 5, 24, 40:

@@ -26,6 +26,15 @@ class OldSnapshot(Case):
         self.until("NOT EXISTS (TABLE messaging.outbox) AND NOT EXISTS (TABLE messaging.outbox_lease)")
         self.assertEqual([body for _, _, body in self.site.take("out")], [b"first", b"late", b"behind"])
 
+    def test_a_delayed_message_does_not_pass_one_of_its_order_key_below_the_floor(self):
+        for body, age in ("first", "1 h"), ("second", "1 s"):
+            self.site.sql("INSERT INTO messaging.outbox_delayed (broker, due_at, order_key, exchange, routing_key, "
+                          "properties, body) VALUES ('default', now() - %s::interval, 'k', '', 'out', '{}', %s)",
+                          age, body)
+        self.site.sql("SELECT set_config('inboxd.floor', messaging.floor_at(now() - interval '1 min')::text, true); "
+                      "SELECT messaging.release_delayed('default', 10)")
+        self.assertEqual(self.site.sql("SELECT body FROM messaging.outbox ORDER BY id"), [(b"first",), (b"second",)])
+
     def test_messages_of_groups_that_come_due_below_the_floor_keep_their_turns_and_limits(self):
         for name in "one", "two":
             self.start(name, workers=2, group=GROUP, not_before="json:/at")
