@@ -132,7 +132,7 @@ int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
 {
 	struct host *h = call->host;
 	AUTO(result) struct db_result *result = NULL;
-	struct statement statement;
+	struct statement statement = {0};
 	h->queue.text = sql;
 	int32_t done = queue_statement(call, true, sql, n, args, &statement);
 	if (done == INBOXD_DONE)
@@ -155,7 +155,7 @@ int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
 int32_t lend_queue(
 	struct inboxd_call *call, const char *sql, uint32_t n, const struct inboxd_value *args)
 {
-	struct statement statement;
+	struct statement statement = {0};
 	if (is_outside_transaction(call->host))
 		return refuse(call, "queue needs a transaction, which open and idle do not have");
 	call->host->queue.text = sql;

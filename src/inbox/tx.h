@@ -112,8 +112,8 @@ struct tx {
 	/* `attempts` is used only if a claim has a review. */
 	struct {
 		bool is_on;
-		bool asks;             /* A route has `interrupted: ask`. */
-		bool has_real_commits; /* The routes have `commit: real`. */
+		bool asks;              /* A route has `interrupted: ask`. */
+		bool has_real_commits;  /* The routes have `commit: real`. */
 		bool has_other_commits; /* A handler may run in the transaction. */
 	} attempts;
 	/* For deliveries from a stream, inbox_begin reads the stored offset, or OFFSET_UNKNOWN if

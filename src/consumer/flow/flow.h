@@ -18,12 +18,12 @@ struct schedule {
 	struct dispatch dispatch;
 	uint64_t retry_at_ms;     /* Says when a worker should next look for a due retry. */
 	uint64_t last_summary_ms; /* Says when the last summary came, or is 0 before the first. */
-	uint64_t idle_at_ms; /* The consumer is idle from then on; 0 before the first summary. */
-	bool is_behind;      /* Retries were due at the last summary, or were taken since. */
-	uint64_t look_at_ms; /* Unless a summary comes first, retry_at_ms is this; 0: no time. */
-	uint64_t last_batch_us;   /* Holds the duration of the last batch. */
-	struct crash *crashes;    /* The schedule owns crashes until the database counts them. */
-	bool has_older_retry;     /* A due parked message is older than all deliveries. */
+	uint64_t idle_at_ms;    /* The consumer is idle from then on; 0 before the first summary. */
+	bool is_behind;         /* Retries were due at the last summary, or were taken since. */
+	uint64_t look_at_ms;    /* Unless a summary comes first, retry_at_ms is this; 0: no time. */
+	uint64_t last_batch_us; /* Holds the duration of the last batch. */
+	struct crash *crashes;  /* The schedule owns crashes until the database counts them. */
+	bool has_older_retry;   /* A due parked message is older than all deliveries. */
 	/* Messages that were parked under other rules are read again at readmit_at_ms, unless 0. */
 	uint64_t readmit_at_ms;
 	bool has_other_rules; /* Messages that were parked under other rules block all work. */

@@ -35,7 +35,7 @@ BEGIN
   INSERT INTO public.published VALUES (NEW.properties -> 'headers');
   RETURN NULL;
 END $$;
-CREATE TRIGGER note_published AFTER INSERT ON messaging.outbox FOR EACH ROW WHEN (NEW.parked IS NULL)
+CREATE TRIGGER note_published AFTER INSERT ON messaging.outbox FOR EACH ROW WHEN (NEW.properties IS NOT NULL)
   EXECUTE FUNCTION note_published();
 
 CREATE FUNCTION book(content text, kind text, amount integer) RETURNS void LANGUAGE plpgsql AS $$

@@ -112,7 +112,8 @@ class Ci(Scratch):
         self.assertEqual(self.ran(), ["lint-new"])
 
     ALWAYS = ["lint-new", "check", "lint-includes", "lint-calls", "lint-rules", "check-schema", "check-sanitizers",
-              *["check-newest-core"] * bool(shutil.which("micromamba")), "check-footprint", "check-slow", "check-released"]
+              *["check-newest-core"] * bool(shutil.which("micromamba")), "check-footprint", "check-slow",
+              "check-released"]
     IN_TURN = ["check-plugins", "check-commits", "check-applications", "check-docs", "check-scheduling",
                "check-frameworks", "check-timeline", "check-lint", "check-runners", "check-database"]
 
