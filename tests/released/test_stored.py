@@ -205,6 +205,7 @@ class Migration(Base):
         printed.psql(printed.migrate("--print").stdout)
         for each in printed, site:
             each.sql("UPDATE @.consumer SET salt = NULL")  # It is random.
+            each.sql("CLUSTER @.consumer USING consumer_pkey")  # The dump has the order of the rows.
         self.assert_same_dump(*(each.dump("--exclude-table-data", "*.(migration|lineage)") for each in (printed, site)))
         self.assertCountEqual(*(each.sql("SELECT version, name, sha256 FROM @.migration") for each in (printed, site)))
 

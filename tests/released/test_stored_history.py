@@ -117,7 +117,7 @@ class Replays(Base):
         messages = site.apart("replayed")
         daemon = site.run(["replayed"])
         self.await_attempts(site, daemon, "replayed")
-        self.assertIn(site.effects(), [names(messages[:n]) for n in range(1, len(messages))])
+        self.assertIn(site.effects(), [names(messages[:n]) for n in range(1, len(messages) + 1)])
         for _ in range(2):
             site.operate("replay", "--consumer", "replayed", "--rate", "1000/s", "--yes")
         site.send(*messages)

@@ -83,7 +83,7 @@ class Known(Builds):
         self.daemon.wait_for(lambda: self.site.count("booked") == 8)
         self.assertEqual(self.site.sql("SELECT id FROM booked WHERE value = 1 ORDER BY 1"),
                          [(f"m{n}",) for n in range(1, 7)])
-        self.assertEqual(keys(bad), ["m3", "m4"])
+        self.assertEqual(keys(bad), ["m3", "m3", "m4", "m4"])  # Each is shown with its replay.
 
     def test_a_rollback_holds_until_another_file_is_installed(self):
         first = self.ship(booking(1, "1"))

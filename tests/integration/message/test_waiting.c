@@ -131,7 +131,7 @@ START_TEST(an_unknown_call_keeps_its_idempotency_key_when_the_key_rule_changes)
 }
 END_TEST
 
-START_TEST(an_edit_of_the_key_keeps_the_idempotency_key_of_an_unknown_call)
+START_TEST(an_edit_is_refused_after_an_unknown_call)
 {
 	world_begin(&w, "edited");
 	endpoint_start(&w, NULL);
@@ -141,8 +141,9 @@ START_TEST(an_edit_of_the_key_keeps_the_idempotency_key_of_an_unknown_call)
 	WAIT_FOR(parked(&w, "unknown") == 1, 30);
 	sql(&w, "UPDATE in_progress SET until = now(); UPDATE parked SET next_at = now()");
 	WAIT_FOR(parked(&w, "rejected") == 1, 30);
-	ck_assert_str_eq(sql_text(&w, "SELECT refused FROM parked_edit(1, 'work')"), "");
-	WAIT_FOR(effects(&w) == 1, 30);
+	ck_assert(strstr(sql_text(&w, "SELECT refused FROM parked_edit(1, 'work')"),
+		"may have happened with the old content"));
+	ck_assert_int_eq(parked(&w, "rejected"), 1);
 	ck_assert_int_eq(
 		sql_int(&w, "SELECT count(DISTINCT headers -> 'Idempotency-Key') FROM request"), 1);
 	world_end(&w);
@@ -301,7 +302,7 @@ UNIT_SUITE_TIMEOUT(200, "integration/waiting",
 	waiting_messages_get_the_time_of_a_new_rule_or_keep_theirs,
 	remembered_keys_are_compared_by_the_rule_that_made_their_fingerprints,
 	an_unknown_call_keeps_its_idempotency_key_when_the_key_rule_changes,
-	SLOW(an_edit_of_the_key_keeps_the_idempotency_key_of_an_unknown_call),
+	SLOW(an_edit_is_refused_after_an_unknown_call),
 	an_edit_back_to_an_earlier_content_is_the_newest,
 	an_original_that_was_replaced_holds_nothing_back_under_other_rules,
 	a_command_names_the_other_contents_that_it_changes_or_leaves,

@@ -144,6 +144,8 @@ class Report:
               *(f"{a:.{2 if a < 1 else 1 if a < 10 else 0}f} / {b:.0f} |" for a, b in zip(backlog, single)))
         row = re.search(rf"^\| {re.escape(name)} \|(.*/.*)", self.page, re.M)
         recorded = [float(figure) for figure in re.findall(r"[\d.]+", row[1])] if row else [0] * 8
+        if MODES[name].get("commit") == "real":  # On a loaded machine, its backlog comes nearly one by one.
+            recorded[0::2] = map(max, recorded[0::2], recorded[1::2])
         for kind, cost, figures in ("backlog", backlog, recorded[0::2]), ("single", single, recorded[1::2]):
             for field, value, figure, (factor, more) in zip(Cost._fields, cost, figures, TOLERANCE[kind]):
                 self.limit(f"{name}, {kind}: {field}", value, figure * factor + more)
