@@ -88,7 +88,11 @@ class Language:
 
     def test_a_timeout_has_its_line(self):
         self.configure(outbox=True, handler_timeout="2s")
-        self.assert_at("spin", self.attempt({"do": "spin", "v": 0}, "--expect", "timed_out")["backtrace"])
+        for _ in range(5):
+            backtrace = self.attempt({"do": "spin", "v": 0}, "--expect", "timed_out")["backtrace"]
+            if " runtime." not in backtrace:  # A timeout that meets Go's scheduler shows only the scheduler's frame.
+                break
+        self.assert_at("spin", backtrace)
 
     def test_options_statements_and_the_outbox_are_checked(self):
         def check(**options):
