@@ -44,7 +44,7 @@ static void check_state(
 		findings_add(f, FINDING_WARNING, "lineage",
 			"it is a copy, or was moved, and no daemon of the original has taken it "
 			"over" FINDING_NEXT "in a copy, run inboxctl database adopt --copy; after "
-					    "a move, start such a daemon, or use --moved");
+			"a move, start such a daemon, or use --moved");
 	if (!is(facts, HAS_IDENTITY))
 		findings_add(f, FINDING_NOTE, "lineage",
 			"the server hides its identity, so a daemon would work in a copy as in the "
