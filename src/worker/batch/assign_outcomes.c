@@ -86,6 +86,8 @@ static void conclude_claim(struct worker *w, struct job *job)
 			conclude_ignored(w, job);
 		else if (job->claim->is_handled)
 			conclude_handled(w, job);
+		else if (job->run == NULL)
+			break;
 		else if (job->run->outcome != HOST_NOT_RUN)
 			conclude_failed(w, job);
 		else if (job->run->is_singled_out)
@@ -301,4 +303,13 @@ void conclude(struct batch *b, enum outcome outcome, const struct tx_result *t)
 	} else {
 		set_outcomes(b, outcome);
 	}
+}
+
+void conclude_claimed(struct worker *w, struct job *job)
+{
+	static struct claim claim = {.state = CLAIM_NEW, .is_handled = true};
+	job->claim = &claim;
+	job->run = NULL;
+	conclude(&(struct batch){.w = w, .jobs = &job, .n = 1}, OUTCOME_DONE, NULL);
+	job->claim = NULL;
 }
