@@ -196,6 +196,10 @@ static enum body_state run_inflate(z_stream *z, uint64_t max_bytes, struct buf *
 			abort(); /* Lack of memory ends the process, as in xmalloc. */
 		if (out->size > max_bytes)
 			return BODY_TOO_LARGE;
+		/* Like gzip itself, this passes over the zeros that fill a publisher's buffer. */
+		for (; result == Z_STREAM_END && z->avail_in != 0 && *z->next_in == 0;
+			z->avail_in--)
+			z->next_in++;
 		if (result == Z_STREAM_END && z->avail_in == 0)
 			return BODY_DECODED;
 		/* A gzip file may have several members. */
@@ -426,17 +430,30 @@ static bool is_usual(const struct props *props, struct bytes sent, const struct 
 		(type.size == 0 || memchr(type.data, ';', type.size) == NULL);
 }
 
+static void unwrap(struct body *b, const struct props *props, const struct body_label *label,
+	struct bytes sent, uint64_t max_bytes)
+{
+	b->content = sent;
+	if (body_is_amqp1(props))
+		b->state = open_sections(b);
+	if (b->state <= BODY_DECODED && (label->layers != 0 || label->other != NULL))
+		b->state = later_of(b->state, unpack(b, label, max_bytes));
+}
+
+void body_unpack(
+	struct body *b, const struct props *props, struct bytes sent, const struct body_rule *rule)
+{
+	const struct body_label label = body_label_read(props, rule->encoding);
+	unwrap(b, props, &label, sent, rule->max_bytes);
+}
+
 void body_decode(
 	struct body *b, const struct props *props, struct bytes sent, const struct body_rule *rule)
 {
 	if (sent.size == 0 || is_usual(props, sent, rule))
 		return;
 	const struct body_label label = body_label_read(props, rule->encoding);
-	b->content = sent;
-	if (body_is_amqp1(props))
-		b->state = open_sections(b);
-	if (b->state <= BODY_DECODED && (label.layers != 0 || label.other != NULL))
-		b->state = later_of(b->state, unpack(b, &label, rule->max_bytes));
+	unwrap(b, props, &label, sent, rule->max_bytes);
 	if (b->state <= BODY_DECODED)
 		b->state = later_of(b->state, make_utf8(b, &label, rule->max_bytes));
 	if (b->state > BODY_DECODED)

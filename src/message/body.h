@@ -38,6 +38,9 @@ bool body_is_amqp1(const struct props *props);
 
 void body_decode(
 	struct body *b, const struct props *props, struct bytes sent, const struct body_rule *rule);
+/* Does the same without converting text.  It always sets `content`. */
+void body_unpack(
+	struct body *b, const struct props *props, struct bytes sent, const struct body_rule *rule);
 
 static inline void body_done(struct body *b)
 {

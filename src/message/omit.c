@@ -7,8 +7,8 @@
 bool omit_is_possible(const struct source *s)
 {
 	return !s->is_required &&
-		(source_has(s, SOURCE_IS_BODY) ||
-			(s->type.takes != TAKES_NOTHING && s->type.takes != TAKES_SOURCES));
+		(source_has(s, SOURCE_IS_BODY) || s->type.takes == TAKES_PROPERTY ||
+			s->type.takes == TAKES_HEADER || s->type.takes == TAKES_POINTER);
 }
 
 /* ---- JSON ------------------------------------------------------------------------------------ */

@@ -133,9 +133,9 @@ static enum rc parse_plain(const char *text, struct source *ret, struct err *err
 	const char *argument = text + word.size;
 	if (s.type.takes == TAKES_SOURCES)
 		return parse_first(s, argument, ret, err);
-	const char *why = s.type.takes == TAKES_POINTER ? source_json_error(argument) : NULL;
+	const char *why = s.type.argument_error != NULL ? s.type.argument_error(argument) : NULL;
 	if (why != NULL)
-		return err_set(err, RC_FATAL, "json:%s: %s", argument, why);
+		return err_set(err, RC_FATAL, "%s: %s", text, why);
 	if (s.type.takes == TAKES_HEADER && *argument == '\0')
 		return err_set(err, RC_FATAL, "header: needs a name, as in header:x-order-id");
 	if (s.type.takes == TAKES_HEADER && strlen(argument) > 255)

@@ -50,7 +50,16 @@ struct source_type {
 	enum source_result (*read)(const struct source *s, const struct source_message *sm,
 		enum source_use use, struct buf *out, struct err *err);
 	unsigned flags;
-	enum { TAKES_NOTHING, TAKES_PROPERTY, TAKES_HEADER, TAKES_POINTER, TAKES_SOURCES } takes;
+	enum {
+		TAKES_NOTHING,
+		TAKES_PROPERTY,
+		TAKES_HEADER,
+		TAKES_POINTER,
+		TAKES_SOURCES,
+		TAKES_PATH
+	} takes;
+	/* Returns what is wrong with a pointer or a path, or NULL. */
+	const char *(*argument_error)(const char *argument);
 };
 extern const struct source_type source_types[];
 extern const size_t n_source_types;
@@ -99,6 +108,7 @@ struct source_message {
 	struct props props;
 	bool has_props;         /* false: the property list is malformed */
 	struct body body;
+	struct body_rule rule;  /* by which the body was decoded */
 	struct bytes sent;      /* the body of message, unless that is a decoded copy */
 	struct json_index json; /* a cache, which the first json: source fills */
 };
@@ -138,5 +148,12 @@ const char *source_json_hint(struct bytes text);
 /* Reads a `json:` source from a text with its index.  err also explains SOURCE_MISSHAPEN. */
 enum source_result source_json_get(const struct source *s, struct json_index *index,
 	struct bytes text, enum source_use use, struct buf *out, struct err *err);
+
+/* These do the same for `msgpack:` and `protobuf:`. */
+enum source_result source_msgpack_get(const struct source *s, struct bytes body,
+	enum source_use use, struct buf *out, struct err *err);
+const char *source_protobuf_error(const char *argument);
+enum source_result source_protobuf_get(
+	const struct source *s, struct bytes body, struct buf *out, struct err *err);
 
 #endif

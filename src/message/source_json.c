@@ -70,8 +70,10 @@ const char *source_json_hint(struct bytes text)
 {
 	if (text.size >= 2 && text.data[0] == 0x1f && text.data[1] == 0x8b)
 		return "; it looks like gzip: set its content_encoding, or body.encoding";
-	return utf8_is_valid(text) ? ""
-				   : "; name its encoding in content_encoding, or in body.encoding";
+	return utf8_is_valid(text)
+		? ""
+		: "; name its encoding in content_encoding, or in body.encoding, or read it with a "
+		  "source msgpack: or protobuf:";
 }
 
 static enum source_result add_found(const struct lookup *l, const struct json *v, bool has_flaws)

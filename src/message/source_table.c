@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Has the table of sources, and for each source the function that reads it from a message. */
+#include "base/fd.h"
 #include "message/amqp1.h"
 #include "message/source.h"
 
@@ -21,6 +22,7 @@ void source_message_init(struct source_message *sm, const struct message *m)
 
 void source_message_decode(struct source_message *sm, const struct body_rule *rule)
 {
+	sm->rule = *rule;
 	body_decode(&sm->body, &sm->props, sm->message->body, rule);
 }
 
@@ -89,6 +91,42 @@ static enum source_result read_json(const struct source *s, const struct source_
 	if (source_body(&source_of_decoded_body, sm, &body, err) != SOURCE_PRESENT)
 		return SOURCE_UNUSABLE;
 	return source_json_get(s, UNCONST(&sm->json), body, use, out, err);
+}
+
+static void auto_body(struct body *b)
+{
+	body_done(b);
+}
+
+/* Some publishers label each body with a character set, which must not change binary data.  So if
+ * it was applied, the body is unpacked once more, into `room`. */
+static bool find_binary(
+	const struct source_message *sm, struct body *room, struct bytes *ret, struct err *err)
+{
+	if (sm->body.charset.size == 0 && sm->body.state <= BODY_DECODED)
+		return source_body(&source_of_decoded_body, sm, ret, err) == SOURCE_PRESENT;
+	body_unpack(room, &sm->props, sm->sent, &sm->rule);
+	*ret = room->content;
+	return body_check(room, err) == RC_OK;
+}
+
+static enum source_result read_msgpack(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	AUTO(body) struct body room = {0};
+	struct bytes body;
+	return find_binary(sm, &room, &body, err) ? source_msgpack_get(s, body, use, out, err)
+						  : SOURCE_UNUSABLE;
+}
+
+static enum source_result read_protobuf(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	AUTO(body) struct body room = {0};
+	struct bytes body;
+	(void)use;
+	return find_binary(sm, &room, &body, err) ? source_protobuf_get(s, body, out, err)
+						  : SOURCE_UNUSABLE;
 }
 
 static enum source_result field_value(const struct field *f, struct buf *out, struct err *err)
@@ -279,7 +317,9 @@ static enum source_result read_event(const struct source *s, const struct source
 const struct source_type source_types[] = {
 	{"property:", read_property, 0, TAKES_PROPERTY},
 	{"header:", read_header, 0, TAKES_HEADER},
-	{"json:", read_json, SOURCE_NEEDS_BODY, TAKES_POINTER},
+	{"json:", read_json, SOURCE_NEEDS_BODY, TAKES_POINTER, source_json_error},
+	{"msgpack:", read_msgpack, SOURCE_NEEDS_BODY, TAKES_PATH, json_pointer_error},
+	{"protobuf:", read_protobuf, SOURCE_NEEDS_BODY, TAKES_PATH, source_protobuf_error},
 	{"routing_key", read_routing_key,
 		SOURCE_NEEDS_ROUTING_KEY | SOURCE_NEEDS_NO_PROPS | SOURCE_IS_TOPIC},
 	{BODY},

@@ -109,7 +109,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		const enum source_result result = get(text, body, use, &value);
 		if (result == SOURCE_MISSHAPEN)
 			return 0;
-		if (strncmp(text, "required:", strlen("required:")) != 0)
+		/* In Protobuf, required: also fails an absent field, which is otherwise zero. */
+		if (strncmp(text, "required:", strlen("required:")) != 0 &&
+			strstr(text, "protobuf:") == NULL)
 			expect(required, body, use,
 				result == SOURCE_MISSING ? SOURCE_UNUSABLE : result, &value);
 		if (strncmp(text, "json:", strlen("json:")) == 0)
