@@ -721,6 +721,18 @@ CREATE TABLE rules (
 );
 CREATE INDEX rules_consumer ON rules (consumer);
 
+-- the schedules of recurring messages
+CREATE TABLE schedule (
+  name        text NOT NULL,
+  -- the broker, the exchange and the routing key
+  destination text[] NOT NULL,
+  -- the time zone, and the compiled cron expression
+  rule        text NOT NULL,
+  -- each tick up to this time was written to the outbox, or skipped
+  done_until  timestamptz NOT NULL,
+  PRIMARY KEY (name, destination)
+);
+
 -- redelivered messages that run, or were running when a daemon ended
 -- Attempts of redelivered messages that have not ended.  The commit of the work, or the parking, deletes the row.  A
 -- row that stays belongs to a message that was running when a whole daemon ended.

@@ -29,7 +29,7 @@ mkdir -p "$out/work/context"
 trap 'rm -rf --one-file-system "$out/work"' EXIT
 
 echo "  installing Debian $release (see build/image/log)"
-logged conf/image/root.sh "$release" "$root" systemd-standalone-{sysusers,tmpfiles} ca-certificates \
+logged conf/image/root.sh "$release" "$root" systemd-standalone-{sysusers,tmpfiles} ca-certificates tzdata \
 	build/deb/inboxd_*.deb "$@"
 logged chroot "$root" groupmod --gid "$id" inboxd
 logged chroot "$root" usermod --uid "$id" --home /nonexistent inboxd

@@ -35,7 +35,7 @@ BEGIN
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.create_partitions, @schema@.forget_history, @schema@.record_handled, '
       '@schema@.record_sent, @schema@.record_superseded, @schema@.feed_replay, @schema@.count_history TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, '
-      '@schema@.mark_first_commit, @schema@.end_attempt TO %s', v_role);
+      '@schema@.mark_first_commit, @schema@.end_attempt, @schema@.finish_job TO %s', v_role);
   END IF;
   IF has_table_privilege(v_role, '@schema@.parked'::regclass, 'INSERT') OR
     has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- Each process of a daemon needs these.
@@ -52,7 +52,7 @@ BEGIN
   END IF;
   IF has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- The role is a publisher.
     EXECUTE format('GRANT SELECT, UPDATE (name), DELETE ON @schema@.outbox_delayed TO %s', v_role); -- It locks rows.
-    EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.end_sending TO %s', v_role);
+    EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.end_sending, @schema@.open_schedule, @schema@.pass_tick TO %s', v_role);
   END IF;
   IF has_table_privilege(v_role, '@schema@.outbox_delayed'::regclass, 'INSERT') AND
     has_table_privilege(v_role, '@schema@.outbox_delayed'::regclass, 'DELETE') THEN -- The functions do no more than that.

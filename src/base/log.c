@@ -14,6 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
@@ -129,6 +130,13 @@ static void add_time(struct buf *line)
 
 enum { WAIT_MS = 1000 }; /* for a slow reader, if it read the last line */
 
+static int reopen(int fd)
+{
+	char path[32];
+	(void)snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+	return open(path, O_WRONLY | O_NONBLOCK | O_CLOEXEC);
+}
+
 /* O_NONBLOCK on standard error would also hold for other processes that share it.  A socket takes
  * the flag for one write; a pipe is opened anew with it; files do not block. */
 static ssize_t write_without_waiting(int fd, const struct stat *st, const void *data, size_t n)
@@ -137,12 +145,21 @@ static ssize_t write_without_waiting(int fd, const struct stat *st, const void *
 		return send(fd, data, n, MSG_DONTWAIT | MSG_NOSIGNAL);
 	if (!S_ISFIFO(st->st_mode))
 		return write(fd, data, n);
-	char path[32];
-	(void)snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
-	AUTO(fd) int own = open(path, O_WRONLY | O_NONBLOCK | O_CLOEXEC);
+	AUTO(fd) int own = reopen(fd);
 	if (own < 0 && errno == ENXIO) /* nobody has the other end of the pipe open */
 		return -1;
 	return write(own >= 0 ? own : fd, data, n);
+}
+
+/* A pipe mixes lines of several processes if one is longer than PIPE_BUF.  Returns a descriptor
+ * that keeps the others out until it is closed, unless that has taken too long. */
+static int lock_pipe(const struct stat *st, uint64_t until_ms)
+{
+	const int own = S_ISFIFO(st->st_mode) ? reopen(sink.fd) : -1;
+	while (own >= 0 && flock(own, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK &&
+		clock_ms() < until_ms)
+		(void)poll(NULL, 0, 1);
+	return own;
 }
 
 /* Counts the line as lost if it was not written whole. */
@@ -156,6 +173,8 @@ static void emit(struct bytes line)
 	sink.lost++;
 	if (fstat(sink.fd, &st) != 0)
 		return;
+	AUTO(fd) int locked = lock_pipe(&st, until_ms);
+	(void)locked;
 	for (sink.is_torn = false; line.size != 0;) {
 		if (poll(&p, 1, clock_left_ms(until_ms)) == 0)
 			return;
@@ -184,7 +203,7 @@ static void add_priority(struct buf *line, enum log_level level)
 		buf_addf(line, "<%d>", levels[level].priority);
 }
 
-static void add_line(struct buf *line, enum log_level level, const char *event,
+static void add_line(struct buf *line, enum log_level level, const char *event, struct bytes object,
 	const struct log_field *fields, size_t n)
 {
 	bool json = sink.format == LOG_JSON;
@@ -193,17 +212,26 @@ static void add_line(struct buf *line, enum log_level level, const char *event,
 		return;
 	}
 	add_priority(line, level);
+	if (object.size != 0 && !json) {
+		json_add_visible(line, object);
+		buf_add_byte(line, '\n');
+		return;
+	}
 	buf_add_str(line, json ? "{\"time\":\"" : "time=");
 	add_time(line);
 	buf_addf(line, json ? "\",\"level\":\"%s\",\"event\":\"%s\"" : " level=%s event=%s",
 		levels[level].name, event);
 	for (size_t i = 0; i < n + 2; i++)
 		add_field(line, i < 2 ? &sink.fixed[i] : &fields[i - 2]);
+	if (object.size != 0) {
+		buf_add_str(line, ",\"json\":");
+		json_add_visible(line, object);
+	}
 	buf_add_str(line, json ? "}\n" : "\n");
 }
 
-static void to_stderr(
-	enum log_level level, const char *event, const struct log_field *fields, size_t n)
+static void to_stderr(enum log_level level, const char *event, struct bytes object,
+	const struct log_field *fields, size_t n)
 {
 	AUTO(buf) struct buf lines = {0};
 	(void)pthread_mutex_lock(&lock);
@@ -211,16 +239,16 @@ static void to_stderr(
 	if (sink.is_torn)
 		buf_add_str(&lines, "\n");
 	if (sink.lost != 0)
-		add_line(&lines, L_WARNING, "log_lines_lost", &lost, 1);
-	add_line(&lines, level, event, fields, n);
+		add_line(&lines, L_WARNING, "log_lines_lost", bytes_str(NULL), &lost, 1);
+	add_line(&lines, level, event, object, fields, n);
 	/* One write, or lines of other processes might come in between. */
 	emit(buf_bytes(&lines));
 	(void)pthread_mutex_unlock(&lock);
 }
 
 /* Journal fields are upper case; MESSAGE has the whole line for people. */
-static void to_journal(
-	enum log_level level, const char *event, const struct log_field *fields, size_t n)
+static void to_journal(enum log_level level, const char *event, struct bytes object,
+	const struct log_field *fields, size_t n)
 {
 	enum { MOST = 24 };
 	struct buf text[MOST] = {0};
@@ -231,10 +259,12 @@ static void to_journal(
 	buf_addf(&text[used++], "SYSLOG_IDENTIFIER=inboxd");
 	buf_addf(&text[used++], "INBOXD_EVENT=%s", event);
 	struct buf *message = &text[used++];
-	buf_addf(message, "MESSAGE=%s", event);
+	buf_addf(message, "MESSAGE=%s", object.size == 0 ? event : "");
+	json_add_visible(message, object);
 	for (size_t i = 0; i < n + 2; i++) {
 		const struct log_field *f = i < 2 ? &sink.fixed[i] : &fields[i - 2];
-		add_field(message, f);
+		if (object.size == 0)
+			add_field(message, f);
 		if (is_absent(f) || used == MOST)
 			continue;
 		struct buf *b = &text[used++];
@@ -251,19 +281,25 @@ static void to_journal(
 		iov[i] = (struct iovec){.iov_base = text[i].data, .iov_len = text[i].size};
 	/* Without a journal the library does nothing and calls it a success. */
 	if (access(JOURNAL_SOCKET, F_OK) != 0 || sd_journal_sendv(iov, (int)used) < 0)
-		to_stderr(level, event, fields, n);
+		to_stderr(level, event, object, fields, n);
 	for (size_t i = 0; i < used; i++)
 		buf_done(&text[i]);
 }
 
 void log_write(enum log_level level, const char *event, const struct log_field *fields, size_t n)
 {
+	log_object(level, event, bytes_str(NULL), fields, n);
+}
+
+void log_object(enum log_level level, const char *event, struct bytes object,
+	const struct log_field *fields, size_t n)
+{
 	if (!log_enabled(level))
 		return;
 	if (sink.format == LOG_JOURNAL)
-		to_journal(level, event, fields, n);
+		to_journal(level, event, object, fields, n);
 	else
-		to_stderr(level, event, fields, n);
+		to_stderr(level, event, object, fields, n);
 }
 
 void log_text(enum log_level level, const char *event, struct bytes text)

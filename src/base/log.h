@@ -52,6 +52,11 @@ typedef void log_formatter(struct buf *line, enum log_level level, struct bytes 
 void log_set_interactive(log_formatter *formatter);
 bool log_is_interactive(void);
 
+/* Writes an event that comes with a JSON object on one line.  With LOG_JSON the object becomes the
+ * member `json`.  Otherwise it stands in place of the line, for the user's log collector. */
+void log_object(enum log_level level, const char *event, struct bytes object,
+	const struct log_field *fields, size_t n);
+
 /* Writes lines made for people as they are, or with LOG_JSON one event with all of them. */
 void log_text(enum log_level level, const char *event, struct bytes text);
 

@@ -31,6 +31,60 @@ struct proc_memory proc_memory(pid_t pid)
 	return (struct proc_memory){.resident = pages[1] * page, .data = pages[5] * page};
 }
 
+/* A container may see only a part of its group's path, so each beginning of the path is tried. */
+static uint64_t limit_of_group(const char *root, char *group, const char *file)
+{
+	uint64_t least = UINT64_MAX;
+	for (char *end = strchr(group, '\0'); end != NULL; end = strrchr(group, '/')) {
+		AUTO(buf) struct buf text = {0};
+		struct err ignored;
+		*end = '\0';
+		AUTO(free) char *path = xasprintf("%s%s/%s", root, group, file);
+		const uint64_t limit = fd_read_file(path, MOST_LIST, &text, &ignored) == RC_OK
+			? strtoull(buf_str(&text), NULL, 10)
+			: 0;
+		least = limit != 0 && limit < least ? limit : least;
+	}
+	return least;
+}
+
+uint64_t proc_memory_limit(void)
+{
+	static const char *const versions[][3] = {{"0::", "/sys/fs/cgroup", "memory.max"},
+		{":memory:", "/sys/fs/cgroup/memory", "memory.limit_in_bytes"}};
+	AUTO(buf) struct buf groups = {0};
+	struct err ignored;
+	uint64_t least = UINT64_MAX;
+	(void)!fd_read_file("/proc/self/cgroup", MOST_LIST, &groups, &ignored);
+	for (size_t i = 0; i < sizeof versions / sizeof versions[0]; i++) {
+		const char *line = strstr(buf_str(&groups), versions[i][0]);
+		line = line != NULL ? line + strlen(versions[i][0]) : "";
+		AUTO(free) char *group = xstrndup(line, strcspn(line, "\n"));
+		const uint64_t limit = limit_of_group(versions[i][1], group, versions[i][2]);
+		least = limit < least ? limit : least;
+	}
+	return least;
+}
+
+static bool is_template(long pid)
+{
+	AUTO(free) char *path = xasprintf("/proc/%ld/comm", pid);
+	AUTO(buf) struct buf name = {0};
+	struct err ignored;
+	return fd_read_file(path, MOST_LIST, &name, &ignored) == RC_OK &&
+		strcmp(buf_str(&name), PROC_TEMPLATE "\n") == 0;
+}
+
+/* The kernel closes one end of the pipe first, and signals the owner of the other one. */
+void proc_tie(const int lifeline[2], pid_t group)
+{
+	for (int i = 0; i < 2; i++) {
+		(void)fcntl(lifeline[i], F_SETSIG, SIGKILL);
+		(void)fcntl(lifeline[i], F_SETOWN, -group);
+		(void)fcntl(lifeline[i], F_SETFL, O_ASYNC);
+	}
+}
+
 void proc_adopt(void)
 {
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -47,7 +101,7 @@ size_t proc_kill_children(bool (*is_known)(void *arg, pid_t pid), void *arg)
 	const char *at = buf_str(&list);
 	size_t n = 0;
 	for (long pid; (pid = strtol(at, &end, 10)) > 0 && end != at; at = end) {
-		if (is_known != NULL && is_known(arg, (pid_t)pid))
+		if (is_known != NULL && (is_known(arg, (pid_t)pid) || is_template(pid)))
 			continue;
 		(void)kill(-(pid_t)pid, SIGKILL); /* if it leads a group */
 		(void)kill((pid_t)pid, SIGKILL);

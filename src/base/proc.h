@@ -14,16 +14,26 @@ struct proc_memory {
 };
 struct proc_memory proc_memory(pid_t pid);
 
+/* Returns the memory limit of our control group, as of a container or a service, or UINT64_MAX. */
+uint64_t proc_memory_limit(void);
+
 /* From now on, if a descendant ends, its children become ours, whatever group or session they are
  * in. */
 void proc_adopt(void);
 
 /* Kills our children except those for which is_known is true, and reaps them if they have ended.
- * Their own children become ours.  Returns how many it has killed. */
+ * Their own children become ours.  Returns how many it has killed.
+ *
+ * With is_known, it also spares a process with the name PROC_TEMPLATE.  Such a process serves the
+ * programs of several workers, and ends by itself: see docs/protocol.md. */
+#define PROC_TEMPLATE "inboxd-template"
 size_t proc_kill_children(bool (*is_known)(void *arg, pid_t pid), void *arg);
 
 /* Kills and reaps those children, and theirs.  It gives up after two seconds, because a process
  * can hang in the kernel. */
 void proc_end_children(bool (*is_known)(void *arg, pid_t pid), void *arg);
+
+/* Has a process group killed when this pipe is closed, as by the death of this process. */
+void proc_tie(const int lifeline[2], pid_t group);
 
 #endif

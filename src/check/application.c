@@ -66,7 +66,9 @@ void application_check_tables(struct findings *f, struct bytes description, stru
 		"  SELECT count(*) FILTER (WHERE has_table_privilege(c.oid, p)) "
 		"  FROM unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p) AS rights "
 		" FROM json_array_elements_text($1::json) name, "
-		"  LATERAL (SELECT to_regclass(name)::oid) c (oid)) "
+		"  set_config('search_path', coalesce($2, current_setting('search_path')), true) "
+		"p, "
+		"  LATERAL (SELECT to_regclass(name || left(p, 0))::oid) c (oid)) "
 		"SELECT string_agg(name, ', ') FILTER (WHERE oid IS NULL), "
 		" string_agg(oid::regclass::text, ', ') FILTER (WHERE rights < 4), ("
 		"  SELECT string_agg(DISTINCT s.seqrelid::regclass::text, ', ') "
@@ -76,12 +78,15 @@ void application_check_tables(struct findings *f, struct bytes description, stru
 		"  WHERE NOT has_sequence_privilege(s.seqrelid, 'USAGE, UPDATE')), "
 		" (max(rights) = 0)::integer, quote_ident(current_user) FROM t";
 	const struct json tables = member(description, "/tables");
+	const struct json path = member(description, "/search_path");
+	AUTO(free) char *search_path = path.kind == JSON_STRING ? json_new_text(&path) : NULL;
 	AUTO(free) char *names = json_new_text(&tables);
 	AUTO(result) struct db_result *res = NULL;
 	struct err err;
 	if (tables.kind != JSON_ARRAY)
 		return;
-	if (db_exec(db, sql, VALUES(value_text(names)), false, &res, &err) != RC_OK) {
+	if (db_exec(db, sql, VALUES(value_text(names), value_text(search_path)), false, &res,
+		    &err) != RC_OK) {
 		findings_add(f, FINDING_WARNING, "tables",
 			"the application's tables cannot be looked up: %s" FINDING_NEXT
 			"grant USAGE on their schemas",

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/proc.h"
 #include "check/application.h"
 #include "config/config.h"
 #include "config/service.h"
@@ -159,11 +160,12 @@ static void check_addresses(struct findings *f, const struct config *config)
 
 /* A daemon waits for a secret that is missing, since somebody may be about to write it; here it is
  * an error. */
-static bool has_secret(struct findings *f, const char *path)
+static bool has_secret(struct findings *f, const char *path, const struct string_list *command,
+	uint32_t timeout_ms)
 {
 	AUTO(buf) struct buf secret = {0};
 	struct err err;
-	if (path != NULL && config_read_secret(path, &secret, &err) != RC_OK) {
+	if (config_read_password(path, command, timeout_ms, &secret, &err) != RC_OK) {
 		report(f, "secrets", RC_FATAL, err.text);
 		return false;
 	}
@@ -190,7 +192,9 @@ static void check_broker(struct findings *f, const struct config_consumer *c, st
 	struct buf *ret_missing)
 {
 	bool has_answer = false;
-	if (findings_is_away(f, c->broker) || !has_secret(f, c->broker->password_file))
+	if (findings_is_away(f, c->broker) ||
+		!has_secret(f, c->broker->password_file, &c->broker->password_command,
+			c->broker->connect_timeout_ms))
 		return;
 	for (size_t i = 0; i < c->broker->uris.n; i++) {
 		struct mq_conn *mq = NULL;
@@ -257,7 +261,9 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	struct inbox inbox = {.db = NULL};
 	struct err err;
 	AUTO(buf) struct buf errors = {0};
-	if (findings_is_away(f, c->database) || !has_secret(f, c->database->password_file))
+	if (findings_is_away(f, c->database) ||
+		!has_secret(f, c->database->password_file, &c->database->password_command,
+			c->database->connect_timeout_ms))
 		return;
 	struct db_limits limits = host_limits(host, inbox_statement_limit_ms(c));
 	limits.is_check = true;
@@ -323,7 +329,7 @@ static void check_servers(struct findings *f, const struct config *config,
 		report(f, "broker", RC_FATAL, buf_str(&missing));
 }
 
-/* Its other variables cannot be set at all. */
+/* The handler refuses its other variables. */
 static void check_program_url(struct findings *f, const struct config_route *route)
 {
 	const struct yaml_node *variables = yaml_find(route->options, "environment");
@@ -456,6 +462,9 @@ static void check_apart(struct findings *f, const struct config *config,
 	if (pid == 0) {
 		(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 		(void)alarm(limit_s);
+		/* A worker does not get these, so its programs and commands must do without. */
+		for (size_t i = 0; i < config->env_used.n; i++)
+			(void)unsetenv(config->env_used.items[i]);
 		if (crash != NULL)
 			crash_watch(crash);
 		check_consumer(f, config, c, with_connect);
@@ -491,6 +500,51 @@ static bool has_accepted_build(const struct config *config, const struct config_
 	return list.n != 0;
 }
 
+/* A program may need many seconds to load, and systemd limits the time of a reload.  doctor prints
+ * its findings in order, so it does not do this. */
+static bool is_checked_beside(const struct findings *f, const struct config_consumer *c)
+{
+	for (size_t i = 0; f->form == FINDINGS_LOG && i < c->n_routes; i++)
+		if (yaml_find(c->routes[i]->options, "long_running") != NULL)
+			return true;
+	return false;
+}
+
+static void check_side_by_side(struct findings *f, const struct config *config)
+{
+	enum { AT_ONCE = 16 };
+	struct {
+		pid_t pid;
+		struct findings *own;
+	} running[AT_ONCE];
+	size_t n = 0;
+	for (size_t i = 0; i < config->n_consumers; i++) {
+		if (is_checked_beside(f, config->consumers[i])) {
+			(void)fflush(NULL);
+			running[n].own = findings_branch(f);
+			running[n].pid = fork();
+			if (running[n].pid == 0)
+				(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+			if (running[n].pid <= 0)
+				check_apart(running[n].own, config, config->consumers[i], true, 0);
+			if (running[n++].pid == 0)
+				_exit(EX_OK);
+		}
+		if (n < AT_ONCE && i + 1 < config->n_consumers)
+			continue;
+		for (; n != 0; n--) {
+			int status = 0;
+			while (running[n - 1].pid > 0 &&
+				waitpid(running[n - 1].pid, &status, 0) < 0 && errno == EINTR)
+				continue;
+			findings_take_branch(f, running[n - 1].own);
+			if (status != 0)
+				report_here(
+					f, "handler", true, "the check of a program was killed");
+		}
+	}
+}
+
 /* At a start, the supervisor replaces a refused plugin by its last build, or runs without it. */
 static void check_consumers(struct findings *f, const struct config *config, bool with_connect)
 {
@@ -499,7 +553,8 @@ static void check_consumers(struct findings *f, const struct config *config, boo
 	bool may_run = false;
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		const struct config_consumer *c = config->consumers[i];
-		if (f->spares_plugins && config_has_plugins(c))
+		if ((f->spares_plugins && config_has_plugins(c)) ||
+			(with_connect && is_checked_beside(f, c)))
 			continue;
 		check_apart(f, config, c, with_connect, 0);
 		counted = *f;
@@ -518,6 +573,8 @@ static void check_consumers(struct findings *f, const struct config *config, boo
 	}
 	if (may_run)
 		*f = counted;
+	if (with_connect)
+		check_side_by_side(f, config);
 }
 
 static void check_page(struct findings *f, const struct config_web *web)
@@ -549,6 +606,19 @@ static void check_variables(struct findings *f, const struct config *config)
 			buf_str(&names));
 }
 
+static void check_memory(struct findings *f, const struct config *config)
+{
+	const uint64_t limit = proc_memory_limit();
+	uint64_t held = 0;
+	for (size_t i = 0; i < config->n_consumers; i++)
+		held += config->consumers[i]->prefetch_bytes;
+	if (held > limit / 2)
+		findings_add(f, FINDING_WARNING, "memory",
+			"a backlog may take %" PRIu64 " MiB, and the memory limit is %" PRIu64
+			" MiB" FINDING_NEXT "lower or remove prefetch_bytes, or raise the limit",
+			held >> 20, limit >> 20);
+}
+
 struct config *check_config(struct findings *f, const char *path, bool with_connect)
 {
 	AUTO(buf) struct buf errors = {0};
@@ -570,6 +640,7 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 	}
 	check_addresses(f, config);
 	check_variables(f, config);
+	check_memory(f, config);
 	check_consumers(f, config, with_connect);
 	findings_about(f, NULL, NULL);
 	if (with_connect)

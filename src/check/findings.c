@@ -22,6 +22,26 @@ struct findings *findings_new(enum findings_form form, bool is_quiet)
 	return f;
 }
 
+struct findings *findings_branch(const struct findings *f)
+{
+	struct findings *branch = findings_new(f->form, f->is_quiet);
+	*branch = *f;
+	memset(branch->n, 0, sizeof branch->n);
+	return branch;
+}
+
+void findings_take_branch(struct findings *f, struct findings *branch)
+{
+	for (size_t i = 0; i < FINDING_LEVELS; i++)
+		f->n[i] += branch->n[i];
+	for (size_t i = 0; i < FINDINGS_AWAY_MAX; i++)
+		if (!findings_is_away(f, branch->away[i]))
+			findings_note_away(f, branch->away[i]);
+	f->needs_person |= branch->needs_person;
+	f->is_lasting |= branch->is_lasting;
+	(void)munmap(branch, sizeof *branch);
+}
+
 static size_t count(const struct findings *f)
 {
 	return f->n[FINDING_ERROR] + f->n[FINDING_WARNING] + f->n[FINDING_SKIPPED] +

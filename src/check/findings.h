@@ -43,6 +43,9 @@ struct findings {
 
 /* The memory is shared with child processes, and lasts as long as the process. */
 struct findings *findings_new(enum findings_form form, bool is_quiet);
+/* A process that checks beside others has findings of its own, which are added up at its end. */
+struct findings *findings_branch(const struct findings *f);
+void findings_take_branch(struct findings *f, struct findings *branch);
 /* Writes the last line. */
 void findings_end(const struct findings *f);
 

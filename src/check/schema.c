@@ -117,6 +117,7 @@ static const char *const sections[] = {
 	[SECTION_CONSUMER] = "consumer",
 	[SECTION_BINDING] = "binding",
 	[SECTION_ROUTE] = "route",
+	[SECTION_SCHEDULE] = "schedule",
 };
 
 /* The definition that an option with sections refers to. */
@@ -124,9 +125,10 @@ static const char *section_of(const char *name)
 {
 	if (strcmp(name, "routes") == 0)
 		return "route_or_ignore";
-	return strncmp(name, "broker", 6) == 0      ? "broker"
-		: strncmp(name, "database", 8) == 0 ? "database"
-						    : "consumer";
+	for (int id = SECTION_BROKER; id < SECTION_COUNT; id++)
+		if (strncmp(name, sections[id], strlen(sections[id])) == 0)
+			return sections[id];
+	return "consumer";
 }
 
 static void add_type(struct buf *out, const struct option *o)

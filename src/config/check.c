@@ -28,6 +28,9 @@ void check_broker(struct reading *r, const struct config_broker *b)
 	refuse_if(r, at, has_password && has_file, "password",
 		"and password_file exclude each other\n"
 		"the file is better: it does not show in copies of the configuration");
+	refuse_if(r, at, b->password_command.n != 0 && (has_password || has_file || is_external),
+		"password_command",
+		"excludes password, password_file and auth: external\nremove one of the two");
 	refuse_if(r, at, is_external && is_plain, "auth",
 		"external needs TLS\n"
 		"the client certificate holds our name; write amqps:// in uri");
@@ -49,6 +52,12 @@ void check_broker(struct reading *r, const struct config_broker *b)
 	refuse_if(r, at, has_key && !has_cert, "tls.key",
 		"needs tls.cert\n"
 		"set cert to the file of the certificate; it may be the same file");
+}
+
+void check_database(struct reading *r, const struct config_database *d)
+{
+	refuse_if(r, &d->origin->level, d->password_command.n != 0 && d->password_file != NULL,
+		"password_command", "and password_file exclude each other\nremove one of the two");
 }
 
 /* ---- keys, fingerprints, dead letters ------------------------------------------------------- */
@@ -150,19 +159,22 @@ static bool leads_back(const struct config_consumer *c)
 
 /* ---- broker and database of a consumer ----------------------------------------------------- */
 
-/* The one that is named, or the only one, or the one named default; NULL with an error if there is
- * none.  Brokers and databases begin with their origin. */
-static void *find_server(struct reading *r, struct config_consumer *c, const char *option,
-	const char *name, void *const *servers, size_t n)
+/* Each section begins with its origin. */
+void *find_server(
+	struct reading *r, enum section_id id, void *base, const char *option, const char *name)
 {
+	const bool is_broker = strcmp(option, "broker") == 0;
+	void *const *servers =
+		is_broker ? (void *const *)r->config->brokers : (void *const *)r->config->databases;
+	const size_t n = is_broker ? r->config->n_brokers : r->config->n_databases;
 	AUTO(free) const char **names = xcalloc(n + 1, sizeof names[0]);
-	const struct level *at = &c->origin->level;
+	const struct level *at = &(*(struct config_origin **)base)->level;
 	for (size_t i = 0; i < n; i++)
 		names[i] = (*(struct config_origin *const *)servers[i])->name;
 	const char *wanted = name != NULL ? name : n == 1 ? names[0] : "default";
 	for (size_t i = 0; i < n; i++) {
 		if (strcmp(names[i], wanted) == 0) {
-			read_computed(r, SECTION_CONSUMER, c, option, wanted);
+			read_computed(r, id, base, option, wanted);
 			return servers[i];
 		}
 	}
@@ -257,6 +269,28 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 		r, SECTION_CONSUMER, c, "unprotected", c->dedup == DEDUP_NONE ? "allow" : "warn");
 	c->is_traced = r->config->traces.enabled;
 	c->topology.declare = yaml_find(c->origin->level.own, "topology") != NULL;
+}
+
+static void lower_default(struct reading *r, struct config_consumer *c, const char *option,
+	uint64_t present, uint64_t most)
+{
+	const struct section *s = schema_section(SECTION_CONSUMER);
+	const struct option *o = schema_find(s, option);
+	if (most >= present || level_find(&c->origin->level, option) != NULL)
+		return;
+	AUTO(free) char *text = xasprintf("%" PRIu64 "KiB", (most > o->min ? most : o->min) / 1024);
+	c->origin->values[o - s->options] = NULL;
+	read_computed(r, SECTION_CONSUMER, c, option, text);
+}
+
+/* A worker has several copies of its batch.  Most of the memory is left to the handlers. */
+void fit_to_memory(struct reading *r, struct config_consumer *c, uint64_t limit)
+{
+	const uint64_t share = limit / r->config->n_consumers;
+	lower_default(r, c, "prefetch_bytes", c->prefetch_bytes, share / 8);
+	lower_default(
+		r, c, "batch.bytes", c->batch_bytes, share / 32 / (c->workers + (c->workers == 0)));
+	lower_default(r, c, "worker.memory_max", c->memory_max, limit / 4 * 3);
 }
 
 /* The handler sql takes an empty `parameters` as if it were left out.  The table of a handler's
@@ -400,7 +434,6 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 {
 	c->defaults.origin = c->origin;
 	c->defaults.consumer = c;
-	const struct config *all = r->config;
 	const struct level *at = &c->origin->level;
 	const struct config_argument *limit = find_delivery_limit(&c->topology);
 	bool loses = limit != NULL && (limit->kind != ARGUMENT_INTEGER || limit->integer < 1);
@@ -436,10 +469,8 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 	check_concurrency(r, c);
 	check_group(r, c);
 	check_debounce(r, &c->defaults);
-	c->broker = find_server(
-		r, c, "broker", c->broker_name, (void *const *)all->brokers, all->n_brokers);
-	c->database = find_server(r, c, "database", c->database_name, (void *const *)all->databases,
-		all->n_databases);
+	c->broker = find_server(r, SECTION_CONSUMER, c, "broker", c->broker_name);
+	c->database = find_server(r, SECTION_CONSUMER, c, "database", c->database_name);
 	bool publishes = (c->database != NULL && c->database->outbox) || has_publish(c);
 	read_computed(r, SECTION_CONSUMER, c, "outbox", publishes ? "true" : "false");
 	/* The broker closes the channel of a delivery that is not settled in time, which affects

@@ -53,6 +53,9 @@ bool config_is_for_page_only(const struct config *c, const struct config_databas
 	for (size_t i = 0; i < c->n_consumers; i++)
 		if (c->consumers[i]->database == database)
 			return false;
+	for (size_t i = 0; i < c->n_schedules; i++)
+		if (c->schedules[i]->database == database)
+			return false;
 	return database == c->web.database && !database->outbox;
 }
 

@@ -4,6 +4,7 @@
 #ifndef INBOXD_CONFIG_CONFIG_H
 #define INBOXD_CONFIG_CONFIG_H
 
+#include "base/cron.h"
 #include "base/err.h"
 #include "base/log.h"
 #include "message/key.h"
@@ -34,6 +35,7 @@ struct config_broker {
 	char *user;          /* overrides the URI's; NULL: the URI's */
 	char *password;      /* secret; NULL: the URI's */
 	char *password_file; /* absolute path; read at each connect; NULL: none */
+	struct string_list password_command;
 	char *vhost;         /* overrides the URI's; NULL: the URI's */
 	uint32_t heartbeat_s;
 	uint32_t consumer_timeout_ms; /* the broker's own setting */
@@ -53,12 +55,21 @@ struct config_database {
 	char *name;
 	char *conninfo;           /* secret as far as it holds a password */
 	char *password_file;      /* absolute path; read at each connect; NULL: none */
+	struct string_list password_command;
 	char *schema;             /* NULL: the database decides, see db/default_schema.h */
 	char *synchronous_commit; /* on, remote_apply, remote_write, local */
 	bool prepared_statements; /* false behind a pooler in transaction mode */
 	bool outbox;              /* is published, whether a consumer needs that or not */
 	uint32_t connect_timeout_ms;
 };
+
+/* The configured password belongs to the configured login, and is dropped with it. */
+static inline void config_replace_login(struct config_database *database, char *conninfo)
+{
+	database->conninfo = conninfo;
+	database->password_file = NULL;
+	database->password_command.n = 0;
+}
 
 struct config_binding {
 	char *exchange;
@@ -259,6 +270,23 @@ static inline struct body_rule config_body_rule(const struct config_consumer *c)
 	return (struct body_rule){c->max_message_bytes, c->body_encoding};
 }
 
+enum { CONFIG_SCHEDULES_MAX = 256 };
+
+struct config_schedule {
+	struct config_origin *origin;
+	char *name;
+	char *cron_text, *time_zone;
+	struct cron cron;
+	enum { MISSED_LAST, MISSED_ALL, MISSED_SKIP } missed;
+	char *exchange, *routing_key, *body, *content_type;
+	char *type; /* NULL: the name */
+	struct config_argument *headers;
+	size_t n_headers;
+	char *broker_name, *database_name;
+	struct config_broker *broker; /* borrowed, like the database */
+	struct config_database *database;
+};
+
 struct config_web {
 	char *listen; /* ADDRESS:PORT; NULL: there is no web process */
 	char *database_name;
@@ -286,13 +314,15 @@ struct config {
 	uint32_t stop_timeout_ms;
 	struct config_web web;
 	struct config_traces traces;
-	/* Three lists, each sorted by name. */
+	/* Four lists, each sorted by name. */
 	struct config_broker **brokers;
 	size_t n_brokers;
 	struct config_database **databases;
 	size_t n_databases;
 	struct config_consumer **consumers;
 	size_t n_consumers;
+	struct config_schedule **schedules;
+	size_t n_schedules;
 	struct string_list env_used; /* names of the environment variables in values */
 	struct yaml_pool *source;    /* owns everything here; has the files, for errors */
 };
@@ -317,7 +347,7 @@ enum config_part {
 	CONFIG_FOR_PEOPLE,    /* everything, secrets masked as ******** */
 	CONFIG_FOR_CONSUMER,  /* one consumer with its broker, no database; secrets shown */
 	CONFIG_FOR_WORKER,    /* one consumer with its database, no broker; secrets shown */
-	CONFIG_FOR_PUBLISHER, /* one broker and one database; secrets shown */
+	CONFIG_FOR_PUBLISHER, /* a broker, a database and their schedules; secrets shown */
 	CONFIG_FOR_JANITOR,   /* all, but no broker and no handler's options; secrets shown */
 	CONFIG_FOR_WEB,       /* the page's database, no broker or consumer; secrets shown */
 	CONFIG_FOR_TRACER,    /* traces only; secrets shown */
@@ -341,8 +371,12 @@ bool config_is_loopback(const char *address);
  * So is a byte order mark, and UTF-16 after one becomes UTF-8.
  * RC_UNAVAILABLE, as the file may be about to be written, if it cannot be read, is empty, contains
  * a NUL or another newline, or is longer than CONFIG_SECRET_MAX. */
-#define CONFIG_SECRET_MAX 4096
+#define CONFIG_SECRET_MAX 65536
 enum rc config_read_secret(const char *path, struct buf *ret, struct err *err) MUST_CHECK;
+
+/* The same for the options password_file and password_command.  Without both, *ret stays empty. */
+enum rc config_read_password(const char *path, const struct string_list *command,
+	uint32_t timeout_ms, struct buf *ret, struct err *err) MUST_CHECK;
 
 /* The same for a file of several lines, of at most CONFIG_SECRETS_MAX bytes. */
 #define CONFIG_SECRETS_MAX 16384

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Makes the configuration from its files or from a text: reads each section, and has it checked. */
 #include "base/fd.h"
+#include "base/proc.h"
 #include "config/dev.h"
 #include "config/env.h"
 #include "config/files.h"
@@ -96,6 +97,10 @@ static void add_section(
 	memcpy(field, &list, sizeof list);
 	if (id == SECTION_BROKER)
 		check_broker(r, (struct config_broker *)new);
+	if (id == SECTION_DATABASE)
+		check_database(r, (struct config_database *)new);
+	if (id == SECTION_SCHEDULE)
+		check_schedule(r, (struct config_schedule *)new);
 	if (id == SECTION_CONSUMER)
 		check_consumer(r, (struct config_consumer *)new);
 }
@@ -166,7 +171,9 @@ static void build_config(struct reading *r, struct yaml_node *root)
 	const struct yaml_node *consumers = yaml_find(root, "consumers");
 	const struct config *c = r->config;
 	struct level at = {root, NULL, root->place};
-	bool has_work = r->is_role || consumers != NULL;
+	const struct yaml_node *schedules = yaml_find(root, "schedules");
+	const uint64_t memory = r->is_role ? UINT64_MAX : proc_memory_limit();
+	bool has_work = r->is_role || consumers != NULL || (schedules != NULL && schedules->n != 0);
 	read_origin(r, SECTION_TOP, "", &at, r->config);
 	AUTO(free) char *service = service_name(root->place.file->directory);
 	AUTO(free) char *runtime = service_runtime_directory(service != NULL ? service : "inboxd");
@@ -186,6 +193,7 @@ static void build_config(struct reading *r, struct yaml_node *root)
 	check_identities(r);
 	for (size_t i = 0; i < c->n_consumers; i++) {
 		size_t inner = read_enter(r, c->consumers[i]->name);
+		fit_to_memory(r, c->consumers[i], memory);
 		read_routes(r, c->consumers[i]);
 		read_leave(r, inner);
 	}
@@ -195,6 +203,10 @@ static void build_config(struct reading *r, struct yaml_node *root)
 	if (!has_work)
 		read_error(r, root->place,
 			"is missing\nconsumers: the consumers, by name; at least one");
+	read_leave(r, mark);
+	mark = read_enter(r, "schedules");
+	if (schedules != NULL && (schedules->n != 0 || schedules->kind == NODE_SCALAR))
+		read_many(r, schedules, NULL, SECTION_SCHEDULE);
 	read_leave(r, mark);
 }
 

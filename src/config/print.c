@@ -180,7 +180,7 @@ static void print_sections(struct printing *p, const char *one, enum section_id 
 {
 	for (size_t i = 0, printed = 0; i < n; i++) {
 		const char *name = (*(struct config_origin *const *)sections[i])->name;
-		bool is_single = id != SECTION_CONSUMER && (n == 1 || only != NULL) &&
+		bool is_single = id < SECTION_CONSUMER && (n == 1 || only != NULL) &&
 			strcmp(name, "default") == 0;
 		if (only != NULL && strcmp(name, only) != 0)
 			continue;
@@ -195,6 +195,20 @@ static void print_sections(struct printing *p, const char *one, enum section_id 
 			print_routes(p, sections[i]);
 		p->depth -= 1 + !is_single;
 	}
+}
+
+/* Prints the schedules of a broker and a database, or all. */
+static void print_schedules(
+	struct printing *p, const struct config *c, const char *broker, const char *database)
+{
+	AUTO(free) void **chosen = xcalloc(c->n_schedules + 1, sizeof *chosen);
+	size_t n = 0;
+	for (size_t i = 0; i < c->n_schedules; i++)
+		if (broker == NULL || database == NULL ||
+			(strcmp(c->schedules[i]->broker_name, broker) == 0 &&
+				strcmp(c->schedules[i]->database_name, database) == 0))
+			chosen[n++] = c->schedules[i];
+	print_sections(p, "schedule", SECTION_SCHEDULE, chosen, n, NULL);
 }
 
 void config_print(const struct config *c, enum config_part part, const char *only, struct buf *out)
@@ -236,4 +250,6 @@ void config_print(const struct config *c, enum config_part part, const char *onl
 	if (pair == NULL && part != CONFIG_FOR_WEB && part != CONFIG_FOR_TRACER)
 		print_sections(&p, "consumer", SECTION_CONSUMER, (void *const *)c->consumers,
 			c->n_consumers, only);
+	if (part == CONFIG_FOR_PEOPLE || part == CONFIG_FOR_PUBLISHER)
+		print_schedules(&p, c, broker, database);
 }

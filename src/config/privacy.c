@@ -81,6 +81,8 @@ enum privacy privacy_of(const struct bytes *names, size_t n, bool is_first)
 		if (o->type == OPTION_FREE)
 			return i + 1 < n ? of_handler_option(names[i + 1], is_first)
 					 : PRIVACY_UNKNOWN;
+		if (strcmp(o->name, "headers") == 0)
+			return PRIVACY_PASSED;
 		if (o->type == OPTION_ARGUMENTS || o->type == OPTION_SQLSTATES ||
 			o->type == OPTION_NAMED_SOURCES)
 			return PRIVACY_OPEN;

@@ -125,6 +125,14 @@ void check_debounce(struct reading *r, const struct config_route *route);
 /* A broker's login and TLS. */
 void check_broker(struct reading *r, const struct config_broker *b);
 
+void check_database(struct reading *r, const struct config_database *d);
+void check_schedule(struct reading *r, struct config_schedule *s);
+
+/* Returns the "broker" or "database" of a consumer or schedule: the one that is named, or the only
+ * one, or the one named default.  Returns NULL with an error if there is none. */
+void *find_server(
+	struct reading *r, enum section_id id, void *base, const char *option, const char *name);
+
 /* What can be checked in defaults too: compiles key and fingerprint, and checks dead_letter. */
 void check_rules(struct reading *r, struct config_consumer *c);
 
@@ -144,6 +152,9 @@ uint32_t usual_batch_max(const struct config_route *route);
 
 /* After all consumers: gives each its identity, and compares those that share one. */
 void check_identities(struct reading *r);
+
+/* Lowers the defaults that would not fit the memory limit of the whole daemon. */
+void fit_to_memory(struct reading *r, struct config_consumer *c, uint64_t limit);
 
 /* After that. */
 void read_routes(struct reading *r, struct config_consumer *c);

@@ -63,7 +63,7 @@ static bool read_argument(
 	if (node->kind != NODE_SCALAR)
 		return read_error(r, node->place,
 			"must be a string, an integer, true or false, not %s\n"
-			"queues take no other arguments",
+			"put a string that begins with a bracket or a brace in quotes",
 			node->kind == NODE_NULL ? "nothing" : read_quote(r, o, node));
 	ret->name = r->key->text;
 	const char *error = node->is_quoted ? "" : scalar_integer(text, &ret->integer);

@@ -14,6 +14,7 @@
 #define DATABASE(field_) offsetof(struct config_database, field_)
 #define CONSUMER(field_) offsetof(struct config_consumer, field_)
 #define ROUTE(field_) offsetof(struct config_route, field_)
+#define SCHEDULE(field_) offsetof(struct config_schedule, field_)
 #define BINDING(field_) offsetof(struct config_binding, field_)
 #define KIB UINT64_C(1024)
 #define MIB (KIB * 1024)
@@ -82,6 +83,7 @@ static const struct option top[] = {
 	{"defaults", "options of all consumers that do not set their own", OPTION_ONE},
 	{"consumers", "the consumers, by name; at least one", OPTION_MANY,
 		.flags = OPTION_REQUIRED},
+	{"schedules", "recurring messages, by name", OPTION_MANY},
 };
 
 static const struct option broker[] = {
@@ -93,6 +95,8 @@ static const struct option broker[] = {
 	{"password", "the password; a password_file is better", OPTION_TEXT, BROKER(password), NULL,
 		0, 1023, OPTION_SECRET, .computed = "the URI's"},
 	{"password_file", "file with the password", OPTION_PATH, BROKER(password_file)},
+	{"password_command", "command that prints the password or token for each login",
+		OPTION_TEXTS, BROKER(password_command), .flags = OPTION_SECRET},
 	{"vhost", "the virtual host", OPTION_TEXT, BROKER(vhost), NULL, 0, 255,
 		.computed = "the URI's"},
 	{"heartbeat", "heartbeat interval; two missed heartbeats close the connection",
@@ -121,6 +125,8 @@ static const struct option database[] = {
 		OPTION_CONNINFO, DATABASE(conninfo), "\"\"",
 		.others = " host hostname port user username dbname database url uri dsn "},
 	{"password_file", "file with the password", OPTION_PATH, DATABASE(password_file)},
+	{"password_command", "command that prints the password or token for each login",
+		OPTION_TEXTS, DATABASE(password_command), .flags = OPTION_SECRET},
 	{"schema", "the schema that holds inboxd's tables", OPTION_IDENTIFIER, DATABASE(schema),
 		.computed = CONFIG_SCHEMA ", or " CONFIG_OLD_SCHEMA " if the inbox is there"},
 	{"synchronous_commit", "how durable a commit must be before the message is acknowledged",
@@ -341,6 +347,32 @@ static const struct option binding[] = {
 		0, 255},
 };
 
+static const struct option schedule[] = {
+	{"cron", "minute, hour, day, month and weekday, as for cron", OPTION_TEXT,
+		SCHEDULE(cron_text), NULL, 1, 255, OPTION_REQUIRED,
+		.others = " schedule crontab every at interval "},
+	{"time_zone", "the time zone of cron, such as Europe/Berlin", OPTION_TEXT,
+		SCHEDULE(time_zone), "UTC", 1, 255, .others = " tz zone "},
+	{"missed", "which ticks are sent after a time without a daemon", OPTION_WORD,
+		SCHEDULE(missed), "last", .words = WORDS("last", "all", "skip")},
+	{"exchange", "the exchange; \"\" is the default exchange", OPTION_TEXT, SCHEDULE(exchange),
+		"\"\"", 0, 255},
+	{"routing_key", "the routing key; without an exchange, the name of the queue", OPTION_TEXT,
+		SCHEDULE(routing_key), NULL, 0, 255, OPTION_REQUIRED, .others = " queue "},
+	{"body", "the body as a string; put JSON in single quotes", OPTION_TEXT, SCHEDULE(body),
+		"{\"id\": \"{id}\", \"time\": \"{time}\"}", 0, 64 * KIB},
+	{"content_type", "the property content_type", OPTION_TEXT, SCHEDULE(content_type),
+		"application/json", 1, 255},
+	{"type", "the property type", OPTION_TEXT, SCHEDULE(type), NULL, 1, 255,
+		.computed = "the schedule's name"},
+	{"headers", "headers: strings, integers, true or false", OPTION_ARGUMENTS,
+		SCHEDULE(headers)},
+	{"broker", "one of brokers", OPTION_NAME, SCHEDULE(broker_name),
+		.computed = "the only one, or the one named default"},
+	{"database", "one of databases", OPTION_NAME, SCHEDULE(database_name),
+		.computed = "the only one, or the one named default"},
+};
+
 #define COUNT_OF(array_) (sizeof(array_) / sizeof((array_)[0]))
 static const struct section sections[SECTION_COUNT] = {
 	[SECTION_TOP] = {"the top level", top, COUNT_OF(top)},
@@ -352,6 +384,8 @@ static const struct section sections[SECTION_COUNT] = {
 		sizeof(struct config_consumer), TOP(consumers)},
 	[SECTION_BINDING] = {"a binding", binding, COUNT_OF(binding)},
 	[SECTION_ROUTE] = {"a route", route, COUNT_OF(route)},
+	[SECTION_SCHEDULE] = {"a schedule", schedule, COUNT_OF(schedule),
+		sizeof(struct config_schedule), TOP(schedules)},
 };
 
 const struct section *schema_section(enum section_id id)
@@ -382,7 +416,8 @@ const char *schema_nearest(const char *name, const char *const *names, size_t n)
 /* Appends where an option of that name belongs, in any section; false: nowhere. */
 static bool hint_home(const char *name, struct buf *out)
 {
-	for (const struct section *s = sections; s < sections + SECTION_COUNT; s++)
+	/* Those of a schedule have common names, such as headers, which handlers use, too. */
+	for (const struct section *s = sections; s < sections + SECTION_SCHEDULE; s++)
 		for (const struct option *o = s->options; o < s->options + s->n; o++) {
 			const char *dot = strchrnul(o->name, '.');
 			bool is_inner = *dot != '\0' && strcmp(dot + 1, name) == 0;

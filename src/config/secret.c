@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Secrets from files, and who else may read them. */
+#include "base/command.h"
 #include "base/fd.h"
 #include "config/config.h"
 #include "config/diag.h"
@@ -16,7 +17,7 @@ static void decode(struct buf *secret)
 {
 	AUTO(buf) struct buf text = {0};
 	const bool may_be_utf16 = memchr(secret->data, '\0', secret->size) != NULL;
-	(void)buf_reserve(&text, 2 * secret->size + 1); /* once, as in read_file */
+	(void)buf_reserve(&text, 2 * secret->size + 1); /* once, as in begin_secret */
 	if (secret->size != 0 && (may_be_utf16 || secret->data[0] < 0xfe) &&
 		text_decode(buf_bytes(secret), &text)) {
 		explicit_bzero(secret->data, secret->size);
@@ -26,13 +27,18 @@ static void decode(struct buf *secret)
 	explicit_bzero(text.data, text.cap);
 }
 
-static enum rc read_text(int fd, const char *path, bool is_line, struct buf *ret, struct err *err)
+/* The end of the line does not count for the limit. */
+enum { LINE_MAX_BYTES = CONFIG_SECRET_MAX + 2 };
+
+static enum rc check_text(const char *path, bool is_line, struct buf *ret, struct err *err)
 {
-	if (fd_read_all(fd, is_line ? CONFIG_SECRET_MAX : CONFIG_SECRETS_MAX, ret, err) != RC_OK)
-		return err_set(err, RC_UNAVAILABLE, "%s: %s", path, err->text);
+	const bool is_cut = ret->size > LINE_MAX_BYTES;
 	decode(ret);
 	if (ret->size > 0 && ret->data[ret->size - 1] == '\n')
 		ret->size -= ret->size > 1 && ret->data[ret->size - 2] == '\r' ? 2 : 1;
+	if (is_cut || ret->size > CONFIG_SECRET_MAX)
+		return err_set(
+			err, RC_UNAVAILABLE, "%s: longer than %d bytes", path, CONFIG_SECRET_MAX);
 	if (ret->size == 0)
 		return err_set(err, RC_UNAVAILABLE, "%s is empty", path);
 	if (memchr(ret->data, '\0', ret->size) != NULL)
@@ -42,22 +48,59 @@ static enum rc read_text(int fd, const char *path, bool is_line, struct buf *ret
 	return RC_OK;
 }
 
+/* The room is taken at once, because growing would leave copies behind. */
+static void begin_secret(struct buf *secret)
+{
+	buf_clear(secret);
+	(void)buf_reserve(secret, 2 * CONFIG_SECRET_MAX - 1);
+}
+
+/* Nothing of a refused secret stays in freed memory. */
+static enum rc end_secret(enum rc rc, struct buf *secret)
+{
+	if (rc != RC_OK) {
+		explicit_bzero(secret->data, secret->cap);
+		buf_clear(secret);
+	}
+	return rc;
+}
+
 static enum rc read_file(const char *path, bool is_line, struct buf *ret, struct err *err)
 {
 	/* Without O_NONBLOCK, opening a pipe waits for a program that writes to it. */
 	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	buf_clear(ret);
-	(void)buf_reserve(ret, 32768); /* once: growing would leave copies behind */
+	begin_secret(ret);
 	if (fd < 0)
 		return err_set(err, RC_UNAVAILABLE, "cannot open %s: %s%s", path, strerror(errno),
 			strncmp(path, "/etc/credstore/", 15) == 0
 				? "; write it as root, then restart the service"
 				: "");
-	if (read_text(fd, path, is_line, ret, err) == RC_OK)
-		return RC_OK;
-	explicit_bzero(ret->data, ret->cap); /* nothing of a secret stays in freed memory */
-	buf_clear(ret);
-	return RC_UNAVAILABLE;
+	if (fd_read_all(fd, is_line ? LINE_MAX_BYTES : CONFIG_SECRETS_MAX, ret, err) != RC_OK &&
+		(!is_line || ret->size <= LINE_MAX_BYTES))
+		return end_secret(err_set(err, RC_UNAVAILABLE, "%s: %s", path, err->text), ret);
+	return end_secret(check_text(path, is_line, ret, err), ret);
+}
+
+/* A single string is a command line of the shell. */
+static enum rc run_command(
+	const struct string_list *command, uint32_t timeout_ms, struct buf *ret, struct err *err)
+{
+	const char *const shell[] = {"/bin/sh", "-c", command->items[0], NULL};
+	AUTO(free) const char **argv = xcalloc(command->n + 1, sizeof *argv);
+	memcpy(argv, command->items, command->n * sizeof *argv);
+	begin_secret(ret);
+	if (command_output(command->n == 1 ? shell : argv, timeout_ms, LINE_MAX_BYTES, ret, err) !=
+		RC_OK)
+		return err_ctx(err, "password_command");
+	return end_secret(check_text("the output of password_command", true, ret, err), ret);
+}
+
+enum rc config_read_password(const char *path, const struct string_list *command,
+	uint32_t timeout_ms, struct buf *ret, struct err *err)
+{
+	if (command->n != 0)
+		return run_command(command, timeout_ms, ret, err);
+	return path != NULL ? read_file(path, true, ret, err) : RC_OK;
 }
 
 enum rc config_read_secret(const char *path, struct buf *ret, struct err *err)

@@ -147,6 +147,8 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 		connection_open(&c->connection, now_ms);
 	deliveries_receive(c, now_ms);
 	stream_expect_mark(&c->stream, &c->connection, now_ms);
+	if (c->config->stream)
+		stream_watch_growth(&c->stream, &c->connection, c->window.n_held == 0, now_ms);
 	deliveries_request(c, now_ms);
 	connection_check(&c->connection, c->window.n_held == 0, now_ms);
 	deliveries_forget_if_lost(c);

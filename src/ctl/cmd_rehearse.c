@@ -102,8 +102,7 @@ static void choose_database(struct rehearsal *r)
 	if (r->copy != NULL) {
 		struct db_conn *db = NULL;
 		struct err err;
-		database->conninfo = r->copy;
-		database->password_file = NULL;
+		config_replace_login(database, r->copy);
 		if (db_conn_open(database, "inboxctl", (struct db_limits){0}, &db, &err) != RC_OK)
 			ctl_fail(ctl, ctl_exit_code(&err), "--copy: %s", err_words(&err));
 		db_conn_close(db);

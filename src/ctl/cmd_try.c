@@ -388,8 +388,7 @@ static void check_options(struct trying *t)
 static void use_private_database(struct trying *t)
 {
 	struct config_database *database = UNCONST(t->consumer->database);
-	database->conninfo = try_database_start(&t->ctl);
-	database->password_file = NULL;
+	config_replace_login(database, try_database_start(&t->ctl));
 	try_database_migrate(&t->ctl, database);
 	for (size_t i = 0; i < t->scripts.n; i++)
 		try_database_run(&t->ctl, database, t->scripts.items[i].path,

@@ -236,6 +236,20 @@ void ctl_write_table(const struct table *t)
 
 /* ---- the database --------------------------------------------------------------------------- */
 
+/* With --conninfo, no configuration is needed, and the user stays who they are. */
+static char *configured_schema(const struct ctl *ctl, char *otherwise)
+{
+	static const struct config *config;
+	AUTO(buf) struct buf ignored = {0};
+	if (config == NULL)
+		config =
+			ctl->config != NULL ? ctl->config : config_load(ctl->config_path, &ignored);
+	for (size_t i = 0; config != NULL && i < config->n_databases; i++)
+		if (config->n_databases == 1 || strcmp(config->databases[i]->name, "default") == 0)
+			return config->databases[i]->schema;
+	return otherwise;
+}
+
 struct config_database ctl_login(struct ctl *ctl)
 {
 	static const struct config *defaults;
@@ -245,10 +259,10 @@ struct config_database ctl_login(struct ctl *ctl)
 	struct config_database login = *defaults->databases[0];
 	if (ctl->conninfo == NULL || ctl->database != NULL)
 		login = *ctl_find_database(ctl, ctl->database);
-	if (ctl->conninfo != NULL) {
-		login.conninfo = ctl->conninfo;
-		login.password_file = NULL; /* it belongs to the configured login */
-	}
+	else
+		login.schema = configured_schema(ctl, login.schema);
+	if (ctl->conninfo != NULL)
+		config_replace_login(&login, ctl->conninfo);
 	if (ctl->schema != NULL)
 		login.schema = ctl->schema;
 	return login;

@@ -45,6 +45,12 @@ bool db_error_quotes_values(const char *state)
 	return starts_with_any(state, "22 23");
 }
 
+bool db_error_is_of_pgpool(const char *state, const char *detail)
+{
+	return starts_with_any(state, "XX000") && detail != NULL &&
+		strstr(detail, "cannot get parse message") != NULL;
+}
+
 bool db_severity_is_fatal(const char *severity)
 {
 	return severity != NULL &&

@@ -32,4 +32,7 @@ struct db_login_failure {
 };
 struct db_login_failure db_login_failure_of(const char *text);
 
+/* Returns whether Pgpool-II has not found a prepared statement.  `detail` may be NULL. */
+bool db_error_is_of_pgpool(const char *state, const char *detail);
+
 #endif

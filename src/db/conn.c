@@ -84,6 +84,7 @@ void db_conn_close(struct db_conn *c)
 	db_forget_statements(c);
 	PQfinish(c->pg);
 	free(c->schema_name);
+	db_forget_password(c);
 	free(c->given_options);
 	buf_done(&c->schema);
 	buf_done(&c->sql);

@@ -160,8 +160,8 @@ int db_conn_backend(const struct db_conn *c);
 /* Begins another session with the same server and login, but with none of our settings.  parameters
  * has names and values for libpq in turn, and ends with NULL; `options` follow the configured ones.
  * PQconnectPoll completes the login. */
-struct pg_conn *db_open_for_program(const struct db_conn *c, const struct config_database *database,
-	const char *const *parameters);
+struct pg_conn *db_open_for_program(
+	struct db_conn *c, const struct config_database *database, const char *const *parameters);
 
 /* Queues one statement; nothing waits.  The server parses each text once per session (unless
  * prepared_statements is off).  `sql` need not outlive the call.  If the statement succeeds, *ret

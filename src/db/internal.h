@@ -62,6 +62,8 @@ struct db_conn {
 	PGconn *pg;
 	char *schema_name;
 	char *given_options; /* Holds the options of the conninfo, without ours. */
+	char *password;      /* The sessions of programs use it until password_until_ms. */
+	uint64_t password_until_ms;
 	struct buf schema; /* quoted */
 	struct buf sql;    /* see db_sql */
 	struct db_limits limits;
@@ -119,6 +121,7 @@ struct db_conn {
 
 /* The `options` that libpq finds in conninfo, in the service it names, or in PGOPTIONS; owned. */
 char *db_given_options(const char *conninfo);
+void db_forget_password(struct db_conn *c);
 /* Sets c->pg, also after an error.  given: of db_given_options. */
 enum rc db_log_in(struct db_conn *c, const struct config_database *database,
 	const char *application_name, const char *given, struct err *err) MUST_CHECK;

@@ -2,12 +2,14 @@
 /* Connects and logs in with the parameters of the configuration, and explains a refusal. */
 #include "db/internal.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "config/service.h"
 #include "db/migrations.h"
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* Port 0 makes libpq resolve the options and then fail, without contacting a server. */
 char *db_given_options(const char *conninfo)
@@ -104,8 +106,8 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 	buf_add_str(&options, given);
 	db_add_options(&options, c->limits);
 	/* An unreadable password file is a temporary error: an operator may be replacing it. */
-	if (database->password_file != NULL &&
-		config_read_secret(database->password_file, &password, err) != RC_OK)
+	if (config_read_password(database->password_file, &database->password_command,
+		    database->connect_timeout_ms, &password, err) != RC_OK)
 		return err->rc = RC_UNAVAILABLE;
 	(void)snprintf(timeout, sizeof timeout, "%u", (database->connect_timeout_ms + 999) / 1000);
 	const char *const parameters[][2] = {
@@ -168,21 +170,56 @@ static void add_parameter(struct parameters *p, const char *name, const char *va
 	buf_add(&p->values, &value, sizeof value);
 }
 
-PGconn *db_open_for_program(const struct db_conn *c, const struct config_database *database,
-	const char *const *parameters)
+/* A program may connect for each message, and a command may take a second.  So its output is used
+ * for twenty times as long as it took, up to TOKEN_MS.  After an error, the last password stays. */
+static void renew_password(struct db_conn *c, const struct config_database *database)
 {
-	AUTO(buf) struct buf options = {0}, password = {0};
+	enum { TOKEN_MS = 30000 };
+	AUTO(buf) struct buf password = {0};
+	struct err err;
+	const uint64_t begun_ms = clock_ms();
+	if (begun_ms < c->password_until_ms)
+		return;
+	if (config_read_password(database->password_file, &database->password_command,
+		    database->connect_timeout_ms, &password, &err) != RC_OK) {
+		log_event(L_WARNING, "password_unavailable", LS("database", database->name),
+			LS("error", err.text), LS("next", "the program gets the last password"));
+	} else if (password.size != 0) {
+		db_forget_password(c);
+		c->password = xstrdup(buf_str(&password));
+		explicit_bzero(password.data, password.size);
+	}
+	c->password_until_ms = clock_ms() + MIN(20 * (clock_ms() - begun_ms), TOKEN_MS);
+}
+
+void db_forget_password(struct db_conn *c)
+{
+	if (c->password != NULL)
+		explicit_bzero(c->password, strlen(c->password));
+	free(c->password);
+	c->password = NULL;
+}
+
+/* tcp_user_timeout also ends a session whose server reads nothing because it waits for a lock.  So
+ * a program has it only if the user has set it. */
+static bool is_for_inboxd_only(const char *keyword, const char *conninfo)
+{
+	return strcmp(keyword, "options") == 0 || strcmp(keyword, "client_encoding") == 0 ||
+		strcmp(keyword, "application_name") == 0 ||
+		(strcmp(keyword, "tcp_user_timeout") == 0 && strstr(conninfo, keyword) == NULL);
+}
+
+PGconn *db_open_for_program(
+	struct db_conn *c, const struct config_database *database, const char *const *parameters)
+{
+	AUTO(buf) struct buf options = {0};
 	PQconninfoOption *own = PQconninfo(c->pg);
 	struct parameters p = {0};
-	struct err ignored;
 	for (const PQconninfoOption *o = own; o != NULL && o->keyword != NULL; o++)
-		if (strcmp(o->keyword, "options") != 0 &&
-			strcmp(o->keyword, "client_encoding") != 0 &&
-			strcmp(o->keyword, "application_name") != 0)
+		if (!is_for_inboxd_only(o->keyword, database->conninfo))
 			add_parameter(&p, o->keyword, o->val);
-	if (database->password_file != NULL &&
-		config_read_secret(database->password_file, &password, &ignored) == RC_OK)
-		add_parameter(&p, "password", buf_str(&password));
+	renew_password(c, database);
+	add_parameter(&p, "password", c->password);
 	/* Among several hosts, the marks must go to the one that has the attempt. */
 	add_parameter(&p, "host", PQhost(c->pg));
 	add_parameter(&p, "hostaddr", PQhostaddr(c->pg));
@@ -198,8 +235,6 @@ PGconn *db_open_for_program(const struct db_conn *c, const struct config_databas
 	add_parameter(&p, NULL, NULL);
 	PGconn *pg =
 		PQconnectStartParams((const void *)p.names.data, (const void *)p.values.data, 0);
-	if (password.data != NULL)
-		explicit_bzero(password.data, password.cap);
 	buf_done(&p.names);
 	buf_done(&p.values);
 	PQconninfoFree(own);

@@ -289,6 +289,16 @@ static enum rc note_lost_options(struct db_conn *c, const char *options, struct 
 	return RC_OK;
 }
 
+/* A pooler invents the process id that it sends at the login. */
+static enum rc note_pooler(struct db_conn *c, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	if (db_exec(c, "SELECT pg_catalog.pg_backend_pid()", 0, NULL, true, &res, err) != RC_OK)
+		return err->rc;
+	c->has_lost_theirs = db_result_int(res, 0, 0) != PQbackendPID(c->pg);
+	return RC_OK;
+}
+
 /* Tests whether the server supports DB_CLIENT_CHECK.  A login through a pooler does not show
  * that. */
 static enum rc try_client_check(struct db_conn *c, struct err *err)
@@ -318,6 +328,9 @@ enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *er
 	if (c->limits.has_both_forms && read_forms(c, err) != RC_OK)
 		return err->rc;
 	if (c->keep_statements && note_lost_options(c, options, err) != RC_OK)
+		return err->rc;
+	if (!c->keep_statements && c->limits.is_check && options[0] != '\0' &&
+		note_pooler(c, err) != RC_OK)
 		return err->rc;
 	if (!c->has_lost_ours)
 		return RC_OK;

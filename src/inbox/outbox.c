@@ -180,3 +180,55 @@ void outbox_read(const struct db_result *rows, size_t row, struct outbox_message
 		ret->mandatory = mandatory.data[0] != 0 ? MANDATORY_YES : MANDATORY_NO;
 	ret->routing_key = routing_key.data != NULL ? routing_key : ret->dead_letter.routing_key;
 }
+
+/* ---- schedules ------------------------------------------------------------------------------- */
+
+/* The commit need not wait for the disk, because outbox_take does before anything is sent. */
+static enum rc call(struct outbox *x, const char *sql, size_t n, const struct db_value *args,
+	struct db_result **ret, struct err *err)
+{
+	AUTO(result) struct db_result *sign = NULL;
+	begin(x, &sign);
+	db_queue(x->db, db_sql(x->db, sql), n, args, true, ret);
+	if (db_exec(x->db, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
+		return err->rc;
+	return lineage_check_sign(&x->lineage, sign_of(sign, 0), err);
+}
+
+#define SCHEDULE_SQL "$1, ARRAY[$2, $3, $4]::pg_catalog.text[]"
+#define SCHEDULE_VALUES(x, s)                                                      \
+	value_text((s)->name), value_text((x)->broker), value_text((s)->exchange), \
+		value_text((s)->routing_key)
+
+enum rc outbox_open_schedule(struct outbox *x, const struct config_schedule *s,
+	struct outbox_schedule *ret, struct err *err)
+{
+	static const char sql[] = "SELECT done_s, (extract(epoch FROM "
+				  "pg_catalog.clock_timestamp()) * 1000.0)::bigint, "
+				  "is_changed FROM @.open_schedule(" SCHEDULE_SQL ", $5)";
+	AUTO(result) struct db_result *res = NULL;
+	AUTO(buf) struct buf rule = {0};
+	buf_addf(&rule, "%s %d", s->time_zone, s->cron.takes_either_day);
+	for (size_t i = 0; i < CRON_FIELDS; i++)
+		buf_addf(&rule, " %llx", (unsigned long long)s->cron.allowed[i]);
+	if (call(x, sql, VALUES(SCHEDULE_VALUES(x, s), value_text(buf_str(&rule))), &res, err) !=
+		RC_OK)
+		return err->rc;
+	*ret = (struct outbox_schedule){
+		db_result_int(res, 0, 0), db_result_int(res, 0, 1), db_result_int(res, 0, 2) != 0};
+	return RC_OK;
+}
+
+enum rc outbox_pass_tick(
+	struct outbox *x, const struct outbox_tick *tick, bool *ret, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	if (call(x, "SELECT @.pass_tick(" SCHEDULE_SQL ", $5, $6, $7, $8)",
+		    VALUES(SCHEDULE_VALUES(x, tick->schedule), VALUE_INT(tick->after_s),
+			    VALUE_INT(tick->at_s), value_bytea(bytes_str(tick->body)),
+			    value_text(tick->properties)),
+		    &res, err) != RC_OK)
+		return err->rc;
+	*ret = db_result_int(res, 0, 0) != 0;
+	return RC_OK;
+}

@@ -89,4 +89,22 @@ struct outbox_message {
 };
 void outbox_read(const struct db_result *rows, size_t row, struct outbox_message *ret);
 
+/* ---- schedules: see sql/functions/records/schedules.sql -------------------------------------- */
+
+struct outbox_schedule {
+	int64_t done_s, now_ms; /* These are Unix times of the server. */
+	bool is_changed;        /* The stored rule was another one. */
+};
+enum rc outbox_open_schedule(struct outbox *x, const struct config_schedule *s,
+	struct outbox_schedule *ret, struct err *err) MUST_CHECK;
+
+struct outbox_tick {
+	const struct config_schedule *schedule;
+	int64_t after_s, at_s;
+	const char *body, *properties; /* Without a body, nothing is published. */
+};
+/* *ret is false if another daemon was first. */
+enum rc outbox_pass_tick(
+	struct outbox *x, const struct outbox_tick *tick, bool *ret, struct err *err) MUST_CHECK;
+
 #endif

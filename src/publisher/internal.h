@@ -53,6 +53,9 @@ struct publisher {
 	struct destinations destinations;
 	uint64_t slow_tag; /* broker_await_answers ignores the delivery tags up to slow_tag. */
 
+	struct schedule *schedules; /* The publisher owns the array. */
+	size_t n_schedules;
+
 	struct confirms confirms;
 	int64_t incarnation; /* The ids in `confirms` belong to this incarnation of the database. */
 	uint32_t window; /* Limits the unconfirmed messages, and shrinks to isolate a bad one. */
@@ -67,6 +70,12 @@ bool publisher_must_poll(const struct publisher *p, uint64_t now_ms);
 void publisher_poll(struct publisher *p);
 /* Records the broker's answers at a stop, and releases the lease.  The session must be open. */
 enum rc publisher_last_poll(struct publisher *p, struct err *err) MUST_CHECK;
+
+/* ---- schedules.c ----------------------------------------------------------------------------- */
+
+void schedules_init(struct publisher *p, const struct config *config);
+/* Writes the due ticks to the outbox, and moves poll_at_ms forward to the next one. */
+enum rc schedules_advance(struct publisher *p, struct err *err) MUST_CHECK;
 
 /* ---- send.c ---------------------------------------------------------------------------------- */
 

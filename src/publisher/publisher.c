@@ -55,13 +55,18 @@ bool publisher_is_wanted(const struct config *config, const struct config_broker
 			(c->dead_letter.exchange != NULL || c->outbox || c->reply))
 			return true;
 	}
+	for (size_t i = 0; i < config->n_schedules; i++)
+		if (config->schedules[i]->broker == broker &&
+			config->schedules[i]->database == database)
+			return true;
 	return database->outbox;
 }
 
-int publisher_main(const struct config_broker *broker, const struct config_database *database,
-	int wake_fd, struct spans spans, struct stats *stats, struct stats_slot *slot,
-	struct witness *witness)
+int publisher_main(const struct config *config, int wake_fd, struct spans spans,
+	struct stats *stats, struct stats_slot *slot, struct witness *witness)
 {
+	const struct config_broker *broker = config->brokers[0];
+	const struct config_database *database = config->databases[0];
 	struct publisher p = {
 		.broker = broker,
 		.database = database,
@@ -86,8 +91,10 @@ int publisher_main(const struct config_broker *broker, const struct config_datab
 	publisher_watch(&p, p.stop_fd, EPOLLIN);
 	/* Edge-triggered: each write wakes all publishers, and none of them has to read. */
 	publisher_watch(&p, wake_fd, EPOLLIN | EPOLLET);
+	schedules_init(&p, config);
 	run(&p);
 	finish(&p);
+	free(p.schedules);
 	db_conn_close(p.outbox.db);
 	lineage_done(&p.outbox.lineage);
 	confirms_done(&p.confirms);

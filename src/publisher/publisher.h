@@ -14,11 +14,11 @@
 bool publisher_is_wanted(const struct config *config, const struct config_broker *broker,
 	const struct config_database *database);
 
-/* Runs until SIGTERM; returns the exit code.  wake_fd: an eventfd that is written to whenever
- * something was committed to an outbox; others watch it, too. */
-int publisher_main(const struct config_broker *broker, const struct config_database *database,
-	int wake_fd, struct spans spans, struct stats *stats, struct stats_slot *slot,
-	struct witness *witness);
+/* Runs until SIGTERM; returns the exit code.  config: one broker, one database and their schedules.
+ * wake_fd: an eventfd that is written to whenever something was committed to an outbox; others
+ * watch it, too. */
+int publisher_main(const struct config *config, int wake_fd, struct spans spans,
+	struct stats *stats, struct stats_slot *slot, struct witness *witness);
 
 /* Returns whether a message counts as failed if no queue takes it.  properties are in wire form. */
 bool mandatory_applies(const struct config_broker *broker, enum mandatory wanted,

@@ -394,6 +394,17 @@ static void add_histogram(struct buf *out, const struct stats *s, enum stats_his
 			add_distribution(out, s, place, h);
 }
 
+static void add_schedules(struct buf *out, const struct stats *s)
+{
+	static const char name[] = "inboxd_schedule_next_timestamp_seconds";
+	add_head(out, name, "gauge", "Time of the next tick of a schedule.");
+	for (const struct stats_schedule *each = s->schedule; each < s->schedule + STATS_SCHEDULES;
+		each++)
+		if (stats_schedule_is_shown(s, each) && each->next_s != 0)
+			buf_addf(out, "%s{schedule=\"%s\"} %" PRIu64 "\n", name, each->name,
+				(uint64_t)each->next_s);
+}
+
 void metrics_add(struct buf *out, const struct stats *s)
 {
 	add_head(out, "inboxd_build_info", "gauge", "1; the version is a label.");
@@ -405,5 +416,6 @@ void metrics_add(struct buf *out, const struct stats *s)
 	add_databases(out, s);
 	for (int h = 0; h < STATS_HISTOGRAM_COUNT; h++)
 		add_histogram(out, s, (enum stats_histogram)h);
+	add_schedules(out, s);
 	add_plugins(out, s);
 }

@@ -15,11 +15,12 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 17
+#define STATS_VERSION 18
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
 #define STATS_OWN 512
+#define STATS_SCHEDULES 256
 #define STATS_NAME_MAX 128
 #define STATS_TEXT_MAX 512
 #define STATS_UNKNOWN UINT64_MAX /* a gauge that has no value now */
@@ -122,6 +123,7 @@ enum stats_counter {
 	STATS_parked_due,     /* by the janitor */
 	STATS_group_waiting, /* messages that wait for their groups; by the janitor and the consumer
 			      */
+	STATS_withheld,      /* entries by which a stream has grown without a delivery */
 	STATS_opening,       /* enum handler_opening */
 	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
 
@@ -151,6 +153,11 @@ enum stats_counter {
 #define STATS_UNPROTECTED_NEXT                                                                   \
 	"see the event unprotected in the log; let a program connect by PGHOST or DATABASE_URL " \
 	"only, and restart the service; if it is meant, set `unprotected: allow`"
+
+#define STATS_WITHHELD "the stream has grown by %" PRIu64 " entries, but none was delivered"
+#define STATS_WITHHELD_NEXT                                                               \
+	"AMQP 0-9-1 gets no compressed sub-entries, so turn that compression off in the " \
+	"publishers; offsets that other clients store also count as entries"
 
 #define STATS_GAP_NEXT \
 	"deliveries go on; `inboxctl database` shows what is lost and what waits for you"
@@ -248,6 +255,12 @@ struct stats_own {
 };
 enum own_use { OWN_FREE, OWN_FILLING, OWN_TAKEN };
 
+struct stats_schedule {
+	_Atomic uint32_t use;    /* enum own_use */
+	_Atomic uint64_t next_s; /* Unix time of the next tick; 0: not known yet */
+	char publisher[STATS_NAME_MAX], name[64];
+};
+
 struct stats {
 	uint32_t magic, version;
 	uint64_t life; /* random: a daemon that is started again has another one */
@@ -260,6 +273,7 @@ struct stats {
 	struct stats_route route[STATS_ROUTES];
 	struct stats_build build[STATS_BUILDS];
 	struct stats_own own[STATS_OWN];
+	struct stats_schedule schedule[STATS_SCHEDULES];
 };
 
 /* Makes an empty map: the file `stats` in a directory, where `inboxctl status` finds it, or
@@ -305,6 +319,12 @@ static inline bool stats_build_is_of(const struct stats_build *b, const char *co
 /* Adds n to a plugin's counter, which is made if it is new.  False: there is no room for it. */
 bool stats_own_add(
 	struct stats *s, const char *consumer, const char *name, const char *help, uint64_t n);
+
+/* For a publisher: forgets its schedules, and adds one of them.  NULL: there is no room. */
+void stats_schedules_clear(struct stats *s, const char *publisher);
+struct stats_schedule *stats_schedule_take(
+	struct stats *s, const char *publisher, const char *name);
+bool stats_schedule_is_shown(const struct stats *s, const struct stats_schedule *each);
 
 /* Whether a slot counts for a place: the place's own, and for a consumer those of its workers. */
 bool stats_belongs_to(const struct stats_slot *slot, const struct stats_slot *place);

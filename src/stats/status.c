@@ -53,8 +53,13 @@ static void advise_consuming(struct consumer *c)
 			"if that is unusual, see what \"inboxd %s\" waits for in pg_stat_activity; "
 			"idle in transaction means the handler",
 			c->slot->name);
+	} else if (stats_get(c->slot, STATS_withheld) != 0) {
+		SAY(c->reason, "warning: " STATS_WITHHELD, stats_get(c->slot, STATS_withheld));
+		SAY(c->next, STATS_WITHHELD_NEXT);
 	} else if (stats_get(c->slot, STATS_skipped) != 0) {
-		SAY(c->reason, "gap: up to %" PRIu64 " messages of the stream were deleted unread",
+		SAY(c->reason,
+			"gap: up to %" PRIu64
+			" messages of the stream were deleted unread, or are compressed",
 			stats_get(c->slot, STATS_skipped));
 		SAY(c->next,
 			"see the event stream_gap in the log; get them from their publisher, make "
@@ -429,6 +434,31 @@ static void add_build(struct table *t, struct buf *notes, const struct stats_bui
 	}
 }
 
+static void add_schedules(struct buf *out, const struct stats *s, bool is_json, uint64_t now_s)
+{
+	AUTO(table) struct table t = {0};
+	bool has_any = false;
+	table_init(&t, is_json, "schedule publisher next_at state");
+	for (const struct stats_schedule *each = s->schedule; each < s->schedule + STATS_SCHEDULES;
+		each++) {
+		const uint64_t next_s = each->next_s;
+		if (!stats_schedule_is_shown(s, each))
+			continue;
+		add_text(&t, each->name);
+		add_text(&t, each->publisher);
+		add_text(&t, clock_text(next_s).s);
+		add_text(&t,
+			next_s == 0                        ? "starting"
+				: next_s + LATE_S <= now_s ? "late"
+							   : "waiting");
+		has_any = true;
+	}
+	if (is_json || has_any) {
+		buf_add_str(out, is_json ? ", \"schedules\": " : "\n");
+		table_print(&t, out);
+	}
+}
+
 static int by_name(const void *a, const void *b)
 {
 	return strcmp((*(const struct stats_slot *const *)a)->name,
@@ -493,5 +523,6 @@ void status_add(struct buf *out, const struct stats *s, enum status_form form, u
 		buf_add_str(out, is_json ? ", \"builds\": " : "\n");
 		table_print(&builds, out);
 	}
+	add_schedules(out, s, is_json, now_s);
 	buf_add_str(out, is_json ? "}\n" : buf_str(&notes));
 }

@@ -42,11 +42,12 @@ static bool is_secret(const char *entry, const struct string_list *secrets)
 	return i < secrets->n;
 }
 
-char **child_environment(const struct role *role, const struct string_list *secrets)
+char **child_environment(const struct role *role, const struct config *config, char *own)
 {
 	/* systemd talks to the main process only. */
 	static const char *const supervisors[] = {"NOTIFY_SOCKET=", "WATCHDOG_", NULL};
-	/* A consumer runs no handler, so it needs no variables that a handler might need. */
+	/* A consumer runs no handler, so it needs no variables that a handler might need.
+	 * A password_command may need any. */
 	static const char *const plain[] = {"PATH=", "LANG=", "LC_",
 		"TZ=", "HOME=", "TMPDIR=", "LD_",
 		"CREDENTIALS_DIRECTORY=", "RUNTIME_DIRECTORY=", "JOURNAL_STREAM=", "SSL_CERT_",
@@ -55,11 +56,15 @@ char **child_environment(const struct role *role, const struct string_list *secr
 	size_t n = 0;
 	while (environ[n] != NULL)
 		n++;
-	char **ret = xcalloc(n + 1, sizeof *ret);
-	n = 0;
+	bool is_plain = role->is_plain_environment;
+	for (size_t i = 0; role->counters == STATS_CONSUMER && i < config->n_brokers; i++)
+		is_plain = is_plain && config->brokers[i]->password_command.n == 0;
+	char **ret = xcalloc(n + 2, sizeof *ret);
+	ret[0] = own;
+	n = own != NULL;
 	for (char **e = environ; *e != NULL; e++)
-		if (!begins_with_any(*e, supervisors) && !is_secret(*e, secrets) &&
-			(!role->is_plain_environment || begins_with_any(*e, plain)))
+		if (!begins_with_any(*e, supervisors) && !is_secret(*e, &config->env_used) &&
+			(!is_plain || begins_with_any(*e, plain)))
 			ret[n++] = *e;
 	return ret;
 }

@@ -21,9 +21,9 @@ struct child_spec {
 	uint64_t memory_limit;                  /* bytes; 0: none */
 };
 
-/* The part of our environment that a role may see, without the variables in `secrets`.  The caller
- * frees the array; the strings are those of environ. */
-char **child_environment(const struct role *role, const struct string_list *secrets);
+/* The part of our environment that a role may see, without the variables that the configuration
+ * uses, and the entry `own` unless it is NULL.  The caller frees the array, but not the strings. */
+char **child_environment(const struct role *role, const struct config *config, char *own);
 
 /* The supervisor holds four descriptors for each consumer, so it takes as many as the hard limit
  * allows.  Its children get the limit that it was started with. */

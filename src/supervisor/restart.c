@@ -141,6 +141,8 @@ static void ask_all(struct restart *r, struct unit *u)
 static void await_probe(struct restart *r, struct unit *u, uint64_t now_ms)
 {
 	const enum probe_result result = probe_poll(r->probe, now_ms);
+	if (result == PROBE_STARTS)
+		unit_begin_generation(u);
 	if (result == PROBE_STARTS && r->is_at_once)
 		ask_all(r, u);
 	if (result == PROBE_STARTS)

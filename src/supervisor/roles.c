@@ -85,8 +85,8 @@ static int run_worker(const struct role_start *s)
 
 static int run_publisher(const struct role_start *s)
 {
-	return publisher_main(s->config->brokers[0], s->config->databases[0], ROLE_WAKE_FD,
-		spans_of(s), s->stats, s->slot, take_witness());
+	return publisher_main(
+		s->config, ROLE_WAKE_FD, spans_of(s), s->stats, s->slot, take_witness());
 }
 
 static int run_janitor(const struct role_start *s)

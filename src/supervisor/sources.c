@@ -12,8 +12,9 @@
 #include <sys/stat.h>
 
 /* Formats in which programs often write data, such as JSON, XML and HTML, are left out. */
-#define SOURCE_FILES                                                                             \
-	"@(.env?(.*)|*.@(py|php|twig|?([cm])[jt]s|[jt]sx|rb|p[lm]|sh|lua|go|java|class|jar|dll|" \
+#define SOURCE_FILES                                                                 \
+	"@(.env?(.!(?(*.)sw?|*~))|"                                                  \
+	"*.@(py|php|twig|?([cm])[jt]s|[jt]sx|rb|p[lm]|sh|lua|go|java|class|jar|dll|" \
 	"y?(a)ml|toml|ini))"
 #define SKIPPED "@(.*|node_modules|vendor|site-packages|__pycache__|conf.d)"
 /* Deeper in a tree, directories with these names usually hold code. */

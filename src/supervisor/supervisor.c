@@ -327,7 +327,7 @@ static void force_stop(struct supervisor *s)
 		return;
 	s->is_stop_forced = true;
 	log_event(L_WARNING, "stop_forced",
-		LS("next", "unfinished work is rolled back, deliveries go back to the broker"));
+		LS("next", "uncommitted work is rolled back, deliveries go back to the broker"));
 	DL_FOREACH (s->units, u) {
 		unit_kill(u);
 	}

@@ -18,6 +18,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/random.h>
 #include <sys/socket.h>
 #include <sysexits.h>
 
@@ -141,7 +142,8 @@ static void init_process(struct unit *u, struct process *p, const struct config 
 			.handler = loads ? copies->each[0].file.path : NULL,
 			.preload =
 				loads && u->sanitizers.size != 0 ? buf_str(&u->sanitizers) : NULL,
-			.environment = child_environment(role, &config->env_used),
+			.environment = child_environment(
+				role, config, is_worker && u->has_programs ? u->generation : NULL),
 			.memory_limit = is_worker ? u->memory_limit : 0},
 	};
 	for (size_t i = 1; i < ROUTE_FILES_MAX; i++)
@@ -162,6 +164,15 @@ static int witness_fd_of(const struct unit_host *host, const struct role *lead, 
 	return witnesses_fd(host->witnesses, name);
 }
 
+void unit_begin_generation(struct unit *u)
+{
+	uint64_t secret[2];
+	if (getrandom(secret, sizeof secret, 0) != sizeof secret)
+		abort(); /* getrandom does not fail for up to 256 bytes. */
+	(void)snprintf(u->generation, sizeof u->generation,
+		"INBOXD_GENERATION=%016" PRIx64 "%016" PRIx64, secret[0], secret[1]);
+}
+
 struct unit *unit_new(const struct unit_host *host, const struct config *config,
 	const struct role *lead, const char *name, const struct config_consumer *consumer,
 	const struct build_choice *choice)
@@ -170,6 +181,7 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 	struct unit *u = xcalloc(1, sizeof *u);
 	u->host = host;
 	u->name = xstrdup(name);
+	unit_begin_generation(u);
 	u->config_fds[0] = u->config_fds[1] = u->control_fd = -1;
 	u->witness_fd = witness_fd_of(host, lead, name, consumer);
 	u->stuck_limit_ms = lead->stuck_ms + 2 * longest_connecting_ms(config);

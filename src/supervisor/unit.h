@@ -66,6 +66,7 @@ struct unit {
 	struct buf routes;       /* their names, each with a NUL */
 	uint64_t memory_limit;   /* bytes that a worker may use while its handler runs */
 	uint64_t stuck_limit_ms; /* a leader without progress for this time is killed */
+	char generation[64];     /* a variable of the workers: see unit_begin_generation */
 	uint64_t start_limit_ms; /* a worker that can start at all is ready within this time */
 	uint64_t overtime_ms;    /* Holds the result of consumer_overtime_ms. */
 	bool has_programs;       /* long-running ones */
@@ -87,6 +88,9 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 	const struct role *lead, const char *name, const struct config_consumer *consumer,
 	const struct build_choice *choice);
 void unit_free(struct unit *u);
+
+/* Programs that start from now on share no loaded code with earlier ones. */
+void unit_begin_generation(struct unit *u);
 
 /* Lets status and health checks know of a unit before its first process starts. */
 void unit_take_counters(struct unit *u);

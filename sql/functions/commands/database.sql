@@ -50,6 +50,7 @@ BEGIN
   DELETE FROM @schema@.commit_mark;
   DELETE FROM @schema@.due_batch;
   DELETE FROM @schema@.group_turn;
+  DELETE FROM @schema@.schedule;
   DELETE FROM @schema@.started;
   DELETE FROM @schema@.stream;
   DELETE FROM @schema@.witness;

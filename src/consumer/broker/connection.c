@@ -481,7 +481,8 @@ static void send_heartbeat(struct connection *c, uint64_t now_ms)
 /* Batches wait to become full while there is a backlog, so its end must be noticed soon. */
 static bool is_depth_due(const struct connection *c, uint64_t now_ms)
 {
-	bool is_taking_backlog = mq_depth(c->mq) >= c->config->defaults.batch_max &&
+	bool is_taking_backlog = !c->config->stream &&
+		mq_depth(c->mq) >= c->config->defaults.batch_max &&
 		c->received_at_ms >= c->depth_asked_ms;
 	uint64_t every_ms = is_taking_backlog ? BACKLOG_EVERY_MS : DEPTH_EVERY_MS;
 	return !c->has_no_depth && now_ms >= c->depth_asked_ms + every_ms;
@@ -507,7 +508,8 @@ static void ask_depth(struct connection *c, uint64_t now_ms)
 
 uint64_t connection_queue_depth(const struct connection *c)
 {
-	int64_t depth = c->mq != NULL ? mq_depth(c->mq) : MQ_NO_DEPTH;
+	/* The length of a stream is no backlog. */
+	int64_t depth = c->mq != NULL && !c->config->stream ? mq_depth(c->mq) : MQ_NO_DEPTH;
 	return depth >= 0 ? (uint64_t)depth : STATS_UNKNOWN;
 }
 
@@ -528,9 +530,8 @@ void connection_check(struct connection *c, bool holds_none, uint64_t now_ms)
 		return;
 	if (c->asked_at_ms != 0 && now_ms >= c->asked_at_ms + timeout_ms && is_reading)
 		give_up(c, timeout_ms);
-	else if (c->config->stream)
-		return; /* a probe would get copies, and its depth is no backlog */
-	else if (c->asked_at_ms == 0 && c->state == CONNECTION_CONSUMING && holds_none &&
+	else if (!c->config->stream && /* a probe would get copies */
+		c->asked_at_ms == 0 && c->state == CONNECTION_CONSUMING && holds_none &&
 		now_ms >= c->received_at_ms + connection_patience_ms(c))
 		probe(c, now_ms);
 	else if (is_depth_due(c, now_ms))

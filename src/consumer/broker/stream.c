@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-enum { SMALL_GAP = 10, AGAIN_MS = 30000 };
+enum { SMALL_GAP = 10, AGAIN_MS = 30000, LAG_MS = 8000 };
 
 bool stream_note_stored(struct stream *s, struct position stored)
 {
@@ -40,9 +40,12 @@ static void note_gap(struct stream *s, uint64_t wanted, uint64_t delivered)
 	bool is_loss = gap > (s->has_delivered ? SMALL_GAP : 1);
 	if (is_loss || gap > s->largest_gap) {
 		s->largest_gap = gap;
-		log_event(is_loss ? L_WARNING : L_INFO, "stream_gap", LS("queue", s->queue),
+		log_event(gap > 1 ? L_WARNING : L_INFO, "stream_gap", LS("queue", s->queue),
 			LU("wanted", wanted), LU("delivered", delivered),
-			LS("next", "going on; the stream's retention may have deleted messages"));
+			LS("next",
+				"going on; the stream's retention may have deleted messages, or "
+				"they are in compressed sub-entries, which AMQP 0-9-1 does not "
+				"get, or other clients have stored offsets"));
 	}
 	if (is_loss) {
 		stats_add(s->slot, STATS_skipped, gap);
@@ -63,6 +66,7 @@ enum stream_problem stream_accept(struct stream *s, uint64_t offset, struct offs
 	*ret = (struct offsets){.from = s->next, .to = offset + 1};
 	note_gap(s, s->next, offset);
 	s->has_delivered = true;
+	s->quiet_ms = 0;
 	s->next = ret->to;
 	return STREAM_OK;
 }
@@ -90,6 +94,33 @@ void stream_expect_mark(struct stream *s, const struct connection *connection, u
 	stats_set_error(s->slot, "%s", text);
 	log_event(L_WARNING, "stream_silent", LS("queue", s->queue),
 		LU("stored_offset", s->stored.offset), LS("error", text), LS("next", "waiting"));
+}
+
+/* The broker's figure lags behind, so it counts only some time after the last delivery. */
+void stream_watch_growth(
+	struct stream *s, const struct connection *connection, bool is_waiting, uint64_t now_ms)
+{
+	const bool is_reported = stats_get(s->slot, STATS_withheld) != 0;
+	const int64_t before = s->length;
+	s->length = connection->mq != NULL ? mq_depth(connection->mq) : MQ_NO_DEPTH;
+	if (!is_waiting || connection->state != CONNECTION_CONSUMING || s->quiet_ms == 0) {
+		s->quiet_ms = now_ms;
+		s->growth = 0;
+	} else if (s->length > before && before >= 0 &&
+		(!s->has_delivered || s->growth != 0 || now_ms >= s->quiet_ms + LAG_MS)) {
+		s->quiet_ms = s->growth == 0 ? now_ms : s->quiet_ms;
+		s->growth += (uint64_t)(s->length - before);
+	}
+	/* Whoever reads from the first offset must get all that the stream has. */
+	if (s->next == 0 && connection->start.time_s == 0 && s->length > 0)
+		s->growth = (uint64_t)s->length;
+	const bool is_withheld = s->growth > 1 && now_ms >= s->quiet_ms + LAG_MS;
+	stats_set(s->slot, STATS_withheld, is_withheld ? s->growth : 0);
+	if (!is_withheld || is_reported)
+		return;
+	stats_set_error(s->slot, STATS_WITHHELD, s->growth);
+	log_event(L_WARNING, "stream_withheld", LS("queue", s->queue), LS("error", s->slot->error),
+		LS("next", STATS_WITHHELD_NEXT));
 }
 
 /* A message of another queue may look like one from a stream, if its header was copied from there;

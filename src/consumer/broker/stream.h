@@ -21,6 +21,11 @@ struct stream {
 	bool is_silent;        /* that message has not come in time */
 	bool has_delivered;
 	uint64_t largest_gap; /* that is not logged again */
+
+	/* Since the last delivery. */
+	int64_t length;    /* of the stream, as last seen; negative: not known */
+	uint64_t growth;   /* of that length */
+	uint64_t quiet_ms; /* when the last delivery was held, or the length began to grow */
 };
 
 /* Why the connection cannot go on. */
@@ -46,6 +51,10 @@ enum stream_problem stream_accept(struct stream *s, uint64_t offset, struct offs
 enum stream_problem stream_check_mark(struct stream *s, struct bytes message, bool is_large);
 /* Warns once if that delivery has not come within the broker's connect_timeout. */
 void stream_expect_mark(struct stream *s, const struct connection *connection, uint64_t now_ms);
+
+/* Warns if the stream grows, although the consumer waits for deliveries and gets none. */
+void stream_watch_growth(
+	struct stream *s, const struct connection *connection, bool is_waiting, uint64_t now_ms);
 
 /* Without `stream: true`: the first delivery of a connection has come. */
 enum stream_problem stream_check_first(struct stream *s, bool is_like_stream);

@@ -146,7 +146,7 @@ static void check_commit(struct findings *f, const struct config_consumer *c)
 }
 
 /* Only the counters of the daemon that runs with this configuration know it. */
-static void check_protection(struct findings *f, const struct config *config)
+static void check_counters(struct findings *f, const struct config *config)
 {
 	AUTO(free) char *path = xasprintf("%s/stats", config->runtime_directory);
 	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
@@ -162,6 +162,10 @@ static void check_protection(struct findings *f, const struct config *config)
 		if (n != 0 && c->unprotected != UNPROTECTED_ALLOW)
 			findings_add(f, FINDING_WARNING, "unprotected",
 				STATS_UNPROTECTED FINDING_NEXT STATS_UNPROTECTED_NEXT, n);
+		n = slot != NULL ? stats_get(slot, STATS_withheld) : 0;
+		if (n != 0)
+			findings_add(f, FINDING_WARNING, "stream",
+				STATS_WITHHELD FINDING_NEXT STATS_WITHHELD_NEXT, n);
 	}
 	stats_unmap(s);
 }
@@ -177,7 +181,7 @@ static void check_all(struct findings *f, const struct config *config)
 		check_times(f, config, config->consumers[i]);
 		check_commit(f, config->consumers[i]);
 	}
-	check_protection(f, config);
+	check_counters(f, config);
 	for (size_t i = 0; i < config->n_brokers; i++)
 		doctor_check_queues(f, config, config->brokers[i]);
 	for (size_t i = 0; i < config->n_databases; i++)

@@ -2,6 +2,7 @@
 #include "output.h"
 
 #include "base/clock.h"
+#include "base/fd.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -34,7 +35,6 @@ static void log_left_out(struct output *o)
 
 static void log_line(struct output *o, struct bytes line)
 {
-	char text[OUTPUT_LINE_MAX + 1];
 	uint64_t minute = clock_ms() / 60000;
 	if (minute != o->minute) {
 		log_left_out(o);
@@ -50,7 +50,9 @@ static void log_line(struct output *o, struct bytes line)
 		return;
 	}
 	o->lines++;
-	(void)snprintf(text, sizeof text, "%.*s", (int)line.size, (const char *)line.data);
+	const size_t most = line.data[0] == '{' ? OUTPUT_JSON_MAX : OUTPUT_LINE_MAX;
+	AUTO(free) char *text =
+		xstrndup((const char *)line.data, line.size < most ? line.size : most);
 	o->host->log(o->call, INBOXD_LOG_INFO, text);
 }
 
@@ -101,7 +103,7 @@ void output_log(struct output *o, enum stream stream, struct bytes text)
 		text = bytes_of(end + 1, text.size - n - 1);
 	}
 	/* A line may never end: no more of it is held than is logged. */
-	size_t room = begun->size < OUTPUT_LINE_MAX ? OUTPUT_LINE_MAX - begun->size : 0;
+	size_t room = begun->size < OUTPUT_JSON_MAX ? OUTPUT_JSON_MAX - begun->size : 0;
 	buf_add(begun, text.data, text.size < room ? text.size : room);
 }
 

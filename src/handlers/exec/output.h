@@ -8,7 +8,7 @@
 
 #include "base/buf.h"
 
-enum { OUTPUT_LINE_MAX = 1000, OUTPUT_LINES_A_MINUTE = 10000 };
+enum { OUTPUT_LINE_MAX = 1000, OUTPUT_JSON_MAX = 64 << 10, OUTPUT_LINES_A_MINUTE = 10000 };
 
 enum stream { STREAM_OUTPUT, STREAM_ERRORS };
 

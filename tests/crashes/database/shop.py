@@ -122,7 +122,7 @@ class Shop(Site):
         self.defaults, self.cancelled, self.sent = defaults, set(), collections.defaultdict(list)
         self.sql(SCHEMA)
         self.channel.exchange_declare("load", "fanout")
-        self.declare("relayed", "sales", "reminders")
+        self.declare("relayed", "sales", "reminders", "ticks")
         self.write_configuration()
         self.ctl("migrate")
         self.load = Load(self)
@@ -155,7 +155,9 @@ class Shop(Site):
         consumers = {kind: options | (self.defaults if kind not in ("own_key", "stream") else {})
                      for kind, options in self.consumers.items()}
         return self.configure({"database": {"conninfo": conninfo or self.conninfo(), "outbox": True, **self.pooled},
-                               "handlers": {"directory": directories}, "consumers": consumers, **more}, name=name)
+                               "handlers": {"directory": directories}, "consumers": consumers,
+                               "schedules": {"s": {"cron": "* * * * * *", "routing_key": "ticks", "missed": "all"}},
+                               **more}, name=name)
 
     def respond(self, request):
         """The endpoint ignores the idempotency key, so a repeated call is a repeated effect."""
@@ -282,6 +284,10 @@ class Shop(Site):
                 yield f"{queue}: messages were published under several ids"
         if sent := self.cancelled & {number for number, _ in self.sent["reminders"]}:
             yield f"timeouts: {len(sent)} cancelled ones were sent"
+        ticks = {properties.message_id: properties.timestamp for _, properties, _ in self.take("ticks")}
+        times = sorted(ticks.values())
+        if not times or times != list(range(times[0], times[-1] + 1)):
+            yield f"schedules: ticks are missing, or have several ids: {times}"
 
     def find_harm(self):
         for line in self.log().splitlines():

@@ -257,6 +257,8 @@ INSERT INTO cases (name, statement) VALUES
   ('extend_job', $$SELECT extend_job(-1, 1000)$$),
   ('find_job', $$SELECT find_job('c', 'new')$$),
   ('finish_job', $$SELECT finish_job(1, 'real', NULL, true), finish_job(1, 'real', -1, true)$$),
+  ('open_schedule', $$SELECT open_schedule('s', '{}', 'a'), open_schedule('s', '{}', 'b')$$),
+  ('pass_tick', $$SELECT pass_tick('t', '{b,e,k}', done_s, 1, '', '{}') FROM open_schedule('t', '{b,e,k}', 'a')$$),
   ('finish_delivery', $$SELECT finish_delivery(1, 'real', -1, 1), finish_delivery(1, 'none', -1, 1)$$),
   ('lock_attempt', $$SELECT lock_attempt(1, 'real'), lock_attempt(1, 'new')$$),
   ('mark_commit', $$SELECT mark_commit('1:-1:7265616c', true, false, NULL)$$),

@@ -124,7 +124,8 @@ START_TEST(the_manual_page_describes_every_option_with_type_range_and_default)
 		const char *heading;
 		enum section_id id;
 	} parts[] = {{"Top level", SECTION_TOP}, {"Broker options", SECTION_BROKER},
-		{"Database options", SECTION_DATABASE}, {"Consumer options", SECTION_CONSUMER}};
+		{"Database options", SECTION_DATABASE}, {"Consumer options", SECTION_CONSUMER},
+		{"Schedule options", SECTION_SCHEDULE}};
 	char *manual = read_installed_manual();
 	size_t checked = 0;
 	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {

@@ -81,7 +81,7 @@ START_TEST(refuses_files_that_cannot_hold_a_secret)
 	expect_refusal("ses\0ame\n", 8, "contains a NUL");
 	expect_refusal("sesame\nsesame\n", 14, "has more than one line");
 	expect_refusal("sesame\n\n", 8, "has more than one line");
-	expect_refusal(large, CONFIG_SECRET_MAX + 1, "longer than 4096 bytes");
+	expect_refusal(large, CONFIG_SECRET_MAX + 1, "longer than 65536 bytes");
 	struct buf out = {0};
 	struct err err;
 	ck_assert_int_eq(read_from(large, CONFIG_SECRET_MAX, &out, &err), RC_OK);

@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: MIT
+"""Tests memory limits, the logs of programs, and the time of a check."""
+import json
+import re
+import subprocess
+import unittest
+from pathlib import Path
+
+from harness import run
+from harness.consumers import Case
+from harness.processes import children
+
+# Only the started process sees this limit, and no kernel enforces it.
+LIMITED = ["unshare", "--mount", "sh", "-c",
+           'mount -t tmpfs tmpfs /sys/fs/cgroup && echo "$0" >/sys/fs/cgroup/memory.max && exec "$@"']
+
+
+def proportional_mib(pid):
+    own = re.search(r"^Pss: *(\d+)", Path(f"/proc/{pid}/smaps_rollup").read_text(), re.M)
+    return int(own[1]) / 1024 + sum(map(proportional_mib, children(pid)))
+
+
+@unittest.skipIf(run([*LIMITED, "max", "true"], None).returncode, "it needs a mount namespace")
+class Memory(Case):
+    def inboxd(self, limit, *arguments):
+        return [*LIMITED, limit, self.site.build.inboxd, "-c", self.site.config, *arguments]
+
+    def test_a_backlog_of_large_messages_fits_into_256_mib(self):
+        self.configure(prefetch=400)  # RabbitMQ 4 begins a backlog with that many anyway.
+        for first in range(0, 300, 50):
+            self.send("a", range(first, first + 50), sleep=0.02, padding="x" * 2**20)
+        daemon, sizes = self.site.spawn(*self.inboxd(256 << 20)), []
+        daemon.wait_for(lambda: sizes.append(proportional_mib(daemon.pid)) or self.site.count("t") == 300)
+        self.assertLess(max(sizes), 128)
+
+    def test_only_defaults_follow_the_limit(self):
+        for limit, size in ("max", "256MiB"), (64 << 30, "256MiB"), (256 << 20, "32MiB"):
+            self.assertIn(f"prefetch_bytes: {size}", run(self.inboxd(limit, "--print-config")).stdout)
+        self.configure(prefetch_bytes="200MiB")
+        self.assertIn("a backlog may take 200 MiB", run(self.inboxd(256 << 20, "--check")).stderr)
+
+
+class Programs(Case):
+    def test_json_lines_stay_whole_in_a_shared_pipe(self):
+        line = {"level": "info", "text": 'ü "quoted" ' * 2000}
+        consumer = {"queue": "q", "handler": "exec", "workers": 3, "unprotected": "allow",
+                    "options": {"command": ["sh", "-c", 'printf "%s\n" "$0" "$0" >&2', json.dumps(line)]}}
+        for form in "json", "logfmt":
+            self.site.configure({"log": {"format": form}, "consumers": {"c": consumer}})
+            reader = self.site.spawn("cat", stdin=subprocess.PIPE)
+            self.daemon = self.site.spawn(self.site.build.inboxd, "-c", self.site.config, stderr=reader.stdin)
+            self.send([form], range(30))
+            self.stored()
+            self.daemon.stop()
+            reader.communicate()
+            objects = [json.loads(each) for each in reader.log().splitlines() if not each.startswith("time=")]
+            self.assertEqual([each.get("json", each) for each in objects].count(line), 60)
+
+    def test_a_check_starts_its_programs_side_by_side(self):
+        script = """echo '{"inboxd": "hello", "protocol": 2}'; touch started.$$
+            until [ "$(ls started.* | wc -l)" -ge 4 ]; do sleep 0.1; done
+            [ "$0" != "$BROKEN" ] && echo '{"inboxd": "ready"}' && exec cat"""
+        self.site.configure({"consumers": {name: {"queue": name, "topology": {}, "handler": "exec", "options": {
+            "command": ["sh", "-c", script, name], "directory": self.site.directory, "long_running": True}}
+            for name in "abcd"}})
+        check = [self.site.build.inboxd, "-c", self.site.config, "--check", "--connect"]
+        run(check)
+        self.assertIn("consumers.c.options.command", run(["env", "BROKEN=c", *check], 78).stderr)

@@ -1,0 +1,129 @@
+# SPDX-License-Identifier: MIT
+"""Tests what managed servers demand: short-lived tokens, Pgpool-II, and streams that withhold messages."""
+import gzip
+import os
+import secrets
+import unittest
+
+from harness import Site, console, run
+from harness.consumers import PROGRAM, SCHEMA, SQL
+from harness.servers import administer
+
+PGPOOL = """backend_clustering_mode = streaming_replication
+listen_addresses = '127.0.0.1'
+pcp_listen_addresses = ''
+port = {port}
+socket_dir = '{shared}'
+unix_socket_directories = '{shared}'
+pcp_socket_dir = '{shared}'
+pid_file_name = '{directory}/pgpool.pid'
+logdir = '{directory}'
+backend_hostname0 = '{PGHOST}'
+backend_port0 = {PGPORT}
+backend_flag0 = 'ALWAYS_PRIMARY'
+backend_weight0 = 1
+sr_check_period = 0
+num_init_children = 8
+"""
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.site = self.enterContext(Site("managed"))
+        self.site.sql(SCHEMA)
+        self.configure()
+        self.site.ctl("migrate")
+
+    def configure(self, consumer={}, **options):
+        self.site.configure({"consumers": {"c": {"queue": "q", "topology": {}, "handler": "sql", "options": SQL,
+                                                 **consumer}}, **options})
+
+    def send(self):
+        self.site.publish("q", {"id": "a", "tenant": "", "n": 1, "sleep": 0}, message_id=secrets.token_hex())
+
+
+class Tokens(Case):
+    def rotate(self, size):
+        part = secrets.token_hex(5)
+        self.token = part * (size // 10)
+        (self.site.directory / "token").write_text(self.token + "\n")
+        administer(f"ALTER ROLE {self.site.name} PASSWORD %s", self.token)
+        console(f'rabbit_auth_backend_internal:change_password(<<"{self.site.name}">>, '
+                f'binary:copy(<<"{part}">>, {size // 10}), <<"test">>)')
+
+    def test_each_login_takes_a_new_token(self):
+        site, name = self.site, f'<<"{self.site.name}">>'
+        console(f'rabbit_auth_backend_internal:add_user({name}, <<"x">>, <<"test">>), rabbit_auth_backend_internal:'
+                f'set_permissions({name}, {name}, <<".*">>, <<".*">>, <<".*">>, <<"test">>)')
+        self.addCleanup(console, f'rabbit_auth_backend_internal:delete_user({name}, <<"test">>)')
+        self.rotate(3000)
+        self.configure({"handler": "exec", "commit": "real", "options": {"command": [
+                            "psql", "-c", "INSERT INTO t (id) VALUES ('a')"]}},
+                       broker={"user": site.name, "password_command": 'cat "$TOKEN_FILE"'},
+                       database={"password_command": ["cat", site.directory / "token"]})
+        daemon = site.start(TOKEN_FILE=str(site.directory / "token")).wait_until_ready()
+        self.rotate(3000)
+        self.send()  # Only the program logs in.
+        daemon.wait_for(lambda: site.count("messaging.inbox") == 1)
+        self.rotate(3000)
+        site.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = user AND "
+                 "pid <> pg_backend_pid()")
+        console(f'rabbit_networking:close_all_user_connections({name}, "test")')
+        self.send()
+        daemon.wait_for(lambda: site.count("t") == 2)
+        self.assertNotIn(self.token[:20], daemon.log())
+
+    def test_a_token_may_have_64_kib(self):
+        administer(f"ALTER ROLE {self.site.name} PASSWORD %s", "0" * 65536)
+        self.configure(database={"password_command": "printf '%065536d\\r\\n' 0"})
+        self.site.ctl("parked", "list")
+
+    def test_a_failed_command_is_explained(self):
+        for command, said in [("echo not logged in >&2; exit 3", "not logged in"), ("true", "is empty"),
+                              (["/missing", "token"], "No such file"), ("yes", "more than"), ("sleep 600", "within")]:
+            with self.subTest(command):
+                self.configure(database={"password_command": command, "connect_timeout": "2s"})
+                errors = run([self.site.build.inboxd, "-c", self.site.config, "--check", "--connect"], 78).stderr
+                self.assertRegex(errors, f"password_command.*{said}")
+
+    def test_the_check_gives_the_command_the_variables_of_a_worker(self):
+        self.configure(database={"conninfo": self.site.conninfo("${WHO}"), "password_command": 'set -u; echo "$WHO"'})
+        check = [self.site.build.inboxd, "-c", self.site.config, "--check", "--connect"]
+        self.assertIn("WHO", run(["env", f"WHO={self.site.name}", *check], 78).stderr)
+
+    def test_another_login_keeps_the_configured_schema(self):
+        self.configure(database={"schema": "other"})
+        self.site.ctl("migrate", "--conninfo", self.site.conninfo())
+        self.assertEqual(self.site.count("other.inbox"), 0)
+
+
+class Limits(Case):
+    def test_behind_pgpool_messages_run_or_the_error_names_the_remedy(self):
+        site, port = self.site, self.site.reserve_port()
+        (site.directory / "pgpool.conf").write_text(PGPOOL.format(
+            port=port, directory=site.directory, shared=os.environ["INBOXD_TEST_SHARED"], **site.libpq_variables()))
+        (site.directory / "pool_passwd").write_text(f"{site.name}:TEXT{os.environ['INBOXD_TEST_PGPASSWORD']}\n")
+        pgpool = site.spawn("/usr/sbin/pgpool", "-n", "-f", site.directory / "pgpool.conf")
+        site.callback(pgpool.wait)
+        site.callback(pgpool.send_signal, 2)
+        pgpool.wait_for(lambda: "successfully started" in pgpool.log())
+        site.declare("q")
+        for count, is_prepared in (1, False), (2, True):
+            self.configure(database={"conninfo": site.conninfo(port=port), "prepared_statements": is_prepared})
+            daemon = site.start()
+            self.send()
+            daemon.wait_for(lambda: site.count("t") == count or is_prepared and "prepared_statements" in daemon.log())
+            daemon.kill()
+
+    def test_a_stream_that_grows_without_deliveries_is_a_warning(self):
+        self.configure({"topology": {"type": "stream"}, "handler": "exec", "options": PROGRAM})
+        daemon = self.site.start().wait_until_ready()
+        records = 5 * b"\0\0\0\7\0\x53\x75\xa0\2{}"
+        console(f'{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"{self.site.name}">>, queue, <<"q">>)), '
+                f"osiris:write(amqqueue:get_pid(Q), undefined, 0, "
+                f"{{batch, 5, 1, {len(records)}, list_to_binary({list(gzip.compress(records))})}})")
+        daemon.wait_for(lambda: "event=stream_withheld" in daemon.log() or "unable to deliver" in daemon.log())
+        if "unable to deliver" in daemon.log():
+            self.skipTest("this RabbitMQ closes the connection instead")
+        for command in "status", "doctor":
+            self.assertIn("compressed sub-entries", daemon.ctl(command, status=None).stdout)
