@@ -16,7 +16,7 @@
 #include "base/json.h"
 #include "base/proc.h"
 #include "ctl/once_attempt.h"
-#include "relay/sockets.h"
+#include "relay/variables.h"
 
 enum {
 	FILE_MAX = 256 << 20,
@@ -64,16 +64,22 @@ static void handle_signals(void (*handler)(int))
 
 static void set_environment(const struct once *o, PGconn *conn)
 {
+	char *own[ADDRESS_VARIABLES];
+	AUTO(free) char *warning = variables_unused(conn);
+	if (warning != NULL && o->sql_path == NULL)
+		(void)fprintf(stderr,
+			"inboxctl once: warning: %s; for another database, begin the command with "
+			"`env NAME=VALUE`\n",
+			warning);
 	for (size_t i = 0; environ[i] != NULL;) {
 		AUTO(free) char *name = xstrndup(environ[i], strcspn(environ[i], "="));
-		if (strncmp(name, "PG", 2) != 0 || strchr(environ[i], '=') == NULL ||
+		if (!variables_is_login(name) || strchr(environ[i], '=') == NULL ||
 			unsetenv(name) != 0)
 			i++;
 	}
-	(void)setenv("PGHOST", o->sockets.directory, 1);
-	(void)setenv("PGPORT", SOCKETS_PORT, 1);
-	(void)setenv("PGUSER", PQuser(conn), 1);
-	(void)setenv("PGDATABASE", PQdb(conn), 1);
+	variables_of_socket(&o->sockets, conn, own);
+	for (size_t i = 0; i < ADDRESS_VARIABLES; i++)
+		(void)putenv(own[i]);
 	(void)putenv(sockets_url_variable(&o->sockets));
 	if (o->sockets.loopback != NULL && getenv("JDBC_DATABASE_URL") == NULL)
 		(void)putenv(sockets_jdbc_variable(&o->sockets));
@@ -512,25 +518,35 @@ static void extend_lease(struct once *o)
 	once_extend(&o->attempt);
 }
 
-/* Serves the job until it has ended, and its statements too.  Returns its exit code. */
-static int serve_real(struct once *o, pid_t pid)
+static bool move_real(void *arg, uint64_t until_ms)
+{
+	struct once *o = arg;
+	(void)until_ms;
+	extend_lease(o);
+	(void)move(&o->sockets, WATCH_MS);
+	return stop_signal == 0;
+}
+
+/* Serves the job until it has ended, and ends its attempt at the proxy.  Returns its exit code. */
+static int serve_real(struct once *o, pid_t pid, bool *ret_is_certain)
 {
 	struct sockets *s = &o->sockets;
 	int status = 0;
 	o->extended_ms = clock_ms();
 	if (proxy_is_pooled(s->proxy))
 		set_alarm(o);
-	while (stop_signal == 0 && waitpid(pid, &status, WNOHANG) != pid) {
-		extend_lease(o);
-		(void)move(s, WATCH_MS);
-	}
-	proxy_finish(s->proxy);
-	while (stop_signal == 0 && WIFEXITED(status) && !proxy_is_quiet(s->proxy)) {
-		extend_lease(o);
-		(void)move(s, WATCH_MS);
-	}
+	while (waitpid(pid, &status, WNOHANG) != pid && move_real(o, UINT64_MAX))
+		continue;
 	if (stop_signal != 0)
-		return stop(s, pid);
+		(void)stop(s, pid);
+	struct proxy_ending e = {.is_good = status == 0 && stop_signal == 0,
+		.has_exited = true,
+		.until_ms = WIFEXITED(status) && stop_signal == 0 ? UINT64_MAX : 0,
+		.move = move_real};
+	proxy_end(s->proxy, &e);
+	*ret_is_certain = e.is_certain;
+	if (stop_signal != 0)
+		return BY_SIGNAL + stop_signal;
 	return WIFEXITED(status) ? WEXITSTATUS(status) : BY_SIGNAL + WTERMSIG(status);
 }
 
@@ -576,12 +592,10 @@ static bool run_real(struct once *o)
 	json_add_string(&cause, bytes_str(seed));
 	buf_add_str(&cause, "}");
 	proxy_begin(s->proxy, a->name, buf_str(&cause));
-	const int code = serve_real(o, start_job(o, conn));
+	bool is_certain;
+	const int code = serve_real(o, start_job(o, conn), &is_certain);
 	handle_signals(SIG_DFL);
-	proxy_cancel(s->proxy);
-	sockets_drop_connections(s);
 	(void)alarm(0);
-	const bool is_certain = proxy_end(s->proxy, code == 0);
 	const struct relay_report *report = proxy_report(s->proxy);
 	warn_of_mistakes(report, code == 0);
 	if (o->is_extending)

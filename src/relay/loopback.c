@@ -34,6 +34,7 @@ struct loopback {
 	int listener, all_fd;
 	unsigned port;
 	char password[2 * PASSWORD_BYTES + 1];
+	const char *second_password;
 	SSL_CTX *tls;                     /* The first request for TLS creates the context. */
 	struct login logins[MOST_LOGINS]; /* The oldest login comes first. */
 	size_t n;
@@ -112,6 +113,12 @@ void loopback_change_password(struct loopback *l)
 		(void)snprintf(l->password + 2 * i, 3, "%02x", random[i]);
 }
 
+void loopback_add_password(struct loopback *l, const char *password)
+{
+	if (password != NULL && strlen(password) == strlen(l->password))
+		l->second_password = password;
+}
+
 int loopback_fd(const struct loopback *l)
 {
 	return l->all_fd;
@@ -134,6 +141,19 @@ static bool fill_certificate(X509 *certificate, EVP_PKEY *key)
 		X509_sign(certificate, key, EVP_sha256()) != 0;
 }
 
+/* With sslnegotiation=direct, libpq demands that the server names its protocol. */
+static int choose_protocol(SSL *ssl, const unsigned char **ret, unsigned char *ret_size,
+	const unsigned char *offered, unsigned size, void *arg)
+{
+	static const unsigned char own[] = "\012postgresql";
+	(void)ssl;
+	(void)arg;
+	*ret = own + 1;
+	*ret_size = own[0];
+	return memmem(offered, size, own, sizeof own - 1) != NULL ? SSL_TLSEXT_ERR_OK
+								  : SSL_TLSEXT_ERR_NOACK;
+}
+
 /* Some programs demand TLS although their connection does not leave the host.  They get a
  * self-signed certificate, whose key never leaves this process.  Returns NULL if OpenSSL fails. */
 static SSL_CTX *new_tls_context(void)
@@ -153,6 +173,7 @@ static SSL_CTX *new_tls_context(void)
 	}
 	(void)SSL_CTX_set_mode(
 		context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+	SSL_CTX_set_alpn_select_cb(context, choose_protocol, NULL);
 	(void)SSL_CTX_set_num_tickets(context, 0);
 	(void)SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
 	return context;
@@ -185,20 +206,30 @@ static bool receive(struct admitted *c)
 			      : n < 0 && (errno == EAGAIN || errno == EINTR);
 }
 
+static bool has_tls(struct loopback *l)
+{
+	if (l->tls == NULL)
+		l->tls = new_tls_context();
+	return l->tls != NULL;
+}
+
+static bool begin_tls(struct loopback *l, struct admitted *c)
+{
+	if (!has_tls(l) || (c->ssl = SSL_new(l->tls)) == NULL || SSL_set_fd(c->ssl, c->fd) != 1)
+		return false;
+	SSL_set_accept_state(c->ssl);
+	return true;
+}
+
 static enum progress answer_request(struct loopback *l, struct admitted *c, bool is_for_tls)
 {
 	buf_clear(&c->input);
 	if (c->ssl != NULL)
 		return PROGRESS_OVER;
-	if (is_for_tls && l->tls == NULL)
-		l->tls = new_tls_context();
-	if (!is_for_tls || l->tls == NULL)
+	if (!is_for_tls || !has_tls(l))
 		return say(c, bytes_str("N"));
-	if (say(c, bytes_str("S")) == PROGRESS_OVER || (c->ssl = SSL_new(l->tls)) == NULL ||
-		SSL_set_fd(c->ssl, c->fd) != 1)
-		return PROGRESS_OVER;
-	SSL_set_accept_state(c->ssl);
-	return PROGRESS_WAITS;
+	return say(c, bytes_str("S")) == PROGRESS_WAITS && begin_tls(l, c) ? PROGRESS_WAITS
+									   : PROGRESS_OVER;
 }
 
 static enum progress take_packet(struct loopback *l, struct login *login)
@@ -244,7 +275,9 @@ static enum progress take_password(const struct loopback *l, struct login *login
 		return refuse(&login->c);
 	if (reader_left(&in) < sizeof l->password)
 		return PROGRESS_WAITS;
-	if (CRYPTO_memcmp(in.p, l->password, sizeof l->password) != 0)
+	if (CRYPTO_memcmp(in.p, l->password, sizeof l->password) != 0 &&
+		(l->second_password == NULL ||
+			CRYPTO_memcmp(in.p, l->second_password, sizeof l->password) != 0))
 		return refuse(&login->c);
 	memmove(input->data + login->startup_size, in.p + sizeof l->password,
 		reader_left(&in) - sizeof l->password);
@@ -252,9 +285,17 @@ static enum progress take_password(const struct loopback *l, struct login *login
 	return PROGRESS_ADMITTED;
 }
 
+/* No startup packet begins with the byte of a TLS handshake. */
+static bool is_direct_tls(const struct admitted *c)
+{
+	uint8_t first = 0;
+	return c->ssl == NULL && c->input.size == 0 && recv(c->fd, &first, 1, MSG_PEEK) == 1 &&
+		first == SSL3_RT_HANDSHAKE;
+}
+
 static enum progress go_on(struct loopback *l, struct login *login)
 {
-	if (!receive(&login->c))
+	if ((is_direct_tls(&login->c) && !begin_tls(l, &login->c)) || !receive(&login->c))
 		return PROGRESS_OVER;
 	const enum progress p = login->startup_size == 0 ? take_packet(l, login) : PROGRESS_WAITS;
 	return p == PROGRESS_WAITS && login->startup_size != 0 ? take_password(l, login) : p;

@@ -17,6 +17,8 @@ void loopback_close(struct loopback *l);
 unsigned loopback_port(const struct loopback *l);
 const char *loopback_password(const struct loopback *l); /* A password is alphanumeric. */
 void loopback_change_password(struct loopback *l);
+/* Also admits this password, if it is as long as the others.  It is borrowed, and may be NULL. */
+void loopback_add_password(struct loopback *l, const char *password);
 
 /* Returns a descriptor that is readable when loopback_next has work. */
 int loopback_fd(const struct loopback *l);

@@ -45,7 +45,8 @@ enum relay_cause {
 	RELAY_OTHER_ERROR,
 	/* A procedure commits, or a statement other than VACUUM cannot run in a transaction. */
 	RELAY_NEEDS_NO_TRANSACTION,
-	RELAY_VACUUM,         /* VACUUM cannot run in a transaction. */
+	RELAY_VACUUM, /* VACUUM cannot run in a transaction. */
+	RELAY_NO_FREEZE,
 	RELAY_NEW_ENUM_VALUE, /* A new value of an enum was used before its commit. */
 	RELAY_READ_ONLY,
 	RELAY_NO_SEQUENCE_VALUE, /* lastval or currval has no value to return. */

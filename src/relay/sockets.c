@@ -11,6 +11,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
@@ -294,6 +296,11 @@ void sockets_take(struct sockets *s, PGconn *conn, const struct relay_loan *loan
 
 void sockets_release(struct sockets *s)
 {
+	if (s->user_timeout != 0)
+		(void)setsockopt(
+			s->server.fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &s->user_timeout, sizeof(int));
+	s->user_timeout = 0;
+	s->n_sent = 0;
 	s->conn = NULL;
 	sockets_write(s); /* closes ended connections, which would wake the worker for ever */
 	if (s->proxy != NULL)
@@ -315,7 +322,19 @@ static bool read_some(struct sockets *s, const struct connection *c)
 	return n != 0;
 }
 
-/* The same. */
+/* A server that waits for a lock reads nothing.  If its buffer fills up, tcp_user_timeout would
+ * take it for dead. */
+static void count_sent(struct sockets *s, size_t n)
+{
+	if (s->n_sent <= SOCKETS_READ_SIZE && s->n_sent + n > SOCKETS_READ_SIZE &&
+		getsockopt(s->server.fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &s->user_timeout,
+			&(socklen_t){sizeof(int)}) == 0)
+		(void)setsockopt(
+			s->server.fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &(int){0}, sizeof(int));
+	s->n_sent += n;
+}
+
+/* False: the connection has ended. */
 static bool write_some(struct sockets *s, const struct connection *c)
 {
 	struct bytes out;
@@ -323,6 +342,8 @@ static bool write_some(struct sockets *s, const struct connection *c)
 		const ssize_t n = socket_write(c->fd, c->ssl, out);
 		if (n <= 0)
 			return n < 0;
+		if (c == &s->server)
+			count_sent(s, (size_t)n);
 		relay_wrote(s->relay, c->client, (size_t)n);
 	}
 	return true;

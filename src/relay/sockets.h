@@ -30,6 +30,8 @@ struct sockets {
 	PGconn *conn; /* NULL while no program uses the session */
 	struct connection server;
 	bool is_lost; /* the connection to the server has ended */
+	size_t n_sent;    /* Counts the bytes sent to the server since sockets_take. */
+	int user_timeout; /* Holds TCP_USER_TIMEOUT while that is turned off, or 0. */
 
 	char directory[80]; /* of the private socket */
 	int lock_fd;        /* locks the directory, as a sign that it is used */

@@ -23,8 +23,15 @@ CREATE OR REPLACE FUNCTION @schema@.mark_commit(p_attempt text, p_is_forced bool
 RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 BEGIN
   IF NOT p_is_forced AND pg_current_xact_id_if_assigned() IS NULL THEN
-    RETURN false;
-  ELSIF p_may_decline AND current_setting('transaction_read_only') = 'on' THEN
+    -- A change of a foreign table gets no transaction id, but leaves a lock.
+    IF NOT EXISTS (SELECT FROM pg_foreign_table) OR NOT EXISTS (
+      SELECT FROM pg_lock_status() l JOIN pg_foreign_table f ON f.ftrelid = l.relation
+      WHERE l.pid = pg_backend_pid() AND l.mode = 'RowExclusiveLock')
+    THEN
+      RETURN false;
+    END IF;
+  END IF;
+  IF p_may_decline AND current_setting('transaction_read_only') = 'on' THEN
     RETURN NULL;
   END IF;
   INSERT INTO @schema@.commit_mark (token, number, backend, at)

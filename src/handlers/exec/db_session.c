@@ -97,7 +97,7 @@ static uint64_t watch_program(struct exec *x)
 	if (now_ms < x->watch_at_ms)
 		return x->watch_at_ms;
 	x->watched_ms = now_ms;
-	x->has_bypassed = bypass_find(&x->bypass, x->program.pid, x->sockets.directory);
+	x->has_bypassed = bypass_find(&x->bypass, x->watched, x->sockets.directory);
 	rest_ms = rest_ms < WATCH_MOST_MS ? rest_ms : WATCH_MOST_MS;
 	return x->watch_at_ms = clock_ms() + (rest_ms > WATCH_LEAST_MS ? rest_ms : WATCH_LEAST_MS);
 }

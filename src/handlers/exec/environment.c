@@ -4,6 +4,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "handlers/common/unfit_values.h"
+#include "relay/variables.h"
 
 #include <ctype.h>
 #include <search.h>
@@ -46,11 +47,11 @@ static bool has(const struct environment *e, const char *name)
 static bool is_private(const char *entry)
 {
 	static const char *const names[] = {
-		"PG", "DATABASE_URL=", "CREDENTIALS_DIRECTORY=", "INBOXD_", "TRACEPARENT="};
+		"DATABASE_URL=", "CREDENTIALS_DIRECTORY=", "INBOXD_", "TRACEPARENT="};
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
 		if (strncmp(entry, names[i], strlen(names[i])) == 0)
 			return true;
-	return false;
+	return variables_is_login(entry);
 }
 
 static void add_options(
@@ -62,6 +63,12 @@ static void add_options(
 		struct inboxd_value value = host->option(call, path);
 		take(e, xasprintf("%s=%.*s", name.data, (int)value.size, value.data));
 	}
+}
+
+const char *environment_generation(void)
+{
+	const char *text = getenv("INBOXD_GENERATION");
+	return text != NULL && text[strspn(text, "0123456789abcdef")] == '\0' ? text : NULL;
 }
 
 /* What an adapter needs to know, and to check. */
@@ -87,7 +94,9 @@ static void add_protocol(
 	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++)
 		buf_addf(&json, "\"%s\": %lld, ", numbers[i][0],
 			(long long)host->consumer_option(call, numbers[i][1]));
-	buf_add_str(&json, "\"resend\": true, ");
+	buf_add_str(&json, "\"resend\": true, \"repeatable\": true, ");
+	if (environment_generation() != NULL)
+		buf_addf(&json, "\"generation\": \"%s\", ", environment_generation());
 	const int64_t commits = host->consumer_option(call, "commit");
 	buf_addf(&json, "\"commit\": \"%s\", ",
 		commits == INBOXD_COMMIT_AT_END         ? "at_end"
@@ -122,23 +131,48 @@ static void put(struct environment *e, size_t place, char *take_entry)
 
 void environment_set_urls(struct environment *e, const struct sockets *s)
 {
-	put(e, e->url, sockets_url_variable(s));
+	/* Such a PGSSLMODE is meant for another server: nobody can verify the port's certificate.
+	 */
+	const size_t mode = find(e, "PGSSLMODE");
+	const bool verifies = s->loopback != NULL && mode != e->n &&
+		(strstr(e->entries[mode], "=verify") != NULL || has(e, "PGSSLROOTCERT"));
+	AUTO(free) char *url = sockets_url_variable(s);
+	put(e, e->url, xasprintf("%s%s", url, verifies ? "?sslmode=disable" : ""));
 	put(e, e->jdbc_url, sockets_jdbc_variable(s));
+}
+
+/* If the options name another server, a part of our address would only spoil theirs. */
+static void add_address(struct environment *e, const struct inboxd_host *host,
+	struct inboxd_call *call, PGconn *conn, const struct sockets *s)
+{
+	char *own[ADDRESS_VARIABLES];
+	for (size_t i = 0; i < e->n; i++)
+		if (variables_is_address(e->entries[i]))
+			return;
+	if (s == NULL) { /* or libpq would find the server of this host, outside any transaction of
+			    ours */
+		take(e, xstrdup("PGHOST=/dev/null/no-database-with-concurrency"));
+		return;
+	}
+	variables_of_socket(s, conn, own);
+	for (size_t i = 0; i < ADDRESS_VARIABLES; i++)
+		take(e, own[i]);
+	AUTO(free) char *unused = variables_unused(conn);
+	if (unused != NULL) {
+		AUTO(free) char *text =
+			xasprintf("%s; for another database or user, set PGHOST, PGPORT, PGUSER "
+				  "and PGDATABASE together in options.environment",
+				unused);
+		host->log(call, INBOXD_LOG_WARNING, text);
+	}
 }
 
 void environment_init(struct environment *e, const struct inboxd_host *host,
 	struct inboxd_call *call, PGconn *conn, const struct sockets *s)
 {
 	*e = (struct environment){0};
-	if (s != NULL) {
-		take(e, xasprintf("PGHOST=%s", s->directory));
-		take(e, xstrdup("PGPORT=" SOCKETS_PORT));
-		take(e, xasprintf("PGUSER=%s", PQuser(conn)));
-		take(e, xasprintf("PGDATABASE=%s", PQdb(conn)));
-	} else { /* or libpq would find the server of this host, outside any transaction of ours */
-		take(e, xstrdup("PGHOST=/dev/null/no-database-with-concurrency"));
-	}
 	add_options(e, host, call);
+	add_address(e, host, call, conn, s);
 	if (host->option_number(call, "long_running") == 1)
 		add_protocol(e, host, call);
 	e->url = s != NULL ? reserve(e, "DATABASE_URL") : SIZE_MAX;

@@ -22,6 +22,9 @@ void environment_init(struct environment *e, const struct inboxd_host *host,
 	struct inboxd_call *call, PGconn *conn, const struct sockets *s);
 void environment_done(struct environment *e);
 
+/* Returns the secret that the workers of a consumer share until they are restarted, or NULL. */
+const char *environment_generation(void);
+
 /* Before each start of the program. */
 void environment_set_urls(struct environment *e, const struct sockets *s);
 

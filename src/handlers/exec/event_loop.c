@@ -137,6 +137,7 @@ bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX]
 	if (error != 0)
 		explain_start(command[0], error, ret_reason);
 	x->has_ended = false;
+	x->watched = x->program.pid;
 	return error == 0;
 }
 

@@ -13,8 +13,6 @@
 
 #include <stdlib.h>
 
-enum { WARNED = 0, ALLOWED = 2 }; /* as a value of the consumer's option unprotected */
-
 static struct exec *enter(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = host->state(call);
@@ -76,6 +74,8 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	x->is_sampling = x->is_long_running && host->consumer_option(call, "unprotected") == WARNED;
 	if (host->option_number(call, "tcp") == 1)
 		sockets_open_loopback(&x->sockets);
+	if (x->sockets.loopback != NULL && x->is_long_running)
+		loopback_add_password(x->sockets.loopback, environment_generation());
 	environment_init(&x->environment, host, call, conn, &x->sockets);
 	return x->is_long_running ? long_running_open(x) : INBOXD_DONE;
 }
@@ -101,7 +101,7 @@ static int32_t run_message(struct exec *x)
 	int32_t said = x->host->unprotected(x->call,
 		"the program has a connection of its own to PostgreSQL: "
 		"what it did there may be done twice (let it connect by PGHOST or DATABASE_URL "
-		"only)");
+		"only; Laravel reads DB_URL, unless config/database.php names DATABASE_URL)");
 	return said != INBOXD_DONE ? said : result;
 }
 

@@ -75,6 +75,7 @@ struct exec {
 
 	/* Whether the program has a connection of its own to the server: see watch_program. */
 	struct bypass bypass;
+	pid_t watched; /* the program, or the process that works for it */
 	bool is_watching;
 	bool is_sampling;  /* For a warning it is enough to watch some messages of a backlog. */
 	bool has_bypassed; /* during this message */

@@ -10,6 +10,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
 
 enum {
 	START_MS = 1000,  /* most programs that cannot run have ended by then */
@@ -54,6 +55,8 @@ static void take_ready(struct exec *x, const struct answer *ready)
 {
 	AUTO(buf) struct buf warning = protocol_text(&ready->warning);
 	x->handshake = HANDSHAKE_READY;
+	if (ready->pid != 0)
+		x->watched = (pid_t)ready->pid;
 	if (warning.size != 0)
 		x->host->log(x->call, INBOXD_LOG_WARNING, buf_str(&warning));
 }
@@ -85,6 +88,8 @@ static struct answer find_answer(struct exec *x, size_t *ret_size)
 		else if (answer.kind == LINE_APPLICATION)
 			x->host->attach(x->call, "application",
 				(struct inboxd_value){(const char *)line.data, line.size});
+		else if (answer.kind == LINE_REPEATABLE && x->may_publish)
+			proxy_set_repeatable(x->sockets.proxy, answer.is_on);
 		else if (answer.kind == LINE_PUBLISH && x->may_publish)
 			(void)exec_publish(x, &answer);
 		else if (answer.kind == LINE_PUBLISH)
@@ -323,8 +328,10 @@ static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 			  "of others, or needs another isolation level");
 	sockets_drop_connections(&x->sockets);
 	program_end_input(&x->program);
+	/* A framework may have error reports to send at its end.  A message may be waiting, though.
+	 */
 	if (x->program.pid != 0)
-		wait_for_end(x, RESTART_MS);
+		wait_for_end(x, has_greeted(x) ? MIN(END_MS, x->limit_ms / 4) : RESTART_MS);
 	(void)exec_reap(x, ret_reason);
 	sockets_drop_connections(&x->sockets);
 	relay_forget_connections(x->sockets.relay);

@@ -6,6 +6,7 @@
 #include "base/buf.h"
 #include "handlers/common/results.h"
 #include "handlers/common/unfit_values.h"
+#include "relay/variables.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -65,27 +66,22 @@ const struct inboxd_option options_table[] = {
 			"may be repeated"},
 	UNFIT_OPTION, {.name = NULL}};
 
-/* Whether the variable leads to the transaction of the message. */
-static bool is_ours(const char *variable)
-{
-	static const char *const names[] = {
-		"PGHOST", "PGHOSTADDR", "PGPORT", "PGUSER", "PGDATABASE", "PGSERVICE"};
-	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
-		if (strcmp(variable, names[i]) == 0)
-			return true;
-	return false;
-}
-
 static int32_t check_environment(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	int32_t result = INBOXD_DONE;
 	struct inboxd_value name;
 	for (uint32_t i = 0; (name = host->option_name(call, "environment", i)).data != NULL; i++) {
 		char *path = xasprintf("environment/%s", name.data);
-		if (is_ours(name.data))
+		if (strcmp(name.data, "PGHOSTADDR") == 0)
+			result = host->bad_option(call, path,
+				"it would override the host of DATABASE_URL, which inboxd sets: "
+				"use PGHOST");
+		else if (variables_is_address(name.data) &&
+			host->consumer_option(call, "unprotected") != ALLOWED)
 			result = host->bad_option(call, path,
 				"inboxd sets it: it leads to the transaction that holds the "
-				"message's key");
+				"message's key; if it names another database, and the program uses "
+				"DATABASE_URL for its own, set `unprotected: allow`");
 		else if (name.size == 0 || strchr(name.data, '=') != NULL)
 			result = host->bad_option(call, path, "this is no name of a variable");
 		free(path);

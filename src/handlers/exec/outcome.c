@@ -130,7 +130,8 @@ int32_t exec_check_work(struct exec *x, bool needs_none)
 			  "DATABASE_URL: what it did elsewhere may be done twice"
 			: "the program succeeded without connecting to PostgreSQL by PGHOST or "
 			  "DATABASE_URL: what it did may be done twice (if the program sets its "
-			  "own host, use these variables instead)");
+			  "own host, or reads DB_URL as Laravel does, use these variables "
+			  "instead)");
 }
 
 /* The status shows the reason of hold_back to every user, so the program's reason is only logged.

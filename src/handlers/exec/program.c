@@ -25,18 +25,6 @@ static void open_pipe(int *ret_read, int *ret_write)
 	*ret_write = ends[1];
 }
 
-/* When this process dies, the kernel closes one end of this pipe first, and signals the owner of
- * the other one: the program's group.  So no program goes on, even if no supervisor is left to end
- * it. */
-static void open_lifeline(int ends[2])
-{
-	open_pipe(&ends[0], &ends[1]);
-	for (int i = 0; i < 2; i++) {
-		(void)fcntl(ends[i], F_SETSIG, SIGKILL);
-		(void)fcntl(ends[i], F_SETFL, O_ASYNC);
-	}
-}
-
 void program_init(struct program *p, bool has_one_input)
 {
 	*p = (struct program){.end_fd = -1, .input_fd = -1, .has_one_input = has_one_input};
@@ -44,7 +32,7 @@ void program_init(struct program *p, bool has_one_input)
 	open_pipe(&p->errors_fd, &p->errors_end);
 	(void)fcntl(p->output_fd, F_SETFL, O_NONBLOCK);
 	(void)fcntl(p->errors_fd, F_SETFL, O_NONBLOCK);
-	open_lifeline(p->lifeline);
+	open_pipe(&p->lifeline[0], &p->lifeline[1]);
 	proc_adopt(); /* what a program leaves behind ends with it */
 }
 
@@ -110,8 +98,7 @@ int program_start(struct program *p, const char *const command[], char *const en
 		program_end_input(p);
 		return error;
 	}
-	for (int i = 0; i < 2; i++)
-		(void)fcntl(p->lifeline[i], F_SETOWN, -p->pid);
+	proc_tie(p->lifeline, p->pid); /* No supervisor may be left to end the program. */
 	p->end_fd = (int)syscall(SYS_pidfd_open, p->pid, 0);
 	p->next = running;
 	running = p;

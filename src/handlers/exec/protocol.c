@@ -98,7 +98,7 @@ bool protocol_add_message(
 
 struct members {
 	struct json inboxd, protocol, outcome, delay_ms, after_commit, concurrent, call, unexpected,
-		breaker, alone;
+		breaker, alone, pid, on;
 };
 
 static bool is_string(const struct json *v, const char *text)
@@ -122,7 +122,8 @@ static void find_members(const struct json *object, struct members *m, struct an
 		{"delay_ms", &m->delay_ms}, {"after_commit", &m->after_commit},
 		{"reason", &a->reason}, {"result", &a->value}, {"publish", &a->publish},
 		{"warning", &a->warning}, {"concurrent", &m->concurrent}, {"call", &m->call},
-		{"unexpected", &m->unexpected}, {"breaker", &m->breaker}, {"alone", &m->alone}};
+		{"unexpected", &m->unexpected}, {"breaker", &m->breaker}, {"alone", &m->alone},
+		{"pid", &m->pid}, {"on", &m->on}};
 	for (struct json_each e = json_each_of(object); json_each_next(&e);)
 		for (size_t i = 0; i < sizeof known / sizeof known[0]; i++)
 			if (is_string(&(struct json){JSON_STRING, e.name}, known[i].name))
@@ -219,6 +220,10 @@ struct answer protocol_parse(struct bytes line, bool has_greeted)
 			a.kind = LINE_APPLICATION;
 		else if (has_greeted && (is_string(&m.inboxd, "publish") || is_cut_publish(line)))
 			a.kind = LINE_PUBLISH;
+		else if (is_string(&m.inboxd, "repeatable") && has_greeted)
+			a.kind = LINE_REPEATABLE;
+		(void)read_count(&m.pid, &a.pid);
+		a.is_on = is_true(&m.on);
 		a.is_alone = is_true(&m.alone);
 		a.is_concurrent = is_true(&m.concurrent);
 		return a;

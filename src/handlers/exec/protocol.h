@@ -14,6 +14,7 @@ enum line_kind {
 	LINE_READY,
 	LINE_APPLICATION, /* The program describes itself for a check. */
 	LINE_PUBLISH,     /* The program publishes during a message with `commit: real`. */
+	LINE_REPEATABLE,
 };
 
 /* The JSON members point into the line, and are absent if the line lacks them. */
@@ -21,6 +22,8 @@ struct answer {
 	enum line_kind kind;
 	uint64_t protocol; /* Only LINE_HELLO sets `protocol` and is_concurrent. */
 	bool is_concurrent;
+	uint64_t pid; /* LINE_READY may name the process that does the work. */
+	bool is_on;   /* Only LINE_REPEATABLE sets this. */
 
 	int32_t result;      /* Holds a result code of inboxd/handler.h, or a RESULT_… code. */
 	const char *invalid; /* Says why the answer is invalid; `result` is then INBOXD_RETRY. */

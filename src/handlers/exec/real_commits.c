@@ -5,10 +5,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 
-enum {
-	CANCEL_AFTER_MS = 50, /* Delays the cancellation of a failed program's statements. */
-	CANCELLED_MS = 1000,  /* Limits the wait for the end of cancelled statements. */
-};
+enum { CANCEL_AFTER_MS = 50 }; /* Delays the cancellation of a failed program's statements. */
 
 PGconn *real_open_session(void *arg, const char *const *parameters)
 {
@@ -58,37 +55,33 @@ int32_t exec_publish(struct exec *x, const struct answer *line)
 	return x->publish_result;
 }
 
-static bool await_quiet(struct exec *x, uint64_t until_ms)
+static bool move(void *x, uint64_t until_ms)
 {
-	const struct proxy *proxy = x->sockets.proxy;
-	while (!proxy_is_quiet(proxy) && clock_ms() < until_ms)
-		(void)exec_move(x, until_ms);
-	return proxy_is_quiet(proxy);
+	(void)exec_move(x, until_ms);
+	return true;
 }
 
 int32_t real_end(struct exec *x, bool is_good)
 {
-	struct proxy *proxy = x->sockets.proxy;
-	const struct relay_report *report = proxy_report(proxy);
-	proxy_finish(proxy);
-	const bool is_quiet = await_quiet(x, is_good ? x->until_ms : clock_ms() + CANCEL_AFTER_MS);
-	if (!is_quiet) {
-		proxy_cancel(proxy);
-		(void)await_quiet(x, clock_ms() + CANCELLED_MS);
-	}
-	if (x->program.pid == 0)
+	const struct relay_report *report = proxy_report(x->sockets.proxy);
+	struct proxy_ending e = {.is_good = is_good && x->publish_result == INBOXD_DONE,
+		.has_exited = x->program.pid == 0,
+		.until_ms = is_good ? x->until_ms : clock_ms() + CANCEL_AFTER_MS,
+		.move = move};
+	proxy_end(x->sockets.proxy, &e);
+	if (e.has_exited)
 		sockets_drop_connections(&x->sockets);
 	x->may_publish = false;
 	const bool is_done =
-		is_good && is_quiet && report->reason == NULL && x->publish_result == INBOXD_DONE;
-	x->is_interrupted |= !proxy_end(proxy, is_done) || (is_good && !is_quiet);
+		is_good && !e.is_late && report->reason == NULL && x->publish_result == INBOXD_DONE;
+	x->is_interrupted |= !e.is_certain || (is_good && e.is_late);
 	if (report->has_changed || (x->is_interrupted && !is_done))
 		x->life = LIFE_DISCONNECTED;
 	if (x->publish_result != INBOXD_DONE)
 		return x->publish_result;
 	if (report->reason != NULL)
 		return x->host->retry(x->call, report->reason, 0);
-	if (is_good && !is_quiet)
+	if (is_good && e.is_late)
 		return exec_say_late(x, "");
 	if (is_done && report->has_left_open)
 		x->host->warn(x->call,

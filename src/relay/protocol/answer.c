@@ -236,6 +236,8 @@ static const char *cause_in_relay(const struct relay_client *c, struct bytes bod
 		return "a statement of the program must not run inside a transaction, as a "
 		       "procedure that commits or CREATE INDEX CONCURRENTLY: run it outside of "
 		       "inboxd";
+	if (e.cause == RELAY_NO_FREEZE)
+		return "COPY with FREEZE needs a transaction of its own: leave FREEZE out";
 	if (e.cause == RELAY_NEW_ENUM_VALUE && r->report.has_changed)
 		return "the program uses a value that it has added to an enum, which needs a real "
 		       "commit: add the value outside of inboxd";

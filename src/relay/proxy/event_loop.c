@@ -13,6 +13,7 @@
 enum {
 	READ_SIZE = 64 << 10, /* A read takes a whole record of TLS, so nothing stays in OpenSSL. */
 	EVENTS_AT_ONCE = 32,
+	CANCELLED_MS = 1000, /* Limits the wait for the end of cancelled statements. */
 };
 
 /* ---- endpoints ------------------------------------------------------------------------------- */
@@ -180,7 +181,7 @@ void proxy_move(struct proxy *p)
 		has_input |= e == &e->link->client;
 	}
 	p->is_moving = true;
-	if (has_input && p->cause != NULL && p->hooks.before_input != NULL)
+	if (has_input && (p->cause != NULL || p->is_repeatable) && p->hooks.before_input != NULL)
 		p->hooks.before_input(p->hooks.arg);
 	p->is_moving = false;
 	run_links(p);
@@ -250,7 +251,7 @@ bool proxy_is_pooled(const struct proxy *p)
 static void set_attempt(struct proxy *p, const char *name, const char *cause)
 {
 	struct link *l;
-	p->is_finishing = false;
+	p->is_finishing = p->is_repeatable = false;
 	p->attempt = name;
 	p->cause = cause;
 	p->has_had_cause |= cause != NULL;
@@ -320,10 +321,9 @@ void proxy_publish(
 		run_links(p);
 }
 
-void proxy_finish(struct proxy *p)
+void proxy_set_repeatable(struct proxy *p, bool is_on)
 {
-	p->is_finishing = true;
-	proxy_move(p);
+	p->is_repeatable = is_on;
 }
 
 /* A program may have stopped reading a result for good. */
@@ -337,18 +337,35 @@ bool proxy_is_quiet(const struct proxy *p)
 	return true;
 }
 
-void proxy_cancel(struct proxy *p)
+static bool await_quiet(struct proxy *p, const struct proxy_ending *e, uint64_t until_ms)
+{
+	while (!proxy_is_quiet(p) && clock_ms() < until_ms && e->move(p->hooks.arg, until_ms))
+		continue;
+	return proxy_is_quiet(p);
+}
+
+static void end_statements(struct proxy *p, struct proxy_ending *e)
 {
 	struct link *l;
+	p->is_finishing = true; /* Open transactions are now asked whether they have written. */
+	proxy_move(p);
+	e->is_late = !await_quiet(p, e, e->until_ms);
+	if (!e->is_late)
+		return;
 	DL_FOREACH (p->links, l) {
 		if (l->is_used)
 			link_cancel(l);
 	}
+	(void)await_quiet(p, e, clock_ms() + CANCELLED_MS);
 }
 
-bool proxy_end(struct proxy *p, bool is_good)
+void proxy_end(struct proxy *p, struct proxy_ending *e)
 {
 	struct link *l, *next;
+	end_statements(p, e);
+	if (e->has_exited)
+		proxy_drop_connections(p);
+	const bool is_good = e->is_good && !e->is_late && p->report.reason == NULL;
 	DL_FOREACH_SAFE (p->links, l, next) {
 		report_transaction(l);
 		if (!is_good && l->is_used &&
@@ -362,7 +379,7 @@ bool proxy_end(struct proxy *p, bool is_good)
 		(!is_good || strcmp(p->report.outage, RELAY_NO_CONNECTION_SQLSTATE) == 0);
 	set_attempt(p, NULL, NULL);
 	run_links(p);
-	return !p->has_lost_answers;
+	e->is_certain = !p->has_lost_answers;
 }
 
 const struct relay_report *proxy_report(const struct proxy *p)

@@ -134,11 +134,8 @@ static bool before_series(struct link *l)
 	DL_PREPEND(p->links, l);
 	if (l->side != p->side)
 		state_hand_over(l);
-	if (p->has_read_only_role && l->was_reset && l->side == SIDE_SESSION && l->state == 'I' &&
-		link_is_idle(l)) {
-		l->was_reset = false;
-		link_query(l, ALLOW_WRITES_SQL, OWNER_QUIET);
-	}
+	if (l->was_reset && l->side == SIDE_SESSION && l->state != 'E' && link_is_idle(l))
+		pooler_restore_settings(l);
 	return !l->is_waiting && !l->is_over && cause_for_session(l);
 }
 

@@ -103,9 +103,11 @@ struct link {
 
 	bool is_standard, has_ambiguous_encoding, may_be_read_only;
 	bool is_elsewhere, has_other_user; /* Such a session cannot call mark_commit. */
-	bool was_reset;  /* RESET ALL has brought the defaults of the role back. */
-	bool has_served; /* The session has been used in an earlier attempt. */
-	bool keeps_mark; /* The statements of the mark are prepared in the session. */
+	struct dict startup;   /* Holds the startup settings that a statement has made. */
+	bool was_reset;        /* A RESET may have replaced them with the defaults of the role. */
+	bool has_lost_setting; /* One of those was the program's own. */
+	bool has_served;       /* The session has been used in an earlier attempt. */
+	bool keeps_mark;       /* The statements of the mark are prepared in the session. */
 	struct prepared *statements, *portals;
 	struct handover handover;
 
@@ -153,15 +155,13 @@ struct proxy {
 	const char *attempt, *cause;
 	struct buf cause_base64;
 	uint64_t n_published;
-	bool is_finishing;
+	bool is_finishing, is_repeatable;
 	bool has_published;    /* The open transaction of a link has taken the last message. */
 	bool has_lost_answers; /* A session has ended, or was closed while it was working. */
 	struct relay_report report;
 	bool has_seen_outage; /* The report's outage concerns only the last message. */
 	struct buf reason, failed_statement, failed_error;
 };
-
-#define ALLOW_WRITES_SQL "SET default_transaction_read_only = off"
 
 enum { PROXY_OUT_MAX = 1 << 20 }; /* Nothing is added to an output that holds this much. */
 
@@ -182,7 +182,8 @@ static inline bool link_is_idle(const struct link *l)
 
 static inline bool link_needs_mark(const struct link *l)
 {
-	return l->proxy->attempt != NULL && !l->is_marked && l->side == SIDE_SESSION;
+	return l->proxy->attempt != NULL && !l->proxy->is_repeatable && !l->is_marked &&
+		l->side == SIDE_SESSION;
 }
 
 /* ---- own_statements.c ------------------------------------------------------------------------ */
@@ -219,6 +220,14 @@ void cause_for_transaction(struct link *l, struct shape next);
 void publish_in_transaction(struct link *l, struct bytes envelope, struct bytes body);
 void publish_separately(
 	struct proxy *p, struct bytes envelope, struct bytes body, uint64_t until_ms);
+
+/* ---- pooler.c -------------------------------------------------------------------------------- */
+
+/* Follows the login.  If a setting is refused, the link is over. */
+void pooler_make_settings(struct link *l, struct startup *s);
+/* These two bring back the startup settings that a statement has reset. */
+void pooler_note_statement(struct link *l, const struct sql_statement *s, const char *text);
+void pooler_restore_settings(struct link *l);
 
 /* ---- session_state.c ------------------------------------------------------------------------- */
 

@@ -5,68 +5,7 @@
 
 #include "base/fd.h"
 
-#include <ctype.h>
-#include <strings.h>
 #include <sys/random.h>
-
-enum { PROTOCOL_3_0 = 3 << 16 };
-
-struct startup {
-	const char *user, *database, *application, *encoding, *options, *replication;
-	struct dict settings;
-	struct buf unknown; /* Lists the options of newer protocols, each with a NUL. */
-	uint32_t n_unknown;
-};
-
-static void auto_startup(struct startup *s)
-{
-	dict_done(&s->settings);
-	buf_done(&s->unknown);
-}
-
-static void read_startup(struct reader *in, struct startup *s)
-{
-	const struct {
-		const char *name, **place;
-	} known[] = {{"user", &s->user}, {"database", &s->database}, {"options", &s->options},
-		{"application_name", &s->application}, {"client_encoding", &s->encoding},
-		{"replication", &s->replication}, {NULL, NULL}};
-	for (struct bytes name; (name = wire_string(in)).size != 0;) {
-		const char *value = (const char *)wire_string(in).data;
-		size_t i = 0;
-		while (known[i].name != NULL && !bytes_match(name, known[i].name))
-			i++;
-		if (known[i].name != NULL) {
-			*known[i].place = value;
-		} else if (bytes_match(name, "_pq_.*")) {
-			wire_add_string(&s->unknown, name);
-			s->n_unknown++;
-		} else {
-			dict_put(&s->settings, (const char *)name.data, value);
-		}
-	}
-	s->database = s->database != NULL && s->database[0] != '\0' ? s->database : s->user;
-}
-
-/* libpq can send other settings only within `options`. */
-static void add_option(struct buf *options, struct dict_entry setting)
-{
-	AUTO(free) char *text = xasprintf("%s=%s", setting.name, setting.value);
-	buf_add_str(options, " -c ");
-	for (const char *at = text; *at != '\0'; at++)
-		buf_addf(options, isspace((unsigned char)*at) || *at == '\\' ? "\\%c" : "%c", *at);
-}
-
-/* A pooler takes no options, but keeps the settings that the server reports for each client. */
-static void set_behind_pooler(PGconn *pg, const struct dict *settings)
-{
-	DICT_EACH (settings, p) {
-		if (strcasecmp(p.name, "DateStyle") == 0 || strcasecmp(p.name, "TimeZone") == 0 ||
-			strcasecmp(p.name, "standard_conforming_strings") == 0)
-			PQclear(PQexecParams(pg, "SELECT pg_catalog.set_config($1, $2, false)", 2,
-				NULL, (const char *[]){p.name, p.value}, NULL, NULL, 0));
-	}
-}
 
 static void refuse_as_server(struct link *l, const char *said)
 {
@@ -110,57 +49,39 @@ static void welcome(struct link *l, struct bytes notices)
 	l->proxy->report.has_connected = true;
 }
 
-static void log_in(struct link *l, const struct startup *s)
+static void log_in(struct link *l, struct startup *s)
 {
 	struct proxy *p = l->proxy;
 	AUTO(buf) struct buf options = {0}, notices = {0};
-	buf_add_str(&options, s->options != NULL ? s->options : "");
+	buf_add_str(&options, buf_str(&s->switches));
 	DICT_EACH (&s->settings, setting) {
-		if (!p->is_pooled)
-			add_option(&options, setting);
+		if (!startup_is_parameter(setting.name))
+			startup_add_option(&options, setting);
 	}
-	const char *const parameters[] = {"dbname", s->database, "application_name", s->application,
-		"client_encoding", s->encoding, "options", buf_str(&options), "gssencmode",
-		"disable", NULL};
+	const char *const parameters[] = {"dbname", s->database, "application_name",
+		dict_get(&s->settings, "application_name"), "client_encoding",
+		dict_get(&s->settings, "client_encoding"), "options",
+		p->is_pooled ? "" : buf_str(&options), "gssencmode", "disable", NULL};
 	l->pg = proxy_open_session(p, parameters, &notices);
 	l->is_elsewhere = strcmp(s->database, p->database) != 0;
-	if (p->has_read_only_role && PQstatus(l->pg) == CONNECTION_OK)
-		PQclear(PQexec(l->pg, ALLOW_WRITES_SQL));
-	if (p->is_pooled && PQstatus(l->pg) == CONNECTION_OK)
-		set_behind_pooler(l->pg, &s->settings);
-	if (PQstatus(l->pg) == CONNECTION_OK)
-		welcome(l, buf_bytes(&notices));
-	else
+	if (PQstatus(l->pg) != CONNECTION_OK)
 		refuse_as_server(l,
 			PQstatus(l->pg) == CONNECTION_BAD
 				? PQerrorMessage(l->pg)
 				: "the server has not completed the login within connect_timeout");
+	else if (p->is_pooled)
+		pooler_make_settings(l, s);
+	if (!l->is_over)
+		welcome(l, buf_bytes(&notices));
 }
 
 static void take_startup(struct link *l, uint32_t version, struct reader *in)
 {
-	AUTO(startup) struct startup s = {.user = "", .replication = "off"};
-	read_startup(in, &s);
-	if (version >> 16 != 3 || in->bad) {
-		link_refuse(l, "08P01", "invalid startup packet: only protocol 3.0 is supported");
-	} else if (strcmp(s.user, l->proxy->user) != 0) {
-		AUTO(free) char *text = xasprintf("this socket belongs to the user \"%s\": leave "
-						  "the user out of the program's own settings",
-			l->proxy->user);
-		link_refuse(l, "28000", text);
-	} else if (strstr("off false no 0", s.replication) == NULL) {
-		link_refuse(
-			l, "0A000", "replication is not available in a program that inboxd runs");
-	} else {
-		if (version != PROTOCOL_3_0 || s.n_unknown != 0) {
-			const size_t begin = wire_begin(&l->client.out.buf, 'v');
-			buf_add_u32(&l->client.out.buf, PROTOCOL_3_0);
-			buf_add_u32(&l->client.out.buf, s.n_unknown);
-			buf_add(&l->client.out.buf, s.unknown.data, s.unknown.size);
-			wire_end(&l->client.out.buf, begin);
-		}
+	AUTO(startup) struct startup s = {0};
+	l->is_over = !startup_read(&s, version, bytes_of(in->p, reader_left(in)), l->proxy->user);
+	buf_add(&l->client.out.buf, s.answer.data, s.answer.size);
+	if (!l->is_over)
 		log_in(l, &s);
-	}
 }
 
 void link_cancel(struct link *l)

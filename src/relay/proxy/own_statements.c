@@ -131,12 +131,19 @@ static const char take_role_sql[] =
 	"pg_catalog.set_config('role', pg_catalog.current_setting('inboxd.role'), true)"
 #define IS_READ_ONLY "pg_catalog.current_setting('transaction_read_only')::boolean"
 #define HAS_WRITTEN "pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL"
+/* A change of a foreign table gets no transaction id, but leaves a lock.  The casts prevent an
+ * index scan, which would read all locks even if there is no foreign table. */
+#define HAS_WRITTEN_ANY                                                                          \
+	HAS_WRITTEN " OR EXISTS (SELECT FROM pg_catalog.pg_foreign_table WHERE ftrelid::int8 = " \
+		    "ANY (ARRAY("                                                                \
+		    "SELECT relation::int8 FROM pg_catalog.pg_lock_status() "                    \
+		    "WHERE pid = pg_catalog.pg_backend_pid() AND mode = 'RowExclusiveLock')))"
 
 void own_statements_init(struct proxy *p)
 {
 	/* This is mark_commit without PL/pgSQL.  The cast raises the error. */
 	p->first_mark_sql = xasprintf(
-		"SELECT CASE WHEN NOT ($2 OR " HAS_WRITTEN ") THEN 'false' "
+		"SELECT CASE WHEN NOT ($2 OR " HAS_WRITTEN_ANY ") THEN 'false' "
 		"WHEN $3 AND " IS_READ_ONLY " THEN NULL WHEN %s.mark_first_commit($1) THEN 'true' "
 		"WHEN NOT $3 THEN 'inboxd has given up this attempt' END::boolean, " GIVE_ROLE_BACK,
 		p->schema);
@@ -191,13 +198,12 @@ bool mark_in_transaction(struct link *l)
 	const bool is_foreign = l->is_elsewhere || l->has_other_user;
 	const bool may_decline = is_foreign || l->may_be_read_only || l->transaction.is_older ||
 		l->transaction.acts_at_commit;
-	/* A change of a foreign table gets no transaction id. */
 	const struct bytes args[] = {bytes_str(l->proxy->attempt),
 		boolean(l->transaction.acts_at_commit || l->transaction.has_written),
 		boolean(may_decline)};
 	if (is_foreign)
-		link_execute(l, "SELECT CASE WHEN NOT ($1 OR " HAS_WRITTEN ") THEN false END", 1,
-			&args[1], OWNER_MARK);
+		link_execute(l, "SELECT CASE WHEN NOT ($1 OR " HAS_WRITTEN_ANY ") THEN false END",
+			1, &args[1], OWNER_MARK);
 	else
 		execute_mark(l, args);
 	l->is_committing = true;

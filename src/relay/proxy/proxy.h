@@ -58,16 +58,28 @@ void proxy_begin(struct proxy *p, const char *name, const char *cause);
 void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, bool may_join,
 	uint64_t until_ms);
 
-/* The program has ended its work.  From now on, open transactions are asked whether they have
- * written. */
-void proxy_finish(struct proxy *p);
+/* While is_on, commits leave no mark, because the program says that they may be repeated. */
+void proxy_set_repeatable(struct proxy *p, bool is_on);
+
 /* Returns whether all statements that began during the attempt have ended. */
 bool proxy_is_quiet(const struct proxy *p);
-void proxy_cancel(struct proxy *p);
 
-/* Unless is_good, it closes the connections that are busy or have uncommitted writes.  Returns
- * false if a session was lost, or a statement of the attempt may still be running at the server. */
-bool proxy_end(struct proxy *p, bool is_good);
+struct proxy_ending {
+	bool is_good;      /* The program has reported success. */
+	bool has_exited;   /* So all its connections are closed. */
+	uint64_t until_ms; /* Statements that still run then are cancelled. */
+	/* Waits for the caller's descriptors, and serves them.  Returns false to stop the waiting.
+	 */
+	bool (*move)(void *arg, uint64_t until_ms);
+
+	bool is_late;    /* Is set if statements were cancelled. */
+	bool is_certain; /* Is set unless a session was lost, or a statement may still be running.
+			  */
+};
+
+/* Waits for the statements of the attempt, and ends it.  After a failure it closes the connections
+ * that are busy or have uncommitted writes. */
+void proxy_end(struct proxy *p, struct proxy_ending *e);
 
 /* Of the report, only `reason` and the members about errors, statements and connections are used.
  * has_changed says that proxy_end has closed a connection. */

@@ -113,7 +113,7 @@ static void note_one(
 		state_forget_statement(l, bytes_str(v.name));
 	else if (v.kind == SQL_VERB_DEALLOCATE || sql_has(s, "DISCARD ALL"))
 		forget_statements(l);
-	l->was_reset |= sql_has(s, "RESET ALL") || sql_has(s, "DISCARD ALL");
+	pooler_note_statement(l, s, copy);
 	if (!has_both_sides(l))
 		return;
 	l->handover.are_values_old |= v.kind == SQL_VERB_RESET || v.kind == SQL_VERB_DISCARD;
@@ -238,6 +238,7 @@ void state_done(struct link *l)
 	struct handover *h = &l->handover;
 	prepared_clear(&l->statements);
 	prepared_clear(&l->portals);
+	dict_done(&l->startup);
 	buf_done(&h->startup);
 	buf_done(&h->begin);
 	buf_done(&h->closed);

@@ -212,7 +212,7 @@ static void finish_commits(struct relay *r)
 		temp_tables_add_actions(&sql, &a->tables);
 		server_run(r, buf_str(&sql));
 	}
-	if (a->has_modes && r->catalog.has_deferred) {
+	if (a->has_modes && (r->catalog.has_deferred || r->catalog.has_immediate)) {
 		server_catch_up(r);
 		restore_modes(r);
 	}

@@ -115,7 +115,7 @@ static void add_savepoint(struct transaction *t, const char *name)
 	}
 	assert(t->savepoints != NULL);
 	struct savepoint *s = &t->savepoints[t->n_savepoints++];
-	*s = (struct savepoint){0};
+	*s = (struct savepoint){.was_read_only = t->is_read_only};
 	memcpy(s->name, name, strlen(name) + 1);
 	settings_copy(&s->settings, &t->settings);
 }
@@ -165,11 +165,16 @@ void levels_make_way(struct levels *l, const struct transaction *t)
 
 void levels_enter(struct levels *l, struct transaction *t)
 {
+	bool is_read_only = false;
 	levels_begin(t);
 	levels_make_way(l, t);
 	for (size_t i = 0; !t->has_levels && i < t->n_savepoints; i++) {
 		push(l, t);
-		if (i == 0 && (t->is_read_only || !l->may_write))
+		const bool was_read_only = is_read_only;
+		is_read_only = !l->may_write ||
+			(i + 1 < t->n_savepoints ? t->savepoints[i + 1].was_read_only
+						 : t->is_read_only);
+		if (is_read_only && !was_read_only)
 			levels_later(l, OP_READ_ONLY);
 	}
 	t->has_levels = true;
@@ -305,6 +310,7 @@ bool levels_release_to(struct levels *l, struct transaction *t, const char *name
 		return false;
 	for (size_t n = t->n_savepoints; t->has_levels && n > i; n--)
 		release_top(l);
+	t->is_read_only = t->savepoints[i].was_read_only;
 	cut_savepoints(t, i);
 	return true;
 }
@@ -315,6 +321,7 @@ bool levels_rollback_to(struct levels *l, struct transaction *t, const char *nam
 	if (i == 0)
 		return false;
 	undo_to(l, t, i);
+	t->is_read_only = t->savepoints[i].was_read_only;
 	if (t->has_levels)
 		levels_mark(l, MARK_UNDONE);
 	t->state = 'T';

@@ -165,6 +165,7 @@ struct savepoint {
 	struct settings settings;
 	/* Writes after the savepoint were released into a savepoint of another connection. */
 	bool has_merged;
+	bool was_read_only;    /* The end of the savepoint restores this mode. */
 	bool has_lost_setting; /* A value that `settings` lacks was overwritten before it was read.
 				*/
 };

@@ -250,14 +250,17 @@ static void read_set_config(struct scan *s)
 	if (!skip(&cursor, "("))
 		return;
 	read_argument(&cursor, &name);
+	const bool resets = is_any(peek(cursor), "NULL") && buf_str(&name)[0] != '$';
 	read_argument(&cursor, &value);
 	read_argument(&cursor, &is_local);
+	if (resets)
+		add_setting(s->e, buf_str(&name), SETS_DEFAULT);
 	bool is_bound = buf_str(&name)[0] == '$' || buf_str(&is_local)[0] == '$';
 	if (is_bound && s->depth == 0 && s->e->bound.buf.size < LIST_MAX)
 		dict_add(&s->e->bound, buf_str(&name), buf_str(&is_local));
 	else
 		add_set_config(s->e, buf_str(&name)[0] != '$' ? buf_str(&name) : "",
-			buf_bytes(&is_local), s->depth == 0);
+			buf_bytes(&is_local), s->depth == 0 && !resets);
 }
 
 /* Returns the value of an argument, which may be like "$1".  An unknown value is absent. */

@@ -220,4 +220,23 @@ bool settings_are_alike(const char *name, const char *a, const char *b);
 /* Appends a ParameterStatus message. */
 void settings_report(struct buf *b, const char *name, const char *value);
 
+/* ---- startup.c ------------------------------------------------------------------------------- */
+
+struct startup {
+	const char *database;
+	struct dict settings; /* Holds the parameters that are settings, and those of `options`. */
+	struct buf switches;  /* Holds the rest of `options`, such as -e, as it was written. */
+	struct buf answer;    /* Holds a FATAL error, a NegotiateProtocolVersion, or nothing. */
+};
+
+/* Reads the packet behind its version into s, which is zero.  Returns false if the login is
+ * refused, as for another user than `user`. */
+bool startup_read(struct startup *s, uint32_t version, struct bytes packet, const char *user);
+void startup_read_options(struct startup *s, const char *options);
+void auto_startup(struct startup *s);
+/* Returns whether libpq has a parameter for a setting.  It sends all others within `options`. */
+bool startup_is_parameter(const char *name);
+/* Appends a setting in the syntax of `options`. */
+void startup_add_option(struct buf *options, struct dict_entry setting);
+
 #endif

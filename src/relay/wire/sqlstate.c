@@ -73,6 +73,9 @@ struct relay_error relay_error_of(struct bytes body)
 	if (bytes_match(sqlstate, "55000") &&
 		(bytes_match(routine, "lastval") || bytes_match(routine, "currval_oid")))
 		e.cause = RELAY_NO_SEQUENCE_VALUE;
+	if ((bytes_match(sqlstate, "55000") || bytes_match(sqlstate, "25000")) &&
+		bytes_match(routine, "CopyFrom") && contains(text, "FREEZE"))
+		e.cause = RELAY_NO_FREEZE;
 	if (e.cause == RELAY_OBJECT_IN_USE &&
 		(!bytes_match(routine, "CheckTableNotInUse") ||
 			contains(text, "pending trigger events")))

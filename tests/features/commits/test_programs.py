@@ -171,7 +171,7 @@ db.commit()"""
     def test_a_message_does_not_wait_for_ever_for_an_order_key_of_its_own_program(self):
         self.start(outbox=True, handler_timeout="20s")
         self.handle(a="""
-sql("SELECT messaging.publish('', 'out', 'first', order_key => 'k')"); sql("SELECT", on=psycopg2.connect(''))
+sql("SELECT messaging.publish('', 'out', 'first', order_key => 'k')"); sql("SELECT", on=(kept := psycopg2.connect('')))
 say(inboxd="publish", publish=[{"routing_key": "out", "body": "second", "order_key": "k"}]); commit()""")
         self.assertEqual(self.fate("a"), ("failed+", ["1"]))
         self.assertIn("commit before", self.site.value("SELECT detail FROM messaging.parked_view"))

@@ -158,7 +158,8 @@ class Programs(Writer):
             if depth < 2 and self.has("savepoints", 0.4):
                 name = self.rng.choice(("s", f"s{depth}"))
                 ending = self.rng.choice((["RELEASE"], ["ROLLBACK TO"], ["ROLLBACK TO", "RELEASE"]))
-                body.append(Group("turns", (self.control(slot, f"SAVEPOINT {name}"),),
+                opening = [f"SAVEPOINT {name}", *["SET TRANSACTION READ ONLY"] * self.has("levels", 0.2)]
+                body.append(Group("turns", tuple(self.control(slot, each) for each in opening),
                                   self.inside(slot, without, depth + 1),
                                   tuple(self.control(slot, f"{verb} {name}") for verb in ending)))
             elif self.has("together", 0.25):

@@ -225,9 +225,22 @@ static bool serve(struct proxy *p, int most, bool last_fails)
 
 /* ---- the input ------------------------------------------------------------------------------- */
 
-static void next_attempt(struct proxy *p, uint8_t how)
+static struct proxy *ending;
+
+static bool serve_to_end(void *arg, uint64_t until_ms)
 {
-	(void)proxy_end(p, (how & 1) != 0);
+	(void)arg;
+	return until_ms == UINT64_MAX && serve(ending, 100, false);
+}
+
+static void next_attempt(struct proxy *p, uint8_t how, bool waits)
+{
+	struct proxy_ending e = {.is_good = (how & 1) != 0,
+		.until_ms = waits ? UINT64_MAX : 0,
+		.move = serve_to_end};
+	ending = p;
+	proxy_end(p, &e);
+	assert(!waits || !e.is_late);
 	s.has_mark = false;
 	s.is_marked = s.copying != 0; /* A COPY belongs to the attempt in which it began. */
 	proxy_begin(p, "1:1:00", (how & 2) != 0 ? "{}" : NULL);
@@ -243,11 +256,9 @@ static void step_by_protocol(struct proxy *p, uint8_t op)
 	} else if (op >= 8) {
 		(void)serve(p, op / 2 - 3, op % 2 != 0);
 	} else {
-		proxy_finish(p);
 		while (serve(p, 100, false))
 			continue;
-		assert(proxy_is_quiet(p));
-		next_attempt(p, op);
+		next_attempt(p, op, true);
 	}
 }
 
@@ -267,7 +278,7 @@ static void step_arbitrarily(struct proxy *p, uint8_t op, struct reader *in)
 	} else if (op < 0xe0) {
 		talk_answers(&b, ONE_OF(answers, what));
 	} else if (op < 0xf0) {
-		next_attempt(p, what | 2);
+		next_attempt(p, what | 2, false);
 		proxy_use_relay(p, op % 2 != 0);
 	} else if (op < 0xfc) {
 		proxy_publish(p, bytes_str("{}"), bytes_str(""), true, 0);
@@ -295,7 +306,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			.open_relay = open_pair,
 			.relay_arg = &s.relay});
 	PQfinish(worker);
-	next_attempt(p, mode);
+	next_attempt(p, mode, false);
 	proxy_accept(p, open_pair(&s.program), NULL,
 		bytes_of(startup, is_arbitrary && mode >= 0xc0 ? 0 : sizeof startup));
 	drop_input(s.session);
