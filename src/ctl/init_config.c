@@ -9,6 +9,7 @@
 #include "config/config.h"
 #include "config/env.h"
 #include "config/scalar.h"
+#include "ctl/init_variables.h"
 #include "mq/uri.h"
 
 #include <ctype.h>
@@ -71,14 +72,19 @@ static void add_name(struct buf *out, struct bytes raw)
 	buf_add_str(out, ": ");
 }
 
+static void add_text(struct buf *out, const char *text)
+{
+	AUTO(buf) struct buf escaped = {0};
+	env_escape(text, &escaped);
+	config_print_text(out, buf_str(&escaped));
+}
+
 static void add_value(struct buf *out, struct json value)
 {
 	AUTO(free) char *text = json_new_text(&value);
-	AUTO(buf) struct buf escaped = {0};
 	const char *separator = "";
 	if (value.kind == JSON_STRING) {
-		env_escape(text, &escaped);
-		config_print_text(out, buf_str(&escaped));
+		add_text(out, text);
 	} else if (value.kind != JSON_ARRAY && value.kind != JSON_OBJECT) {
 		buf_add_str(out, text);
 	} else {
@@ -94,12 +100,14 @@ static void add_value(struct buf *out, struct json value)
 	}
 }
 
-/* Adds the object's members but `options`, and then the defaults that it does not replace. */
+/* Adds the object's members but `options` and `environment`, and then the defaults that it does not
+ * replace. */
 static void add_members(
 	struct buf *out, int indent, struct json object, const char *const *defaults)
 {
 	for (struct json_each e = json_each_of(&object); json_each_next(&e);) {
-		if (bytes_match(e.name, "\"options\"") || e.value.kind == JSON_NULL)
+		if (bytes_match(e.name, "\"options\"") || bytes_match(e.name, "\"environment\"") ||
+			e.value.kind == JSON_NULL)
 			continue;
 		buf_addf(out, "%*s", indent, "");
 		add_name(out, e.name);
@@ -133,12 +141,33 @@ static void add_consumer_name(struct buf *out, struct json consumer, struct buf 
 	}
 }
 
-static void add_consumers(struct buf *out, struct json application)
+static void add_environment(struct buf *out, struct json own, const struct surroundings *s)
 {
-	static const char *const defaults[] = {"handler: exec", "commit: real", "outbox: true",
+	AUTO(buf) struct buf lines = {0};
+	for (struct json_each e = json_each_of(&own); json_each_next(&e);) {
+		buf_add_str(&lines, "\n        ");
+		add_name(&lines, e.name);
+		add_value(&lines, e.value);
+	}
+	DICT_EACH (&s->variables, each) {
+		AUTO(free) char *pointer = xasprintf("/%s", each.name);
+		if (member(own, pointer).kind != JSON_ABSENT)
+			continue;
+		buf_add_str(&lines, "\n        ");
+		config_print_text(&lines, each.name);
+		buf_add_str(&lines, ": ");
+		add_text(&lines, each.value);
+	}
+	if (lines.size != 0)
+		buf_addf(out, "      environment:%s\n", buf_str(&lines));
+}
+
+static void add_consumers(struct buf *out, struct json application, const struct surroundings *s)
+{
+	const char *const defaults[] = {"handler: exec", "commit: real", "outbox: true",
 		"handler_timeout: 15m  # A message that runs longer is killed.",
 		"parked: {max: 1000000}  # At this number of failed messages the consumer pauses.",
-		NULL};
+		s->has_other_database ? "unprotected: allow" : NULL, NULL};
 	static const char *const options[] = {"long_running: true", NULL};
 	AUTO(buf) struct buf used = {0};
 	buf_add_str(out, "consumers:\n");
@@ -149,6 +178,7 @@ static void add_consumers(struct buf *out, struct json application)
 		add_members(out, 4, e.value, defaults);
 		buf_add_str(out, "    options:\n");
 		add_members(out, 6, member(e.value, "/options"), options);
+		add_environment(out, member(e.value, "/options/environment"), s);
 	}
 }
 
@@ -161,7 +191,7 @@ static void add_address(struct buf *out, struct json address, const char *variab
 	buf_add_byte(out, '\n');
 }
 
-static void add_servers(struct buf *out, struct json application)
+static void add_servers(struct buf *out, struct json application, const char *conninfo)
 {
 	uint64_t timeout_ms = 0, ms;
 	for (struct json_each e = each_of(application, "/consumers"); json_each_next(&e);) {
@@ -177,8 +207,17 @@ static void add_servers(struct buf *out, struct json application)
 		buf_addf(out, "  # rabbitmq.conf needs the line: consumer_timeout = %llu\n",
 			(unsigned long long)timeout_ms);
 	}
+	if (member(application, "/tls").kind == JSON_OBJECT) {
+		buf_add_str(out, "  tls: ");
+		add_value(out, member(application, "/tls"));
+		buf_add_byte(out, '\n');
+	}
+	AUTO(buf) struct buf quoted = {0};
+	json_add_string(&quoted, bytes_str(conninfo));
 	buf_add_str(out, "database:\n  conninfo: ");
-	add_address(out, member(application, "/database"), "DATABASE_URL");
+	add_address(out,
+		(struct json){conninfo[0] != '\0' ? JSON_STRING : JSON_ABSENT, buf_bytes(&quoted)},
+		"DATABASE_URL");
 }
 
 /* ---- commands to copy ------------------------------------------------------------------------ */
@@ -206,10 +245,26 @@ static void add_command(struct buf *out, const char *const *words)
 }
 #define ADD_COMMAND(out, ...) add_command(out, (const char *const[]){__VA_ARGS__, NULL})
 
-/* Appends "public", and each schema that qualifies the name of a table. */
-static void add_schemas(struct buf *list, struct json application)
+static void add_search_path(struct buf *list, const char *options)
 {
-	buf_add_str(list, " public,");
+	AUTO(startup) struct startup s = {0};
+	startup_read_options(&s, options);
+	const char *path = dict_get(&s.settings, "search_path");
+	AUTO(free) char *copy = xstrdup(path != NULL ? path : "");
+	for (char *rest = copy; rest != NULL;) {
+		const char *name = strsep(&rest, ",");
+		name += strspn(name, " ");
+		if (name[0] != '\0' && strstr(name, "$user") == NULL &&
+			strncmp(name, "pg_", 3) != 0)
+			buf_addf(list, " %s,", name);
+	}
+	buf_add_str(list, list->size == 0 ? " public," : "");
+}
+
+/* Appends the schemas of the search path, and each that qualifies the name of a table. */
+static void add_schemas(struct buf *list, struct json application, const char *options)
+{
+	add_search_path(list, options);
 	for (struct json_each e = each_of(application, "/tables"); json_each_next(&e);) {
 		AUTO(free) char *table = json_new_text(&e.value);
 		int n = 0;
@@ -233,15 +288,18 @@ static const char *parameter(const PQconninfoOption *o, const char *name, const 
 
 /* The grants cover whole schemas, because an application also has tables that its ORM does not map,
  * and creates new ones. */
-static void add_grants(struct buf *out, struct json application)
+static void add_grants(struct buf *out, struct json application, const char *conninfo)
 {
 	static const char *const rights[][2] = {
 		{"SELECT, INSERT, UPDATE, DELETE", "TABLES"}, {"USAGE", "SEQUENCES"}};
-	AUTO(free) char *conninfo = text_of(application, "/database");
 	AUTO(buf) struct buf schemas = {0}, owner = {0};
 	PQconninfoOption *options = PQconninfoParse(conninfo, NULL);
 	const char *database = parameter(options, "dbname", "DATABASE");
-	add_schemas(&schemas, application);
+	AUTO(free) char *given = text_of(application, "/database");
+	PQconninfoOption *own = PQconninfoParse(given, NULL);
+	add_schemas(&schemas, application,
+		parameter(own, "options", parameter(options, "options", "")));
+	PQconninfoFree(own);
 	add_quoted(&owner, '"', "\"\"", parameter(options, "user", "OWNER"));
 	AUTO(free) char *usage = xasprintf("GRANT USAGE ON SCHEMA%s TO inboxd", buf_str(&schemas));
 	buf_add_str(out, "#\n# As the user postgres:\n");
@@ -297,6 +355,19 @@ static void add_permissions(struct buf *out, struct json application)
 		out, "rabbitmqctl", "set_permissions", "-p", vhost, "inboxd", "^$", writes, reads);
 }
 
+/* The worker's command line may have set variables. */
+static void find_surroundings(struct surroundings *s, struct json application)
+{
+	AUTO(free) char *conninfo = text_of(application, "/database");
+	for (struct json_each e = each_of(application, "/variables");
+		e.is_object && json_each_next(&e);) {
+		AUTO(free) char *name = json_new_text(&(struct json){JSON_STRING, e.name});
+		AUTO(free) char *value = json_new_text(&e.value);
+		(void)setenv(name, value, 1);
+	}
+	surroundings_find(s, conninfo);
+}
+
 void init_config_write(struct bytes description, struct buf *out)
 {
 	const struct json application = {JSON_OBJECT, description};
@@ -304,6 +375,8 @@ void init_config_write(struct bytes description, struct buf *out)
 	AUTO(free) char *title = xasprintf("inboxd for an application of %s.  This file has the "
 					   "application's passwords: keep it private.",
 		framework);
+	AUTO(surroundings) struct surroundings s = {0};
+	find_surroundings(&s, application);
 	add_paragraph(out, title);
 	buf_add_str(out,
 		"# Stop the application's own workers, and try it: inboxd --dev -c inboxd.yaml\n");
@@ -312,13 +385,17 @@ void init_config_write(struct bytes description, struct buf *out)
 		buf_add_str(out, "#\n");
 		add_paragraph(out, note);
 	}
-	add_servers(out, application);
-	add_consumers(out, application);
+	for (size_t at = 0; at < s.notes.size; at += strlen(buf_str(&s.notes) + at) + 1) {
+		buf_add_str(out, "#\n");
+		add_paragraph(out, buf_str(&s.notes) + at);
+	}
+	add_servers(out, application, buf_str(&s.conninfo));
+	add_consumers(out, application, &s);
 	buf_add_str(out,
 		"\n# inboxd logs in as the application does, which needs no further rights if its "
 		"role may create a\n"
 		"# schema.  For logins of its own, run these commands, and then change `uri` and "
 		"`conninfo`.\n");
-	add_grants(out, application);
+	add_grants(out, application, buf_str(&s.conninfo));
 	add_permissions(out, application);
 }

@@ -34,11 +34,14 @@ async function describeApplication(bootstrap, server, clients, connections) {
   const atStart = servers.flatMap(each => (each.options.queue && bootstrap.servers.get(each)) || []);
   const calls = [...atStart, ...(await Promise.all(clients.filter(isHere).map(declarationsOf))).flat()];
   const declared = (/** @type {string} */ method) => calls.filter(call => call[0] === method).map(call => call[1]);
+  const [first] = connections[0] ?? [];
+  const rows = first && await libraryOf(first)?.rows(first, "SELECT current_setting('search_path') AS path");
   return {
     inboxd: 'application',
     framework: `NestJS ${nestVersion()}`,
     broker: server.options.urls && urisOf(server.options),
     tables: distinct(connections.flatMap(([each]) => libraryOf(each)?.tables?.(each) ?? []).map(quote)),
+    search_path: rows ? /** @type {any} */ (rows)[0].path : undefined,
     queues: distinct(servers.map(each => each.queue)),
     declares: distinct(declared('assertQueue').filter(Boolean)),
     exchanges: distinct(['', ...declared('assertExchange'), ...servers.map(each => queueRules(each).exchange)]),

@@ -10,9 +10,9 @@ const { findPackage } = require('./process.js');
 
 const MOST_WORKERS = 4;
 const MOST_IMMEDIATE_RETRIES = 100;
-const READ_BY_NODE = ['NODE_ENV', 'NODE_EXTRA_CA_CERTS', 'NODE_OPTIONS', 'NODE_PATH', 'TZ'];
+const READ_BY_NODE = ['NODE_ENV', 'NODE_EXTRA_CA_CERTS', 'NODE_OPTIONS', 'NODE_PATH', 'NODE_TLS_REJECT_UNAUTHORIZED'];
 /** Matches the variables that belong to the user's shell, or that inboxd sets. */
-const NOT_COPIED = /^(_|HOME|HOSTNAME|LANG|LOGNAME|MAIL|PATH|PWD|SHELL|TERM|TMPDIR|USER|PG[A-Z]+|INBOXD_\w+)$/;
+const NOT_COPIED = /^(_|HOME|HOSTNAME|LANG|LOGNAME|MAIL|PATH|PWD|SHELL|TERM|TMPDIR|USER|INBOXD_\w+)$/;
 
 /**
  * Tells whether handlers get only bodies with a pattern and data.  Other bodies would all have the same fingerprint.

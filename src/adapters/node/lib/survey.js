@@ -8,6 +8,7 @@ const { haveSameBroker, urisOf } = require('./broker.js');
 const { redirectClients } = require('./client.js');
 const { findConnections, libraryOf } = require('./connections.js');
 const { collectClients, describeApplication } = require('./description.js');
+const { brokerTls, conninfoOf, urlForLibpq, watchCertificates } = require('./login.js');
 const { before, load } = require('./nest.js');
 const { describe, findPackage, logTrace, refuseToStart } = require('./process.js');
 const { consumerFor, notesFor, usedVariables } = require('./proposal.js');
@@ -31,6 +32,9 @@ function preventChanges() {
   }
   redirectClients(load('@nestjs/microservices').ClientRMQ, true);
   if (!findPackage('pg')) return;
+  before(load('pg').Client.prototype, 'connect', client => {
+    client.hasPasswordFunction = typeof client.password === 'function';
+  });
   // A read-only session would make the start fail, so writes are skipped instead.
   before(load('pg').Client.prototype, 'query', (client, args) => {
     const text = args[0].text ?? args[0];
@@ -52,14 +56,6 @@ function clientOf(connection) {
   });
 }
 
-/** @param {any} client */
-function conninfoOf({ host, port, database, user, password, ssl }) {
-  const sslmode = ssl ? 'require' : undefined;
-  return Object.entries({ host, port: String(port), dbname: database, user, password, sslmode })
-    .filter(([, value]) => value && typeof value === 'string')
-    .map(([name, value]) => `${name}=${value.replace(/[\s'\\]/g, '\\$&')}`).join(' ');
-}
-
 /**
  * Takes the database of DATABASE_URL if a connection has it, and otherwise that of the first connection.
  * @param {import('./connections.js').Connection[]} all
@@ -74,13 +70,14 @@ async function chooseDatabase(all) {
   const client = clients.find(each => isSame(each, named)) ?? clients.find(Boolean) ?? named;
   if (!client && !url) refuseToStart('found no connection to PostgreSQL: set DATABASE_URL for this command');
   const others = all.filter((_, i) => clients[i] && !isSame(clients[i], client));
+  /** @type {string[]} */
+  const notes = [];
   return {
-    // libpq refuses the parameters of Prisma.
-    database: client ? conninfoOf(client) :
-      url?.replace(/(?<=[?&])(?!sslmode=|host=)[^&]*&?/g, '').replace(/[?&]$/, ''),
+    database: client ? conninfoOf(client, notes) : urlForLibpq(url ?? ''),
     connections: all.filter(each => !others.includes(each)),
     flags: [...(client ? [`--redirect=${addressOf(client)}`] : []), ...others.map(([, name]) => `--except=${name}`)],
     notes: [
+      ...notes,
       ...others.map(([, name]) => `The provider ${name} uses another database. A crash may repeat its work.`),
       ...(clients.length !== 0 && clients.every(Boolean) ? [] : ['Each driver other than pg must connect to ' +
         'process.env.DATABASE_URL, which inboxd sets.']),
@@ -97,6 +94,7 @@ async function survey() {
   requireNest();
   const bootstrap = new Bootstrap();
   preventChanges();
+  watchCertificates();
   const clients = collectClients();
   const finished = bootstrap.finished();
   // The end of the main file may depend on a lifecycle hook.
@@ -109,14 +107,18 @@ async function survey() {
   const servers = all.filter(server => haveSameBroker(server.options, all[0].options));
   const { database, connections, flags, notes } = await chooseDatabase(findConnections(bootstrap.providers()));
   const launcher = [process.execPath, ...process.execArgv, require.resolve('../bin/nestjs.js')];
-  const environment = { ...usedVariables(given, path.dirname(process.argv[1])), ...variables, DATABASE_URL: undefined };
+  const environment = Object.fromEntries(
+    Object.entries({ ...usedVariables(given, path.dirname(process.argv[1])), ...variables })
+      .filter(([name]) => !/^(DATABASE_URL|PG(HOST\w*|PORT|USER|DATABASE|SERVICE))$/.test(name)));
   const options = { command: [...launcher, ...flags, ...commandLine], directory, environment };
   // The adapter checks these connections at its start, so a handler without a statement needs no warning.
   const unprotected = connections.length !== 0 ? 'allow' : undefined;
   fs.writeFileSync(DESCRIPTION_FD, `${JSON.stringify({
     ...await describeApplication(bootstrap, servers[0], clients, connections),
     broker: urisOf(servers[0].options),
+    tls: urisOf(servers[0].options)[0].protocol === 'amqps:' && brokerTls(servers[0].options.socketOptions, notes),
     database,
+    variables: { ...variables, DATABASE_URL: process.env.DATABASE_URL },
     consumers: servers.map(server => ({ ...consumerFor(server), unprotected, options })),
     notes: [...notesFor(bootstrap, servers, [...launcher, '--no-consume', ...commandLine].join(' ')), ...notes],
   })}\n`);

@@ -57,6 +57,18 @@ final class Address
         return (string) (Internals::options($this->connection, 'connection')['cacert'] ?? ini_get('amqp.cacert'));
     }
 
+    /** @return array<string, string> the broker's option `tls` */
+    public function tls(): array
+    {
+        $all = Internals::options($this->connection, 'connection');
+        $files = ['ca' => $this->authority()];
+        foreach (['cert', 'key'] as $name) {
+            $files[$name] = (string) ($all[$name] ?? ini_get("amqp.$name"));
+        }
+        $paths = array_map(static fn (string $f): string => $f[0] === '/' ? $f : getcwd() . "/$f", array_filter($files));
+        return isset($paths['ca']) ? $paths + (($all['verify'] ?? true) ? [] : ['verify' => 'none']) : [];
+    }
+
     /** @return array<string, mixed> */
     public function argumentsOf(string $queue): array
     {

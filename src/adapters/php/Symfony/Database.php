@@ -19,6 +19,11 @@ use Psr\Container\ContainerInterface;
  */
 final class Database
 {
+    private const PARAMETERS = [
+        'host', 'port', 'dbname', 'user', 'password', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey', 'sslcrl',
+        'gssencmode',
+    ];
+
     /** @param ContainerInterface|Connection|\PDO $source is the connection, or the locator of ServicesPass. */
     public function __construct(private readonly ContainerInterface|Connection|\PDO $source)
     {
@@ -34,20 +39,29 @@ final class Database
         return $connection instanceof \PDO ? $connection->query($query)->fetchColumn() : $connection->fetchOne($query);
     }
 
+    public function hidesSettings(): bool
+    {
+        return $this->connection() instanceof \PDO;
+    }
+
     /** Returns the connection string for libpq. PDO reveals no password. */
     public function conninfo(): string
     {
         $connection = $this->connection();
         $all = $connection instanceof Connection ? $connection->getParams() : json_decode($this->ask(
             "SELECT json_build_object('host', inet_server_addr(), 'port', current_setting('port'),"
-            . " 'dbname', current_database(), 'user', session_user)"
+            . " 'dbname', current_database(), 'user', session_user,"
+            . " 'sslmode', (SELECT 'require' FROM pg_stat_ssl WHERE pid = pg_backend_pid() AND ssl))"
         ), true) + ['password' => getenv('PGPASSWORD')];
+        if ($this->hidesSettings() && getenv('PGSSLMODE')) {
+            unset($all['sslmode']);
+        }
         $all = ($all['primary'] ?? []) + $all;
         if (!str_contains($all['driver'] ?? 'pgsql', 'pgsql')) {
             throw new \LogicException("inboxd needs PostgreSQL, but Doctrine's driver is {$all['driver']}");
         }
         $words = [];
-        foreach (['host', 'port', 'dbname', 'user', 'password', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey'] as $n) {
+        foreach (self::PARAMETERS as $n) {
             if (($value = (string) ($all[$n] ?? '')) !== '') {
                 $words[] = preg_match('/[\s\'\\\\]/', $value) ? "$n='" . addcslashes($value, "'\\") . "'" : "$n=$value";
             }

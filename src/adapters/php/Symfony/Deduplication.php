@@ -44,6 +44,12 @@ final class Deduplication implements MiddlewareInterface
         $key = $envelope->last(DeduplicateStamp::class)?->getKey();
         $isDispatch = $key !== null && $envelope->last(ReceivedStamp::class) === null;
         if ($isDispatch && Channel::isOpen() && ($token = $this->token((string) $key)) !== null) {
+            if (!self::hasKnownStore($this->inner, 4)) {
+                throw new \LogicException(
+                    "DeduplicateStamp with a lock store of the application's own could lose this message after a "
+                    . "crash: use one of Symfony's stores, or set `commit: real`",
+                );
+            }
             foreach (self::STORES as $store) {
                 if (!$key->hasState($class = "Symfony\\Component\\Lock\\{$store}Store")) {
                     $key->setState($class, $token);
@@ -51,6 +57,21 @@ final class Deduplication implements MiddlewareInterface
             }
         }
         return $this->inner->handle($envelope, $stack);
+    }
+
+    /** A store may extend or wrap one of Symfony's. */
+    private static function hasKnownStore(mixed $holder, int $depth): bool
+    {
+        $classes = is_object($holder) ? [$holder::class, ...class_parents($holder)] : [];
+        if (preg_grep('/^Symfony.Component.Lock.*Store.(?!Combined)\w+Store$/', $classes)) {
+            return true;
+        }
+        foreach ($depth > 0 && (is_object($holder) || is_array($holder)) ? (array) $holder : [] as $member) {
+            if (self::hasKnownStore($member, $depth - 1)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns null if nothing can undo this dispatch. */

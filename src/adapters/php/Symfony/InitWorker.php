@@ -14,6 +14,7 @@ namespace Inboxd\Symfony;
 final class InitWorker
 {
     private const VARIABLES = ['APP_ENV', 'APP_DEBUG', 'APP_CACHE_DIR', 'APP_BUILD_DIR', 'APP_LOG_DIR'];
+    private const RESERVED = '/^(INBOXD_.*|PG(HOST.*|PORT|USER|DATABASE|SERVICE)|DATABASE_URL)$/';
 
     private readonly CommandLine $usual;
     /** @var list<string> */
@@ -69,9 +70,12 @@ final class InitWorker
             throw new \LogicException('the command consumes no queue of an AMQP transport');
         }
         $description = ['database' => $transports->database->conninfo()] + Description::of($transports, $consumed);
-        $this->advise($transports->catalog, reset($consumed), array_keys($consumers), $description['queues']);
+        if ($transports->database->hidesSettings()) {
+            $this->notes[] = 'Warning: PDO does not reveal its DSN. Copy sslmode and its other parameters to conninfo.';
+        }
+        $this->advise($transports->catalog, array_keys($consumers), $description['queues']);
         return ['inboxd' => 'application', 'consumers' => array_values($consumers), 'notes' => $this->notes]
-            + $description;
+            + ['tls' => reset($consumed)->tls(), 'variables' => $this->usual->variables] + $description;
     }
 
     /** @return array<string, Address> the worker's AMQP transports on the broker of the first one */
@@ -120,7 +124,7 @@ final class InitWorker
         $usual = $this->usual;
         $needed = array_intersect([...self::VARIABLES, ...$catalog?->variables ?? []], $usual->inherited);
         $variables = $usual->variables + array_intersect_key(getenv(), array_flip($needed));
-        $reserved = preg_grep('/^(PG|INBOXD_|DATABASE_URL$)/', array_keys($variables));
+        $reserved = preg_grep(self::RESERVED, array_keys($variables));
         $hasBundle = class_exists(InboxdBundle::class, false);
         return array_filter([
             'command' => $hasBundle ? $usual->consuming($name) : [...$usual->php, ...$usual->script],
@@ -133,7 +137,7 @@ final class InitWorker
      * @param list<int|string> $consumed
      * @param list<string> $queues
      */
-    private function advise(?Catalog $catalog, Address $address, array $consumed, array $queues): void
+    private function advise(?Catalog $catalog, array $consumed, array $queues): void
     {
         $others = implode(', ', array_diff($queues, $consumed));
         array_push($this->notes, ...array_keys(array_filter([
@@ -144,8 +148,6 @@ final class InitWorker
                 => $catalog !== null && !in_array('DATABASE_URL', $catalog->variables, true),
             'Let the script connect by DATABASE_URL or PGHOST, and add its other variables to options.environment.'
                 => $catalog === null,
-            "Give the broker the transport's TLS settings. Its certificate authority is {$address->authority()}."
-                => $address->authority() !== '',
             Description::versionWarning() . '.' => Description::versionWarning() !== null,
         ])));
     }

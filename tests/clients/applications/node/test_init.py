@@ -34,7 +34,7 @@ class Move(Case):
         config = yaml.safe_load(text)
         self.assertIn("--no-consume", text)
         self.assertEqual(config["consumers"]["second"]["options"]["environment"].keys() &
-                         {"A", "DIRECT_URL", "UNRELATED", "PATH"}, {"A", "DIRECT_URL"})
+                         {"A", "DIRECT_URL", "UNRELATED", "PATH"}, {"A", "DIRECT_URL", "PATH"})
         self.assertEqual(config["consumers"]["first"]["unprotected"], "allow")
         self.assertEqual(config["consumers"]["first"]["fingerprint"], ["json:/pattern", "json:/data"])
         self.assertEqual(stage.count("mails"), 0)
@@ -66,6 +66,18 @@ class Move(Case):
     def test_messages_without_a_pattern_are_compared_in_full_and_interruptions_are_not_repeated(self):
         options = yaml.safe_load(self.init("node", self.main, "foreign").stdout)["consumers"]["second"]
         self.assertEqual(options.keys() & {"key", "fingerprint", "interrupted"}, set())
+
+    def test_the_check_of_the_database_certificate_is_kept(self):
+        (self.stage.directory / "ca.pem").write_text("-----BEGIN CERTIFICATE-----\n")
+        for ssl, expected in [
+                ("connectionString: 'postgres://h/d?sslmode=verify-full&sslrootcert=ca.pem'", r"full \S+=/.*/ca.pem"),
+                ("ssl: true", "verify-full sslrootcert=/"), ("ssl: {rejectUnauthorized: false}", "sslmode=require "),
+                ("ssl: {ca: 'a text', servername: 'x'}", "verify-full .*lacks your servername.*save the TLS option")]:
+            code = f"""const login = require('{ADAPTER}/lib/login.js'), notes = [];
+                login.watchCertificates();
+                const client = new (require('module').createRequire('{self.main}')('pg').Client)({{{ssl}}});
+                console.log(login.conninfoOf(client, notes), notes.join())"""
+            self.assertRegex(self.stage.run("node", "-e", code, cwd=self.stage.directory).stdout, expected)
 
     def test_a_prefetch_count_that_is_not_copied_gets_a_comment(self):
         text = self.init("node", self.main).stdout.replace("\n# ", " ")

@@ -140,6 +140,15 @@ class Run(Stage):
                     yield body, "parked", f"{state}: {detail}"
 
 
+def check_own_lock_store(version, side):
+    with Run(version, side) as run:
+        run.deploy(f"handler: exec\ncommit: {side}\noptions:\n  long_running: true\n"
+                   f"  command: [{run.php}, {HERE}/app/own_store.php]\n")
+        run.publish(run.queue, "", message_id="1")
+        run.settle(run.start(), run.queue)
+        assert ["lock store" in detail for _, _, detail in run.parked()] == [True] * (side == AT_END), run.parked()
+
+
 class Subject(Framework):
     page = "docs/symfony.md"
     versions = tuple(SUITES)
@@ -158,6 +167,8 @@ class Subject(Framework):
 
     def observe(self, version, side, wanted):
         seen = {name: {} for name, scenario in SCENARIOS.items() if wanted(name) and scenario.since <= version}
+        if side != OWN and "DeduplicateStamp" in seen:
+            check_own_lock_store(version, side)
         with Run(version, side) as run:
             if side != OWN:
                 run.start_inboxd()
