@@ -17,7 +17,7 @@ COMPANIONS = {
     "5.5.3": ("python=3.12", "django=5.2", "sqlalchemy=2.0", "pydantic"),
     "5.6.3": ("python=3.13", "django=5.2", "sqlalchemy=2.0", "pydantic"),
 }
-COMMON = "redis-py", "psycopg2", "django-celery-results", "pytest", "pytest-timeout"
+COMMON = "redis-py", "psycopg2", "django-celery-results", "pytest", "pytest-timeout", "sentry-sdk"
 # The release of Debian 13 runs with the libraries of its neighbour.
 DEBIAN_RELEASE, DEBIAN_VERSION, NEIGHBOUR = "trixie", "5.5.2", "5.5.3"
 VERSIONS = SYSTEM_VERSION, *sorted({DEBIAN_VERSION, *COMPANIONS} - {SYSTEM_VERSION})

@@ -37,6 +37,17 @@ def _open_pipes() -> tuple[BinaryIO, BinaryIO]:
     return _pipes
 
 
+def descriptors() -> list[int]:
+    return [each.fileno() for each in _open_pipes()]
+
+
+def take_over(*others: int) -> None:
+    """Continues the conversation of another process, whose descriptors these are."""
+    for other, own in zip(others, descriptors()):
+        os.dup2(other, own, inheritable=False)
+        os.close(other)
+
+
 def consumer() -> dict[str, Any]:
     """Returns the consumer's configuration as inboxd describes it."""
     _open_pipes()

@@ -6,6 +6,7 @@ import socket
 
 import yaml
 
+from harness.processes import children, run
 from harness.servers import console
 from python.application import ADAPTER, HERE, PYTHON
 from python.test_celery import Case
@@ -42,6 +43,8 @@ class Moving(Case):
 
     def test_init_names_what_is_wrong(self):
         for command, hint in [(["celery", "-A", "shop", "beat"], "command line of one worker"),
+                              (["airflow", "celery", "worker"], "name its Celery application with -A"),
+                              ([PYTHON, "-m", "celery", "worker"], "has no tasks"),
                               (["venv/bin/celery -A shop worker"], "venv/bin/celery is not found"),
                               ([PYTHON, "-m", "celery", "-A", "gone", "worker"], "No module named 'gone'")]:
             done = self.init(*command, status=None)
@@ -108,6 +111,43 @@ class Programs(Case):
         self.assertEqual(names.split(), [f"{name}@{socket.gethostname()}" for name in ("celery-app-1", "celery")])
         self.stage.wait_for(lambda: self.stage.count("orders") == 9)
         self.assertGreater(self.stage.value("SELECT max(total) - min(total) FROM orders"), 1.6)
+
+    def test_workers_share_the_application_until_a_restart(self):
+        loads = self.stage.directory / "loads"
+        (self.stage.directory / "counted.py").write_text(f"print(1, file=open({str(loads)!r}, 'a'))")
+        self.set(CELERY_IMPORTS=["counted"])
+        self.stage.deploy(self.app.consumer().replace(ADAPTER, f"'{ADAPTER}:{self.stage.directory}'") +
+                          "commit: real\nworkers: 3\n")
+        daemon = self.stage.start().wait_until_ready()
+
+        def templates():
+            found = [daemon.pid]
+            for pid in found:
+                found += children(pid)
+            return [pid for pid in found if run(["cat", f"/proc/{pid}/comm"], None).stdout == "inboxd-template\n"]
+
+        template, = templates()
+        for victim in *daemon.programs(), *daemon.pids("worker"):
+            nodes = set(daemon.wait_for(lambda: len(children(template)) == 3 and children(template)))
+            os.kill(victim, signal.SIGKILL)
+            daemon.wait_for(lambda: len(nodes ^ set(children(template))) == 2)
+        self.assertEqual(loads.read_text(), "1\n")
+        self.stage.ctl("restart", "app")
+        template, = daemon.wait_for(lambda: template not in templates() and templates())
+        self.set()
+        self.app.publish(["a"])
+        self.assertEqual(self.mails(1), ["a"])
+        os.kill(daemon.pid, signal.SIGKILL)
+        self.stage.wait_for(lambda: not os.path.exists(f"/proc/{template}/cwd"))
+
+    def test_a_task_that_has_stored_only_its_start_runs_again_after_a_kill(self):
+        self.use_django(CELERY_TASK_TRACK_STARTED=True)
+        daemon = self.start_ready("commit: real\n")
+        self.send("endless")
+        started = "SELECT max(date_done) FROM django_celery_results_taskresult WHERE status = 'STARTED'"
+        first = daemon.wait_for(lambda: self.stage.value(started))
+        os.killpg(daemon.programs()[0], signal.SIGKILL)
+        daemon.wait_for(lambda: self.stage.value(started) != first)
 
     def test_a_task_at_handler_timeout_gets_its_errback(self):
         self.start_ready("commit: real\nhandler_timeout: 15s\n")

@@ -1,94 +1,10 @@
 # SPDX-License-Identifier: MIT
-# mypy: disable-error-code="import"
-"""Starts Celery's own worker with a pool of one task process, which gets its messages from inboxd."""
-from __future__ import annotations
-
-import argparse
-import functools
-import os
+"""Runs `python3 -m inboxd.celery`.  It imports little, because a worker that shares the application needs no more."""
 import sys
-from typing import Any
+from importlib import import_module
 
-from celery import signals
+from . import arguments, sharing
 
-from .. import channel
-from . import command, database, description
-from .child import Child
-from .node import Node
-from .pool import Pool
-from .program import Program
-
-KEY = "key: ['first:header:inboxd-id|header:id', header:retries]"
-
-
-def check_consumer(consumer: dict[str, Any]) -> None:
-    wanted = {
-        "outbox: true": consumer["outbox"],
-        KEY: "message_id" != consumer["key"] if consumer.get("resend") else "header:retries" in str(consumer["key"]),
-        "not_before: header:eta": "header:eta" in str(consumer["not_before"]),
-        "reply: false": not consumer["reply"],
-    }
-    missing = [option for option, is_there in wanted.items() if not is_there]
-    if missing:
-        sys.exit("for Celery the consumer needs " + "; ".join(missing))
-
-
-def turn_off(worker: Any, features: list[str]) -> None:
-    if "rate_limit" in features:
-        worker.disable_rate_limits = True
-    if "events" in features:
-        worker.task_events = False
-    if "bootsteps" in features:
-        worker.app.steps.clear()
-    if "Request" in features:
-        for task in worker.app.tasks.values():
-            task.Request = "celery.worker.request:Request"
-
-
-def adapt(worker: Any, options: argparse.Namespace) -> None:
-    """Replaces the pool and the consumer, before the worker creates them."""
-    description.check_broker(worker.app)
-    turn_off(worker, options.without)
-    program = Pool.program = Program(worker, channel.consumer(), options)
-    program.warnings += description.version_warnings()
-    if not program.sending.has_own_ids and "header:id" in str(program.consumer["key"]):
-        program.warnings.append(f"a retry that resets its count is dropped as a duplicate, unless you set {KEY}")
-    if program.consumer["checking"]:
-        program.warnings += description.check_login(worker.app) + description.check_backend(worker.app)
-    Pool.task_join_will_block = worker.pool_cls.task_join_will_block
-    worker.pool_cls, worker.concurrency = Pool, 1
-    if program.is_rehearsal or not program.is_leader:
-        worker.statedb, worker.options["beat"] = None, False
-    if not program.is_rehearsal:
-        worker.consumer_cls = Node(program).create_consumer
-
-
-def start(options: argparse.Namespace, kind: Any, arguments: dict[str, Any]) -> int:
-    class Worker(kind):  # type: ignore[misc]
-        def on_init_blueprint(self) -> None:
-            super().on_init_blueprint()
-            adapt(self, options)
-
-    worker = Worker(**{**arguments, "autoscale": None, "use_eventloop": True})
-    if not Pool.program.is_rehearsal:
-        worker.start()
-        return int(worker.exitcode or 0)
-    # A check or a trial must not act on the broker, so it starts no bootstep and sends no worker_ready.
-    worker.on_start()
-    child = Child(Pool.program)
-    child.say_ready()
-    child.serve()
-    signals.worker_process_shutdown.send(sender=None, pid=os.getpid(), exitcode=0)
-    signals.worker_shutdown.send(sender=worker)
-    return 0
-
-
-def main() -> None:
-    options = command.read_options(sys.argv[1:])
-    check_consumer(channel.consumer())
-    if options.database:
-        database.redirect(options.database)
-    command.run(options, functools.partial(start, options))
-
-
-main()
+options = arguments.read(sys.argv[1:])
+template = None if "sharing" in options.without else sharing.join()
+import_module("inboxd.celery.worker").main(options, template)

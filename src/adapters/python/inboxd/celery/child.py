@@ -14,11 +14,12 @@ import signal
 import socket
 import sys
 import time
-from typing import Any
+from types import SimpleNamespace
+from typing import Any, Callable
 
 from billiard.common import reset_signals
 from billiard.compat import mem_rss
-from billiard.pool import EX_RECYCLE, soft_timeout_sighandler
+from billiard.pool import EX_RECYCLE, Worker, soft_timeout_sighandler
 from celery import _state
 from celery.concurrency.prefork import process_destructor, process_initializer
 
@@ -55,11 +56,11 @@ class Child:
 
     def say_ready(self) -> None:
         program = self.program
-        for orm in self.tasks.orms[:1]:
-            orm.check()
+        search_path = self.tasks.orms[0].check() if self.tasks.orms else None
         if program.consumer.get("describe"):
-            channel.send(description.for_check(program.app, program.consumer["queue"]))
-        channel.send({"inboxd": "ready", **({"warning": "; ".join(program.warnings)} if program.warnings else {})})
+            channel.send(description.for_check(program.app, program.consumer["queue"], search_path))
+        warning = {"warning": "; ".join(program.warnings)} if program.warnings else {}
+        channel.send({"inboxd": "ready", "pid": program.pid, **warning})
 
     def follow_settings(self) -> None:
         program = self.program
@@ -95,8 +96,19 @@ class Child:
             (worker.max_memory_per_child and mem_rss() > worker.max_memory_per_child))
 
 
+class Loop(Worker):  # type: ignore[misc]
+    """Runs within billiard's workloop, at whose end Sentry and others send what they have collected."""
+
+    def __init__(self, serve: Callable[[], int]) -> None:
+        self.outq, self.wait_for_job = SimpleNamespace(put=None), lambda: sys.exit(serve())
+
+    def __getattr__(self, name: str) -> Any:
+        return None
+
+
 def main(program: Program, parent: socket.socket, is_first: bool, unfinished: tuple[bytes, End] | None) -> None:
-    code, started_at = 1, channel.STARTED_AT if is_first else time.monotonic()
+    codes: list[int] = []
+    started_at = channel.STARTED_AT if is_first else time.monotonic()
     try:
         child = Child(program, parent)
         sent_at = started_at if channel.has_input() else None
@@ -108,10 +120,18 @@ def main(program: Program, parent: socket.socket, is_first: bool, unfinished: tu
     reset_signals()
     signal.signal(signal.SIGUSR1, soft_timeout_sighandler)
     faulthandler.register(signal.SIGTERM, 2, chain=True)
-    try:
+
+    def serve() -> int:
         if unfinished is not None:
             child.conclude(*unfinished)
-        code = child.serve(sent_at)
+        codes.append(child.serve(sent_at))
+        return codes[0]
+
+    try:
+        Loop(serve).workloop()
+    except SystemExit:
+        if not codes:
+            raise
     finally:
-        process_destructor(os.getpid(), code)
-    os._exit(code)
+        process_destructor(os.getpid(), codes[0] if codes else 1)
+    os._exit(codes[0])

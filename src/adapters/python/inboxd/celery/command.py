@@ -16,23 +16,6 @@ import click
 IGNORED = {"detach": False, "uid": None, "gid": None, "pidfile": None, "purge": False}
 
 
-def read_options(arguments: list[str]) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(
-        prog="python3 -m inboxd.celery", allow_abbrev=False,
-        description="Runs Celery's tasks under inboxd.  It also takes the arguments of `celery worker`.")
-    parser.add_argument("-A", "--app", help="the application, as for celery")
-    parser.add_argument("--workdir", help="the directory to change to first")
-    parser.add_argument("--database", metavar="USER@HOST:PORT/NAME",
-                        help="redirect the application's connections with this address through inboxd")
-    parser.add_argument("--without", action="append", default=[], help="turn this feature off; may be repeated",
-                        choices=["rate_limit", "Request", "bootsteps", "events"])
-    parser.add_argument("--commit-failures", action="store_true",
-                        help="keep what a failed task has committed, and do not park it")
-    options, rest = parser.parse_known_args(arguments)
-    options.celery = (["-A", options.app] if options.app else []) + ([] if "worker" in rest else ["worker"]) + rest
-    return options
-
-
 def run(options: argparse.Namespace, start: Callable[[Any, dict[str, Any]], int]) -> None:
     """Calls `start` with the application's Worker class and its arguments, and exits with the result."""
     os.chdir(options.workdir or ".")

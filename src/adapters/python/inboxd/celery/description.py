@@ -68,9 +68,12 @@ def _tables() -> list[str]:
         return [db.connection.ops.quote_name(model._meta.db_table)
                 for model in import_module("django.apps").apps.get_models(include_auto_created=True)
                 if db.router.allow_migrate_model("default", model)]
+    # The dialects describe the catalogs of their servers with tables.
+    catalogs = {id(each) for name, module in list(sys.modules.items()) if name.startswith("sqlalchemy.dialects.")
+                for each in vars(module).values()}
     return [".".join('"' + part.replace('"', '""') + '"' for part in (table.schema, table.name) if part)
             for table in orms.instances("sqlalchemy", "Table")
-            if table.schema not in ("pg_catalog", "information_schema")]
+            if id(table) not in catalogs and str(table.schema).lower() not in ("pg_catalog", "information_schema")]
 
 
 def describe(app: Any) -> dict[str, Any]:
@@ -81,6 +84,7 @@ def describe(app: Any) -> dict[str, Any]:
             "queues": list({**queues.consumed(app), **queues.routed(app)}), "exchanges": queues.exchanges(app)}
 
 
-def for_check(app: Any, queue: str) -> dict[str, Any]:
+def for_check(app: Any, queue: str, search_path: str | None) -> dict[str, Any]:
     declares = [each.name for each in queues.declared(app, queue) if not each.no_declare]
-    return {**describe(app), "declares": declares, "routes": {"header:task": [*app.tasks, *OWN_TASKS]}}
+    return {**describe(app), "declares": declares, "search_path": search_path,
+            "routes": {"header:task": [*app.tasks, *OWN_TASKS]}}

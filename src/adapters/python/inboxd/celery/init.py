@@ -47,7 +47,7 @@ def main(words: list[str]) -> None:
     elif start == 0 or tracer or names[0] == "watchmedo":
         python = [find(words[start]) if start < at else interpreter_of(find(words[at]))]
     else:
-        sys.exit(f"leave out {words[0]}, and {USAGE}")
+        sys.exit(f"init cannot tell what {words[0]} starts: name its Celery application with -A, and {USAGE}")
     paths = [os.path.abspath(each) for each in os.environ.get("PYTHONPATH", "").split(":") if each]
     variables["PYTHONPATH"] = os.environ["PYTHONPATH"] = ":".join(dict.fromkeys([ADAPTER, *paths]))
     os.execv(python[0], [*python, "-m", "inboxd.celery.proposal", json.dumps([tracer, variables]), *words[at + 1:]])

@@ -15,7 +15,7 @@ from celery.utils.log import get_logger
 from celery.worker import state
 from kombu.utils.imports import symbol_by_name
 
-from . import queues
+from . import queues, sharing
 from .program import Program
 
 REFUSED = {"add_consumer", "cancel_consumer", "pool_grow", "pool_shrink", "pool_restart", "autoscale", "shutdown"}
@@ -32,7 +32,7 @@ class Node:
     def __init__(self, program: Program) -> None:
         self.program, self.pid, self.n_revoked = program, os.getpid(), 0
         self.consumer_class = symbol_by_name(program.worker.consumer_cls)
-        self.is_restart = program.load_settings(os.getppid())
+        self.is_restart = program.load_settings(sharing.worker_pid)
         state.revoked.update(program.store.sweep_revoked(state.REVOKE_EXPIRES))
         self.add_revoked, state.revoked.add = state.revoked.add, self.revoke
         mailbox = program.app.control.mailbox

@@ -7,21 +7,23 @@ import functools
 import gc
 import sys
 from importlib import import_module
-from typing import Any, Callable, ContextManager, Iterator, Protocol
+from typing import Any, Callable, ContextManager, Iterator, NoReturn, Protocol
 
 from .. import channel
 from . import database, hooks, running
 
+_frozen: list[Any] = []
+
 
 class Orm(Protocol):
-    def check(self) -> None:
-        """Ends the program unless the ORM connects through inboxd."""
+    def check(self) -> str | None:
+        """Ends the program unless the ORM connects through inboxd.  Returns the connection's search_path."""
 
     def telling(self, tell: Callable[[str], None]) -> ContextManager[None]:
         """Returns a context in which `tell` is called with each SQL statement."""
 
 
-def _refuse(what: str, setting: str, error: Exception | None = None) -> None:
+def _refuse(what: str, setting: str, error: Exception | None = None) -> NoReturn:
     cause = f" ({' '.join(str(error).split())[:200]})" if error is not None else ""
     sys.exit(f"{what} does not connect through inboxd: {database.mismatch() or setting}{cause}")
 
@@ -39,7 +41,7 @@ class Django:
 
         wrapper.on_commit = on_real_commit
 
-    def check(self) -> None:
+    def check(self) -> str | None:
         default = self.connections["default"]
         what = "Django's DATABASES['default']"
         setting = ("take the settings from DATABASE_URL, which no .env file may override, "
@@ -51,6 +53,8 @@ class Django:
                 cursor.execute(channel.probe_query())
                 if cursor.fetchone()[0] != 1:
                     _refuse(what, setting)
+                cursor.execute("SHOW search_path")
+                return str(cursor.fetchone()[0])
         except Exception as error:
             _refuse(what, setting, error)
 
@@ -87,7 +91,7 @@ class SqlAlchemy:
 
         return call_all
 
-    def check(self) -> None:
+    def check(self) -> str | None:
         """One engine must connect through inboxd.  The other engines may be for other databases."""
         engines = instances("sqlalchemy.engine", "Engine")
         failure = None
@@ -96,12 +100,13 @@ class SqlAlchemy:
                 if engine.dialect.name == "postgresql":
                     with engine.connect() as connection:
                         if connection.exec_driver_sql(channel.probe_query()).scalar() == 1:
-                            return
+                            return str(connection.exec_driver_sql("SHOW search_path").scalar())
             except Exception as error:
                 failure = error
         if engines:
             _refuse(f"SQLAlchemy's engine for {engines[0].url!r}", "give create_engine the value of DATABASE_URL",
                     failure)
+        return None
 
     @contextlib.contextmanager
     def telling(self, tell: Callable[[str], None]) -> Iterator[None]:
@@ -124,7 +129,14 @@ def has_django() -> bool:
 def instances(module: str, name: str) -> list[Any]:
     """Returns all objects of a class, if its module is loaded."""
     kind = getattr(sys.modules.get(module), name, None)
-    return [each for each in gc.get_objects() if issubclass(type(each), kind)] if kind else []
+    return [each for each in (*_frozen, *gc.get_objects()) if issubclass(type(each), kind)] if kind else []
+
+
+def freeze() -> None:
+    """Hides all objects from the garbage collector, which would copy their memory in each forked process."""
+    _frozen[:] = instances("sqlalchemy.engine", "Engine")
+    _first_engines.cache_clear()
+    gc.freeze()
 
 
 def adapt() -> list[Orm]:

@@ -24,13 +24,14 @@ from celery.worker.request import Request
 
 from .. import channel
 from ..message import Message
-from . import child, orms
+from . import child, orms, processes
 from .board import LIMIT, MUST_RETIRE, SERIAL, STARTED_AT, TIMEOUT_AT
 from .delivery import Delivery
 from .ending import End
 from .program import Program
 
 WATCH_EVERY_S = 0.1
+REAP_AFTER_S = 5  # A child that the application has started here must not lose its exit code.
 
 
 class Pool(BasePool):  # type: ignore[misc]
@@ -54,6 +55,10 @@ class Pool(BasePool):  # type: ignore[misc]
         orms.close_connections()
         self.program.board.end()
         self.program.board.values[MUST_RETIRE] = 0
+        if self.n_started == 0:
+            processes.adopt_orphans()
+            self.own_children = processes.children(os.getpid())  # Bootsteps, such as beat, have started these.
+            self.orphans: dict[int, float] = {}  # The value is the time at which each was first seen.
         self.n_started += 1
         self.events: socket.socket
         self.events, other = socket.socketpair(type=socket.SOCK_SEQPACKET)
@@ -94,6 +99,7 @@ class Pool(BasePool):  # type: ignore[misc]
         if self.process is None:
             return
         if self.process.is_alive():
+            self.watch_orphans()
             self.enforce_limits()
         if not self.process.is_alive():
             state.maybe_shutdown()
@@ -101,6 +107,14 @@ class Pool(BasePool):  # type: ignore[misc]
             self.hub.remove(self.events.fileno())
             self.events.close()
             self.replace(self.process.exitcode)
+
+    def watch_orphans(self) -> None:
+        now = time.monotonic()
+        self.orphans = {pid: self.orphans.get(pid, now) for pid in processes.children(os.getpid())
+                        if pid != self.process.pid and pid not in self.own_children}
+        for pid, since in self.orphans.items():
+            if now - since > REAP_AFTER_S:
+                processes.reap(pid)
 
     def enforce_limits(self) -> None:
         values, now = self.program.board.values, time.monotonic()
@@ -134,6 +148,8 @@ class Pool(BasePool):  # type: ignore[misc]
                 sender=self.program.worker.hostname, sig="SIGTERM", how="Warm", exitcode=0)
             raise WorkerShutdown(0)
         if (line := self.program.board.line(serial)) is not None:
+            # What the task has started must not go on beside the next message.  The serial is its start time.
+            processes.end_children(lambda pid: pid not in self.own_children and self.orphans.get(pid, serial) >= serial)
             lost = End("lost", human_status(code))
             self.fork((line, self.ended[1] if self.ended and self.ended[0] == serial else lost))
         elif code == EX_RECYCLE:
@@ -181,6 +197,9 @@ class Pool(BasePool):  # type: ignore[misc]
                 self.forward_events()
                 self.await_exit(WATCH_EVERY_S)
             self.await_exit(1)
+            if self.process.is_alive():
+                os.kill(self.process.pid, signal.SIGHUP)  # billiard lets it leave its loop.
+                self.await_exit(3)
             self.on_terminate()
 
     def on_terminate(self) -> None:

@@ -13,13 +13,13 @@ from typing import Any, Iterator
 
 from celery import signals
 
-from . import command, database, description, orms, queues
+from . import arguments, command, database, description, orms, queues
 
 KEY = ["first:header:inboxd-id|header:id", "header:retries"]
 LONGEST_DEFAULT_S = 900  # A longer handler_timeout needs a higher consumer_timeout.
 # These variables belong to the user's session, or inboxd sets them.
 NOT_PASSED = re.compile(r"PATH|HOME|USER|LOGNAME|PWD|SHELL|TERM\w*|COLORTERM|LANG\w*|LC_\w+|TMPDIR|COLUMNS|LINES|"
-                        r"HOSTNAME|XDG_\w+|PG[A-Z]+|DATABASE_URL|_")
+                        r"HOSTNAME|XDG_\w+|PG(HOST\w*|PORT|USER|DATABASE|SERVICE)|DATABASE_URL|_")
 
 
 def record_variables(used: dict[str, str]) -> None:
@@ -53,7 +53,7 @@ def find_database(notes: list[str]) -> dict[str, Any]:
             sys.exit(f"Django's DATABASES['default'] uses {connection.vendor}, but inboxd needs PostgreSQL")
         given = connection.get_connection_params()
         return {"dbname" if name == "database" else name: value for name, value in given.items()
-                if isinstance(value, (str, int)) and name not in ("client_encoding", "options", "prepare_threshold")}
+                if isinstance(value, (str, int)) and name not in ("client_encoding", "prepare_threshold")}
     if "sqlalchemy" in sys.modules and not orms.instances("sqlalchemy.engine", "Engine"):
         signals.worker_process_init.send(sender=None)  # Many applications create their engine there.
     for engine in orms.instances("sqlalchemy.engine", "Engine"):
@@ -67,11 +67,31 @@ def find_database(notes: list[str]) -> dict[str, Any]:
 
 
 def conninfo(parameters: dict[str, Any]) -> str:
-    defaults = {name: os.environ.get(f"PG{name.upper()}") for name in ("host", "port", "user", "password")}
     escaped = {name: re.sub(r"['\\]", r"\\\g<0>", str(value))
-               for name, value in {**defaults, **parameters}.items() if value}
+               for name, value in parameters.items() if value or value == 0}
     return " ".join(f"{name}='{value}'" if re.search(r"[\s\\]", value) else f"{name}={value}"
                     for name, value in escaped.items())
+
+
+def broker_tls(app: Any, notes: list[str]) -> dict[str, str] | None:
+    if not (given := app.connection_for_write().ssl):
+        return None
+    given = given if isinstance(given, dict) else {}
+    files = {"ca_certs": "ca", "certfile": "cert", "keyfile": "key"}
+    tls = {ours: os.path.abspath(given[theirs]) for theirs, ours in files.items() if given.get(theirs)}
+    if not given.get("cert_reqs") or not given.get("server_hostname"):
+        notes.append("inboxd verifies the broker's certificate and name, which Celery may not do: see tls.verify.")
+    if others := sorted(given.keys() - {*files, "cert_reqs", "server_hostname"}):
+        notes.append(f"Warning: inboxd's own connection does not use {', '.join(others)} of broker_use_ssl.")
+    return tls or None
+
+
+def remove_unfit(variables: dict[str, str]) -> list[str]:
+    """Removes the variables that are not UTF-8, and returns their names."""
+    names = [name for name, value in variables.items() if re.search("[\udc80-\udcff]", name + value)]
+    for name in names:
+        del variables[name]
+    return names
 
 
 def common_options(worker: Any, notes: list[str]) -> dict[str, Any]:
@@ -98,6 +118,8 @@ def common_options(worker: Any, notes: list[str]) -> dict[str, Any]:
 
 def propose(worker: Any, program: dict[str, Any]) -> dict[str, Any]:
     app = worker.app
+    if all(name.startswith("celery.") for name in app.tasks):
+        sys.exit("the application has no tasks: name it with -A, as in: celery -A shop worker")
     description.check_broker(app)
     notes = [f"Warning: {each}." for each in description.version_warnings()]
     notes.append("`environment` has the variables that the application reads by name at its start. Add any others.")
@@ -111,14 +133,14 @@ def propose(worker: Any, program: dict[str, Any]) -> dict[str, Any]:
     elif others:
         notes.append(f"This command does not consume {', '.join(others)}. Run init for your other workers, too.")
     line = description.describe(app)
-    line.update(declares=list(wanted), consumers=[], notes=notes)
+    line.update(declares=list(wanted), consumers=[], notes=notes, tls=broker_tls(app, notes))
     if parameters := find_database(notes):
         program["command"] += ["--database", database.address(parameters)]
         line["database"] = conninfo(parameters)
     common = common_options(worker, notes)
     if len(wanted) > 1:
         notes.append(f"Each queue has its own `workers`, so up to {len(wanted) * common['workers']} tasks run at once. "
-                     "Each worker loads the application: lower `workers` for quiet queues.")
+                     "Each consumer loads the application: lower `workers` for quiet queues.")
     for name, queue in wanted.items():
         consumer: dict[str, Any] = {"queue": name, **common}
         arguments = queue.queue_arguments or {}
@@ -131,18 +153,23 @@ def propose(worker: Any, program: dict[str, Any]) -> dict[str, Any]:
 def main() -> None:
     output = open(os.dup(1), "w")
     os.dup2(2, 1)
-    (tracer, variables), arguments = json.loads(sys.argv[1]), sys.argv[2:]
-    program = {"command": [*tracer, sys.executable, "-m", "inboxd.celery", *arguments], "directory": os.getcwd(),
+    (tracer, variables), words = json.loads(sys.argv[1]), sys.argv[2:]
+    program = {"command": [*tracer, sys.executable, "-m", "inboxd.celery", *words], "directory": os.getcwd(),
                "environment": variables}
+    inherited = dict(os.environ)
+    remove_unfit(inherited)
     record_variables(variables)
 
     def ask(kind: Any, given: dict[str, Any]) -> int:
         worker = kind(**{**given, "statedb": "", "logfile": None, "beat": False})
         worker.has_selected_queues = bool(given.get("queues") or given.get("exclude_queues"))
-        print(json.dumps(propose(worker, program)), file=output, flush=True)
+        line: dict[str, Any] = {**propose(worker, program), "variables": inherited}
+        line["notes"] += [f"Warning: the variable {name} is not UTF-8, so set it in the daemon's environment."
+                          for name in remove_unfit(variables)]
+        print(json.dumps(line), file=output, flush=True)
         return 0
 
-    command.run(command.read_options(arguments), ask)
+    command.run(arguments.read(words), ask)
 
 
 main()

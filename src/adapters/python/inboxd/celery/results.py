@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import base64
 import functools
+import sys
 from typing import Any, Callable
 
 from celery import states
@@ -13,7 +14,8 @@ from celery.backends.base import Backend, BaseKeyValueStoreBackend, DisabledBack
 from celery.backends.rpc import RPCBackend
 from kombu.utils.encoding import ensure_bytes
 
-from . import database, running
+from .. import channel
+from . import database, real, running
 from .sending import Sending
 
 STORE_FAILURE, COUNT_PART = "inboxd.store_failure", "inboxd.count_part"
@@ -36,6 +38,15 @@ def _storing(store: Callable[[], Any]) -> Any:
         running.is_storing = before
 
 
+def _as_repeatable(store: Callable[[], Any]) -> Any:
+    """A task that has committed only its state has not begun its work, so it may run again after a kill."""
+    channel.send({"inboxd": "repeatable", "on": True})
+    try:
+        return _storing(store)
+    finally:
+        channel.send({"inboxd": "repeatable", "on": False})
+
+
 class Results:
     def __init__(self, app: Any, sending: Sending, consumer: dict[str, Any]) -> None:
         self.app, self.sending, self.is_trial = app, sending, consumer["trial"]
@@ -46,6 +57,7 @@ class Results:
         # A state is written as late as possible, because the rollback of a write restarts the program.
         self.unwritten: dict[tuple[str, str], Callable[[], object]] = {}
         self.has_table = False
+        self.may_repeat: bool = consumer.get("repeatable", False)
         if not self.is_always_real:  # The program may not write before its first message.
             app.conf.database_create_tables_at_setup = False
         for backend in {id(task.backend): task.backend for task in app.tasks.values()}.values():
@@ -77,6 +89,9 @@ class Results:
             # Remote control has no transaction to write in.
             self.send_failure(task_id, backend.prepare_exception(result, "json"), traceback, request, state)
             return result
+        if (state == states.STARTED and self.may_repeat and running.has_real_commits() and
+                not real.has_other_threads() and sys._getframe(1).f_code.co_name == "trace_task"):
+            return _as_repeatable(call)
         if state == states.SUCCESS or running.uncommitted() is None:
             self.write()
             return _storing(call)
