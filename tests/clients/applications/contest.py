@@ -18,7 +18,7 @@ import php.application
 import python.application
 from stage import Stage
 
-KILLS = 6
+KILLS, KILLED_ORDERS = 6, 1500
 ORDERS = int(os.environ.get("INBOXD_TEST_MESSAGES", "500"))
 ROUNDS = int(os.environ.get("INBOXD_TEST_ROUNDS", "1"))
 
@@ -113,23 +113,15 @@ def wait_until_quiet(stage, contestant, expected):
 
 
 def run_with_kills(kind, contestant_kind):
-    """A kill comes each second, if there were effects since the last one.  Orders are sent for as long as it takes."""
+    """Each kill follows a twelfth of the work."""
     with Stage() as stage:
         stage.begun = time.monotonic()
-        application, rng, ids = kind(stage), random.Random(1), []
-
-        def send_more():
-            more = [f"o-{len(ids) + i}" for i in range(1500)]
-            application.publish(with_copies(more, rng))
-            ids.extend(more)
-
-        send_more()
+        application, ids = kind(stage), [f"o-{i}" for i in range(KILLED_ORDERS)]
+        application.publish(with_copies(ids, random.Random(1)))
         contestant = contestant_kind(stage, application, 2)
         for n in range(KILLS):
-            before, until = effects(stage), time.monotonic() + 1
-            if 2 * len(ids) - before < 2000:
-                send_more()
-            stage.wait_for(lambda: effects(stage) > before and time.monotonic() >= until)
+            least = min(effects(stage) + len(ids) // KILLS, 2 * len(ids) - 100)
+            stage.wait_for(lambda: effects(stage) >= least)
             contestant.kill(n)
         wait_until_quiet(stage, contestant, 2 * len(ids))
         in_doubt, counts = unresolved(stage), []

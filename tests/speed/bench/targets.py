@@ -68,7 +68,8 @@ class CeleryTasks(Inboxd):
     peer = Peer("celery", "worker")
 
     def config(self, stage, i=0):
-        options = {"command": ["/usr/bin/python3", "-B", "-m", "inboxd.celery", "-A", "orders", "worker"],
+        options = {"command": ["/usr/bin/python3", "-B", "-m", "inboxd.celery", "-A", "orders", "worker",
+                               "--without-mingle"],
                    "directory": f"{bench.HERE}/peers/celery", "long_running": True,
                    "environment": {"PYTHONPATH": harness.ROOT / "src/adapters/python", "BENCH_HAS_INBOX": "1",
                                    **{name: value for name, value in stage.peer_env.items() if "BENCH" in name}}}
@@ -109,7 +110,7 @@ def ratios(count):
         functools.partial(bench.run_far, contestant=ByHand(PROGRAM + ["lines", "own-key"]), count=800, distance_us=1,
                           checkpoints=False)))
     yield Ratio("a task of 10 ms, real commits / Celery's worker", 0.9,
-                turns(CeleryTasks(), CeleryTasks.peer, count=100))
+                turns(CeleryTasks(), CeleryTasks.peer, count=150))
 
 
 def play(stage, chosen, end_at):
