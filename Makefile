@@ -225,7 +225,7 @@ $(B)/.libraries:
 # ---- install ---------------------------------------------------------------------------------
 D = $(DESTDIR)
 SHIPPED_HANDLERS := $(filter %/sql.so %/exec.so %/http.so,$(HANDLERS))
-EXAMPLES := $(sort $(wildcard src/handlers/examples/* systemd/examples/*.conf))
+EXAMPLES := $(sort $(wildcard src/handlers/examples/* systemd/examples/*.conf) conf/copy-keys.sh)
 MONITORING := conf/monitoring/inboxd.rules.yaml conf/monitoring/dashboard.json
 PAGES := $(sort $(wildcard docs/*.md docs/*.png))
 MAN := $(patsubst docs/%.md,%,$(sort $(wildcard docs/*.[1-9].md)))

@@ -52,6 +52,7 @@ class Shards(unittest.TestCase):
         for folder in ("bin", "conf.d", "run"):
             (self.host / folder).mkdir()
         for name, text in {
+            "copy-keys.sh": (ROOT / "conf/copy-keys.sh").read_text(),
             "conf.d/place.yaml": f"handlers: {{directory: {INSTALLED.handlers}}}",
             "broker-password": password,
             "database-password": os.environ["INBOXD_TEST_PGPASSWORD"],
@@ -154,7 +155,7 @@ class Shards(unittest.TestCase):
             self.sql(shard, "ALTER TABLE bookings ADD CONSTRAINT closed CHECK (account NOT IN %s) NOT VALID", failing)
         self.cluster.wait_for(lambda: self.parked().count(("failed",)) == len(failing)
                               and ("waiting",) in self.parked())
-        self.follow_until("# copy-keys.sh")
+        self.follow_until("until sleep")
         refused = self.shell(self.placed(self.steps[0]), status=None)
         self.assertNotEqual(0, refused.returncode)
         self.assertIn("this shard has parked messages", refused.stdout + refused.stderr)
@@ -189,7 +190,7 @@ class Shards(unittest.TestCase):
         # A discarded message whose call had no answer leaves such a row of in_progress.
         self.sql("01", "INSERT INTO messaging.in_progress (consumer, key, fingerprint, token, until, effect) "
                        "SELECT id, messaging.key_of('called'), '', 1, now(), 'unknown' FROM messaging.consumer")
-        self.follow_until("# copy-keys.sh")
+        self.follow_until("until sleep")
         refused = self.shell(self.placed(self.steps[0]), status=None)
         self.assertNotEqual(0, refused.returncode)
         self.assertIn("unsettled calls", refused.stdout + refused.stderr)

@@ -35,10 +35,13 @@ trap 'exit 143' INT TERM HUP
 PATH=$host/bin:$PATH python3 -m unittest test_commands -k two_commands &
 demo=$!
 
-# The reader's servers do not know inboxd yet.
 ../../servers.sh start "$host/servers" --owner $$ --set fsync=off
 # shellcheck source=/dev/null
 . "$host/servers/env"
+(cd ../../.. && INBOXD_TEST_BUILD=$(realpath "$2") INBOXD_TEST_DIR=$host/sites \
+	/usr/bin/python3 -m unittest discover -s "$here" -p test_recipes.py)
+
+# The reader's servers do not know inboxd yet.
 export PGHOST=$INBOXD_TEST_PGSOCKETS PGPORT=$INBOXD_TEST_PGPORT PSQLRC=/dev/null
 psql -q -U postgres -c 'DROP DATABASE inboxd_test' -c 'DROP ROLE inboxd'
 "$INBOXD_TEST_RABBITMQCTL" -q delete_user inboxd

@@ -32,6 +32,8 @@ ELSEWHERE = [
     ("README.md", "", "test_commands.py"),
     ("tutorial.md", "", "test_commands.py"),
     *((page, "(?!SELECT)", "test_commands.py") for page in SEQUELS),
+    ("recipes.md", "", "test_recipes.py"),
+    ("install.md", "apiVersion", "test_recipes.py"),
     ("shards.md", "", "make check-cluster"),
     ("inboxd-claim.7.md", "echo|for file|import", "tests/integration/inbox/test_claim.c"),
     ("testing.md", "import unittest", "make check-runners"),
@@ -60,7 +62,7 @@ ORDER = json.dumps({"id": 17, "total": 12.5, "article": "pen", "quantity": 1})
 IS_BOOKED = ("--query", "SELECT id, total FROM orders", "--value", "17|12.5")
 SQL_HANDLER = {"handler": "sql", "options": {"statement": "INSERT INTO orders VALUES ($1)", "parameters": "json:/id"}}
 EXEC_HANDLER = {"handler": "exec", "options": {"command": ["/bin/true"]}}
-TOP_LEVEL = {"broker", "database", "databases", "consumers", "web", "traces"}
+TOP_LEVEL = {"broker", "database", "databases", "consumers", "schedules", "web", "traces"}
 INTERPRETERS = {"python": "/usr/bin/python3", "js": "node", "php": "php"}
 LIBRARIES = {"PYTHONPATH": f"{INSTALLED}/share/inboxd/python",
              "NODE_PATH": f"{INSTALLED}/share/nodejs:{os.environ.get('NODE_PATH')}"}

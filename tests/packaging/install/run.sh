@@ -95,7 +95,7 @@ expected() {
 	for file in src/include/inboxd/*; do
 		echo "f 644 usr/local/include/inboxd/${file##*/}"
 	done
-	for file in src/handlers/examples/* systemd/examples/*.conf; do
+	for file in src/handlers/examples/* systemd/examples/*.conf conf/copy-keys.sh; do
 		echo "f 644 usr/local/share/doc/inboxd/examples/${file##*/}"
 	done
 	adapter share/inboxd/python/inboxd src/adapters/python/inboxd

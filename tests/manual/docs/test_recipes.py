@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: MIT
+"""Runs the recipes, and the commands and probes of the Kubernetes manifest, with real daemons."""
+import http.client
+import re
+import sys
+import unittest
+
+import yaml
+
+from pages import ROOT, blocks
+
+sys.path.append(str(ROOT / "tests"))
+from harness import Site, run  # noqa: E402
+
+
+class Recipes(unittest.TestCase):
+    def test_a_list_is_split_and_its_end_is_announced_once(self):
+        site, consumers = self.enterContext(Site("recipes")), {}
+        for block in blocks(ROOT / "docs/recipes.md"):
+            if block.language == "sql":
+                site.sql(block.text)
+            else:
+                consumers |= yaml.safe_load(block.text)["consumers"]
+        site.declare("lists", "records", "finished")
+        site.configure({"consumers": consumers, "defaults": {"workers": 2}})
+        site.ctl("migrate")
+        lists = {"long": list(range(700)), "equal": [1, 1], "empty": [], "bad": [1, "free"]}
+        for name, prices in [*lists.items()] * 2:
+            site.publish("lists", {"records": [{"article": name, "price": each} for each in prices]}, message_id=name)
+        daemon = site.start()
+        daemon.wait_for(lambda: site.count("prices"), every_s=0.005)
+        daemon.kill()
+        daemon = site.start()
+
+        def finished(count):
+            daemon.wait_for(lambda: site.count("prices") == count and site.count("lists") == len(lists))
+            site.settle(daemon, "lists", "records")
+            daemon.wait_for(lambda: not site.count("messaging.outbox"))
+            return sorted({each.message_id: body.decode() for _, each, body in site.take("finished")}.values())
+
+        self.assertEqual(finished(703), ["empty", "equal", "long"])
+        site.sql("ALTER TABLE prices ALTER price TYPE text")
+        site.ctl("parked", "retry", site.value("SELECT min(id) FROM messaging.parked_view"))
+        self.assertEqual(finished(704), ["bad"])
+
+
+class Kubernetes(unittest.TestCase):
+    def test_the_pod_starts_answers_its_probes_keeps_its_state_and_stops_in_time(self):
+        site = self.enterContext(Site("pod"))
+        text, = [each.text for each in blocks(ROOT / "docs/install.md") if each.text.startswith("apiVersion")]
+        port = site.reserve_port()
+        text = re.sub("/etc/inboxd|/var/lib/inboxd", rf"{site.directory}\g<0>", text).replace("9419", str(port))
+        spec = yaml.safe_load(text)["spec"]
+        pod = spec["template"]["spec"]
+        (migration,), (container,) = pod["initContainers"], pod["containers"]
+        mounts = {each["name"]: site.directory / each["mountPath"] for each in container["volumeMounts"]}
+        state = mounts[spec["volumeClaimTemplates"][0]["metadata"]["name"]]
+        state.mkdir(parents=True)
+        self.assertEqual(mounts[pod["volumes"][0]["name"]], site.directory / "etc/inboxd")
+        site.configure({"web": {"listen": port}, "consumers": {"c": {
+            "queue": "q", "handler": "sql", "options": {"statement": "SELECT"}}}})
+        site.ctl(*migration["command"][1:])
+        daemon = site.start(**{each["name"]: each["value"] for each in container["env"]})
+
+        def passes(probe):
+            connection = http.client.HTTPConnection("127.0.0.1", container[probe]["httpGet"]["port"])
+            try:
+                connection.request("GET", container[probe]["httpGet"]["path"])
+                return connection.getresponse().status == 200
+            except OSError:
+                return False
+            finally:
+                connection.close()
+
+        daemon.wait_for(lambda: passes("startupProbe") and passes("livenessProbe"))
+        self.assertFalse(passes("readinessProbe"))
+        site.declare("q")
+        daemon.wait_for(lambda: passes("readinessProbe"))
+        self.assertTrue((state / "witness.default").exists())
+        printed = run([site.build.inboxd, "-c", site.config, "--print-config"]).stdout
+        self.assertLess(int(re.search(r"stop_timeout: (\d+)s", printed)[1]), pod["terminationGracePeriodSeconds"])
+        self.assertEqual(container["image"].rpartition(":")[2], run([site.build.inboxd, "-V"]).stdout.split()[1])
+        daemon.stop()
