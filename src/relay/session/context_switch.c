@@ -212,11 +212,13 @@ static void finish_commits(struct relay *r)
 		temp_tables_add_actions(&sql, &a->tables);
 		server_run(r, buf_str(&sql));
 	}
+	a->has_modes |= r->levels.has_stray_modes;
+	a->has_set_modes |= a->has_modes;
 	if (a->has_modes && (r->catalog.has_deferred || r->catalog.has_immediate)) {
 		server_catch_up(r);
 		restore_modes(r);
 	}
-	a->has_modes = false;
+	a->has_modes = r->levels.has_stray_modes = false;
 }
 
 /* ---- what belongs to one connection ---------------------------------------------------------- */
@@ -390,6 +392,7 @@ void context_end_transaction(struct relay *r, enum previous previous)
 	note_computed_cursors(r);
 	temp_tables_forget_actions(&a->tables);
 	*a = (struct after_commit){0};
+	r->levels.has_stray_modes = false;
 	s->has_locals = s->has_stray_locals = r->inspect.has_created = false;
 }
 

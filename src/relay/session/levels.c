@@ -256,6 +256,7 @@ static void undo_to(struct levels *l, struct transaction *t, size_t i)
 
 void levels_rollback(struct levels *l, struct transaction *t)
 {
+	l->has_stray_modes |= (t->deeds.effects & EFFECT_CONSTRAINTS) != 0;
 	if (t->n_savepoints != 0)
 		undo_to(l, t, 0);
 	if (t->has_levels)

@@ -220,6 +220,8 @@ struct levels {
 	unsigned written;      /* Counts the levels with MARK_WROTE in the worker's transaction. */
 	unsigned shown;        /* Says which connection's temporary tables have their real names. */
 	bool has_undone;       /* A level was rolled back since the last context_prepare. */
+	/* PostgreSQL may not undo a SET CONSTRAINTS whose savepoint was released before. */
+	bool has_stray_modes;
 	bool has_lost_cursors; /* A rollback has closed a cursor of another connection. */
 	const char *failure;   /* Says why the message must fail, or is NULL. */
 };

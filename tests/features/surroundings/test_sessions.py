@@ -214,6 +214,8 @@ for each in {statements.split("; ")}:
         for statements in [
                 "INSERT INTO t VALUES (0); ALTER TABLE child ALTER CONSTRAINT k DEFERRABLE INITIALLY IMMEDIATE; BEGIN; "
                 f"INSERT INTO child VALUES (1); {write}; INSERT INTO child VALUES (2); TABLE child",
+                "BEGIN; SAVEPOINT s; SET CONSTRAINTS ALL IMMEDIATE; RELEASE s; ROLLBACK; BEGIN; "
+                f"INSERT INTO child VALUES (1); {write}",
                 *(f"BEGIN; {before}SAVEPOINT s; SET TRANSACTION READ ONLY; {between}{end} s; {write}"
                   for before in ("", "TABLE t; ") for between in ("", "TABLE t; ")
                   for end in ("ROLLBACK TO", "RELEASE"))]:
