@@ -165,8 +165,7 @@ static enum rc parse_field(int field, char *list, struct cron *c, struct err *er
 		if (bits == 0)
 			return err_set(err, RC_FATAL,
 				"the %s \"%.20s\" is not a value, a rising range or a step within "
-				"%ld "
-				"to %ld",
+				"%ld to %ld",
 				f->name, item, f->least, f->most);
 		c->allowed[field] |= bits;
 	}

@@ -40,8 +40,8 @@ static const char *read_path(const char *text, struct path *p)
 		if (*text < '1' || *text > '9' || number > NUMBER_MAX ||
 			(*end != '.' && *end != ':'))
 			return "write the number of the field and its type, as in "
-			       "protobuf:1:string, "
-			       "or protobuf:2.1:int64 for a field of an inner message";
+			       "protobuf:1:string, or protobuf:2.1:int64 for a field of an inner "
+			       "message";
 		if (p->n == PATH_MAX_SIZE)
 			return "a path has at most 16 numbers";
 		p->numbers[p->n++] = (uint32_t)number;

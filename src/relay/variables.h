@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Decides which of libpq's environment variables a program gets, under `exec` and `inboxctl once`.
- */
+/* Decides which of libpq's variables a program gets, under `exec` and `inboxctl once`. */
 #ifndef INBOXD_RELAY_VARIABLES_H
 #define INBOXD_RELAY_VARIABLES_H
 

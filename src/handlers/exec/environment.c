@@ -131,8 +131,7 @@ static void put(struct environment *e, size_t place, char *take_entry)
 
 void environment_set_urls(struct environment *e, const struct sockets *s)
 {
-	/* Such a PGSSLMODE is meant for another server: nobody can verify the port's certificate.
-	 */
+	/* Such a PGSSLMODE is for another server: nobody can verify the port's certificate. */
 	const size_t mode = find(e, "PGSSLMODE");
 	const bool verifies = s->loopback != NULL && mode != e->n &&
 		(strstr(e->entries[mode], "=verify") != NULL || has(e, "PGSSLROOTCERT"));

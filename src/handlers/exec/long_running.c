@@ -328,8 +328,7 @@ static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 			  "of others, or needs another isolation level");
 	sockets_drop_connections(&x->sockets);
 	program_end_input(&x->program);
-	/* A framework may have error reports to send at its end.  A message may be waiting, though.
-	 */
+	/* A framework may have error reports to send at its end, but a message may be waiting. */
 	if (x->program.pid != 0)
 		wait_for_end(x, has_greeted(x) ? MIN(END_MS, x->limit_ms / 4) : RESTART_MS);
 	(void)exec_reap(x, ret_reason);

@@ -85,8 +85,7 @@ static bool resets(const struct sql_statement *s, const char *text, const char *
 		(is_named && (sql_has(s, "RESET") || sql_has(s, "DEFAULT")));
 }
 
-/* No statement of the proxy fits into a query string.  Drivers clean a session with such a string.
- */
+/* No statement of the proxy fits into a query string.  Drivers clean a session with one. */
 void pooler_note_statement(struct link *l, const struct sql_statement *s, const char *text)
 {
 	if (l->has_lost_setting && l->side == SIDE_SESSION && !l->is_over &&

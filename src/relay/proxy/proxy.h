@@ -68,13 +68,11 @@ struct proxy_ending {
 	bool is_good;      /* The program has reported success. */
 	bool has_exited;   /* So all its connections are closed. */
 	uint64_t until_ms; /* Statements that still run then are cancelled. */
-	/* Waits for the caller's descriptors, and serves them.  Returns false to stop the waiting.
-	 */
+	/* Waits for the caller's descriptors, and serves them.  Returns false to give up. */
 	bool (*move)(void *arg, uint64_t until_ms);
 
 	bool is_late;    /* Is set if statements were cancelled. */
-	bool is_certain; /* Is set unless a session was lost, or a statement may still be running.
-			  */
+	bool is_certain; /* Is set unless a session was lost, or a statement may still run. */
 };
 
 /* Waits for the statements of the attempt, and ends it.  After a failure it closes the connections
