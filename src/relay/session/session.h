@@ -214,12 +214,12 @@ struct level {
 struct levels {
 	struct level *stack; /* The struct owns the array of levels. */
 	size_t n, cap;
-	struct buf later;      /* Queues the unsent operations, one enum operation in each byte. */
-	bool may_write;        /* Programs may write during a message, but not between messages. */
-	bool is_read_only;     /* A savepoint of the current message is or was read-only. */
-	unsigned written;      /* Counts the levels with MARK_WROTE in the worker's transaction. */
-	unsigned shown;        /* Says which connection's temporary tables have their real names. */
-	bool has_undone;       /* A level was rolled back since the last context_prepare. */
+	struct buf later;  /* Queues the unsent operations, one enum operation in each byte. */
+	bool may_write;    /* Programs may write during a message, but not between messages. */
+	bool is_read_only; /* A savepoint of the current message is or was read-only. */
+	unsigned written;  /* Counts the levels with MARK_WROTE in the worker's transaction. */
+	unsigned shown;    /* Says which connection's temporary tables have their real names. */
+	bool has_undone;   /* A level was rolled back since the last context_prepare. */
 	/* PostgreSQL may not undo a SET CONSTRAINTS whose savepoint was released before. */
 	bool has_stray_modes;
 	bool has_lost_cursors; /* A rollback has closed a cursor of another connection. */
