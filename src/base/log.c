@@ -288,10 +288,10 @@ static void to_journal(enum log_level level, const char *event, struct bytes obj
 
 void log_write(enum log_level level, const char *event, const struct log_field *fields, size_t n)
 {
-	log_object(level, event, bytes_str(NULL), fields, n);
+	log_write_object(level, event, bytes_str(NULL), fields, n);
 }
 
-void log_object(enum log_level level, const char *event, struct bytes object,
+void log_write_object(enum log_level level, const char *event, struct bytes object,
 	const struct log_field *fields, size_t n)
 {
 	if (!log_enabled(level))

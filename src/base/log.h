@@ -54,7 +54,10 @@ bool log_is_interactive(void);
 
 /* Writes an event that comes with a JSON object on one line.  With LOG_JSON the object becomes the
  * member `json`.  Otherwise it stands in place of the line, for the user's log collector. */
-void log_object(enum log_level level, const char *event, struct bytes object,
+#define log_object(level_, event_, object_, ...)                                                 \
+	log_write_object((level_), (event_), (object_), (const struct log_field[]){__VA_ARGS__}, \
+		sizeof((const struct log_field[]){__VA_ARGS__}) / sizeof(struct log_field))
+void log_write_object(enum log_level level, const char *event, struct bytes object,
 	const struct log_field *fields, size_t n);
 
 /* Writes lines made for people as they are, or with LOG_JSON one event with all of them. */

@@ -139,13 +139,12 @@ void lend_log(struct inboxd_call *call, int32_t level, const char *text)
 	if (call->item->key.size != 0)
 		key_text(call->item->key, &key);
 	const char *handler = call->host->route->handler;
-	const struct log_field fields[] = {LB("text", bytes_of(text, strnlen(text, LOG_TEXT_MAX))),
-		LS("handler", handler), LB("key", buf_bytes(&key)),
-		LB("traceparent", trace.content)};
 	struct json object = {0};
 	if (text[0] == '{' && strcmp(handler, "exec") == 0)
 		(void)json_find(bytes_str(text), "", &object);
-	log_object(l, "handler_says", object.raw, fields, sizeof fields / sizeof fields[0]);
+	log_object(l, "handler_says", object.raw,
+		LB("text", bytes_of(text, strnlen(text, LOG_TEXT_MAX))), LS("handler", handler),
+		LB("key", buf_bytes(&key)), LB("traceparent", trace.content));
 }
 
 int32_t lend_trace(

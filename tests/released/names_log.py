@@ -47,5 +47,6 @@ def collect(build):
                     yield from (f"event {text[1:-1]}: {field}" for field in given)
 
     yield from events("log_event", 1, set(), None)
+    yield from events("log_object", 1, set(), None)
     # The log writes its own event without log_event.
     yield from (f"event {name}" for name in re.findall(r'"(log_\w+)"', (build.source / "src/base/log.c").read_text()))

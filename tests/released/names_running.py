@@ -123,6 +123,8 @@ class Scene:
             add("http", "http", url=f"{url}/orders")
         if "option traces.endpoint" in self.known:
             self.options["traces"] = {"endpoint": url}
+        if any(name.startswith("option schedules") for name in self.known):
+            self.options["schedules"] = {"leap": {"cron": "0 0 29 2 *", "routing_key": "spare"}}
         if "option web.listen" in self.known:
             (directory / "tokens").write_text(f"tester:{TOKEN}\n")
             self.options["web"] = {"listen": self.web_port, "database": "default", "write": True,
