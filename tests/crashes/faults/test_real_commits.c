@@ -90,6 +90,9 @@ static void run_cell(const struct policy *policy, const struct point *point,
 {
 	standing_arm(&f.standing, point->name);
 	publish_bodies(cell, first);
+	/* A message that runs alone has no separate claim, but its copy has. */
+	if (strcmp(point->name, "claimed") == 0)
+		publish_bodies(cell, first);
 	ck_assert_msg(standing_wait(&f.standing, 20), "no process reaches %s", point->name);
 	WAIT_FOR(field_act(&f, &f.d[0], action) != 0, 30);
 	standing_release(&f.standing);
