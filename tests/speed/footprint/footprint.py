@@ -70,11 +70,11 @@ class Meter(Site):
         self.sender = self.enter_context(self.broker()).channel()
 
     def send(self, count, due_in_s):
-        """Sends bodies of 200 bytes with random keys."""
+        """Sends bodies of 200 bytes with random keys.  They come due together, or they would be no backlog."""
+        due_ms = int((time.time() + due_in_s) * 1000)
         for self.sent in range(self.sent + 1, self.sent + count + 1):
             key = str(uuid.uuid4())
-            body = {"order": key, "customer": str(self.sent % 50), "version": self.sent,
-                    "at": int((time.time() + due_in_s) * 1000),
+            body = {"order": key, "customer": str(self.sent % 50), "version": self.sent, "at": due_ms,
                     "lines": [{"article": "pen", "quantity": 3, "price": "1.20"}]}
             self.sender.basic_publish("", "orders", json.dumps(body).ljust(200), pika.BasicProperties(message_id=key))
 
@@ -105,7 +105,7 @@ class Meter(Site):
             self.daemon = self.start()
             self.await_done(0.1)
         self.daemon.stop()
-        self.send(count, due_in_s=2 + count / 4000)
+        self.send(count, due_in_s=3 + count / 4000)
         self.wait_for(lambda: self.queued("orders") == count)
         return self.cost(count, work)
 
