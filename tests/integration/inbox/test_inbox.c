@@ -406,6 +406,9 @@ START_TEST(a_table_that_has_grown_is_soon_read_by_its_index)
 		    "'failed', 'rejected', convert_to('p' || i, 'UTF8'), '', 'q', '', '', false, '', 0 "
 		    "FROM generate_series(1, 3000) i",
 		(int)world.a.x.id);
+	db_queue_begin(world.a.db); /* Only the time in transactions ages a plan. */
+	exec(&world.a, "SELECT pg_sleep(1)");
+	roll_back(&world.a);
 	WAIT_FOR(rows_read("parked") < 100, 10);
 	inbox_world_end();
 }
