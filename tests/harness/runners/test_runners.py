@@ -114,8 +114,11 @@ class Ci(Scratch):
     ALWAYS = ["lint-new", "check", "lint-includes", "lint-calls", "lint-rules", "check-schema", "check-sanitizers",
               *["check-newest-core"] * bool(shutil.which("micromamba")), "check-footprint", "check-slow",
               "check-released"]
-    IN_TURN = ["check-plugins", "check-commits", "check-applications", "check-docs", "check-scheduling",
-               "check-frameworks", "check-timeline", "check-lint", "check-runners", "check-database"]
+    IN_TURN = re.findall(r"(check-[a-z-]+):[0-9]+", (ROOT / ".ci/run").read_text())
+
+    def test_the_help_has_each_target(self):
+        self.assertIn("check-plugins", self.IN_TURN)
+        self.assertEqual(set(self.IN_TURN) - targets_in(help_text()), set())
 
     def test_the_others_run_after_a_failure(self):
         self.assertEqual(self.finish(self.start("check: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
