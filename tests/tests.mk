@@ -125,7 +125,7 @@ ifneq ($(filter-out %-programs,$(filter check% bench% demo,$(MAKECMDGOALS))),)
 endif
 
 # Each folder of tests/ has a target of its name.  These folders have several parts.
-check-features: check-plugins check-commits check-surroundings check-scheduling check-timeline check-page check-monitoring
+check-features: check-plugins check-commits check-environment check-scheduling check-timeline check-page check-monitoring
 check-crashes: check-faults check-kills check-program-kills check-cluster check-database
 check-generated: check-differential check-histories check-model fuzz
 check-clients: check-applications check-frameworks check-drivers check-publishers check-suites
@@ -345,9 +345,9 @@ check-runners:
 	$(call prepare,check,all $(B)/tests/unit)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/harness/runners $(SUITES)
 
-.PHONY: check-commits check-surroundings check-scheduling check-timeline
-check-commits check-surroundings check-scheduling check-timeline:
-	$(call prepare,check $(filter surroundings,$(@:check-%=%)),all)
+.PHONY: check-commits check-environment check-scheduling check-timeline
+check-commits check-environment check-scheduling check-timeline:
+	$(call prepare,check $(filter environment,$(@:check-%=%)),all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/features/$(@:check-%=%) $(SUITES)
 
 .PHONY: check-plugins
@@ -448,7 +448,7 @@ Parts of check-unit and check-integration
 Parts of check-features
   check-plugins       plugins in C, C++, Rust and Go: their tests, crashes, debuggers, builds and rollbacks
   check-commits       programs with commit: real, and generated protocol messages through its proxy
-  check-surroundings  variables and startup settings, poolers, tokens, memory limits, Protobuf and MessagePack
+  check-environment   variables and startup settings, poolers, tokens, memory limits, Protobuf and MessagePack
   check-scheduling    prefetch, due messages, groups, debounce, timeouts and recurring messages
   check-timeline      history, search, replay, rehearsal and erase
   check-page          the web UI in a real Chromium; pictures in build/VARIANT/logs/page/

@@ -141,7 +141,7 @@ static void add_consumer_name(struct buf *out, struct json consumer, struct buf 
 	}
 }
 
-static void add_environment(struct buf *out, struct json own, const struct surroundings *s)
+static void add_environment(struct buf *out, struct json own, const struct init_variables *s)
 {
 	AUTO(buf) struct buf lines = {0};
 	for (struct json_each e = json_each_of(&own); json_each_next(&e);) {
@@ -162,7 +162,7 @@ static void add_environment(struct buf *out, struct json own, const struct surro
 		buf_addf(out, "      environment:%s\n", buf_str(&lines));
 }
 
-static void add_consumers(struct buf *out, struct json application, const struct surroundings *s)
+static void add_consumers(struct buf *out, struct json application, const struct init_variables *s)
 {
 	const char *const defaults[] = {"handler: exec", "commit: real", "outbox: true",
 		"handler_timeout: 15m  # A message that runs longer is killed.",
@@ -356,7 +356,7 @@ static void add_permissions(struct buf *out, struct json application)
 }
 
 /* The worker's command line may have set variables. */
-static void find_surroundings(struct surroundings *s, struct json application)
+static void find_variables(struct init_variables *s, struct json application)
 {
 	AUTO(free) char *conninfo = text_of(application, "/database");
 	for (struct json_each e = each_of(application, "/variables");
@@ -365,7 +365,7 @@ static void find_surroundings(struct surroundings *s, struct json application)
 		AUTO(free) char *value = json_new_text(&e.value);
 		(void)setenv(name, value, 1);
 	}
-	surroundings_find(s, conninfo);
+	init_variables_find(s, conninfo);
 }
 
 void init_config_write(struct bytes description, struct buf *out)
@@ -375,8 +375,8 @@ void init_config_write(struct bytes description, struct buf *out)
 	AUTO(free) char *title = xasprintf("inboxd for an application of %s.  This file has the "
 					   "application's passwords: keep it private.",
 		framework);
-	AUTO(surroundings) struct surroundings s = {0};
-	find_surroundings(&s, application);
+	AUTO(init_variables) struct init_variables s = {0};
+	find_variables(&s, application);
 	add_paragraph(out, title);
 	buf_add_str(out,
 		"# Stop the application's own workers, and try it: inboxd --dev -c inboxd.yaml\n");

@@ -17,7 +17,7 @@
 	"PG@(CHANNELBINDING|REQUIRE*|GSSENCMODE|SSLNEGOTIATION|SSLCERTMODE|MINPROTOCOL*)"
 #define NOTE(s, format, ...) buf_addf(&(s)->notes, format "%c", __VA_ARGS__, 0)
 
-void auto_surroundings(struct surroundings *s)
+void auto_init_variables(struct init_variables *s)
 {
 	buf_done(&s->conninfo);
 	dict_done(&s->variables);
@@ -120,7 +120,7 @@ static bool has_other_database(const PQconninfoOption *all)
 
 /* ---- variables ------------------------------------------------------------------------------- */
 
-static void copy_variables(struct surroundings *s)
+static void copy_variables(struct init_variables *s)
 {
 	for (char **e = environ; *e != NULL; e++) {
 		AUTO(free) char *name = xstrndup(*e, strcspn(*e, "="));
@@ -144,7 +144,7 @@ static void copy_variables(struct surroundings *s)
 	}
 }
 
-static void note_url_parameters(struct surroundings *s, const PQconninfoOption *all)
+static void note_url_parameters(struct init_variables *s, const PQconninfoOption *all)
 {
 	const char *url = getenv("DATABASE_URL"), *query = url != NULL ? strrchr(url, '?') : NULL;
 	AUTO(free) char *copy =
@@ -163,7 +163,7 @@ static void note_url_parameters(struct surroundings *s, const PQconninfoOption *
 			buf_str(&names));
 }
 
-void surroundings_find(struct surroundings *s, const char *conninfo)
+void init_variables_find(struct init_variables *s, const char *conninfo)
 {
 	PQconninfoOption *all = conninfo[0] != '\0' ? PQconninfoParse(conninfo, NULL) : NULL;
 	if (all == NULL || !write_conninfo(&s->conninfo, all)) {

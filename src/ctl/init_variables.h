@@ -5,7 +5,7 @@
 
 #include "relay/sql/sql.h"
 
-struct surroundings {
+struct init_variables {
 	struct buf conninfo; /* Has also what libpq would take from variables and from the home. */
 	struct dict variables;   /* These go to options.environment. */
 	struct buf notes;        /* Lists what cannot be carried over, each with a NUL. */
@@ -13,7 +13,7 @@ struct surroundings {
 };
 
 /* Reads the environment of this process into s, which is zero. */
-void surroundings_find(struct surroundings *s, const char *conninfo);
-void auto_surroundings(struct surroundings *s);
+void init_variables_find(struct init_variables *s, const char *conninfo);
+void auto_init_variables(struct init_variables *s);
 
 #endif
