@@ -221,7 +221,7 @@ for purpose in "${@:-}"; do
 	frameworks) wanted+=$HARNESS$(of_applications node php python) ;;
 	applications) wanted+=$HARNESS$'pgbouncer -\n'$(of_applications addresses node php python) ;;
 	plugins) wanted+=$HARNESS$PLUGINS ;;
-	environment) wanted+=$'pgpool2 -\npython3-asyncpg -\npython3-msgpack -\npython3-protobuf -\n' ;;
+	environment) wanted+=$'pgpool2 -\npython3-asyncpg -\npython3-msgpack -\npython3-protobuf -\npython3-psycopg -\n' ;;
 	pooler) wanted+=$HARNESS$'pgbouncer -\n' ;;
 	kills) wanted+=$HARNESS$'python3-celery -\n' ;;
 	suites) wanted+=$BUILD$HARNESS$OTHER_SUITES ;;

@@ -68,7 +68,7 @@ static bool before_query(struct link *l, struct reader *in)
 	if (!before_statement(l, s))
 		return false;
 	note_text(l, text);
-	if (s.changes_session)
+	if (s.changes_session || l->has_lost_setting)
 		state_note_text(l, text, bytes_str(NULL));
 	return true;
 }
@@ -90,7 +90,7 @@ static void note_bind(struct link *l, struct reader *in)
 		return;
 	const char *text = (const char *)p->body.data + name.size + 1;
 	note_text(l, bytes_str(text));
-	if (p->shape.changes_session) {
+	if (p->shape.changes_session || l->has_lost_setting) {
 		AUTO(free) char *copy = xstrdup(text); /* The statement may deallocate itself. */
 		state_note_text(l, bytes_str(copy), bytes_of(in->p, reader_left(in)));
 	}

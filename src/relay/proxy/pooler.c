@@ -91,8 +91,8 @@ void pooler_note_statement(struct link *l, const struct sql_statement *s, const 
 	if (l->has_lost_setting && l->side == SIDE_SESSION && !l->is_over &&
 		s->verb == SQL_VERB_OTHER && !sql_has(s, "CLOSE") && !verb_of(s).unlocks_all) {
 		proxy_fail(l->proxy,
-			"restore a startup setting within a query string behind a pooler: send "
-			"RESET alone",
+			"restore a startup setting within a query string or pipeline behind a "
+			"pooler: send RESET alone",
 			bytes_str("0A000"), bytes_str(""));
 		link_refuse(l, "0A000", l->proxy->report.reason);
 	}

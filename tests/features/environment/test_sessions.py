@@ -82,6 +82,22 @@ for each in ["SELECT", "RESET ALL", "SET TimeZone = 'EST5EDT'", "RESET search_pa
         code = "sql('RESET ALL; INSERT INTO t VALUES (1)', psycopg2.connect(options='-csearch_path=tenant'))"
         self.assertIn("send RESET alone", self.once(code, status=1).stderr)
 
+    def test_a_reset_in_a_pipeline_loses_no_startup_setting_in_session_mode(self):
+        administer(f"ALTER ROLE {self.site.name} SET default_transaction_read_only = on")
+        self.configure({"conninfo": self.site.start_pooler(mode="session")})
+        code = """
+db = __import__("psycopg").connect(options="-csearch_path=tenant", autocommit=True).pgconn
+db.enter_pipeline_mode()
+for each in {!r}.split("|") + ["INSERT INTO t VALUES (1)", ""]:
+    db.send_query_params(each.encode(), None) if each else db.pipeline_sync()
+for _ in range(20):
+    db.get_result()"""
+        self.once(code.format("SELECT pg_sleep(0.1)|RESET search_path|"))
+        self.once(code.format("SELECT pg_sleep(0.1)||DISCARD ALL|"))
+        self.assertEqual((self.site.count("tenant.t"), self.site.count("public.t")), (2, 0))
+        self.assertIn("send RESET alone", self.once(code.format("RESET search_path"), status=75).stderr)
+        self.assertEqual(self.site.count("public.t"), 0)
+
     def test_in_transaction_mode_each_is_kept_or_refused_by_name(self):
         self.configure({"conninfo": self.site.start_pooler(), "prepared_statements": False})
         self.assertEqual(self.once(self.show(self.KEPT)).stdout, self.alone(self.show(self.KEPT)).stdout)
