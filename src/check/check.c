@@ -10,6 +10,7 @@
 #include "config/service.h"
 #include "config/yaml.h"
 #include "db/grants.h"
+#include "db/migrate.h"
 #include "host/handlers.h"
 #include "inbox/inbox.h"
 #include "mq/journal.h"
@@ -577,6 +578,61 @@ static void check_consumers(struct findings *f, const struct config *config, boo
 		check_side_by_side(f, config);
 }
 
+/* A consumer's own queue has been checked, and may be declared at its start. */
+static void check_destination(struct findings *f, const struct config *config,
+	const struct config_schedule *s, struct mq_conn *mq)
+{
+	const bool is_queue = s->exchange[0] == '\0';
+	const char *name = is_queue ? s->routing_key : s->exchange;
+	struct err err;
+	for (size_t i = 0; is_queue && i < config->n_consumers; i++)
+		if (config->consumers[i]->broker == s->broker &&
+			strcmp(config->consumers[i]->queue, name) == 0)
+			return;
+	if ((is_queue ? mq_find_queue : mq_find_exchange)(mq, name, &err) == RC_REJECT)
+		findings_add(f, FINDING_WARNING, "schedule",
+			"the %s \"%s\" does not exist, so the ticks would wait in the "
+			"outbox" FINDING_NEXT "declare it, or correct `%s`",
+			is_queue ? "queue" : "exchange", name,
+			is_queue ? "routing_key" : "exchange");
+}
+
+static enum rc check_outbox(const struct config_database *database, struct err *err)
+{
+	struct db_conn *db = NULL;
+	enum rc rc = db_conn_open(database, "inboxd --check", (struct db_limits){0}, &db, err);
+	if (rc == RC_OK)
+		rc = migrate_check(db, err);
+	db_conn_close(db);
+	return rc;
+}
+
+/* The first tick may be weeks away.  After any error, a server's refusal would only be repeated. */
+static void check_schedules(struct findings *f, const struct config *config)
+{
+	const struct config_schedule *last = &(struct config_schedule){0};
+	struct mq_conn *mq = NULL;
+	struct err err;
+	for (size_t i = 0; i < config->n_schedules && f->n[FINDING_ERROR] == 0; i++) {
+		const struct config_schedule *s = config->schedules[i];
+		findings_about(f, "schedule", s->name);
+		if (s->database != last->database && check_outbox(s->database, &err) != RC_OK)
+			report(f, "database", err.rc, err.text);
+		if (s->broker != last->broker) {
+			mq_conn_close(mq, true);
+			mq = NULL;
+		}
+		for (size_t j = 0; mq == NULL && j < s->broker->uris.n; j++)
+			if (mq_conn_open(s->broker, j, "inboxd --check", -1, &mq,
+				    &(struct mq_place){0}, &err) != RC_OK)
+				report(f, "broker", err.rc, err.text);
+		if (mq != NULL)
+			check_destination(f, config, s, mq);
+		last = s;
+	}
+	mq_conn_close(mq, true);
+}
+
 static void check_page(struct findings *f, const struct config_web *web)
 {
 	struct err err;
@@ -642,6 +698,8 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 	check_variables(f, config);
 	check_memory(f, config);
 	check_consumers(f, config, with_connect);
+	if (with_connect)
+		check_schedules(f, config);
 	findings_about(f, NULL, NULL);
 	if (with_connect)
 		check_page(f, &config->web);

@@ -151,7 +151,8 @@ enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config
 /* Returns whether the broker says that the queue has a consumer.  Not while consuming. */
 bool mq_has_consumer(struct mq_conn *c, const char *queue);
 
-/* RC_REJECT if the exchange does not exist.  Not while consuming. */
+/* RC_REJECT if the queue or exchange does not exist.  Not while consuming. */
+enum rc mq_find_queue(struct mq_conn *c, const char *queue, struct err *err) MUST_CHECK;
 enum rc mq_find_exchange(struct mq_conn *c, const char *exchange, struct err *err) MUST_CHECK;
 
 /* Appends a JSON object with "durable", "auto_delete" and "arguments" of a queue, as the management

@@ -150,14 +150,20 @@ enum rc mq_find_exchange(struct mq_conn *c, const char *exchange, struct err *er
 	return code == AMQP_ACCESS_REFUSED ? RC_OK : rc;
 }
 
-bool mq_has_consumer(struct mq_conn *c, const char *queue)
+enum rc mq_find_queue(struct mq_conn *c, const char *queue, struct err *err)
 {
 	amqp_queue_declare_t m = {.queue = amqp_cstring_bytes(queue), .passive = 1};
+	if (!c->is_channel_open && mq_channel_reopen(c, err) != RC_OK)
+		return err->rc;
+	if (mq_call(c, AMQP_QUEUE_DECLARE_METHOD, AMQP_QUEUE_DECLARE_OK_METHOD, &m, err) == RC_OK)
+		return RC_OK;
+	return err->rc = c->refusal_code == AMQP_NOT_FOUND ? RC_REJECT : RC_UNAVAILABLE;
+}
+
+bool mq_has_consumer(struct mq_conn *c, const char *queue)
+{
 	struct err err;
-	return !c->is_lost && (c->is_channel_open || mq_channel_reopen(c, &err) == RC_OK) &&
-		mq_call(c, AMQP_QUEUE_DECLARE_METHOD, AMQP_QUEUE_DECLARE_OK_METHOD, &m, &err) ==
-		RC_OK &&
-		c->n_consumers != 0;
+	return !c->is_lost && mq_find_queue(c, queue, &err) == RC_OK && c->n_consumers != 0;
 }
 
 enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config_topology *topology,

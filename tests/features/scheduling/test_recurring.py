@@ -5,6 +5,7 @@ import datetime
 import json
 import os
 import random
+import re
 import unittest
 import zoneinfo
 
@@ -107,6 +108,17 @@ class Recurring(unittest.TestCase):
         first = bytes(self.site.value("SELECT body FROM messaging.outbox ORDER BY id LIMIT 1"))
         self.site.declare("later")
         daemon.wait_for(lambda: first in [body for _, _, body in self.site.take("later")])
+
+    def test_the_check_looks_for_each_destination_and_server(self):
+        def check(config, status=0):
+            return run([self.site.build.inboxd, "--check", "--connect", "-c", config], status).stderr
+        said = check(self.configure(a=EACH_SECOND | {"routing_key": "uot"}, b=EACH_SECOND | {"exchange": "evnets"},
+                                    c=EACH_SECOND | {"routing_key": "out"}, d=EACH_SECOND | {"exchange": "amq.topic"}))
+        self.assertEqual(re.findall(r"schedule .(\w).* (\w+ \S+) does not exist", said),
+                         [("a", 'queue "uot"'), ("b", 'exchange "evnets"')], said)
+        for server, wrong in ("broker", {"password": "wrong"}), ("database", {"schema": "absent"}):
+            said = check(self.site.configure({server: wrong, "schedules": {"a": EACH_SECOND, "b": EACH_SECOND}}), 78)
+            self.assertEqual(said.count('schedule "'), 1, said)
 
     def test_a_bad_schedule_gets_one_error_with_its_place(self):
         for change, said in [({"cron": "0 25 * * *"}, 'the hour "25"'), ({"cron": "0 0 31 4 *"}, "such a day"),
