@@ -30,6 +30,7 @@ ROWS = """SELECT id, p.properties, v.state, v.reason, date_part('epoch', v.next_
             date_part('epoch', (to_jsonb(v) ->> 'committed_at')::timestamptz), to_jsonb(v) ->> 'waits_for'
           FROM messaging.parked_view v JOIN messaging.parked p USING (id)
           WHERE to_jsonb(p) ->> 'replay' IS NULL ORDER BY id"""
+OUTBOX = "messaging.outbox_view WHERE routing_key IS DISTINCT FROM 'ticks'"
 HANDLED = """SELECT btrim(search ->> 'content', '<>')::integer FROM messaging.timeline_view
              WHERE state = 'done' AND replay IS NULL ORDER BY id"""
 REPLAYS = """SELECT state, done, date_part('epoch', started_at),
@@ -43,6 +44,7 @@ def new_site() -> Site:
     site.ctl("migrate")
     site.sql((ROOT / "tests/generated/histories/schema.sql").read_text())
     site.sql(f"PREPARE parked_rows AS {ROWS}")
+    site.declare("ticks")
     site.bind("dead", "dead", kind="fanout")
     site.channel.exchange_declare("shop", "fanout")
     return site
@@ -92,7 +94,7 @@ class Driver(contextlib.ExitStack):
         begun = time.time()
         pending = [arrival for arrival in self.record.arrivals if arrival.ended == math.inf]
         is_resending = any(arrival.is_resent for arrival in pending)
-        queued = self.site.count("messaging.outbox_view WHERE parked IS NULL") if is_resending else 0
+        queued = self.site.count(f"{OUTBOX} AND parked IS NULL") if is_resending else 0
         queued += self.site.queued(self.queue) if pending else 0
         for arrival in pending if queued == 0 else ():
             arrival.ended = time.time()
@@ -180,11 +182,13 @@ class Driver(contextlib.ExitStack):
     def do_start(self, **fields) -> None:
         self.written = self.accepted = Settings(**fields)
         self.record.transitions = states.table(self.site)
+        self.has_schedule = self.written.schedule == "yes" and not states.is_released(self.site)
         # What a release up to 0.3.0 has not done within seconds, it never does.
         self.patience_s = LEASE_S if states.is_released(self.site) else DEADLINE_S
         self.site.sql("SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity "
                       "WHERE usename = current_user AND pid <> pg_backend_pid(); CALL empty_tables()")
         self.site.channel.queue_purge("dead")
+        self.site.channel.queue_purge("ticks")
         self.site.declare(self.queue, **{"x-single-active-consumer": True, "x-dead-letter-exchange": "dead"})
         self.callback(self.site.channel.queue_delete, self.queue)
         self.site.channel.queue_bind(self.queue, "shop")
@@ -192,10 +196,15 @@ class Driver(contextlib.ExitStack):
                                            Endpoint(self.record, self.written.handler == "idempotent"))
         self.do_answer(200)
         self.start_first()
+        if self.has_schedule:
+            self.daemon.wait_for(lambda: self.site.count("messaging.schedule"), "the schedule")
+            self.first_tick = math.ceil(time.time())
 
     def configure(self, settings: Settings, name: str):
         consumer = consumer_of(settings, self.queue, self.endpoint.url + "/")
-        return self.site.configure({"consumers": {self.name: consumer}}, name=name)
+        schedule = {"cron": "* * * * * *", "missed": "all", "routing_key": "ticks"}
+        more = {"schedules": {"tick": schedule}} if self.has_schedule else {}
+        return self.site.configure({"consumers": {self.name: consumer}, **more}, name=name)
 
     def start_daemon(self, settings: Settings, name: str) -> Daemon:
         variables = {}
@@ -341,7 +350,7 @@ class Driver(contextlib.ExitStack):
 
     def do_move(self) -> None:
         with contextlib.suppress(AssertionError):  # a dead letter that is not published yet stays for the next move
-            self.site.wait_for(lambda: not self.site.count("messaging.outbox_view"), seconds=LEASE_S, every_s=0.2)
+            self.site.wait_for(lambda: not self.site.count(OUTBOX), seconds=LEASE_S, every_s=0.2)
         for _, properties, body in self.site.take("dead"):
             content = self.record.contents[int(properties.headers["content"].strip("<>"))]
             if not body and not content.lacks_body:
@@ -610,7 +619,17 @@ class Driver(contextlib.ExitStack):
             return [step("retry", "all")]
         return [step("retry", "delayed"), step("retry", "not_before", by="reason")] if is_delayed else []
 
+    def collect_ticks(self) -> None:
+        def has_all() -> bool:
+            self.record.ticks += [properties.timestamp for _, properties, _ in self.site.take("ticks")]
+            return set(self.record.ticks_due) <= set(self.record.ticks)
+        self.record.ticks_due = range(self.first_tick, math.floor(time.time()))
+        with contextlib.suppress(AssertionError):
+            self.site.wait_for(has_all, every_s=0.3)
+
     def collect(self) -> None:
+        if self.has_schedule:
+            self.collect_ticks()
         for number, kind, at in self.site.sql("SELECT content, kind, date_part('epoch', at) FROM booking ORDER BY at"):
             self.record.calls.append(Call(self.record.contents[number], kind, 200, at, at, True))
         self.record.keys = [key for key, in self.site.sql(

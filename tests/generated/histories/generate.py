@@ -76,7 +76,7 @@ class Generator(random.Random):
         self.features.update(needed for name, needed in NEEDS.items() if self.has(name))
         if not self.features & {"failures", "delays", "damage", "theme"}:  # something must make messages wait
             self.features.add(self.choice(["failures", "delays", "damage"]))
-        self.settings = settings = self.new_settings()
+        self.settings = settings = replace(self.new_settings(), schedule="yes" if seed % 11 < 3 else "no")
         self.failures = [402, 500] + self.sample([429, 502, "lost", "lost"], 2) * (settings.handler != "sql")
         self.failures = ["lost", 500, 500] if self.has("doubts") else self.failures
         self.holds = ["hold"] * 2

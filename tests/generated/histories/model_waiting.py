@@ -113,5 +113,12 @@ def the_booked_content_is_the_done_one(record: Record) -> Iterator[Violation]:
             yield Violation("{} is done, but the endpoint has booked {}", b, a)
 
 
+def each_tick_is_sent_once(record: Record) -> Iterator[Violation]:
+    """The outbox repeats a message whose confirmation was lost in a kill."""
+    for tick in record.ticks_due:
+        if (count := record.ticks.count(tick)) == 0 or (count > 1 and not record.kills):
+            yield Violation(f"tick {tick - record.ticks_due.start} of the schedule is sent {count} times")
+
+
 RULES = [debounce_folds_only_neighbours, turns_are_kept, commands_reach_the_backlog, what_waits_runs_or_shows,
-         parked_keys_do_not_expire, the_booked_content_is_the_done_one]
+         parked_keys_do_not_expire, the_booked_content_is_the_done_one, each_tick_is_sent_once]

@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 import psycopg2
 
 URL, COMMIT, HANDLER = sys.argv[1:]
+MAY_REPEAT = (HANDLER, COMMIT) == ("handshake", "real") and "repeatable" in json.loads(os.environ["INBOXD_CONSUMER"])
 EXIT_CODES = {"ok": 0, "hold": 0, "fail": 1, "reject": 65, "retry": 75}
 ANSWERS = {"hold": {"outcome": "ok"}, "fail": {"outcome": "retry", "unexpected": True}}
 connections: dict[int, psycopg2.extensions.connection] = {}
@@ -45,6 +46,13 @@ def work(index: int, run: int, resends: list[dict]) -> list[dict]:
     return resends if by_protocol and COMMIT != "real" else []
 
 
+def note_progress(run: int) -> None:
+    say({"inboxd": "repeatable", "on": True})
+    execute(run % 2, "INSERT INTO progress VALUES (%s) RETURNING run", run)
+    connections[run % 2].commit()
+    say({"inboxd": "repeatable", "on": False})
+
+
 def handle(content: str, kind: str) -> tuple[str, dict]:
     """Returns the ending, and further members of the answer."""
     with socket.create_connection(("127.0.0.1", urlsplit(URL).port)) as director, director.makefile() as replies:
@@ -56,6 +64,8 @@ def handle(content: str, kind: str) -> tuple[str, dict]:
         members: dict = {"breaker": False} if spare else {}
         resends = execute(0, "SELECT message FROM resend WHERE content = %s", content)
         connections[0].commit()
+        if MAY_REPEAT and int(number) % 3 != 2:
+            note_progress(int(number))
         for index in range(int(commits)):
             if left := work((int(number) + index) % 2, int(number), [] if index else resends):
                 members["publish"] = left

@@ -152,6 +152,8 @@ class Record:
     replays: list[Replay] = field(default_factory=list)
     timeout_calls: list[tuple] = field(default_factory=list)  # the committed rows of timeout_call, in their order
     timeouts: set[str] = field(default_factory=set)           # timeout_view has these names at the end
+    ticks: list[int] = field(default_factory=list)            # the schedule has published these Unix times
+    ticks_due: range = range(0)                               # it was in force during these
     notes: list[tuple[float, str]] = field(default_factory=list)
 
     def has_step(self, verbs: str) -> bool:

@@ -4,6 +4,7 @@
 CREATE TABLE booking (content integer, kind text, at timestamptz DEFAULT clock_timestamp());
 -- Each commit of program.py leaves a row with the number of its run.
 CREATE TABLE work (run integer, at timestamptz DEFAULT clock_timestamp());
+CREATE TABLE progress (run integer); -- Its commits are repeatable, so they do not count as work.
 CREATE TABLE replayed (replay integer, content integer, at timestamptz DEFAULT clock_timestamp());
 CREATE TABLE own (id text PRIMARY KEY, amount integer);
 CREATE TABLE script (answers text[]);
@@ -35,7 +36,7 @@ BEGIN
   INSERT INTO public.published VALUES (NEW.properties -> 'headers');
   RETURN NULL;
 END $$;
-CREATE TRIGGER note_published AFTER INSERT ON messaging.outbox FOR EACH ROW WHEN (NEW.properties IS NOT NULL)
+CREATE TRIGGER note_published AFTER INSERT ON messaging.outbox FOR EACH ROW WHEN (NEW.properties ->> 'type' <> 'tick')
   EXECUTE FUNCTION note_published();
 
 CREATE FUNCTION book(content text, kind text, amount integer) RETURNS void LANGUAGE plpgsql AS $$

@@ -121,6 +121,7 @@ class Settings:
     history: str = "no"        # replay needs "yes", and the handler sql
     search: str = "content"    # with "payee", history.search has that name, too
     clock: str = "right"       # with "ahead", the daemon's clock is an hour ahead
+    schedule: str = "no"       # with "yes", each daemon also publishes a tick every second
 
     @property
     def is_debounced(self) -> bool:
