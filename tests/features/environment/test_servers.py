@@ -51,11 +51,15 @@ class Tokens(Case):
         console(f'rabbit_auth_backend_internal:change_password(<<"{self.site.name}">>, '
                 f'binary:copy(<<"{part}">>, {size // 10}), <<"test">>)')
 
-    def test_each_login_takes_a_new_token(self):
-        site, name = self.site, f'<<"{self.site.name}">>'
+    def add_broker_user(self):
+        name = f'<<"{self.site.name}">>'
         console(f'rabbit_auth_backend_internal:add_user({name}, <<"x">>, <<"test">>), rabbit_auth_backend_internal:'
                 f'set_permissions({name}, {name}, <<".*">>, <<".*">>, <<".*">>, <<"test">>)')
         self.addCleanup(console, f'rabbit_auth_backend_internal:delete_user({name}, <<"test">>)')
+        return name
+
+    def test_each_login_takes_a_new_token(self):
+        site, name = self.site, self.add_broker_user()
         self.rotate(3000)
         self.configure({"handler": "exec", "commit": "real", "options": {"command": [
                             "psql", "-c", "INSERT INTO t (id) VALUES ('a')"]}},
@@ -77,6 +81,18 @@ class Tokens(Case):
         administer(f"ALTER ROLE {self.site.name} PASSWORD %s", "0" * 65536)
         self.configure(database={"password_command": "printf '%065536d\\r\\n' 0"})
         self.site.ctl("parked", "list")
+
+    def test_the_broker_takes_64_kib_with_the_setting_that_the_error_names(self):
+        self.add_broker_user()
+        self.rotate(65530)
+        token = {"password_command": ["cat", self.site.directory / "token"]}
+        self.configure(broker={"user": self.site.name, **token}, database=token)
+        check = [self.site.build.inboxd, "-c", self.site.config, "--check", "--connect"]
+        self.assertIn("initial_frame_max", run(check, 69).stderr)
+        if '"3.' in console("rabbit_misc:version()"):
+            self.skipTest("this RabbitMQ lacks that setting")
+        console("application:set_env(rabbit, initial_frame_max, 131072)")
+        run(check)
 
     def test_a_failed_command_is_explained(self):
         for command, said in [("echo not logged in >&2; exit 3", "not logged in"), ("true", "is empty"),
