@@ -34,9 +34,9 @@ static const struct {
 	{"property:body", "the body is not a property: write body"},
 };
 
-#define HINT_KINDS                                                                                 \
-	"a source is message_id, header:NAME, json:/pointer, property:NAME, routing_key, body or " \
-	"cloudevents"
+#define HINT_KINDS                                                                               \
+	"a source is message_id, header:NAME, json:/pointer, property:NAME, routing_key, body, " \
+	"cloudevents, msgpack:/pointer or protobuf:NUMBER:TYPE"
 
 static enum rc unknown_property(const char *name, struct err *err)
 {
