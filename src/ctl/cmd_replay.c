@@ -172,8 +172,7 @@ static uint64_t start(struct replay *r, const char *request)
 		ctl_fail(ctl, CTL_NO,
 			"the history has no such message that is done and not erased or forgotten; "
 			"for a failed message, see inboxctl parked retry; for a follow-up without "
-			"the value, "
-			"use --id");
+			"the value, use --id");
 	show_plan(r, plan);
 	check_plan(r, plan);
 	if (r->dry_run)

@@ -9,10 +9,9 @@
 #include <fnmatch.h>
 
 /* Libraries and child processes read these, so no adapter sees whether they are used. */
-#define COMMON_VARIABLES                                                                          \
-	"@(PATH|TZ|LANG|LANGUAGE|LC_*|LD_LIBRARY_PATH|LD_PRELOAD|SSL_CERT_*|*_CA_BUNDLE|OPENSSL_" \
-	"CONF|"                                                                                   \
-	"@(HTTP|HTTPS|ALL|NO)_PROXY|@(http|https|all|no)_proxy|KRB5*|PG*)"
+#define COMMON_VARIABLES                                                                  \
+	"@(PATH|TZ|LANG|LANGUAGE|LC_*|LD_LIBRARY_PATH|LD_PRELOAD|SSL_CERT_*|*_CA_BUNDLE|" \
+	"OPENSSL_CONF|@(HTTP|HTTPS|ALL|NO)_PROXY|@(http|https|all|no)_proxy|KRB5*|PG*)"
 #define UNFIT_FOR_PROXY \
 	"PG@(CHANNELBINDING|REQUIRE*|GSSENCMODE|SSLNEGOTIATION|SSLCERTMODE|MINPROTOCOL*)"
 #define NOTE(s, format, ...) buf_addf(&(s)->notes, format "%c", __VA_ARGS__, 0)

@@ -45,16 +45,12 @@ void inbox_abandon(struct inbox *x)
 }
 
 /* The first statement of a transaction shows that the consumer runs, and says how to commit. */
-#define FIRST_SQL                                                                              \
-	"SELECT " INBOX_RUNNING_SQL(                                                           \
-		"nullif($1::integer, 0)") ", " LINEAGE_SIGN_SQL                                \
-					  ", pg_catalog.set_config('synchronous_commit', $2, " \
-					  "true), "                                            \
-					  "pg_catalog.set_config('client_min_messages', "      \
-					  "'warning', true), "                                 \
-					  "pg_catalog.set_config('inboxd.entry', $3, true), "  \
-					  "pg_catalog.set_config('inboxd.other_entries', $4, " \
-					  "true), " FLOOR_SET_SQL("$5")
+#define FIRST_SQL                                                         \
+	"SELECT " INBOX_RUNNING_SQL ", " LINEAGE_SIGN_SQL ", "            \
+	"pg_catalog.set_config('synchronous_commit', $2, true), "         \
+	"pg_catalog.set_config('client_min_messages', 'warning', true), " \
+	"pg_catalog.set_config('inboxd.entry', $3, true), "               \
+	"pg_catalog.set_config('inboxd.other_entries', $4, true), " FLOOR_SET_SQL("$5")
 #define PROOF_SQL(daemon, tick) \
 	"INSERT INTO @.witness VALUES (" daemon "::bigint, " tick "::bigint)"
 

@@ -329,7 +329,6 @@ enum { PATIENCE_MS = 60000 };
 
 /* `waiting` has the rows that take_messages may take.  $4 is other_entries, and $5 the identity.
  * The factor 1000.0 is numeric, so that only the built-in operator can match. */
-/* clang-format off */
 static const char summarize_sql[] =
 	"WITH waiting AS NOT MATERIALIZED (SELECT * FROM @.parked WHERE consumer = $1::integer AND "
 	"state = 'waiting' AND ($4::text IS NULL OR "
@@ -342,10 +341,9 @@ static const char summarize_sql[] =
 	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer LIMIT 1), "
 	"s.next, s.mark, p.need, p.readmit, extract(epoch FROM pg_catalog.clock_timestamp() - "
 	"least(p.next_at, p.other_at))::bigint, p.other_at < coalesce(p.next_at, 'infinity'), "
-	"p.visited, " INBOX_RUNNING_SQL("$1::integer") ", " LINEAGE_SIGN_SQL " "
+	"p.visited, " INBOX_RUNNING_SQL ", " LINEAGE_SIGN_SQL " "
 	"FROM @.stream_position($1::integer, $3::text) s, "
 	"@.survey_from($8::text, $1::integer, $6::integer, $7::bigint) p";
-/* clang-format on */
 enum { SUMMARY_NEED = 6, SUMMARY_VISITED = 10, SUMMARY_SIGN = 12 };
 
 static enum rc ask_summary(

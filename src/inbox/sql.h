@@ -37,10 +37,10 @@ void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_val
 	"'epoch'::timestamptz + nullif(" ms "::float8, 0::float8) * '1 ms'::interval"
 #define INBOX_MS_SQL(time) "pg_catalog.floor(extract(epoch FROM " time ") * 1000.0)::bigint"
 
-/* Shows that a consumer runs: see why_running in sql/functions/commands/consumer.sql. */
-#define INBOX_RUNNING_SQL(id)                                                                     \
-	"pg_catalog.pg_advisory_xact_lock_shared('@.consumer'::pg_catalog.regclass::integer, " id \
-	")"
+/* Shows that the consumer $1 runs: see why_running in sql/functions/commands/consumer.sql. */
+#define INBOX_RUNNING_SQL                                                                      \
+	"pg_catalog.pg_advisory_xact_lock_shared('@.consumer'::pg_catalog.regclass::integer, " \
+	"nullif($1::integer, 0))"
 
 /* Whether the consumer needs the settings of own_entry in sql/functions/base/schema.sql. */
 bool inbox_has_entries(const struct inbox *x);

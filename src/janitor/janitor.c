@@ -142,10 +142,9 @@ static enum rc step(struct janitor *j, struct db_conn *db, const char *sql, size
 static enum rc forget_messages(
 	struct janitor *j, struct db_conn *db, const struct db_result *consumers, struct err *err)
 {
-	static const char sql[] =
-		"SELECT f.*, c.n - 1 FROM pg_catalog.unnest($1::bigint[]) WITH ORDINALITY c (id, "
-		"n), "
-		"@.forget_messages(c.id) f WHERE f.discarded > 0 OR f.has_more LIMIT 1";
+	static const char sql[] = "SELECT f.*, c.n - 1 FROM pg_catalog.unnest($1::bigint[]) "
+				  "WITH ORDINALITY c (id, n), @.forget_messages(c.id) f "
+				  "WHERE f.discarded > 0 OR f.has_more LIMIT 1";
 	const size_t n = db_result_rows(consumers);
 	AUTO(free) uint64_t *discarded = xcalloc(n + 1, sizeof *discarded);
 	enum rc rc = RC_OK;

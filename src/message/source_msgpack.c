@@ -42,9 +42,9 @@ static struct head read_head(struct reader *r)
 	struct head h = head_of(reader_u8(r));
 	for (unsigned i = 0; i < h.size; i++) {
 		const uint8_t byte = reader_u8(r);
-		h.number = (h.kind == SIGNED && i == 0 && byte >= 0x80 ? UINT64_MAX : h.number)
-				<< 8 |
-			byte;
+		if (h.kind == SIGNED && i == 0 && byte >= 0x80)
+			h.number = UINT64_MAX;
+		h.number = h.number << 8 | byte;
 	}
 	if (h.kind == STRING || h.kind == BINARY || h.kind == EXTENSION)
 		h.content = reader_bytes(r, (size_t)h.number + (h.kind == EXTENSION));

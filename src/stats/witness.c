@@ -236,8 +236,8 @@ static struct witness *map(int fd, int flags)
 	void *p = mmap(NULL, FILE_BYTES, PROT_READ | PROT_WRITE, flags, fd, 0);
 	if (p == MAP_FAILED)
 		return NULL;
-	(void)madvise(
-		p, FILE_BYTES, MADV_RANDOM); /* Reading ahead would load rings that are not used. */
+	/* Reading ahead would load rings that are not used. */
+	(void)madvise(p, FILE_BYTES, MADV_RANDOM);
 	return p;
 }
 

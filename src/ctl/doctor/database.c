@@ -408,8 +408,7 @@ static void check_abandoned(const struct visit *v)
 		if (db_result_int(res, i, 1) != 0)
 			findings_add(v->f, FINDING_WARNING, "abandoned",
 				"consumer \"%s\" has %lld parked messages that wait, but no daemon "
-				"runs "
-				"it" FINDING_NEXT
+				"runs it" FINDING_NEXT
 				"configure it again, or see them: inboxctl parked "
 				"--consumer %s --state delayed",
 				db_result_text(res, i, 0), (long long)db_result_int(res, i, 1),

@@ -148,8 +148,7 @@ static void add_address(struct environment *e, const struct inboxd_host *host,
 	for (size_t i = 0; i < e->n; i++)
 		if (variables_is_address(e->entries[i]))
 			return;
-	if (s == NULL) { /* or libpq would find the server of this host, outside any transaction of
-			    ours */
+	if (s == NULL) { /* or libpq would find the server of this host, without a transaction */
 		take(e, xstrdup("PGHOST=/dev/null/no-database-with-concurrency"));
 		return;
 	}

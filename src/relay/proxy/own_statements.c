@@ -133,10 +133,10 @@ static const char take_role_sql[] =
 #define HAS_WRITTEN "pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL"
 /* A change of a foreign table gets no transaction id, but leaves a lock.  The casts prevent an
  * index scan, which would read all locks even if there is no foreign table. */
-#define HAS_WRITTEN_ANY                                                                          \
-	HAS_WRITTEN " OR EXISTS (SELECT FROM pg_catalog.pg_foreign_table WHERE ftrelid::int8 = " \
-		    "ANY (ARRAY("                                                                \
-		    "SELECT relation::int8 FROM pg_catalog.pg_lock_status() "                    \
+#define HAS_WRITTEN_ANY                                                       \
+	HAS_WRITTEN " OR EXISTS (SELECT FROM pg_catalog.pg_foreign_table "    \
+		    "WHERE ftrelid::int8 = ANY (ARRAY("                       \
+		    "SELECT relation::int8 FROM pg_catalog.pg_lock_status() " \
 		    "WHERE pid = pg_catalog.pg_backend_pid() AND mode = 'RowExclusiveLock')))"
 
 void own_statements_init(struct proxy *p)

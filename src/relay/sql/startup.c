@@ -90,8 +90,8 @@ static bool read_settings(struct startup *s, uint32_t version, struct bytes pack
 	struct reader in = reader_of(packet);
 	AUTO(buf) struct buf unknown = {0};
 	uint32_t n_unknown = 0;
-	startup_read_options(
-		s, value_of(packet, "options", "")); /* The other parameters override these. */
+	/* The other parameters override these. */
+	startup_read_options(s, value_of(packet, "options", ""));
 	for (struct bytes name; (name = wire_string(&in)).size != 0;) {
 		const struct bytes value = wire_string(&in);
 		if (bytes_match(name, "_pq_.*")) {
