@@ -34,10 +34,7 @@ static void add_cause(struct buf *out, const struct config_consumer *c,
 		resend_add_entity(&entity, c->identity, item->route->name, &c->order, m);
 	const bool is_recorded = item->uid != 0 && item->route != NULL;
 	for (size_t i = 0; is_recorded && i < item->route->history.n_search; i++) {
-		AUTO(buf) struct buf value = {0};
-		struct err ignored;
-		(void)source_get(
-			&item->route->history.search[i], m, SOURCE_AS_KEY, &value, &ignored);
+		AUTO(buf) struct buf value = terms_search_value(&item->route->history.search[i], m);
 		terms_add_hashed(&terms, item->route->history.named[i].name, buf_bytes(&value));
 	}
 	cause_add_json(out,

@@ -26,7 +26,11 @@ bool binary_add_real(struct buf *out, uint64_t pattern, unsigned bits)
 			    bits == 32 ? (double)strtof(text, NULL) : strtod(text, NULL), value))
 			break;
 	}
-	buf_add_str(out, text);
+	/* JavaScript sends large integers as floating-point numbers. */
+	if (strstr(text, "e+") != NULL && value > -1e19 && value < 1e19)
+		buf_addf(out, "%.0f", strtod(text, NULL));
+	else
+		buf_add_str(out, text);
 	return true;
 }
 

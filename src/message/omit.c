@@ -114,7 +114,10 @@ bool omit_parts(const struct source *parts, size_t n, const struct source_messag
 {
 	AUTO(buf) struct buf headers = {0};
 	struct decoded *decoded = NULL;
-	sm = decoded_of(sm, &decoded);
+	/* Decoding may change a binary body, so one that is kept whole stays as sent. */
+	for (size_t i = 0; i < n && decoded == NULL; i++)
+		if (parts[i].type.takes == TAKES_POINTER || source_has(&parts[i], SOURCE_IS_BODY))
+			sm = decoded_of(sm, &decoded);
 	struct props props = sm->props;
 	buf_add(ret_body, sm->message->body.data, sm->message->body.size);
 	for (const struct source *s = parts; s < parts + n; s++) {

@@ -109,7 +109,7 @@ struct source_message {
 	bool has_props;         /* false: the property list is malformed */
 	struct body body;
 	struct body_rule rule;  /* by which the body was decoded */
-	struct bytes sent;      /* the body of message, unless that is a decoded copy */
+	const struct source_message *original; /* of a decoded copy, or NULL */
 	struct json_index json; /* a cache, which the first json: source fills */
 };
 void source_message_init(struct source_message *sm, const struct message *m);

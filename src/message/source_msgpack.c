@@ -103,6 +103,14 @@ static bool add_json_string(struct head h, struct buf *out)
 	return true;
 }
 
+/* Some libraries send all strings as binary data. */
+static bool add_json_name(struct head h, struct buf *out)
+{
+	if (h.kind == BINARY && utf8_is_valid(h.content))
+		h.kind = STRING;
+	return add_json_string(h, out);
+}
+
 /* Returns false if JSON has no form for the next value. */
 static bool add_json(struct reader *r, unsigned depth, struct buf *out)
 {
@@ -119,7 +127,7 @@ static bool add_json(struct reader *r, unsigned depth, struct buf *out)
 	buf_add_byte(out, h.kind == MAP ? '{' : '[');
 	for (uint64_t i = 0; i < h.number && is_good; i++) {
 		buf_add_str(out, i != 0 ? "," : "");
-		is_good = h.kind == ARRAY || add_json_string(read_head(r), out);
+		is_good = h.kind == ARRAY || add_json_name(read_head(r), out);
 		buf_add_str(out, h.kind == MAP ? ":" : "");
 		is_good = is_good && add_json(r, depth + 1, out);
 	}

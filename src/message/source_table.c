@@ -15,7 +15,7 @@ void source_message_init(struct source_message *sm, const struct message *m)
 {
 	sm->message = m;
 	sm->body = (struct body){.state = BODY_AS_SENT};
-	sm->sent = m->body;
+	sm->original = NULL;
 	sm->json.is_made = false;
 	sm->has_props = props_decode(m->properties, &sm->props);
 }
@@ -41,7 +41,7 @@ const struct source_message *decoded_of(const struct source_message *sm, struct 
 	d->message.body = sm->body.content;
 	d->message.body_size = sm->body.content.size;
 	source_message_init(&d->view, &d->message);
-	d->view.sent = sm->sent;
+	d->view.original = sm;
 	return &d->view;
 }
 
@@ -58,13 +58,18 @@ void decoded_free(struct decoded *d)
 /* Sets the error, and evaluates to SOURCE_UNUSABLE. */
 #define UNUSABLE(err_, ...) ((void)err_set((err_), RC_REJECT, __VA_ARGS__), SOURCE_UNUSABLE)
 
+static const struct source_message *as_sent(const struct source_message *sm)
+{
+	return sm->original != NULL ? sm->original : sm;
+}
+
 enum source_result source_body(
 	const struct source *s, const struct source_message *sm, struct bytes *ret, struct err *err)
 {
 	const struct message *m = sm->message;
 	if (m->body.size != m->body_size)
 		return UNUSABLE(err, "the body is too large to be parsed");
-	*ret = source_has(s, SOURCE_IS_AS_SENT) ? sm->sent : m->body;
+	*ret = source_has(s, SOURCE_IS_AS_SENT) ? as_sent(sm)->message->body : m->body;
 	if (!source_has(s, SOURCE_NEEDS_BODY) || sm->body.state == BODY_AS_SENT)
 		return SOURCE_PRESENT;
 	*ret = sm->body.content;
@@ -103,9 +108,10 @@ static void auto_body(struct body *b)
 static bool find_binary(
 	const struct source_message *sm, struct body *room, struct bytes *ret, struct err *err)
 {
+	sm = as_sent(sm);
 	if (sm->body.charset.size == 0 && sm->body.state <= BODY_DECODED)
 		return source_body(&source_of_decoded_body, sm, ret, err) == SOURCE_PRESENT;
-	body_unpack(room, &sm->props, sm->sent, &sm->rule);
+	body_unpack(room, &sm->props, sm->message->body, &sm->rule);
 	*ret = room->content;
 	return body_check(room, err) == RC_OK;
 }

@@ -5,7 +5,25 @@
 #include "base/hash.h"
 #include "base/utf8.h"
 
+#include <fnmatch.h>
+
 enum { VALUE_MAX = 255 };
+
+struct buf terms_search_value(const struct source *s, const struct source_message *sm)
+{
+	struct buf value = {0}, digits = {0};
+	struct err ignored;
+	(void)source_get(s, sm, SOURCE_AS_KEY, &value, &ignored);
+	const bool is_text =
+		utf8_is_valid(buf_bytes(&value)) && strlen(buf_str(&value)) == value.size;
+	const char *binary_sources = is_text ? "*protobuf:*bytes" : "*@(protobuf|msgpack):*";
+	if (fnmatch(binary_sources, s->text, FNM_EXTMATCH) != 0)
+		return value;
+	for (size_t i = 0; i < value.size; i++)
+		buf_addf(&digits, "%02x", value.data[i]);
+	buf_done(&value);
+	return digits;
+}
 
 void terms_add(struct buf *out, const char *name, struct bytes value)
 {

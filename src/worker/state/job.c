@@ -108,16 +108,14 @@ void job_add_terms(const struct job *job, struct buf *out)
 		return;
 	AUTO(buf) struct buf value = {0};
 	const struct config_history *h = &job->route->history;
-	struct err ignored;
 	if (job_public_key(job).size != 0)
 		key_text(job_public_key(job), &value);
 	terms_add(out, ":key", buf_bytes(&value));
 	if (job->replay.id != 0)
 		terms_add(out, ":replays", bytes_str(VALUE_INT(job->replay.history).data));
 	for (size_t i = 0; i < h->n_search; i++) {
-		buf_clear(&value);
-		(void)source_get(&h->search[i], &job->message, SOURCE_AS_KEY, &value, &ignored);
-		terms_add(out, h->named[i].name, buf_bytes(&value));
+		AUTO(buf) struct buf found = terms_search_value(&h->search[i], &job->message);
+		terms_add(out, h->named[i].name, buf_bytes(&found));
 	}
 }
 

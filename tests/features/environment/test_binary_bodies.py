@@ -104,6 +104,30 @@ class Bodies(unittest.TestCase):
                                    order={"entity": route, "version": version})
                 self.assertEqual((rows, self.site.count("messaging.parked")), ([("a",), ("b",)], 0))
 
+    def test_a_character_set_changes_no_value_in_a_run_or_a_replay(self):
+        label = {"content_type": "application/x; charset=latin1", "headers": {"secret": "s"}}
+        for source, body in ("protobuf:2:int64", b"\x10\x96\x01"), ("msgpack:/0", msgpack.packb([150])):
+            for decodes in True, False:
+                with self.subTest(source, decodes=decodes):
+                    self.assertEqual([(150,)], self.handle([body], {source: "bigint"}, label, body={"decode": decodes},
+                                                           history={"keep": "1d", "omit": "header:secret"}))
+                    self.site.ctl("replay", "--since", "1d", "--incomplete", "--yes")
+                    self.assertEqual(self.site.sql("SELECT c0 FROM t"), [(150,)] * 2)
+
+    def test_a_binary_search_value_is_erased_by_its_hexadecimal_form(self):
+        for source, body, value in [("protobuf:1:bytes", b"\x0a\x02ab", "6162"),
+                                    ("protobuf:1:string", b"\x0a\1a", "a"),
+                                    ("first:header:user|msgpack:/0", msgpack.packb([b"\xff\0a"]), "ff0061")]:
+            with self.subTest(source):
+                self.handle([body], {"message_id": "text"}, history={"keep": "1d", "search": {"user": source}})
+                self.site.ctl("erase", f"user={value}", "--yes")
+                self.assertEqual(self.site.count("messaging.history WHERE erased_at IS NOT NULL"), 1)
+
+    def test_whole_floats_are_integers_and_binary_names_are_text(self):
+        bodies = [msgpack.packb({b"id": 1234567890123450.0}), msgpack.packb({"id": 1e6}, use_single_float=True)]
+        self.assertEqual(self.handle(bodies, {"msgpack:/id": "bigint", "msgpack:": "json"}),
+                         [(n, {"id": n}) for n in (1234567890123450, 10**6)])
+
     def test_a_bad_body_is_parked_whole_with_a_reason(self):
         for source, bodies in {
                 "msgpack:/id": [b"", b'{"id": 1}', b"\x81\xa2id\xa5ab", b"\xdd\xff\xff\xff\xff", b"\x91" * 100000],
