@@ -539,9 +539,12 @@ static int serve_real(struct once *o, pid_t pid, bool *ret_is_certain)
 		continue;
 	if (stop_signal != 0)
 		(void)stop(s, pid);
-	struct proxy_ending e = {.is_good = status == 0 && stop_signal == 0,
+	const bool is_good = status == 0 && stop_signal == 0;
+	if (!is_good)
+		proc_end_children(NULL, NULL);
+	struct proxy_ending e = {.is_good = is_good,
 		.has_exited = true,
-		.until_ms = WIFEXITED(status) && stop_signal == 0 ? UINT64_MAX : 0,
+		.until_ms = is_good ? UINT64_MAX : clock_ms() + PROXY_CANCEL_MS,
 		.move = move_real};
 	proxy_end(s->proxy, &e);
 	*ret_is_certain = e.is_certain;

@@ -5,8 +5,6 @@
 #include "base/clock.h"
 #include "base/fd.h"
 
-enum { CANCEL_AFTER_MS = 50 }; /* Delays the cancellation of a failed program's statements. */
-
 PGconn *real_open_session(void *arg, const char *const *parameters)
 {
 	const struct exec *x = arg;
@@ -66,7 +64,7 @@ int32_t real_end(struct exec *x, bool is_good)
 	const struct relay_report *report = proxy_report(x->sockets.proxy);
 	struct proxy_ending e = {.is_good = is_good && x->publish_result == INBOXD_DONE,
 		.has_exited = x->program.pid == 0,
-		.until_ms = is_good ? x->until_ms : clock_ms() + CANCEL_AFTER_MS,
+		.until_ms = is_good ? x->until_ms : clock_ms() + PROXY_CANCEL_MS,
 		.move = move};
 	proxy_end(x->sockets.proxy, &e);
 	if (e.has_exited)

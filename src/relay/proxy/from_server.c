@@ -90,7 +90,8 @@ static void take_error(struct link *l, const struct message *m, struct request r
 	buf_clear(&l->tag);
 	if (r.owner < OWNER_QUIET || relay_error_of(m->body).is_fatal) {
 		pass(l, m);
-		report_error(l, m->body);
+		if (!l->proxy->is_finishing || !bytes_match(sqlstate, "57014")) /* See proxy_end. */
+			report_error(l, m->body);
 		l->has_cause = false;
 	}
 	l->has_own_error = r.owner != OWNER_PROGRAM;

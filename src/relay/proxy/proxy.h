@@ -64,6 +64,8 @@ void proxy_set_repeatable(struct proxy *p, bool is_on);
 /* Returns whether all statements that began during the attempt have ended. */
 bool proxy_is_quiet(const struct proxy *p);
 
+enum { PROXY_CANCEL_MS = 50 }; /* Delays the cancellation of a failed program's statements. */
+
 struct proxy_ending {
 	bool is_good;      /* The program has reported success. */
 	bool has_exited;   /* So all its connections are closed. */

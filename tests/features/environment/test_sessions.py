@@ -202,6 +202,21 @@ class Work(Case):
         self.site.settle(self.site.start(), "q")
         self.assertEqual(self.site.sql("SELECT key, state FROM messaging.parked_view"), [("2", "unresolved")])
 
+    def test_the_children_of_a_failed_job_end_with_it(self):
+        code = """
+if os.fork() == 0:
+    while True:
+        sql("INSERT INTO t SELECT random() FROM pg_sleep(20)")
+while not sql("SELECT 1 FROM pg_stat_activity WHERE usename = user AND wait_event = 'PgSleep'"):
+    pass
+exit(3)"""
+        self.once(code, status=3)
+        self.configure(retry={"immediate": 0, "delays": []})
+        self.site.publish("q", f"exec({code!r})", message_id="1")
+        self.site.settle(self.site.start(), "q")
+        self.assertEqual(self.site.count("t"), 0)
+        self.assertNotEqual(self.site.value("SELECT reason FROM messaging.parked"), "timed_out")
+
     def test_a_large_copy_may_wait_longer_than_tcp_user_timeout(self):
         site = self.site
         site.sql("CREATE TABLE wide (id text UNIQUE, filler text)")
