@@ -10,7 +10,6 @@
 #include "config/service.h"
 #include "config/yaml.h"
 #include "db/grants.h"
-#include "db/migrate.h"
 #include "host/handlers.h"
 #include "inbox/inbox.h"
 #include "mq/journal.h"
@@ -34,18 +33,10 @@
 
 enum { PLUGINS_S = 8 }; /* Twice this time is below the supervisor's limit for the whole check. */
 
-/* rc says whether waiting may help. */
-static void report(struct findings *f, const char *check, enum rc rc, const char *text)
-{
-	findings_add(f, FINDING_ERROR, check, "%s", text);
-	if (rc != RC_UNAVAILABLE && rc != RC_RETRY)
-		f->needs_person = f->is_lasting = true;
-}
-
 /* An error on this host.  A start may be tried again if it may pass, but no server is to blame. */
 static void report_here(struct findings *f, const char *check, bool may_pass, const char *text)
 {
-	report(f, check, may_pass ? RC_RETRY : RC_FATAL, text);
+	findings_fail(f, check, may_pass ? RC_RETRY : RC_FATAL, text);
 	f->needs_person = true;
 }
 
@@ -167,7 +158,7 @@ static bool has_secret(struct findings *f, const char *path, const struct string
 	AUTO(buf) struct buf secret = {0};
 	struct err err;
 	if (config_read_password(path, command, timeout_ms, &secret, &err) != RC_OK) {
-		report(f, "secrets", RC_FATAL, err.text);
+		findings_fail(f, "secrets", RC_FATAL, err.text);
 		return false;
 	}
 	if (secret.data != NULL)
@@ -215,7 +206,7 @@ static void check_broker(struct findings *f, const struct config_consumer *c, st
 		if (rc == RC_REJECT)
 			buf_add_str(ret_missing, text);
 		else if (rc != RC_OK)
-			report(f, "broker", rc, text);
+			findings_fail(f, "broker", rc, text);
 		else if (!f->is_quiet)
 			(void)printf("%s: %s\n", f->subject, text);
 	}
@@ -292,7 +283,7 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	if (errors.size != 0)
 		report_all(f, false, &errors);
 	else if (rc != RC_OK)
-		report(f, "database", rc, err.text);
+		findings_fail(f, "database", rc, err.text);
 	else if (!f->is_quiet && place != NULL)
 		(void)printf("consumer \"%s\": database \"%s\": schema and handler are ready\n",
 			c->name, c->database->name);
@@ -327,7 +318,7 @@ static void check_servers(struct findings *f, const struct config *config,
 			buf_clear(&missing);
 	}
 	if (missing.size != 0)
-		report(f, "broker", RC_FATAL, buf_str(&missing));
+		findings_fail(f, "broker", RC_FATAL, buf_str(&missing));
 }
 
 /* The handler refuses its other variables. */
@@ -393,7 +384,8 @@ static bool check_route(struct findings *f, const struct config_route *route, st
 	if (host_check(host, &errors) == RC_OK && errors.size == 0)
 		return true;
 	if (errors.size == 0)
-		report(f, "handler", RC_FATAL, "the handler's check failed and said no more");
+		findings_fail(
+			f, "handler", RC_FATAL, "the handler's check failed and said no more");
 	else
 		report_all(f, lacks_file(route->options, false), &errors);
 	return false;
@@ -457,7 +449,7 @@ static void check_apart(struct findings *f, const struct config *config,
 	pid_t pid = fork();
 	if (pid < 0) {
 		crash_report_free(crash);
-		report(f, "handler", RC_RETRY, "cannot fork to check the handler");
+		findings_fail(f, "handler", RC_RETRY, "cannot fork to check the handler");
 		return;
 	}
 	if (pid == 0) {
@@ -578,69 +570,14 @@ static void check_consumers(struct findings *f, const struct config *config, boo
 		check_side_by_side(f, config);
 }
 
-/* A consumer's own queue has been checked, and may be declared at its start. */
-static void check_destination(struct findings *f, const struct config *config,
-	const struct config_schedule *s, struct mq_conn *mq)
-{
-	const bool is_queue = s->exchange[0] == '\0';
-	const char *name = is_queue ? s->routing_key : s->exchange;
-	struct err err;
-	for (size_t i = 0; is_queue && i < config->n_consumers; i++)
-		if (config->consumers[i]->broker == s->broker &&
-			strcmp(config->consumers[i]->queue, name) == 0)
-			return;
-	if ((is_queue ? mq_find_queue : mq_find_exchange)(mq, name, &err) == RC_REJECT)
-		findings_add(f, FINDING_WARNING, "schedule",
-			"the %s \"%s\" does not exist, so the ticks would wait in the "
-			"outbox" FINDING_NEXT "declare it, or correct `%s`",
-			is_queue ? "queue" : "exchange", name,
-			is_queue ? "routing_key" : "exchange");
-}
-
-static enum rc check_outbox(const struct config_database *database, struct err *err)
-{
-	struct db_conn *db = NULL;
-	enum rc rc = db_conn_open(database, "inboxd --check", (struct db_limits){0}, &db, err);
-	if (rc == RC_OK)
-		rc = migrate_check(db, err);
-	db_conn_close(db);
-	return rc;
-}
-
-/* The first tick may be weeks away.  After any error, a server's refusal would only be repeated. */
-static void check_schedules(struct findings *f, const struct config *config)
-{
-	const struct config_schedule *last = &(struct config_schedule){0};
-	struct mq_conn *mq = NULL;
-	struct err err;
-	for (size_t i = 0; i < config->n_schedules && f->n[FINDING_ERROR] == 0; i++) {
-		const struct config_schedule *s = config->schedules[i];
-		findings_about(f, "schedule", s->name);
-		if (s->database != last->database && check_outbox(s->database, &err) != RC_OK)
-			report(f, "database", err.rc, err.text);
-		if (s->broker != last->broker) {
-			mq_conn_close(mq, true);
-			mq = NULL;
-		}
-		for (size_t j = 0; mq == NULL && j < s->broker->uris.n; j++)
-			if (mq_conn_open(s->broker, j, "inboxd --check", -1, &mq,
-				    &(struct mq_place){0}, &err) != RC_OK)
-				report(f, "broker", err.rc, err.text);
-		if (mq != NULL)
-			check_destination(f, config, s, mq);
-		last = s;
-	}
-	mq_conn_close(mq, true);
-}
-
 static void check_page(struct findings *f, const struct config_web *web)
 {
 	struct err err;
 	if (web->token_file != NULL && access_check_file(web->token_file, &err) != RC_OK)
-		report(f, "secrets", RC_FATAL, err.text);
+		findings_fail(f, "secrets", RC_FATAL, err.text);
 	if (web->database != NULL && !findings_is_away(f, web->database) &&
 		session_check(web->database, &err) != RC_OK)
-		report(f, "database", err.rc, err.text);
+		findings_fail(f, "database", err.rc, err.text);
 }
 
 static void check_secrets(struct findings *f, const struct config *config)
@@ -666,8 +603,17 @@ static void check_memory(struct findings *f, const struct config *config)
 {
 	const uint64_t limit = proc_memory_limit();
 	uint64_t held = 0;
-	for (size_t i = 0; i < config->n_consumers; i++)
-		held += config->consumers[i]->prefetch_bytes;
+	for (size_t i = 0; i < config->n_consumers; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		held += c->prefetch_bytes;
+		/* A worker has several copies of its message. */
+		if (c->max_message_bytes * c->workers * 4 >= limit)
+			findings_add(f, FINDING_WARNING, "memory",
+				"large messages of consumer \"%s\" may exceed the memory limit of "
+				"%" PRIu64 " MiB" FINDING_NEXT
+				"lower its max_message_bytes or workers",
+				c->name, limit >> 20);
+	}
 	if (held > limit / 2)
 		findings_add(f, FINDING_WARNING, "memory",
 			"a backlog may take %" PRIu64 " MiB, and the memory limit is %" PRIu64
@@ -690,7 +636,7 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 	if (!f->lacks_secrets)
 		check_secrets(f, config);
 	if (config_become_service(config, &err) != RC_OK) {
-		report(f, "secrets", RC_FATAL, err.text);
+		findings_fail(f, "secrets", RC_FATAL, err.text);
 		config_free(config);
 		return NULL;
 	}
@@ -698,14 +644,13 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 	check_variables(f, config);
 	check_memory(f, config);
 	check_consumers(f, config, with_connect);
-	if (with_connect)
-		check_schedules(f, config);
+	check_schedules(f, config, with_connect);
 	findings_about(f, NULL, NULL);
 	if (with_connect)
 		check_page(f, &config->web);
 	if (with_connect && config->traces.enabled && config->traces.headers_file != NULL &&
 		tracer_check_headers(config->traces.headers_file, &err) != RC_OK)
-		report(f, "secrets", RC_FATAL, err.text);
+		findings_fail(f, "secrets", RC_FATAL, err.text);
 	return config;
 }
 

@@ -31,6 +31,9 @@ void check_db_settings(
  * one, unless it does not matter which of the two gets a message.  Asks no server. */
 void check_shared_queues(const struct config *config, struct buf *errors);
 
+/* Warns of ticks that would go wrong, and with_connect, checks the servers of the schedules. */
+void check_schedules(struct findings *f, const struct config *config, bool with_connect);
+
 /* Runs the probe before a reload or a restart.  It opens and closes the handlers of a consumer,
  * which starts their long-running programs.  Takes the copies, and writes one line to reason_fd.
  * Returns EX_CONFIG if a handler does not open, and EX_UNAVAILABLE if the database is

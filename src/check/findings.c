@@ -143,6 +143,13 @@ bool findings_has_batches(const struct findings *f, const void *database)
 	return false;
 }
 
+void findings_fail(struct findings *f, const char *check, enum rc rc, const char *text)
+{
+	findings_add(f, FINDING_ERROR, check, "%s", text);
+	if (rc != RC_UNAVAILABLE && rc != RC_RETRY)
+		f->needs_person = f->is_lasting = true;
+}
+
 void findings_note_away(struct findings *f, const void *server)
 {
 	f->away[f->n_away++ % FINDINGS_AWAY_MAX] = server;

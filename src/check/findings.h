@@ -56,6 +56,8 @@ void findings_about(struct findings *f, const char *kind, const char *name);
 #define FINDING_NEXT "\nnext: "
 void findings_add(struct findings *f, enum finding_level level, const char *check, const char *fmt,
 	...) __attribute__((format(printf, 4, 5)));
+/* Adds an error.  rc says whether waiting may help. */
+void findings_fail(struct findings *f, const char *check, enum rc rc, const char *text);
 
 void findings_note_away(struct findings *f, const void *server);
 bool findings_is_away(const struct findings *f, const void *server);

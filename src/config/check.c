@@ -84,7 +84,8 @@ static void check_sources(struct reading *r, const char *option, const struct st
 		if (yaml_find(at->own, option) != NULL) /* else it was reported in defaults */
 			read_error(r, option_place(at, option, bad),
 				": %s\nsources: message_id, header:NAME, json:/pointer, "
-				"property:NAME, routing_key, body, cloudevents",
+				"property:NAME, routing_key, body, cloudevents, msgpack:, "
+				"protobuf:",
 				err.text);
 		sources[bad] = arena_printf(&r->pool->memory, "header:instead of source %zu", bad);
 	}
@@ -290,7 +291,8 @@ void fit_to_memory(struct reading *r, struct config_consumer *c, uint64_t limit)
 	lower_default(r, c, "prefetch_bytes", c->prefetch_bytes, share / 8);
 	lower_default(
 		r, c, "batch.bytes", c->batch_bytes, share / 32 / (c->workers + (c->workers == 0)));
-	lower_default(r, c, "worker.memory_max", c->memory_max, limit / 4 * 3);
+	if (!config_is_concurrent(c)) /* Its handler would refuse the size of its results. */
+		lower_default(r, c, "worker.memory_max", c->memory_max, limit / 4 * 3);
 }
 
 /* The handler sql takes an empty `parameters` as if it were left out.  The table of a handler's

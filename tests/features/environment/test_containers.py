@@ -39,6 +39,14 @@ class Memory(Case):
         self.configure(prefetch_bytes="200MiB")
         self.assertIn("a backlog may take 200 MiB", run(self.inboxd(256 << 20, "--check")).stderr)
 
+    def test_the_check_warns_of_large_messages_and_refuses_nothing_more(self):
+        for workers in 2, 4:
+            self.configure(workers=workers)
+            self.assertEqual("max_message_bytes" in run(self.inboxd(256 << 20, "--check")).stderr, workers == 4)
+        self.site.configure({"consumers": {"c": {"queue": "q", "handler": "http", "concurrency": 100, "options": {
+            "url": f"http://127.0.0.1:{self.site.reserve_port()}/", "result": True}}}})
+        run(self.inboxd(256 << 20, "--check"))
+
 
 class Programs(Case):
     def test_json_lines_stay_whole_in_a_shared_pipe(self):

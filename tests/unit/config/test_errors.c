@@ -224,7 +224,7 @@ START_TEST(refuses_what_only_some_options_are)
 			"fingerprint: none stands alone, not among fields",
 			"sources: message_id, header:NAME, json:/pointer, property:NAME, "
 			"routing_key, body, "
-			"cloudevents"});
+			"cloudevents, msgpack:, protobuf:"});
 }
 END_TEST
 
@@ -272,7 +272,7 @@ START_TEST(takes_a_shared_source_beside_one_that_tells_messages_apart)
 		"message_id",
 		"sources: message_id, header:NAME, json:/pointer, property:NAME, routing_key, "
 		"body, "
-		"cloudevents"});
+		"cloudevents, msgpack:, protobuf:"});
 }
 END_TEST
 
@@ -429,7 +429,7 @@ START_TEST(tells_mistakes_in_defaults_once_and_where_they_are)
 		"         ^\n"
 		"  hint: sources: message_id, header:NAME, json:/pointer, property:NAME, "
 		"routing_key, body, "
-		"cloudevents\n");
+		"cloudevents, msgpack:, protobuf:\n");
 }
 END_TEST
 
