@@ -155,11 +155,27 @@ static uint64_t parse_item(int field, char *text)
 	return bits;
 }
 
+/* Reads an item such as mon#2, the second Monday, which limits the days to those of one week. */
+static uint64_t parse_nth_weekday(char *item, struct cron *c)
+{
+	const long day = take_value(&fields[CRON_WEEKDAY], &item);
+	if (day < 0 || day > 7 || item[0] != '#' || item[1] < '1' || item[1] > '5' ||
+		item[2] != '\0' || c->takes_either_day)
+		return 0;
+	c->allowed[CRON_DAY] &= UINT64_C(0xfe) << 7 * (item[1] - '1');
+	return UINT64_C(1) << day % 7;
+}
+
 static enum rc parse_field(int field, char *list, struct cron *c, struct err *err)
 {
 	const struct field *f = &fields[field];
 	if ((field == CRON_DAY || field == CRON_WEEKDAY) && (*list == '*' || *list == '?'))
 		c->takes_either_day = false;
+	if (field == CRON_WEEKDAY && strchr(list, '#') != NULL)
+		return (c->allowed[field] = parse_nth_weekday(list, c)) != 0
+			? RC_OK
+			: err_set(err, RC_FATAL,
+				  "a weekday with #1 to #5 stands alone, and needs * as the day");
 	for (char *item; (item = strsep(&list, ",")) != NULL;) {
 		const uint64_t bits = parse_item(field, item);
 		if (bits == 0)

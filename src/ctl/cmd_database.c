@@ -199,7 +199,8 @@ static int adopt(struct ctl *ctl)
 		(void)fprintf(stderr, "The last work that this database knows of is from %s.\n%s",
 			ctl_text(res, 0, LAST_WORK),
 			d->restored ? "Timeouts are held.  Parked calls and programs, also failed "
-				      "ones, become\nunresolved if they may have run since.\n"
+				      "ones, become\nunresolved if they may have run since.  "
+				      "Schedules leave out their ticks since then.\n"
 				    : "Daemons that have worked in the original will name what it "
 				      "lacks.  If their\nhosts are gone, use --restored.\n");
 	/* In a script, --moved needs no --yes, because it discards nothing. */

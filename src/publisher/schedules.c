@@ -8,7 +8,8 @@
 
 enum {
 	MISSED_AFTER_S = 60,
-	LOCKED_MS = 250,       /* The daemon that has taken a tick may die before its commit. */
+	LOCKED_MS = 250, /* The daemon that has taken a tick may die before its commit. */
+	FAILED_MS = 10000,
 	TICKS_AT_ONCE = 50,    /* Then the publisher turns to the outbox again. */
 	READ_EVERY_MS = 60000, /* A clock may be set meanwhile. */
 };
@@ -119,6 +120,15 @@ static enum rc pass(
 	return RC_OK;
 }
 
+/* Returns the former value of TZ, which a password_command must get.  glibc never frees it. */
+static const char *use_zone(const char *name)
+{
+	const char *former = getenv("TZ");
+	(void)(name != NULL ? setenv("TZ", name, 1) : unsetenv("TZ"));
+	tzset();
+	return former;
+}
+
 static enum rc advance(struct publisher *p, struct schedule *s, struct err *err)
 {
 	struct outbox_schedule stored;
@@ -141,9 +151,6 @@ static enum rc advance(struct publisher *p, struct schedule *s, struct err *err)
 			LS("next",
 				"earlier ticks are left out; if this repeats, another daemon has "
 				"other times for this schedule, and both are sent"));
-	/* Nothing else in this process uses local time. */
-	(void)setenv("TZ", s->config->time_zone, 1);
-	tzset();
 	const int64_t next_s = cron_next(&s->config->cron, done_s),
 		      left_ms = 1000 * next_s - now_ms;
 	if (s->shown != NULL)
@@ -155,11 +162,26 @@ static enum rc advance(struct publisher *p, struct schedule *s, struct err *err)
 	return RC_OK;
 }
 
+/* An error that leaves the session usable holds back neither other schedules nor the outbox. */
+static enum rc try_advance(struct publisher *p, struct schedule *s, struct err *err)
+{
+	const char *usual_zone = use_zone(s->config->time_zone);
+	const enum rc rc = advance(p, s, err);
+	(void)use_zone(usual_zone);
+	if (rc != RC_RETRY && rc != RC_REJECT)
+		return rc;
+	log_event(L_ERROR, "schedule_failed", LS("schedule", s->config->name),
+		LS("error", err->text), LS("next", "trying again; no tick is sent meanwhile"));
+	s->read_at_ms = clock_ms() + FAILED_MS;
+	db_queue_rollback(p->outbox.db);
+	return db_run(p->outbox.db, err);
+}
+
 enum rc schedules_advance(struct publisher *p, struct err *err)
 {
 	for (struct schedule *s = p->schedules; s < p->schedules + p->n_schedules; s++) {
 		for (int i = 0; i < TICKS_AT_ONCE && clock_ms() >= s->read_at_ms; i++)
-			if (advance(p, s, err) != RC_OK)
+			if (try_advance(p, s, err) != RC_OK)
 				return err_ctx(err, "schedule %s", s->config->name);
 		p->poll_at_ms = s->read_at_ms < p->poll_at_ms ? s->read_at_ms : p->poll_at_ms;
 	}

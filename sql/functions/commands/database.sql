@@ -80,6 +80,7 @@ BEGIN
   END IF;
   IF p_how = 'restored' THEN
     PERFORM @schema@.open_gap(coalesce(d.last_work_at, d.since, now()), now());
+    UPDATE @schema@.schedule s SET done_until = greatest(s.done_until, now()); -- Each tick of the gap may have had its effect.
     PERFORM @schema@.end_report(false, false, false);
     PERFORM @schema@.settle_gap(@schema@.current_gap());
   END IF;

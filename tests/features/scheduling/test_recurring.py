@@ -120,6 +120,39 @@ class Recurring(unittest.TestCase):
             said = check(self.site.configure({server: wrong, "schedules": {"a": EACH_SECOND, "b": EACH_SECOND}}), 78)
             self.assertEqual(said.count('schedule "'), 1, said)
 
+    def test_the_check_warns_of_unknown_placeholders_and_of_a_key_that_never_changes(self):
+        celery = ["first:header:inboxd-id|header:id", "header:retries"]
+        for key, change, said in [
+                ("message_id", {"body": '"{datetime}"'}, ["{datetime}"]), ("message_id", {"body": "{}"}, []),
+                (celery, {"headers": {"id": "{ID}"}}, ["{ID}", "same key"]), (celery, {"headers": {"id": "{id}"}}, []),
+                (celery, {}, ["same key"]), ("json:/id", {}, []), ("body", {"body": '"{name}"'}, ["same key"])]:
+            with self.subTest(key=key, change=change):
+                config = self.configure(consumers={"c": CONSUMER | {"key": key}}, s=EACH_SECOND | change)
+                errors = run([self.site.build.inboxd, "--check", "-c", config]).stderr
+                self.assertEqual(re.findall(r"{datetime}|{ID}|same key", errors), said)
+
+    def test_a_schedule_that_fails_holds_back_no_other_one_and_loses_no_tick(self):
+        site = self.site
+        site.sql("ALTER TABLE messaging.outbox ADD CONSTRAINT bad CHECK (routing_key <> 'out')")
+        daemon = site.start(config=self.configure(a=EACH_SECOND | {"routing_key": "out", "missed": "all"},
+                                                  b=EACH_SECOND))
+        daemon.wait_for(lambda: site.count("ticks") >= 3 and "event=schedule_failed" in daemon.log())
+        site.sql("ALTER TABLE messaging.outbox DROP CONSTRAINT bad")
+        _, first, _ = daemon.wait_for(lambda: site.take("out"))[0]
+        self.assertLessEqual(first.timestamp, site.value("SELECT min(at) FROM ticks").timestamp())
+
+    def test_a_restored_database_does_not_repeat_the_ticks_of_its_gap(self):
+        site, config = self.site, self.configure(s=EACH_SECOND | {"missed": "all"})
+        daemon = site.start(config=config)
+        daemon.wait_for(lambda: site.count("ticks"))
+        daemon.stop()
+        site.sql("UPDATE messaging.schedule SET done_until = now() - interval '10 minutes'")
+        said = site.ctl("database", "adopt", "--restored", "--force", "--yes", "--conninfo", site.conninfo()).stderr
+        adopted_at = site.value("SELECT now()")
+        site.start(config=config).wait_for(lambda: site.value("SELECT max(at) FROM ticks") > adopted_at)
+        self.assertEqual(site.count("ticks WHERE at < now() - interval '5 minutes'"), 0)
+        self.assertIn("ticks", said)
+
     def test_a_bad_schedule_gets_one_error_with_its_place(self):
         for change, said in [({"cron": "0 25 * * *"}, 'the hour "25"'), ({"cron": "0 0 31 4 *"}, "such a day"),
                              ({"time_zone": "Europe/Berln"}, "tzdata"), ({"time_zone": "+02:00"}, "Europe/Berlin"),
