@@ -20,23 +20,13 @@ enum { LOOK_EVERY_MS = 2, ERRORS_MAX = 1 << 20, LINE_SIZE = 200 };
 static int spawn(const char *const *argv, int output, int errors, pid_t *ret)
 {
 	posix_spawn_file_actions_t actions;
-	posix_spawnattr_t attributes;
-	sigset_t all, none;
-	(void)sigfillset(&all);
-	(void)sigemptyset(&none);
-	(void)posix_spawnattr_init(&attributes);
-	(void)posix_spawnattr_setsigdefault(&attributes, &all);
-	(void)posix_spawnattr_setsigmask(&attributes, &none);
-	(void)posix_spawnattr_setflags(&attributes,
-		POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP);
 	(void)posix_spawn_file_actions_init(&actions);
 	(void)posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
 	(void)posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO);
 	(void)posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
 	(void)posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
-	const int error = posix_spawnp(ret, argv[0], &actions, &attributes, UNCONST(argv), environ);
+	const int error = proc_spawn(argv, environ, &actions, ret);
 	(void)posix_spawn_file_actions_destroy(&actions);
-	(void)posix_spawnattr_destroy(&attributes);
 	return error;
 }
 

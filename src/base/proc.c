@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -73,6 +74,28 @@ static bool is_template(long pid)
 	struct err ignored;
 	return fd_read_file(path, MOST_LIST, &name, &ignored) == RC_OK &&
 		strcmp(buf_str(&name), PROC_TEMPLATE "\n") == 0;
+}
+
+int proc_spawn(const char *const *argv, char *const *environment,
+	const posix_spawn_file_actions_t *actions, pid_t *ret)
+{
+	posix_spawnattr_t attributes;
+	sigset_t all, none;
+	struct rlimit own = {0};
+	(void)sigfillset(&all);
+	(void)sigemptyset(&none);
+	(void)posix_spawnattr_init(&attributes);
+	(void)posix_spawnattr_setsigdefault(&attributes, &all);
+	(void)posix_spawnattr_setsigmask(&attributes, &none);
+	(void)posix_spawnattr_setflags(&attributes,
+		POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP);
+	(void)getrlimit(RLIMIT_DATA, &own);
+	(void)setrlimit(RLIMIT_DATA, &(struct rlimit){own.rlim_max, own.rlim_max});
+	const int error =
+		posix_spawnp(ret, argv[0], actions, &attributes, UNCONST(argv), environment);
+	(void)setrlimit(RLIMIT_DATA, &own);
+	(void)posix_spawnattr_destroy(&attributes);
+	return error;
 }
 
 /* The kernel closes one end of the pipe first, and signals the owner of the other one. */

@@ -3,6 +3,7 @@
 #ifndef INBOXD_BASE_PROC_H
 #define INBOXD_BASE_PROC_H
 
+#include <spawn.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -32,6 +33,11 @@ size_t proc_kill_children(bool (*is_known)(void *arg, pid_t pid), void *arg);
 /* Kills and reaps those children, and theirs.  It gives up after two seconds, because a process
  * can hang in the kernel. */
 void proc_end_children(bool (*is_known)(void *arg, pid_t pid), void *arg);
+
+/* Starts a command in a group of its own, with default signals, and without a worker's memory
+ * limit. Returns 0, or a value of errno. */
+int proc_spawn(const char *const *argv, char *const *environment,
+	const posix_spawn_file_actions_t *actions, pid_t *ret);
 
 /* Has a process group killed when this pipe is closed, as by the death of this process. */
 void proc_tie(const int lifeline[2], pid_t group);

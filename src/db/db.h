@@ -159,7 +159,8 @@ const char *db_sql(struct db_conn *c, const char *text);
 int db_conn_backend(const struct db_conn *c);
 /* Begins another session with the same server and login, but with none of our settings.  parameters
  * has names and values for libpq in turn, and ends with NULL; `options` follow the configured ones.
- * PQconnectPoll completes the login. */
+ * If the first is `password` with NULL, the last password was refused.  PQconnectPoll completes the
+ * login. */
 struct pg_conn *db_open_for_program(
 	struct db_conn *c, const struct config_database *database, const char *const *parameters);
 

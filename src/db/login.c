@@ -171,17 +171,21 @@ static void add_parameter(struct parameters *p, const char *name, const char *va
 }
 
 /* A program may connect for each message, and a command may take a second.  So its output is used
- * for twenty times as long as it took, up to TOKEN_MS.  After an error, the last password stays. */
-static void renew_password(struct db_conn *c, const struct config_database *database)
+ * for twenty times as long as it took, up to TOKEN_MS.  After an error, the last password stays.
+ * Unless that was refused, the command gets only a part of the program's time. */
+static void renew_password(
+	struct db_conn *c, const struct config_database *database, bool is_refused)
 {
 	enum { TOKEN_MS = 30000 };
 	AUTO(buf) struct buf password = {0};
 	struct err err;
 	const uint64_t begun_ms = clock_ms();
-	if (begun_ms < c->password_until_ms)
+	const uint32_t part_ms =
+		is_refused || c->limits.statement_ms == 0 ? UINT32_MAX : c->limits.statement_ms / 4;
+	if (begun_ms < c->password_until_ms && !is_refused)
 		return;
 	if (config_read_password(database->password_file, &database->password_command,
-		    database->connect_timeout_ms, &password, &err) != RC_OK) {
+		    MIN(database->connect_timeout_ms, part_ms), &password, &err) != RC_OK) {
 		log_event(L_WARNING, "password_unavailable", LS("database", database->name),
 			LS("error", err.text), LS("next", "the program gets the last password"));
 	} else if (password.size != 0) {
@@ -218,7 +222,7 @@ PGconn *db_open_for_program(
 	for (const PQconninfoOption *o = own; o != NULL && o->keyword != NULL; o++)
 		if (!is_for_inboxd_only(o->keyword, database->conninfo))
 			add_parameter(&p, o->keyword, o->val);
-	renew_password(c, database);
+	renew_password(c, database, bytes_match(bytes_str(parameters[0]), "password"));
 	add_parameter(&p, "password", c->password);
 	/* Among several hosts, the marks must go to the one that has the attempt. */
 	add_parameter(&p, "host", PQhost(c->pg));

@@ -9,7 +9,6 @@
 #include <signal.h>
 #include <spawn.h>
 #include <sys/ioctl.h>
-#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
@@ -55,43 +54,22 @@ void program_done(struct program *p)
 	buf_done(&p->input);
 }
 
-static void set_attributes(posix_spawnattr_t *attributes)
-{
-	sigset_t all, none;
-	(void)sigfillset(&all);
-	(void)sigemptyset(&none);
-	(void)posix_spawnattr_init(attributes);
-	(void)posix_spawnattr_setsigdefault(attributes, &all);
-	(void)posix_spawnattr_setsigmask(attributes, &none);
-	(void)posix_spawnattr_setpgroup(attributes, 0);
-	(void)posix_spawnattr_setflags(
-		attributes, POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP);
-}
-
 int program_start(struct program *p, const char *const command[], char *const environment[],
 	const char *directory)
 {
 	int input;
-	posix_spawnattr_t attributes;
 	posix_spawn_file_actions_t actions;
 	open_pipe(&input, &p->input_fd);
 	(void)fcntl(p->input_fd, F_SETFL, O_NONBLOCK);
 	program_write(p); /* most inputs fit into the pipe, so the program need not wait */
-	set_attributes(&attributes);
 	(void)posix_spawn_file_actions_init(&actions);
 	(void)posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
 	(void)posix_spawn_file_actions_adddup2(&actions, p->output_end, STDOUT_FILENO);
 	(void)posix_spawn_file_actions_adddup2(&actions, p->errors_end, STDERR_FILENO);
 	if (directory != NULL)
 		(void)posix_spawn_file_actions_addchdir_np(&actions, directory);
-	struct rlimit own = {0}; /* the memory limit of the worker is not for its programs */
-	(void)getrlimit(RLIMIT_DATA, &own);
-	(void)setrlimit(RLIMIT_DATA, &(struct rlimit){own.rlim_max, own.rlim_max});
-	int error = posix_spawnp(&p->pid, command[0], &actions, &attributes,
-		(char *const *)(uintptr_t)command, environment);
-	(void)setrlimit(RLIMIT_DATA, &own);
+	int error = proc_spawn(command, environment, &actions, &p->pid);
 	(void)posix_spawn_file_actions_destroy(&actions);
-	(void)posix_spawnattr_destroy(&attributes);
 	(void)close(input);
 	if (error != 0) {
 		p->pid = 0;

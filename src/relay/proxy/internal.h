@@ -206,6 +206,7 @@ void proxy_fail(struct proxy *p, const char *doing, struct bytes sqlstate, struc
 
 /* Logs in to the server, and appends the notices of the login as messages.  Check PQstatus. */
 PGconn *proxy_open_session(struct proxy *p, const char *const *parameters, struct buf *notices);
+bool proxy_is_password_refused(const PGconn *pg);
 void own_statements_init(struct proxy *p);
 /* Adds the mark to a transaction that is about to commit.  Returns false if the link must wait. */
 bool mark_in_transaction(struct link *l);

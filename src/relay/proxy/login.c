@@ -19,7 +19,8 @@ static void refuse_as_server(struct link *l, const char *said)
 		said += strlen(sqlstate) + 2;
 	}
 	AUTO(free) char *text = xstrndup(said, strcspn(said, "\n"));
-	if (fatal == NULL && !l->is_elsewhere) /* No server has answered. */
+	/* The message is not to blame if no server answers, or if inboxd's password is refused. */
+	if ((fatal == NULL || proxy_is_password_refused(l->pg)) && !l->is_elsewhere)
 		memcpy(l->proxy->report.outage, sqlstate, sizeof sqlstate);
 	relay_note_outage(&l->proxy->report, bytes_str(sqlstate));
 	link_refuse(l, sqlstate, text);

@@ -291,7 +291,7 @@ static uint64_t login_deadline_ms(PGconn *pg)
 	return clock_ms() + 1000 * (uint64_t)(seconds > 0 ? seconds : LOGIN_MOST_S);
 }
 
-PGconn *proxy_open_session(struct proxy *p, const char *const *parameters, struct buf *notices)
+static PGconn *try_login(struct proxy *p, const char *const *parameters, struct buf *notices)
 {
 	PGconn *pg = p->hooks.open_session(p->hooks.arg, parameters);
 	const uint64_t until_ms = login_deadline_ms(pg);
@@ -307,6 +307,29 @@ PGconn *proxy_open_session(struct proxy *p, const char *const *parameters, struc
 	}
 	(void)PQsetNoticeReceiver(pg, keep_notice, NULL);
 	return pg;
+}
+
+/* PgBouncer has no SQLSTATE of its own for this. */
+bool proxy_is_password_refused(const PGconn *pg)
+{
+	return PQstatus(pg) == CONNECTION_BAD && PQconnectionUsedPassword(pg) &&
+		(strstr(PQerrorMessage(pg), ":  28") != NULL ||
+			strstr(PQerrorMessage(pg), "authentication failed") != NULL);
+}
+
+PGconn *proxy_open_session(struct proxy *p, const char *const *parameters, struct buf *notices)
+{
+	PGconn *pg = try_login(p, parameters, notices);
+	size_t n = 0;
+	if (!proxy_is_password_refused(pg))
+		return pg;
+	PQfinish(pg);
+	while (parameters[n] != NULL)
+		n += 2;
+	AUTO(free) const char **again = xcalloc(n + 3, sizeof *again);
+	again[0] = "password";
+	memcpy(again + 2, parameters, n * sizeof *again);
+	return try_login(p, again, notices);
 }
 
 /* Commits a mark and `more`.  A session that was lost while it was idle is opened again. */

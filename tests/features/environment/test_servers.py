@@ -60,22 +60,67 @@ class Tokens(Case):
 
     def test_each_login_takes_a_new_token(self):
         site, name = self.site, self.add_broker_user()
-        self.rotate(3000)
+        self.rotate(3500)
         self.configure({"handler": "exec", "commit": "real", "options": {"command": [
                             "psql", "-c", "INSERT INTO t (id) VALUES ('a')"]}},
                        broker={"user": site.name, "password_command": 'cat "$TOKEN_FILE"'},
                        database={"password_command": ["cat", site.directory / "token"]})
         daemon = site.start(TOKEN_FILE=str(site.directory / "token")).wait_until_ready()
-        self.rotate(3000)
+        self.rotate(3500)
         self.send()  # Only the program logs in.
         daemon.wait_for(lambda: site.count("messaging.inbox") == 1)
-        self.rotate(3000)
+        self.rotate(3500)
         site.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = user AND "
                  "pid <> pg_backend_pid()")
         console(f'rabbit_networking:close_all_user_connections({name}, "test")')
         self.send()
         daemon.wait_for(lambda: site.count("t") == 2)
         self.assertNotIn(self.token[:20], daemon.log())
+
+    def start_job(self, between, command):
+        """The job has two logins, and a shell command between them."""
+        insert = "psql -c 'INSERT INTO t (id) VALUES (random())'"
+        self.add_broker_user()
+        self.rotate(10)
+        options = {"command": ["sh", "-ec", f"{insert}; {between}; {insert}"], "directory": self.site.directory}
+        self.configure({"handler": "exec", "commit": "real", "handler_timeout": "12s", "options": options,
+                        "retry": {"immediate": 0, "delays": []}},
+                       database={"password_command": f"cd {self.site.directory}; {command}", "connect_timeout": "30s"})
+        return self.site.start().wait_until_ready()
+
+    def assert_job_is_done(self, daemon):
+        daemon.wait_for(lambda: self.site.count("messaging.inbox") or self.site.count("messaging.parked"))
+        self.assertEqual((self.site.count("t"), self.site.count("messaging.parked")), (2, 0))
+
+    def test_a_job_gets_a_new_token_when_the_last_one_is_refused(self):
+        daemon = self.start_job("""psql -c "ALTER ROLE current_user PASSWORD 'new'"; echo new >token""",
+                                "sleep 0.3; cat token")
+        self.send()
+        self.assert_job_is_done(daemon)
+
+    def test_a_job_goes_on_with_the_last_token_while_the_command_hangs(self):
+        daemon = self.start_job("touch hang; sleep 1", "[ -e hang ] && sleep 600; cat token")
+        self.send()
+        self.assert_job_is_done(daemon)
+
+    def test_a_refused_token_costs_no_attempt(self):
+        daemon = self.start_job("true", "cat token")
+        administer(f"ALTER ROLE {self.site.name} PASSWORD 'new'")
+        self.send()
+        daemon.wait_for(lambda: "28P01" in daemon.log() or self.site.count("messaging.parked"))
+        self.rotate(10)
+        self.assert_job_is_done(daemon)
+
+    def test_the_command_has_neither_a_workers_memory_limit_nor_a_schedules_time_zone(self):
+        seen = self.site.directory / "seen"
+        command = f'echo "$(ulimit -d) $TZ" >>{seen}; echo {os.environ["INBOXD_TEST_PGPASSWORD"]}'
+        self.configure({"options": {"statement": "SELECT"}}, database={"password_command": command},
+                       schedules={"s": {"cron": "* * * * * *", "routing_key": "q", "time_zone": "Asia/Tokyo"}})
+        self.site.start(TZ="UTC").wait_for(lambda: self.site.count("messaging.inbox"))
+        publisher = "pg_stat_activity WHERE usename = user AND application_name = 'inboxd publisher'"
+        self.site.sql(f"SELECT pg_terminate_backend(pid, 60000) FROM {publisher}")
+        self.site.wait_for(lambda: self.site.count(publisher))
+        self.assertEqual(set(seen.read_text().splitlines()), {run(["sh", "-c", "ulimit -Hd"]).stdout.strip() + " UTC"})
 
     def test_a_token_may_have_64_kib(self):
         administer(f"ALTER ROLE {self.site.name} PASSWORD %s", "0" * 65536)
