@@ -41,6 +41,10 @@ class Moving(Case):
         stage.start()
         self.assertEqual(self.mails(2), ["a", "b"])
 
+    def test_init_says_when_it_lowers_the_concurrency(self):
+        for arguments in ["-c100"], ["-c100", "-Pthreads"]:
+            self.assertIn("instead of 100", self.init(PYTHON, "-m", "celery", "-Ashop", "worker", *arguments).stdout)
+
     def test_init_names_what_is_wrong(self):
         for command, hint in [(["celery", "-A", "shop", "beat"], "command line of one worker"),
                               (["airflow", "celery", "worker"], "name its Celery application with -A"),
@@ -112,13 +116,40 @@ class Programs(Case):
         self.stage.wait_for(lambda: self.stage.count("orders") == 9)
         self.assertGreater(self.stage.value("SELECT max(total) - min(total) FROM orders"), 1.6)
 
-    def test_workers_share_the_application_until_a_restart(self):
-        loads = self.stage.directory / "loads"
-        (self.stage.directory / "counted.py").write_text(f"print(1, file=open({str(loads)!r}, 'a'))")
-        self.set(CELERY_IMPORTS=["counted"])
+    def start_three(self, code):
+        (self.stage.directory / "more.py").write_text(code)
+        self.set(CELERY_IMPORTS=["more"])
         self.stage.deploy(self.app.consumer().replace(ADAPTER, f"'{ADAPTER}:{self.stage.directory}'") +
                           "commit: real\nworkers: 3\n")
-        daemon = self.stage.start().wait_until_ready()
+        return self.stage.start().wait_until_ready()
+
+    def test_each_worker_init_has_one_worker_shutdown(self):
+        for more, count in ([], 1), (["worker_ready"], 3):
+            file = self.stage.directory / f"signals{count}"
+            names = ["worker_init", "worker_shutting_down", "worker_shutdown", *more]
+            daemon = self.start_three(f"""from celery import signals
+for name in {names}:
+    getattr(signals, name).connect(lambda signal, **_: print(signal.name, file=open({str(file)!r}, "a")), weak=False)
+""")
+            daemon.wait_for(lambda: file.read_text().count("worker_ready") == 3 * len(more))
+            daemon.stop()
+            self.assertCountEqual(file.read_text().split(), names * count)
+            self.assertEqual("cannot share" in daemon.log(), count == 3)
+
+    def test_a_port_of_worker_init_is_open_after_a_restart(self):
+        address = "127.0.0.1", self.stage.reserve_port()
+        daemon = self.start_three(f"""import socket, celery.signals
+@celery.signals.worker_init.connect
+def listen(sender, **_):
+    sender.metrics = socket.create_server({address})
+""")
+        self.stage.ctl("restart", "app")
+        socket.create_connection(address).close()
+        self.assertIn("Address already in use", daemon.log())
+
+    def test_workers_share_the_application_until_a_restart(self):
+        loads = self.stage.directory / "loads"
+        daemon = self.start_three(f"print(1, file=open({str(loads)!r}, 'a'))")
 
         def templates():
             found = [daemon.pid]

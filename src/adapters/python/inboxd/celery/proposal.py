@@ -100,11 +100,15 @@ def common_options(worker: Any, notes: list[str]) -> dict[str, Any]:
     minutes = min(math.ceil(max([LONGEST_DEFAULT_S, *(each + 10 for each in limits if each)]) / 60), 24 * 60)
     if not all(limits):
         notes.append(f"Some tasks have no time limit. handler_timeout ends them after {minutes} minutes.")
-    workers = min(worker.max_concurrency or worker.concurrency, 64)
+    wanted = worker.max_concurrency or worker.concurrency
+    workers = min(wanted, 64)
     pool = worker.pool_cls.__module__.rpartition(".")[2]
     if pool != "prefork":
         workers = 1 if pool == "solo" else min(workers, 8)
         notes.append(f"Tasks run in forked processes, not in the pool {pool}. Start threads in worker_process_init.")
+    if workers < wanted and pool != "solo":
+        notes.append(f"Warning: {workers} tasks of a queue run at once, instead of {wanted}. Each worker is a process "
+                     "with its own database sessions. Raise `workers` up to 64, or run more daemons.")
     options = {"key": KEY, "on_missing_key": "process", "not_before": "header:eta", "unprotected": "allow",
                "workers": workers, "handler_timeout": f"{minutes}m"}
     if worker.app.conf.task_protocol == 1:

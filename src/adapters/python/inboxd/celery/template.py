@@ -6,6 +6,7 @@ from __future__ import annotations
 import atexit
 import contextlib
 import fcntl
+import functools
 import gc
 import os
 import select
@@ -13,9 +14,13 @@ import signal
 import socket
 import sys
 import threading
+import weakref
 from dataclasses import dataclass
 from importlib import import_module
 from pathlib import Path
+from typing import Any
+
+from celery import signals
 
 from .. import channel
 from . import database, forwarding, orms, processes, sharing
@@ -23,6 +28,14 @@ from . import database, forwarding, orms, processes, sharing
 NAME = Path("/proc/self/comm")
 EXIT_S = 3
 RESTARTED = ("sentry", "raven", "Otel", "ddtrace")  # These libraries start their threads again after a fork.
+BEGINNINGS = signals.celeryd_init, signals.worker_init
+ENDINGS = signals.worker_shutting_down, signals.worker_shutdown
+
+
+def is_used(event: Any) -> bool:
+    """Returns whether a signal has a receiver that is not Celery's own."""
+    receivers = (each() if isinstance(each, weakref.ref) else each for _, each in event.receivers)
+    return any(each and not str(getattr(each, "__module__", "")).startswith("celery.") for each in receivers)
 
 
 @dataclass
@@ -43,6 +56,15 @@ class Template:
         database.add_alias(listeners.variables)
         os.environ.update(listeners.variables)
         self.variables = {name: os.environ.get(name) for name in forwarding.OWN_VARIABLES}
+        self.errors: list[str] = []
+        for each in BEGINNINGS:
+            each.send = functools.partial(self.note_errors, each.send)
+
+    def note_errors(self, send: Any, *arguments: Any, **options: Any) -> Any:
+        """Celery ignores these.  But a port that the last template still has must be tried again by a later worker."""
+        answers = send(*arguments, **options)
+        self.errors += [repr(each) for _, each in answers if isinstance(each, Exception)]
+        return answers
 
     def is_connected(self) -> bool:
         for name in os.listdir("/proc/self/fd"):
@@ -62,6 +84,10 @@ class Template:
             gc.collect()
         if self.is_connected():
             return "keeps a database connection open"
+        if self.errors:
+            return f"gets {self.errors[0]} in a signal"
+        if is_used(signals.worker_ready) and any(map(is_used, ENDINGS)):  # Those may undo the work of either process.
+            return "connects to both worker_ready and a signal of the shutdown"
         return "starts a process" if processes.children(os.getpid()) else None
 
     def act_for(self, stub: Stub) -> None:
@@ -111,6 +137,8 @@ class Template:
         for other in self.door, *self.wakeup:
             other.close()
         atexit._clear()  # The template runs the application's handlers, once.
+        for ending in ENDINGS if self.is_shared else ():
+            ending.receivers.clear()
         import_module("multiprocessing.util")._run_after_forkers()
 
     def pass_connection(self, client: socket.socket) -> None:
@@ -141,7 +169,8 @@ class Template:
 
     def prepare(self) -> list[str]:
         obstacle = self.obstacle()
-        if obstacle is None:
+        self.is_shared = obstacle is None
+        if self.is_shared:
             os.setsid()
             NAME.write_text("inboxd-template")  # inboxd lets a process with this name outlive its parent.
         else:
@@ -161,7 +190,7 @@ class Template:
                             "worker_ready or a bootstep needs them, pass --without sharing")
         return warnings
 
-    def serve(self) -> list[str]:
+    def serve(self, worker: Any) -> list[str]:
         """Returns in each node, with warnings.  The template itself exits after its last node."""
         warnings = self.prepare()
         if self.fork(self.first):
@@ -180,4 +209,7 @@ class Template:
         self.listeners.remove()
         signal.signal(signal.SIGALRM, signal.SIG_DFL)
         signal.alarm(EXIT_S)  # A thread of the application must not keep the process.
+        if self.is_shared:
+            signals.worker_shutting_down.send(sender=worker.hostname, sig="SIGTERM", how="Warm", exitcode=0)
+            signals.worker_shutdown.send(sender=worker)
         sys.exit(0)

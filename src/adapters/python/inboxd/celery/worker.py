@@ -54,7 +54,7 @@ def share(worker: Any, template: Any) -> list[str]:
     worker.app.backend
     worker.app.control.mailbox
     worker.app.events.Dispatcher
-    return list(template.serve())
+    return list(template.serve(worker))
 
 
 def adapt(worker: Any, options: argparse.Namespace, template: Any) -> None:
