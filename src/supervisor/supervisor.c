@@ -327,6 +327,7 @@ static void force_stop(struct supervisor *s)
 		return;
 	s->is_stop_forced = true;
 	log_event(L_WARNING, "stop_forced",
+		LS("cause", s->is_dev ? "--dev does not wait for running messages" : NULL),
 		LS("next", "uncommitted work is rolled back, deliveries go back to the broker"));
 	DL_FOREACH (s->units, u) {
 		unit_kill(u);
