@@ -42,6 +42,8 @@ class Recipes(unittest.TestCase):
         site.sql("ALTER TABLE prices ALTER price TYPE text")
         site.ctl("parked", "retry", site.value("SELECT min(id) FROM messaging.parked_view"))
         self.assertEqual(finished(704), ["bad"])
+        site.publish("lists", {"records": [None, "a", {"article": "a", "price": 1}]}, message_id="odd")
+        daemon.wait_for(lambda: site.count("prices") == 705 and site.count("messaging.parked_view") == 2)
 
 
 class Kubernetes(unittest.TestCase):
