@@ -203,9 +203,10 @@ static enum rc call(struct outbox *x, const char *sql, size_t n, const struct db
 enum rc outbox_open_schedule(struct outbox *x, const struct config_schedule *s,
 	struct outbox_schedule *ret, struct err *err)
 {
-	static const char sql[] = "SELECT done_s, (extract(epoch FROM "
-				  "pg_catalog.clock_timestamp()) * 1000.0)::bigint, "
-				  "is_changed FROM @.open_schedule(" SCHEDULE_SQL ", $5)";
+	static const char sql[] =
+		"SELECT done_s, (extract(epoch FROM "
+		"pg_catalog.clock_timestamp()) * 1000.0)::bigint, "
+		"is_changed, elsewhere_s FROM @.open_schedule(" SCHEDULE_SQL ", $5)";
 	AUTO(result) struct db_result *res = NULL;
 	AUTO(buf) struct buf rule = {0};
 	buf_addf(&rule, "%s %d", s->time_zone, s->cron.takes_either_day);
@@ -214,8 +215,8 @@ enum rc outbox_open_schedule(struct outbox *x, const struct config_schedule *s,
 	if (call(x, sql, VALUES(SCHEDULE_VALUES(x, s), value_text(buf_str(&rule))), &res, err) !=
 		RC_OK)
 		return err->rc;
-	*ret = (struct outbox_schedule){
-		db_result_int(res, 0, 0), db_result_int(res, 0, 1), db_result_int(res, 0, 2) != 0};
+	*ret = (struct outbox_schedule){db_result_int(res, 0, 0), db_result_int(res, 0, 1),
+		db_result_int(res, 0, 2) != 0, db_result_int(res, 0, 3)};
 	return RC_OK;
 }
 

@@ -93,7 +93,8 @@ void outbox_read(const struct db_result *rows, size_t row, struct outbox_message
 
 struct outbox_schedule {
 	int64_t done_s, now_ms; /* These are Unix times of the server. */
-	bool is_changed;        /* The stored rule was another one. */
+	bool is_changed;        /* The stored rule or destination was another one. */
+	int64_t elsewhere_s;    /* Holds done_s of another destination, or 0. */
 };
 enum rc outbox_open_schedule(struct outbox *x, const struct config_schedule *s,
 	struct outbox_schedule *ret, struct err *err) MUST_CHECK;

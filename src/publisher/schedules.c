@@ -18,6 +18,7 @@ struct schedule {
 	const struct config_schedule *config;
 	struct stats_schedule *shown;
 	uint64_t read_at_ms;
+	bool was_read;
 };
 
 void schedules_init(struct publisher *p, const struct config *config)
@@ -153,6 +154,13 @@ static enum rc advance(struct publisher *p, struct schedule *s, struct err *err)
 				"other times for this schedule, and both are sent"));
 	const int64_t next_s = cron_next(&s->config->cron, done_s),
 		      left_ms = 1000 * next_s - now_ms;
+	if (!s->was_read && next_s <= stored.elsewhere_s)
+		log_event(L_WARNING, "schedule_changed", LS("schedule", s->config->name),
+			LS("from", clock_text((uint64_t)done_s).s),
+			LS("next",
+				"it may catch up on ticks that went to another destination under "
+				"its name; check for repeated work"));
+	s->was_read = true;
 	if (s->shown != NULL)
 		s->shown->next_s = (uint64_t)next_s;
 	if (left_ms <= 0)

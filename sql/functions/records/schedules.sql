@@ -4,18 +4,23 @@
 
 -- Returns the time up to which a schedule is done.  A new schedule has missed no tick, and neither has a new rule, except
 -- during the restart that brings it.  The time never goes back, or a wrong clock would repeat old ticks.
+--
+-- elsewhere_s is that time for the same name with another destination.  Nothing says whether that is the same schedule.
 CREATE OR REPLACE FUNCTION @schema@.open_schedule(p_name text, p_destination text[], p_rule text,
-  OUT done_s bigint, OUT is_changed boolean)
+  OUT done_s bigint, OUT is_changed boolean, OUT elsewhere_s bigint)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+  SELECT floor(extract(epoch FROM max(s.done_until))), false INTO elsewhere_s, is_changed FROM @schema@.schedule s
+  WHERE s.name = p_name AND s.destination <> p_destination;
   IF NOT EXISTS (SELECT FROM @schema@.schedule s WHERE s.name = p_name AND s.destination = p_destination) THEN
     INSERT INTO @schema@.schedule (name, destination, rule, done_until) VALUES (p_name, p_destination, p_rule, now())
     ON CONFLICT DO NOTHING;
+    is_changed := FOUND AND elsewhere_s IS NOT NULL;
   END IF;
   PERFORM FROM @schema@.schedule s
   WHERE s.name = p_name AND s.destination = p_destination AND s.rule <> p_rule FOR UPDATE SKIP LOCKED;
-  is_changed := FOUND;
-  IF is_changed THEN
+  IF FOUND THEN
+    is_changed := true;
     UPDATE @schema@.schedule s
     SET rule = p_rule, done_until = greatest(s.done_until, now() - interval '1 minute')
     WHERE s.name = p_name AND s.destination = p_destination;

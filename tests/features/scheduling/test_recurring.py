@@ -100,7 +100,15 @@ class Recurring(unittest.TestCase):
         query(site.connect(), "BEGIN; UPDATE messaging.schedule SET rule = rule")
         site.start(config=self.configure("other", s={**EACH_SECOND, "routing_key": "out"}))
         daemon.wait_for(lambda: site.queued("out") >= 3)
-        self.assertNotIn("level=warning", site.log())
+        self.assertLessEqual(set(re.findall(r"level=warning event=(\w+)", site.log())), {"schedule_changed"})
+
+    def test_another_destination_warns_of_ticks_that_it_lacks_or_repeats(self):
+        for queue, said in ("q", []), ("out", ["left out"]), ("q", ["another destination"]):
+            daemon = self.site.start(config=self.configure(s=EACH_SECOND | {"routing_key": queue}))
+            until = self.site.value("SELECT now() + '1 s'")
+            daemon.wait_for(lambda: self.site.value("SELECT max(done_until) > %s FROM messaging.schedule", until))
+            daemon.stop()
+            self.assertEqual(re.findall("left out|another destination", daemon.log()), said)
 
     def test_a_tick_waits_for_its_queue(self):
         daemon = self.site.start(config=self.configure(early={**EACH_SECOND, "routing_key": "later"}))
