@@ -116,7 +116,7 @@ static void check_servers(struct findings *f, const struct config *config)
 		findings_about(f, "schedule", s->name);
 		if (s->database != last->database && check_outbox(s->database, &err) != RC_OK)
 			findings_fail(f, "database", err.rc, err.text);
-		if (s->broker != last->broker) {
+		if (mq != NULL && s->broker != last->broker) {
 			mq_conn_close(mq, true);
 			mq = NULL;
 		}
