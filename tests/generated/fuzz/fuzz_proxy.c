@@ -225,6 +225,11 @@ static bool serve(struct proxy *p, int most, bool last_fails)
 
 /* ---- the input ------------------------------------------------------------------------------- */
 
+static void ignore_cancel(void *arg)
+{
+	(void)arg;
+}
+
 static struct proxy *ending;
 
 static bool serve_to_end(void *arg, uint64_t until_ms)
@@ -303,6 +308,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	PGconn *worker = open_session(NULL, (const char *[]){""});
 	struct proxy *p = proxy_new(worker, "m",
 		&(struct proxy_hooks){.open_session = open_session,
+			.cancel_relay = ignore_cancel,
 			.open_relay = open_pair,
 			.relay_arg = &s.relay});
 	PQfinish(worker);
