@@ -114,10 +114,11 @@ bool omit_parts(const struct source *parts, size_t n, const struct source_messag
 {
 	AUTO(buf) struct buf headers = {0};
 	struct decoded *decoded = NULL;
-	/* Decoding may change a binary body, so one that is kept whole stays as sent. */
-	for (size_t i = 0; i < n && decoded == NULL; i++)
-		if (parts[i].type.takes == TAKES_POINTER || source_has(&parts[i], SOURCE_IS_BODY))
-			sm = decoded_of(sm, &decoded);
+	/* A character set may have been applied to binary data, so such a body stays as sent. */
+	bool is_decoded = sm->body.charset.size == 0;
+	for (const struct source *s = parts; s < parts + n; s++)
+		is_decoded |= s->type.takes == TAKES_POINTER || source_has(s, SOURCE_IS_BODY);
+	sm = is_decoded ? decoded_of(sm, &decoded) : sm;
 	struct props props = sm->props;
 	buf_add(ret_body, sm->message->body.data, sm->message->body.size);
 	for (const struct source *s = parts; s < parts + n; s++) {
