@@ -38,6 +38,14 @@ def children(pid):
     return []
 
 
+def proportional_mib(pid):
+    """Returns the memory of a process and its descendants, some of which may just have ended."""
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError, IndexError):
+        own = Path(f"/proc/{pid}/smaps_rollup").read_text().partition("\nPss:")[2].split()[0]
+        return int(own) / 1024 + sum(map(proportional_mib, children(pid)))
+    return 0
+
+
 class Process(subprocess.Popen):
     """Runs a program in a session of its own, with its output in a file.  It dies with the thread that started it."""
 

@@ -1,23 +1,16 @@
 # SPDX-License-Identifier: MIT
 """Tests memory limits, the logs of programs, and the time of a check."""
 import json
-import re
 import subprocess
 import unittest
-from pathlib import Path
 
 from harness import run
 from harness.consumers import Case
-from harness.processes import children
+from harness.processes import proportional_mib
 
 # Only the started process sees this limit, and no kernel enforces it.
 LIMITED = ["unshare", "--mount", "sh", "-c",
            'mount -t tmpfs tmpfs /sys/fs/cgroup && echo "$0" >/sys/fs/cgroup/memory.max && exec "$@"']
-
-
-def proportional_mib(pid):
-    own = re.search(r"^Pss: *(\d+)", Path(f"/proc/{pid}/smaps_rollup").read_text(), re.M)
-    return int(own[1]) / 1024 + sum(map(proportional_mib, children(pid)))
 
 
 @unittest.skipIf(run([*LIMITED, "max", "true"], None).returncode, "it needs a mount namespace")
@@ -31,7 +24,7 @@ class Memory(Case):
             self.send("a", range(first, first + 50), sleep=0.02, padding="x" * 2**20)
         daemon, sizes = self.site.spawn(*self.inboxd(256 << 20)), []
         daemon.wait_for(lambda: sizes.append(proportional_mib(daemon.pid)) or self.site.count("t") == 300)
-        self.assertLess(max(sizes), 128)
+        self.assertTrue(10 < max(sizes) < 128, max(sizes))
 
     def test_only_defaults_follow_the_limit(self):
         for limit, size in ("max", "256MiB"), (64 << 30, "256MiB"), (256 << 20, "32MiB"):

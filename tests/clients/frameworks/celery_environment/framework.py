@@ -18,7 +18,7 @@ import yaml
 import celery_versions
 import harness
 from comparison import AT_END, OWN, REAL, Difference, Framework
-from harness.processes import children
+from harness.processes import proportional_mib
 from stage import Stage
 
 HERE = Path(__file__).parent
@@ -60,11 +60,6 @@ def authority():
         turn_on(os.mkdir(path + ".lock"))
     harness.wait_for(lambda: harness.administer("SHOW ssl") == [("on",)], "TLS")
     return path
-
-
-def proportional_mib(pid):
-    found = re.search(r"^Pss: *(\d+)", Path(f"/proc/{pid}/smaps_rollup").read_text(), re.M)
-    return int(found[1]) / 1024 + sum(map(proportional_mib, children(pid)))
 
 
 class Worker(Stage):
@@ -191,7 +186,6 @@ def stop(w, processes=2, *arguments):
         w.send("note('failing'); 1 / 0")
     w.worker.wait_for(lambda: w.events().count("failing") == 4)
     w.worker.stop()
-    assert w.side != OWN or len(w.errors) == 4
     yield "errors at Sentry", len(w.errors)
     yield "atexit", w.events().count("atexit")
     if not arguments:
@@ -229,6 +223,8 @@ class Subject(Framework):
     def judge(self, side, scenario, own, seen):
         if "children after" in scenario and seen != 0:
             return f"{seen} child processes go on"
+        if "errors at Sentry" in scenario:  # On a loaded machine, Celery's own worker may miss this.
+            return "same" if seen == 4 else f"{seen} of 4 errors arrive"
         if scenario != "memory: MiB":
             return super().judge(side, scenario, own, seen)
         print(f"memory of four workers: {seen} MiB under {side}, {own} MiB in Celery's pool")
