@@ -44,10 +44,13 @@ static void check_placeholders(struct findings *f, const char *text)
 	}
 }
 
-static bool has_time(const char *text)
+static bool names_tick(const struct config_schedule *s, const char *text)
 {
+	bool is_once_a_day = true;
+	for (int field = CRON_SECOND; field <= CRON_HOUR; field++)
+		is_once_a_day &= __builtin_popcountll(s->cron.allowed[field]) == 1;
 	return strstr(text, "{id}") != NULL || strstr(text, "{time}") != NULL ||
-		strstr(text, "{date}") != NULL;
+		(is_once_a_day && strstr(text, "{date}") != NULL);
 }
 
 /* Returns whether a source, as the configuration has it, may differ from tick to tick. */
@@ -55,11 +58,11 @@ static bool may_vary(const struct config_schedule *s, const char *source)
 {
 	for (const struct config_argument *h = s->headers;
 		h != NULL && h < s->headers + s->n_headers; h++)
-		if (h->kind == ARGUMENT_STRING && has_time(h->string) &&
+		if (h->kind == ARGUMENT_STRING && names_tick(s, h->string) &&
 			strstr(source, h->name) != NULL)
 			return true;
 	return matches(source, "*@(message_id|timestamp|cloudevents)*") ||
-		(has_time(s->body) && matches(source, "*@(json:|body)*"));
+		(names_tick(s, s->body) && matches(source, "*@(json:|body)*"));
 }
 
 static void check_key(
@@ -72,7 +75,7 @@ static void check_key(
 			if (may_vary(s, c->routes[i]->key_sources.items[j]))
 				return;
 	findings_add(f, FINDING_WARNING, "schedule",
-		"consumer \"%s\" would find the same key in each tick, or none" FINDING_NEXT
+		"consumer \"%s\" would find the same key in several ticks, or none" FINDING_NEXT
 		"put {id} into the header or the field that its `key` reads",
 		c->name);
 }
@@ -97,8 +100,9 @@ static void check_destination(struct findings *f, const struct config *config,
 
 static enum rc check_outbox(const struct config_database *database, struct err *err)
 {
+	const struct db_limits limits = {.statement_ms = database->connect_timeout_ms};
 	struct db_conn *db = NULL;
-	enum rc rc = db_conn_open(database, "inboxd --check", (struct db_limits){0}, &db, err);
+	enum rc rc = db_conn_open(database, "inboxd --check", limits, &db, err);
 	if (rc == RC_OK)
 		rc = migrate_check(db, err);
 	db_conn_close(db);

@@ -133,6 +133,7 @@ class Recurring(unittest.TestCase):
         for key, change, said in [
                 ("message_id", {"body": '"{datetime}"'}, ["{datetime}"]), ("message_id", {"body": "{}"}, []),
                 (celery, {"headers": {"id": "{ID}"}}, ["{ID}", "same key"]), (celery, {"headers": {"id": "{id}"}}, []),
+                ("body", {"body": '"{date}"'}, ["same key"]), ("body", {"body": '"{date}"', "cron": "@daily"}, []),
                 (celery, {}, ["same key"]), ("json:/id", {}, []), ("body", {"body": '"{name}"'}, ["same key"])]:
             with self.subTest(key=key, change=change):
                 config = self.configure(consumers={"c": CONSUMER | {"key": key}}, s=EACH_SECOND | change)
