@@ -2,7 +2,8 @@
 """`make check-footprint`: counts what a message costs PostgreSQL, and compares that with docs/footprint.md.
 
 A backlog is counted whole.  Single messages are counted in several slices, and the cheapest slice is the result, so
-that what a daemon does by the clock does not count.  That is measured on an idle daemon.
+that what a daemon does by the clock does not count.  That is measured on an idle daemon.  The relay's look at the
+catalog comes too often to miss a slice, so it is counted apart.
 """
 import argparse
 import collections
@@ -24,6 +25,8 @@ Cost = collections.namedtuple("Cost", "statements xids wal buffers")
 # A figure may be so much above the recorded one, as a factor and a sum.  The sizes of batches depend on the load.
 TOLERANCE = {"backlog": Cost((1.15, 0.5), (1.15, 0.15), (1.2, 0), (1.4, 10)),
              "single": Cost((1, 0.9), (1, 0.3), (1.2, 0), (1.3, 10))}
+CATALOG_LOOK = re.compile(r"SELECT pg_catalog\.concat_ws\(.*hashtid")
+WORKERS = 2
 
 PROGRAM = """
 import json, sys, psycopg2
@@ -58,6 +61,7 @@ class Meter(Site):
     def __init__(self, consumers):
         super().__init__("footprint")
         self.sent = 0
+        self.looks = self.look_buffers = self.look_rate = 0
         self.sql("CREATE TABLE effect (id text);" + (ROOT / "src/handlers/examples/ledger.sql").read_text())
         self.connection = self.connect("postgres", host=self.environment["INBOXD_TEST_PGSOCKETS"])
         self.sql("CREATE EXTENSION pg_stat_statements; SET pg_stat_statements.track = none")
@@ -87,6 +91,7 @@ class Meter(Site):
         """Returns what happens during work(), divided by count.  Statements are counted in the server's log, because
         pg_stat_statements misses a prepared BEGIN or COMMIT."""
         position = "SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint, pg_current_wal_insert_lsn() - '0/0'"
+        begun = time.monotonic()
         with open(Servers().directory / "postgres.log", errors="replace") as log:
             self.sql("SELECT pg_stat_statements_reset()")
             log.seek(0, os.SEEK_END)
@@ -94,11 +99,20 @@ class Meter(Site):
             work()
             after, = self.sql(position)
             statements = collections.Counter(re.findall(r"LOG:  (?:statement|execute \S+): (.{0,100})", log.read()))
-        buffers = self.sql("SELECT left(query, 100), shared_blks_hit + shared_blks_read FROM pg_stat_statements")
+        rows = self.sql("SELECT left(query, 100), calls, shared_blks_hit + shared_blks_read FROM pg_stat_statements")
+        self.note_looks([row for row in rows if CATALOG_LOOK.match(row[0])], time.monotonic() - begun)
+        statements = collections.Counter({text: n for text, n in statements.items() if not CATALOG_LOOK.match(text)})
+        buffers = [(text, n) for text, _, n in rows if not CATALOG_LOOK.match(text)]
         self.details = [f"{n / count:8.2f} calls    {text}" for text, n in statements.most_common() if n > count / 20]
         self.details += [f"{n / count:8.1f} buffers  {text}" for text, n in buffers if n > count]
         return Cost(statements.total() / count, (after[0] - before[0]) / count, float(after[1] - before[1]) / count,
                     sum(n for _, n in buffers) / count)
+
+    def note_looks(self, rows, seconds):
+        calls = sum(n for _, n, _ in rows)
+        self.looks += calls
+        self.look_buffers += sum(n for _, _, n in rows)
+        self.look_rate = max(self.look_rate, (calls / WORKERS - 1) / seconds)
 
     def backlog(self, count):
         def work():
@@ -134,7 +148,7 @@ class Report:
             self.failures.append(f"{what}: {value:.2f}, which is above {most:.2f}")
 
     def mode(self, name):
-        with Meter({"orders": MODES[name] | {"workers": 2}}) as meter:
+        with Meter({"orders": MODES[name] | {"workers": WORKERS}}) as meter:
             backlog = meter.backlog(1500 if MODES[name]["handler"] in ("exec", "http") else 6000)
             self.explain(meter)
             meter.sql("VACUUM")
@@ -149,9 +163,18 @@ class Report:
         for kind, cost, figures in ("backlog", backlog, recorded[0::2]), ("single", single, recorded[1::2]):
             for field, value, figure, (factor, more) in zip(Cost._fields, cost, figures, TOLERANCE[kind]):
                 self.limit(f"{name}, {kind}: {field}", value, figure * factor + more)
+        if meter.looks:
+            self.catalog(name, meter)
+
+    def catalog(self, name, meter):
+        each = meter.look_buffers / meter.looks
+        print(f"  the catalog: up to {meter.look_rate:.0f} times a second, with {each:.0f} buffers")
+        rate, buffers = map(int, re.search(r"(\d+)\stimes\sa\ssecond,\swith\s(\d+)\sbuffers", self.page).groups())
+        self.limit(f"{name}, the catalog: times a second", meter.look_rate, 1.1 * rate)
+        self.limit(f"{name}, the catalog: buffers", each, 1.3 * buffers)
 
     def snapshot(self, name):
-        with Meter({"orders": MODES[name] | {"workers": 2}}) as meter:
+        with Meter({"orders": MODES[name] | {"workers": WORKERS}}) as meter:
             dump = meter.connect()
             query(dump, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT")
             meter.backlog(BEHIND)
