@@ -75,7 +75,7 @@ BEGIN
     RETURN CASE m.reason WHEN 'not_before' THEN 'parked' ELSE 'revived' END;
   END IF;
   PERFORM pg_logical_emit_message(true, 'inboxd', '');
-  RETURN CASE WHEN r.state = 'discarded' AND NOT m.redelivered AND m.rules <> 0 THEN 'discarded' ELSE 'present' END;
+  RETURN CASE WHEN r.state = 'discarded' AND m.rules <> 0 THEN 'discarded' ELSE 'present' END;
 END $$;
 
 -- Parks the message m, or finds that this is not necessary.  The caller commits before it settles the delivery.  The

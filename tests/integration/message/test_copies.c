@@ -61,12 +61,13 @@ static const char *queue_of(size_t consumer)
 	return name;
 }
 
+/* A change of the prefetch may return messages, and a redelivered copy does not undo a discard. */
 static void add_consumer(struct buf *out, size_t i, const char *type)
 {
 	queue_declare(&w, queue_of(i), type);
 	buf_addf(out,
 		"  c%zu:\n    queue: %s\n    stream: %s\n    dedup: %s\n    order: %s\n"
-		"    fingerprint: [json:/f]\n    breaker: {failures: 1000}\n"
+		"    fingerprint: [json:/f]\n    breaker: {failures: 1000}\n    prefetch: 400\n"
 		"    retry: {immediate: 0, delays: [1h]}\n    handler: sql\n    options:\n"
 		"      parameters: [message_id, header:word, property:type, json:/b, json:/f]\n"
 		"      statements:\n"
@@ -330,6 +331,26 @@ START_TEST(a_discarded_message_does_not_run_when_its_stream_is_read_again)
 }
 END_TEST
 
+/* The daemon cannot know that this copy was sent after the discard. */
+START_TEST(a_redelivered_copy_of_a_discarded_message_is_logged)
+{
+	world_begin(&w, "logged");
+	config_main(&w, "%s", "");
+	daemon_start_main(&w, &d);
+	send_gated("a", "x");
+	wait_for_parked_states(&w, "a failed");
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	WAIT_FOR(sql_text(&w, "SELECT parked_discard(id) FROM parked")[0] == '\0', 10);
+	mend();
+	send_gated("a", "x");
+	ck_assert_int_eq(requeue_messages(&w, w.queue), 1);
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(log_lines(&d, "event=stays_discarded") == 1 && is_settled(w.queue), 30);
+	ck_assert_str_eq(parked_states(&w), "a discarded");
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(parked_messages_follow_a_changed_key_rule)
 {
 	world_begin(&w, "rule");
@@ -412,5 +433,6 @@ UNIT_SUITE_TIMEOUT(240, "integration/copies",
 	SLOW(the_promises_hold_with_a_classic_queue), SLOW(the_promises_hold_with_a_quorum_queue),
 	SLOW(the_promises_hold_with_a_stream), each_part_counts_but_not_what_the_broker_adds,
 	a_discarded_message_does_not_run_when_its_stream_is_read_again,
+	a_redelivered_copy_of_a_discarded_message_is_logged,
 	parked_messages_follow_a_changed_key_rule,
 	SLOW(a_key_of_the_old_rule_makes_no_parked_message_a_duplicate))
