@@ -131,6 +131,7 @@ struct slow_start {
 	uint32_t n_broken;   /* Counts the connections in a row that a message may have ended. */
 	bool has_lasted;     /* An earlier connection has finished its slow start. */
 	bool is_at_risk;     /* Messages of the queue may have few deliveries left. */
+	bool has_unparked;   /* The latest connection holds or held messages near the limit. */
 
 	/* The members below describe the current connection to the broker. */
 	bool is_over, has_delivery, has_settled;
@@ -139,7 +140,7 @@ struct slow_start {
 	bool has_gathered;  /* All deliveries that the present prefetch allows have arrived. */
 	uint64_t asked_ms;  /* Says when the last delivery came, or the prefetch last grew. */
 	uint64_t begun_ms;  /* Says when the broker confirmed basic.consume, and is 0 before. */
-	uint64_t active_ms; /* Holds the time of the last delivery or outcome, or else begun_ms. */
+	uint64_t active_ms; /* Holds the time of basic.consume, its answer, or the last message. */
 };
 
 void slow_start_note_delivery(

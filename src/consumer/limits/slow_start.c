@@ -13,14 +13,16 @@
  * order: if earlier processes ended before they could park so many, this consumer holds few, too.
  *
  * Returned messages need not arrive in the order of their counts, and only a free worker can park.
- * So no handler begins while returned messages are arriving for a new prefetch. */
+ * So no handler begins while returned messages are arriving for a new prefetch.  A handler that has
+ * outlived its connection may keep them from being parked, by its worker or by its key.  So if a
+ * connection ends with messages near the limit, the next one takes none until all handlers end. */
 #include "consumer/limits/limits.h"
 
 enum {
 	FEW = 10,            /* The first prefetch is FEW, or two per worker if that is more. */
 	QUIET_MS = 200,      /* After QUIET_MS without a delivery, the queue counts as empty. */
 	CONNECT_MS = 1000,   /* Limits how long retries wait for the first connection. */
-	PATIENCE_MS = 5000,  /* Limits how long the slow start waits for the first outcome. */
+	PATIENCE_MS = 5000,  /* Limits how long the slow start waits for an answer or outcome. */
 	LASTING_MS = 10000,  /* An internal error within LASTING_MS may be caused by a message. */
 	BROKEN_IN_A_ROW = 2, /* After BROKEN_IN_A_ROW early internal errors, the prefetch is 1. */
 };
@@ -94,10 +96,21 @@ static uint16_t allowed_prefetch(const struct slow_start *p, bool can_park)
 	return !takes_all(p) && 2 * few <= p->prefetch ? (uint16_t)few : p->prefetch;
 }
 
+static bool is_idle(const struct worker_counts *n)
+{
+	return n->ready != 0 && n->busy == n->summarizing && n->calls == 0;
+}
+
 void slow_start_update(struct slow_start *p, const struct limit_facts *f)
 {
 	if (f->is_accepted && p->begun_ms == 0)
 		p->begun_ms = p->active_ms = f->now_ms;
+	if (p->begun_ms != 0) {
+		p->has_unparked = f->n_near_limit != 0;
+	} else if (f->is_open && !f->is_consuming) {
+		p->has_unparked = p->has_unparked && !is_idle(&f->workers);
+		p->active_ms = f->now_ms;
+	}
 	const bool is_proved = p->begun_ms != 0 && has_proved(p, f);
 	const uint16_t before = allowed_prefetch(p, true);
 	const bool has_all = f->n_to_do >= before || f->now_ms >= p->asked_ms + QUIET_MS;
@@ -110,11 +123,13 @@ void slow_start_update(struct slow_start *p, const struct limit_facts *f)
 	}
 }
 
-static uint64_t retries_at_ms(const struct slow_start *p)
+static uint64_t retries_at_ms(const struct slow_start *p, const struct limit_facts *f)
 {
 	if (p->is_over || (p->has_delivery && !p->is_near))
 		return 0;
-	return p->begun_ms != 0 ? p->active_ms + QUIET_MS : p->started_ms + CONNECT_MS;
+	if (p->begun_ms != 0)
+		return p->active_ms + QUIET_MS;
+	return f->is_consuming ? p->active_ms + PATIENCE_MS : p->started_ms + CONNECT_MS;
 }
 
 struct limit limit_of_slow_start(const struct slow_start *p, const struct limit_facts *f)
@@ -126,14 +141,22 @@ struct limit limit_of_slow_start(const struct slow_start *p, const struct limit_
 		takes_all(p) && !f->is_uncounted && p->begun_ms == 0 && !is_suspicious(p);
 	if (!p->is_over) {
 		l.holds_widening = true;
-		l.holds_retries = f->now_ms < retries_at_ms(p);
-		l.until_ms = earlier(if_future(f->now_ms, retries_at_ms(p)),
-			if_future(f->now_ms, p->active_ms + QUIET_MS));
+		l.holds_retries = f->now_ms < retries_at_ms(p, f);
+		l.until_ms = earlier(if_future(f->now_ms, retries_at_ms(p, f)),
+			p->begun_ms != 0 ? if_future(f->now_ms, p->active_ms + QUIET_MS)
+					 : UINT64_MAX);
 	}
 	if (p->is_returned && !p->has_gathered) {
 		l.deliveries = ALLOW_LARGE;
 		l.holds_retries = true;
 		l.until_ms = earlier(l.until_ms, p->asked_ms + QUIET_MS);
+	}
+	if (p->has_unparked && p->begun_ms == 0 && f->is_open) {
+		l.prefetch = 0;
+		l.holds_retries = true;
+		l.reason = (struct limit_reason){.state = CONSUMER_CONNECTING,
+			.text = "messages are near the delivery limit; running handlers must end "
+				"first"};
 	}
 	return l;
 }

@@ -13,6 +13,14 @@ enum { MESSAGES = 300, LIMIT = 20 };
 static struct world w;
 static struct daemon d;
 
+static void count_deliveries(int n, int times)
+{
+	for (int i = 0; i < times; i++) {
+		ck_assert_int_eq(requeue_messages(&w, w.queue), n);
+		WAIT_FOR(queue_state(w.queue).ready == n, 30);
+	}
+}
+
 /* Fills a quorum queue with n messages, each of which has been delivered `counted` times. */
 static void begin(const char *name, int n, int counted)
 {
@@ -20,10 +28,7 @@ static void begin(const char *name, int n, int counted)
 	queue_delete(&w, w.queue);
 	queue_declare_limited(&w, w.queue, "quorum", LIMIT);
 	publish_many(&w, w.queue, "m", n);
-	for (int i = 0; i < counted; i++) {
-		ck_assert_int_eq(requeue_messages(&w, w.queue), n);
-		WAIT_FOR(queue_state(w.queue).ready == n, 30);
-	}
+	count_deliveries(n, counted);
 }
 
 static void configure(int handler_ms, int workers)
@@ -183,6 +188,79 @@ START_TEST(slow_handlers_do_not_hide_messages_near_the_limit_behind_them)
 		all_once(&w, NEAR + 1 + SLOW);
 		world_end(&w);
 	}
+}
+END_TEST
+
+/* Our lock delays the worker until retries no longer wait for the first connection. */
+START_TEST(after_a_late_start_messages_near_the_limit_are_parked_before_a_retry)
+{
+	begin("late", 0, 0);
+	config_main(&w,
+		"    batch: {max: 1}\n"
+		"    topology: {type: quorum, arguments: {x-delivery-limit: %d}}\n",
+		LIMIT);
+	send_waiting("go", "a");
+	send_waiting("go", "b");
+	publish_confirm(&w);
+	count_deliveries(2, LIMIT / 2);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(parked(&w, NULL) == 2 && is_settled(w.queue), 30);
+	ck_assert_int_eq(kill(d.pid, SIGKILL), 0);
+	(void)daemon_wait(&d, 30);
+	WAIT_FOR(session_size(&d) == 0 && queue_state(w.queue).consumers == 0, 30);
+
+	publish_many(&w, w.queue, "m", 5);
+	count_deliveries(5, LIMIT / 2);
+	sql(&w, "BEGIN; LOCK parked");
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(log_lines(&d, "event=connected") == 2, 30);
+	sleep_past_time_limit(1200);
+	sql(&w, "COMMIT");
+	WAIT_FOR(parked(&w, NULL) == 7, 20);
+	let_go("go");
+	WAIT_FOR((make_due(&w, "next_at > now() + '5 s'"), parked(&w, NULL) == 0), 90);
+	all_once(&w, 7);
+	world_end(&w);
+}
+END_TEST
+
+static void lose_connections_during_a_handler(const char *options)
+{
+	enum { LOW_LIMIT = 4 };
+	world_begin(&w, "busy");
+	queue_delete(&w, w.queue);
+	queue_declare_limited(&w, w.queue, "quorum", LOW_LIMIT);
+	config_main(&w,
+		"    batch: {max: 1}\n    prefetch: 100\n    delivery_limit: %d\n"
+		"    handler_timeout: 5m\n%s",
+		LOW_LIMIT, options);
+	daemon_start_main(&w, &d);
+	publish_text(&w, "quick", "x");
+	all_once(&w, 1);
+	send_waiting("go", "slow");
+	publish_many(&w, w.queue, "m", 5);
+	for (int i = 1; i <= LOW_LIMIT + 1; i++) {
+		WAIT_FOR(log_lines(&d, "event=connected") == i, 60);
+		POLL_UNTIL(queue_state(w.queue).unacked == 6, 3, 50);
+		if (queue_state(w.queue).consumers == 0)
+			break;
+		close_consuming_connection(w.queue);
+	}
+	ck_assert_int_ge(log_lines(&d, "event=near_delivery_limit"), 1);
+	let_go("go");
+	all_once(&w, 7);
+	world_end(&w);
+}
+
+START_TEST(lost_connections_drop_nothing_while_the_only_worker_is_busy)
+{
+	lose_connections_during_a_handler("");
+}
+END_TEST
+
+START_TEST(lost_connections_drop_nothing_behind_a_running_message_of_an_entity)
+{
+	lose_connections_during_a_handler("    workers: 2\n    order: {entity: routing_key}\n");
 }
 END_TEST
 
@@ -397,6 +475,9 @@ UNIT_SUITE_TIMEOUT(400, "integration/delivery_limit", SLOW(quick_stops_drop_noth
 	SLOW(quick_kills_drop_nothing), SLOW(nor_do_both_if_all_messages_are_near_the_limit),
 	messages_near_the_limit_are_parked_during_a_stop,
 	SLOW(slow_handlers_do_not_hide_messages_near_the_limit_behind_them),
+	SLOW(after_a_late_start_messages_near_the_limit_are_parked_before_a_retry),
+	SLOW(lost_connections_drop_nothing_while_the_only_worker_is_busy),
+	SLOW(lost_connections_drop_nothing_behind_a_running_message_of_an_entity),
 	a_start_holds_few_deliveries_until_it_has_finished_some,
 	SLOW(restarts_keep_the_order_of_a_quorum_queue),
 	a_queue_that_ends_with_its_last_consumer_outlives_a_start,

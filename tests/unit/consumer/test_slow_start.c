@@ -68,6 +68,52 @@ START_TEST(retries_wait_while_messages_near_the_limit_may_come)
 }
 END_TEST
 
+START_TEST(retries_wait_for_the_answer_to_a_late_request_but_not_for_ever)
+{
+	struct slow_start p = {.prefetch = WHOLE, .n_workers = 1};
+	struct limit_facts f = {.now_ms = 60000, .is_open = true, .workers.free = 1};
+	slow_start_update(&p, &f);
+	ck_assert(!limit_of_slow_start(&p, &f).holds_retries);
+	for (f.is_consuming = true; f.now_ms < 65000; f.now_ms += 1000) {
+		slow_start_update(&p, &f);
+		ck_assert(limit_of_slow_start(&p, &f).holds_retries);
+		ck_assert_uint_eq(limit_of_slow_start(&p, &f).until_ms, 65000);
+	}
+	ck_assert(!limit_of_slow_start(&p, &f).holds_retries);
+}
+END_TEST
+
+START_TEST(messages_that_could_not_be_parked_are_taken_again_when_no_handler_runs)
+{
+	static const struct {
+		size_t n_near_limit;
+		struct worker_counts workers;
+		bool waits;
+	} cases[] = {
+		{0, {.ready = 2, .free = 1, .busy = 1}, false},
+		{1, {.ready = 2, .free = 1, .busy = 1}, true},
+		{1, {.ready = 1, .free = 1, .calls = 1}, true},
+		{1, {.ready = 0}, true},
+		{1, {.ready = 1, .busy = 1, .summarizing = 1}, false},
+		{1, {.ready = 2, .free = 2}, false},
+	};
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		struct slow_start p = begun(true);
+		struct limit_facts f = {.now_ms = 60000, .n_near_limit = cases[i].n_near_limit};
+		slow_start_update(&p, &f);
+		slow_start_connection_ended(&p, false, f.now_ms);
+		f = (struct limit_facts){.now_ms = 61000, .workers = cases[i].workers};
+		slow_start_update(&p, &f);
+		ck_assert(!limit_of_slow_start(&p, &f).holds_retries); /* The broker is away. */
+		f.is_open = true;
+		slow_start_update(&p, &f);
+		const struct limit l = limit_of_slow_start(&p, &f);
+		ck_assert_msg(l.prefetch == (cases[i].waits ? 0 : WHOLE), "case %zu", i);
+		ck_assert_msg(l.holds_retries == cases[i].waits, "case %zu", i);
+	}
+}
+END_TEST
+
 static bool holds_at(struct slow_start *p, uint64_t after_ms, size_t n_to_do, bool has_free_worker)
 {
 	slow_start_update(p,
@@ -145,5 +191,7 @@ END_TEST
 
 UNIT_SUITE("consumer/slow_start", a_risk_goes_before_the_order_until_the_queue_has_no_more,
 	the_whole_prefetch_comes_with_a_proof, retries_wait_while_messages_near_the_limit_may_come,
+	retries_wait_for_the_answer_to_a_late_request_but_not_for_ever,
+	messages_that_could_not_be_parked_are_taken_again_when_no_handler_runs,
 	no_handler_begins_while_returned_messages_arrive,
 	only_connections_that_a_message_may_have_ended_make_it_take_each_alone)
