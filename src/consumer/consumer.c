@@ -264,6 +264,7 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 	};
 	int code = begin(&c) ? run(&c) : EX_OSERR;
 	deliveries_give_back(&c, clock_ms());
+	deliveries_forget_if_lost(&c);
 	log_event(L_INFO, "stopped", LU("delivered", stats_get(slot, STATS_delivered)),
 		LU("acked", stats_get(slot, STATS_acked)));
 	if (!connection_done(&c.connection) || !journal_end(c.journal))

@@ -161,6 +161,13 @@ void deliveries_forget_if_lost(struct consumer *c)
 {
 	if (c->connection.n_ended == c->window.generation)
 		return;
+	if (c->window.n_near_limit != 0)
+		log_event(L_WARNING, "returned_near_limit", LS("queue", c->config->queue),
+			LU("deliveries", c->window.n_near_limit),
+			LS("next",
+				"they are not parked, and the queue drops them if this repeats; "
+				"let "
+				"handlers finish before a restart"));
 	large_abort(&c->large);
 	c->incoming.receive.state = RECEIVE_NONE;
 	limits_connection_ended(&c->limits, c->connection.has_internal_error, c->now_us / 1000);

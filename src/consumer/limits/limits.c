@@ -26,6 +26,7 @@ void limits_init(struct limits *t, const struct config_consumer *config, struct 
 			.timeout_ms = config->broker->consumer_timeout_ms},
 		.slow_start = {.prefetch = (uint16_t)config->prefetch,
 			.n_workers = (uint16_t)config->workers,
+			.delivery_limit = config->delivery_limit,
 			.keeps_order =
 				config_side_by_side(config) == 1 || config_is_ordered(config),
 			.started_ms = now_ms},

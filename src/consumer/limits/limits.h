@@ -126,12 +126,15 @@ struct limit limit_of_backpressure(const struct backpressure *h, const struct li
 
 struct slow_start {
 	uint16_t prefetch, n_workers;
+	uint32_t delivery_limit;
 	bool keeps_order;
 	uint64_t started_ms; /* Says when the consumer process started. */
 	uint32_t n_broken;   /* Counts the connections in a row that a message may have ended. */
 	bool has_lasted;     /* An earlier connection has finished its slow start. */
 	bool is_at_risk;     /* Messages of the queue may have few deliveries left. */
-	bool has_unparked;   /* The latest connection holds or held messages near the limit. */
+	size_t n_unparked;   /* Counts the latest connection's messages near the limit. */
+	uint64_t take_at_ms; /* Says when the next connection may take them again. */
+	uint64_t wait_ms;    /* Gives the wait after one more connection that parks none. */
 
 	/* The members below describe the current connection to the broker. */
 	bool is_over, has_delivery, has_settled;

@@ -75,7 +75,8 @@ static const char *reason_to_pause(const struct pause *p, bool is_full, const st
 /* We keep the messages that we hold, and the broker keeps our consumer; it sends no more than the
  * prefetch.  If we cancelled, the next single active consumer would overtake the messages we hold.
  * If we gave them back, each would come nearer to the queue's x-delivery-limit.
- * Without a worker for long, we do give them back: other daemons may still have a database. */
+ * Without a worker for long, we do give them back: other daemons may still have a database.
+ * That ends near the limit, because a database that accepts only logins would make us repeat it. */
 static enum pause_action pause_consuming(
 	struct pause *p, const struct limit_facts *f, const char *why)
 {
@@ -88,7 +89,8 @@ static enum pause_action pause_consuming(
 	}
 	bool is_long =
 		p->no_worker_since_ms != 0 && f->now_ms >= p->no_worker_since_ms + f->patience_ms;
-	return is_long && f->workers.busy == 0 ? PAUSE_GIVE_BACK : PAUSE_WAIT;
+	return is_long && f->workers.busy == 0 && f->n_near_limit == 0 ? PAUSE_GIVE_BACK
+								       : PAUSE_WAIT;
 }
 
 enum pause_action pause_update(struct pause *p, bool is_full, const struct limit_facts *f)

@@ -246,7 +246,7 @@ static void lose_connections_during_a_handler(const char *options)
 			break;
 		close_consuming_connection(w.queue);
 	}
-	ck_assert_int_ge(log_lines(&d, "event=near_delivery_limit"), 1);
+	ck_assert_int_ge(log_lines(&d, "event=returned_near_limit"), 1);
 	let_go("go");
 	all_once(&w, 7);
 	world_end(&w);
@@ -261,6 +261,22 @@ END_TEST
 START_TEST(lost_connections_drop_nothing_behind_a_running_message_of_an_entity)
 {
 	lose_connections_during_a_handler("    workers: 2\n    order: {entity: routing_key}\n");
+}
+END_TEST
+
+START_TEST(a_stop_that_cannot_park_messages_near_the_limit_says_so)
+{
+	begin("unparked", 5, LIMIT / 2);
+	configure(0, 1);
+	sql(&w,
+		"CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+		"RAISE disk_full; END $$; "
+		"CREATE TRIGGER refuse BEFORE INSERT ON parked EXECUTE FUNCTION refuse()");
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(log_lines(&d, "event=near_delivery_limit") == 1, 30);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	ck_assert_int_eq(log_lines(&d, "event=returned_near_limit"), 1);
+	world_end(&w);
 }
 END_TEST
 
@@ -478,6 +494,7 @@ UNIT_SUITE_TIMEOUT(400, "integration/delivery_limit", SLOW(quick_stops_drop_noth
 	SLOW(after_a_late_start_messages_near_the_limit_are_parked_before_a_retry),
 	SLOW(lost_connections_drop_nothing_while_the_only_worker_is_busy),
 	SLOW(lost_connections_drop_nothing_behind_a_running_message_of_an_entity),
+	a_stop_that_cannot_park_messages_near_the_limit_says_so,
 	a_start_holds_few_deliveries_until_it_has_finished_some,
 	SLOW(restarts_keep_the_order_of_a_quorum_queue),
 	a_queue_that_ends_with_its_last_consumer_outlives_a_start,

@@ -28,6 +28,7 @@ enum condition {
 	IDLE = 1 << 16,
 	CLOSED = 1 << 17,
 	FAILED = 1 << 18, /* The connection was closed with an error. */
+	NEAR_LIMIT = 1 << 19,
 };
 
 static const struct config_consumer config;
@@ -70,6 +71,7 @@ static void begin(unsigned is)
 		.trouble = is & TROUBLE ? "no database" : NULL,
 		.has_summary = !(is & NO_SUMMARY),
 		.n_to_do = !(is & NOTHING_TO_DO),
+		.n_near_limit = !!(is & NEAR_LIMIT),
 		.is_open = !(is & (CLOSED | FAILED)),
 		.is_consuming = !(is & (CLOSED | FAILED | IDLE)),
 		.is_accepted = !(is & (CLOSED | FAILED | IDLE)),
@@ -97,6 +99,7 @@ START_TEST(the_consumer_pauses_as_the_table_says)
 		{NO_WORKER_2S, PAUSE_WAIT, true, true},
 		{NO_WORKER_LONG, PAUSE_GIVE_BACK, true, true},
 		{NO_WORKER_LONG | BUSY, PAUSE_WAIT, true, true},
+		{NO_WORKER_LONG | NEAR_LIMIT, PAUSE_WAIT, true, true},
 		{NO_WORKER_LONG | OPERATOR, PAUSE_WAIT, false, false},
 		{FULL, PAUSE_WAIT, true, false},
 		{FULL | IS_ON, PAUSE_WAIT, true, false},
