@@ -166,8 +166,7 @@ void deliveries_forget_if_lost(struct consumer *c)
 			LU("deliveries", c->window.n_near_limit),
 			LS("next",
 				"they are not parked, and the queue drops them if this repeats; "
-				"let "
-				"handlers finish before a restart"));
+				"let handlers finish before a restart"));
 	large_abort(&c->large);
 	c->incoming.receive.state = RECEIVE_NONE;
 	limits_connection_ended(&c->limits, c->connection.has_internal_error, c->now_us / 1000);

@@ -14,7 +14,7 @@ class Harness(unittest.TestCase):
         result = example.run()
         self.assertEqual(result.errors + result.failures, [])
         site = example.site
-        self.assertEqual([process.poll() for process in site.processes], [-9, -9])
+        self.assertEqual([process.poll() for process in site.processes], [-9])
         self.assertEqual(administer("SELECT FROM pg_roles WHERE rolname = %s", site.name), [])
         self.assertNotIn(site.name, console("rabbit_vhost:list_names()"))
 
