@@ -64,7 +64,9 @@ class Recurring(unittest.TestCase):
         site.sql("UPDATE messaging.schedule SET done_until = now() - interval '120 hours'")
         schedules["all"]["cron"] = "0  " + hourly["cron"]  # This means the same.
         daemon = site.start(config=self.configure(**schedules, changed=hourly, new=hourly))
-        daemon.wait_for(lambda: len(self.next_times(daemon)) == 5 and not site.count("messaging.outbox"))
+        now = f"{datetime.datetime.now(datetime.UTC):%FT%TZ}"
+        daemon.wait_for(lambda: sum(each > now for each in self.next_times(daemon).values()) == 5)
+        daemon.wait_for(lambda: not site.count("messaging.outbox"))
         sent = [(properties.type, properties.timestamp) for _, properties, _ in site.take("out")]
         last = max(at for _, at in sent)
         self.assertCountEqual(sent, [("last", last), *(("all", last - 3600 * n) for n in range(120))])

@@ -34,8 +34,10 @@ class Recipes(unittest.TestCase):
 
         def finished(count):
             daemon.wait_for(lambda: site.count("prices") == count and site.count("lists") == len(lists))
-            site.settle(daemon, "lists", "records")
+            # The outbox repeats what the killed daemon had sent, and a copy makes the bad record run again.
             daemon.wait_for(lambda: not site.count("messaging.outbox"))
+            site.settle(daemon, "lists", "records")
+            daemon.wait_for(lambda: not site.count("messaging.parked_view WHERE state <> 'failed'"))
             return sorted({each.message_id: body.decode() for _, each, body in site.take("finished")}.values())
 
         self.assertEqual(finished(703), ["empty", "equal", "long"])
