@@ -4,11 +4,12 @@
 
 The logs stay in BUILD/logs/FOLDER/.  With INBOXD_TEST_ENV=FILE (an env file of tests/servers.sh) it uses servers that
 already run.  With INBOXD_TEST_ONLY=WORD only the tests with this word in their names run.  With INBOXD_TEST_SHARE=N
-one in N tests runs, and INBOXD_TEST_TURN says which.
+one in N tests runs, and INBOXD_TEST_TURN says which.  With INBOXD_TEST_REPEAT=N each test runs N times.
 """
 import argparse
 import collections
 import contextlib
+import copy
 import ctypes
 import multiprocessing
 import multiprocessing.connection
@@ -133,7 +134,8 @@ def find_tests(folder, names):
     tests = [test for test in tests if test.id().startswith(tuple(names) or "") and
              os.environ.get("INBOXD_TEST_ONLY", "") in test.id()]
     share = int(os.environ.get("INBOXD_TEST_SHARE") or 1)
-    return tests[int(os.environ.get("INBOXD_TEST_TURN") or 0) % share::share]
+    tests = tests[int(os.environ.get("INBOXD_TEST_TURN") or 0) % share::share]
+    return [copy.copy(test) for _ in range(int(os.environ.get("INBOXD_TEST_REPEAT") or 1)) for test in tests]
 
 
 def run_tests(tests, lanes):

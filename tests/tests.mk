@@ -521,6 +521,7 @@ with the variables
   INBOXD_TEST_QUICK=  1: large tests at a smaller size, as in check
   INBOXD_TEST_SLOW=   skip: without the tests of check-slow, as in check; only: just these; all: both kinds
   INBOXD_TEST_SHARE=  N: only one in N tests; INBOXD_TEST_TURN=0 says which
+  INBOXD_TEST_REPEAT= N: each test of tests/run.py runs N times, which finds flaky ones
   CK_TIMEOUT_MULTIPLIER=   stretches the deadlines of C tests, for slow machines; 2 in check
   INBOXD_TEST_DEADLINE=90  seconds that a Python test waits for a condition, and any test for the start of a server
   INBOXD_TEST_ONLY=   only the tests with this word in their names

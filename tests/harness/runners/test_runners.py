@@ -13,7 +13,8 @@ from unittest import mock
 from harness import ROOT, present, run, wait_for
 
 ENV = {name: value for name, value in os.environ.items() if name not in (
-    "MAKEFLAGS", "MAKELEVEL", "VARIANT", "INBOXD_TEST_SHARE", "INBOXD_TEST_TURN", "INBOXD_CI_SECONDS")}
+    "MAKEFLAGS", "MAKELEVEL", "VARIANT", "INBOXD_TEST_SHARE", "INBOXD_TEST_TURN", "INBOXD_TEST_REPEAT",
+    "INBOXD_CI_SECONDS")}
 OTHERS = ["lint", "demo", "fuzz", "coverage", "bench-programs"]
 # Like the servers of the tests, this server runs in a session of its own.  It also ignores SIGTERM.
 SERVER = "setsid sh -c 'trap \"\" TERM; echo $$$$ >pid.new; mv pid.new pid; exec sleep 300' >/dev/null 2>&1 &"
@@ -203,6 +204,11 @@ class PythonTests(Scratch):
             "import harness, os, unittest\nclass It(unittest.TestCase):", "def test_good(self): pass", *lines]))
         return self.start("", "env", "INBOXD_TEST_ONLY=", f"TMPDIR={self.tree}", ROOT / "tests/run.py",
                           "--no-servers", ".", "test_it.py")
+
+    def test_a_repeated_test_has_a_result_for_each_run(self):
+        with mock.patch.dict(ENV, INBOXD_TEST_REPEAT="3"):
+            self.assertEqual(self.finish(self.start_tests("def test_x(self): os.mkdir('once')")), 1)
+        self.assertIn("4 passed, 2 failed", self.said)
 
     def test_no_kind_of_failure_is_hidden(self):
         for lines, last in (([], "1 passed, 0 failed"),
