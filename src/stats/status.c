@@ -87,7 +87,7 @@ static void advise(struct consumer *c)
 		break;
 	case CONSUMER_CONNECTING:
 	case CONSUMER_NO_WORKER:
-		SAY(c->next, "fix the cause; inboxd keeps trying, and loses no message meanwhile");
+		SAY(c->next, "fix the cause; inboxd keeps trying");
 		break;
 	case CONSUMER_PARKED_FULL:
 	case CONSUMER_BREAKER_OPEN:
