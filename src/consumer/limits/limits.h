@@ -183,6 +183,7 @@ struct pause {
 	uint64_t no_worker_since_ms;      /* Says since when no worker is ready, or is 0. */
 	char by_operator[STATS_TEXT_MAX]; /* Says who paused the consumer and why, or is empty. */
 	uint64_t read_at_ms;              /* Says when a worker last read the operator's pause. */
+	char withheld[STATS_TEXT_MAX];    /* Says why a due handover is withheld, or is empty. */
 };
 
 enum pause_action {

@@ -168,7 +168,7 @@ static struct limit limit_of_unparked(const struct slow_start *p, uint64_t now_m
 	if (now_ms < p->take_at_ms) {
 		l.until_ms = l.reason.try_at_ms = p->take_at_ms;
 		l.reason.text = "connections keep ending, and messages near the delivery limit "
-				"could not be parked";
+				"could not be parked; a restart of the service ends the wait";
 	} else {
 		l.holds_retries = true;
 		l.reason.text = "connections keep ending; messages near the delivery limit are "

@@ -29,6 +29,7 @@ enum condition {
 	CLOSED = 1 << 17,
 	FAILED = 1 << 18, /* The connection was closed with an error. */
 	NEAR_LIMIT = 1 << 19,
+	UNPARKED = 1 << 20, /* The last connection ended with messages near the limit. */
 };
 
 static const struct config_consumer config;
@@ -52,6 +53,7 @@ static void begin(unsigned is)
 	memset(&slot, 0, sizeof slot);
 	limits = (struct limits){.breaker = {.is_full = is & FULL, .is_open = is & BREAKER},
 		.config = &config,
+		.slow_start = {.n_unparked = !!(is & UNPARKED), .take_at_ms = NOW_MS + 9000},
 		.backpressure.reason = "429"};
 	if (is & HELD)
 		backpressure_refused(&limits.backpressure, 1000, false, NOW_MS);
@@ -147,6 +149,18 @@ START_TEST(an_empty_text_ends_the_pause_of_an_operator)
 }
 END_TEST
 
+START_TEST(a_withheld_handover_is_shown_until_a_worker_is_ready)
+{
+	begin(NO_WORKER_LONG | NEAR_LIMIT | TROUBLE);
+	(void)pause_update(&p, false, &facts);
+	const char *text = limit_of_outage(&p, &facts).reason.text;
+	ck_assert(strstr(text, "stop this one") != NULL && strstr(text, "no database") != NULL);
+	facts.workers.ready = 1;
+	(void)pause_update(&p, false, &facts);
+	ck_assert_str_eq(limit_of_outage(&p, &facts).reason.text, "no database");
+}
+END_TEST
+
 START_TEST(the_state_is_that_of_the_table)
 {
 	static const char full[] = "parked.max is reached: see inboxctl parked";
@@ -174,6 +188,10 @@ START_TEST(the_state_is_that_of_the_table)
 		{BREAKER | HELD, CONSUMER_BREAKER_OPEN,
 			"messages were parked one after another, so one is tried at a time"},
 		{HELD, CONSUMER_HELD_BACK, "429; a message is tried in 1 s"},
+		{HELD | UNPARKED | IDLE, CONSUMER_CONNECTING,
+			"connections keep ending, and messages near the delivery limit could not "
+			"be parked; a restart of the service ends the wait; a message is tried in "
+			"9 s"},
 		{FULL | NO_SUMMARY | BREAKER | HELD | FAILED, CONSUMER_CONNECTING, "refused"},
 		{IDLE, CONSUMER_CONNECTING, ""},
 	};
@@ -193,4 +211,5 @@ END_TEST
 
 UNIT_SUITE("consumer/pause", the_consumer_pauses_as_the_table_says,
 	the_time_without_a_worker_runs_from_the_first_step_without_one,
-	an_empty_text_ends_the_pause_of_an_operator, the_state_is_that_of_the_table)
+	an_empty_text_ends_the_pause_of_an_operator,
+	a_withheld_handover_is_shown_until_a_worker_is_ready, the_state_is_that_of_the_table)
