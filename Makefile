@@ -71,11 +71,12 @@ MODE_debug := -O0 -g3
 MODE_asan := -Og -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 MODE_tsan := -O1 -g -fno-omit-frame-pointer -fsanitize=thread
 MODE_cov := -O0 -g --coverage
+MODE_kernel := -O0
 MODE_faults := -O1 -g -DINBOXD_FAULTS
 MODE_fuzz := $(MODE_asan) -O1 -fsanitize=fuzzer-no-link
 MODE := $(MODE_$(VARIANT))
 ifeq ($(MODE),)
-$(error VARIANT is one of release debug asan tsan cov faults fuzz, not "$(VARIANT)")
+$(error VARIANT is one of release debug asan tsan cov kernel faults fuzz, not "$(VARIANT)")
 endif
 
 PKGS := librabbitmq libpq yaml-0.1 libsystemd libssl libcrypto libmicrohttpd libcurl zlib libdw
@@ -323,7 +324,7 @@ Building and installing
   clean               removes build/
   help                this text
 with the variables
-  VARIANT=release     release debug asan tsan cov faults fuzz
+  VARIANT=release     release debug asan tsan cov kernel faults fuzz
   WERROR=1            warnings are errors
   V=1                 shows the commands
   CC=cc               compiler

@@ -230,6 +230,7 @@ for purpose in "${@:-}"; do
 	page) wanted+=$HARNESS$'chromium -\nchromium-driver -\npython3-selenium -\nfonts-inter -\nfonts-dejavu-core -\n' ;;
 	completion) wanted+=$'python3 command -v python3\nzsh command -v zsh' ;;
 	instructions) wanted+=$DEMO"valgrind command -v valgrind" ;;
+	mutants) wanted+=$BUILD$CHECK$'clang -\nlibclang-rt-dev -\nlld -\nllvm -\n' ;;
 	model) wanted+=$MODEL ;;
 	bench) wanted+=$BUILD$HARNESS$BENCH ;;
 	deb) wanted+=$BUILD$DEB ;;

@@ -68,6 +68,16 @@ $(B)/faults/inboxd $(B)/faults/inboxctl: $(FAULT_OBJECTS) $(CTL_LIB) $(ROLE_LIB)
 faults-programs: all $(addprefix $(B)/faults/,inboxd inboxctl tests/faults) $(TEST_HANDLERS)
 	$(Q)ln -sfnr $(B)/handlers $(B)/faults/handlers && ln -sfnr $(B)/tests/handlers $(B)/faults/tests/handlers
 
+# The variant `kernel` counts the branches of the kernel's files, for tests/kernel/trials.py.
+ifeq ($(VARIANT),kernel)
+KERNEL_SRC := $(sort $(filter src/%.c,$(file <tests/kernel/files.txt)))
+KERNEL_OBJECTS := $(call obj,$(KERNEL_SRC)) $(KERNEL_SRC:%.c=$(B)/faults/obj/%.o)
+$(KERNEL_OBJECTS): tests/kernel/files.txt
+$(KERNEL_OBJECTS): MODE += -fprofile-instr-generate -fcoverage-mapping -fprofile-update=atomic \
+  -mllvm -runtime-counter-relocation
+OUR_LDFLAGS += -fprofile-instr-generate -fuse-ld=lld
+endif
+
 # The benchmark has three programs: load publishes, floor is what inboxd is measured against, and distance adds a delay.
 BENCH := $(B)/tests/bench/load $(B)/tests/bench/floor $(B)/tests/bench/distance
 $(B)/tests/bench/distance: $(call obj,$(PROXY_SRC))
@@ -310,7 +320,7 @@ check-model:
 	$(call prepare,model)
 	$(Q)tests/generated/model/run.sh '$(CHECKS)'
 
-check-faults check check-slow: export INBOXD_TEST_SHIPPED = $(abspath $(B))
+check-faults check check-slow check-kernel: export INBOXD_TEST_SHIPPED = $(abspath $(B))
 check-faults:
 	$(call prepare,check,faults-programs)
 	$(RUN) $(B)/faults/tests/faults -- $(SUITES)
@@ -318,19 +328,40 @@ check-faults:
 faults-build: faults-programs
 check-programs: $(INTEGRATION) $(B)/tests/unit faults-programs
 
+KERNEL_TARGETS := check-kernel check-coverage check-mutants
+$(call once,KERNEL_TESTS,grep '^[a-z]' tests/kernel/tests.txt)
+
 # The target check is what every change must pass, within five minutes on two cores: large tests at a smaller size, of
 # the faults a part of the grid (another one for each row), and no test that is marked SLOW.  Its lanes keep all
 # processors busy, so deadlines are longer.
-check check-slow: export INBOXD_TEST_QUICK ?= 1
-check check-slow: export CK_TIMEOUT_MULTIPLIER ?= 2
-check check-slow: export INBOXD_FAULT_STRIDE ?= 8
-check check-slow: export INBOXD_FAULT_KILLS ?= 50
-check check-slow: export INBOXD_FAULT_SECONDS ?= 30
-check: export INBOXD_TEST_SLOW ?= $(if $(INBOXD_TEST_ONLY),all,skip)
+check check-slow $(KERNEL_TARGETS): export INBOXD_TEST_QUICK ?= 1
+check check-slow $(KERNEL_TARGETS): export CK_TIMEOUT_MULTIPLIER ?= 2
+check check-slow $(KERNEL_TARGETS): export INBOXD_FAULT_STRIDE ?= 8
+check check-slow $(KERNEL_TARGETS): export INBOXD_FAULT_KILLS ?= 50
+check check-slow $(KERNEL_TARGETS): export INBOXD_FAULT_SECONDS ?= 30
+check check-slow check-kernel: export INBOXD_TEST_KERNEL = $(KERNEL_TESTS)
+check check-kernel: export INBOXD_TEST_SLOW ?= $(if $(INBOXD_TEST_ONLY),all,skip)
 check: export DIFFERENTIAL_OPTIONS := --lanes 2
 check:
 	$(call prepare,check,check-programs)
 	$(RUN) check-differential check-histories check-install check-examples check-docs $(TEST_PROGRAMS)
+
+.PHONY: $(KERNEL_TARGETS)
+check-kernel:
+	$(call prepare,check,check-programs)
+	$(RUN) $(TEST_PROGRAMS) -- $(or $(SUITES),$(KERNEL_TESTS))
+
+# These two measure the tests of check-kernel, on a copy of the sources.
+MUTANTS_SEED ?= 0
+MUTANTS_COUNT ?= 60
+MUTANTS_OPTIONS ?=
+check-coverage: MUTANTS_COUNT := 0
+check-coverage check-mutants: export CLANG := $(CLANG)
+check-coverage check-mutants:
+	$(call prepare,mutants)
+	@mkdir -p build/mutants
+	$(PYTHON_RUN) --no-servers build/mutants tests/kernel/mutants.py --seed $(MUTANTS_SEED) --count $(MUTANTS_COUNT) \
+	  $(MUTANTS_OPTIONS) $(SUITES)
 
 check-slow: export INBOXD_TEST_SLOW := only
 check-slow:
@@ -426,6 +457,7 @@ define HELP_KINDS
 Tests by kind: check-NAME runs the folder tests/NAME/
   check-unit          functions in C, without servers
   check-integration   the daemon and inboxctl against real servers, in C
+  check-kernel        the code on which the guarantees rest, in two minutes; a part of check
   check-features      plugins, real commits, scheduling, history, the web UI and monitoring
   check-crashes       killed processes, lost connections, failovers and restores
   check-generated     generated programs and histories, models, and fuzzing
@@ -445,6 +477,9 @@ Parts of check-unit and check-integration
   check-newest-core   only the core ones, on the newest servers
   check-sanitizers    the unit and integration tests, and check-commits, under ASan and UBSan
   check-memory        memory does not grow over 200 000 messages
+Measures of check-kernel
+  check-coverage      its tests take 95 % of the kernel's branches, also in processes that are killed
+  check-mutants       its tests notice 90 % of a sample of planted defects; half an hour
 Parts of check-features
   check-plugins       plugins in C, C++, Rust and Go: their tests, crashes, debuggers, builds and rollbacks
   check-commits       programs with commit: real, and generated protocol messages through its proxy
@@ -529,6 +564,8 @@ with the variables
   INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
   DIFFERENTIAL_SEED=0 DIFFERENTIAL_COUNT=20000   the first seed of check-differential, and the number of programs
   DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; --help lists them
+  MUTANTS_SEED=0 MUTANTS_COUNT=60   the sample of check-mutants
+  MUTANTS_OPTIONS=    such as --files dedup, also for check-coverage; --help lists them
   FRAMEWORKS_OPTIONS= of check-frameworks, such as --only retry; --help lists them
   SUITES_OPTIONS=     of check-suites, such as --commit at_end; --help lists them
   FOOTPRINT_OPTIONS=  of check-footprint, such as --verbose; --help lists them

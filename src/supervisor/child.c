@@ -52,7 +52,7 @@ char **child_environment(const struct role *role, const struct config *config, c
 		"TZ=", "HOME=", "TMPDIR=", "LD_",
 		"CREDENTIALS_DIRECTORY=", "RUNTIME_DIRECTORY=", "JOURNAL_STREAM=", "SSL_CERT_",
 		"ASAN_OPTIONS=", "UBSAN_OPTIONS=", "LSAN_OPTIONS=", "TSAN_OPTIONS=", "INBOXD_FAULT",
-		"VALGRIND_", NULL};
+		"VALGRIND_", "LLVM_PROFILE_FILE=", NULL};
 	size_t n = 0;
 	while (environ[n] != NULL)
 		n++;

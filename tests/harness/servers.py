@@ -29,9 +29,12 @@ class Servers:
         run(["env", "-u", "INBOXD_TEST_SHARED", ROOT / "tests/servers.sh", command, self.directory, *arguments],
             timeout=None, stdout=None, stderr=None)
 
+    def variables(self):
+        return dict(re.findall(r"^export (\w+)='(.*)'$", (self.directory / "env").read_text(), re.M))
+
     def use(self):
         """Sites that are made from now on have these servers."""
-        os.environ.update(re.findall(r"^export (\w+)='(.*)'$", (self.directory / "env").read_text(), re.M))
+        os.environ.update(self.variables())
 
     @contextlib.contextmanager
     def running(self, *options):

@@ -6,6 +6,7 @@
 #include "internal.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #define SPARE "inboxd_spare_schema"
@@ -26,17 +27,19 @@ static void migrate(const char *database, const char *schema)
 }
 
 /* The template's comment is the pid of the test program.  Servers may outlive a program, and the
- * next one may have other migrations. */
+ * next one may have other migrations.  Programs with the same INBOXD_TEST_TEMPLATE share it. */
 static void make_template(struct world *w)
 {
+	const char *shared = getenv("INBOXD_TEST_TEMPLATE");
+	const int mark = shared != NULL ? -(int)strtol(shared, NULL, 10) : (int)getppid();
 	if (sql_int(w,
 		    "SELECT shobj_description(oid, 'pg_database') FROM pg_database "
-		    "WHERE datname = 'inboxd_template'") == getppid())
+		    "WHERE datname = 'inboxd_template'") == mark)
 		return;
 	sql(w, "DROP DATABASE IF EXISTS inboxd_template WITH (FORCE)");
 	sql(w, "CREATE DATABASE inboxd_template OWNER inboxd");
 	migrate("inboxd_template", SPARE);
-	sql(w, "COMMENT ON DATABASE inboxd_template IS '%d'", (int)getppid());
+	sql(w, "COMMENT ON DATABASE inboxd_template IS '%d'", mark);
 }
 
 void database_renew(struct world *w)

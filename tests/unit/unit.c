@@ -4,7 +4,7 @@
  * Several of these programs can share one list: with INBOXD_TEST_RESULTS=DIRECTORY a test belongs
  * to the program that creates its file there.  The file holds the result: "passed|failed
  * MILLISECONDS", and before that the standard error of the test and what failed.  With --count as
- * first argument it only says how many tests the others name. */
+ * first argument it only says how many tests the others name, and with --list which. */
 #include "unit.h"
 
 #include <errno.h>
@@ -58,16 +58,28 @@ void unit_register(const char *suite, const TTest *const *list, size_t n, int ti
 	}
 }
 
+/* Whether `names` has SUITE:TEST among its words. */
+static bool is_named(const struct test *t, const char *names)
+{
+	char name[512];
+	const int n = snprintf(name, sizeof name, "%s:%s", t->suite, t->test->name);
+	for (const char *p = names; p != NULL && (p = strstr(p, name)) != NULL; p++)
+		if ((p == names || p[-1] == ' ') && (p[n] == '\0' || p[n] == ' '))
+			return true;
+	return false;
+}
+
 static bool is_wanted(const struct test *t, int argc, char **argv)
 {
 	const char *only = getenv("INBOXD_TEST_ONLY");
 	const char *slow_ones = getenv("INBOXD_TEST_SLOW");
-	if (slow_ones != NULL && strcmp(slow_ones, is_slow(t) ? "skip" : "only") == 0)
+	const bool is_left_out = is_slow(t) && !is_named(t, getenv("INBOXD_TEST_KERNEL"));
+	if (slow_ones != NULL && strcmp(slow_ones, is_left_out ? "skip" : "only") == 0)
 		return false;
 	if (only != NULL && strstr(t->test->name, only) == NULL)
 		return false;
 	for (int i = 1; i < argc; i++)
-		if (strncmp(t->suite, argv[i], strlen(argv[i])) == 0)
+		if (strncmp(t->suite, argv[i], strlen(argv[i])) == 0 || is_named(t, argv[i]))
 			return true;
 	return argc < 2;
 }
@@ -162,7 +174,8 @@ const char *rc_name(enum rc rc)
 int main(int argc, char **argv)
 {
 	const char *results = getenv("INBOXD_TEST_RESULTS");
-	bool is_counting = argc > 1 && strcmp(argv[1], "--count") == 0;
+	const bool is_listing = argc > 1 && strcmp(argv[1], "--list") == 0;
+	bool is_counting = is_listing || (argc > 1 && strcmp(argv[1], "--count") == 0);
 	const int own_errors = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
 	int wanted = 0, failed = 0;
 	argc -= is_counting;
@@ -178,6 +191,8 @@ int main(int argc, char **argv)
 		if (!is_wanted(&tests[i], argc, argv) || !is_in_share(number++))
 			continue;
 		wanted++;
+		if (is_listing)
+			(void)printf("%s:%s\n", tests[i].suite, tests[i].test->name);
 		if (is_counting)
 			continue;
 		int fd = take(&tests[i], results);
@@ -193,6 +208,8 @@ int main(int argc, char **argv)
 		(void)dup2(own_errors, STDERR_FILENO);
 		(void)close(fd);
 	}
+	if (is_listing)
+		return EXIT_SUCCESS;
 	if (is_counting)
 		(void)printf("%d\n", wanted);
 	else if (wanted == 0 && results == NULL)

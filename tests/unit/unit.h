@@ -4,7 +4,8 @@
  *     START_TEST(frames_arrive_in_order_and_whole) { … } END_TEST
  *     UNIT_SUITE("ipc/channel", frames_arrive_in_order_and_whole, …)
  *
- * The runner takes names of suites (or their beginnings) as arguments; without any it runs all.
+ * The runner takes names of suites (or their beginnings) as arguments, or SUITE:TEST; without any
+ * it runs all.
  */
 #ifndef INBOXD_TESTS_UNIT_H
 #define INBOXD_TESTS_UNIT_H
@@ -22,7 +23,8 @@ void unit_setup(void);
 
 /* In the list of a suite, SLOW(name) marks a test that takes several seconds: it waits for a time
  * limit, restarts a server or needs much data.  INBOXD_TEST_SLOW=skip leaves these out, as `make
- * check` does, and INBOXD_TEST_SLOW=only all others. */
+ * check` does, and INBOXD_TEST_SLOW=only all others.  A test that tests/kernel/tests.txt names is
+ * in `make check` all the same. */
 #define SLOW(test_) unit_mark_slow(test_)
 const TTest *unit_mark_slow(const TTest *test);
 
