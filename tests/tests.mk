@@ -8,7 +8,7 @@ TEST_CPPFLAGS := -Itests/unit -Itests/harness
 # ---- what is built ---------------------------------------------------------------------------
 UNIT_SRC := $(sort $(wildcard tests/unit/*.c tests/unit/*/*.c))
 HARNESS_SRC := $(sort $(wildcard tests/harness/*.c))
-INTEGRATION_SRC := $(sort $(wildcard tests/integration/*/*.c))
+INTEGRATION_SRC := $(sort $(wildcard tests/integration/*/*.c tests/kernel/runner/*.c))
 FAULTS_SRC := $(sort $(wildcard tests/crashes/faults/*.c))
 PUBLISHERS_SRC := $(sort $(wildcard tests/clients/publishers/*.c))
 BENCH_SRC := $(sort $(wildcard tests/speed/bench/*.c))
@@ -38,7 +38,7 @@ $(B)/tests/unit: $(call obj,$(UNIT_SRC) $(PROXY_SRC)) $(CTL_LIB) $(ROLE_LIB) $(L
 	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
 
 $(B)/tests/integration: $(call obj,$(INTEGRATION_SRC) $(HARNESS_SRC) tests/unit/unit.c tests/unit/mq/certs.c \
-  tests/unit/relay/talk.c) $(LIB) $(B)/test-sources
+  tests/unit/relay/talk.c) $(ROLE_LIB) $(LIB) $(B)/test-sources
 	@mkdir -p $(@D)
 	$(call say,LD)
 	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm

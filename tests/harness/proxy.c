@@ -68,7 +68,7 @@ struct proxy {
 	struct wire_watch watch;
 	uint64_t accepted;
 	SSL_CTX *tls;
-	bool (*filter)(int client, uint8_t *data, size_t size);
+	proxy_filter_fn *filter;
 };
 
 static int64_t clock_now_us(void)
@@ -219,7 +219,8 @@ static void take(struct proxy *p, struct link *l, struct flow *f)
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (n <= 0 ||
-		(p->filter != NULL && !p->filter(l->flow[PROXY_TO_CLIENT].to, data, (size_t)n))) {
+		(p->filter != NULL &&
+			!p->filter(l->flow[PROXY_TO_CLIENT].to, f->way, data, (size_t)n))) {
 		f->is_ended = true;
 		return;
 	}
@@ -481,7 +482,7 @@ void proxy_take_tls(struct proxy *p, SSL_CTX *context)
 	command_end(p);
 }
 
-void proxy_filter(struct proxy *p, bool (*filter)(int client, uint8_t *data, size_t size))
+void proxy_filter(struct proxy *p, proxy_filter_fn *filter)
 {
 	command_begin(p);
 	p->filter = filter;

@@ -48,7 +48,8 @@ void proxy_delay(struct proxy *p, enum proxy_way way, double ms);
 void proxy_take_tls(struct proxy *p, SSL_CTX *context);
 /* The filter sees each piece that is read, in both directions, and may change its bytes.  If it
  * returns false, the connection is closed instead; it may write a last answer to `client`. */
-void proxy_filter(struct proxy *p, bool (*filter)(int client, uint8_t *data, size_t size));
+typedef bool proxy_filter_fn(int client, enum proxy_way way, uint8_t *data, size_t size);
+void proxy_filter(struct proxy *p, proxy_filter_fn *filter);
 
 /* ---- triggers -------------------------------------------------------------------- */
 

@@ -32,6 +32,12 @@ static struct test tests[MOST];
 static size_t n_tests;
 static const TTest *slow[MOST];
 static size_t n_slow;
+static const TTest *current;
+
+const TTest *unit_current(void)
+{
+	return current;
+}
 
 const TTest *unit_mark_slow(const TTest *test)
 {
@@ -147,6 +153,7 @@ static bool run(const struct test *t, int fd)
 	if (unit_setup != NULL)
 		tcase_add_checked_fixture(tc, unit_setup, NULL);
 	tcase_add_test(tc, t->test);
+	current = t->test;
 	suite_add_tcase(suite, tc);
 	SRunner *runner = srunner_create(suite);
 	srunner_run_all(runner, CK_SILENT);

@@ -28,6 +28,9 @@ void unit_setup(void);
 #define SLOW(test_) unit_mark_slow(test_)
 const TTest *unit_mark_slow(const TTest *test);
 
+/* Returns the test that runs, for a function that serves several. */
+const TTest *unit_current(void);
+
 /* Copies the list; timeout_s is per test. */
 void unit_register(const char *suite, const TTest *const *tests, size_t n, int timeout_s);
 

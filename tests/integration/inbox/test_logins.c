@@ -33,9 +33,10 @@ static void refuse(int client, const char *text)
 	(void)!fd_write_all(client, error.data, error.size);
 }
 
-static bool rewrite(int client, uint8_t *data, size_t size)
+static bool rewrite(int client, enum proxy_way way, uint8_t *data, size_t size)
 {
-	if (current.refusal != NULL && memmem(data, size, "\0options", 9) != NULL) {
+	if (way == PROXY_TO_SERVER && current.refusal != NULL &&
+		memmem(data, size, "\0options", 9) != NULL) {
 		refuse(client, current.refusal);
 		return false;
 	}

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: MIT */
+/* Gives a script its sessions of PostgreSQL.  tables.sql finds out what a command has changed. */
+#include "runner.h"
+
+static PGconn *own, *other;
+
+static PGconn *open_session(void)
+{
+	AUTO(free)
+	char *conninfo =
+		xasprintf("%s options='-csearch_path=scratch," SCRIPT_SCHEMA ",script "
+			  "-csynchronous_commit=off -cclient_min_messages=error -cjit=off'",
+			environment("INBOXD_TEST_ADMIN_CONNINFO"));
+	PGconn *db = PQconnectdb(conninfo);
+	ck_assert_msg(PQstatus(db) == CONNECTION_OK, "%s", PQerrorMessage(db));
+	return db;
+}
+
+const char *tables_ask(const char *fmt, ...)
+{
+	static PGresult *res;
+	AUTO(free) char *statement = NULL;
+	va_list args;
+	va_start(args, fmt);
+	if (vasprintf(&statement, fmt, args) < 0)
+		abort();
+	va_end(args);
+	PQclear(res);
+	res = PQexec(own, statement);
+	if (PQresultStatus(res) == PGRES_FATAL_ERROR)
+		script_fail("%s", PQerrorMessage(own));
+	return PQntuples(res) != 0 && PQnfields(res) != 0 ? PQgetvalue(res, 0, 0) : "";
+}
+
+/* With this delay, a commit that does not wait for the disk is mostly not there when we look. */
+void tables_begin(void)
+{
+	static char text[1 << 16];
+	AUTO(free)
+	char *path = xasprintf("%s/kernel/runner/tables.sql", environment("INBOXD_TEST_SOURCES"));
+	postgres_set("wal_writer_delay", "10s");
+	postgres_set("autovacuum", "off");
+	own = open_session();
+	other = open_session();
+	schema_create(own, SCRIPT_SCHEMA);
+	file_read(path, text, sizeof text);
+	(void)tables_ask("%s", text);
+}
+
+void tables_reset(void)
+{
+	static const char clean[] = "ROLLBACK; RESET ALL; SELECT pg_advisory_unlock_all()";
+	(void)tables_ask("%s", clean);
+	PQclear(PQexec(other, clean));
+	(void)tables_ask("SELECT script.reset(); SET lock_timeout = '20s'");
+}
+
+void tables_end(void)
+{
+	PQfinish(own);
+	PQfinish(other);
+}
+
+void tables_say_changes(void)
+{
+	if (PQtransactionStatus(own) != PQTRANS_INERROR)
+		say("%s", tables_ask("SELECT script.changes()"));
+}
+
+static void say_results(PGconn *db)
+{
+	for (PGresult *res; (res = PQgetResult(db)) != NULL; PQclear(res)) {
+		if (PQresultStatus(res) == PGRES_FATAL_ERROR)
+			say("error: %s", PQresultErrorField(res, PG_DIAG_MESSAGE_PRIMARY));
+		for (int row = 0; row < PQntuples(res); row++) {
+			AUTO(buf) struct buf line = {0};
+			for (int i = 0; i < PQnfields(res); i++)
+				buf_addf(&line, "%s%s", i != 0 ? " | " : "",
+					PQgetisnull(res, row, i) ? "null"
+								 : PQgetvalue(res, row, i));
+			say("%s", buf_str(&line));
+		}
+	}
+}
+
+/* Lets the other session finish, unless it waits for a lock. */
+static void follow_other(void)
+{
+	if (PQtransactionStatus(other) != PQTRANS_ACTIVE)
+		return;
+	while (PQconsumeInput(other) == 1 && PQisBusy(other) == 1) {
+		if (*tables_ask("SELECT pg_blocking_pids(%d) <> '{}'", PQbackendPID(other)) ==
+			't') {
+			say("the other session waits");
+			return;
+		}
+		sleep_ms(0.2);
+	}
+	say_results(other);
+}
+
+static void run_given(char *statement)
+{
+	(void)tables_ask("%s", statement);
+	(void)tables_ask("SELECT script.changes()");
+}
+
+static void run_sql(char *statement)
+{
+	if (PQsendQuery(own, statement) != 1)
+		script_fail("%s", PQerrorMessage(own));
+	say_results(own);
+	follow_other();
+	tables_say_changes();
+}
+
+static void run_other(char *statement)
+{
+	if (PQsendQuery(other, statement) != 1)
+		script_fail("%s", PQerrorMessage(other));
+	follow_other();
+	tables_say_changes();
+}
+
+const struct script_command table_commands[] = {
+	{"given", run_given}, {"sql", run_sql}, {"other", run_other}, {NULL}};
