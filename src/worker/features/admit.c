@@ -311,6 +311,7 @@ static struct facts read_again(struct worker *w, const struct due *due, struct j
 {
 	struct refusal ignored; /* The message is refused later, when it is to run. */
 	*ret = job_of(due);
+	ret->route = &w->consumer->defaults;
 	if (due->message.body.data == NULL)
 		return (struct facts){.parked = due->parked, .token = due->token};
 	job_read(&w->jobs, ret);
