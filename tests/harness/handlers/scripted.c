@@ -39,7 +39,9 @@ static int32_t ask_host(host_t *host, struct inboxd_call *call, const char *step
 	STEP("crash", raise(SIGKILL));
 	STEP("sleep", usleep((useconds_t)n * 1000));
 	STEP("close", close((int)n));
-	STEP("limit", setrlimit(RLIMIT_NOFILE, &(struct rlimit){500, 500}), setuid(65534), 0);
+	STEP("limit",
+		setrlimit(RLIMIT_NOFILE, &(struct rlimit){500, 500}) != 0 ||
+			(getuid() == 0 && setuid(65534) != 0));
 	return INBOXD_DONE;
 }
 

@@ -34,6 +34,7 @@ void tables_reset(void);
 void tables_end(void);
 /* Says which rows have changed, and fails if one of the neighbour's has. */
 void tables_say_changes(void);
+void tables_run_other(const char *statement);
 /* Runs a statement that must succeed.  Its first value is valid until the next call. */
 const char *tables_ask(const char *fmt, ...) PRINTF(1, 2);
 
@@ -43,6 +44,7 @@ extern const struct script_command statement_commands[];
 
 /* The worker reaches PostgreSQL by this port, where its statements are seen and disturbed. */
 uint16_t statements_port(void);
+int statements_sessions(void);
 void statements_reset(void);
 void statements_end(void);
 /* Refuses new sessions, or accepts them again. */

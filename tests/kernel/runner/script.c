@@ -6,7 +6,7 @@
 #include <glob.h>
 #include <stdio.h>
 
-enum { MOST_SCRIPTS = 64, TIMEOUT_S = 900 };
+enum { MOST_SCRIPTS = 64, MOST_TRIES = 10, TIMEOUT_S = 900 };
 
 static TTest scripts[MOST_SCRIPTS];
 
@@ -54,6 +54,8 @@ static void run_command(char *text)
 	char *arguments = text + strcspn(text, " \n");
 	if (*arguments != '\0')
 		*arguments++ = '\0';
+	if (strcmp(text, "hurry") == 0)
+		return;
 	if (strcmp(text, "sweep") == 0) {
 		now.is_swept = true;
 		statements_plan_nth(now.fault);
@@ -77,8 +79,12 @@ static void run_lines(const char *text)
 		AUTO(free) char *line = xstrndup(text, (size_t)(end - text));
 		if (line[0] != '>')
 			buf_addf(&now.output, "%s\n", line);
+		const size_t shown = now.output.size,
+			     quiet = strncmp(line, "quietly ", 8) == 0 ? 8 : 0;
 		if (strchr(">#=", line[0]) == NULL)
-			run_command(line);
+			run_command(line + quiet);
+		if (quiet != 0)
+			now.output.size = shown;
 	}
 }
 
@@ -118,10 +124,15 @@ static void sweep(const char *text)
 
 static void run_case(const char *text)
 {
+	const size_t at = now.output.size;
+	int tries = strstr(text, "\nhurry\n") != NULL ? MOST_TRIES : 1;
 	now.title = text;
 	now.fault = 0;
 	now.is_swept = false;
-	run_once(text);
+	do {
+		now.output.size = at;
+		run_once(text);
+	} while (--tries != 0 && strcmp(buf_str(&now.output) + at, text) != 0);
 	if (now.is_swept)
 		sweep(text);
 	worker_reset();
@@ -158,12 +169,11 @@ static void run_script(int unused)
 		end = end != NULL ? end + 1 : strchr(at, '\0');
 		AUTO(free) char *one = xstrndup(at, (size_t)(end - at));
 		run_case(one);
-		if (!accepts &&
-			!bytes_equal(buf_bytes(&now.output), bytes_of(text, (size_t)(end - text))))
+		if (accepts)
+			script_write(path, buf_str(&now.output), end);
+		else if (!bytes_equal(buf_bytes(&now.output), bytes_of(text, (size_t)(end - text))))
 			fail_with_difference(path, end);
 	}
-	if (accepts)
-		script_write(path, buf_str(&now.output), "");
 	statements_end();
 	tables_end();
 }

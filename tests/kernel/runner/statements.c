@@ -18,6 +18,7 @@ struct plan {
 	enum fault fault;
 	char text[128]; /* The fault hits the next statement that contains this text. */
 	char sqlstate[6];
+	char meanwhile[256]; /* The other session runs this before that statement's round trip. */
 };
 
 struct session {
@@ -53,6 +54,13 @@ static enum fault count_down(const struct session *s)
 	return FAULT_NONE;
 }
 
+/* A text that ends with $ must stand at the end. */
+static bool contains(const char *statement, const char *text)
+{
+	AUTO(free) char *ended = xasprintf("%s$", statement);
+	return strstr(ended, text) != NULL;
+}
+
 /* Returns the type with which an Execute goes on. */
 static uint8_t execute(struct session *s)
 {
@@ -61,7 +69,9 @@ static uint8_t execute(struct session *s)
 	const struct plan *plan = &watch.plans[watch.next_plan];
 	enum fault fault = count_down(s);
 	buf_add(&executed, s->bound, strlen(s->bound) + 1);
-	if (watch.next_plan < watch.n_plans && strstr(s->bound, plan->text) != NULL) {
+	if (watch.next_plan < watch.n_plans && contains(s->bound, plan->text)) {
+		if (plan->meanwhile[0] != '\0')
+			tables_run_other(plan->meanwhile);
 		fault = plan->fault;
 		watch.next_plan++;
 		if (fault == FAULT_FAIL)
@@ -139,17 +149,18 @@ uint16_t statements_port(void)
 	return proxy_port(proxy);
 }
 
+int statements_sessions(void)
+{
+	return proxy_open(proxy);
+}
+
 void statements_reset(void)
 {
-	if (watch.next_plan != watch.n_plans)
-		script_fail("in the case before, no statement has contained \"%s\"",
-			watch.plans[watch.next_plan].text);
 	memset(&watch, 0, sizeof watch);
 }
 
 void statements_end(void)
 {
-	statements_reset();
 	proxy_stop(proxy);
 }
 
@@ -161,6 +172,8 @@ void statements_refuse(bool is_on)
 void statements_watch(bool is_on)
 {
 	(void)pthread_mutex_lock(&lock);
+	if (watch.is_on && watch.next_plan != watch.n_plans)
+		script_fail("no statement has contained %s", watch.plans[watch.next_plan].text);
 	watch.is_on = is_on;
 	if (is_on)
 		buf_clear(&executed);
@@ -188,7 +201,7 @@ static void plan(enum fault fault, const char *sqlstate, const char *text)
 	if (watch.n_plans == MOST_PLANS - 1 || text == NULL)
 		script_fail("a fault lacks its text, or there are too many");
 	struct plan *p = &watch.plans[watch.n_plans++];
-	p->fault = fault;
+	*p = (struct plan){fault};
 	(void)snprintf(p->sqlstate, sizeof p->sqlstate, "%s", sqlstate);
 	(void)snprintf(p->text, sizeof p->text, "%s", text);
 }
@@ -196,6 +209,13 @@ static void plan(enum fault fault, const char *sqlstate, const char *text)
 static void run_after(char *text)
 {
 	plan(FAULT_NONE, "", text);
+}
+
+static void run_meanwhile(char *statement)
+{
+	plan(FAULT_NONE, "", strsep(&statement, ":"));
+	struct plan *p = &watch.plans[watch.n_plans - 1];
+	(void)snprintf(p->meanwhile, sizeof p->meanwhile, "%s", statement != NULL ? statement : "");
 }
 
 static void run_fail(char *text)
@@ -218,9 +238,10 @@ static void run_count(char *text)
 {
 	int n = 0;
 	for (size_t at = 0; at < executed.size; at += strlen((char *)executed.data + at) + 1)
-		n += strstr((char *)executed.data + at, text) != NULL;
+		n += contains((char *)executed.data + at, text);
 	say("%d", n);
 }
 
-const struct script_command statement_commands[] = {{"after", run_after}, {"fail", run_fail},
-	{"cut", run_cut}, {"lose", run_lose}, {"count", run_count}, {NULL}};
+const struct script_command statement_commands[] = {{"after", run_after},
+	{"meanwhile", run_meanwhile}, {"fail", run_fail}, {"cut", run_cut}, {"lose", run_lose},
+	{"count", run_count}, {NULL}};

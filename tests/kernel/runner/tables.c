@@ -67,6 +67,13 @@ void tables_say_changes(void)
 		say("%s", tables_ask("SELECT script.changes()"));
 }
 
+void tables_run_other(const char *statement)
+{
+	PGresult *res = PQexec(other, statement);
+	ck_assert_msg(PQresultStatus(res) != PGRES_FATAL_ERROR, "%s", PQerrorMessage(other));
+	PQclear(res);
+}
+
 static void say_results(PGconn *db)
 {
 	for (PGresult *res; (res = PQgetResult(db)) != NULL; PQclear(res)) {

@@ -26,7 +26,7 @@ INSERT INTO script.watched VALUES
   ('commit_mark', 'r.number', '{"number": null}', false),
   ('entity', 'key_text(r.entity)', '{"entity": null, "rule": null}', true),
   ('stream', 'r.queue', '{"queue": null}', true),
-  ('due_batch', 'r.parked', '{"parked": null, "id": null, "rules": "1", "taken_at": "now"}', true),
+  ('due_batch', 'ARRAY(SELECT unnest(r.parked) ORDER BY 1)', '{"parked": null, "id": null, "rules": "1", "taken_at": "now"}', true),
   ('group_limit', 'key_text(r.name)', '{"name": null}', true),
   ('outbox', 'r.id', '{"id": null, "created_at": "now", "next_at": "now", "writer": null}', false),
   ('outbox_delayed', 'r.id', '{"id": null, "created_at": "now", "writer": null}', false);

@@ -10,6 +10,8 @@
 
 #include <ctype.h>
 #include <poll.h>
+#include <sys/wait.h>
+#include <zlib.h>
 
 enum { MOST_DELIVERIES = 256, MOST_ROUNDS = 40, PATIENCE_MS = 20000, PIECE = 1024 };
 
@@ -142,12 +144,18 @@ static bool await(uint64_t progress)
 }
 
 /* The locks of a session last until the server has noticed its end. */
+static void await_sessions(bool is_alive)
+{
+	while (*tables_ask("SELECT count(*) > %d FROM pg_stat_get_activity(NULL) "
+			   "WHERE usesysid = 'inboxd'::regrole",
+		       is_alive ? statements_sessions() : 0) == 't')
+		sleep_ms(1);
+}
+
 static int end_worker(void)
 {
 	const int code = process_end(&w.process);
-	while (*tables_ask("SELECT count(*) > 0 FROM pg_stat_get_activity(NULL) "
-			   "WHERE usesysid = 'inboxd'::regrole") == 't')
-		sleep_ms(1);
+	await_sessions(false);
 	return code;
 }
 
@@ -162,9 +170,13 @@ static void finish(void)
 		is_alive = await(stats_get(w.process.slot, STATS_progress) + 1);
 	}
 	statements_watch(false);
+	if (strstr(buf_str(&w.answers), "down") != NULL)
+		await_sessions(is_alive);
 	if (strcmp(buf_str(&w.answers), "ready") != 0)
 		say("%s", buf_str(&w.answers));
 	buf_clear(&w.answers);
+	if (!is_alive) /* It may log after it has closed the channel. */
+		(void)waitid(P_PID, (id_t)w.process.pid, &(siginfo_t){0}, WEXITED | WNOWAIT);
 	process_say(&w.process);
 	if (!is_alive)
 		say("the worker has ended with %d", end_worker());
@@ -203,7 +215,8 @@ static void configure(const char *consumer)
 		"%s\nhandlers: {directory: ['%s', '%s']}\nbroker: {uri: 'amqp://127.0.0.1:1'}\n"
 		"database: {conninfo: '%s port=%d sslmode=disable gssencmode=disable "
 		"options=-csearch_path=scratch,script', schema: " SCRIPT_SCHEMA ", %s}\n"
-		"defaults: {batch: {time: 1m}, retry: {immediate: 1, delays: [5m], jitter: 0%%}}\n"
+		"defaults: {handler_timeout: 1m, batch: {time: 90s}, "
+		"retry: {immediate: 1, delays: [5m], jitter: 0%%}}\n"
 		"consumers: {main: {queue: q, %s%s}}\n",
 		w.top, built("handlers"), built("tests/handlers"),
 		environment("INBOXD_TEST_CONNINFO"), statements_port(), w.database,
@@ -244,6 +257,17 @@ void worker_reset(void)
 
 /* ---- deliveries ------------------------------------------------------------------------------ */
 
+static void deflate_body(struct draft *draft, struct bytes body)
+{
+	static uint8_t packed[1024];
+	uLongf size = sizeof packed;
+	ck_assert_int_eq(compress(packed, &size, body.data, body.size), Z_OK);
+	draft->message.body = bytes_of(packed, size);
+	if (body.size == 0) /* This stands for a damaged body. */
+		packed[size - 1]++;
+	draft->props.value[PROP_CONTENT_ENCODING] = bytes_str("deflate");
+}
+
 static void read_detail(char *text, struct draft *draft, struct item *item)
 {
 	static const char *const flags[] = {
@@ -267,6 +291,8 @@ static void read_detail(char *text, struct draft *draft, struct item *item)
 		draft->message.routing_key = bytes_str(value);
 	else if (IS("size"))
 		draft->message.body = bytes_of(filler, n);
+	else if (IS("deflated"))
+		deflate_body(draft, bytes_of(filler, n));
 	else if (IS("losses"))
 		item->losses = n;
 	else if (IS("crashes"))
@@ -408,6 +434,12 @@ static void run_config(char *yaml)
 	configure(yaml);
 }
 
+static void run_start(char *unused)
+{
+	(void)unused;
+	(void)start();
+}
+
 static void run_send(char *texts)
 {
 	const size_t first = w.n_deliveries;
@@ -472,7 +504,7 @@ static void run_shell_line(char *line)
 		"inboxctl() { '%s' -c '%s' \"$@\"; }; %s", built("inboxctl"), w.path, line);
 	(void)unlink(log);
 	statements_watch(true);
-	const int code = run(log, ARGS("sh", "-c", text));
+	const int code = run(log, ARGS("timeout", "60", "sh", "-c", text));
 	statements_watch(false);
 	file_read(log, said, sizeof said);
 	say("%s", said);
@@ -482,6 +514,6 @@ static void run_shell_line(char *line)
 }
 
 const struct script_command worker_commands[] = {{"top", run_top}, {"database", run_database},
-	{"config", run_config}, {"send", run_send}, {"park", run_park}, {"abort", run_abort},
-	{"retry", run_retry}, {"crashed", run_crashed}, {"summarize", run_summarize},
-	{"logins", run_logins}, {"shell", run_shell_line}, {NULL}};
+	{"config", run_config}, {"start", run_start}, {"send", run_send}, {"park", run_park},
+	{"abort", run_abort}, {"retry", run_retry}, {"crashed", run_crashed},
+	{"summarize", run_summarize}, {"logins", run_logins}, {"shell", run_shell_line}, {NULL}};
