@@ -16,7 +16,8 @@ from calls import Graph, circles, new_graph
 # From bottom to top.
 LAYERS = ["functions/base", "views.sql", "functions/parked", "functions/lineage", "functions/records",
           "functions/scheduling", "functions/commands", "functions/old"]
-OWNERS = {"parked": "functions/parked/owner.sql", "history": "functions/records/history.sql"}
+OWNERS = {"inbox": ("functions/base/keys.sql", "src/inbox/dedup.c"), "parked": ("functions/parked/owner.sql",),
+          "history": ("functions/records/history.sql",)}
 WRITE = r"\b(?:INSERT\s+INTO|UPDATE|DELETE\s+FROM|MERGE\s+INTO|TRUNCATE)\s+(?:ONLY\s+)?@(?:schema@)?\.%s\b"
 
 
@@ -52,10 +53,10 @@ def findings(files: dict[str, str], programs: dict[str, str]) -> Iterator[str]:
             if layer_of(other) > layer_of(user):
                 yield f"upwards: {user} uses of {other}: {' '.join(sorted(names))}"
     yield from circles(graph)
-    for table, owner in OWNERS.items():
+    for table, owners in OWNERS.items():
         for file, text in (files | programs).items():
-            if file != owner and re.search(WRITE % table, text, re.IGNORECASE):
-                yield f"writer: {file} writes {table}: call a function of {owner}"
+            if not file.endswith(owners) and re.search(WRITE % table, text, re.IGNORECASE):
+                yield f"writer: {file} writes {table}: call a function of {owners[0]}"
 
 
 def main(folder: Path) -> int:
@@ -67,7 +68,7 @@ def main(folder: Path) -> int:
     if found:
         print(*found, f"lint-calls: {len(found)} found in {folder}", sep="\n", file=sys.stderr)
         return 1
-    print(f"no circle in {len(files)} files of SQL, and only their owners write {' and '.join(OWNERS)}")
+    print(f"no circle in {len(files)} files of SQL, and only their owners write {', '.join(OWNERS)}")
     return 0
 
 

@@ -35,8 +35,7 @@ BEGIN
   IF EXISTS (SELECT FROM unnest(v_rows) t (id) WHERE @schema@.lock_for('discard', t.id) IS NOT NULL) THEN
     RETURN 'a replay runs it at this moment: try again';
   END IF;
-  DELETE FROM @schema@.inbox x WHERE x.consumer = m.consumer AND x.key = m.key;
-  IF NOT FOUND THEN
+  IF @schema@.delete_key(m.consumer, m.key) IS NULL THEN
     RETURN 'the key is not known as done';
   END IF;
   PERFORM @schema@.withdraw_runs(m.consumer, m.key);
@@ -104,8 +103,7 @@ BEGIN
     EXISTS (SELECT FROM unnest(v_older || v_newest) t (id) WHERE @schema@.lock_for('discard', t.id) IS NOT NULL) THEN
     RETURN 'a worker runs a message of its entity at this moment: try again';
   END IF;
-  INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (m.consumer, m.key, '') ON CONFLICT (consumer, key) DO NOTHING;
-  IF NOT FOUND THEN
+  IF NOT (@schema@.insert_key(m.consumer, m.key, '')).is_new THEN
     RETURN 'the key is known as done already';
   END IF;
   DELETE FROM @schema@.in_progress x WHERE x.consumer = m.consumer AND x.key = m.key;

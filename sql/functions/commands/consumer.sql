@@ -359,15 +359,14 @@ BEGIN
     FOR UPDATE));
   -- A vacuum may have given a place to another row meanwhile.  "+ 0" keeps the planner from the consumer's whole index.
   DELETE FROM @schema@.entity x WHERE x.ctid = ANY (v_entity) AND x.consumer + 0 = c.id;
-  DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (v_inbox) AND x.consumer + 0 = c.id;
-  GET DIAGNOSTICS keys = ROW_COUNT;
+  keys := (SELECT count(*) FROM @schema@.delete_keys(ARRAY[c.id], v_inbox));
   from_key := coalesce(v_keys[cardinality(v_keys)], from_key);
   from_entity := coalesce(v_entities[cardinality(v_entities)], from_entity);
   IF NOT is_done THEN
     RETURN;
   END IF;
   -- The function claim knows no pause, and may have added keys behind the steps.
-  DELETE FROM @schema@.inbox x WHERE x.consumer = c.id;
+  PERFORM @schema@.delete_keys(ARRAY[c.id], ARRAY(SELECT x.ctid FROM @schema@.inbox x WHERE x.consumer = c.id));
   DELETE FROM @schema@.started x WHERE x.consumer = c.id;
   DELETE FROM @schema@.in_progress x WHERE x.consumer = c.id;
   DELETE FROM @schema@.stream x WHERE x.consumer = c.id;

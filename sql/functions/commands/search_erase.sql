@@ -40,9 +40,8 @@ BEGIN
   FROM @schema@.parked x WHERE x.id = ANY (v_folded);
   IF r.key IS NOT NULL AND r.state <> 'mismatch' AND @schema@.newest_of_key(r.consumer, r.key) IS NULL THEN
     DELETE FROM @schema@.in_progress i WHERE i.consumer = r.consumer AND i.key = r.key;
-    INSERT INTO @schema@.inbox (consumer, key, fingerprint)
-    SELECT r.consumer, r.key, @schema@.plain_fingerprint(r.fingerprint) WHERE r.rules = 0 OR @schema@.is_by_inbox(r.rules)
-    ON CONFLICT (consumer, key) DO NOTHING;
+    PERFORM @schema@.insert_key(r.consumer, r.key, @schema@.plain_fingerprint(r.fingerprint))
+    WHERE r.rules = 0 OR @schema@.is_by_inbox(r.rules);
   END IF;
   PERFORM @schema@.record_action('erase', r.consumer, r.key, p_id, 'it was ' || r.state);
   RETURN NULL;

@@ -24,11 +24,10 @@ BEGIN
   END IF;
   PERFORM set_config('idle_session_timeout', '0', false) WHERE p_backend <> 0;
   j := @schema@.find_job(p_name, p_key);
-  WITH claimed AS (DELETE FROM @schema@.inbox x WHERE x.consumer = j.consumer AND x.key = j.key RETURNING x.fingerprint)
   INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, effect, began_at, backend, committed_at, until)
   SELECT j.consumer, j.key, c.fingerprint, p_token, 'none', now(), p_backend, v_at,
     clock_timestamp() + CASE p_backend WHEN 0 THEN p_lease_ms * interval '1 ms' ELSE interval '1 year' END
-  FROM claimed c;
+  FROM @schema@.delete_key(j.consumer, j.key) c (fingerprint);
   RETURN concat_ws(':', j.consumer, p_token, encode(j.key, 'hex'));
 END $$;
 
@@ -55,8 +54,7 @@ BEGIN
   IF NOT FOUND THEN
     RETURN false;
   END IF;
-  INSERT INTO @schema@.inbox (consumer, key, fingerprint) SELECT p_consumer, p_key, r.fingerprint WHERE p_is_done
-  ON CONFLICT (consumer, key) DO NOTHING;
+  PERFORM @schema@.insert_key(p_consumer, p_key, r.fingerprint) WHERE p_is_done;
   PERFORM @schema@.complete_leases(p_consumer, ARRAY[p_key], '{}');
   PERFORM @schema@.record_action('resolve', p_consumer, p_key, NULL, CASE WHEN p_is_done THEN 'done' ELSE 'again' END)
   WHERE p_token IS NULL;

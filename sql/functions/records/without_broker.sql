@@ -38,9 +38,8 @@ BEGIN
     PERFORM pg_advisory_xact_lock(@schema@.key_lock(v_consumer, v_key));
   END IF;
   LOOP
-    INSERT INTO @schema@.inbox (consumer, key, fingerprint)
-    VALUES (v_consumer, v_key, v_fingerprint) ON CONFLICT ON CONSTRAINT inbox_pkey DO NOTHING RETURNING cmin INTO v_command;
-    EXIT WHEN FOUND;
+    v_command := (@schema@.insert_key(v_consumer, v_key, v_fingerprint)).command;
+    EXIT WHEN v_command IS NOT NULL;
     SELECT i.fingerprint INTO v_known FROM @schema@.inbox i WHERE i.consumer = v_consumer AND i.key = v_key;
     EXIT WHEN FOUND; -- otherwise it was old, and has just been deleted
   END LOOP;

@@ -165,10 +165,11 @@ BEGIN
     SELECT p.* FROM tree t, LATERAL (
       SELECT x.id, x.consumer, x.key, x.fingerprint FROM @schema@.parked x
       WHERE x.id = t.id AND x.debounce_until IS NOT NULL AND (x.key = p_key) IS NOT TRUE OFFSET 0) p WHERE t.id <> ALL (p_ids)),
-  committed AS (
-    INSERT INTO @schema@.inbox (consumer, key, fingerprint)
-    SELECT DISTINCT ON (f.key) f.consumer, f.key, @schema@.plain_fingerprint(f.fingerprint) FROM folded f
-    WHERE f.key IS NOT NULL ORDER BY f.key, f.id DESC ON CONFLICT (consumer, key) DO NOTHING RETURNING key, fingerprint)
+  newest AS MATERIALIZED (
+    SELECT DISTINCT ON (f.key) f.consumer, f.key, @schema@.plain_fingerprint(f.fingerprint) AS fingerprint FROM folded f
+    WHERE f.key IS NOT NULL ORDER BY f.key, f.id DESC),
+  committed AS MATERIALIZED (
+    SELECT n.key, n.fingerprint FROM newest n WHERE (@schema@.insert_key(n.consumer, n.key, n.fingerprint)).is_new)
   SELECT array_agg(f.id ORDER BY f.id) INTO v_ids FROM folded f
   WHERE f.key IS NULL OR (f.key, @schema@.plain_fingerprint(f.fingerprint)) IN (TABLE committed);
   PERFORM @schema@.record_superseded(v_ids, p_traits) WHERE p_traits @? '$.*.keep ? (@ > 0)';

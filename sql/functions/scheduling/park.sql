@@ -138,10 +138,8 @@ BEGIN
 
   IF m.key IS NOT NULL AND p_by_inbox THEN
     -- The insert decides, as in a claim.  Then the row is deleted again.
-    INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (m.consumer, m.key, c_plain)
-    ON CONFLICT (consumer, key) DO NOTHING;
-    IF FOUND THEN
-      DELETE FROM @schema@.inbox x WHERE x.consumer = m.consumer AND x.key = m.key;
+    IF (@schema@.insert_key(m.consumer, m.key, c_plain)).is_new THEN
+      PERFORM @schema@.delete_key(m.consumer, m.key);
     ELSIF m.reason IS DISTINCT FROM 'broken' THEN -- then the handler may have committed the row without the work
       IF NOT @schema@.is_mismatch(m.consumer, m.key, c_plain, p_former, m.rules) THEN
         SELECT 'duplicate', count(*) INTO outcome, copies FROM @schema@.finish_row(r.id, m.token, NULL) f WHERE f.id <> r.id;

@@ -130,10 +130,10 @@ BEGIN
     PERFORM @schema@.note_sweep();
   END IF;
   -- A copy may have been parked before its key was locked.  This statement has a younger snapshot, and looks again.
-  RETURN QUERY WITH deleted AS (
-    DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (v_rows) AND
-      (SELECT true FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key LIMIT 1) IS NULL
-    RETURNING x.consumer)
+  v_rows := ARRAY(
+    SELECT x.ctid FROM @schema@.inbox x WHERE x.ctid = ANY (v_rows) AND
+      (SELECT true FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key LIMIT 1) IS NULL);
+  RETURN QUERY WITH deleted (consumer) AS MATERIALIZED (SELECT * FROM @schema@.delete_keys(p_consumers, v_rows))
   SELECT (SELECT count(*) FROM deleted d WHERE d.consumer = t.id), next_page
   FROM unnest(p_consumers) WITH ORDINALITY AS t (id, n) ORDER BY t.n;
 END $$;

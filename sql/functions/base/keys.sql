@@ -1,0 +1,34 @@
+-- SPDX-License-Identifier: MIT
+-- Only these functions and the claim of a worker (src/inbox/dedup.c) write the table inbox.  Others decide, and call them.
+--
+-- A row says that the work of its key is done, or must never be done.  So it is committed with that work or that decision.  It is
+-- never changed, and once it is deleted, a copy of its message runs again.
+
+-- Inserts the row of a key unless it exists, and waits for a transaction that is inserting it.  `command` is its cmin.
+CREATE OR REPLACE FUNCTION @schema@.insert_key(
+  p_consumer integer, p_key bytea, p_fingerprint bytea, OUT is_new boolean, OUT command cid)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (p_consumer, p_key, p_fingerprint)
+  ON CONFLICT (consumer, key) DO NOTHING RETURNING cmin INTO command;
+  is_new := FOUND;
+END $$;
+
+-- Deletes the row of a key with its result.  Returns its fingerprint, or NULL if there was none.
+CREATE OR REPLACE FUNCTION @schema@.delete_key(p_consumer integer, p_key bytea) RETURNS bytea
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  v_fingerprint bytea;
+BEGIN
+  DELETE FROM @schema@.inbox x WHERE x.consumer = p_consumer AND x.key = p_key RETURNING x.fingerprint INTO v_fingerprint;
+  RETURN v_fingerprint;
+END $$;
+
+-- Deletes rows by their places, and returns the consumer of each.  A vacuum may have given a place to a row of another consumer,
+-- which stays.  "+ 0" keeps the planner from the whole index of a consumer.
+CREATE OR REPLACE FUNCTION @schema@.delete_keys(p_consumers bigint[], p_rows tid[]) RETURNS SETOF integer
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  RETURN QUERY DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (p_rows) AND x.consumer + 0 = ANY (p_consumers)
+  RETURNING x.consumer;
+END $$;
