@@ -126,31 +126,6 @@ enum rc inbox_await_attempt_done(struct inbox *x, struct err *err)
 	return inbox_wait(x, "noting that a program has ended", err);
 }
 
-enum rc inbox_finish_delivery(struct inbox *x, const struct lease *l, bool *ret, struct err *err)
-{
-	static const char sql[] = "SELECT @.finish_delivery($1, $2, $3, $4), " LINEAGE_SIGN_SQL
-				  ", pg_catalog.set_config('synchronous_commit', $5, true)";
-	AUTO(result) struct db_result *res = NULL;
-	const struct bytes key = buf_bytes(&l->key);
-	db_queue_begin(x->db);
-	inbox_queue(x, sql,
-		VALUES(VALUE_INT(x->id), value_bytea(key), VALUE_INT(l->token),
-			VALUE_INT(inbox_lock_id(x, key)),
-			value_text(x->consumer->database->synchronous_commit)),
-		&res);
-	db_queue_commit(x->db);
-	db_sync(x->db);
-	FAULT("commit-sent");
-	if (inbox_wait(x, "claiming the key of a program that has ended", err) != RC_OK ||
-		(x->lineage != NULL &&
-			lineage_check_sign(x->lineage, sign_of(res, 1), err) != RC_OK))
-		return err->rc;
-	*ret = db_result_int(res, 0, 0) != 0;
-	struct claim claim = {.key = key, .state = CLAIM_NEW, .is_handled = *ret};
-	notes_add_transaction(x, &(struct tx){.claims = &claim, .n = 1, .sign = sign_of(res, 1)});
-	return RC_OK;
-}
-
 enum rc inbox_end_attempts(
 	struct inbox *x, struct lease **leases, size_t n, enum host_ending first, struct err *err)
 {

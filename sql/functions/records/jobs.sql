@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- These functions lease a key for a job of `inboxctl once` with real commits.  A single delivery ends like a job.
+-- These functions lease a key for a job of `inboxctl once` with real commits.
 
 CREATE OR REPLACE FUNCTION @schema@.find_job(p_name text, p_key text,
   OUT consumer integer, OUT key bytea, OUT is_outside_call boolean)
@@ -59,20 +59,6 @@ BEGIN
   PERFORM @schema@.record_action('resolve', p_consumer, p_key, NULL, CASE WHEN p_is_done THEN 'done' ELSE 'again' END)
   WHERE p_token IS NULL;
   RETURN true;
-END $$;
-
--- Does the same for a delivery whose program has ended well.  Returns false, and changes nothing, unless the attempt is open
--- and nothing else is known of the key.  p_lock is its key_lock.
-CREATE OR REPLACE FUNCTION @schema@.finish_delivery(p_consumer integer, p_key bytea, p_token bigint, p_lock bigint)
-RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
-BEGIN
-  IF NOT pg_try_advisory_xact_lock(p_lock) THEN
-    RETURN false;
-  ELSIF EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = p_consumer AND x.key = p_key) OR
-    EXISTS (SELECT FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_key) THEN
-    RETURN false;
-  END IF;
-  RETURN @schema@.finish_job(p_consumer, p_key, p_token, true);
 END $$;
 
 REVOKE ALL ON FUNCTION @schema@.find_job, @schema@.begin_job, @schema@.extend_job, @schema@.finish_job FROM PUBLIC;

@@ -304,12 +304,3 @@ void conclude(struct batch *b, enum outcome outcome, const struct tx_result *t)
 		set_outcomes(b, outcome);
 	}
 }
-
-void conclude_claimed(struct worker *w, struct job *job)
-{
-	static struct claim claim = {.state = CLAIM_NEW, .is_handled = true};
-	job->claim = &claim;
-	job->run = NULL;
-	conclude(&(struct batch){.w = w, .jobs = &job, .n = 1}, OUTCOME_DONE, NULL);
-	job->claim = NULL;
-}

@@ -95,7 +95,6 @@ struct real_run {
 	struct job
 		*noted; /* The server is committing that the program of this job has ended well. */
 	struct db_result *note;
-	bool is_claimed; /* The only job is done, and needs no further transaction. */
 	uint32_t n_claim_waits;
 	struct lease row_lease; /* Holds the attempt of a parked message without a key. */
 };
@@ -140,8 +139,6 @@ bool step_take(struct batch *b, enum step step, const struct tx_result *t);
 /* Derives each job's outcome from the outcome of the batch's last try.  The function may lose the
  * database session and reconnect. */
 void conclude(struct batch *b, enum outcome outcome, const struct tx_result *t);
-/* Does the same for a job whose key inbox_finish_delivery has claimed. */
-void conclude_claimed(struct worker *w, struct job *job);
 /* Checks after each try whether a handler has committed the transaction of several messages.  Then
  * all keys are taken, but nobody knows which work was done, so the jobs are parked and left out. */
 void conclude_ended(struct batch *b, const struct tx_result *t);

@@ -3,8 +3,7 @@
  *
  * One commit opens the attempts of all messages.  After each program that ends well, a small commit
  * says so, while the next program runs.  The caller then claims the keys in the usual transaction,
- * which also decides about the messages that got no attempt.  For a single plain delivery, the
- * small commit is also the claim. */
+ * which also decides about the messages that got no attempt. */
 #include "worker/batch/batch.h"
 
 #include "base/fault.h"
@@ -145,27 +144,6 @@ static enum rc await_note(struct worker *w, struct real_run *r, struct err *err)
 	return rc;
 }
 
-/* Returns whether the claim of an only message would write nothing but its inbox row. */
-static bool needs_only_key(const struct worker *w, const struct real_run *r, const struct job *job)
-{
-	return r->n == 1 && is_recorded(w, job) && job->row.id == 0 && job->started.size == 0 &&
-		job->run->result.data == NULL && !w->consumer->reply && !w->consumer->has_history &&
-		!config_is_ordered(w->consumer);
-}
-
-static enum rc finish_delivery(struct worker *w, struct real_run *r, struct err *err)
-{
-	const uint64_t begun_us = clock_us();
-	const enum rc rc =
-		inbox_finish_delivery(w->session.inbox, r->jobs[0]->lease, &r->is_claimed, err);
-	if (r->is_claimed) {
-		stats_observe(w->slot, STATS_batch_messages, 1);
-		stats_observe(w->slot, STATS_transaction_seconds, clock_us() - begun_us);
-		conclude_claimed(w, r->jobs[0]);
-	}
-	return rc;
-}
-
 static enum rc note_finished(struct worker *w, struct real_run *r, struct job *job, struct err *err)
 {
 	const struct host_item *item = job->run;
@@ -176,10 +154,9 @@ static enum rc note_finished(struct worker *w, struct real_run *r, struct job *j
 	effect_set_done(&job->lease->effect, item->result, item->content_type);
 	if (is_recorded(w, job))
 		inbox_note_key(w->session.inbox, NOTE_FINISHED, job->item.key);
-	if (await_note(w, r, err) != RC_OK ||
-		(needs_only_key(w, r, job) && finish_delivery(w, r, err) != RC_OK))
+	if (await_note(w, r, err) != RC_OK)
 		return err->rc;
-	if (is_recorded(w, job) && !r->is_claimed) {
+	if (is_recorded(w, job)) {
 		inbox_send_attempt_done(w->session.inbox, job->lease, &r->note);
 		r->noted = job;
 	}
