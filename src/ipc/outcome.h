@@ -20,8 +20,11 @@ struct outcome_traits {
 	bool is_no_attempt;    /* A retry with this outcome gets its attempt back. */
 };
 
+/* OUTCOME_AGAIN is 0, so a message that nobody has decided on is not acknowledged. */
 /* clang-format off */
 #define OUTCOMES(X) \
+	/* Nothing has happened, or the result is not known.  The message runs again. */ \
+	X(OUTCOME_AGAIN, NULL, .is_no_attempt = 1) \
 	/* The work is committed. */ \
 	X(OUTCOME_DONE, "processed", .settles = 1, .waits_for_flush = 1, .is_key_done = 1) \
 	/* The message has failed, and is parked. */ \
@@ -54,8 +57,6 @@ struct outcome_traits {
 	X(OUTCOME_BUSY, NULL, .is_no_attempt = 1) \
 	/* Parked messages of the entity are running, so the message runs later.  Others pass it. */ \
 	X(OUTCOME_FOLLOWS, NULL, .is_no_attempt = 1, .skips_handler = 1) \
-	/* Nothing has happened, or the result is not known.  The message runs again. */ \
-	X(OUTCOME_AGAIN, NULL, .is_no_attempt = 1) \
 	/* The batch has failed, so the message runs again alone. */ \
 	X(OUTCOME_ALONE, NULL, .fails_batch = 1) \
 	/* The row of the message has failed, and its batch went on.  The message runs alone. */ \

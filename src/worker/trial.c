@@ -202,7 +202,7 @@ static enum outcome run_job(struct trial *t, struct job *job)
 
 static enum outcome run(struct trial *t, const struct message *m)
 {
-	struct job job = {.item = {.message = *m}, .attempts = 1, .outcome = OUTCOME_AGAIN};
+	struct job job = {.item = {.message = *m}, .attempts = 1};
 	buf_clear(&t->worker.trial.key);
 	job_begin(&t->worker.jobs, &job);
 	const enum outcome outcome = run_job(t, &job);

@@ -15,6 +15,11 @@ USES = [
     ("includes rabbitmq-c", r"#include <(rabbitmq-c/|amqp)", "src/", ("src/mq/",)),
     ("includes db/", r'#include "db/', "src/consumer/", ()),
     ("includes mq/", r'#include "mq/', "src/worker/", ()),
+    ("assigns the outcome of a job", r"(?<!\brun)(?<!items\[0\])(->|\.)outcome\s*=[^=]", "src/worker/",
+     ("src/worker/batch/assign_outcomes.c", "src/worker/state/parking.c", "src/worker/state/job.c")),
+    ("reports a commit of work", r"\b(notes_add_transaction|conclude)\(", ("src/worker/", "src/inbox/"),
+     ("src/inbox/claim.c", "src/inbox/notes.c", "src/inbox/part.h", "src/worker/batch/batch.",
+      "src/worker/batch/assign_outcomes.c")),
 ]
 SOURCES = (".c", ".h", ".py", ".js", ".php", ".sql")
 # Before its first comment, a file of PHP has some declarations.

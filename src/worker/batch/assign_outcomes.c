@@ -15,7 +15,7 @@ void conclude_failed(struct worker *w, struct job *job)
 	outcome_dispose(job->route, job->run, job->attempts, random_u32(), &park);
 	perform_dispose(w, job, &park);
 	park.attached = &job->run->attached;
-	job->outcome = parking_store(w, job, &park);
+	parking_store(w, job, &park);
 	parking_spare_breaker(w, job);
 }
 
@@ -57,8 +57,7 @@ static void conclude_handled(struct worker *w, struct job *job)
 
 static void conclude_ignored(struct worker *w, struct job *job)
 {
-	job->outcome = OUTCOME_IGNORED;
-	job_count(&w->jobs, job->route, STATS_ignored);
+	job_ignore(&w->jobs, job);
 	if (job->row.id != 0)
 		job_log(L_INFO, "ignored", job, "it was retried, and its route is ignore", NULL);
 	else if (log_is_interactive())
@@ -74,7 +73,7 @@ static void park_unhandled(
 	park.state = state;
 	park.reason = reason;
 	park.attempts = job->attempts - 1;
-	job->outcome = parking_store(w, job, &park);
+	parking_store(w, job, &park);
 }
 
 static void conclude_claim(struct worker *w, struct job *job)

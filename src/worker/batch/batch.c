@@ -117,7 +117,7 @@ static void flush(struct worker *w, uint64_t session, struct job **jobs, size_t 
 		session_lost(w, &err);
 	for (size_t i = 0; i < n; i++)
 		if (waits_for_flush(jobs[i]))
-			jobs[i]->outcome = OUTCOME_AGAIN;
+			job_offer_again(jobs[i], OUTCOME_AGAIN);
 }
 
 /* After a failure, the consumer decides what runs next.  A suspended message is resumed first. */
@@ -230,7 +230,6 @@ static size_t read_jobs(struct worker *w, struct reader *r, struct job **jobs, s
 	for (size_t i = 0; i < n; i++) {
 		bool ok = item_decode(r, &jobs[i]->item);
 		assert(ok); /* our own consumer encoded it */
-		jobs[i]->outcome = OUTCOME_AGAIN;
 		if (unpacked > w->consumer->batch_bytes)
 			continue;
 		batch_prepare(w, jobs, n_prepared++);

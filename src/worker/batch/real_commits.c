@@ -178,7 +178,7 @@ static enum rc run_programs(struct worker *w, struct real_run *r, struct err *er
 		r->failed = rc != RC_OK ? job : NULL;
 		r->has_met_outage = rc == RC_UNAVAILABLE;
 		if (r->has_met_outage) {
-			job->outcome = OUTCOME_LOST;
+			job_offer_again(job, OUTCOME_LOST);
 			job->run->outcome = HOST_RETRY;
 			memcpy(job->run->err.sqlstate, err->sqlstate, sizeof err->sqlstate);
 			return rc;

@@ -126,7 +126,7 @@ static void cut(struct batch *b, const struct tx_result *t, enum outcome of_culp
 	JOBS_EACH (job, b->jobs, b->n) {
 		bool is_culprit = job->run == tx_result_culprit(t);
 		if (is_culprit && !job->is_left_out) /* conclude_ended may have parked the job. */
-			job->outcome = of_culprit;
+			job_offer_again(job, of_culprit);
 		is_found |= is_culprit;
 		job->is_left_out |= is_found;
 	}
@@ -137,7 +137,7 @@ static void give_back(struct batch *b, const struct tx_result *t)
 {
 	JOBS_EACH (job, b->jobs, b->n) {
 		if (job->run != NULL && job->run == tx_result_culprit(t))
-			job->outcome = OUTCOME_ALONE;
+			job_offer_again(job, OUTCOME_ALONE);
 		job->is_left_out = true;
 	}
 	transact_prepare(b);

@@ -93,7 +93,6 @@ static void read_item(struct reader *r, struct job *job)
 	struct reader own = reader_of(buf_bytes(&c->item));
 	ok = ok && item_decode(&own, &job->item);
 	assert(ok);
-	job->outcome = OUTCOME_AGAIN;
 }
 
 static void enqueue(struct worker *w, struct job *job)
@@ -119,7 +118,7 @@ static void call_start_deliveries(struct worker *w, const struct command *m)
 		struct job *job = jobs[i] = xcalloc(1, sizeof *job);
 		read_item(&r, job);
 		if (calls_are_large(&with_these, w->consumer)) {
-			job->outcome = OUTCOME_BUSY;
+			job_offer_again(job, OUTCOME_BUSY);
 			job->is_left_out = true;
 			continue;
 		}

@@ -54,7 +54,7 @@ void park_request_run(struct worker *w, const struct command *m)
 		park.crashes = job->item.crashes;
 		outcome_dispose_crash(job->route, job->item.crashes, random_u32(), &park);
 	}
-	job->outcome = parking_store(w, job, &park);
+	parking_store(w, job, &park);
 	earlier_commits_sweep(w);
 	/* Each crash is counted once, however often the parking has to be repeated. */
 	const bool is_first = outcome_traits[job->outcome].is_failure ||
@@ -109,20 +109,6 @@ void large_body_piece(struct worker *w, const struct command *m)
 		session_lost(w, &err);
 }
 
-static enum outcome commit(struct worker *w, const struct job *job, struct park *park)
-{
-	struct err err;
-	if (!large_body_is_in_transaction(w))
-		return OUTCOME_AGAIN;
-	if (inbox_park_end(w->session.inbox, &err) != RC_OK) {
-		session_lost(w, &err);
-		return OUTCOME_AGAIN;
-	}
-	FAULT("large-parked");
-	park->key = bytes_of(NULL, 0); /* A large message is parked without a key. */
-	return parking_conclude(w, job, park, PARK_PARKED);
-}
-
 static void forget(struct worker *w)
 {
 	w->large.session = 0;
@@ -138,7 +124,8 @@ void large_body_end(struct worker *w, const struct command *m)
 		return;
 	struct park park = read_request(buf_bytes(&large->item), large->reason, large->detail, job);
 	job_begin(&w->jobs, job);
-	job->outcome = commit(w, job, &park);
+	if (large_body_is_in_transaction(w))
+		parking_store_pieces(w, job, &park);
 	answer_outcomes(w, &job, 1);
 	job_done(job);
 	forget(w);

@@ -78,7 +78,7 @@ static enum outcome run_calls(struct worker *w, const struct due_list *list)
 	for (struct due *due = list->taken; due < list->taken + list->n_taken; due++) {
 		struct buf row = {0};
 		struct job *job = xmalloc(sizeof *job);
-		*job = (struct job){.row = {due->parked, due->token}, .outcome = OUTCOME_AGAIN};
+		*job = (struct job){.row = {due->parked, due->token}};
 		bool runs = !calls_are_large(&w->calls, w->consumer);
 		if (runs) {
 			due_detach(due, &row);

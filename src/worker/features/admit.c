@@ -151,7 +151,7 @@ void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *r
 }
 
 /* A refused message holds back its entity, because it is expected to run when it is corrected. */
-static enum outcome park_refused(struct worker *w, const struct job *job, const struct refusal *r)
+static void park_refused(struct worker *w, struct job *job, const struct refusal *r)
 {
 	struct park park = job_to_park(job);
 	struct err ignored;
@@ -166,15 +166,15 @@ static enum outcome park_refused(struct worker *w, const struct job *job, const 
 	} else if (job->row.id != 0) {
 		park.attempts = job->attempts;
 	}
-	return parking_store(w, job, &park);
+	parking_store(w, job, &park);
 }
 
 bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct refusal *refusal)
 {
 	struct job *job = jobs[i];
 	if (refusal->reason != PARK_NO_REASON) {
-		job->outcome =
-			order_is_early(jobs, i) ? OUTCOME_AGAIN : park_refused(w, job, refusal);
+		if (!order_is_early(jobs, i))
+			park_refused(w, job, refusal);
 		job->is_left_out = true;
 		return false;
 	}
@@ -188,8 +188,7 @@ bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct re
 	job->is_already_done = true;
 	if (job->row.id != 0 || job->item.offsets.to != 0 || w->trial.is_on)
 		return true;
-	job_count(&w->jobs, job->route, STATS_ignored);
-	job->outcome = OUTCOME_IGNORED;
+	job_ignore(&w->jobs, job);
 	job->is_left_out = true;
 	return false;
 }
@@ -215,7 +214,6 @@ static struct job job_of(const struct due *due)
 		.was_refused = due->was_unanswered,
 		.was_accepted = due->was_accepted,
 		.has_lease = due->has_lease,
-		.outcome = OUTCOME_AGAIN,
 	};
 }
 
@@ -259,15 +257,6 @@ static bool are_stored(const struct facts *f, const struct due *due)
 		(f->not_before_ms == 0 || f->not_before_ms == due->not_before_ms);
 }
 
-static void note_stored(struct worker *w, const struct job *job, const struct facts *f)
-{
-	const struct park park = job_to_park(job);
-	if (f->outcome == PARK_MISMATCH)
-		(void)parking_conclude(w, job, &park, PARK_MISMATCH);
-	else if (f->outcome == PARK_PRESENT)
-		parking_note_deleted(w, job->route, park.key, park.message, 1);
-}
-
 bool readmit_taken(struct worker *w, const struct due *due, struct job **jobs, size_t i)
 {
 	struct refusal refusal;
@@ -290,11 +279,9 @@ bool readmit_taken(struct worker *w, const struct due *due, struct job **jobs, s
 			session_lost(w, &err);
 			return false;
 		}
-		note_stored(w, ret, &f);
-		if (f.outcome != PARK_PARKED) {
-			ret->outcome = f.outcome == PARK_BUSY ? OUTCOME_BUSY : OUTCOME_PRESENT;
+		parking_conclude_readmitted(w, ret, f.outcome);
+		if (f.outcome != PARK_PARKED)
 			return false;
-		}
 	}
 	/* The job runs under the key of its row, even if the present rules do not give that key. */
 	if (ret->is_refused || (ret->has_handler && has_real_key(due))) {
@@ -344,7 +331,7 @@ static bool readmit_rows(struct worker *w, struct db_result *rows)
 		session_lost(w, &err);
 	for (size_t i = 0; i < n; i++) {
 		if (rc == RC_OK) {
-			note_stored(w, &jobs[i], &facts[i]);
+			parking_conclude_readmitted(w, &jobs[i], facts[i].outcome);
 			has_progress |= facts[i].outcome != PARK_BUSY;
 		}
 		job_done(&jobs[i]);

@@ -33,7 +33,7 @@ void conflict_put_off(struct worker *w, struct job *job, const struct err *err)
 		"the message is run again, and this does not count as an attempt", err->text);
 	stats_set_error(
 		w->slot, "a transaction was in conflict with others many times; it is tried again");
-	job->outcome = OUTCOME_BUSY;
+	job_offer_again(job, OUTCOME_BUSY);
 }
 
 static void note_lock_timeout(struct worker *w, struct job *job)
@@ -44,7 +44,7 @@ static void note_lock_timeout(struct worker *w, struct job *job)
 		"the message is run again, and this does not count as an attempt",
 		job->run->err.text);
 	stats_set_error(w->slot, "a statement waited too long for a lock; it is tried again");
-	job->outcome = OUTCOME_BUSY;
+	job_offer_again(job, OUTCOME_BUSY);
 }
 
 bool conflict_conclude(struct worker *w, struct job *job)

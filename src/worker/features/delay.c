@@ -113,8 +113,8 @@ void delay_park(struct worker *w, struct job **jobs, size_t n)
 		if (!must_wait(w, job))
 			continue;
 		const struct park park = park_of(w, job);
-		job->outcome =
-			order_is_early(jobs, i) ? OUTCOME_AGAIN : parking_store(w, job, &park);
+		if (!order_is_early(jobs, i))
+			parking_store(w, job, &park);
 		job->is_left_out = true;
 	}
 }

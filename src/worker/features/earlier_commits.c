@@ -86,7 +86,7 @@ void earlier_commits_park(struct worker *w, struct job *job, struct park park)
 							   : park.reason;
 		park.delay_ms = 0;
 	}
-	job->outcome = parking_store(w, job, &park);
+	parking_store(w, job, &park);
 }
 
 void earlier_commits_conclude(struct worker *w, struct job *job)
@@ -94,7 +94,7 @@ void earlier_commits_conclude(struct worker *w, struct job *job)
 	struct review *r = job->review;
 	struct park park = job_to_park(job);
 	struct err err;
-	job->outcome = OUTCOME_BUSY;
+	job_offer_again(job, OUTCOME_BUSY);
 	/* The claim of a retry was rolled back, and one above READ COMMITTED closes no attempt. */
 	if (w->session.db != NULL &&
 		inbox_review(w->session.inbox, job->item.key, park.fingerprint,

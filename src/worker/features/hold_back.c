@@ -82,7 +82,7 @@ static void count_failure(struct worker *w, struct job *job)
 	}
 	*g = (struct failing_group){id, g->id == id ? g->in_row + 1 : 1};
 	if (g->in_row > 1)
-		job->outcome = OUTCOME_OWN_FAILURE;
+		parking_refine(job, OUTCOME_OWN_FAILURE);
 	if (g->in_row >= w->consumer->breaker_failures)
 		(void)hold_group(w, buf_bytes(&group), w->consumer->breaker_pause_ms,
 			"its messages were parked one after another");
@@ -112,7 +112,7 @@ bool hold_back_conclude(struct worker *w, struct job *job)
 		return false;
 	if (job->row.id == 0 && !is_unknown && !w->trial.is_on &&
 		(job->item.flags & ITEM_REFUSED) == 0 && item->delay_ms < LONG_HOLD_MS) {
-		job->outcome = OUTCOME_REFUSED;
+		job_offer_again(job, OUTCOME_REFUSED);
 		return true;
 	}
 	struct park park = job_to_park(job);
@@ -128,8 +128,8 @@ bool hold_back_conclude(struct worker *w, struct job *job)
 	const bool waits_with_group = config_has_groups(w->consumer) && !is_unknown;
 	if (waits_with_group)
 		park.delay_ms = 0;
-	job->outcome = parking_store(w, job, &park);
-	if (job->outcome == OUTCOME_PARKED && !w->trial.is_on)
-		job->outcome = waits_with_group ? OUTCOME_QUEUED : OUTCOME_SET_BACK;
+	parking_store(w, job, &park);
+	if (!w->trial.is_on)
+		parking_refine(job, waits_with_group ? OUTCOME_QUEUED : OUTCOME_SET_BACK);
 	return true;
 }

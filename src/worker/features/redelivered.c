@@ -86,7 +86,7 @@ bool running_alone(struct worker *w, struct bytes key, const struct message *m, 
 static void leave_out(struct job *job, enum outcome outcome)
 {
 	job->is_left_out = true;
-	job->outcome = outcome;
+	job_offer_again(job, outcome);
 }
 
 /* Their outcomes stay: OUTCOME_AGAIN, unless they were left out before. */
@@ -123,9 +123,10 @@ static struct park park_due(const struct job *job)
 	return park;
 }
 
-static void leave_out_due(struct job *job, enum outcome of_parking)
+static void leave_out_due(struct job *job)
 {
-	leave_out(job, of_parking == OUTCOME_PARKED ? OUTCOME_PARKED_DUE : of_parking);
+	job->is_left_out = true;
+	parking_refine(job, OUTCOME_PARKED_DUE);
 }
 
 /* The process may not live long, so a frame of such messages is parked at once if that works. */
@@ -141,7 +142,7 @@ static void park_all_near_limit(struct worker *w, struct job **jobs, size_t n)
 	if (!parking_store_all(w, jobs, parks, n))
 		return;
 	for (size_t i = 0; i < n; i++)
-		leave_out_due(jobs[i], jobs[i]->outcome);
+		leave_out_due(jobs[i]);
 }
 
 /* Parks the messages that a quorum queue would soon drop. */
@@ -158,7 +159,8 @@ static void park_near_limit(struct worker *w, struct job **jobs, size_t n)
 			leave_out(job, OUTCOME_AGAIN);
 		} else if (is_near_limit(job)) {
 			const struct park park = park_due(job);
-			leave_out_due(job, parking_store(w, job, &park));
+			parking_store(w, job, &park);
+			leave_out_due(job);
 			has_parked = true;
 		} else if (has_parked && keeps_order(w)) {
 			leave_out_all(jobs + i, n - i);
@@ -178,7 +180,8 @@ static void park_failed(struct worker *w, struct job *job, int before)
 	park.reason = PARK_DAEMON_CRASHED;
 	park.detail = detail;
 	park.attempts = (uint32_t)before;
-	leave_out(job, parking_store(w, job, &park));
+	parking_store(w, job, &park);
+	job->is_left_out = true;
 }
 
 /* Counts the attempts of the messages that were counted `most` times before, or less. */

@@ -230,6 +230,19 @@ void job_read_item(struct job *job, bool may_commit)
 	job->claim->content_type = job->run->content_type;
 }
 
+void job_offer_again(struct job *job, enum outcome why)
+{
+	assert(!outcome_traits[why].settles);
+	job->outcome = why;
+}
+
+void job_ignore(const struct job_context *context, struct job *job)
+{
+	assert(job->route->is_ignored);
+	job->outcome = OUTCOME_IGNORED;
+	job_count(context, job->route, STATS_ignored);
+}
+
 struct park job_to_park(const struct job *job)
 {
 	return (struct park){

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The function park_row in sql/ decides; this file tells operators what it has done. */
+/* The function park_row in sql/ decides; this file tells operators what it has done, and gives
+ * a message the outcome of its parking once that is committed. */
 #include "worker/state/state.h"
 
 #include "base/fault.h"
@@ -119,7 +120,7 @@ static enum outcome conclude_delayed(
 	return park->reason == PARK_GROUP ? OUTCOME_QUEUED : OUTCOME_DELAYED;
 }
 
-enum outcome parking_conclude(
+static enum outcome conclude_answer(
 	struct worker *w, const struct job *job, const struct park *park, enum park_outcome outcome)
 {
 	const char *reason = park_reason_name(park->reason);
@@ -267,20 +268,20 @@ static enum outcome conclude_stored(struct worker *w, const struct job *job,
 	}
 	FAULT("parked");
 	parking_note_deleted(w, job->route, park->key, park->message, rows->copies);
-	const enum outcome v = parking_conclude(w, job, park, outcome);
+	const enum outcome v = conclude_answer(w, job, park, outcome);
 	return outcome == PARK_UNRESOLVED && ran_in_gap(w, park->key) ? OUTCOME_OWN_FAILURE : v;
 }
 
-enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park)
+void parking_store(struct worker *w, struct job *job, const struct park *park)
 {
 	struct err err;
 	enum park_outcome outcome;
-	enum outcome v = OUTCOME_AGAIN;
 	AUTO(park_memory) struct park_memory memory = {0};
 	struct park_rows rows = {0};
 
+	job->outcome = OUTCOME_AGAIN;
 	if (w->session.db == NULL)
-		return v;
+		return;
 	const struct park clean = complete(w, job, park, &memory);
 	if (w->trial.is_on) {
 		buf_clear(&w->trial.key);
@@ -294,14 +295,41 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 		 */
 		session_lost(w, &err);
 	else
-		v = conclude_stored(w, job, &clean, outcome, &rows);
-	return v;
+		job->outcome = conclude_stored(w, job, &clean, outcome, &rows);
+}
+
+void parking_store_pieces(struct worker *w, struct job *job, const struct park *park)
+{
+	struct err err;
+	if (inbox_park_end(w->session.inbox, &err) != RC_OK) {
+		session_lost(w, &err);
+		return;
+	}
+	FAULT("large-parked");
+	job->outcome = conclude_answer(w, job, park, PARK_PARKED);
+}
+
+void parking_conclude_readmitted(struct worker *w, struct job *job, enum park_outcome answer)
+{
+	const struct park park = job_to_park(job);
+	if (answer == PARK_MISMATCH)
+		(void)conclude_answer(w, job, &park, answer);
+	else if (answer == PARK_PRESENT)
+		parking_note_deleted(w, job->route, park.key, park.message, 1);
+	if (answer != PARK_PARKED)
+		job->outcome = answer == PARK_BUSY ? OUTCOME_BUSY : OUTCOME_PRESENT;
+}
+
+void parking_refine(struct job *job, enum outcome outcome)
+{
+	if (job->outcome == OUTCOME_PARKED)
+		job->outcome = outcome;
 }
 
 void parking_spare_breaker(const struct worker *w, struct job *job)
 {
-	if (job->outcome == OUTCOME_PARKED && job->run->spares_breaker && !w->trial.is_on)
-		job->outcome = OUTCOME_OWN_FAILURE;
+	if (job->run->spares_breaker && !w->trial.is_on)
+		parking_refine(job, OUTCOME_OWN_FAILURE);
 }
 
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n)

@@ -144,6 +144,7 @@ struct job {
 	bool is_left_out;     /* The job does not run, or not again, so its outcome is final. */
 	bool is_already_done; /* The work exists, so only the inbox row is written. */
 	bool is_suspended;    /* The handler's callback `resume` must run after the commit. */
+	/* Only assign_outcomes.c after a commit, parking.c and job.c assign the outcome. */
 	enum outcome outcome;
 	struct host_hold *hold; /* Holds a refusal that is still to be stored for the group. */
 	struct open_span *span;
@@ -214,6 +215,12 @@ bool job_has_group(const struct job_context *context, const struct job *job, str
 void job_add_former_fingerprints(
 	const struct job_context *context, const struct job *job, struct array *out);
 
+/* Gives a job an outcome that does not settle it, so the message runs again. */
+void job_offer_again(struct job *job, enum outcome why);
+/* Counts a message whose route is ignore.  That alone is settled without a commit, unless it has a
+ * parked row or an offset. */
+void job_ignore(const struct job_context *context, struct job *job);
+
 /* Fills job->run with the handler's input for the message. */
 void job_fill_item(struct job *job);
 /* Reads the handler's output from job->run.  With may_commit, it passes the result to the claim. */
@@ -257,17 +264,21 @@ enum stats_counter outcome_duplicate_cause(uint8_t item_flags, bool redelivered)
 
 /* ---- parking.c ------------------------------------------------------------------------------- */
 
-/* Parks a message, counts and logs that, and returns its outcome.  If the session is lost, it calls
- * session_lost and returns OUTCOME_AGAIN. */
-enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park);
+/* Parks a message, counts and logs that, and sets its outcome.  If the session is lost, it calls
+ * session_lost, and the outcome is OUTCOME_AGAIN. */
+void parking_store(struct worker *w, struct job *job, const struct park *park);
+/* Does the same for a large body, whose pieces are in the open transaction. */
+void parking_store_pieces(struct worker *w, struct job *job, const struct park *park);
+/* Replaces OUTCOME_PARKED, and no other outcome, by one that says more about the parking. */
+void parking_refine(struct job *job, enum outcome outcome);
 /* Changes the outcome of a parked failure whose handler has called spare_breaker. */
 void parking_spare_breaker(const struct worker *w, struct job *job);
 /* Parks deliveries with one commit, and sets their outcomes.  The session must be open.
  * If it returns false, the caller must park the deliveries one by one. */
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n);
-/* Counts and logs what the database has answered to a parking.  Returns the delivery's outcome. */
-enum outcome parking_conclude(struct worker *w, const struct job *job, const struct park *park,
-	enum park_outcome outcome);
+/* Counts and logs what has become of a parked row under new rules.  Sets the job's outcome, unless
+ * the answer is PARK_PARKED, with which the message may run. */
+void parking_conclude_readmitted(struct worker *w, struct job *job, enum park_outcome answer);
 /* Counts and logs n parked rows of this message that were deleted as duplicates. */
 void parking_note_deleted(struct worker *w, const struct config_route *route, struct bytes key,
 	const struct message *m, size_t n);
