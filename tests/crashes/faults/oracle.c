@@ -107,7 +107,7 @@ static size_t collect(struct world *w, struct told *t, size_t n)
 		"SELECT convert_from(body, 'UTF8'), '' FROM effect UNION ALL SELECT split_part("
 		"convert_from(parked_body(id), 'UTF8'), '.', 1), CASE state WHEN 'waiting' THEN "
 		"state "
-		"ELSE reason END FROM parked";
+		"ELSE reason END FROM parked WHERE consumer <> " ORACLE_NEIGHBOUR;
 	size_t strangers = 0;
 	PGresult *r = PQexec(w->db, query);
 	ck_assert_msg(PQresultStatus(r) == PGRES_TUPLES_OK, "%s", PQresultErrorMessage(r));

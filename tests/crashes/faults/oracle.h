@@ -7,6 +7,9 @@
 
 #include "harness.h"
 
+/* The id of a second consumer, whose rows are not judged. */
+#define ORACLE_NEIGHBOUR "1000"
+
 /* Where a message may end. */
 enum oracle_outcome {
 	ORACLE_EFFECT, /* one effect of its key */

@@ -60,6 +60,7 @@ const struct fault_at fault_points[] = {
 	{.point = "outcomes-recorded"},
 	/* connections */
 	{.point = "database-connected", .via = "claimed", .by = CUT_DATABASE},
+	{.point = "before-entry-committed", .via = "claimed", .by = CUT_DATABASE},
 	{.point = "broker-connected", .via = "outcomes-read", .by = CUT_BROKER},
 	{.point = "consume-sent", .via = "outcomes-read", .by = CUT_BROKER},
 	/* deaths and births */
@@ -99,6 +100,24 @@ const struct fault_at call_points[] = {
 	{.point = "before-drain", .via = "before-call", .by = TERMINATE},
 };
 const size_t n_call_points = sizeof call_points / sizeof call_points[0];
+
+const struct fault_at series_points[] = {
+	{.point = "claimed"},
+	{.point = "handled"},
+	{.point = "commit-sent"},
+	{.point = "committed"},
+	{.point = "before-flush"},
+	{.point = "before-outcomes"},
+	{.point = "before-journal"},
+	{.point = "before-ack"},
+};
+const size_t n_series_points = sizeof series_points / sizeof series_points[0];
+
+size_t fault_turn(void)
+{
+	const char *v = getenv("INBOXD_TEST_TURN");
+	return v != NULL ? strtoul(v, NULL, 10) : 0;
+}
 
 size_t fault_stride(void)
 {

@@ -10,13 +10,51 @@
 
 enum { HIT_S = 20, ACT_S = 5, QUIET_S = 60, PATIENCE_MS = 1000 };
 
+/* A second consumer has the keys of each mix, as done long ago and as parked. */
+static void begin_neighbour(struct world *w)
+{
+	sql(w,
+		"CREATE TEMP TABLE twins (place text); INSERT INTO consumer (id, name, vhost, "
+		"queue, "
+		"key_rule, fingerprint_rule, keep_s) OVERRIDING SYSTEM VALUE "
+		"VALUES (" ORACLE_NEIGHBOUR
+		", 'neighbour', '/', 'elsewhere', 'message_id', 'body', 1)");
+}
+
+static void publish_mix(struct field *f)
+{
+	sql(&f->w,
+		"WITH i AS (INSERT INTO inbox (at, consumer, key, fingerprint) "
+		"SELECT '2001-01-01', " ORACLE_NEIGHBOUR ", key_of('m%u-' || n), '' "
+		"FROM generate_series(0, 8) n RETURNING *, ctid::text || xmin AS place), "
+		"p AS (INSERT INTO parked (consumer, key, fingerprint, state, reason, queue, "
+		"exchange, "
+		"routing_key, redelivered, properties, body_size) "
+		"SELECT consumer, key, '', 'failed', '', '', '', '', false, '', 0 FROM i "
+		"RETURNING ctid::text || xmin) "
+		"INSERT INTO twins SELECT place FROM i UNION ALL TABLE p",
+		f->serial);
+	field_publish_mix(f);
+}
+
+static int64_t count_changed_twins(struct world *w)
+{
+	return sql_int(w,
+		"SELECT count(*) FROM (TABLE twins EXCEPT ALL SELECT ctid::text || xmin FROM inbox "
+		"EXCEPT ALL SELECT ctid::text || xmin FROM parked) t");
+}
+
 /* Somebody stands at the point; the ways to it are gone. */
 static struct daemon *come_to(struct field *f, const struct fault_at *at)
 {
 	struct standing *s = &f->standing;
 	standing_arm(s, at->via != NULL ? at->via : at->point);
-	field_publish_mix(f);
-	ck_assert_msg(standing_wait(s, HIT_S), "nobody comes to %s",
+	publish_mix(f);
+	/* Only messages that arrive together share a flush. */
+	for (int i = 0; strcmp(at->point, "before-flush") == 0 && i < HIT_S && !standing_wait(s, 1);
+		i++)
+		publish_mix(f);
+	ck_assert_msg(s->fd >= 0 || standing_wait(s, HIT_S), "nobody comes to %s",
 		at->via != NULL ? at->via : at->point);
 	struct daemon *d = field_daemon_of(f, s->pid);
 	if (at->via == NULL)
@@ -96,8 +134,10 @@ static void run_row(
 	size_t cells = 0;
 	(void)snprintf(name, sizeof name, "grid%d", (int)action);
 	field_begin(&f, name, 1, more);
+	begin_neighbour(&f.w);
 	const char *only = getenv("INBOXD_FAULT_POINT");
-	for (size_t i = (size_t)action % fault_stride(); i < n; i += fault_stride()) {
+	for (size_t i = ((size_t)action + fault_turn()) % fault_stride(); i < n;
+		i += fault_stride()) {
 		int64_t begun = now_ms();
 		if (only != NULL && strstr(points[i].point, only) == NULL)
 			continue;
@@ -109,6 +149,7 @@ static void run_row(
 	}
 	oracle_fetch_dead(&f.oracle, &f.w, f.dead);
 	oracle_expect_clean(&f.oracle, &f.w);
+	ck_assert_int_eq(count_changed_twins(&f.w), 0);
 	struct judgement j = oracle_judge(&f.oracle, &f.w);
 	(void)printf("faults: %-16s %3zu points, all green; published %zu (+%zu copies), effects "
 		     "%zu, parked %zu, lost %zu, doubled %zu\n",
@@ -126,6 +167,14 @@ static void run_row(
 		run_row((action_), call_points, n_call_points, \
 			TWO_WORKERS "    concurrency: 5\n");   \
 	}                                                      \
+	END_TEST
+
+#define SERIES_ROW(name_, action_)                                 \
+	START_TEST(name_)                                          \
+	{                                                          \
+		run_row((action_), series_points, n_series_points, \
+			"    batch: {max: 1}\n    journal: 1h\n"); \
+	}                                                          \
 	END_TEST
 
 #define ROW(name_, action_)                                                    \
@@ -150,7 +199,12 @@ CALLS_ROW(
 CALLS_ROW(a_database_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing, CUT_DATABASE)
 CALLS_ROW(a_broker_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing, CUT_BROKER)
 
-/* Three suites, so that they can run side by side. */
+SERIES_ROW(a_worker_killed_in_a_series_loses_nothing_and_doubles_nothing, KILL_WORKER)
+SERIES_ROW(a_consumer_killed_in_a_series_loses_nothing_and_doubles_nothing, KILL_CONSUMER)
+SERIES_ROW(a_database_cut_off_in_a_series_loses_nothing_and_doubles_nothing, CUT_DATABASE)
+SERIES_ROW(a_broker_cut_off_in_a_series_loses_nothing_and_doubles_nothing, CUT_BROKER)
+
+/* Several suites, so that they can run side by side. */
 __attribute__((constructor)) static void register_suites(void)
 {
 	const TTest *const kills[] = {
@@ -168,6 +222,12 @@ __attribute__((constructor)) static void register_suites(void)
 		a_supervisor_killed_with_calls_in_flight_loses_nothing_and_doubles_nothing,
 		SLOW(a_database_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing),
 		a_broker_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing};
+	const TTest *const series[] = {
+		a_worker_killed_in_a_series_loses_nothing_and_doubles_nothing,
+		a_consumer_killed_in_a_series_loses_nothing_and_doubles_nothing,
+		a_database_cut_off_in_a_series_loses_nothing_and_doubles_nothing,
+		a_broker_cut_off_in_a_series_loses_nothing_and_doubles_nothing};
+	unit_register("faults/grid/series", series, sizeof series / sizeof series[0], 900);
 	unit_register("faults/grid/calls", calls, sizeof calls / sizeof calls[0], 900);
 	unit_register("faults/grid/kill", kills, sizeof kills / sizeof kills[0], 900);
 	unit_register("faults/grid/cut", cuts, sizeof cuts / sizeof cuts[0], 900);

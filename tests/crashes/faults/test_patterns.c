@@ -92,7 +92,7 @@ static void run_grid(const struct pattern *p)
 	size_t all = n_points * FAULT_ACTIONS;
 	f.n_daemons = 1;
 	daemon_start_main(&f.w, &f.d[0]);
-	for (size_t i = 0; i < all; i += step) {
+	for (size_t i = fault_turn() % step; i < all; i += step) {
 		enum fault_action action = (enum fault_action)(i % FAULT_ACTIONS);
 		int share = (p->messages - published) / (int)((all - i + step - 1) / step);
 		if (action == KILL_PUBLISHER && !p->has_publisher)

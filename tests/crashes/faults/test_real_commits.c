@@ -14,22 +14,22 @@
 static const char *const bodies[] = {"commit reject", "commit die", "commit commit", "read"};
 
 static const struct point {
-	const char *name;
+	const char *point;
 	size_t n_bodies;  /* So many bodies take turns as the first message. */
 	bool is_in_doubt; /* A program has ended, and the database does not know how. */
 } points[] = {
-	{"before-lease", 1, false},
-	{"leased", 1, false},
-	{"before-program", 1, false},
-	{"program-ended", 4, true},
-	{"before-attempt-ended", 2, true}, /* Only attempts that fail come here. */
-	{"attempt-ended", 2, false},
-	{"claimed", 3, false},
-	{"commit-sent", 3, false},
-	{"committed", 1, false},
-	{"before-park", 1, false},
-	{"parked", 1, false},
-	{"before-outcomes", 1, false},
+	{.point = "before-lease", 1, false},
+	{.point = "leased", 1, false},
+	{.point = "before-program", 1, false},
+	{.point = "program-ended", 4, true},
+	{.point = "before-attempt-ended", 2, true}, /* Only attempts that fail come here. */
+	{.point = "attempt-ended", 2, false},
+	{.point = "claimed", 3, false},
+	{.point = "commit-sent", 3, false},
+	{.point = "committed", 1, false},
+	{.point = "before-park", 1, false},
+	{.point = "parked", 1, false},
+	{.point = "before-outcomes", 1, false},
 };
 
 static const enum fault_action actions[] = {KILL_WORKER, KILL_SUPERVISOR, CUT_DATABASE, CUT_BROKER};
@@ -88,12 +88,9 @@ static bool is_quiet(void)
 static void run_cell(const struct policy *policy, const struct point *point,
 	enum fault_action action, size_t first, size_t cell)
 {
-	standing_arm(&f.standing, point->name);
+	standing_arm(&f.standing, point->point);
 	publish_bodies(cell, first);
-	/* A message that runs alone has no separate claim, but its copy has. */
-	if (strcmp(point->name, "claimed") == 0)
-		publish_bodies(cell, first);
-	ck_assert_msg(standing_wait(&f.standing, 20), "no process reaches %s", point->name);
+	ck_assert_msg(standing_wait(&f.standing, 20), "no process reaches %s", point->point);
 	WAIT_FOR(field_act(&f, &f.d[0], action) != 0, 30);
 	standing_release(&f.standing);
 	field_revive(&f);
@@ -105,7 +102,7 @@ static void run_cell(const struct policy *policy, const struct point *point,
 		bool is_in_doubt = point->is_in_doubt && i == first && action != CUT_BROKER;
 		ck_assert_msg(strcmp(outcome, policy->usual[i]) == 0 ||
 				(is_in_doubt && strcmp(outcome, policy->after_doubt[i]) == 0),
-			"%s at %s of '%s': '%s' is '%s'", fault_action_names[action], point->name,
+			"%s at %s of '%s': '%s' is '%s'", fault_action_names[action], point->point,
 			bodies[first], key, outcome);
 	}
 	field_renew(&f, &f.d[0]);
@@ -115,7 +112,7 @@ static void run_grid(const struct policy *policy)
 {
 	const char *only = getenv("INBOXD_FAULT_POINT");
 	AUTO(free) char *program = realpath("tests/crashes/faults/real_commits.py", NULL);
-	size_t cell = 0, tested = 0;
+	size_t cell = fault_turn(), tested = 0;
 	ck_assert_ptr_nonnull(program);
 	field_begin(&f, "gridreal", 0, "");
 	config_write(&f.w, "inboxd", "",
@@ -128,7 +125,7 @@ static void run_grid(const struct policy *policy)
 	f.n_daemons = 1;
 	daemon_start_main(&f.w, &f.d[0]);
 	for (const struct point *point = points; point < points + N_POINTS; point++) {
-		if (only != NULL && strstr(point->name, only) == NULL)
+		if (only != NULL && strstr(point->point, only) == NULL)
 			continue;
 		for (size_t i = 0; i < point->n_bodies * N_ACTIONS; i++)
 			if (cell++ % fault_stride() == 0)
