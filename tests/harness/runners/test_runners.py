@@ -112,23 +112,15 @@ class Ci(Scratch):
         self.assertEqual(self.finish(self.start("lint-new: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
         self.assertEqual(self.ran(), ["lint-new"])
 
-    ALWAYS = ["lint-new", "check", "lint-includes", "lint-calls", "lint-rules", "check-schema", "check-sanitizers",
-              *["check-newest-core"] * bool(shutil.which("micromamba")), "check-footprint", "check-slow",
-              "check-released"]
-    IN_TURN = re.findall(r"(check-[a-z-]+):[0-9]+", (ROOT / ".ci/run").read_text())
+    TARGETS = re.findall(r"[a-z-]+", re.search(r"(?s)\nTARGETS=\((.*?)\)", (ROOT / ".ci/run").read_text())[1])
 
     def test_the_help_has_each_target(self):
-        self.assertIn("check-plugins", self.IN_TURN)
-        self.assertEqual(set(self.IN_TURN) - targets_in(help_text()), set())
+        self.assertLessEqual({"check", "check-plugins", "check-database", "check-released"}, set(self.TARGETS))
+        self.assertEqual({name for name in self.TARGETS if name.startswith("check")} - targets_in(help_text()), set())
 
     def test_the_others_run_after_a_failure(self):
         self.assertEqual(self.finish(self.start("check: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
-        self.assertEqual(self.ran(), self.ALWAYS + self.IN_TURN)
-
-    def test_without_time_left_it_names_what_it_leaves_out(self):
-        self.assertEqual(self.finish(self.start("", "env", "INBOXD_CI_SECONDS=0", ".ci/run")), 0)
-        self.assertEqual(self.ran(), self.ALWAYS)
-        self.assertEqual(re.findall(r"make (\S+): left for another commit", self.said), self.IN_TURN)
+        self.assertEqual(self.ran(), ["lint-new", *self.TARGETS])
 
     def test_each_commit_has_the_next_turn(self):
         git = ["git", "-C", self.tree, "-c", "user.name=test", "-c", "user.email=test@example.com"]
@@ -137,8 +129,7 @@ class Ci(Scratch):
             run([*git, "commit", "--allow-empty", "-m", "next"])
             (self.tree / "ran").write_text("")
             self.finish(self.start("check-slow: ; @echo $$INBOXD_TEST_TURN/$$INBOXD_TEST_SHARE >>ran\n", ".ci/run"))
-            self.assertIn(f"{turn}/10", self.ran())
-            self.assertEqual(self.ran()[len(self.ALWAYS):], self.IN_TURN[turn:] + self.IN_TURN[:turn])
+            self.assertEqual(self.ran()[1:], [name.replace("check-slow", f"{turn}/11") for name in self.TARGETS])
 
     def test_nothing_is_left_after_the_end(self):
         ci = self.start(f"check:\n\t@{SERVER} until test -e pid; do sleep 0.05; done\n", ".ci/run")
