@@ -18,13 +18,13 @@ PLAIN_FLAGS = $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 
 lint:
 	$(call prepare,lint,all)
 	$(Q)$(MAKE) --no-print-directory lint-new lint-licence lint-scripts lint-includes lint-calls lint-rules \
-	  lint-headers lint-cppcheck lint-tidy
+	  lint-kernel lint-headers lint-cppcheck lint-tidy
 
 lint-tools:
 	$(call prepare,lint)
 
 # The shell asks pkg-config here, since the first line may have to install it.
-lint-new lint-rules check-lint: export PYTHONDONTWRITEBYTECODE := 1
+lint-new lint-rules lint-kernel check-lint: export PYTHONDONTWRITEBYTECODE := 1
 lint-new:
 	$(call prepare,lint-new)
 	$(Q)CLANG_FORMAT="$(CLANG_FORMAT)" CLANG_TIDY="$(CLANG_TIDY)" CPPCHECK="$(CPPCHECK)" SHELLCHECK="$(SHELLCHECK)" \
@@ -51,6 +51,10 @@ lint-calls:
 lint-rules:
 	$(call prepare,lint-new)
 	$(Q)tests/lint/rules.py
+
+lint-kernel:
+	$(call prepare,lint-new)
+	$(Q)tests/lint/kernel_rules.py
 
 lint-scripts:
 	$(Q)$(SHELLCHECK) $(SCRIPTS)
@@ -91,7 +95,7 @@ define HELP_LINT
 
 Linters
   lint                lint-tools lint-new lint-licence lint-scripts lint-includes lint-calls lint-rules lint-headers
-                      lint-cppcheck lint-tidy
+                      lint-kernel lint-cppcheck lint-tidy
   lint-tools          the packages that lint needs
   lint-new            the linters of its language on each file that is new since d704742, committed or not
   check-lint          lint-new finds an error in each language, and leaves older and moved files alone;
@@ -100,7 +104,8 @@ Linters
   lint-scripts        shellcheck over the scripts
   lint-includes       files include each other in no circle
   lint-calls          files and folders call each other in no circle, and folders only downwards, in C and in SQL
-  lint-rules          who may use libpq and rabbitmq-c, and that each file begins with its job (docs/internals.md)
+  lint-rules          who may use libpq and rabbitmq-c, or assign an outcome; each file begins with its job
+  lint-kernel         the kernel's list and page agree with the source, and each fault point is in the grid
   lint-headers        every header compiles alone, the public ones also strictly
   lint-cppcheck       cppcheck over src/
   lint-tidy           clang-tidy, file by file
@@ -110,4 +115,4 @@ with the variables
 endef
 
 .PHONY: lint lint-tools lint-new check-lint lint-licence lint-scripts lint-includes lint-calls lint-headers
-.PHONY: lint-rules lint-cppcheck lint-tidy format
+.PHONY: lint-rules lint-kernel lint-cppcheck lint-tidy format

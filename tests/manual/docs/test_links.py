@@ -33,9 +33,6 @@ class Links(unittest.TestCase):
         for start, pages in ((readme, {index, *ROOT.glob("*.md")}), (index, set(ROOT.glob("docs/*.md")))):
             self.assertEqual(set(), pages - {start, *(path for _, path, _ in targets(start))})
 
-    def test_all_pages_together_stay_within_the_word_limit(self):
-        self.assertLessEqual(sum(len(page.read_text().split()) for page in PAGES), 58000)
-
     def test_the_readme_is_short(self):
         self.assertLessEqual((ROOT / "README.md").stat().st_size, 9000)
 

@@ -1,0 +1,62 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""`make lint-kernel`: compares the kernel's list, its page and the grid of faults with the source."""
+import re
+import sys
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests/kernel"))
+import kernel  # noqa: E402
+
+# A function that matches decides on an acknowledgement, or deletes what inboxd remembers.
+DECISIVE = re.compile(r"job\w*(\[\w+\])?->outcome\s*=[^=]|\b(connection_ack|outbox_record)\([^;{]*;|"
+                      r"(INSERT INTO|DELETE FROM) @(schema@)?\.(inbox|parked)\b")
+
+
+def texts(root, pattern):
+    return "\n".join(path.read_text() for path in sorted(root.glob(pattern)))
+
+
+def of_list(root, sources):
+    for source in sources.values():
+        yield from (f"files.txt: {source.path} has no function {name}" for name in source.chosen
+                    if name not in source.functions)
+    for path in sorted(str(path.relative_to(root)) for path in [*root.glob("src/**/*.c"), *root.glob("sql/functions/*/*")]):
+        for found in DECISIVE.finditer((root / path).read_text()):
+            if path not in sources or not sources[path].is_kernel(found.start()):
+                yield f"files.txt lacks this part of {path}: {found[0]}"
+
+
+def of_grid(root):
+    points = set(re.findall(r'"([a-z-]+)"', " ".join(re.findall(r"\bFAULT\(.*", texts(root, "src/**/*.c")))))
+    tested = set(re.findall(r'\.point = "([a-z-]+)"', texts(root, "tests/crashes/faults/*.c")))
+    yield from (f"the fault point {point} is not in tests/crashes/faults/points.c" for point in sorted(points - tested))
+    yield from (f"the grid has the point {point}, but the source has not" for point in sorted(tested - points))
+
+
+def of_page(root, sources):
+    """Each row of an invariant has its text, functions, mistakes of models, and tests."""
+    functions = {name for source in sources.values() for name in source.chosen or source.functions}
+    mistakes = texts(root, "tests/generated/model/checks") + texts(root, "tests/generated/model/*.pml")
+    suites = tuple(kernel.read_list(root, "tests.txt"))
+    rules = (("a function of the kernel", functions.__contains__),
+             ("a switch of a model", lambda name: re.search(rf"\b{name}\b", mistakes)),
+             ("a test of the kernel", lambda name: (root / "tests/kernel/scripts" / name).is_file() or
+              any(suite.startswith(name) for suite in suites)))
+    for row in re.findall(r"(?m)^\| \d.*", texts(root, "docs/kernel.md")):
+        for cell, (kind, exists) in zip(row.split("|")[2:5], rules, strict=True):
+            yield from (f"docs/kernel.md: {name} is not {kind}" for name in re.findall(r"`([^`]+)`", cell)
+                        if not exists(name))
+
+
+def findings(root):
+    sources = kernel.sources(root)
+    return [*of_list(root, sources), *of_grid(root), *of_page(root, sources)]
+
+
+if __name__ == "__main__":
+    if found := findings(ROOT):
+        sys.exit("\n".join([*found, f"lint-kernel: {len(found)} found"]))
+    print(f"the kernel has {sum(source.count_lines() for source in kernel.sources(ROOT).values())} lines, "
+          "and each fault point is in the grid")
