@@ -32,19 +32,26 @@ const char *tables_ask(const char *fmt, ...)
 	return PQntuples(res) != 0 && PQnfields(res) != 0 ? PQgetvalue(res, 0, 0) : "";
 }
 
-/* With this delay, a commit that does not wait for the disk is mostly not there when we look. */
-void tables_begin(void)
+static void load(const char *name)
 {
 	static char text[1 << 16];
 	AUTO(free)
-	char *path = xasprintf("%s/kernel/runner/tables.sql", environment("INBOXD_TEST_SOURCES"));
+	char *path = xasprintf("%s/kernel/runner/%s", environment("INBOXD_TEST_SOURCES"), name);
+	file_read(path, text, sizeof text);
+	(void)tables_ask("%s", text);
+}
+
+/* With this delay, a commit that does not wait for the disk is mostly not there when we look. */
+void tables_begin(void)
+{
 	postgres_set("wal_writer_delay", "10s");
 	postgres_set("autovacuum", "off");
 	own = open_session();
 	other = open_session();
 	schema_create(own, SCRIPT_SCHEMA);
-	file_read(path, text, sizeof text);
-	(void)tables_ask("%s", text);
+	load("tables.sql");
+	if (strstr(unit_current()->file, "/kernel/scripts/sql/") != NULL)
+		load("given.sql");
 }
 
 void tables_reset(void)
@@ -129,5 +136,37 @@ static void run_other(char *statement)
 	tables_say_changes();
 }
 
-const struct script_command table_commands[] = {
-	{"given", run_given}, {"sql", run_sql}, {"other", run_other}, {NULL}};
+static void run_rows(char *rows)
+{
+	(void)tables_ask("SELECT script.put_rows($rows$%s$rows$)", rows);
+}
+
+/* Shows what "CALL [with ROWS]" does, and takes it back.  now() stands still meanwhile. */
+static void run_try(char *call)
+{
+	static const char with[] = " with ";
+	char *rows = strstr(call, with);
+	(void)tables_ask("BEGIN; SELECT script.restart_sequences()");
+	if (rows != NULL) {
+		*rows = '\0';
+		run_rows(rows + strlen(with));
+	}
+	AUTO(free) char *statement = xasprintf("SELECT * FROM %s", call);
+	run_sql(statement);
+	(void)tables_ask("ROLLBACK");
+}
+
+/* The commit of a call must bring all earlier commits to the disk, also if it changes no row. */
+static void run_durable(char *call)
+{
+	AUTO(free) char *lsn = xstrdup(tables_ask("SELECT pg_current_wal_insert_lsn()"));
+	AUTO(free)
+	char *statement = xasprintf("SET LOCAL synchronous_commit = on; SELECT * FROM %s", call);
+	run_sql(statement);
+	if (*tables_ask("SELECT pg_current_wal_flush_lsn() > '%s'", lsn) != 't')
+		script_fail("the commit has not waited for the disk");
+}
+
+const struct script_command table_commands[] = {{"given", run_given}, {"sql", run_sql},
+	{"other", run_other}, {"rows", run_rows}, {"try", run_try}, {"durable", run_durable},
+	{NULL}};

@@ -99,7 +99,8 @@ BEGIN
 END $$;
 
 -- Returns the rows that were added (+), changed (~) or deleted (-) since the last call.
-CREATE FUNCTION script.changes() RETURNS text LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan AS $$
+CREATE FUNCTION script.changes(p_is_quiet boolean DEFAULT false) RETURNS text
+LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
   r      record;
   v_text text := '';
@@ -120,6 +121,7 @@ BEGIN
       RAISE 'a row of the neighbour in % has changed: %', r.name, script.describe(NULL, coalesce(r.old, r.new), '{}');
     END IF;
     PERFORM script.add_twin(r.name, r.new) WHERE r.has_twins AND r.old IS NULL;
+    CONTINUE WHEN p_is_quiet;
     r.name := CASE WHEN r.old IS NULL THEN '+ ' WHEN r.new IS NULL THEN '- ' ELSE '~ ' END || r.name;
     r.id := concat_ws(': ', r.id, script.describe(r.old, r.new, r.usual));
     v_text := v_text || CASE WHEN r.name = v_last AND r.id !~ ': ' THEN ' ' ELSE E'\n' || r.name || ' ' END || r.id;
