@@ -34,7 +34,8 @@ BEGIN
   RETURN QUERY UPDATE @schema@.parked x
   SET attempts = x.attempts + (x.token IS DISTINCT FROM x.run_token)::integer,
       unanswered = CASE WHEN x.token = x.run_token THEN x.unanswered + 1 ELSE 0 END,
-      (token, run_token) = (SELECT t, t FROM (SELECT nextval('@schema@.parked_token') t, x.id OFFSET 0) n),
+      -- The value must depend on x, or the server computes one token for all rows.
+      (token, run_token) = (SELECT t, t FROM (SELECT nextval('@schema@.parked_token') + 0 * x.id AS t OFFSET 0) n),
       next_at = c_now + p_lease_ms * interval '1 ms', changed_at = c_now, entry = @schema@.own_entry(),
       is_released = x.is_released OR (x.not_before > c_now) IS TRUE, -- Somebody has changed next_at.
       -- Messages of the first schema have no place.  Theirs are before all others, in the order of their ids.
