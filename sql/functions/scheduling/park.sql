@@ -98,7 +98,7 @@ END $$;
 --          unresolved the same, but the state is unresolved: see mark_unresolved
 --          duplicate  the work for this key and content is committed; so many parked `copies` are deleted, too
 --          present    this message is parked already
---          discarded  the same, and it stays discarded, although this copy is no redelivery
+--          discarded  the same, and it stays discarded
 --          revived    the same, and it waits again with all its attempts; or it is a copy that differs, and waits now
 --          busy       another transaction has locked the key: offer the message again later
 --          dropped    somebody else has changed the retry's row: do nothing
