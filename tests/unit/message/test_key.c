@@ -609,6 +609,156 @@ START_TEST(idempotency_keys_depend_on_consumer_key_and_step)
 }
 END_TEST
 
+/* ---- routes, the first form, and what is made of keys ---------------------------------------- */
+
+#define RAW(literal) bytes_of(literal, sizeof(literal) - 1)
+
+static enum key_result extract_by(const struct key_rule *rule, const struct source_message *sm)
+{
+	buf_clear(&key);
+	return key_extract(rule, sm, &key, &err);
+}
+
+START_TEST(no_property_of_the_sender_or_the_format_is_a_key_alone)
+{
+	static const char *const shared[] = {"property:content_type", "property:content_encoding",
+		"property:reply_to", "property:user_id", "property:app_id", "property:cluster_id"};
+	struct key_rule rule;
+	size_t bad;
+	ck_assert_int_eq(
+		key_rule_parse(shared, 6, ON_MISSING_KEY_PARK, &rule, &bad, &err), RC_FATAL);
+	ck_assert_ptr_nonnull(strstr(err.text, "is shared by many messages"));
+}
+END_TEST
+
+START_TEST(a_rule_says_what_its_sources_need)
+{
+	struct key_rule plain = rule_of(NULL, 0, ON_MISSING_KEY_PARK);
+	struct key_rule all =
+		rule_of(SOURCES("json:/id", "routing_key", "cloudevents"), ON_MISSING_KEY_BODY);
+	ck_assert(!plain.needs_body && !plain.reads_routing_key && !plain.sources[0].needs_label);
+	ck_assert(all.needs_body && all.reads_routing_key && all.sources[2].needs_label);
+	key_rule_done(&plain);
+	key_rule_done(&all);
+	ck_assert(all.n == 0 && all.text == NULL);
+}
+END_TEST
+
+START_TEST(the_own_key_of_a_route_begins_with_its_name_in_both_forms)
+{
+	struct key_rule rule = rule_of(NULL, 0, ON_MISSING_KEY_BODY);
+	rule.scope = "r";
+	ck_assert_int_eq(extract_by(&rule, with_id("m")), KEY_OK);
+	expect_key(KEY_LIST, "\0\0\0\1r\0\0\0\1m", 10);
+	rule.has_first_form = true;
+	ck_assert_int_eq(extract_by(&rule, with_id("m")), KEY_OK);
+	expect_key(KEY_LIST, "\0\1r\0\1m", 6);
+	ck_assert_str_eq(shown(), "r, m");
+	key_rule_done(&rule);
+
+	rule = rule_of(SOURCES("header:t", "message_id"), ON_MISSING_KEY_BODY);
+	rule.scope = "r";
+	ck_assert_int_eq(extract_by(&rule, with_body("{}")), KEY_OK);
+	ck_assert_str_eq(hex(key.data, key.size), "04000000017200000020" OF_BRACES);
+	ck_assert_int_eq(extract_by(&rule, with_body("")), KEY_MISSING);
+	ck_assert_uint_eq(key.size, 0);
+	key_rule_done(&rule);
+}
+END_TEST
+
+START_TEST(only_the_first_form_escapes_the_length_of_a_very_long_value)
+{
+	const struct bytes heads[] = {
+		RAW("\0\0\0\2rk\0\0\xff\xff"), RAW("\0\2rk\xff\xff\0\0\0\0\0\0\xff\xff")};
+	static char value[UINT16_MAX + 1];
+	uint8_t hash[HASH_SIZE];
+	struct key_rule rule = rule_of(SOURCES("routing_key", "header:k"), ON_MISSING_KEY_PARK);
+	memset(value, 'a', UINT16_MAX);
+	maker_begin(&mk);
+	maker_header(&mk, "k", value);
+	for (size_t i = 0; i < 2; i++) {
+		rule.has_first_form = i == 1;
+		ck_assert_int_eq(extract_by(&rule, maker_end(&mk)), KEY_OK);
+		hash_sha256_parts((struct bytes[]){heads[i], bytes_str(value)}, 2, hash);
+		expect_key(KEY_LONG_LIST, hash, sizeof hash);
+	}
+	key_rule_done(&rule);
+}
+END_TEST
+
+START_TEST(a_body_that_is_not_there_whole_is_no_key)
+{
+	(void)with_body("{}");
+	mk.message.body_size = 100;
+	ck_assert_int_eq(extract(SOURCES("body"), ON_MISSING_KEY_PROCESS, &mk.view), KEY_UNUSABLE);
+	ck_assert_int_eq(extract(NULL, 0, ON_MISSING_KEY_BODY, &mk.view), KEY_UNUSABLE);
+	ck_assert_uint_eq(key.size, 0);
+}
+END_TEST
+
+/* Returns NULL if the key has no value in a message with this header. */
+static const char *value_of(const struct key_rule *rule, struct bytes raw, const char *header)
+{
+	maker_begin(&mk);
+	maker_header(&mk, "k", header);
+	buf_clear(&text);
+	const bool has_value = key_value(rule, maker_end(&mk), raw, &text);
+	ck_assert(has_value || text.size == 0);
+	return has_value ? buf_str(&text) : NULL;
+}
+
+START_TEST(the_value_of_a_long_key_is_read_from_the_message_that_has_made_it)
+{
+	char value[KEY_MAX + 2] = "";
+	struct key_rule rule = rule_of(SOURCES("header:k"), ON_MISSING_KEY_PARK);
+	struct key_rule list = rule_of(SOURCES("header:k", "body"), ON_MISSING_KEY_PARK);
+	memset(value, 'a', KEY_MAX + 1);
+	ck_assert_pstr_eq(value_of(&rule, RAW("\1x,y"), ""), "x,y");
+	ck_assert_pstr_eq(value_of(&list, RAW("\4\0\1x\0\1y"), ""), "x, y");
+	ck_assert_ptr_null(value_of(&rule, RAW(""), value));
+	ck_assert_int_eq(extract_by(&rule, &mk.view), KEY_OK);
+	ck_assert_pstr_eq(value_of(&rule, buf_bytes(&key), value), value);
+	ck_assert_ptr_null(value_of(&rule, buf_bytes(&key), "another"));
+	ck_assert_ptr_null(value_of(&rule, buf_bytes(&key), ""));
+	ck_assert_ptr_null(value_of(&list, buf_bytes(&key), value));
+	key_rule_done(&rule);
+	key_rule_done(&list);
+}
+END_TEST
+
+START_TEST(preliminary_and_revised_keys_differ_from_the_key_that_they_are_made_of)
+{
+	key_add_preliminary(RAW("\1m"), &key);
+	expect_key(KEY_GIVEN, "(no route) m", 12);
+	ck_assert(key_is_preliminary(buf_bytes(&key)));
+	ck_assert(!key_is_preliminary(bytes_of(key.data, 11)));
+	ck_assert(!key_is_preliminary(RAW("\2(no route) 12345")));
+	ck_assert(!key_is_preliminary(RAW("\1(no route)_m")));
+	key_revise(RAW("\1m"), 258, &text);
+	ck_assert_str_eq(hex(text.data, text.size), "000000000000000102016d");
+}
+END_TEST
+
+START_TEST(half_a_cloudevent_and_a_body_of_another_shape_have_no_key)
+{
+	maker_begin(&mk);
+	maker_header(&mk, "cloudEvents_id", "1");
+	ck_assert_int_eq(
+		extract(SOURCES("cloudevents"), ON_MISSING_KEY_PARK, maker_end(&mk)), KEY_MISSING);
+	ck_assert_int_eq(
+		extract(SOURCES("json:/id"), ON_MISSING_KEY_PARK, with_body("[1]")), KEY_MISSING);
+	ck_assert_msg(bytes_match(bytes_str(err.text), "json:/id is missing: *"), "%s", err.text);
+}
+END_TEST
+
+START_TEST(a_list_that_is_cut_off_shows_as_bytes)
+{
+	ck_assert_str_eq(text_of("\4\0", 2), "?\\x04\\x00");
+	ck_assert_str_eq(text_of("\4\1\0", 3), "?\\x04\\x01\\x00");
+	ck_assert_str_eq(text_of("\4\0\1a\0\1", 6), "?\\x04\\x00\\x01\\x61\\x00\\x01");
+}
+END_TEST
+
 UNIT_SUITE("message/key", a_short_value_is_the_key_as_given, only_a_canonical_uuid_is_shortened,
 	a_value_too_long_for_an_index_becomes_its_hash, a_body_as_key_is_its_hash,
 	lists_are_joined_without_ambiguity, a_long_list_becomes_its_hash,
@@ -624,4 +774,13 @@ UNIT_SUITE("message/key", a_short_value_is_the_key_as_given, only_a_canonical_uu
 	only_fingerprints_of_the_same_making_are_compared, a_fingerprint_rule_has_one_text,
 	a_key_shows_as_printable_text, no_two_keys_show_the_same,
 	bytes_that_are_no_key_show_as_such, locks_are_the_same_in_every_process_and_version,
-	idempotency_keys_depend_on_consumer_key_and_step)
+	idempotency_keys_depend_on_consumer_key_and_step,
+	no_property_of_the_sender_or_the_format_is_a_key_alone,
+	a_rule_says_what_its_sources_need,
+	the_own_key_of_a_route_begins_with_its_name_in_both_forms,
+	only_the_first_form_escapes_the_length_of_a_very_long_value,
+	a_body_that_is_not_there_whole_is_no_key,
+	the_value_of_a_long_key_is_read_from_the_message_that_has_made_it,
+	preliminary_and_revised_keys_differ_from_the_key_that_they_are_made_of,
+	half_a_cloudevent_and_a_body_of_another_shape_have_no_key,
+	a_list_that_is_cut_off_shows_as_bytes)
