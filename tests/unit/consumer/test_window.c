@@ -58,7 +58,9 @@ static void check_invariants(void)
 			continue;
 		HASH_FIND(hh, w.by_key, d->key.data, d->key.size, first);
 		MUST(first != NULL);
-		MUST_EQ(first == d, d->state != DELIVERY_BEHIND);
+		MUST_EQ(first != d, d->is_copy);
+		if (d->sequence == NULL || d->is_copy)
+			MUST_EQ(first == d, d->state != DELIVERY_BEHIND);
 		with_key += first == d;
 	}
 	MUST_EQ(check_list(w.ready, DELIVERY_READY), n[DELIVERY_READY]);
@@ -130,7 +132,7 @@ static void tells(uint64_t now_ms, enum settlement how, uint64_t tag, bool multi
 {
 	enum settlement got;
 	uint64_t got_tag = 0, wait;
-	bool is_multiple;
+	bool is_multiple = !multiple;
 	ck_assert(window_next_settlement(&w, now_ms, HOLD_MS, &got, &got_tag, &is_multiple, &wait));
 	ck_assert_int_eq(got, how);
 	ck_assert_uint_eq(got_tag, tag);
@@ -587,6 +589,227 @@ START_TEST(behind_one_slow_message_nothing_is_remembered_or_looked_through)
 }
 END_TEST
 
+START_TEST(an_ack_covers_neither_a_reject_nor_what_the_journal_lacks_and_a_nack_needs_no_journal)
+{
+	struct delivery *all[2];
+	setup();
+	take_many(all, 2);
+	for (size_t i = 0; i < 2; i++) {
+		w.entry++;
+		(void)outcome(all[i], OUTCOME_DONE);
+	}
+	(void)deliver("a");
+	window_give_back(&w, take(), 0);
+	(void)window_wake(&w, 0);
+	tells(0, SETTLEMENT_NACK, 3, false);
+	w.confirmed = 1;
+	tells(0, SETTLEMENT_ACK, 1, false);
+	(void)deliver_parking(PARK_UNDECODABLE, NULL);
+	(void)outcome(take(), OUTCOME_PARKED);
+	w.confirmed = 2;
+	tells(0, SETTLEMENT_ACK, 2, false);
+	tells(0, SETTLEMENT_REJECT, 4, false);
+	/* A stream begins with a message that is done already. */
+	(void)deliver_parking(PARK_UNDECODABLE, NULL);
+	(void)outcome(take(), OUTCOME_DUPLICATE);
+	tells(0, SETTLEMENT_ACK, 5, false);
+	done();
+}
+END_TEST
+
+START_TEST(single_acks_wait_no_longer_than_a_tenth_of_a_second)
+{
+	ck_assert_uint_eq(window_ack_hold_ms(&(struct window){.n_decided = 5000}, 5000), 100);
+}
+END_TEST
+
+/* ---- copies that only a worker can judge ----------------------------------------------------- */
+
+START_TEST(a_copy_is_settled_with_its_original_only_if_fingerprints_prove_the_same_content)
+{
+	static const struct {
+		const char *original, *copy;
+		bool has_rule, is_settled;
+	} cases[] = {
+		{"{\"a\": 1}", "{\"a\": 1, \"b\": 2}", true, true},
+		{"{\"a\": 1}", "{\"a\": 2}", true},
+		{"{\"a\": 1}", "no JSON", true},
+		{"no JSON", "{\"a\": 1}", true},
+		{"{\"a\": 1}", "{\"a\": 1}"},
+	};
+	struct key_rule rule;
+	ck_assert(fingerprint_rule_of_text("json:/a", &rule));
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		window_init(&w, cases[i].has_rule ? &rule : NULL);
+		window_reset(&w, 1);
+		(void)deliver_body("k", cases[i].original);
+		const struct delivery *copy = deliver_body("k", cases[i].copy);
+		ck_assert_uint_eq(outcome(take(), OUTCOME_DONE), cases[i].is_settled);
+		ck_assert_int_eq(
+			copy->state, cases[i].is_settled ? DELIVERY_DECIDED : DELIVERY_READY);
+		done();
+	}
+	key_rule_done(&rule);
+}
+END_TEST
+
+START_TEST(a_damaged_copy_goes_to_a_worker_and_later_copies_wait_behind_it)
+{
+	struct buf item = {0};
+	buf_add_str(&item, "k");
+	setup();
+	(void)deliver("k");
+	struct delivery *damaged = window_add(&w, &item, 1, 0);
+	(void)deliver("k");
+	ck_assert_uint_eq(outcome(take(), OUTCOME_DONE), 1);
+	const struct delivery *later = deliver("k");
+	ck_assert_ptr_eq(take(), damaged);
+	ck_assert_uint_eq(outcome(damaged, OUTCOME_DONE), 0);
+	ck_assert_ptr_eq(take(), later);
+	done();
+}
+END_TEST
+
+/* ---- entities and the order of the queue ----------------------------------------------------- */
+
+static struct delivery *deliver_of(const char *entity, const char *key)
+{
+	struct delivery *d = deliver(key);
+	window_keep_order(&w, d, bytes_str(entity));
+	return d;
+}
+
+START_TEST(a_message_runs_after_the_older_ones_of_its_entity_or_behind_them_in_their_batch)
+{
+	setup();
+	struct delivery *a = deliver_of("x", "a"), *b = deliver_of("x", "b"),
+			*other = deliver_of("y", "c");
+	ck_assert_ptr_eq(take(), a);
+	ck_assert_ptr_eq(take(), other);
+	ck_assert_ptr_eq(window_follower(a), b);
+	window_take(&w, b);
+	ck_assert(window_follower(a) == NULL && window_follower(b) == NULL);
+	(void)outcome(b, OUTCOME_AGAIN);
+	ck_assert(w.ready == NULL && window_follower(a) == b);
+	(void)outcome(a, OUTCOME_DONE);
+	ck_assert_ptr_eq(take(), b);
+	struct delivery *c = deliver_of("x", "d");
+	window_take(&w, c);
+	(void)outcome(b, OUTCOME_DONE);
+	ck_assert_int_eq(c->state, DELIVERY_RUNNING);
+	(void)outcome(c, OUTCOME_DONE);
+	ck_assert_uint_eq(HASH_COUNT(w.by_entity), 1);
+	ck_assert_int_eq(deliver_of("x", "e")->state, DELIVERY_READY);
+	done();
+}
+END_TEST
+
+START_TEST(neither_a_copy_nor_a_message_with_a_busy_key_follows_in_a_batch)
+{
+	setup();
+	struct delivery *original = deliver("k"), *a = deliver_of("x", "a");
+	struct delivery *copy = deliver_of("x", "k"), *busy = deliver_of("x", "b");
+	window_take(&w, a);
+	ck_assert_ptr_null(window_follower(a));
+	(void)outcome(a, OUTCOME_DONE);
+	ck_assert_ptr_eq(take(), original);
+	ck_assert_ptr_null(w.ready);
+	(void)outcome(original, OUTCOME_PARKED);
+	ck_assert_ptr_eq(take(), copy);
+	window_take(&w, busy);
+	(void)outcome(busy, OUTCOME_BUSY);
+	(void)window_wake(&w, 1000);
+	ck_assert(w.ready == NULL && window_follower(copy) == NULL);
+	done();
+}
+END_TEST
+
+START_TEST(a_waiting_message_holds_up_only_younger_ones_and_only_if_it_will_run_soon)
+{
+	enum { NOW_MS = 100000 };
+	setup();
+	const struct delivery *older = deliver("");
+	(void)take();
+	(void)deliver_parking(PARK_TOO_LARGE, NULL);
+	(void)deliver_parking(PARK_NO_KEY, NULL);
+	for (int i = 0; i < 3; i++)
+		(void)deliver("");
+	const struct delivery *younger = deliver("");
+	window_give_back(&w, take(), 1);
+	(void)window_outcome(&w, take(), OUTCOME_BUSY, NULL, NOW_MS);
+	window_give_back(&w, take(), 1);
+	(void)window_outcome(&w, take(), OUTCOME_FOLLOWS, NULL, NOW_MS);
+	ck_assert(!window_is_held_up(&w, younger));
+	(void)window_outcome(&w, take(), OUTCOME_BUSY, NULL, NOW_MS);
+	ck_assert(window_is_held_up(&w, younger) && !window_is_held_up(&w, older));
+	done();
+}
+END_TEST
+
+START_TEST(repeated_outcomes_are_counted)
+{
+	setup();
+	struct delivery *d = deliver("");
+	for (uint64_t wait_ms = 10; wait_ms <= 40; wait_ms *= 2) {
+		(void)outcome(take(), OUTCOME_FOLLOWS);
+		ck_assert_uint_eq(window_wake(&w, 0), wait_ms);
+		(void)window_wake(&w, wait_ms);
+	}
+	(void)outcome(take(), OUTCOME_REFUSED);
+	ck_assert_uint_eq(d->flags, ITEM_ALONE);
+	(void)outcome(take(), OUTCOME_REFUSED);
+	ck_assert_uint_eq(d->flags, ITEM_ALONE | ITEM_REFUSED);
+	d->park_report = xcalloc(1, sizeof *d->park_report);
+	(void)outcome(take(), OUTCOME_CRASHED);
+	ck_assert_str_eq(d->park_detail, "the session was lost while the handler ran");
+	ck_assert_ptr_null(d->park_report);
+	d->losses = UINT16_MAX;
+	(void)outcome(take(), OUTCOME_LOST);
+	ck_assert_uint_eq(d->losses, UINT16_MAX);
+	done();
+}
+END_TEST
+
+START_TEST(a_message_near_the_delivery_limit_takes_the_older_ones_with_it)
+{
+	struct buf item = message("", "");
+	setup();
+	(void)deliver("");
+	(void)outcome(take(), OUTCOME_DONE);
+	(void)deliver("");
+	ck_assert(!window_has_near_limit(&w));
+	window_mark_near_limit(&w, deliver(""));
+	(void)window_add(&w, &item, 0, ITEM_NEAR_LIMIT);
+	window_mark_near_limit(&w, deliver(""));
+	(void)deliver("");
+	for (size_t left = 4; left > 1; left--) {
+		ck_assert_uint_eq(w.n_near_limit, left);
+		ck_assert(window_has_near_limit(&w));
+		(void)outcome(take(), OUTCOME_PARKED_DUE);
+	}
+	struct delivery *last = take();
+	ck_assert(window_has_near_limit(&w));
+	(void)outcome(last, OUTCOME_BUSY);
+	ck_assert(!window_has_near_limit(&w));
+	done();
+}
+END_TEST
+
+START_TEST(the_end_of_a_window_leaves_no_memory_behind)
+{
+	size_t used = 0;
+	for (int i = 0; i < 200; i++) {
+		used = i == 100 ? mallinfo2().uordblks
+				: used; /* The allocator's caches are full then. */
+		setup();
+		(void)deliver_of("x", "a");
+		(void)deliver_of("x", "b");
+		done();
+	}
+	ck_assert_uint_lt(mallinfo2().uordblks, used + 4000);
+}
+END_TEST
+
 /* ---- all of it, against a model -------------------------------------------------------------- */
 
 enum { MODEL_STEPS = 100000, MODEL_TAGS = 200000, MODEL_KEYS = 7, MODEL_MOST_HELD = 150 };
@@ -886,4 +1109,14 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	a_large_message_that_was_not_parked_is_held_and_given_back,
 	an_undecodable_message_is_rejected_once_it_is_parked_and_everything_else_is_told,
 	behind_one_slow_message_nothing_is_remembered_or_looked_through,
-	does_what_the_model_does_whatever_happens)
+	does_what_the_model_does_whatever_happens,
+	an_ack_covers_neither_a_reject_nor_what_the_journal_lacks_and_a_nack_needs_no_journal,
+	single_acks_wait_no_longer_than_a_tenth_of_a_second,
+	a_copy_is_settled_with_its_original_only_if_fingerprints_prove_the_same_content,
+	a_damaged_copy_goes_to_a_worker_and_later_copies_wait_behind_it,
+	a_message_runs_after_the_older_ones_of_its_entity_or_behind_them_in_their_batch,
+	neither_a_copy_nor_a_message_with_a_busy_key_follows_in_a_batch,
+	a_waiting_message_holds_up_only_younger_ones_and_only_if_it_will_run_soon,
+	repeated_outcomes_are_counted,
+	a_message_near_the_delivery_limit_takes_the_older_ones_with_it,
+	the_end_of_a_window_leaves_no_memory_behind)
