@@ -32,8 +32,8 @@ static bool may_read(const struct consumer *c)
 	case RECEIVE_BODY:
 		break;
 	}
-	/* One message is always allowed, whatever its size. */
-	return c->window.bytes < c->config->prefetch_bytes || c->window.n_held == 0;
+	/* A message counts only when it is complete, so one is always allowed. */
+	return c->window.bytes < c->config->prefetch_bytes;
 }
 
 struct limit_facts limit_facts_of(const struct consumer *c)
