@@ -131,10 +131,39 @@ START_TEST(a_hash_keeps_apart_what_stands_side_by_side)
 }
 END_TEST
 
+START_TEST(the_tags_of_a_new_channel_name_no_message_of_the_old_one)
+{
+	struct confirms c = {0};
+	publish(&c, 3);
+	confirms_settle(&c, 2, true, "full");
+	confirms_reset(&c, NULL);
+	publish(&c, 2);
+	confirms_settle(&c, 1, true, NULL);
+	looks_like(&c, "ffdo");
+	confirms_done(&c);
+	ck_assert(c.items == NULL && c.n_open == 0);
+}
+END_TEST
+
+START_TEST(each_of_many_messages_is_found_by_its_tag)
+{
+	struct confirms c = {0};
+	publish(&c, 200);
+	ck_assert_uint_ge(c.room, 200);
+	for (size_t tag = 200; tag > 0; tag--) {
+		confirms_settle(&c, tag, false, NULL);
+		ck_assert(!c.items[tag - 1].is_open && c.n_open == tag - 1);
+	}
+	confirms_done(&c);
+}
+END_TEST
+
 UNIT_SUITE("publisher/confirms", answers_are_forgotten_step_by_step,
 	an_answer_is_for_one_or_for_all_before_it,
 	what_was_returned_has_failed_once_it_is_confirmed,
 	two_that_are_alike_are_returned_one_by_one,
 	a_return_that_nobody_knows_leaves_none_for_published,
 	a_closed_channel_blames_only_what_was_open_alone, what_was_never_sent_has_failed_at_once,
-	a_hash_keeps_apart_what_stands_side_by_side)
+	a_hash_keeps_apart_what_stands_side_by_side,
+	the_tags_of_a_new_channel_name_no_message_of_the_old_one,
+	each_of_many_messages_is_found_by_its_tag)
