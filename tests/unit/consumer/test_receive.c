@@ -184,6 +184,8 @@ START_TEST(only_a_natural_number_is_an_offset_and_a_stream_redelivers_nothing)
 		{"l\x80\0\0\0\0\0\0\0", false, OFFSET_UNKNOWN},
 		{"L\x80\0\0\0\0\0\0\0", true, OFFSET_UNKNOWN, .is_near = true},
 		{"S\0\0\0\4text", false, OFFSET_UNKNOWN},
+		{"T\0\0\0\0\0\0\0\77", true, OFFSET_UNKNOWN},
+		{"? damaged", true, OFFSET_UNKNOWN},
 	};
 	struct maker m = {0};
 	config.delivery_limit = 20;
@@ -198,7 +200,8 @@ START_TEST(only_a_natural_number_is_an_offset_and_a_stream_redelivers_nothing)
 		ck_assert_uint_eq(receive_offset(&m.message), cases[i].offset);
 		ck_assert_int_eq(receive_is_like_stream(&m.message), cases[i].is_like_stream);
 		ck_assert_int_eq(receive_is_near_limit(&config, &m.message), cases[i].is_near);
-		ck_assert_int_eq(receive_is_counted(&m.message), cases[i].wire[0] != 'S');
+		ck_assert_int_eq(
+			receive_is_counted(&m.message), strchr("lL", cases[i].wire[0]) != NULL);
 		m.message.properties.size--;
 		ck_assert(!receive_is_counted(&m.message));
 	}

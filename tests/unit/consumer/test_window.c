@@ -407,6 +407,7 @@ START_TEST(one_whose_session_is_lost_runs_again_ever_later_and_who_keeps_order_w
 	ck_assert_int_eq(bad->park_reason, PARK_CRASHED);
 	ck_assert_str_eq(bad->park_detail, "the session was lost while the handler ran: shut down");
 	ck_assert_uint_eq(bad->crashes, 6);
+	ck_assert_uint_eq(bad->losses, 0);
 	ck_assert_ptr_eq(w.ready, bad);
 	done();
 }
@@ -653,6 +654,18 @@ START_TEST(a_copy_is_settled_with_its_original_only_if_fingerprints_prove_the_sa
 }
 END_TEST
 
+START_TEST(each_copy_is_judged_by_its_own_content)
+{
+	setup();
+	(void)deliver_body("k", "one");
+	(void)deliver_body("k", "one");
+	const struct delivery *other = deliver_body("k", "two");
+	ck_assert_uint_eq(outcome(take(), OUTCOME_DONE), 1);
+	ck_assert_ptr_eq(take(), other);
+	done();
+}
+END_TEST
+
 START_TEST(a_damaged_copy_goes_to_a_worker_and_later_copies_wait_behind_it)
 {
 	struct buf item = {0};
@@ -742,6 +755,7 @@ START_TEST(a_waiting_message_holds_up_only_younger_ones_and_only_if_it_will_run_
 	ck_assert(!window_is_held_up(&w, younger));
 	(void)window_outcome(&w, take(), OUTCOME_BUSY, NULL, NOW_MS);
 	ck_assert(window_is_held_up(&w, younger) && !window_is_held_up(&w, older));
+	ck_assert_uint_eq(window_wake(&w, 0), 1);
 	done();
 }
 END_TEST
@@ -1119,4 +1133,5 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	a_waiting_message_holds_up_only_younger_ones_and_only_if_it_will_run_soon,
 	repeated_outcomes_are_counted,
 	a_message_near_the_delivery_limit_takes_the_older_ones_with_it,
-	the_end_of_a_window_leaves_no_memory_behind)
+	the_end_of_a_window_leaves_no_memory_behind,
+	each_copy_is_judged_by_its_own_content)

@@ -753,6 +753,7 @@ END_TEST
 
 START_TEST(a_list_that_is_cut_off_shows_as_bytes)
 {
+	ck_assert_str_eq(text_of("\4\0\1a", 4), "?\\x04\\x00\\x01\\x61");
 	ck_assert_str_eq(text_of("\4\0", 2), "?\\x04\\x00");
 	ck_assert_str_eq(text_of("\4\1\0", 3), "?\\x04\\x01\\x00");
 	ck_assert_str_eq(text_of("\4\0\1a\0\1", 6), "?\\x04\\x00\\x01\\x61\\x00\\x01");
