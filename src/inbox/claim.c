@@ -41,7 +41,7 @@ static void queue_claim(struct inbox *x, struct tx *tx, struct results *ret)
 static void read_claim(struct inbox *x, struct tx *tx, const struct results *r)
 {
 	for (size_t i = 0; x->parts[i] != NULL; i++)
-		if (r->of_part[i] != NULL && x->parts[i]->read_claim != NULL)
+		if (r->of_part[i] != NULL)
 			x->parts[i]->read_claim(x, tx, r->of_part[i]);
 }
 
@@ -127,7 +127,7 @@ static void queue_commit(struct inbox *x, struct tx *tx, struct results *ret)
 static void read_commit(struct inbox *x, struct tx *tx, const struct results *r)
 {
 	for (size_t i = 0; x->parts[i] != NULL; i++)
-		if (r->of_part[i] != NULL && x->parts[i]->read_commit != NULL)
+		if (r->of_part[i] != NULL)
 			x->parts[i]->read_commit(x, tx, r->of_part[i]);
 }
 

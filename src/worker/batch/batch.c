@@ -177,7 +177,7 @@ static bool run_real_group(struct worker *w, struct group *g, uint64_t until_us)
 {
 	g->n = config_is_ordered(w->consumer) ? 1 : g->n;
 	bool is_recorded = true;
-	for (size_t i = 0; i < g->n && is_recorded; i++) {
+	for (size_t i = 0; i < g->n; i++) {
 		is_recorded = w->consumer->dedup == DEDUP_INBOX && g->jobs[i]->item.key.size != 0;
 		g->n = is_recorded ? g->n : i + 1;
 	}

@@ -43,10 +43,11 @@ static bool is_already_done(const struct config_route *route, const struct tx_re
 		db_error_class_of(route, t->err.sqlstate, RC_RETRY) == RC_OK;
 }
 
-/* Returns whether the failure may come from handle_batch as a whole, or from a joined INSERT. */
+/* Returns whether a failure that cannot be cut off may come from handle_batch as a whole, or from
+ * a joined INSERT. */
 static bool is_shared_failure(const struct tx_result *t)
 {
-	return (t->n_runnable > 1 && t->was_one_call && tx_result_culprit(t) == NULL) ||
+	return (t->n_runnable > 1 && t->was_one_call) ||
 		(t->n_runnable != 0 && t->report.suspects_join);
 }
 
