@@ -38,7 +38,8 @@ def of_conditions(source, conditions):
 def of_statements(source):
     for found in STATEMENT.finditer(source.code):
         before = source.code[:found.start(1)]
-        if source.function_at(found.start(1)) and before.count("(") == before.count(")") and not UNSEEN.match(found[1]):
+        is_whole = before.count("(") == before.count(")") and found[1].count("{") == found[1].count("}")
+        if source.function_at(found.start(1)) and is_whole and not UNSEEN.match(found[1]):
             yield Defect("drop", *found.span(1), "(void)0")
     for found in re.finditer(r"\.\w+ = 1\b", source.code if source.path.endswith(".h") else ""):
         yield Defect("drop", *found.span(), found[0][:-1] + "0")

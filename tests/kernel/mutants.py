@@ -56,7 +56,8 @@ def uses_of(source, position):
     if source.function_at(position) and not re.search(r"static const[^;]*$", source.code[:position]):
         return [position]
     *_, name = re.finditer(r"#define (\w+)|(\w+)\[\] =", source.code[:position])
-    return [use for found in re.compile(rf"\b{name[1] or name[2]}\b").finditer(source.code, position)
+    end = source.functions.get(source.function_at(position), (0, len(source.code)))[1]
+    return [use for found in re.compile(rf"\b{name[1] or name[2]}\b").finditer(source.code, position, end)
             for use in uses_of(source, found.start())]
 
 

@@ -7,6 +7,7 @@
 #include "host/loader.h"
 #include "ipc/span.h"
 #include "plugin/crash.h"
+#include "stats/activity.h"
 #include "supervisor/roles.h"
 
 #include <fcntl.h>
@@ -75,6 +76,7 @@ void process_start(struct process *p, const struct config *config, bool is_dev)
 	p->pid = fork();
 	if (p->pid == 0)
 		become_worker(fds, argv);
+	p->slot->pid = p->pid;
 	for (int i = 0; i < ROLE_FD_END; i++)
 		if (fds[i] != 0)
 			(void)close(fds[i]);
@@ -113,6 +115,7 @@ static void say_log(struct process *p)
 	}
 }
 
+#define OLD_US (INT64_C(10) * 365 * 86400 * 1000000) /* The server counts from 2000. */
 #define NAMED(name) [STATS_##name] = #name
 
 /* The gauges among these must be 0 between two commands. */
@@ -132,6 +135,9 @@ static void add_counters(struct buf *out, struct stats_slot *slot)
 		const uint64_t n = counters[i] != NULL ? atomic_exchange(&slot->counter[i], 0) : 0;
 		if (n != 0 && i < STATS_FIRST_GAUGE)
 			buf_addf(out, "%s=%" PRIu64 " ", counters[i], n);
+		else if (n != 0 && i == STATS_handler_until_ms)
+			buf_addf(out, "deadline=%" PRId64 "s ",
+				((int64_t)n - now_ms() + 4990) / 5000 * 5);
 		else if (n != 0)
 			buf_addf(out, "%s ", counters[i]);
 	}
@@ -160,7 +166,7 @@ static void add_notes(struct buf *out, struct process *p)
 			buf_add_str(out, r.p == note_keys(note).data ? "=" : ",");
 			key_text(short_decode(&r), out);
 		}
-		buf_add_str(out, " ");
+		buf_add_str(out, note->kind == NOTE_DONE && note->at_us < OLD_US ? "(old) " : " ");
 		if (note->kind == NOTE_STORED &&
 			*tables_ask("SELECT 1 FROM witness WHERE tick = %" PRId64, note->proof) !=
 				'1')
@@ -180,11 +186,26 @@ static void say_spans(const struct process *p)
 				s.text[SPAN_ERROR].data);
 }
 
+static void say_message(
+	void *unused, const struct stats_slot *slot, const struct activity_message *m)
+{
+	AUTO(buf) struct buf key = {0};
+	(void)unused, (void)slot;
+	key_text(bytes_of(m->key, m->key_size), &key);
+	say("running %s of %" PRIu32, buf_str(&key), m->batch);
+}
+
+void process_say_running(const struct process *p)
+{
+	(void)activity_read(p->slot, say_message, NULL);
+}
+
 void process_say(struct process *p)
 {
 	AUTO(buf) struct buf line = {0};
 	eventfd_t wakes;
 	say_log(p);
+	process_say_running(p);
 	if (p->slot->error[0] != '\0')
 		say("status %s", p->slot->error);
 	p->slot->error[0] = '\0';

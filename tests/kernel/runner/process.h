@@ -25,6 +25,7 @@ struct process {
 void process_start(struct process *p, const struct config *config, bool is_dev);
 /* Says what the worker has logged, counted, noted and traced since the last call. */
 void process_say(struct process *p);
+void process_say_running(const struct process *p);
 /* Closes the channel, and returns the exit code, or 128 and the signal. */
 int process_end(struct process *p);
 

@@ -62,6 +62,8 @@ extern const struct script_command worker_commands[];
 
 /* Stops the worker, and forgets its configuration and its deliveries. */
 void worker_reset(void);
+/* Says which messages the worker shows as running. */
+void worker_peek(void);
 /* Offers deliveries again and runs retries, as a consumer does, until no work is left. */
 void worker_drain(void);
 

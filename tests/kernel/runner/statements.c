@@ -18,6 +18,7 @@ struct plan {
 	enum fault fault;
 	char text[128]; /* The fault hits the next statement that contains this text. */
 	char sqlstate[6];
+	bool peeks;
 	char meanwhile[256]; /* The other session runs this before that statement's round trip. */
 };
 
@@ -72,6 +73,8 @@ static uint8_t execute(struct session *s)
 	if (watch.next_plan < watch.n_plans && contains(s->bound, plan->text)) {
 		if (plan->meanwhile[0] != '\0')
 			tables_run_other(plan->meanwhile);
+		if (plan->peeks)
+			worker_peek();
 		fault = plan->fault;
 		watch.next_plan++;
 		if (fault == FAULT_FAIL)
@@ -218,6 +221,12 @@ static void run_meanwhile(char *statement)
 	(void)snprintf(p->meanwhile, sizeof p->meanwhile, "%s", statement != NULL ? statement : "");
 }
 
+static void run_peek(char *text)
+{
+	plan(FAULT_NONE, "", text);
+	watch.plans[watch.n_plans - 1].peeks = true;
+}
+
 static void run_fail(char *text)
 {
 	const char *sqlstate = strsep(&text, " ");
@@ -242,6 +251,6 @@ static void run_count(char *text)
 	say("%d", n);
 }
 
-const struct script_command statement_commands[] = {{"after", run_after},
+const struct script_command statement_commands[] = {{"after", run_after}, {"peek", run_peek},
 	{"meanwhile", run_meanwhile}, {"fail", run_fail}, {"cut", run_cut}, {"lose", run_lose},
 	{"count", run_count}, {NULL}};

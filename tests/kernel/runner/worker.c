@@ -7,6 +7,7 @@
 
 #include "consumer/broker/receive.h"
 #include "message/draft.h"
+#include "stats/alone.h"
 
 #include <ctype.h>
 #include <poll.h>
@@ -26,7 +27,7 @@ static struct {
 	char top[300], database[200], path[400];
 	struct config *config;
 	struct process process;
-	bool is_dev, is_ready, is_refused;
+	bool is_dev, is_ready, is_refused, is_together;
 	struct delivery deliveries[MOST_DELIVERIES];
 	size_t n_deliveries;
 	struct retry_ref taken;
@@ -186,8 +187,12 @@ static void finish(void)
  * so must all earlier ones, such as that of a duplicate's first copy. */
 static void exchange(int n_answers)
 {
+	w.awaited += n_answers;
+	if (w.is_together) {
+		w.is_together = false;
+		return;
+	}
 	AUTO(free) char *lsn = xstrdup(tables_ask("SELECT pg_logical_emit_message(false, '', '')"));
-	w.awaited = n_answers;
 	w.needs_flush = false;
 	w.process.witness->seen.watched_ms = UINT64_MAX / 2; /* The time sets off no statement. */
 	statements_watch(true);
@@ -440,6 +445,27 @@ static void run_start(char *unused)
 	(void)start();
 }
 
+static void run_together(char *unused)
+{
+	run_start(unused);
+	w.is_together = true;
+}
+
+static void run_stopping(char *beside)
+{
+	(void)start();
+	struct stats *stats = w.process.stats;
+	stats_set(
+		stats_slot_take(stats, STATS_CONSUMER, "main", 0), STATS_state, CONSUMER_DRAINING);
+	if (*beside != '\0')
+		(void)alone_ask(stats, stats_slot_take(stats, STATS_WORKER, "main", 1));
+}
+
+void worker_peek(void)
+{
+	process_say_running(&w.process);
+}
+
 static void run_send(char *texts)
 {
 	const size_t first = w.n_deliveries;
@@ -514,6 +540,7 @@ static void run_shell_line(char *line)
 }
 
 const struct script_command worker_commands[] = {{"top", run_top}, {"database", run_database},
-	{"config", run_config}, {"start", run_start}, {"send", run_send}, {"park", run_park},
-	{"abort", run_abort}, {"retry", run_retry}, {"crashed", run_crashed},
-	{"summarize", run_summarize}, {"logins", run_logins}, {"shell", run_shell_line}, {NULL}};
+	{"config", run_config}, {"start", run_start}, {"together", run_together},
+	{"stopping", run_stopping}, {"send", run_send}, {"park", run_park}, {"abort", run_abort},
+	{"retry", run_retry}, {"crashed", run_crashed}, {"summarize", run_summarize},
+	{"logins", run_logins}, {"shell", run_shell_line}, {NULL}};

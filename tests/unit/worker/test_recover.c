@@ -95,6 +95,7 @@ static const struct row rows[] = {
 	{"their COMMIT fails", RC_REJECT, 3, 3, NOBODY, "23514", ONE_CALL, STEP_STOP, OUTCOME_ALONE},
 	{"their gate fails", RC_RETRY, 3, 3, NOBODY, "22012", 0, STEP_STOP, OUTCOME_ALONE},
 	{"handle_batch fails", RC_RETRY, 3, 3, NOBODY, "", ONE_CALL, STEP_ONE_BY_ONE, OUTCOME_ALONE},
+	{"the claim fails", RC_RETRY, 3, 0, NOBODY, "", JOINED, STEP_STOP, OUTCOME_ALONE},
 	{"and again", RC_RETRY, 3, 3, NOBODY, "", ONE_CALL | WAS_ONE_BY_ONE, STEP_STOP, OUTCOME_ALONE},
 	{"joined rows fail", RC_RETRY, 3, 3, NOBODY, "42703", JOINED, STEP_ONE_BY_ONE, OUTCOME_ALONE},
 	{"one joined row fails", RC_RETRY, 1, 1, 0, "42703", JOINED, STEP_ONE_BY_ONE, OUTCOME_PARKED},
