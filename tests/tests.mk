@@ -347,6 +347,7 @@ check:
 	$(RUN) check-differential check-histories check-install check-examples check-docs $(TEST_PROGRAMS)
 
 .PHONY: $(KERNEL_TARGETS)
+check-kernel: export INBOXD_TEST_LANES ?= $(shell echo $$((2 * $$(nproc))))
 check-kernel:
 	$(call prepare,check,check-programs)
 	$(RUN) $(TEST_PROGRAMS) -- $(or $(SUITES),$(KERNEL_TESTS))
