@@ -5,6 +5,7 @@ import json
 import os
 import subprocess
 import time
+from importlib import import_module
 from pathlib import Path
 
 import psycopg2
@@ -18,11 +19,16 @@ BALLAST = [str(n) * 20 for n in range(int(os.environ["BALLAST"]))]  # No garbage
 FACTS = """SELECT user = current_database(), current_schema, current_setting('TimeZone'), current_setting('DateStyle'),
   current_setting('client_encoding'), current_setting('geqo'), current_setting('application_name') = 'shop'"""
 
-sentry_sdk.init(os.environ["COLLECTOR"], shutdown_timeout=10)
 engine = sqlalchemy.create_engine(URL)
 orders = sqlalchemy.Table("own", sqlalchemy.MetaData(), sqlalchemy.Column("id", sqlalchemy.Text))
 app = Celery(broker=os.environ["AMQP_URL"])
 app.conf.task_default_queue = os.environ["QUEUE"]
+if not os.environ["PATCH_IN"]:
+    sentry_sdk.init(os.environ["COLLECTOR"], shutdown_timeout=10)
+elif os.environ["PATCH_IN"] == "tasks":
+    app.conf.imports = ["patches"]
+else:
+    import_module("patches")
 
 
 def note(event):

@@ -72,7 +72,7 @@ class Worker(Stage):
         collector = self.enter_context(harness.HttpServer(self.collect)).url.replace("//", "//key@") + "/1"
         (self.directory / "services").write_text("[shop]\noptions=-cgeqo=off\n")
         self.url = self.environment.pop("DATABASE_URL")
-        self.environment.update(COLLECTOR=collector, C_FORCE_ROOT="1", BALLAST="0", URL_IN="SHOP_URL",
+        self.environment.update(COLLECTOR=collector, C_FORCE_ROOT="1", BALLAST="0", URL_IN="SHOP_URL", PATCH_IN="",
                                 SHOP_URL=self.url, PGSERVICEFILE=f"{self.directory}/services")
 
     def collect(self, request):
@@ -196,6 +196,25 @@ def recycling(w):
     yield from stop(w, 1, "--max-tasks-per-child=1")
 
 
+def patches(w, place="application"):
+    w.begin(1, PATCH_IN=place)
+    yield "Celery's modules before them", w.ask("seen = import_module('patches').LOADED")
+    for moment in "at first", "after remote control":
+        w.send("1 / 0")
+        seen = w.ask("p = import_module('patches'); seen = p.transactions[-1:], p.active")
+        assert w.side != OWN or seen == [["run"], ["__trace__", "build_tracer"]], seen
+        yield f"Sentry's transaction and the wrappers {moment}", seen
+        harness.run([w.python, "-m", "celery", "-b", w.uri, "control", "-t", "3", "time_limit", "run", "50"])
+
+
+def patches_in_tasks(w):
+    yield from patches(w, "tasks")
+
+
+def patches_in_worker_init(w):
+    yield from patches(w, "worker_init")
+
+
 def memory(w):
     w.begin(4, BALLAST="300000")
     for each in [w.send("sql('SELECT pg_sleep(0.05)')") for _ in range(40)]:
@@ -212,7 +231,8 @@ class Subject(Framework):
 
     def observe(self, version, side, wanted):
         seen = {}
-        for scenario in parameters, database_url, variables, own_options, endings, stop, recycling, memory:
+        for scenario in (parameters, database_url, variables, own_options, endings, stop, recycling, patches,
+                         patches_in_tasks, patches_in_worker_init, memory):
             if wanted(scenario.__name__):
                 with Worker(celery_versions.python_of(version), side) as worker:
                     seen |= {f"{scenario.__name__}: {name}": value for name, value in scenario(worker)}

@@ -68,7 +68,7 @@ class Child:
             self.settings = program.board.values[SETTINGS]
             program.load_settings(program.saved["worker"])
             self.events.enabled = program.saved["has_events"]
-            program.worker.consumer.update_strategies()
+            self.tasks.update_strategies()
 
     def conclude(self, line: bytes, end: End) -> None:
         channel.write(b"\n")  # The previous process may have died within a line.

@@ -20,7 +20,6 @@ def run(options: argparse.Namespace, start: Callable[[Any, dict[str, Any]], int]
     """Calls `start` with the application's Worker class and its arguments, and exits with the result."""
     os.chdir(options.workdir or ".")
     sys.path.insert(0, os.getcwd())
-    setattr(import_module("celery.apps.worker"), "check_privileges", lambda _: None)  # inboxd has chosen the user.
     celery = import_module("celery.bin.celery").celery
     worker = celery.commands["worker"]
     usual = worker.callback
@@ -28,6 +27,7 @@ def run(options: argparse.Namespace, start: Callable[[Any, dict[str, Any]], int]
     def intercept(**given: Any) -> None:
         app = click.get_current_context().obj.app
         kind = app.Worker
+        setattr(import_module("celery.apps.worker"), "check_privileges", lambda _: None)  # inboxd has chosen the user.
         app.Worker = lambda **arguments: sys.exit(start(kind, {**arguments, "quiet": True}))
         usual(**{**given, **IGNORED})
 

@@ -54,8 +54,15 @@ class Tasks:
         consumer.timer = SimpleNamespace(call_at=lambda eta, call, arguments, **_: call(*arguments))
         consumer.qos = SimpleNamespace(increment_eventually=lambda: None, decrement_eventually=lambda: None)
         consumer.pool.apply_async = self.execute
-        consumer.update_strategies()
+        self.update_strategies()
         return consumer.create_task_handler(promise=lambda call_soon, arguments, **_: arguments[0])
+
+    def update_strategies(self) -> None:
+        """Keeps the tracers, which libraries may have wrapped.  Celery builds them only once in a pool's process."""
+        tracers = [(task, task.__trace__) for task in self.app.tasks.values() if task.__trace__]
+        self.worker.consumer.update_strategies()
+        for task, tracer in tracers:
+            task.__trace__ = tracer
 
     def watch_failures(self) -> None:
         handle_failure = trace.TraceInfo.handle_failure

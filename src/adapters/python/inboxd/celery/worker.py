@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: MIT
 # mypy: disable-error-code="import"
-"""Starts Celery's own worker with a pool of one task process, which gets its messages from inboxd."""
+"""Starts Celery's own worker with a pool of one task process, which gets its messages from inboxd.
+
+Celery's worker modules import functions by name, which Sentry and other libraries replace while the application loads.
+So those modules, and ours that need them, are imported only afterwards, as in Celery's own worker.
+"""
 from __future__ import annotations
 
 import argparse
@@ -10,15 +14,10 @@ import sys
 from typing import Any
 
 from celery import signals
-from celery.worker.consumer import Consumer
 from kombu.utils.imports import symbol_by_name
 
 from .. import channel
-from . import command, database, description
-from .child import Child
-from .node import Node
-from .pool import Pool
-from .program import Program
+from . import command, database
 
 KEY = "key: ['first:header:inboxd-id|header:id', header:retries]"
 
@@ -49,6 +48,8 @@ def turn_off(worker: Any, features: list[str]) -> None:
 
 def share(worker: Any, template: Any) -> list[str]:
     """Loads what each node would load for itself, and returns in the nodes."""
+    from celery.worker.consumer import Consumer
+
     for step in *worker.Blueprint.default_steps, *Consumer.Blueprint.default_steps:
         symbol_by_name(step)
     worker.app.backend
@@ -59,6 +60,11 @@ def share(worker: Any, template: Any) -> list[str]:
 
 def adapt(worker: Any, options: argparse.Namespace, template: Any) -> None:
     """Replaces the pool and the consumer, before the worker creates them."""
+    from . import description
+    from .node import Node
+    from .pool import Pool
+    from .program import Program
+
     description.check_broker(worker.app)
     turn_off(worker, options.without)
     warnings = share(worker, template) if template is not None else []
@@ -83,6 +89,9 @@ def start(options: argparse.Namespace, template: Any, kind: Any, arguments: dict
             adapt(self, options, template)
 
     worker = Worker(**{**arguments, "autoscale": None, "use_eventloop": True})
+    from .child import Child
+    from .pool import Pool
+
     if not Pool.program.is_rehearsal:
         worker.start()
         return int(worker.exitcode or 0)
