@@ -113,7 +113,10 @@ static int run(struct ctl *ctl)
 	if (m->all && !m->print)
 		ctl_fail(ctl, EX_USAGE, "--all goes with --print");
 	/* With the schema named as well, --all needs neither configuration nor database. */
-	const char *given = m->all && ctl->schema != NULL ? ctl->schema : ctl_login(ctl).schema;
+	const char *given = ctl->schema;
+	ctl->subject.is_migration = true;
+	if (given == NULL)
+		given = (m->all ? ctl_configured_login : ctl_login)(ctl).schema;
 	struct db_schema_choice schema;
 	struct err err;
 	if (db_schema_choose(m->all ? NULL : ctl_db(ctl), given, &schema, &err) != RC_OK)

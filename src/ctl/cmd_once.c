@@ -261,6 +261,7 @@ static void open_session(struct once *o)
 	struct ctl *ctl = &o->ctl;
 	struct err err;
 	o->sockets.listener = o->sockets.lock_fd = o->sockets.all_fd = -1;
+	ctl->subject = (struct login_subject){.consumer = o->consumer, .key = o->key};
 	o->login = ctl_login(ctl);
 	if (!o->login.prepared_statements && !o->sockets.has_proxy_only)
 		ctl_fail(ctl, EX_CONFIG,

@@ -144,6 +144,8 @@ static void choose_parts(struct recover *r)
 		ctl->n_operands != 0 ? ctl_find_consumer(ctl, ctl->operands[0]) : NULL;
 	(void)ctl_use_database_of(ctl, named != NULL ? named->name : NULL);
 	const struct config_database *database = ctl_find_database(ctl, ctl->database);
+	if (ctl->schema == NULL) /* In any other inbox, all messages would look lost. */
+		ctl->schema = database->schema;
 	r->parts = xcalloc(config->n_consumers + 1, sizeof *r->parts);
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		const struct config_consumer *c = config->consumers[i];

@@ -250,7 +250,7 @@ static char *configured_schema(const struct ctl *ctl, char *otherwise)
 	return otherwise;
 }
 
-struct config_database ctl_login(struct ctl *ctl)
+struct config_database ctl_configured_login(struct ctl *ctl)
 {
 	static const struct config *defaults;
 	struct buf errors = {0};
@@ -265,6 +265,25 @@ struct config_database ctl_login(struct ctl *ctl)
 		config_replace_login(&login, ctl->conninfo);
 	if (ctl->schema != NULL)
 		login.schema = ctl->schema;
+	return login;
+}
+
+struct config_database ctl_login(struct ctl *ctl)
+{
+	struct config_database login = ctl_configured_login(ctl);
+	struct login_schema choice;
+	struct err err;
+	if (ctl->conninfo == NULL || ctl->database != NULL || ctl->schema != NULL ||
+		login.schema == NULL)
+		return login;
+	if (login_schema_choose(&login, ctl->subject, &choice, &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+	if (choice.other != NULL) {
+		print_name(ctl);
+		(void)fprintf(stderr, ": using the schema %s; if you mean %s, add --schema %s\n",
+			choice.name, choice.other, choice.other);
+	}
+	login.schema = ctl->schema = UNCONST(choice.name);
 	return login;
 }
 
@@ -337,6 +356,7 @@ bool ctl_says_yes(const char *text)
 
 const char *ctl_use_database_of(struct ctl *ctl, const char *name)
 {
+	ctl->subject.consumer = name;
 	if (name == NULL || (ctl->conninfo != NULL && ctl->database == NULL))
 		return name;
 	const struct config_consumer *c = config_find_consumer(ctl_config(ctl), name);

@@ -8,6 +8,7 @@
 
 #include "config/config.h"
 #include "base/table.h"
+#include "ctl/login_schema.h"
 #include "db/db.h"
 #include "inbox/array.h"
 #include "message/draft.h"
@@ -32,6 +33,7 @@ struct ctl {
 	bool help, version;
 	uint32_t given;                     /* a bit for each of the command's own options */
 	char *database, *conninfo, *schema; /* of CTL_LOGIN; NULL: as configured */
+	struct login_subject subject;       /* A command sets it before its first login. */
 	struct draft draft;                 /* of CTL_MESSAGE */
 	struct config *config;              /* NULL: not read yet */
 	struct db_conn *db;                 /* NULL: not connected yet */
@@ -195,8 +197,10 @@ struct ctl_period {
 };
 struct ctl_period ctl_period(struct ctl *ctl, const char *since, const char *until);
 
-/* The database to log in to.  With --conninfo the configuration is not read: the database's owner
+/* The database to log in to.  With --conninfo the configuration is optional: the database's owner
  * need not be able to read the daemon's file. */
+struct config_database ctl_configured_login(struct ctl *ctl);
+/* Returns the same, but may ask the database for the schema: see login_schema.h. */
 struct config_database ctl_login(struct ctl *ctl);
 
 /* The session; connects at the first call. */
