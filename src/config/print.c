@@ -59,7 +59,8 @@ static void put_scalar(struct printing *p, const struct yaml_node *node, bool is
 		buf_add_str(&shown, node->text);
 	env_escape(buf_str(&shown), &escaped);
 	const char *text = buf_str(is_as_written ? &shown : &escaped);
-	if (node->is_literal || (!node->is_quoted && scalar_integer(text, &number) == NULL))
+	if ((node->is_literal && strcmp(text, MASK) != 0) ||
+		(!node->is_quoted && scalar_integer(text, &number) == NULL))
 		buf_add_str(p->out, text);
 	else
 		config_print_text(p->out, text);

@@ -57,7 +57,9 @@ class Configs(unittest.TestCase):
         for release in releases():
             for config in configs.of(release):
                 with self.subTest(f"{release.name} {config.name}"):
-                    old = values(configs.load((config / "printed.yaml").read_text()))
+                    # 0.4.0 has printed a masked boolean without quotes, which is not YAML.
+                    old = values(configs.load((config / "printed.yaml").read_text().replace(
+                        ": ********\n", ': "********"\n')))
                     new = values(configs.load(configs.printed(present(), config)))
                     self.assertEqual([f"{option}: was {value}, is {new.get(option)}" for option, value in old.items()
                                       if new.get(option) != value and not is_excused(release, config, option)], [])
