@@ -230,7 +230,7 @@ schema:
 
 # Tests that what was released keeps working.
 check-released:
-	$(call prepare,check frameworks,all)
+	$(call prepare,check frameworks plugins,all)
 	$(PYTHON_RUN) --set max_connections=800 $(B) tests/released $(SUITES)
 
 COMMIT ?=

@@ -13,6 +13,8 @@ import names
 import names_sql
 import record
 import record_extremes
+import record_lineage
+import record_plugins
 from release import RECORDINGS, built, git
 
 
@@ -31,6 +33,8 @@ PARTS = {
     "configs": lambda build, out: configs.record(build, names.read(out), out),
     "rows": record.record,
     "extremes": record_extremes.record,
+    "lineage": record_lineage.record,
+    "plugins": record_plugins.record,
     "handlers": lambda build, out: copy_handlers(build.source, out),
 }
 

@@ -57,7 +57,7 @@ def used(config):
             if inner_path in SECTIONS:
                 is_map = name in ("brokers", "databases", "consumers")
                 yield from walk(list(inner.values()) if is_map else inner, SECTIONS[name])
-            elif inner_path == "consumer.routes":
+            elif inner_path in ("consumer.routes", "schedules"):
                 yield from walk(list(inner.values()), inner_path)
             elif inner_path == "consumer.options" and value.get("handler") in SHIPPED_HANDLERS:
                 yield from walk(inner, value["handler"])

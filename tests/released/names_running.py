@@ -19,13 +19,16 @@ import urllib.request
 
 import yaml
 
+import witness
 from harness import DEADLINE_S, HttpServer, Site, postgres_program, run
+from record_lineage import Loss
+from record_plugins import Shop
 
 TOKEN = "a-token-for-the-tests-of-names"
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number",
               type(None): "null"}
 VALUE_MEMBERS = ("outcome", "verdict", "claim", "end", "state", "action", "configuration", "inboxd")
-OPEN_LABELS = ("consumer", "publisher", "database", "version")
+OPEN_LABELS = ("consumer", "publisher", "database", "version", "build")
 
 # The consumer `orders` inserts the id.  A text is rejected, and 0 is retried in an hour.
 ORDERS = {"queue": "orders", "handler": "sql", "max_message_bytes": "1KiB",
@@ -197,6 +200,8 @@ def collect(build, known):
         yield from scene.command("consumers-accept", "consumers", "accept", "orders", config=changed)
         yield from scene.command("consumers-rename-unknown", "consumers", "rename", "nobody", "other")
         yield from scene.command("consumers-remove", "consumers", "remove", "jobs", "--yes")
+        yield from of_builds(scene)
+        yield from of_gap(scene)
 
 
 def send_messages(scene, daemon):
@@ -453,6 +458,41 @@ def of_failures(scene):
             ("check-no-broker", no_broker, "--check", "--connect"), ("print-wrong", wrong, "--print-config"),
             ("start-wrong", wrong), ("unknown-flag", wrong, "--no-such-flag"), ("connect-alone", wrong, "--connect")):
         yield f"exit inboxd {situation} {run([scene.build.inboxd, '-c', config, *flags], status=None).returncode}"
+
+
+def of_builds(scene):
+    if not scene.has("rollback"):
+        return
+    with Shop(scene.build) as shop:
+        for version in 1, 2:
+            shop.install(version)
+            daemon = shop.start().wait_until_ready()
+            daemon.wait_for(lambda: f'"{version}"' in shop.builds(), "an accepted build")
+            yield from scene.command("rollback" if version == 2 else "rollback-refused", "rollback", "shop",
+                                     config=shop.config)
+            daemon.stop()
+
+
+def of_gap(scene):
+    if not scene.has("recover"):
+        return
+    yield from scene.command("database", "database", "status")
+    with witness.Site("gap") as site:
+        loss = Loss(scene.build, site)
+        loss.lose_commits()
+        with loss.reporting():
+            for situation, line in {
+                "database-gap": "database status",
+                "database-lost": "database lost",
+                "recover-dry-run": "recover --dry-run",
+                "recover-unconfirmed": "recover",
+                "recover": "recover --yes",
+                "database-resolve-undecided": "database resolve",
+                "database-resolve": "database resolve --timeouts cancel --yes",
+                "database-adopt-refused": "database adopt --copy --yes",
+                "database-adopt": "database adopt --copy --force --yes",
+            }.items():
+                yield from scene.command(situation, *line.split(), config=site.config)
 
 
 def of_endpoint(scene):

@@ -83,7 +83,12 @@ class History(Recorder):
     def kill_replay(self, queue, *arguments):
         """Kills the command when it has parked its first messages, for which no daemon runs.  Returns its id."""
         command = self.site.spawn(self.build.inboxctl, "-c", self.site.config, "replay", *arguments)
-        command.wait_for(lambda: self.sql("SELECT FROM @.parked_view WHERE queue = %s", queue), "parked messages")
+
+        def has_parked():
+            if self.has_table("replay_count"):  # A daemon parks them, but it would also run them.
+                self.sql("SELECT @.feed_replay(id) FROM @.replay_view WHERE consumer = %s", queue)
+            return self.sql("SELECT FROM @.parked_view WHERE queue = %s", queue)
+        command.wait_for(has_parked, "parked messages")
         command.kill()
         return str(self.sql("SELECT max(id) FROM @.replay_view")[0][0])
 
@@ -113,6 +118,17 @@ class History(Recorder):
             with self.noting(message):
                 self.ctl("replay", "--consumer", "rejected", "--yes", status=1)
 
+    def store_a_replay_of_stale_messages_and_a_forgotten_run(self):
+        if not self.has_table("replay_count"):
+            return
+        queue = self.add("outdated", history=HISTORY, order={"entity": "header:entity", "version": "header:version"})
+        self.facts[queue] = True
+        with self.running(queue):
+            self.handle(*(Message(queue, f"outdated.{n}", {"entity": "e", "version": n}) for n in "123"))
+            self.ctl("replay", "--key", "outdated.1", "--yes", status=None)
+        self.kill_replay(queue, "--consumer", queue, "--stale", "--rate", "1/3s", "--yes")
+        self.ctl("message", "forget", queue, "outdated.2", "--yes")
+
     def leave_a_gap_in_the_counts(self):
         """Commits a row that the janitor has passed, and notes what inboxctl shows of the whole history."""
         if not self.has_table("history_gap"):
@@ -133,4 +149,4 @@ class History(Recorder):
         self.facts["replays"] = shown("replay", "--list")
         self.facts["counts"] = [len(self.sql(f"SELECT FROM @.history WHERE {condition}")) for condition in (
             "outcome = 'done'", "outcome IN ('stale', 'superseded')", "outcome = 'done' AND attempts > 1",
-            "outcome IN ('sent', 'cancelled')")]
+            "outcome IN ('outbox', 'sent', 'cancelled')")]

@@ -33,6 +33,16 @@ class Scheduling(Recorder):
                 for number in 2, 3:
                     self.park(Message("limited", f"{name}.{number}", group))
 
+    def store_equal_messages_without_deduplication(self):
+        if not self.has_column("parked", "stands_alone"):
+            return
+        with self.apart("equal"), self.running(self.add("equal", dedup="none", group=BY_GROUP | {"rate": "1/1h"})):
+            self.site.send(Message("equal", "equal.1"))
+            self.daemon.wait_for(lambda: "equal.1" in self.site.effects(), "the first message of the group")
+            for _ in range(2):
+                self.park(Message("equal", "equal.2"))
+        assert self.sql("SELECT FROM @.parked WHERE stands_alone")
+
     def store_a_group_that_is_held_back(self):
         if not self.has_table("group_limit"):
             return
@@ -95,6 +105,15 @@ class Scheduling(Recorder):
                 Message("quiet_versions", f"{entity}.{version}", {"entity": entity, "version": version})
                 for entity in "ab" for version in ("10", "30", "20")))
             self.site.settle(self.daemon, "quiet", "quiet_versions")
+
+    def store_a_debounced_message_whose_successor_has_failed(self):
+        if not self.has_column("parked", "replaced_by"):
+            return
+        with self.apart("folded"), self.running(self.add("folded", order=BY_ENTITY, debounce={"quiet": "5s"})):
+            self.park(Message("folded", "folded.1", {"entity": "e"}))
+            self.park(Message("folded", "folded.2", {"entity": "e", "fault": "reject"}))
+            self.daemon.wait_for(lambda: self.sql(
+                "SELECT FROM @.parked WHERE queue = 'folded' AND state = 'failed' AND replaces > 0"), "its failure")
 
     def store_timeouts(self):
         if not self.has_function("set_timeout"):

@@ -29,6 +29,7 @@ class Recorder:
     def __init__(self, build, site):
         self.build, self.site = build, site
         self.consumers, self.messages, self.facts = {}, [], {}
+        self.options = {}  # These are further options at the top of the configuration.
         self.daemon = None
         self.configure({"first": self.consumer("first")})
         self.ctl("migrate", *site.grant_options(build))
@@ -39,7 +40,7 @@ class Recorder:
         return {"queue": queue, "handler": "witness", **options}
 
     def configure(self, consumers, name="inboxd"):
-        return self.site.configure({"defaults": DEFAULTS, "consumers": consumers}, self.build, name)
+        return self.site.configure({"defaults": DEFAULTS, "consumers": consumers, **self.options}, self.build, name)
 
     def ctl(self, *arguments, **options):
         return self.site.ctl(*arguments, build=self.build, env={**os.environ, "SUDO_USER": "ann"}, **options)
@@ -144,6 +145,9 @@ class Recorder:
         head = "-- SPDX-License-Identifier: MIT\n-- Written by this release for tests/released/record.py: {}.\n"
         if self.has_table("history"):
             self.sql("UPDATE @.history SET host = 'recorded_host' WHERE host IS NOT NULL")
+        if self.has_table("lineage"):
+            self.facts["lineage"] = True
+            self.sql("UPDATE @.daemon SET host = 'recorded_host'")
         dump = self.site.dump("--schema", self.schema, "--no-privileges")
         (out / "dump.sql").write_text(head.format("every kind of row") + without_host(dump), "utf-8")
         grants = re.findall(r"(?m)^(?:GRANT|REVOKE) .*;\n", self.site.dump("--schema", self.schema, "--schema-only"))

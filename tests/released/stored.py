@@ -22,6 +22,7 @@ class Site(witness.Site):
         self.facts = json.loads(self.read(folder / "stored.json"))
         self.schema = self.facts["schema"]
         self.consumers = self.facts["consumers"]
+        self.options = {}  # These are further options at the top of the configuration.
         self.messages = [witness.Message(**message) for message in self.facts["messages"]]
 
     def sql(self, statement, *parameters):
@@ -32,9 +33,12 @@ class Site(witness.Site):
         """Loads the rows as if the recording had ended `age` ago; None leaves their times as they are."""
         self.load(self.folder / "dump.sql")
         self.load(self.folder / "grants.sql")
+        self.become_original(self.schema)
         if age is not None:
-            self.shift(self.value("SELECT extract(epoch FROM now() - %s::timestamptz - %s::interval) || ' seconds'",
-                                  self.facts["at"], age))
+            seconds = self.value("SELECT extract(epoch FROM now() - %s::timestamptz - %s::interval)",
+                                 self.facts["at"], age)
+            self.shift(f"{seconds} seconds")
+            self.shift_us = int(seconds * 1000000)
 
     def shift(self, interval):
         """Adds an interval to all times.  No trigger runs, because it could add rows that the release did not store."""
@@ -59,7 +63,7 @@ class Site(witness.Site):
         """Writes the release's configuration, or its part for these queues, with further defaults."""
         consumers = {name: options for name, options in self.consumers.items()
                      if queues is None or options["queue"] in queues}
-        return self.configure({"defaults": self.facts["defaults"] | defaults, "consumers": consumers},
+        return self.configure({"defaults": self.facts["defaults"] | defaults, "consumers": consumers, **self.options},
                               build, name, role)
 
     def migrate(self, *options, status=0):

@@ -9,6 +9,7 @@ import hashlib
 import itertools
 import json
 import os
+import re
 import threading
 import unittest
 
@@ -23,10 +24,12 @@ from witness import Message
 
 # The migration of the first release was replaced by another one with the same number, so no file has its checksum.
 FIRST_MIGRATION = "0001_inboxd"
-# These columns have no value in the recordings.  They need a named cluster, a publisher that was killed, or a very
-# large body.
+# These columns have no value in the recordings.  They need a named cluster, a publisher that was killed, a very
+# large body, expired rows, a wrong clock, a standby, or a rare course of a gap or a replay.  replay.skipped is unused.
 NOT_RECORDED = """consumer.cluster consumer_entry.cluster outbox_lease.broker outbox_lease.token outbox_lease.until
-    parked_chunk.seq""".split()
+    parked_chunk.seq original_queue.cluster lineage.swept_at lineage.pruned lineage.misdated lineage.misdated_at
+    lineage.drop_after lineage.drop_asked_at gap.has_early_run gap.places replay.skipped replay.known_failures
+    replay_count.duplicates""".split()
 
 # Each statement describes one kind of object in the schema @.
 TABLES = "FROM pg_class c WHERE c.relnamespace = '@'::regnamespace"
@@ -86,7 +89,7 @@ class Migration(Base):
         self.assertEqual(site.schemas(), [site.schema])
         for statement, rows in before.items():
             with self.subTest(statement):
-                self.assertTrue(rows)
+                self.assertTrue(rows or statement.endswith(("gap_view", "lost_view")))  # See test_stored_lineage.py.
                 self.assertCountEqual(site.sql(statement), rows)
                 if statement.endswith("parked_group_view"):  # Readers see no details, so their groups are larger.
                     total = f"SELECT sum(messages::bigint) FROM ({statement}) groups"
@@ -186,11 +189,11 @@ class Migration(Base):
                 pass
         # The delayed copy is left out, because it has the place of its original.
         copy = site.apart("delayed")[1].parked if "delayed" in site.facts else 0
-        taken = [(parked, place) for parked, token, place in site.sql(
-            "SELECT id, token, place FROM @.parked WHERE state = 'waiting' AND id <> %s ORDER BY id", copy)
+        taken = [(consumer, place) for parked, consumer, token, place in site.sql(
+            "SELECT id, consumer, token, place FROM @.parked WHERE state = 'waiting' AND id <> %s ORDER BY 2, 1", copy)
             if token != tokens[parked]]
         self.assertGreater(len(taken), len(messages) // 2)
-        self.assertEqual([place for _, place in taken], sorted({place for _, place in taken}))
+        self.assertEqual(taken, sorted(set(taken)))  # Different consumers have parked theirs side by side.
 
     def test_a_second_migrate_changes_nothing(self):
         site = self.migrated()
@@ -206,7 +209,9 @@ class Migration(Base):
         for each in printed, site:
             each.sql("UPDATE @.consumer SET salt = NULL")  # It is random.
             each.sql("CLUSTER @.consumer USING consumer_pkey")  # The dump has the order of the rows.
-        self.assert_same_dump(*(each.dump("--exclude-table-data", "*.(migration|lineage)") for each in (printed, site)))
+        dumps = (each.dump("--exclude-table-data", "*.(migration|lineage|daemon)") for each in (printed, site))
+        # The script leaves current views alone, and loading a dump has given names to their constants.
+        self.assert_same_dump(*(re.sub(r" AS (text|timestamptz)\b", "", dump) for dump in dumps))
         self.assertCountEqual(*(each.sql("SELECT version, name, sha256 FROM @.migration") for each in (printed, site)))
 
     def test_released_migrations_have_their_checksums(self):
@@ -773,15 +778,19 @@ class Progress(Base):
 
 
 class Recording(unittest.TestCase):
+    maxDiff = None
+
     def test_the_last_release_has_stored_a_value_in_each_column(self):
         """If a column has no value, the modules record*.py lack a kind of row."""
-        site = self.enterContext(stored.Site(release.releases()[-1]))
-        site.restore(None)
+        last = release.releases()[-1]
+        sites = [self.enterContext(stored.Site(folder)) for folder in (last, *last.glob("lineage/*/"))]
+        for site in sites:
+            site.restore(None)
         columns = site.sql(f"SELECT relname, attname FROM (SELECT oid, relname {TABLES} AND relkind = 'r' AND "
                            "relpersistence = 'p' AND oid NOT IN (SELECT inhrelid FROM pg_inherits)) c "
                            "JOIN pg_attribute ON attrelid = c.oid AND attnum > 0")
-        self.assertCountEqual([f"{table}.{column}" for table, column in columns if not site.count(
-            f"@.{table} WHERE {column}::text NOT IN ('', '0', 'false', '{{}}')")], NOT_RECORDED)
+        self.assertCountEqual([f"{table}.{column}" for table, column in columns if not any(site.count(
+            f"@.{table} WHERE {column}::text NOT IN ('', '0', 'false', '{{}}')") for site in sites)], NOT_RECORDED)
 
 
 def load_tests(_loader, suite, _pattern):

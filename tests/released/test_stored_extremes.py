@@ -70,6 +70,7 @@ class Extremes(Base):
         site.daemon_build = last
         site.collect(extremes.EXCHANGE)
         daemon = site.run(["times"])
+        daemon.wait_for(lambda: "event=consuming" in daemon.log(), "its start")
         daemon.wait_for(lambda: not site.sql("SELECT FROM @.parked WHERE queue = 'times' AND rules = 0"), "the rules")
         self.assertEqual(daemon.stop(), 0)
         site.daemon_build = None

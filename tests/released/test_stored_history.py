@@ -138,6 +138,12 @@ class Replays(Base):
         replay = self.replay_of(site, "stopped")
         self.assertEqual((replay["state"], replay["done"], replay["skipped"]), ("finished", len(messages), 1))
 
+    @needs("outdated")
+    def test_a_replay_of_stale_messages_leaves_out_a_forgotten_run(self):
+        site = self.migrated()
+        site.run(["outdated"]).wait_for(lambda: "outdated.3" in site.effects(), "the last message")
+        self.assertEqual(site.effects(), ["outdated.1", "outdated.3"])
+
     @needs("rejected")
     def test_a_replayed_message_that_has_failed_runs_with_its_idempotency_key(self):
         site = self.migrated()

@@ -40,6 +40,13 @@ class Groups(Base):
         self.assertEqual(self.waiting(site, "limited"), {"a": 1, "": 1})
         self.assertCountEqual([key for key, _ in witness.calls_of(daemon)], ["held.1", "held.2"])
 
+    @needs("equal")
+    def test_without_deduplication_equal_messages_all_run(self):
+        site = self.migrated("2 hours")
+        site.consumers["equal"]["group"]["rate"] = "100/s"
+        self.await_done(site, site.run(["equal"]), site.apart("equal"))
+        self.assertEqual(site.effects(), ["equal.2"] * 2)
+
 
 class Debounce(Base):
     runs_with_its_daemon = True
@@ -67,6 +74,16 @@ class Debounce(Base):
                  "debounce_until = debounce_until - interval '30 minutes' WHERE queue IN %s", self.QUEUES)
         self.await_attempts(site, daemon, *self.QUEUES)
         self.assertCountEqual(site.effects(), ["quiet.3", "a.30", "b.35"])
+
+    @needs("folded")
+    def test_an_older_message_runs_only_if_its_failed_successor_is_discarded(self):
+        for command, effect in ("retry", "folded.2"), ("discard", "folded.1"):
+            site = self.migrated()
+            older, newer = site.apart("folded")
+            site.mend()
+            site.operate("parked", command, str(newer.parked))
+            self.await_done(site, site.run(["folded"]), [older])
+            self.assertEqual(site.effects(), [effect])
 
 
 class Waiting(Base):
@@ -143,8 +160,9 @@ class Waiting(Base):
         daemon = site.run(["asked"])
         daemon.wait_for(lambda: site.queued("reminders"), "the timeout that is due")
         self.assertEqual(daemon.stop(), 0)
+        entity = {"inboxd-entity": "timeout-without-entity"} if "lineage" in site.facts else {}  # 0.4.0 stores it.
         self.assertEqual([(method.routing_key, got.type, got.headers, body) for method, got, body in
-                          site.take("reminders")], [("due", "reminder", {"number": 1}, b"\x00\xff")])
+                          site.take("reminders")], [("due", "reminder", {"number": 1, **entity}, b"\x00\xff")])
         waiting = "SELECT name FROM @.timeout_view WHERE exchange = 'reminders' ORDER BY due_at"
         self.assertEqual(site.ask("read", waiting), [("moved",), ("far",)])
         self.assertEqual(site.ask("client", "SELECT @.cancel_timeout('due')"), [(False,)])

@@ -168,6 +168,15 @@ class Site(harness.Site):
         return [name for name, in self.sql(
             "SELECT schemaname FROM pg_tables WHERE tablename = 'inbox' ORDER BY 1")]
 
+    def become_original(self, schema):
+        """Lets a loaded dump pass for the database that it was taken from, on a server that has kept running."""
+        if self.value("SELECT to_regclass(%s)", f"{schema}.lineage"):
+            self.sql(f"""
+                UPDATE {schema}.lineage SET (system, timeline, port, database, database_name, relation) =
+                    (SELECT * FROM {schema}.server_identity());
+                UPDATE {schema}.daemon SET incarnation = {schema}.incarnation();
+                UPDATE {schema}.gap SET incarnation = {schema}.incarnation()""")
+
     def placeholders(self):
         """Returns the placeholders that a dump has for the site's names, and for the broker's address and node."""
         host, port = socket.gethostname(), os.environ["INBOXD_TEST_AMQP_PORT"]
