@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: MIT
+//! Does what probe.c does.
+#[rustfmt::skip]
+mod inboxd;
+
+use inboxd::{Context, Error, Json, Node, Opt, Plugin, Result, ToValue, Type};
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+const INSERT: &str = "INSERT INTO seen VALUES ($1)";
+static ZERO: AtomicUsize = AtomicUsize::new(0);
+
+fn of(value: impl ToValue) -> Result<Json> {
+    Json::array().push(value)
+}
+
+fn types(cx: &Context, v: Node) -> Result<Json> {
+    let sql = "SELECT $1::text t, $2::bigint i, $3::float8 d, $4::boolean b, $5::text n, $6::bytea y, $7::bytea e, \
+               $8::jsonb::text j";
+    let (bytes, empty) = (vec![0u8, 1, 255], Vec::<u8>::new());
+    let row = cx.query(sql, &[&"ä'\"", &i64::MIN, &0.1, &true, &None::<&str>, &bytes, &empty, &v])?.item(0)?;
+    of(row.member("t")?.str()?)?
+        .push(row.member("i")?.i64()?)?
+        .push(row.member("d")?.f64()?)?
+        .push(row.member("b")?.bool()?)?
+        .push(row.optional("n")?.is_some())?
+        .push(row.member("y")?.bytes()?.len())?
+        .push(row.optional("e")?.is_some())?
+        .push(row.member("j")?.str()?)
+}
+
+fn answer(cx: &Context, what: &str, v: Node) -> Result<Json> {
+    match what {
+        "string" => of(v.str()?), // at: string
+        "int" => of(v.i64()?),
+        "double" => of(v.f64()?),
+        "bool" => of(v.bool()?),
+        "scalar" => of(v.scalar()?),
+        "member" => of(v.member("n")?),
+        "has" => of(v.optional("n")?.is_some()),
+        "item" => of(v.item(2)?),
+        "names" => v.members()?.try_fold(Json::array(), |all, member| all.push(member.name()?)),
+        "sum" => of(v.items()?.map(|line| line.member("n")?.i64()).sum::<Result<i64>>()?),
+        "types" => types(cx, v),
+        "catch" => of(cx.catching("23505", || cx.exec(INSERT, &[&v]))?.is_none()),
+        "ignore" => of(cx.exec(INSERT, &[&v]).is_ok()),
+        "too_few" => of(cx.queue("SELECT $1::integer, $2::integer", &[&1]).is_ok()),
+        "too_many" => of(cx.exec("SELECT $1::integer", &[&1, &2])?),
+        "column" => of(cx.query("SELECT 1 AS a", &[])?.item(0)?.optional("b")?),
+        "row" => of(cx.query_row("SELECT generate_series(1, $1) AS a", &[&v])?),
+        "get" => of(cx.get(v.str()?)?.map(std::str::from_utf8).transpose()?),
+        "option" => of(cx.options().member(v.str()?)?),
+        _ => of(v),
+    }
+}
+
+fn handle(cx: &Context) -> Result<()> {
+    let (what, v) = (cx.body()?.member("do")?.str()?, cx.body()?.member("v")?);
+    if what == "print" || what == "fault" {
+        println!("first line\nsecond line");
+    }
+    match what {
+        "publish" => return cx.publish("", "out", Json::object().set("v", v)?),
+        "reject" => return Err(Error::Reject("no 1".into())),
+        "retry" => return Err(Error::Retry("not yet 2".into())),
+        "count" => cx.count(v.str()?, 2),
+        "throw" => panic!("{}", v.str()?), // at: throw
+        "fault" => unsafe { ((ZERO.load(Ordering::Relaxed) + 8) as *mut i32).write_volatile(1) }, // at: fault
+        _ => (),
+    }
+    while what == "spin" && ZERO.load(Ordering::Relaxed) == 0 {} // at: spin
+    cx.set_result(answer(cx, what, v)?)
+}
+
+fn plugin() -> Plugin {
+    Plugin::new(handle)
+        .version("1.2")
+        .option(Opt::new("limit", Type::Number, "a number").range(0, 100).otherwise("7"))
+        .option(Opt::new("token", Type::Secret, "a secret"))
+        .statement(INSERT)
+        .counter("things", "Counts things.")
+        .publishes()
+}
