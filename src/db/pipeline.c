@@ -206,12 +206,17 @@ void db_sync(struct db_conn *c)
 	c->unsent = 0;
 }
 
-/* One statement's result; in pipeline mode a NULL ends it. */
+static bool is_copy(const PGresult *res)
+{
+	return PQresultStatus(res) == PGRES_COPY_IN || PQresultStatus(res) == PGRES_COPY_OUT;
+}
+
+/* One statement's result; in pipeline mode a NULL ends it.  libpq repeats that of COPY for ever. */
 static PGresult *fetch(struct db_conn *c)
 {
 	PGresult *res = db_answer(c);
 	PGresult *more;
-	if (res == NULL || PQresultStatus(res) == PGRES_PIPELINE_SYNC)
+	if (res == NULL || PQresultStatus(res) == PGRES_PIPELINE_SYNC || is_copy(res))
 		return res;
 	while ((more = db_answer(c)) != NULL) {
 		PQclear(more);
@@ -233,7 +238,6 @@ static enum rc judge(struct db_conn *c, const PGresult *res, struct err *err)
 		return err_set(err, RC_RETRY, "skipped after an earlier error");
 	case PGRES_COPY_IN:
 	case PGRES_COPY_OUT:
-	case PGRES_COPY_BOTH:
 		c->is_lost = true; /* libpq cannot leave COPY inside a pipeline */
 		return err_set(err, RC_REJECT, "COPY needs copy_begin, not exec or queue");
 	default:
@@ -264,11 +268,10 @@ static void note_clean(struct db_conn *c, const PGresult *res)
 	c->is_used = has_names;
 }
 
+/* The request to parse a statement is always followed by one that uses it. */
 static bool is_for_cleaning(const struct db_conn *c, struct db_pending p)
 {
-	return p.kind == AWAIT_PREPARE && c->pending_taken < c->pending_n
-		? c->pending[c->pending_taken].cleans
-		: p.cleans;
+	return p.kind == AWAIT_PREPARE ? c->pending[c->pending_taken].cleans : p.cleans;
 }
 
 /* Takes the oldest result, which is that of p. */
