@@ -359,8 +359,7 @@ enum rc host_resume(struct host *h, struct host_item *item, struct err *err)
 	entry_begin_calls(h, item, 1);
 	/* Messages that resume publishes must not get the ids of those that handle published. */
 	h->calls.each[0].publications = UINT32_MAX / 2;
-	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->resume, &h->calls.each[0], err);
-	return rc == RC_OK && h->queue.failure.is_set ? entry_fail_queued(h, err) : rc;
+	return entry_run(h, ENTRY_HANDLE, h->plugin->handler->resume, &h->calls.each[0], err);
 }
 
 enum rc host_collect_results(struct host *h, struct host_report *ret, struct err *err)
