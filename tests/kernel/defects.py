@@ -65,7 +65,9 @@ def of_strings(source):
 
 OPENS_CONDITION = {"WHERE", "IF", "ELSIF", "WHEN", "HAVING", "WHILE", "ON", "AND", "OR"}
 ENDS_EXPRESSION = OPENS_CONDITION | set(
-    "THEN ELSE LOOP ORDER GROUP LIMIT OFFSET FOR RETURNING UNION INTO AS FROM SELECT JOIN LEFT RETURN SET , ; := $$".split())
+    "THEN ELSE LOOP ORDER GROUP LIMIT OFFSET FOR RETURNING UNION INTO AS FROM SELECT JOIN LEFT RETURN SET "
+    ", ; := $$".split())
+ROW_LOCK = re.compile(r"FOR (?:NO KEY |KEY )?(?:UPDATE|SHARE)(?: OF \w+)?(?: SKIP LOCKED)?")
 SQL_TOKEN = re.compile(r"IS (?:NOT )?DISTINCT FROM|END (?:IF|LOOP)|ON CONFLICT|:=|\$\$|[\w@.$]+|\S")
 SQL_STATEMENT = re.compile(r"(?:;|\b(?:THEN|ELSE|LOOP|BEGIN))\s*\n\s*"
                            r"((?:PERFORM|UPDATE|DELETE|INSERT|SELECT|WITH|EXIT|CONTINUE|RETURN|[\w.]+ :=)[^;]*)(?=;)")
@@ -87,7 +89,8 @@ def sql_conditions(tokens, is_simple_case=False):
                 return token.end() if token else end
             opener, start = word, None
         else:
-            start, end, is_between = token.start() if start is None else start, token.end(), is_between or word == "BETWEEN"
+            start, end = token.start() if start is None else start, token.end()
+            is_between = is_between or word == "BETWEEN"
             if word == "=" and opener == "SET":
                 opener, start = word, None
             elif word in ("(", "[", "CASE"):
@@ -110,7 +113,7 @@ def of_sql(code, start=0, end=None):
                 yield "never", first, last, "(({}) AND false)"
     for found in SQL_STATEMENT.finditer(code, start, end):
         yield "drop", *found.span(1), "NULL"
-    for found in re.compile(r"FOR (?:NO KEY |KEY )?(?:UPDATE|SHARE)(?: OF \w+)?(?: SKIP LOCKED)?").finditer(code, start, end):
+    for found in ROW_LOCK.finditer(code, start, end):
         yield "drop", *found.span(), ""
 
 

@@ -124,8 +124,8 @@ def report_mutants(copy, sources, reaches, options):
         begun = time.monotonic()
         verdict, remark = ("harmless", "see harmless.txt") if name in harmless else hunt.judge(source, defect)
         counts[verdict] += 1
-        print(f"{verdict:8}  {name}\n{'':10}line {source.line(defect.start)}, {time.monotonic() - begun:.0f} s: {remark}",
-              flush=True)
+        print(f"{verdict:8}  {name}")
+        print(f"{'':10}line {source.line(defect.start)}, {time.monotonic() - begun:.0f} s: {remark}", flush=True)
     judged = counts["found"] + counts["SURVIVED"]
     print(f"seed {options.seed}, of {len(defects)} possible defects: {counts['found']} found, {counts['SURVIVED']} "
           f"survived, {counts['harmless']} harmless: {100 * counts['found'] / max(judged, 1):.0f} %")

@@ -14,7 +14,6 @@ import shutil
 import subprocess
 import threading
 import time
-from pathlib import Path
 from typing import NamedTuple
 
 import kernel
@@ -187,4 +186,5 @@ def is_count(count):
 
 def is_label(source, span):
     """clang lists each label of a switch as a condition, and the switch itself if it has no default."""
-    return re.match(r"case |default\b", source.code[span[0]:span[0] + 8]) or source.code.endswith("switch (", 0, span[0])
+    start = span[0]
+    return re.match(r"case |default\b", source.code[start:start + 8]) or source.code.endswith("switch (", 0, start)

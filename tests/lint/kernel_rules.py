@@ -22,7 +22,8 @@ def of_list(root, sources):
     for source in sources.values():
         yield from (f"files.txt: {source.path} has no function {name}" for name in source.chosen
                     if name not in source.functions)
-    for path in sorted(str(path.relative_to(root)) for path in [*root.glob("src/**/*.c"), *root.glob("sql/functions/*/*")]):
+    files = *root.glob("src/**/*.c"), *root.glob("sql/functions/*/*")
+    for path in sorted(str(file.relative_to(root)) for file in files):
         for found in DECISIVE.finditer((root / path).read_text()):
             if path not in sources or not sources[path].is_kernel(found.start()):
                 yield f"files.txt lacks this part of {path}: {found[0]}"

@@ -38,7 +38,8 @@ class Kernel(unittest.TestCase):
                 self.assertIn(found, finding)
 
     def defects(self, path, text):
-        return {name.partition(": ")[2] for name in defects.defects_of(kernel.Source(self.tree({path: text}), path), [])}
+        source = kernel.Source(self.tree({path: text}), path)
+        return {name.partition(": ")[2] for name in defects.defects_of(source, [])}
 
     def test_defects_of_c_are_statements_and_the_conditions_in_its_strings(self):
         text = ('void f(void)\n{\n\tint n = 0; /* a AND b */\n\tif (n)\n\t\tn++;\n\tfree(p);\n'
