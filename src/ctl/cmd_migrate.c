@@ -114,7 +114,8 @@ static int run(struct ctl *ctl)
 		ctl_fail(ctl, EX_USAGE, "--all goes with --print");
 	/* With the schema named as well, --all needs neither configuration nor database. */
 	const char *given = ctl->schema;
-	ctl->subject.is_migration = true;
+	ctl->subject = (struct login_subject){
+		.is_migration = true, .grants = m->grants.items, .n_grants = m->grants.n};
 	if (given == NULL)
 		given = (m->all ? ctl_configured_login : ctl_login)(ctl).schema;
 	struct db_schema_choice schema;

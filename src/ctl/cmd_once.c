@@ -287,7 +287,9 @@ static _Noreturn void fail_to_claim(struct once *o, const struct err *err)
 	sockets_close(&o->sockets);
 	const enum db_cause cause = db_error_cause(err->sqlstate);
 	if (cause == DB_CAUSE_NO_SCHEMA || cause == DB_CAUSE_NO_FUNCTION)
-		ctl_fail(&o->ctl, EX_CONFIG, "%s; run `inboxctl migrate`", err_words(err));
+		ctl_fail(&o->ctl, EX_CONFIG, "%s; run `inboxctl migrate%s%s`", err_words(err),
+			o->ctl.schema != NULL ? " --schema " : "",
+			o->ctl.schema != NULL ? o->ctl.schema : "");
 	if (cause == DB_CAUSE_NO_PRIVILEGE)
 		ctl_fail(&o->ctl, EX_NOPERM,
 			"%s; the owner gives the right by `inboxctl migrate --grant-client ROLE`",

@@ -237,13 +237,19 @@ void ctl_write_table(const struct table *t)
 /* ---- the database --------------------------------------------------------------------------- */
 
 /* With --conninfo, no configuration is needed, and the user stays who they are. */
-static char *configured_schema(const struct ctl *ctl, char *otherwise)
+static const struct config *optional_config(const struct ctl *ctl)
 {
 	static const struct config *config;
 	AUTO(buf) struct buf ignored = {0};
 	if (config == NULL)
 		config =
 			ctl->config != NULL ? ctl->config : config_load(ctl->config_path, &ignored);
+	return config;
+}
+
+static char *configured_schema(const struct ctl *ctl, char *otherwise)
+{
+	const struct config *config = optional_config(ctl);
 	for (size_t i = 0; config != NULL && i < config->n_databases; i++)
 		if (config->n_databases == 1 || strcmp(config->databases[i]->name, "default") == 0)
 			return config->databases[i]->schema;
@@ -268,13 +274,41 @@ struct config_database ctl_configured_login(struct ctl *ctl)
 	return login;
 }
 
+/* A configuration that cannot be loaded now may have named a schema when the command last ran. */
+static void doubt_default_schema(struct ctl *ctl, const struct config_database *login)
+{
+	AUTO(buf) struct buf other = {0};
+	struct err err;
+	if (ctl->config_path == ctl_default_config && access(ctl->config_path, F_OK) != 0 &&
+		errno == ENOENT)
+		return;
+	if (login_schema_find_other(login, ctl->subject.consumer, &other, &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+	if (other.size != 0 && ctl->subject.consumer != NULL)
+		ctl_fail(ctl, EX_CONFIG,
+			"%s cannot be loaded, and may name the schema %s, which knows this "
+			"consumer; nothing was done: add --schema, or see why by `inboxd --check`",
+			ctl->config_path, buf_str(&other));
+	if (other.size != 0) {
+		print_name(ctl);
+		(void)fprintf(stderr,
+			": using the default schema, because %s cannot be loaded; for another "
+			"inbox of this database, add --schema\n",
+			ctl->config_path);
+	}
+}
+
 struct config_database ctl_login(struct ctl *ctl)
 {
 	struct config_database login = ctl_configured_login(ctl);
 	struct login_schema choice;
 	struct err err;
-	if (ctl->conninfo == NULL || ctl->database != NULL || ctl->schema != NULL ||
-		login.schema == NULL)
+	if (ctl->conninfo == NULL || ctl->database != NULL || ctl->schema != NULL)
+		return login;
+	if (optional_config(ctl) == NULL && !ctl->has_doubted_schema)
+		doubt_default_schema(ctl, &login);
+	ctl->has_doubted_schema = true;
+	if (login.schema == NULL)
 		return login;
 	if (login_schema_choose(&login, ctl->subject, &choice, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);

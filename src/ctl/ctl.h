@@ -30,7 +30,7 @@ struct ctl {
 	const char *config_path;
 	char person[64]; /* who has started us; known before we become the service's user */
 	bool json;       /* data is printed as JSON */
-	bool help, version;
+	bool help, version, has_doubted_schema;
 	uint32_t given;                     /* a bit for each of the command's own options */
 	char *database, *conninfo, *schema; /* of CTL_LOGIN; NULL: as configured */
 	struct login_subject subject;       /* A command sets it before its first login. */

@@ -6,13 +6,15 @@
 #ifndef INBOXD_CTL_LOGIN_SCHEMA_H
 #define INBOXD_CTL_LOGIN_SCHEMA_H
 
-#include "db/db.h"
+#include "db/migrate.h"
 
 /* Says what a command works on. */
 struct login_subject {
 	const char *consumer; /* NULL: the command names none. */
 	const char *key;      /* Holds the key of a job, or NULL. */
 	bool is_migration;
+	const struct migrate_grant *grants;
+	size_t n_grants;
 };
 
 struct login_schema {
@@ -24,5 +26,10 @@ struct login_schema {
  * Returns RC_FATAL if the user must decide. */
 enum rc login_schema_choose(const struct config_database *login, struct login_subject subject,
 	struct login_schema *ret, struct err *err) MUST_CHECK;
+
+/* For a configuration that cannot be loaded: appends the name of an inbox that it may mean instead
+ * of the default one, because that inbox knows the consumer.  Appends nothing if there is none. */
+enum rc login_schema_find_other(const struct config_database *login, const char *consumer,
+	struct buf *out, struct err *err) MUST_CHECK;
 
 #endif

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 """Scripts with --conninfo keep their keys: 0.3.0 has stored them in the default schema, 0.4.0 in the configured one."""
-import json
 import os
 import unittest
 
@@ -65,14 +64,46 @@ class Conninfo(unittest.TestCase):
         self.assertEqual(self.once("new", consumer="later").stderr, "")
         self.script("old")
         self.once("old", "--commit", "real")
-        self.ctl("message", "forget", "jobs", "other", "--yes")
+        self.ctl("message", "forget", "jobs", "other", "--yes", "--schema", "messaging")
         self.once("other")
         self.assertEqual(self.site.effects(), ["old", "other", "new", "other"])
         self.assertEqual(self.site.sql("SELECT key FROM ibx.inbox_view"), [("new",)])
-        self.ctl("parked", "list", "--consumer", "jobs")
-        self.assertTrue(json.loads(self.ctl("actions", "--json", "--consumer", "jobs").stdout))
-        self.ctl("consumers", "rename", "jobs", "renamed")
-        self.ctl("consumers", "remove", "renamed", "--yes")
+
+    def test_no_operator_is_led_into_another_installation(self):
+        for schema in "messaging", "ibx":
+            self.script("old", "--schema", schema)
+        self.ctl("consumers", "remove", "jobs", "--yes")
+        for command in ("consumers remove jobs --yes", "consumers rename jobs renamed", "parked list --consumer jobs",
+                        "actions --consumer jobs", "message forget jobs old --yes"):
+            self.assert_refused(self.ctl(*command.split(), status=None))
+        self.assertEqual(self.site.sql("SELECT key FROM messaging.inbox_view"), [("old",)])
+
+    def test_a_missing_grant_repeats_no_job(self):
+        self.script("old", "--schema", "messaging")
+        self.migrate("--schema", "ibx")
+        self.once("new", consumer="later")
+        self.site.sql(f"REVOKE USAGE ON SCHEMA ibx FROM {self.site.role_of['client']}")
+        self.once("new", consumer="later", status=os.EX_NOPERM)
+        self.once("old")
+        self.assertEqual(self.site.effects(), ["old", "new"])
+
+    def test_a_configuration_that_cannot_be_loaded_repeats_no_job(self):
+        self.script("old")
+        self.migrate("--schema", "messaging")
+        broken = self.site.directory / "broken.yaml"
+        for text in None, "databse: {schema: ibx}", "{database: {schema: ibx}, broker: {uri: '${NOT_SET}'}}":
+            if text:
+                broken.write_text(text)
+            self.assertIn("may name the schema ibx", self.once("old", config=broken, status=os.EX_CONFIG).stderr)
+            self.assertEqual(self.migrate(config=broken).stderr.count("using the default schema"), 1)
+            self.assertEqual(self.once("new", consumer="other", config=broken).stderr.count("schema"), 0)
+        self.once("new", consumer="other")
+        self.assertEqual(self.site.effects(), ["old", "new"])
+
+    def test_migrate_gives_no_new_role_the_default_inbox(self):
+        self.ctl("migrate", "--schema", "messaging")
+        self.site.sql("SELECT messaging.claim('jobs', 'key')")
+        self.assert_refused(self.migrate(status=None))
 
     def test_with_a_consumer_in_both_inboxes_no_key_runs_again(self):
         self.script("old", "--schema", "messaging")
