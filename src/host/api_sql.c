@@ -99,7 +99,7 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 			(long long)ret->parameters, n, sql);
 	if (!savepoints_allow(&h->sql.savepoints, ret))
 		return refuse(call, "there is no savepoint \"%s\" of this message", ret->name);
-	/* The server knows nothing of a refused statement, which a later savepoint must not undo. */
+	/* The server has not seen a refused statement, which a later savepoint must not undo. */
 	if (ret->verb == SQL_VERB_SAVEPOINT && h->queue.failure.is_set &&
 		db_tx_state(h->db) == DB_TX_OPEN)
 		return outcome_of(h->queue.failure.err.rc);

@@ -56,8 +56,8 @@ void proxy_filter(struct proxy *p, proxy_filter_fn *filter);
 /* PROXY_POSTGRES: the next n times that the server says that COMMIT is done, the client does not
  * hear of it: its connection is cut instead. */
 void proxy_drop_commits(struct proxy *p, int n);
-/* PROXY_POSTGRES: the next n times that the server says that COMMIT is done, the connection is cut behind
- * that answer. */
+/* PROXY_POSTGRES: the next n times that the server says that COMMIT is done, the connection is cut
+ * behind that answer. */
 void proxy_cut_behind_commits(struct proxy *p, int n);
 /* PROXY_AMQP: the next n frames of this method towards the server are swallowed. */
 void proxy_drop_method(struct proxy *p, uint16_t class_id, uint16_t method_id, int n);

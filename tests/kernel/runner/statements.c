@@ -206,6 +206,7 @@ static void plan(enum fault fault, const char *sqlstate, const char *text)
 	struct plan *p = &watch.plans[watch.n_plans++];
 	*p = (struct plan){fault};
 	(void)snprintf(p->sqlstate, sizeof p->sqlstate, "%s", sqlstate);
+	/* cppcheck-suppress nullPointerRedundantCheck ; script_fail does not return */
 	(void)snprintf(p->text, sizeof p->text, "%s", text);
 }
 

@@ -1133,5 +1133,4 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	a_waiting_message_holds_up_only_younger_ones_and_only_if_it_will_run_soon,
 	repeated_outcomes_are_counted,
 	a_message_near_the_delivery_limit_takes_the_older_ones_with_it,
-	the_end_of_a_window_leaves_no_memory_behind,
-	each_copy_is_judged_by_its_own_content)
+	the_end_of_a_window_leaves_no_memory_behind, each_copy_is_judged_by_its_own_content)
