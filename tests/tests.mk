@@ -346,7 +346,7 @@ check:
 	$(call prepare,check,check-programs)
 	$(RUN) check-differential check-histories check-install check-examples check-docs $(TEST_PROGRAMS)
 
-.PHONY: $(KERNEL_TARGETS)
+.PHONY: check-kernel check-coverage check-mutants
 check-kernel: export INBOXD_TEST_LANES ?= $(shell echo $$((2 * $$(nproc))))
 check-kernel:
 	$(call prepare,check,check-programs)

@@ -12,6 +12,7 @@ import kernel  # noqa: E402
 # A function that matches decides on an acknowledgement, or deletes what inboxd remembers.
 DECISIVE = re.compile(r"job\w*(\[\w+\])?->outcome\s*=[^=]|\b(connection_ack|outbox_record)\([^;{]*;|"
                       r"(INSERT INTO|DELETE FROM) @(schema@)?\.(inbox|parked)\b")
+NAME = re.compile(r"(?:`|\(\.\./)([\w./]+)[`)]")  # It stands in backquotes, or is the target of a link.
 
 
 def texts(root, pattern):
@@ -36,19 +37,22 @@ def of_grid(root):
     yield from (f"the grid has the point {point}, but the source has not" for point in sorted(tested - points))
 
 
+def is_test(root, path):
+    text = texts(root, path)
+    return text and (path.startswith("tests/kernel/scripts/") or
+                     any(f'"{name.partition(":")[0]}"' in text for name in kernel.read_list(root, "tests.txt")))
+
+
 def of_page(root, sources):
     """Each row of an invariant has its text, functions, mistakes of models, and tests."""
     functions = {name for source in sources.values() for name in source.chosen or source.functions}
     mistakes = texts(root, "tests/generated/model/checks") + texts(root, "tests/generated/model/*.pml")
-    suites = tuple(kernel.read_list(root, "tests.txt"))
     rules = (("a function of the kernel", functions.__contains__),
              ("a switch of a model", lambda name: re.search(rf"\b{name}\b", mistakes)),
-             ("a test of the kernel", lambda name: (root / "tests/kernel/scripts" / name).is_file() or
-              any(suite.startswith(name) for suite in suites)))
+             ("a test of the kernel", lambda path: is_test(root, path)))
     for row in re.findall(r"(?m)^\| \d.*", texts(root, "docs/kernel.md")):
         for cell, (kind, exists) in zip(row.split("|")[2:5], rules, strict=True):
-            yield from (f"docs/kernel.md: {name} is not {kind}" for name in re.findall(r"`([^`]+)`", cell)
-                        if not exists(name))
+            yield from (f"docs/kernel.md: {name} is not {kind}" for name in NAME.findall(cell) if not exists(name))
 
 
 def findings(root):

@@ -11,7 +11,7 @@ import kernel
 CODE = 'void f(void)\n{\n\tFAULT("here");\n\tjob->outcome = 1;\n}\n'
 GOOD = {"tests/kernel/files.txt": "src/a.c f", "tests/kernel/tests.txt": "room/a", "src/a.c": CODE,
         "tests/crashes/faults/points.c": '{.point = "here"}', "tests/generated/model/a.pml": "BUG_A",
-        "docs/kernel.md": "| 1. It holds. | `f` | `BUG_A` | `room/a` |"}
+        "docs/kernel.md": "| 1. It holds. | `f` | `BUG_A` | [a](../tests/a.c) |", "tests/a.c": '"room/a"'}
 
 
 class Kernel(unittest.TestCase):
@@ -32,7 +32,7 @@ class Kernel(unittest.TestCase):
                 ("tests/crashes/faults/b.c", '{.point = "gone"}', "gone, but the source"),
                 ("docs/kernel.md", "| 1 | `g` | | |", "g is not a function"),
                 ("docs/kernel.md", "| 1 | | `BUG_B` | |", "BUG_B is not a switch"),
-                ("docs/kernel.md", "| 1 | | | `room/b` |", "room/b is not a test")):
+                ("tests/a.c", '"room/b"', "a.c is not a test")):
             with self.subTest(text=text):
                 finding, = kernel_rules.findings(self.tree(GOOD | {path: text}))
                 self.assertIn(found, finding)

@@ -194,7 +194,6 @@ static void exchange(int n_answers)
 	}
 	AUTO(free) char *lsn = xstrdup(tables_ask("SELECT pg_logical_emit_message(false, '', '')"));
 	w.needs_flush = false;
-	w.process.witness->seen.watched_ms = UINT64_MAX / 2; /* The time sets off no statement. */
 	statements_watch(true);
 	finish();
 	if (w.needs_flush && *tables_ask("SELECT pg_current_wal_flush_lsn() > '%s'", lsn) != 't')
