@@ -98,8 +98,10 @@ static const char *person(void)
 
 void ctl_main(int argc, char **argv)
 {
-	struct ctl start = {
-		.program = &program, .command = &program, .config_path = ctl_default_config};
+	struct ctl start = {.program = &program,
+		.command = &program,
+		.config_path = ctl_default_config,
+		.default_config_path = ctl_default_config};
 	ctl_take_options(&start, argc, argv);
 	if (optind == argc)
 		ctl_fail(&start, EX_USAGE, "a command is missing");

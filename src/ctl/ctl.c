@@ -279,7 +279,7 @@ static void doubt_default_schema(struct ctl *ctl, const struct config_database *
 {
 	AUTO(buf) struct buf other = {0};
 	struct err err;
-	if (ctl->config_path == ctl_default_config && access(ctl->config_path, F_OK) != 0 &&
+	if (ctl->config_path == ctl->default_config_path && access(ctl->config_path, F_OK) != 0 &&
 		errno == ENOENT)
 		return;
 	if (login_schema_find_other(login, ctl->subject.consumer, &other, &err) != RC_OK)

@@ -27,7 +27,7 @@ struct ctl {
 	const char *verb; /* NULL: the command has none */
 	int n_operands;
 	char **operands;
-	const char *config_path;
+	const char *config_path, *default_config_path;
 	char person[64]; /* who has started us; known before we become the service's user */
 	bool json;       /* data is printed as JSON */
 	bool help, version, has_doubted_schema;

@@ -3,8 +3,8 @@
 #include "ctl/login_schema.h"
 
 #include "base/fd.h"
-#include "ctl/ctl.h"
 #include "db/migrations.h"
+#include "inbox/array.h"
 
 #include <string.h>
 

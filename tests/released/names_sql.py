@@ -20,7 +20,7 @@ import re
 from harness import Site
 from release import releases
 
-PAGES_FOR_CONTRIBUTORS = {"internals.md", "testing.md", "releases.md"}
+PAGES_FOR_CONTRIBUTORS = {"internals.md", "kernel.md", "testing.md", "releases.md"}
 
 FUNCTIONS = """
     SELECT p.oid, p.proname, p.pronargdefaults, CASE WHEN p.proretset THEN 'setof ' ELSE '' END,
