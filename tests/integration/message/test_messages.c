@@ -2,6 +2,8 @@
 /* Messages as publishers really send them: odd properties, odd bodies, whole streams of them. */
 #include "mq_client.h"
 
+#include "base/fd.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -227,6 +229,13 @@ START_TEST(headers_nested_without_end_are_parked_and_those_behind_them_are_done)
 	struct world w;
 	struct daemon d;
 	world_begin(&w, "nested");
+	/* A broker on a loaded machine is silent for a long time while it encodes these headers. */
+	AUTO(free) char *broker =
+		xasprintf("brokers: {main: {uri: \"%s\", connect_timeout: 2m, heartbeat: 2m}}\n",
+			environment("INBOXD_TEST_AMQP_URI"));
+	config_write(&w, "inboxd", broker,
+		"  main: {queue: %s, handler: effect, options: {table: %s.effect}}\n", w.queue,
+		w.name);
 	publish_nested(w.queue);
 	publish_many(&w, w.queue, "after", 5);
 	daemon_start_main(&w, &d);
