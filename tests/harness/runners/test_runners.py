@@ -13,8 +13,7 @@ from unittest import mock
 from harness import ROOT, present, run, wait_for
 
 ENV = {name: value for name, value in os.environ.items() if name not in (
-    "MAKEFLAGS", "MAKELEVEL", "VARIANT", "INBOXD_TEST_SHARE", "INBOXD_TEST_TURN", "INBOXD_TEST_REPEAT",
-    "INBOXD_CI_SECONDS")}
+    "MAKEFLAGS", "MAKELEVEL", "VARIANT", "INBOXD_TEST_SHARE", "INBOXD_TEST_TURN", "INBOXD_TEST_REPEAT")}
 OTHERS = ["lint", "demo", "fuzz", "coverage", "bench-programs"]
 # Like the servers of the tests, this server runs in a session of its own.  It also ignores SIGTERM.
 SERVER = "setsid sh -c 'trap \"\" TERM; echo $$$$ >pid.new; mv pid.new pid; exec sleep 300' >/dev/null 2>&1 &"
