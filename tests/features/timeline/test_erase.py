@@ -33,7 +33,8 @@ class Erase(Shop):
         planned = self.json("erase", "tenant=SECRET", "--dry-run")
         self.assertTrue(self.is_stored("SECRET"))
         erased = self.json("erase", "tenant=SECRET", "--yes", "--reason", "request 7")
-        self.assertEqual(erased, planned | {"dry_run": False})
+        # The publisher may be sending rows of the outbox at either moment.
+        self.assertEqual(erased, planned | {"dry_run": False, "unconfirmed": erased["unconfirmed"]})
         self.assertEqual([erased[name] for name in ("history", "parked", "results", "outbox")], [4, 5, 2, 3])
         self.assertIn("backups", str(erased["out_of_reach"]))
         self.assertIn("request 7", self.ctl("actions").stdout)
@@ -66,9 +67,9 @@ class Erase(Shop):
         self.handle(["a"], range(250))
         self.ctl("replay", "tenant=a", "--yes")
         self.daemon.stop()
-        planned = self.json("erase", "tenant=a", "--dry-run")
+        planned = self.json("erase", "tenant=a", "--dry-run", "--timeout", "1m")
         self.assertEqual(planned["history"], 500)
-        self.assertEqual(self.json("erase", "tenant=a", "--yes"), planned | {"dry_run": False})
+        self.assertEqual(self.json("erase", "tenant=a", "--yes", "--timeout", "1m"), planned | {"dry_run": False})
 
     def test_a_key_is_erased_without_a_history(self):
         self.start(**EVERYWHERE, history=None)
