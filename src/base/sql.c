@@ -293,3 +293,27 @@ void sql_name(struct bytes name, char ret[SQL_NAME_MAX])
 	memcpy(ret, buf, n);
 	ret[n] = '\0';
 }
+
+bool sql_names_present(struct bytes value)
+{
+	static const char *const words[] = {"now", "today", "tomorrow", "yesterday"};
+	for (size_t at = 0, n; at < value.size; at += n + 1) {
+		const char *text = (const char *)value.data + at;
+		n = 0;
+		while (at + n < value.size && (text[n] | ' ') >= 'a' && (text[n] | ' ') <= 'z')
+			n++;
+		for (size_t i = 0; n >= 3 && i < sizeof words / sizeof words[0]; i++)
+			if (n == strlen(words[i]) && strncasecmp(text, words[i], n) == 0)
+				return true;
+	}
+	return false;
+}
+
+bool sql_has_present_literal(const char *sql)
+{
+	struct sql_cursor c = {.text = bytes_str(sql), .is_standard = true};
+	for (struct bytes word; (word = sql_next_word(&c)).size != 0;)
+		if (strchr("'$", word.data[word.size - 1]) != NULL && sql_names_present(word))
+			return true;
+	return false;
+}

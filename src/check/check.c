@@ -217,7 +217,7 @@ static void check_broker(struct findings *f, const struct config_consumer *c, st
 static enum rc check_batches(struct findings *f, const struct config_consumer *c,
 	const struct host *host, struct db_conn *db, struct err *err)
 {
-	if (!host_takes_batches(host, false))
+	if (host_sharing_allowed(host, host_route(host), false) != SHARING_ALL)
 		return RC_OK;
 	if (db_catalog_refresh(db, 0, err) != RC_OK)
 		return grants_advise_daemon(db, err);

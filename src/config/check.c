@@ -236,6 +236,8 @@ void check_keep(struct reading *r, const struct config_route *route)
 
 uint32_t usual_batch_max(const struct config_route *route)
 {
+	if (route->batch_asked != 0)
+		return route->batch_asked;
 	/* With concurrency the program has no transaction, unless it is one route among others. */
 	const bool has_transaction = route->name != NULL ||
 		(route->consumer->route_source == NULL && !config_is_concurrent(route->consumer));
@@ -251,15 +253,14 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 	bool is_usable = limit != NULL && limit->integer > 0 && limit->integer < DELIVERY_LIMIT_MAX;
 	/* Messages with a transaction each still share the wait for the disk, so as many are held.
 	 */
-	uint32_t batch = c->defaults.batch_max != 0 ? c->defaults.batch_max : 100;
+	uint32_t batch = c->defaults.batch_asked != 0 ? c->defaults.batch_asked : 100;
 	uint64_t usual = UINT64_C(4) * c->workers * (batch > 16 ? batch : 16);
 	uint64_t for_calls = UINT64_C(2) * config_side_by_side(c);
 	uint64_t held = rate_prefetch(c, usual > for_calls ? usual : for_calls);
 	AUTO(free) char *prefetch = xasprintf("%" PRIu64, held < UINT16_MAX ? held : UINT16_MAX);
 	AUTO(free) char *deliveries = xasprintf(
 		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */
-	AUTO(free) char *most = xasprintf("%u", usual_batch_max(&c->defaults));
-	read_computed(r, SECTION_CONSUMER, c, "batch.max", most);
+	c->defaults.batch_max = usual_batch_max(&c->defaults);
 	if (c->prefetch == 0)
 		read_computed(r, SECTION_CONSUMER, c, "prefetch_is_default", "true");
 	read_computed(r, SECTION_CONSUMER, c, "prefetch", prefetch);

@@ -125,7 +125,8 @@ struct config_route {
 		uint32_t max_wait_ms; /* see config_max_wait_ms */
 	} debounce;
 	struct config_history history;
-	uint32_t batch_max;
+	uint32_t batch_asked; /* Holds the option batch.max, or 0 for `auto`. */
+	uint32_t batch_max;   /* Limits a batch, also with `auto`. */
 	enum { COMMIT_AT_END, COMMIT_REAL } commit; /* Only the handler exec has COMMIT_REAL. */
 	bool is_commit_stated; /* The route, its consumer or the defaults have that option. */
 	enum { INTERRUPTED_ASK, INTERRUPTED_RETRY } interrupted;
@@ -185,6 +186,7 @@ struct config_consumer {
 	uint32_t consumer_priority;
 	uint64_t batch_bytes;
 	uint32_t batch_time_ms;
+	bool shares_flush;
 	uint64_t max_message_bytes;
 	uint64_t max_result_bytes;
 	char *body_encoding;     /* for messages without content_encoding; NULL: none */

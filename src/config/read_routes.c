@@ -5,6 +5,7 @@
 #include "config/route.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 static bool is_ignore(const struct yaml_node *node)
 {
@@ -29,11 +30,8 @@ static void complete_handler(
 		(c->defaults.handler == NULL || strcmp(c->defaults.handler, route->handler) == 0))
 		yaml_merge(r->pool, route->options, c->defaults.options, NULL);
 	complete_options(route);
-	const bool is_given = level_find(&c->origin->level, "batch.max") != NULL;
-	AUTO(free) char *most =
-		xasprintf("%u", is_given ? c->defaults.batch_max : usual_batch_max(route));
-	read_computed(r, SECTION_ROUTE, route, "batch.max", most);
-	refuse_if(r, at, route->batch_max > c->defaults.batch_max, "batch.max",
+	route->batch_max = MIN(usual_batch_max(route), c->defaults.batch_max);
+	refuse_if(r, at, route->batch_asked > c->defaults.batch_max, "batch.max",
 		"is more than the consumer's, which is %u\nraise the consumer's value, too",
 		c->defaults.batch_max);
 }

@@ -68,7 +68,7 @@ struct schedule_facts schedule_facts_of(const struct consumer *c, const struct w
 		.window = &c->window,
 		.limit = limits_strictest(&c->limits, &f),
 		.workers = f.workers,
-		.batching = p != NULL ? p->batching : BATCHING_TOGETHER,
+		.wish = (p != NULL ? p : c->workers.all)->wish,
 		.has_calls = f.calls != NULL,
 		.n_queued = connection_queue_depth(&c->connection),
 		.may_read = may_read(c),

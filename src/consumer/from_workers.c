@@ -78,7 +78,7 @@ static void note_outcomes(
 {
 	const bool is_calls = m->type == FROM_CALLS;
 	const char *cause = workers_cause_of_loss(p);
-	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
+	bool has_done = false, has_settled = false, has_conflict = false;
 	size_t n_unhandled = 0; /* Counts the task's messages that are exempt from `rate`. */
 	FAULT("outcomes-read");
 	schedule_retry_in(&c->schedule, m->outcomes.next_due_ms, now_ms);
@@ -89,7 +89,6 @@ static void note_outcomes(
 		bool is_of_task = true;
 		has_done |= v == OUTCOME_DONE;
 		has_settled |= traits->settles;
-		has_failed |= traits->fails_batch;
 		has_conflict |= traits->is_conflict;
 		if (is_calls) {
 			const uint64_t since_us = in_flight_remove(&p->calls, &ref);
@@ -111,7 +110,8 @@ static void note_outcomes(
 		return;
 	if (has_settled)
 		backpressure_answered(&c->limits.backpressure, has_done, now_ms);
-	schedule_end_batch(&c->schedule, p, has_failed, has_conflict, clock_us());
+	schedule_end_batch(&c->schedule, p, has_conflict, clock_us());
+	p->wish = m->outcomes.wish;
 	workers_end_task(p);
 }
 
@@ -147,7 +147,7 @@ static void take_notice(
 {
 	switch (m->type) {
 	case FROM_READY:
-		p->batching = m->ready.batching;
+		p->wish = m->ready.wish;
 		p->is_ready = true;
 		p->ready_life = p->life;
 		log_event(L_DEBUG, "worker_ready", LU("worker", p->index + 1));
@@ -248,7 +248,7 @@ void from_workers_note_death(
 		limits_note_delayed(&c->limits, OUTCOME_CRASHED, now_ms);
 	breaker_undecided(&c->limits.breaker);
 	const struct death death = death_of(p, m, c->config->handler_timeout_ms);
-	schedule_end_batch(&c->schedule, p, true, false, clock_us());
+	schedule_end_batch(&c->schedule, p, false, clock_us());
 	for (size_t i = 0; p->task != TASK_CALLS && i < p->n_deliveries; i++) {
 		struct delivery *d = window_find(&c->window, &p->deliveries[i]);
 		if (d == NULL || d->state != DELIVERY_RUNNING)

@@ -204,6 +204,8 @@ enum db_isolation db_isolation(const struct db_conn *c);
 uint64_t db_transaction(const struct db_conn *c);
 /* Queues COMMIT, and behind it what removes a handler's traces from the session. */
 void db_queue_commit(struct db_conn *c);
+/* The same if the next transaction is queued behind it. */
+void db_queue_commit_in_series(struct db_conn *c);
 /* Queues ROLLBACK, with the same behind it. */
 void db_queue_rollback(struct db_conn *c);
 

@@ -98,7 +98,7 @@ uint64_t db_transaction(const struct db_conn *c)
 	return c->transaction;
 }
 
-void db_queue_commit(struct db_conn *c)
+static void queue_commit(struct db_conn *c)
 {
 	if (!c->keep_statements) /* A pooler passes the session on. */
 		db_queue_forget_numbers(c);
@@ -109,7 +109,24 @@ void db_queue_commit(struct db_conn *c)
 			: c->keeps_deferred && (c->is_used || c->has_content)
 			? "DO 'BEGIN SET CONSTRAINTS ALL IMMEDIATE; END'"
 			: c->trial);
+}
+
+void db_queue_commit(struct db_conn *c)
+{
+	queue_commit(c);
 	db_queue_clean_session(c);
+}
+
+/* The cleanup has a transaction of its own.  Otherwise it would be a part of the next one, and be
+ * rolled back with it. */
+void db_queue_commit_in_series(struct db_conn *c)
+{
+	queue_commit(c);
+	if (!db_is_used(c))
+		return;
+	db_queue_as(c, AWAIT_CLEAN, "BEGIN");
+	db_queue_clean_session(c);
+	db_queue_as(c, AWAIT_CLEAN, "COMMIT");
 }
 
 void db_queue_rollback(struct db_conn *c)

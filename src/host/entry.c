@@ -103,13 +103,17 @@ static enum rc fail_by_result(struct inboxd_call *call, int32_t result, struct e
 	return entry_fail_call(call, HOST_BROKEN, "", err);
 }
 
-/* Decides the outcome of handle.  Returns RC_OK if the message is done, and else RC_RETRY. */
+/* Decides the outcome of handle.  Returns RC_RETRY unless the message is done or put off. */
 static enum rc decide_one(struct inboxd_call *call, int32_t result, struct err *err)
 {
 	struct host *h = call->host;
 	if (has_left_transaction(h)) {
 		(void)err_set(&call->item->err, RC_RETRY, "the handler ended the transaction");
 		return entry_fail_call(call, HOST_BROKEN, "", err);
+	}
+	if (call->is_put_off && !h->queue.failure.is_set) {
+		join_buffer_drop(call);
+		return RC_OK;
 	}
 	/* retry.sqlstates maps the error to done, and the handler has returned exec's result. */
 	bool is_already_done = h->queue.failure.is_set && h->queue.failure.err.rc == RC_OK &&
@@ -298,5 +302,6 @@ struct host_report entry_report(const struct host *h)
 	return (struct host_report){.failed = h->calls.failed,
 		.has_ended_batch = h->calls.has_ended_batch,
 		.suspects_join = queue_suspects_join(h),
+		.is_dirty = h->use.is_dirty,
 		.joined_rows = h->join.n_joined};
 }

@@ -55,7 +55,8 @@ void host_add(
 	while (h->n_plugins < n)
 		h->plugins[h->n_plugins++] = NULL;
 	struct plugin *p = h->plugins[n - 1] = xcalloc(1, sizeof *p);
-	*p = (struct plugin){.handler = handler, .table = &host_table, .route = route};
+	*p = (struct plugin){
+		.handler = handler, .table = &host_table, .route = route, .n_alone = ALONE_AT_FIRST};
 	choose_route(h, route);
 	first_abi_adapt(h);
 	p->traits = traits_of(p->handler, route->consumer);
@@ -125,13 +126,6 @@ struct host_hooks *host_hooks(struct host *h)
 const struct handler_traits *host_traits(const struct host *h)
 {
 	return &h->plugin->traits;
-}
-
-bool host_takes_batches(const struct host *h, bool follows_calls)
-{
-	return h->route->batch_max > 1 && (!h->plugin->traits.has_perform || follows_calls) &&
-		(!h->plugin->traits.uses_conn || h->plugin->traits.holds_transaction) &&
-		host_isolation(h) == DB_READ_COMMITTED;
 }
 
 /* ---- entries outside a transaction ----------------------------------------------------------- */
@@ -335,6 +329,8 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 	h->calls.how = *how;
 	if (how->follows_calls)
 		pass_on_effects(items, n);
+	if (n > 1 && how->only_joins)
+		sharing_restrict(&h->sharing);
 	join_buffer_enable(h);
 	(void)entry_announce(h);
 	if (n > 1 && h->plugin->traits.has_batch && !how->is_one_by_one && !how->is_mixed &&
@@ -346,7 +342,7 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 	if (n > 1 && h->hooks.output != NULL && !h->hooks.output->is_used)
 		call_take_output(&h->calls.whole);
 	if (rc == RC_OK) {
-		join_buffer_send(h, SIZE_MAX);
+		join_buffer_finish(h);
 		session_switch_end(h);
 		rc = h->queue.failure.is_set ? entry_fail_queued(h, err) : RC_OK;
 	}

@@ -19,7 +19,7 @@ enum host_outcome {
 	HOST_RETRY = INBOXD_RETRY,
 	HOST_REJECT = INBOXD_REJECT,
 	HOST_BROKEN,  /* unknown result, or the handler ended the transaction: never run again */
-	HOST_NOT_RUN, /* see before_entry and may_single_out */
+	HOST_NOT_RUN, /* see before_entry, only_joins and may_single_out */
 };
 
 /* One message for the handler, and its outcome, which host_handle and host_collect_results set. */
@@ -82,6 +82,7 @@ struct host_try {
 	bool has_passed;    /* The messages did not fail in the last try; a later one did. */
 	bool is_mixed;      /* The messages may have different handlers. */
 	bool follows_calls; /* The calls of a handler with perform are over; only handle is due. */
+	bool only_joins;    /* The messages share the transaction by SHARING_JOINS. */
 
 	/* A message whose joined row fails may be left out, while later ones are committed. */
 	bool may_single_out;
@@ -138,6 +139,7 @@ struct host_report {
 	 * must not decide an outcome: try again with is_one_by_one.  Never for an error of COMMIT.
 	 */
 	bool suspects_join;
+	bool is_dirty;      /* host_take_dirty will return true. */
 	size_t joined_rows; /* rows that shared a statement with others */
 };
 
@@ -237,10 +239,22 @@ enum rc host_run_real(struct host *h, struct host_call *c, const char *attempt, 
  * the rest (db_sync_end). */
 enum rc host_collect_results(struct host *h, struct host_report *ret, struct err *err) MUST_CHECK;
 
-/* Whether the handler, its configuration and its isolation level let messages share a transaction.
- */
-bool host_takes_batches(const struct host *h, bool follows_calls);
-/* Why they cannot all the same, by what is known of the catalog; NULL: they can. */
+/* Says which messages may share a transaction. */
+enum sharing_rule {
+	SHARING_NONE,
+	/* Those that only queue joined INSERTs which use neither its time nor its id.  A message that
+	 * wants more ends the batch with HOST_NOT_RUN. */
+	SHARING_JOINS,
+	SHARING_ALL,
+};
+
+/* Returns the most that a route's handler, options and isolation level allow. */
+enum sharing_rule host_sharing_allowed(
+	const struct host *h, const struct config_route *route, bool follows_calls);
+/* Returns the rule for its next messages, by the catalog and by what the last ones have done. */
+enum sharing_rule host_sharing(
+	const struct host *h, const struct config_route *route, bool follows_calls);
+/* Why SHARING_ALL is not possible, by what is known of the catalog; NULL: it is. */
 const char *host_why_alone(const struct host *h);
 /* Whether the last transaction had several messages and has failed with this error because it does
  * not wait long for a lock.  No message is to blame. */

@@ -33,6 +33,7 @@ struct inboxd_call {
 	bool is_own_mark;       /* the handler knows: it called retry or reject */
 	bool has_own_reason;    /* likewise: no later error replaces it in item->err */
 	bool is_final;          /* it is rejected, and nothing replaces the mark or the reason */
+	bool is_put_off;        /* See sharing_put_off. */
 	bool is_unknown;        /* the handler called unknown */
 	int32_t returned;       /* by the last entry */
 	size_t statements;      /* executed or queued for it */
@@ -220,6 +221,7 @@ struct sharing {
 
 	/* Of the transaction. */
 	bool is_on, checks_constraints;
+	bool only_joins;   /* See SHARING_JOINS. */
 	bool is_one_user;  /* its messages count as one, with no cleaning between them */
 	bool is_over;      /* the last entry has returned */
 	enum db_wait wait; /* of the handler's own statements */
@@ -236,6 +238,10 @@ struct first_abi {
 	bool has_free_options; /* no table describes them, and none is refused */
 };
 
+/* So many messages in a row must only queue joined INSERTs, before SHARING_JOINS applies: in a new
+ * worker, and after a message that did more. */
+enum { ALONE_AT_FIRST = 8, ALONE_AFTER_OTHER = 1000 };
+
 /* A handler with its options.  Several routes may have the same. */
 struct plugin {
 	const struct inboxd_handler *handler;
@@ -248,6 +254,7 @@ struct plugin {
 	struct arena memory;
 	bool has_doubt;    /* call_doubt has logged a line */
 	size_t n_deferred; /* calls that are not collected yet */
+	uint32_t n_alone;  /* Counts down the messages until SHARING_JOINS applies. */
 	bool is_open;      /* close is due */
 	bool has_run;      /* in this transaction */
 	int32_t previous;  /* INBOXD_COMMITTED and following */
@@ -424,11 +431,11 @@ void counters_end_transaction(struct host *h, bool is_committed);
 void join_buffer_reset(struct join_buffer *buffer);
 /* Before handle or handle_batch: turns it on, if INSERTs may be joined in this transaction. */
 void join_buffer_enable(struct host *h);
-/* Before each statement of a handler: sends the rows, unless this one's may wait beside them. */
-void join_buffer_make_way(struct inboxd_call *call, const struct cached_text *statement);
 /* Returns whether a statement that the call is about to execute is a plain INSERT, and the only
  * statement of its batch so far.  No rows may be buffered. */
 bool join_buffer_is_only_insert(struct inboxd_call *call, struct cached_text *statement);
+/* Forgets the rows and publications of the last call. */
+void join_buffer_drop(const struct inboxd_call *call);
 /* Keeps a row of a queued statement.  False: the statement must be queued now. */
 bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, uint32_t n,
 	const struct db_value *values);
@@ -437,6 +444,9 @@ bool join_buffer_has_all(const struct inboxd_call *call);
 /* Queues the statements for all rows and publications.  next: the index of the call that needs the
  * session; SIZE_MAX: none does. */
 void join_buffer_send(struct host *h, size_t next);
+/* After the last entry: sends the rest, and notes whether a single message could have shared its
+ * transaction. */
+void join_buffer_finish(struct host *h);
 /* Returns whether join_buffer_sift is due in this transaction.  Then handle must be called, because
  * a row of handle_batch may hold the work of several messages. */
 bool join_buffer_will_sift(const struct host *h);
@@ -512,6 +522,11 @@ void queue_trace_result(struct host *h, const struct db_result *result, const st
 
 /* Before each transaction's first entry. */
 void sharing_begin(struct host *h);
+/* After that: applies SHARING_JOINS. */
+void sharing_restrict(struct sharing *s);
+/* A call needs the session for itself.  Returns true if it must leave its batch for that: its
+ * statements are refused, and the message runs again in a transaction of its own. */
+bool sharing_put_off(struct inboxd_call *call);
 /* For each new text of a statement; returns what it may catch. */
 enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code);
 /* Whether a statement that catches so much may run in this transaction. */

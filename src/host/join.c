@@ -27,28 +27,30 @@
  * sql/functions/base/join.sql looks all this up.  A later change - a trigger, a rule, a column,
  * another table of that name - makes a condition in the statement fail.
  *
- * One row gains from this, too.  The server need not parse such a statement in each transaction,
- * and the session need not be cleaned after it. */
+ * Such rows are also the same in one transaction as in several, unless they use its time or id: in
+ * a default that applies, in a constraint, or by a value such as 'now'.
+ *
+ * One row gains from this, too.  The session need not be cleaned after it. */
 #include "host/join.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/log.h"
-
-enum { MOST_BYTES = 1 << 20 }; /* of the values of one statement */
+#include "base/sql.h"
 
 /* OIDs, which PostgreSQL never changes. */
 enum { OID_BYTEA = 17, OID_TEXT = 25, OID_JSON = 114, OID_CHAR = 1042, OID_VARCHAR = 1043 };
+enum { OID_DATE = 1082, OID_UUID = 2950, OID_JSONB = 3802 };
 
 /* ---- the statement --------------------------------------------------------------------------- */
 
 /* For statements that the server has parsed already: what stands in front of VALUES, in it the
- * table; the parameters; and what follows. */
+ * table and the columns; the parameters; and what follows. */
 #define NAME "\\s*(?:(?:\"[^\"]*\")+|[\\w$]+)\\s*"
 #define NAMES "\\(" NAME "(?:," NAME ")*\\)\\s*"
 #define PARAMETER "\\s*\\$\\d+\\s*"
 static const char plain_insert[] =
-	"^(\\s*INSERT\\s*INTO(" NAME "(?:\\." NAME ")?)(?:" NAMES ")?)"
+	"^(\\s*INSERT\\s*INTO(" NAME "(?:\\." NAME ")?)(" NAMES ")?)"
 	"VALUES\\s*\\((" PARAMETER "(?:," PARAMETER ")*)\\)\\s*"
 	"((?:ON\\s*CONFLICT\\s*(?:ON\\s*CONSTRAINT" NAME "|" NAMES ")?DO\\s*NOTHING\\s*)?"
 	"(?:RETURNING(?:\\s*\\*\\s*|" NAME "(?:," NAME ")*))?;?\\s*)$";
@@ -56,10 +58,11 @@ static const char plain_insert[] =
 /* The statements for $1, whose parameters have the types $2; $3 is plain_insert.  The name of the
  * table is looked up here, in the handler's search path. */
 static const char joined_sql[] =
-	"SELECT m[1], r.many, r.one, m[4], f.changes, f.reads, "
-	"@.table_uses_sequences(pg_catalog.to_regclass(m[2])) "
+	"SELECT m[1], r.many, r.one, m[5], f.changes, f.reads, "
+	"@.table_uses_sequences(pg_catalog.to_regclass(m[2])), "
+	"@.insert_uses_transaction(pg_catalog.to_regclass(m[2]), m[3], pg_catalog.cardinality($2)) "
 	"FROM pg_catalog.regexp_match($1, $3, 'i') AS m, "
-	"@.joined_rows(pg_catalog.to_regclass(m[2]), m[2], m[3], $2) AS r, "
+	"@.joined_rows(pg_catalog.to_regclass(m[2]), m[2], m[4], $2) AS r, "
 	"@.join_footprint(pg_catalog.to_regclass(m[2])) AS f";
 
 static void read_oids(const char *array, struct buf *ret)
@@ -109,6 +112,7 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 	read_oids(db_result_text(res, 0, 4), &j->changes);
 	read_oids(db_result_text(res, 0, 5), &j->reads);
 	j->uses_sequences = !bytes_equal(db_result_value(res, 0, 6), bytes_str("f"));
+	j->is_timeless = j->many != NULL && bytes_equal(db_result_value(res, 0, 7), bytes_str("f"));
 	if (j->many == NULL)
 		log_event(L_DEBUG, "not_joined",
 			LS("reason",
@@ -155,7 +159,7 @@ bool join_rows_add(struct join_rows *rows, struct join_row row)
 	size_t size = rows->size + row.n * sizeof *row.values;
 	for (uint32_t i = 0; i < row.n; i++)
 		size += row.values[i].size;
-	if (size > MOST_BYTES)
+	if (size > JOIN_MOST_BYTES)
 		return false;
 	struct db_value *copy = arena_alloc(&rows->copies, row.n * sizeof *copy);
 	for (uint32_t i = 0; i < row.n; i++) {
@@ -210,6 +214,20 @@ bool joined_takes(const struct joined *j, const struct join_row *rows, size_t n,
 			takes = has_text(row->values[i], types_of(j)[i]);
 	}
 	return takes;
+}
+
+static bool may_have_time(uint32_t type)
+{
+	return type >= OID_DATE && type != OID_UUID && type != OID_JSONB;
+}
+
+bool joined_is_timeless(const struct joined *j, const struct join_row *row)
+{
+	bool is_timeless = j->is_timeless && joined_takes(j, row, 1, 2);
+	for (uint32_t i = 0; is_timeless && i < row->n; i++)
+		is_timeless = !may_have_time(types_of(j)[i]) ||
+			!sql_names_present(bytes_of(row->values[i].data, row->values[i].size));
+	return is_timeless;
 }
 
 /* Adds a value and a comma. */

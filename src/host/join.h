@@ -14,6 +14,7 @@ struct joined {
 	struct buf types; /* uint32_t for each parameter */
 	struct buf changes, reads; /* uint32_t each: see join_footprint in sql/ */
 	bool uses_sequences;       /* The INSERT may leave a value for lastval(). */
+	bool is_timeless;          /* It is joined, and uses neither time nor id of the transaction. */
 	uint64_t asked_ms;         /* 0: never */
 };
 
@@ -34,6 +35,8 @@ struct join_row {
 	uint32_t lane; /* the caller's */
 };
 
+enum { JOIN_MOST_BYTES = 1 << 20 }; /* of the values of one statement */
+
 /* Rows in their order.  Begins as {0}. */
 struct join_rows {
 	struct join_row *items; /* owned */
@@ -49,6 +52,8 @@ void join_rows_done(struct join_rows *rows);
 
 /* Whether a statement for `each` rows would read these n rows as the handler's statement does. */
 bool joined_takes(const struct joined *j, const struct join_row *rows, size_t n, size_t each);
+/* Returns whether the row can be joined, and is the same in every transaction. */
+bool joined_is_timeless(const struct joined *j, const struct join_row *row);
 /* Queues one statement for n rows. */
 enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct join_row *rows,
 	size_t n, struct err *err) MUST_CHECK;

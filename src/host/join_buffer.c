@@ -32,7 +32,8 @@ enum {
 static bool is_row_by_row(const struct host *h)
 {
 	const uint64_t failed_ms = MAX(h->queue.join_failed_ms, h->join.singled_out_ms);
-	return !h->calls.how.has_passed && h->join.now_ms < failed_ms + ROW_BY_ROW_MS;
+	return !h->calls.how.has_passed &&
+		(h->calls.how.is_one_by_one || h->join.now_ms < failed_ms + ROW_BY_ROW_MS);
 }
 
 void join_buffer_reset(struct join_buffer *buffer)
@@ -45,7 +46,8 @@ void join_buffer_reset(struct join_buffer *buffer)
 void join_buffer_enable(struct host *h)
 {
 	struct join_buffer *buffer = &h->join;
-	if (h->calls.how.is_one_by_one || h->plugin->traits.uses_conn || h->hooks.trace != NULL)
+	if ((h->calls.how.is_one_by_one && !h->sharing.only_joins) || h->plugin->traits.uses_conn ||
+		h->hooks.trace != NULL)
 		return;
 	if (db_isolation(h->db) != DB_READ_COMMITTED)
 		return; /* The transaction's snapshot would hide an ALTER TABLE from the join. */
@@ -96,6 +98,23 @@ static bool begin_joined(struct host *h, struct cached_text *statement)
 	return rc == RC_OK;
 }
 
+/* Asks during an entry, if that is due. */
+static void ask_now(struct host *h, struct cached_text *statement)
+{
+	if (!must_ask(h, &statement->joined))
+		return;
+	if (h->hooks.before_sending != NULL)
+		h->hooks.before_sending(h->hooks.after_entry_arg);
+	(void)begin_joined(h, statement);
+}
+
+/* With SHARING_JOINS even one row needs the joined statement, which notices a changed table. */
+static bool takes(const struct host *h, const struct joined *j, const struct join_row *rows,
+	size_t n, size_t each)
+{
+	return h->sharing.only_joins ? j->is_timeless : joined_takes(j, rows, n, each);
+}
+
 /* rc is the result of queueing the joined statements. */
 static void end_joined(struct host *h, bool uses_sequences, enum rc rc, struct err *err)
 {
@@ -115,7 +134,7 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 	const struct joined *j = &buffer->lanes[0]->joined;
 	struct err err;
 	enum rc rc = RC_OK;
-	if (!begin_joined(h, buffer->lanes[0]) || !joined_takes(j, buffer->rows.items, n, each))
+	if (!begin_joined(h, buffer->lanes[0]) || !takes(h, j, buffer->rows.items, n, each))
 		return false;
 	buffer->n_joined += each > 1 ? n : 0;
 	/* One constraint check covers all rows, since no row can fix the violation of another. */
@@ -145,8 +164,7 @@ static bool send_lanes(struct host *h, size_t n)
 				sorted[k++] = buffer->rows.items[i];
 		const size_t size = k - begin[lane];
 		if (size != 0 &&
-			!joined_takes(
-				&buffer->lanes[lane]->joined, sorted + begin[lane], size, size))
+			!takes(h, &buffer->lanes[lane]->joined, sorted + begin[lane], size, size))
 			return false;
 	}
 	session_switch_to_join(h);
@@ -170,6 +188,11 @@ static void send_singly(struct host *h, size_t begin, size_t end)
 {
 	const struct join_buffer *buffer = &h->join;
 	struct err err;
+	if (begin < end && h->sharing.only_joins) {
+		(void)err_set(&err, RC_RETRY, "the INSERTs of a batch cannot be joined any more");
+		queue_note_failure(h, h->calls.n, &err, true);
+		return;
+	}
 	for (size_t i = begin; i < end; i++) {
 		const struct join_row *row = &buffer->rows.items[i];
 		const struct cached_text *statement = buffer->lanes[row->lane];
@@ -181,6 +204,15 @@ static void send_singly(struct host *h, size_t begin, size_t end)
 			queue_note_text(h, statement->text);
 		queue_note_owner(h, row->owner);
 	}
+}
+
+/* Behind a pooler, a single row is joined only to learn whether the next messages can share. */
+static bool is_worth_joining(const struct host *h, size_t each)
+{
+	return each > 1 || h->sharing.only_joins ||
+		(is_frequent(&h->join) &&
+			(h->consumer->database->prepared_statements ||
+				must_ask(h, &h->join.lanes[0]->joined)));
 }
 
 /* The last rows of the message with the index `next` are not joined, because its next statement may
@@ -196,8 +228,7 @@ void join_buffer_send(struct host *h, size_t next)
 	while (n != 0 && buffer->rows.items[n - 1].owner == next)
 		n--;
 	size_t each = is_row_by_row(h) ? 1 : n;
-	bool may_pay = n != 0 &&
-		(each > 1 || (is_frequent(buffer) && h->consumer->database->prepared_statements));
+	bool may_pay = n != 0 && is_worth_joining(h, each);
 	const bool are_sent = buffer->n_lanes > 1 ? n != 0 && send_lanes(h, n)
 						  : may_pay && send_joined(h, n, each);
 	send_singly(h, are_sent ? n : 0, n);
@@ -205,6 +236,19 @@ void join_buffer_send(struct host *h, size_t next)
 	send_singly(h, n, buffer->rows.n);
 	join_rows_clear(&buffer->rows);
 	publications_send_own(h, next);
+}
+
+void join_buffer_finish(struct host *h)
+{
+	const bool has_used_session = h->use.last_user != SIZE_MAX;
+	const struct joined *j = h->join.rows.n != 0 ? &h->join.lanes[0]->joined : NULL;
+	join_buffer_send(h, SIZE_MAX);
+	if (h->calls.n != 1)
+		return;
+	if (!has_used_session && (j == NULL || j->is_timeless))
+		h->plugin->n_alone -= h->plugin->n_alone != 0;
+	else if (h->join.is_on && (has_used_session || j->asked_ms != 0))
+		h->plugin->n_alone = ALONE_AFTER_OTHER;
 }
 
 /* ---- leaving out the messages whose rows fail ------------------------------------------------ */
@@ -337,7 +381,7 @@ static bool is_known_plain(const struct host *h, const struct cached_text *state
 }
 
 /* The rows of one message stay in one lane, and so in their order. */
-void join_buffer_make_way(struct inboxd_call *call, const struct cached_text *statement)
+static void make_way(struct inboxd_call *call, const struct cached_text *statement)
 {
 	struct host *h = call->host;
 	const struct join_buffer *buffer = &h->join;
@@ -378,22 +422,54 @@ bool join_buffer_is_only_insert(struct inboxd_call *call, struct cached_text *st
 	return true;
 }
 
+static bool has_rows_of(const struct join_buffer *buffer, size_t owner)
+{
+	return buffer->rows.n != 0 && buffer->rows.items[buffer->rows.n - 1].owner == owner;
+}
+
+/* Applies SHARING_JOINS.  All work of a message stays in the buffer until its entry has returned, so
+ * that it can still be dropped.  Therefore room is made in front of its first row. */
+static bool admit(struct inboxd_call *call, struct cached_text *statement, const struct join_row *row)
+{
+	struct host *h = call->host;
+	const struct join_rows *rows = &h->join.rows;
+	const bool has_rows = has_rows_of(&h->join, call->index);
+	if (h->publications.owner == call->index ||
+		(has_rows && h->join.lanes[rows->items[rows->n - 1].lane] != statement))
+		return false;
+	if (!has_rows && rows->size > JOIN_MOST_BYTES / 2)
+		join_buffer_send(h, call->index);
+	ask_now(h, statement);
+	return joined_is_timeless(&statement->joined, row);
+}
+
 bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, uint32_t n,
 	const struct db_value *values)
 {
 	struct host *h = call->host;
 	struct join_buffer *buffer = &h->join;
-	if (!may_be_plain(call, statement) ||
-		(buffer->rows.n == 0 && h->use.last_user == call->index))
+	struct join_row row = {call->index, n, values};
+	if (!may_be_plain(call, statement) || (h->sharing.only_joins && !admit(call, statement, &row)))
+		return false;
+	make_way(call, statement);
+	if (h->queue.failure.is_set || (buffer->rows.n == 0 && h->use.last_user == call->index))
 		return false;
 	if (buffer->rows.n == 0)
 		buffer->n_lanes = 0;
-	const size_t lane = lane_of(buffer, statement);
-	buffer->lanes[lane] = statement;
-	buffer->n_lanes += lane == buffer->n_lanes;
+	row.lane = (uint32_t)lane_of(buffer, statement);
+	buffer->lanes[row.lane] = statement;
+	buffer->n_lanes += row.lane == buffer->n_lanes;
 	note_use(statement, buffer->now_ms);
-	return join_rows_add(
-		&buffer->rows, (struct join_row){call->index, n, values, (uint32_t)lane});
+	return join_rows_add(&buffer->rows, row);
+}
+
+void join_buffer_drop(const struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	while (has_rows_of(&h->join, call->index))
+		h->join.rows.n--;
+	if (h->publications.owner == call->index)
+		h->publications.json.size = h->publications.owner_at;
 }
 
 bool join_buffer_has_all(const struct inboxd_call *call)
@@ -405,14 +481,12 @@ bool join_buffer_has_all(const struct inboxd_call *call)
 		return false;
 	if (buffer->rows.n == 0)
 		return true;
-	if (!is_frequent(buffer))
+	/* A rare INSERT is not joined, and its message says nothing about the next ones. */
+	if (!is_frequent(buffer) && !h->sharing.only_joins) {
+		h->join.is_on = h->calls.n > 1;
 		return false;
-	/* If there are several lanes, all are known to be plain. */
-	if (must_ask(h, &buffer->lanes[0]->joined)) {
-		if (h->hooks.before_sending != NULL)
-			h->hooks.before_sending(h->hooks.after_entry_arg);
-		(void)begin_joined(h, buffer->lanes[0]);
 	}
+	ask_now(h, buffer->lanes[0]); /* If there are several lanes, all are known to be plain. */
 	return is_known_plain(h, buffer->lanes[0]);
 }
 

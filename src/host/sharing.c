@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* Messages that share a transaction get the results that they would get alone, and keep nobody
- * waiting.
+/* Decides which messages share a transaction.  Apart from its time and id, they get the results that
+ * they would get alone, and keep nobody waiting.
+ *
+ * Unless batches were asked for, only joined INSERTs share.  The last messages suggest whether the
+ * next ones are such, but each statement is checked before it is sent.
  *
  * Deferred constraints are checked whenever the session passes from one message to the next.  If
  * a deferred trigger sets off deferred work there, the batch is given up.
@@ -39,6 +42,34 @@ const char *host_why_alone(const struct host *h)
 	return NULL;
 }
 
+enum sharing_rule host_sharing_allowed(
+	const struct host *h, const struct config_route *route, bool follows_calls)
+{
+	const struct plugin *p = h->plugins[route->plugin];
+	if (route->batch_max == 1 || (p->traits.has_perform && !follows_calls) ||
+		(p->traits.uses_conn && !p->traits.holds_transaction) ||
+		host_isolation(h) != DB_READ_COMMITTED)
+		return SHARING_NONE;
+	if (route->batch_asked != 0 ||
+		(p->traits.has_batch && (p->handler->flags & INBOXD_BATCH_IF_ASKED) == 0))
+		return SHARING_ALL;
+	return p->traits.uses_conn && !p->traits.has_perform ? SHARING_NONE : SHARING_JOINS;
+}
+
+/* A handler that watches transactions may remember the rows of a message that is put off. */
+enum sharing_rule host_sharing(
+	const struct host *h, const struct config_route *route, bool follows_calls)
+{
+	const enum sharing_rule allowed = host_sharing_allowed(h, route, follows_calls);
+	if (allowed == SHARING_NONE || h->db == NULL)
+		return SHARING_NONE;
+	if (allowed == SHARING_ALL && host_why_alone(h) == NULL)
+		return SHARING_ALL;
+	return h->plugins[route->plugin]->n_alone == 0 && !h->transactions.is_watched
+		? SHARING_JOINS
+		: SHARING_NONE;
+}
+
 void sharing_begin(struct host *h)
 {
 	static const enum db_wait waits[] = {[DB_CATCHES_NOTHING] = DB_WAIT_SHORT,
@@ -53,6 +84,24 @@ void sharing_begin(struct host *h)
 		return;
 	s->checks_constraints = db_catalog(h->db)->has_deferrable;
 	s->wait = waits[catching_of(h)];
+}
+
+/* Joined INSERTs call no function of a user, so nothing can catch the end of their wait. */
+void sharing_restrict(struct sharing *s)
+{
+	s->only_joins = true;
+	s->wait = DB_WAIT_SHORT;
+}
+
+bool sharing_put_off(struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	if (!h->sharing.only_joins)
+		return false;
+	call_refuse_finally(call, "the message runs again, in a transaction of its own");
+	call->is_put_off = h->calls.has_ended_batch = true;
+	h->plugin->n_alone = ALONE_AFTER_OTHER;
+	return true;
 }
 
 /* ---- lock waits ------------------------------------------------------------------------------ */
@@ -91,7 +140,7 @@ enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code)
 
 bool sharing_allows(const struct sharing *s, enum db_catching catching)
 {
-	return s->wait == DB_WAIT_FULL ||
+	return s->wait == DB_WAIT_FULL || s->only_joins ||
 		catching <= (s->wait == DB_WAIT_SHORT ? DB_CATCHES_NOTHING : DB_CATCHES_LOCK);
 }
 
@@ -142,5 +191,5 @@ void sharing_note_error(struct sharing *s, const struct err *err)
 
 bool sharing_allows_batch(const struct host *h)
 {
-	return !h->sharing.interleaves || !h->sharing.checks_constraints;
+	return !h->sharing.only_joins && (!h->sharing.interleaves || !h->sharing.checks_constraints);
 }

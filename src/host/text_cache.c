@@ -77,7 +77,7 @@ static bool has_types(const char *sql)
 {
 	if ((strncasecmp(sql, "insert", 6) != 0 && strncasecmp(sql, "update", 6) != 0 &&
 		    strncasecmp(sql, "delete", 6) != 0) ||
-		strcasestr(sql, "returning") != NULL)
+		strcasestr(sql, "returning") != NULL || sql_has_present_literal(sql))
 		return false;
 	for (const char *p = strchr(sql, '$'); p != NULL; p = strchr(p + 1, '$')) {
 		size_t digits = strspn(p + 1, "0123456789");

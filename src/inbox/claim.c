@@ -92,7 +92,7 @@ void inbox_cancel(struct inbox *x, struct tx *tx)
  * path and the role that the handler has left. */
 static const char gate_sql[] =
 	"SELECT pg_catalog.int4div(1, pg_catalog.numeric_eq(extract(epoch FROM "
-	"pg_catalog.now()), $1)::integer), "
+	"pg_catalog.now()), $1)::integer), pg_catalog.clock_timestamp(), "
 	"pg_catalog.set_config('synchronous_commit', $2, true), "
 	"pg_catalog.set_config('statement_timeout', '0', true), "
 	"pg_catalog.set_config('client_min_messages', 'warning', true), "
@@ -121,7 +121,10 @@ static void queue_commit(struct inbox *x, struct tx *tx, struct results *ret)
 	db_queue_resume_lock_limit(x->db);
 	if (db_catalog(x->db)->has_deferred && db_is_used(x->db))
 		inbox_queue(x, handler_role_sql, 0, NULL, NULL);
-	db_queue_commit(x->db);
+	if (tx->next != NULL)
+		db_queue_commit_in_series(x->db);
+	else
+		db_queue_commit(x->db);
 }
 
 static void read_commit(struct inbox *x, struct tx *tx, const struct results *r)
@@ -133,8 +136,11 @@ static void read_commit(struct inbox *x, struct tx *tx, const struct results *r)
 
 static enum rc read_gate(struct inbox *x, struct tx *tx, struct err *err)
 {
-	if (db_next(x->db, NULL, err) == RC_OK)
+	AUTO(result) struct db_result *res = NULL;
+	if (db_next(x->db, &res, err) == RC_OK) {
+		tx->work_us = (uint64_t)(db_result_int(res, 0, 1) - tx->sign.now_us);
 		return RC_OK;
+	}
 	tx->was_ended = db_error_is_division_by_zero(err->sqlstate);
 	return err->rc == RC_UNAVAILABLE ? RC_UNAVAILABLE : (err->rc = RC_RETRY);
 }
@@ -143,7 +149,8 @@ static enum rc read_gate(struct inbox *x, struct tx *tx, struct err *err)
  */
 static void read_next(struct inbox *x, struct tx *next, const struct results *r)
 {
-	if (db_tx_state(x->db) != DB_TX_OPEN || early_lock_is_refused(&r->begin)) {
+	if (db_tx_state(x->db) != DB_TX_OPEN || db_is_used(x->db) ||
+		early_lock_is_refused(&r->begin)) {
 		early_lock_abandon(x, &r->begin);
 		return;
 	}
@@ -156,7 +163,7 @@ enum rc inbox_commit(struct inbox *x, struct tx *tx, enum rc (*before)(void *arg
 	void *arg, struct err *err)
 {
 	AUTO(results) struct results own = {0}, of_next = {0};
-	struct tx *next = tx->next = db_is_used(x->db) ? NULL : tx->next;
+	struct tx *next = tx->next;
 	struct err ignored;
 	queue_commit(x, tx, &own);
 	if (next != NULL)

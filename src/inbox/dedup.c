@@ -152,6 +152,20 @@ enum rc dedup_find_known(struct inbox *x, struct tx *tx, struct err *err)
 	return RC_OK;
 }
 
+enum rc inbox_find_keys(struct inbox *x, struct array *keys, bool *ret, struct err *err)
+{
+	static const char sql[] =
+		"SELECT t.o FROM pg_catalog.unnest((SELECT $2::bytea[])) WITH ORDINALITY AS t (k, o) "
+		"WHERE (SELECT true FROM @.inbox x WHERE x.consumer = $1::integer AND x.key = t.k)";
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send_read(x, sql, VALUES(VALUE_INT(x->id), array_value(keys)), &res);
+	if (inbox_wait(x, "looking for duplicates", err) != RC_OK)
+		return err->rc;
+	for (size_t row = 0; row < db_result_rows(res); row++)
+		ret[db_result_int(res, row, 0) - 1] = true;
+	return RC_OK;
+}
+
 const struct tx_part dedup_part = {.is_needed = has_mode_inbox,
 	.queue_claim = queue_insert,
 	.read_claim = read_inserted,

@@ -91,8 +91,7 @@ struct tx {
 	size_t n;
 	/* COMMIT does not wait for the disk and the standbys; inbox_flush does that later. */
 	bool is_async;
-	/* The transaction `next` begins in the round trip of COMMIT, which saves a round trip.
-	 * inbox_commit sets `next` to NULL if the session must be cleaned in between. */
+	/* The transaction `next` begins in the round trip of COMMIT, which saves a round trip. */
 	struct tx *next;
 	const char *cause; /* inbox_begin sets inboxd.cause to `cause`, unless that is NULL. */
 
@@ -127,6 +126,7 @@ struct tx {
 	struct history_rows *history; /* inbox_commit writes these rows, unless that is NULL. */
 
 	bool was_ended; /* inbox_commit has found that a handler had ended the transaction. */
+	uint64_t work_us; /* inbox_commit sets the server's time from BEGIN to the gate. */
 
 	/* Only src/inbox/ uses the following members. */
 	char began_at[40]; /* The value of now(), in seconds, identifies the transaction. */
@@ -141,6 +141,9 @@ struct tx {
 
 /* Chooses the parts for the next transactions.  It must precede the first inbox_begin. */
 void inbox_choose_parts(struct inbox *x, const struct handler_traits *handler);
+
+/* Sets ret[i] for each key that the inbox has now.  That is a hint, and replaces no claim. */
+enum rc inbox_find_keys(struct inbox *x, struct array *keys, bool *ret, struct err *err) MUST_CHECK;
 
 /* Sends BEGIN and the claim of each part, in one round trip.  No transaction is open after a
  * failure.  Above READ COMMITTED, RC_OK with CLAIM_BUSY may also leave no transaction open. */

@@ -106,11 +106,17 @@ static bool command_fields(struct codec *c, struct command *m)
 	return false;
 }
 
+static void wish(struct codec *c, struct batch_wish *w)
+{
+	ENUM(c, w->batching, BATCHING_NONE);
+	NUMBER(c, w->size);
+}
+
 static bool notice_fields(struct codec *c, struct notice *m)
 {
 	switch (m->type) {
 	case FROM_READY:
-		ENUM(c, m->ready.batching, BATCHING_NONE);
+		wish(c, &m->ready.wish);
 		summary(c, &m->ready.summary);
 		return true;
 	case FROM_DOWN:
@@ -122,6 +128,7 @@ static bool notice_fields(struct codec *c, struct notice *m)
 	case FROM_CALLS:
 		NUMBER(c, m->outcomes.n);
 		NUMBER(c, m->outcomes.next_due_ms);
+		wish(c, &m->outcomes.wish);
 		rest(c, &m->outcomes.entries);
 		return m->outcomes.entries.size == (uint64_t)m->outcomes.n * OUTCOME_ENTRY_SIZE;
 	case FROM_TAKEN:

@@ -58,7 +58,7 @@ struct notice {
 	enum notice_type type;
 	union {
 		struct {
-			enum batching batching;
+			struct batch_wish wish;
 			struct summary summary;
 		} ready; /* FROM_READY */
 		struct {
@@ -69,6 +69,7 @@ struct notice {
 		struct {
 			uint32_t n;
 			uint64_t next_due_ms;
+			struct batch_wish wish;
 			struct bytes entries;
 		} outcomes; /* FROM_OUTCOMES, FROM_CALLS */
 		struct {

@@ -6,12 +6,6 @@
 const struct outcome_traits outcome_traits[OUTCOME_COUNT] = {OUTCOMES(X)};
 #undef X
 
-size_t batch_size_next(size_t size, size_t fit)
-{
-	const size_t grown = size + size / 4 + 1;
-	return fit == 0 ? 1 : fit < grown ? fit : grown;
-}
-
 uint64_t loss_delay_ms(uint32_t losses)
 {
 	enum { SECOND_MS = 1600, CAP_MS = 5000 };

@@ -20,10 +20,11 @@ enum batching {
 	BATCHING_NONE,     /* the frame may hold one message only */
 };
 
-/* The one rule for the size of batches, in the consumer and in the worker.  After each batch the
- * size grows by a quarter, but at most to `fit`: the number of messages that a batch can hold,
- * judging by the last one.  A smaller `fit` takes effect at once. */
-size_t batch_size_next(size_t size, size_t fit);
+/* Describes the next frame TO_BATCH that suits a worker; see worker/batch/size.c. */
+struct batch_wish {
+	enum batching batching;
+	uint32_t size;
+};
 
 /* consumer -> worker; ipc/frames.h has the payloads */
 enum command_type {

@@ -29,7 +29,7 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 		.slot = slot,
 		.jobs = {.consumer = consumer, .slot = slot},
 		.report = {.next_due_ms = UINT64_MAX},
-		.size = {.most = UINT16_MAX},
+		.size = {.most = UINT16_MAX, .of_deliveries = 1},
 	};
 	channel_init(&w->report.channel, channel_fd);
 	process_check_enter(w); /* A plugin's constructor may hang. */

@@ -59,6 +59,7 @@ static bool take_commands(struct worker *w)
 		const bool is_valid = command_decode(&f, &m);
 		assert(is_valid); /* our own consumer encoded it */
 		w->report.next_due_ms = UINT64_MAX;
+		w->size.work_us = 0;
 		if (lineage_is_alarmed(&w->session.lineage))
 			session_watch(w);
 		commands[f.type](w, &m);

@@ -90,6 +90,35 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
       WHERE strpos(parts.tree, format(':funcid %s ', 'nextval'::regproc::oid)) > 0)
 $$;
 
+-- Returns whether an INSERT into a plain table may use the time or the id of its transaction.  p_columns is its list of
+-- columns as written; without one it gives values for the first p_values columns.  The defaults of those do not count.
+CREATE OR REPLACE FUNCTION @schema@.insert_uses_transaction(p_table oid, p_columns text, p_values integer) RETURNS boolean
+LANGUAGE sql VOLATILE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  WITH columns AS (
+    SELECT a.attnum, a.atttypid, CASE
+      WHEN p_columns IS NULL THEN row_number() OVER (ORDER BY a.attnum) <= p_values
+      ELSE a.attname IN (SELECT (parse_ident(m[1]))[1] FROM regexp_matches(p_columns, '(?:"[^"]*")+|[\w$]+', 'g') AS m)
+    END AS is_given
+    FROM pg_attribute a WHERE a.attrelid = p_table AND a.attnum > 0 AND NOT a.attisdropped),
+  parts (tree) AS (
+    SELECT coalesce(d.adbin, y.typdefaultbin)::text
+    FROM columns c JOIN pg_type y ON y.oid = c.atttypid LEFT JOIN pg_attrdef d ON d.adrelid = p_table AND d.adnum = c.attnum
+    WHERE NOT c.is_given
+    UNION ALL SELECT k.conbin::text FROM pg_constraint k WHERE k.conrelid = p_table
+    UNION ALL SELECT k.conbin::text FROM columns c JOIN pg_constraint k ON k.contypid = c.atttypid)
+  -- The operations 0 to 8 are CURRENT_DATE, LOCALTIMESTAMP and the like.
+  SELECT EXISTS (SELECT FROM parts WHERE tree ~ 'SQLVALUEFUNCTION :op [0-8] ')
+    -- A cast through text may read 'now', unless it gives a string, a number, a boolean or a UUID.
+    OR EXISTS (
+      SELECT FROM parts, regexp_matches(tree, ':resulttype (\d+) :resultcollid \d+ :coerceformat', 'g') AS m
+      JOIN pg_type y ON y.oid = m[1]::oid WHERE y.typcategory NOT IN ('S', 'N', 'B') AND y.oid <> 'uuid'::regtype)
+    -- A stable function may depend on the transaction, unless it is known not to.
+    OR EXISTS (
+      SELECT FROM parts, regexp_matches(tree, ':funcid (\d+)', 'g') AS m JOIN pg_proc f ON f.oid = m[1]::oid
+      WHERE f.provolatile = 's' AND f.proname !~ ('^(current_(setting|database|schema)|concat(_ws)?|format|regclass|money|'
+        'to_(char|jsonb?)|jsonb?_build_\w+|date(_part|_trunc)?|extract|timestamp(tz)?)$'))
+$$;
+
 -- What replaces the clause VALUES (p_values) of an INSERT whose parameters have the types p_types: for one row, and for
 -- arrays.  p_name is the table as that statement names it.  Both fail with a division by zero when the table is no longer
 -- what it is now.  They are NULL unless the table is plain, and each parameter is there once and has a usable array type.

@@ -2,13 +2,14 @@
 /* Sizes of batches. */
 #include "consumer/flow/dispatch.h"
 
+#include <sys/param.h>
+
 enum {
 	BURST_US = 100000,    /* for so long after a full batch, more messages are expected, */
 	BURST_WAIT_MS = 4,    /* and a free worker waits for them so long at most */
 	BACKLOG_WAIT_MS = 25, /* the same while the broker reports a backlog */
 	AVOID_TIMES = 20,     /* conflicts are avoided for 20 times as long as the last one took */
-	SERIES_MAX = 32,      /* messages in a series */
-	SERIES_TIME_PART = 4, /* a series should take a quarter of batch.time */
+	SERIES_MAX = 32,      /* messages in a series, unless batch.max is larger */
 };
 
 size_t dispatch_largest_batch(uint32_t batch_max)
@@ -22,16 +23,15 @@ static uint32_t series_limit(const struct dispatch *d, const struct dispatch_fac
 {
 	uint32_t share = (uint32_t)(f->n_ready + f->n_free - 1) / f->n_free;
 	uint32_t half = d->prefetch / 2 / d->n_workers; /* so the broker can send more meanwhile */
-	uint32_t limit = share < half ? share : half;
-	limit = limit < d->limit ? limit : d->limit;
-	return limit > 1 ? limit : 1;
+	return MIN(MIN(share, half), (uint32_t)dispatch_largest_batch(d->batch_max));
 }
 
 uint32_t dispatch_batch_limit(const struct dispatch *d, const struct dispatch_facts *f)
 {
 	if (f->batching == BATCHING_NONE || f->is_alone || f->now_us < d->singly_until_us)
 		return 1;
-	return f->batching == BATCHING_SERIES ? series_limit(d, f) : d->limit;
+	const uint32_t most = f->batching == BATCHING_SERIES ? series_limit(d, f) : d->batch_max;
+	return MAX(MIN(most, f->size), 1);
 }
 
 uint32_t dispatch_retry_limit(const struct dispatch *d, const struct dispatch_facts *f)
@@ -39,7 +39,8 @@ uint32_t dispatch_retry_limit(const struct dispatch *d, const struct dispatch_fa
 	if (f->batching == BATCHING_NONE || f->now_us < d->singly_until_us ||
 		(f->now_us < d->in_turn_until_us && f->n_several != 0))
 		return 1;
-	return f->batching == BATCHING_SERIES ? SERIES_MAX : d->batch_max;
+	return f->batching == BATCHING_SERIES ? (uint32_t)dispatch_largest_batch(d->batch_max)
+					      : d->batch_max;
 }
 
 /* How long a batch may wait to become full, which costs all three parties less for each message.
@@ -95,17 +96,12 @@ void dispatch_avoid_conflict(struct dispatch *d, const struct dispatch_batch *ba
 
 void dispatch_ended(struct dispatch *d, const struct dispatch_batch *batch)
 {
-	bool is_series = batch->batching == BATCHING_SERIES;
-	uint32_t max = is_series ? SERIES_MAX : d->batch_max;
-	uint64_t limit_us = is_series ? d->batch_time_us / SERIES_TIME_PART : d->batch_time_us;
 	uint64_t took_us = batch->now_us - batch->since_us;
-	if (batch->batching == BATCHING_TOGETHER && batch->n == max) {
+	if (batch->batching == BATCHING_TOGETHER && batch->n == d->batch_max) {
 		d->burst_until_us = batch->now_us + BURST_US;
 		/* Never longer than the batch itself would take. */
 		d->burst_wait_ms = took_us / 1000 < BURST_WAIT_MS ? took_us / 1000 : BURST_WAIT_MS;
 	}
-	bool was_too_large = batch->has_failed || took_us > limit_us;
-	d->limit = (uint32_t)batch_size_next(d->limit, was_too_large ? d->limit / 2 : max);
 	if (batch->has_conflict)
 		dispatch_avoid_conflict(d, batch);
 }

@@ -7,12 +7,10 @@
 #include "ipc/protocol.h"
 
 struct dispatch {
-	uint32_t batch_max;     /* messages */
-	uint64_t batch_time_us; /* batches grow while transactions take less */
+	uint32_t batch_max; /* messages */
 	uint32_t prefetch;
 	uint32_t n_workers;
 
-	uint32_t limit; /* of the next batch */
 	/* After a full batch, the next ones wait to become full: until then, and for so long. */
 	uint64_t burst_until_us, burst_wait_ms;
 	/* After a conflict between two batches, one batch runs at a time in this period. */
@@ -26,6 +24,7 @@ struct dispatch {
 struct dispatch_facts {
 	uint64_t now_us;
 	enum batching batching; /* of the free worker */
+	uint32_t size;          /* that it wishes for */
 	uint32_t n_free;        /* free workers, this one included */
 	uint32_t n_several;     /* workers that run a batch of several messages */
 	uint64_t n_queued;      /* ready in the broker, as it said last; 0 if that is not known */
@@ -57,7 +56,6 @@ struct dispatch_batch {
 	enum batching batching;
 	uint64_t since_us, now_us;
 	size_t n;
-	bool has_failed;   /* a message failed, and the others must run again */
 	bool has_conflict; /* with another transaction */
 };
 void dispatch_ended(struct dispatch *d, const struct dispatch_batch *batch);

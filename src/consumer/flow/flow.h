@@ -42,7 +42,7 @@ struct schedule_facts {
 	const struct window *window;
 	struct limit limit;
 	struct worker_counts workers;
-	enum batching batching; /* Says how the free worker runs batches. */
+	struct batch_wish wish; /* Says how the free worker runs batches. */
 	bool has_calls;         /* The free worker has calls in flight. */
 	uint64_t n_queued;      /* Counts the queue's ready messages, or is STATS_UNKNOWN. */
 	bool may_read;          /* The consumer has room for more deliveries. */
@@ -71,7 +71,7 @@ bool schedule_is_due(const struct schedule *s, const struct schedule_facts *f);
 /* Says whether a drain must still park a message that the queue would soon drop. */
 bool schedule_must_park_in_drain(const struct schedule_facts *f);
 /* Notes that a worker has sent outcomes or has died.  The worker must still have its task. */
-void schedule_end_batch(struct schedule *s, const struct worker_process *p, bool has_failed,
+void schedule_end_batch(struct schedule *s, const struct worker_process *p,
 	bool has_conflict, uint64_t now_us);
 
 /* ---- schedule_retries.c ---------------------------------------------------------------------- */

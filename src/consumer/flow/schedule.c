@@ -20,10 +20,8 @@ void schedule_init(struct schedule *s, const struct config_consumer *config)
 		.config = config,
 		.parks_all = config_parks_all(config),
 		.dispatch = {.batch_max = config->defaults.batch_max,
-			.batch_time_us = (uint64_t)config->batch_time_ms * 1000,
 			.prefetch = config->prefetch,
-			.n_workers = config->workers,
-			.limit = 1},
+			.n_workers = config->workers},
 	};
 }
 
@@ -84,7 +82,8 @@ static struct dispatch_facts dispatch_facts_of(
 	const struct window *w = f->window;
 	return (struct dispatch_facts){
 		.now_us = f->exact_us,
-		.batching = f->batching,
+		.batching = f->wish.batching,
+		.size = f->wish.size,
 		.n_free = f->workers.free,
 		.n_several = f->workers.several,
 		.n_queued = f->n_queued != STATS_UNKNOWN ? f->n_queued : 0,
@@ -218,15 +217,14 @@ uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms)
 	return earlier(next, if_future(now_ms, dispatch_next_ms(&s->dispatch)));
 }
 
-void schedule_end_batch(struct schedule *s, const struct worker_process *p, bool has_failed,
+void schedule_end_batch(struct schedule *s, const struct worker_process *p,
 	bool has_conflict, uint64_t now_us)
 {
 	const struct dispatch_batch batch = {
-		.batching = p->batching,
+		.batching = p->wish.batching,
 		.since_us = p->since_us,
 		.now_us = now_us,
 		.n = p->n_deliveries,
-		.has_failed = has_failed,
 		.has_conflict = has_conflict,
 	};
 	if (p->task != TASK_BATCH)

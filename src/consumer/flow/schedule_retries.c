@@ -45,11 +45,11 @@ bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f
 uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_facts *f)
 {
 	const struct dispatch_facts facts = {
-		.now_us = f->exact_us, .batching = f->batching, .n_several = f->workers.several};
+		.now_us = f->exact_us, .batching = f->wish.batching, .n_several = f->workers.several};
 	if (config_is_concurrent(s->config))
 		return MIN(f->limit.room, s->config->defaults.batch_max);
 	/* In a series, one slow program would hold up the other groups. */
-	if (config_has_groups(s->config) && f->batching == BATCHING_SERIES)
+	if (config_has_groups(s->config) && f->wish.batching == BATCHING_SERIES)
 		return 1;
 	const uint32_t size = dispatch_retry_limit(&s->dispatch, &facts);
 	return MIN(f->limit.room, size);

@@ -60,7 +60,7 @@ struct worker_process {
 	uint32_t ready_life;    /* the last life in which it became ready, */
 	uint32_t down_life;     /* and in which it said why it is not */
 	bool must_leave;        /* for a restart: it gets no further task */
-	enum batching batching;
+	struct batch_wish wish;
 	struct channel channel;
 	size_t frame; /* position of a TO_BATCH frame that is being written */
 	struct watch watch;

@@ -60,6 +60,7 @@
  * 1.11 Trees, INBOXD_SECRET, INBOXD_PUBLISHES, statements, counters, and inboxd_describe.  The
  *      handler's own symbols win over those of inboxd's libraries.  An index or type that cannot
  *      be right fails the message; for a handler of an older header it causes a warning.
+ * 1.12 INBOXD_BATCH_IF_ASKED.
  *
  * struct inboxd_host shows which version has added each function.
  */
@@ -79,7 +80,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 11
+#define INBOXD_ABI_MINOR 12
 
 struct inboxd_call;   /* one run of a callback, for a message or a batch */
 struct inboxd_rows;   /* the result of a statement */
@@ -825,6 +826,10 @@ enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
 
 /* flags: the handler calls publish or set_timeout, so the check requires `outbox: true`. */
 #define INBOXD_PUBLISHES UINT64_C(16)
+
+/* flags: handle_batch is called only if the configuration sets batch.max.  Without this flag, that
+ * callback itself asks for batches, whose messages share now() and their locks. */
+#define INBOXD_BATCH_IF_ASKED UINT64_C(32)
 
 /*
  * A handler.  check and open return INBOXD_DONE, or INBOXD_REJECT if the configuration must be

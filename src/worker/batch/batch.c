@@ -8,6 +8,8 @@
 
 #include <assert.h>
 
+enum { LOOK_AHEAD_MIN = 8 }; /* A shorter series is not worth the round trip of look_ahead. */
+
 /* ---- one batch ------------------------------------------------------------------------------- */
 
 static enum outcome try_until_decided(struct batch *b, struct tx_result *t)
@@ -136,28 +138,58 @@ static bool goes_on(const struct batch *b)
 	return !b->is_last && are_good(b->jobs, b->n);
 }
 
-/* One batch or several.  Several are flushed together at the end, except behind a pooler. */
+/* Looks for the keys of a series at once, so that its duplicates need no transaction each. */
+static void look_ahead(struct worker *w, struct job **jobs, size_t n)
+{
+	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
+	AUTO(free) bool *are_known = xcalloc(n, sizeof *are_known);
+	struct err err;
+	JOBS_EACH (job, jobs, n)
+		array_add_bytea(&keys, job->item.key);
+	if (inbox_find_keys(w->session.inbox, &keys, are_known, &err) != RC_OK)
+		session_lost(w, &err);
+	for (size_t i = 0; i < n; i++)
+		jobs[i]->seems_done = are_known[i];
+}
+
+static void prepare_group(struct worker *w, const struct group *g)
+{
+	bool may_share = false;
+	if (g->has_no_handler)
+		return;
+	for (size_t i = 0; g->n > 1 && i < g->n && !may_share; i++)
+		may_share = g->jobs[i]->has_handler && batch_may_share(w, g->jobs[i]->route, false);
+	batch_refresh(w, may_share);
+	if (g->n >= LOOK_AHEAD_MIN && (!may_share || g->is_mixed) && w->session.db != NULL &&
+		w->consumer->dedup == DEDUP_INBOX && g->jobs[0]->row.id == 0 &&
+		host_isolation(w->host) == DB_READ_COMMITTED)
+		look_ahead(w, g->jobs, g->n);
+}
+
+/* One batch, or a series of them.  A series is flushed once at its end, except behind a pooler. */
 static void run_group(struct worker *w, const struct group *g, uint64_t until_us)
 {
 	struct job **jobs = g->jobs;
 	const size_t n = g->n;
-	const bool is_one = g->has_no_handler && host_isolation(w->host) == DB_READ_COMMITTED;
-	const size_t most = is_one ? n : batch_size_for(w, n, false),
-		     n_batches = (n + most - 1) / most;
-	const bool is_async = n_batches > 1 && w->consumer->database->prepared_statements;
+	prepare_group(w, g);
 	const uint64_t session = w->session.inbox->session;
-	AUTO(free) struct batch *batches = xcalloc(n_batches, sizeof *batches);
+	AUTO(free) struct batch *batches = xmalloc(n * sizeof *batches);
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
-	AUTO(free) struct host_item *items = xmalloc(most * sizeof *items); /* large: not cleared */
-	for (size_t i = 0, at = 0; i < n_batches; i++, at += most) {
+	AUTO(free) struct host_item *items = xmalloc(n * sizeof *items); /* large: not cleared */
+	bool is_async = w->consumer->shares_flush && w->consumer->database->prepared_statements;
+	for (size_t i = 0, at = 0; at < n; at += batches[i++].n) {
+		enum sharing_rule rule;
+		const size_t size = batch_size_for(w, jobs + at, n - at, &rule);
+		is_async = is_async && size < n;
 		batches[i] = (struct batch){.w = w,
 			.jobs = jobs + at,
-			.n = n - at < most ? n - at : most,
+			.n = size,
 			.tx = {.claims = claims + at, .is_async = is_async},
 			.items = items,
+			.rule = rule,
 			.is_mixed = g->is_mixed,
 			.tries = {.is_reopened = w->trial.is_on}, /* a trial is one transaction */
-			.next = i + 1 < n_batches ? &batches[i + 1] : NULL,
+			.next = at + size < n ? &batches[i + 1] : NULL,
 			.next_until_us = until_us};
 		transact_prepare(&batches[i]);
 	}
@@ -182,11 +214,13 @@ static bool run_real_group(struct worker *w, struct group *g, uint64_t until_us)
 		g->n = is_recorded ? g->n : i + 1;
 	}
 	struct real_run r = {.jobs = g->jobs, .n = g->n, .until_us = until_us};
+	const uint64_t begun_us = clock_us();
 	real_commits_run(w, &r);
+	w->size.work_us += clock_us() - begun_us;
 	if (r.n_passed != 0)
-		batch_run_together(w, r.jobs, r.n_passed);
+		batch_run_together(w, r.jobs, r.n_passed, SHARING_ALL);
 	while (real_commits_await_claim(w, &r))
-		batch_run_together(w, &r.jobs[r.n_passed - 1], 1);
+		batch_run_together(w, &r.jobs[r.n_passed - 1], 1, SHARING_ALL);
 	real_commits_conclude(w, &r);
 	return is_recorded;
 }
@@ -238,6 +272,17 @@ static size_t read_jobs(struct worker *w, struct reader *r, struct job **jobs, s
 	return n_prepared;
 }
 
+static void adapt(struct worker *w, struct job **jobs, size_t n)
+{
+	size_t n_done = 0;
+	bool has_failed = false;
+	JOBS_EACH (job, jobs, n) {
+		n_done += outcome_traits[job->outcome].settles;
+		has_failed |= outcome_traits[job->outcome].fails_batch;
+	}
+	batch_size_adapt(w, &w->size.of_deliveries, n_done, has_failed || n_done == 0);
+}
+
 void batch_run(struct worker *w, const struct command *m)
 {
 	struct reader r = reader_of(m->batch.items);
@@ -252,16 +297,17 @@ void batch_run(struct worker *w, const struct command *m)
 	redelivered_begin(w, jobs, n_prepared);
 	batch_run_jobs(w, jobs, n_prepared);
 	redelivered_end(w, jobs, n_prepared);
+	adapt(w, jobs, n);
 	answer_outcomes(w, jobs, n);
 	for (size_t i = 0; i < n; i++)
 		job_done(jobs[i]);
 }
 
-void batch_run_together(struct worker *w, struct job **jobs, size_t n)
+void batch_run_together(struct worker *w, struct job **jobs, size_t n, enum sharing_rule rule)
 {
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
 	AUTO(free) struct host_item *items = xmalloc(n * sizeof *items);
-	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}, .items = items};
+	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}, .items = items, .rule = rule};
 	transact_prepare(&b);
 	run(&b);
 	after_commit_note(w, jobs, n);

@@ -24,6 +24,7 @@ struct batch {
 	struct host_item *items; /* Has room for the n items that the handler may get. */
 	struct job *first;       /* Points to the handler's first job in the last try. */
 	struct tries tries;
+	enum sharing_rule rule;
 	bool is_mixed; /* The jobs may have different handlers. */
 
 	struct batch *next;     /* Points to the next batch of the same frame, or is NULL. */
@@ -54,6 +55,11 @@ static inline const struct host_item *tx_result_culprit(const struct tx_result *
 	return t->report.failed < t->n_runnable ? &t->items[t->report.failed] : NULL;
 }
 
+static inline bool job_will_run(const struct job *job)
+{
+	return !job->is_left_out && job->has_handler && !job->seems_done;
+}
+
 /* ---- batch.c --------------------------------------------------------------------------------- */
 
 /* Executes TO_BATCH. */
@@ -62,8 +68,8 @@ void batch_run(struct worker *w, const struct command *m);
 void batch_run_jobs(struct worker *w, struct job **jobs, size_t n);
 /* Reads and validates the delivery jobs[i], whose item is set.  The job may be left out. */
 void batch_prepare(struct worker *w, struct job **jobs, size_t i);
-/* Runs jobs of the chosen route as one batch, whose size batch_size_for has allowed. */
-void batch_run_together(struct worker *w, struct job **jobs, size_t n);
+/* Runs jobs of the chosen route as one batch. */
+void batch_run_together(struct worker *w, struct job **jobs, size_t n, enum sharing_rule rule);
 
 /* ---- transact.c ------------------------------------------------------------------------------ */
 
@@ -148,9 +154,16 @@ void conclude_failed(struct worker *w, struct job *job);
 
 /* ---- size.c ---------------------------------------------------------------------------------- */
 
-/* Returns how many of n messages may share a transaction.  follows_calls says that their jobs have
- * calls.  The function may ask the server, and lose the session. */
-size_t batch_size_for(struct worker *w, size_t n, bool follows_calls);
+/* Returns whether a route has asked for batches, or gets them by SHARING_JOINS. */
+bool batch_may_share(const struct worker *w, const struct config_route *route, bool follows_calls);
+/* Asks the server what the next transactions depend on, if that is due.  May lose the session. */
+void batch_refresh(struct worker *w, bool may_share);
+/* Returns how many of the first n jobs share a transaction, and by which rule. */
+size_t batch_size_for(const struct worker *w, struct job **jobs, size_t n, enum sharing_rule *ret);
+/* Returns how many jobs with calls may share one, if their route's rule allows that. */
+size_t batch_size_beside_calls(const struct worker *w);
+/* Adapts the number of deliveries or retries to take, after a command has settled n_done. */
+void batch_size_adapt(const struct worker *w, size_t *size, size_t n_done, bool has_failed);
 /* Adapts the batch size after the handler has run for n items without an error. */
 void batch_size_note(struct worker *w, const struct host_item *items, size_t n,
 	const struct host_report *report);

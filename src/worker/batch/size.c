@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* Decides how many messages share a transaction, from the handler, the catalog and earlier
- * batches. */
+/* Decides how many messages share a transaction, and how many a worker takes at once.  No other
+ * file adapts these sizes. */
 #include "worker/batch/batch.h"
 
 #include "base/catalog.h"
+
+#include <sys/param.h>
 
 enum {
 	/* A single message accepts older facts of the catalog, because only the caches of sequences
@@ -12,33 +14,72 @@ enum {
 	BESIDE_CALLS_US = 1000000, /* Limits how long a transaction should delay other calls. */
 };
 
+bool batch_may_share(const struct worker *w, const struct config_route *route, bool follows_calls)
+{
+	return host_sharing_allowed(w->host, route, follows_calls) == SHARING_ALL ||
+		host_sharing(w->host, route, follows_calls) != SHARING_NONE;
+}
+
 static void note_reason(struct worker *w, const char *why)
 {
 	if (why != NULL && why != w->size.why_alone)
 		log_event(L_INFO, "not_batched", LS("reason", why),
-			LS("next", "each message has a transaction of its own"));
+			LS("next", "only joined INSERTs share a transaction"));
 	w->size.why_alone = why;
 }
 
-size_t batch_size_for(struct worker *w, size_t n, bool follows_calls)
+void batch_refresh(struct worker *w, bool may_share)
 {
+	struct db_conn *db = w->session.db;
 	struct err err;
-	bool may_share = n > 1 && host_takes_batches(w->host, follows_calls);
-	if (w->session.db != NULL && !w->traits->holds_transaction &&
-		db_catalog_refresh(w->session.db, may_share ? CATALOG_FRESH_MS : SINGLE_FRESH_MS,
-			&err) != RC_OK)
+	if (db == NULL || w->traits->holds_transaction)
+		return;
+	if (db_catalog_refresh(db, may_share ? CATALOG_FRESH_MS : SINGLE_FRESH_MS, &err) != RC_OK)
 		session_lost(w, &err);
-	if (w->session.db == NULL || !may_share)
+	else if (may_share && host_sharing_allowed(w->host, w->route, true) == SHARING_ALL)
+		note_reason(w, host_why_alone(w->host));
+}
+
+/* ---- one transaction ------------------------------------------------------------------------- */
+
+static size_t most_shared(const struct worker *w)
+{
+	const size_t most = MIN(w->route->batch_max, inbox_lock_share(w->session.inbox));
+	return w->consumer->database->prepared_statements ? MIN(most, w->size.most) : most;
+}
+
+size_t batch_size_beside_calls(const struct worker *w)
+{
+	return MIN(most_shared(w), w->size.of_calls[w->route->plugin]);
+}
+
+static enum sharing_rule rule_of(const struct worker *w, const struct job *job)
+{
+	return host_sharing(w->host, job->has_handler ? job->route : w->route, false);
+}
+
+/* Messages whose handler will not run join the transaction in front of them under every rule. */
+size_t batch_size_for(const struct worker *w, struct job **jobs, size_t n, enum sharing_rule *ret)
+{
+	*ret = rule_of(w, jobs[0]);
+	if (host_isolation(w->host) != DB_READ_COMMITTED)
 		return 1;
-	note_reason(w, host_why_alone(w->host));
-	if (w->size.why_alone != NULL)
-		return 1;
-	n = n < w->route->batch_max ? n : w->route->batch_max;
-	const size_t share = inbox_lock_share(w->session.inbox);
-	n = n < share ? n : share;
-	if (follows_calls && w->size.of_calls[w->route->plugin] < n)
-		n = w->size.of_calls[w->route->plugin];
-	return w->consumer->database->prepared_statements && w->size.most < n ? w->size.most : n;
+	n = MIN(n, *ret != SHARING_NONE ? most_shared(w) : inbox_lock_share(w->session.inbox));
+	size_t i = 1;
+	while (i < n &&
+		(!job_will_run(jobs[i]) ||
+			(*ret != SHARING_NONE &&
+				(jobs[i]->route == jobs[0]->route || rule_of(w, jobs[i]) == *ret))))
+		i++;
+	return i;
+}
+
+/* ---- adapting -------------------------------------------------------------------------------- */
+
+/* A size grows by a quarter, but at most to `fit`.  A smaller `fit` takes effect at once. */
+static size_t next_size(size_t size, size_t fit)
+{
+	return MAX(1, MIN(fit, size + size / 4 + 1));
 }
 
 /* A claim that is not handled is written and deleted for nothing.  So the size shrinks to the
@@ -51,7 +92,22 @@ void batch_size_note(
 	while (n_run < n && (items[n_run].outcome != HOST_NOT_RUN || items[n_run].is_singled_out))
 		n_run++;
 	const size_t fit = n_run < n ? n_run : report->has_ended_batch ? w->size.most : UINT16_MAX;
-	w->size.most = batch_size_next(w->size.most, fit);
+	w->size.most = next_size(w->size.most, fit);
+}
+
+/* Returns the size after n messages have taken took_us.  It stays near what has been tried. */
+static size_t size_in_time(size_t size, size_t n, uint64_t took_us, uint64_t limit_us)
+{
+	const size_t tried = MAX(2 * n, size - size / 4);
+	return next_size(size, MIN(tried, (size_t)(n * limit_us / (took_us + 1))));
+}
+
+/* The wait for the disk is not counted, because a smaller size would not shorten it. */
+void batch_size_adapt(const struct worker *w, size_t *size, size_t n_done, bool has_failed)
+{
+	const uint64_t limit_us = (uint64_t)w->consumer->batch_time_ms * 1000 * 3 / 4;
+	*size = has_failed ? next_size(*size, *size / 2)
+			   : size_in_time(*size, n_done, w->size.work_us, limit_us);
 }
 
 /* Queued statements run only after the handler has returned, so batch.time cannot limit them.  A
@@ -59,7 +115,5 @@ void batch_size_note(
 void batch_size_note_calls(struct worker *w, size_t n, uint64_t took_us)
 {
 	size_t *size = &w->size.of_calls[w->route->plugin];
-	const size_t in_time = (size_t)(n * BESIDE_CALLS_US / (took_us + 1));
-	const size_t proven = 2 * n > *size ? 2 * n : *size;
-	*size = batch_size_next(*size, in_time < proven ? in_time : proven);
+	*size = size_in_time(*size, n, took_us, BESIDE_CALLS_US);
 }

@@ -7,6 +7,7 @@
 #include "base/fd.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* A step that serves several messages may exceed handler_timeout by SHARED_MS.  If it takes longer,
  * no message is blamed, and each runs again alone. */
@@ -116,7 +117,8 @@ static enum rc claim(struct running *r)
 
 /* ---- the handler ----------------------------------------------------------------------------- */
 
-/* Gives an item to each job whose handler is to run. */
+/* Gives an item to each job whose handler is to run.  One that only seemed to be done comes again,
+ * because it may need a transaction of its own. */
 static void collect_runnable(struct running *r)
 {
 	struct batch *b = r->b;
@@ -131,7 +133,7 @@ static void collect_runnable(struct running *r)
 			job->turn = TURN_BUSY;
 		} else if (job->is_already_done) {
 			job->claim->is_handled = true;
-		} else {
+		} else if (n == 0 || !job->seems_done) {
 			b->first = n == 0 ? job : b->first;
 			job->run = &b->items[n++];
 			job_fill_item(job);
@@ -189,6 +191,7 @@ static enum rc call_handler(struct running *r)
 		.has_passed = b->tries.is_cut,
 		.may_single_out = may_single_out(b),
 		.is_mixed = b->is_mixed,
+		.only_joins = b->rule != SHARING_ALL,
 		.follows_calls = b->tx.lease.follows_calls};
 	const uint64_t begun_us = clock_us();
 	r->until_us = begun_us + (uint64_t)w->consumer->batch_time_ms * 1000;
@@ -246,21 +249,21 @@ static enum rc collect_results(void *arg, struct err *err)
 	return rc;
 }
 
-/* Decides whether the next batch may run.  If all claims of the current batch are handled, the next
- * transaction begins in the round trip of the current COMMIT. */
-static void choose_next(struct batch *b)
+/* Decides whether the next batch may run.  If all claims of the current batch are handled or seem
+ * to be duplicates, the next transaction begins in the round trip of the current COMMIT. */
+static void choose_next(struct batch *b, const struct host_report *report)
 {
-	bool are_all_handled = true;
-	for (size_t i = 0; i < b->tx.n; i++)
-		are_all_handled = are_all_handled && b->tx.claims[i].is_handled;
+	bool may_chain = !report->is_dirty && !b->w->trial.is_on;
+	for (const struct claim *c = b->tx.claims; c < b->tx.claims + b->tx.n; c++)
+		may_chain = may_chain && (c->is_handled || c->state == CLAIM_EXISTS);
 	b->is_last |= b->next == NULL || b->w->process.is_changed || clock_us() >= b->next_until_us;
-	if (!b->is_last && are_all_handled && b->next->tx.n != 0)
+	if (!b->is_last && may_chain && b->next->tx.n != 0)
 		b->tx.next = &b->next->tx;
 }
 
 static enum rc commit(struct running *r)
 {
-	choose_next(r->b);
+	choose_next(r->b, &r->t->report);
 	r->b->tx.history = history_collect(r->w, r->b->jobs, r->b->n);
 	enum rc rc = inbox_commit(r->w->session.inbox, &r->b->tx, collect_results, r, &r->t->err);
 	history_rows_free(r->b->tx.history);
@@ -283,13 +286,17 @@ static void roll_back(struct worker *w)
 static void count(struct running *r, bool is_committed, uint64_t begun_us)
 {
 	struct worker *w = r->w;
+	const struct batch *b = r->b;
+	const uint64_t took_us = clock_us() - begun_us;
+	const bool has_last_flush = is_committed && b->next == NULL && !b->tx.is_async;
+	w->size.work_us += has_last_flush ? MIN(took_us, b->tx.work_us) : took_us;
 	if (r->t->n_runnable != 0)
 		host_note_end(w->host, is_committed);
 	if (is_committed) {
 		w->has_outbox_rows |= w->consumer->outbox || w->consumer->reply;
 		stats_add(w->slot, STATS_joined_rows, r->t->report.joined_rows);
 		stats_observe(w->slot, STATS_batch_messages, r->b->tx.n);
-		stats_observe(w->slot, STATS_transaction_seconds, clock_us() - begun_us);
+		stats_observe(w->slot, STATS_transaction_seconds, took_us);
 	} else if (r->t->n_runnable > 1) {
 		stats_add(w->slot, STATS_batch_failures, 1);
 	}
@@ -355,7 +362,7 @@ void transact(struct batch *b, struct tx_result *ret)
 	struct running r = {.w = b->w, .b = b, .t = ret};
 	*ret = (struct tx_result){.n_jobs = b->n,
 		.items = b->items,
-		.was_one_call = b->w->traits->has_batch && !b->is_mixed};
+		.was_one_call = b->w->traits->has_batch && !b->is_mixed && b->rule == SHARING_ALL};
 	b->tx.next = NULL;
 	JOBS_EACH (job, b->jobs, b->n) {
 		job->run = NULL;

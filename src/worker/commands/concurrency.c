@@ -256,7 +256,7 @@ enum { PARK_AT_ONCE = 16 };
 static bool fits_batch(const struct job *first, const struct job *job)
 {
 	return first->route->plugin == job->route->plugin &&
-		first->route->batch_max == job->route->batch_max &&
+		first->route->batch_asked == job->route->batch_asked &&
 		((first->item.flags | job->item.flags) & ITEM_ALONE) == 0;
 }
 
@@ -280,13 +280,14 @@ static void commit_some(struct worker *w)
 	let_effect_pass(all);
 	if (all->to_commit->route != w->route)
 		session_choose(w, all->to_commit->route);
-	size_t n = batch_size_for(
-		w, all->to_commit->next != NULL ? w->consumer->defaults.batch_max : 1, true);
+	batch_refresh(w, all->to_commit->next != NULL && batch_may_share(w, w->route, true));
 	if (w->session.db == NULL)
 		return;
+	const enum sharing_rule rule = host_sharing(w->host, w->route, true);
+	size_t n = rule != SHARING_NONE ? batch_size_beside_calls(w) : 1;
 	AUTO(free) struct job **jobs = calls_take(&all->to_commit, n, fits_batch, &n);
 	const uint64_t begun_us = clock_us();
-	batch_run_together(w, jobs, n);
+	batch_run_together(w, jobs, n, rule);
 	batch_size_note_calls(w, n, clock_us() - begun_us);
 	JOBS_EACH (job, jobs, n)
 		calls_put(&all->to_answer, job);

@@ -28,15 +28,6 @@ static void announce(struct worker *w, const struct due_list *list)
 	(void)!channel_flush(&w->report.channel);
 }
 
-/* Adapts the number of messages to take, after n_done of them were done without a failure. */
-static void adapt(struct worker *w, size_t n_done, bool has_failed, uint64_t took_us)
-{
-	const size_t size = w->size.of_retries;
-	const size_t in_time = (size_t)(n_done * w->consumer->batch_time_ms * 500 / (took_us + 1));
-	const size_t proven = MAX(2 * n_done, size - size / 4);
-	w->size.of_retries = batch_size_next(size, has_failed ? size / 2 : MIN(in_time, proven));
-}
-
 static enum outcome finish(struct worker *w, struct job *job)
 {
 	hold_back_store(w, job);
@@ -47,7 +38,6 @@ static enum outcome finish(struct worker *w, struct job *job)
 /* These three return the outcome for the answer.  is_alone: it makes no call that goes on. */
 static enum outcome run_one(struct worker *w, struct due *due, bool is_alone)
 {
-	const uint64_t begun_us = clock_us();
 	const bool may_call = w->calls.tickets != NULL && !is_alone;
 	struct err err;
 	AUTO(buf) struct buf row = {0};
@@ -58,13 +48,13 @@ static enum outcome run_one(struct worker *w, struct due *due, bool is_alone)
 		if (may_call && traits_of(w, job)->has_perform) {
 			call_start_retry(w, job, &row);
 			job = NULL;
-			adapt(w, 1, false, 0);
+			batch_size_adapt(w, &w->size.of_retries, 1, false);
 			return OUTCOME_CALLING;
 		}
 		batch_run_jobs(w, &job, 1);
 	}
 	const enum outcome outcome = finish(w, job);
-	adapt(w, 1, !outcome_traits[job->outcome].is_key_done, clock_us() - begun_us);
+	batch_size_adapt(w, &w->size.of_retries, 1, !outcome_traits[job->outcome].is_key_done);
 	retry_end(w, job, &w->pending.retry);
 	job_done(job);
 	if (w->session.db != NULL &&
@@ -87,13 +77,13 @@ static enum outcome run_calls(struct worker *w, const struct due_list *list)
 		job->is_left_out = !runs;
 		call_start_retry(w, job, &row);
 	}
-	adapt(w, list->n_taken, false, 0);
+	batch_size_adapt(w, &w->size.of_retries, list->n_taken, false);
 	return OUTCOME_CALLING;
 }
 
 /* A message that was not reached stays as it is.  Any other that is not finished runs singly next
  * time, which counts its attempts, waits and crashes. */
-static enum outcome end_batch(struct worker *w, struct job *jobs, size_t n, uint64_t took_us)
+static enum outcome end_batch(struct worker *w, struct job *jobs, size_t n)
 {
 	AUTO(array) struct array alone = {.type = ARRAY_INT8};
 	struct err err;
@@ -108,7 +98,7 @@ static enum outcome end_batch(struct worker *w, struct job *jobs, size_t n, uint
 			array_add_int8(&alone, job->row.id);
 		job_done(job);
 	}
-	adapt(w, n_settled, alone.n != 0, took_us);
+	batch_size_adapt(w, &w->size.of_retries, n_settled, alone.n != 0);
 	if (w->session.db != NULL &&
 		inbox_end_batch(w->session.inbox, w->retry.request.batch, &alone, &err) != RC_OK)
 		session_lost(w, &err);
@@ -119,7 +109,6 @@ static enum outcome end_batch(struct worker *w, struct job *jobs, size_t n, uint
 
 static enum outcome run_batch(struct worker *w, const struct due_list *list)
 {
-	const uint64_t begun_us = clock_us();
 	AUTO(free) struct job *room = xmalloc(list->n_taken * sizeof *room);
 	AUTO(free) struct job **admitted = xcalloc(list->n_taken, sizeof(struct job *));
 	size_t n = 0, n_admitted = 0;
@@ -130,7 +119,7 @@ static enum outcome run_batch(struct worker *w, const struct due_list *list)
 	}
 	if (n_admitted != 0)
 		batch_run_jobs(w, admitted, n_admitted);
-	return end_batch(w, room, n, clock_us() - begun_us);
+	return end_batch(w, room, n);
 }
 
 /* No other process logs it: the worker that ran it last is gone. */

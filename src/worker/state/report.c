@@ -50,9 +50,34 @@ void leaving_consider(struct worker *w)
 	REPORT(w, FROM_LEAVING);
 }
 
+/* Behind a pooler, each transaction may run on another server, so one WAL flush cannot make a
+ * series of commits durable. */
+static enum batching batching_of(const struct worker *w)
+{
+	const struct config_consumer *c = w->consumer;
+	bool has_series = false;
+	for (size_t i = 0; i < c->n_routes; i++) {
+		const struct config_route *route = c->routes[i];
+		if (route->is_ignored)
+			continue;
+		const struct handler_place *place = &w->handlers.places[route->plugin];
+		if (has_real_commits(w, route))
+			has_series = true;
+		else if (host_sharing(w->handlers.hosts[place->host], route, false) != SHARING_NONE)
+			return BATCHING_TOGETHER;
+		has_series |= !place->traits->has_perform && c->database->prepared_statements;
+	}
+	return has_series ? BATCHING_SERIES : BATCHING_NONE;
+}
+
+struct batch_wish report_wish_of(const struct worker *w)
+{
+	return (struct batch_wish){batching_of(w), (uint32_t)w->size.of_deliveries};
+}
+
 void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n)
 {
-	const size_t at = REPORT(w, type, .outcomes = {(uint32_t)n, w->report.next_due_ms});
+	const size_t at = REPORT(w, type, .outcomes = {(uint32_t)n, w->report.next_due_ms, report_wish_of(w)});
 	JOBS_EACH (job, jobs, n)
 		outcome_entry_encode(&w->report.channel.out, &job->item.ref, job->outcome);
 	channel_end(&w->report.channel, at);

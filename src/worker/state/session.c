@@ -324,25 +324,6 @@ static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err 
 	return RC_OK;
 }
 
-/* Behind a pooler, each transaction may run on another server, so one WAL flush cannot make a
- * series of commits durable. */
-static enum batching batching_of(const struct worker *w)
-{
-	const struct config_consumer *c = w->consumer;
-	bool has_series = false;
-	for (size_t i = 0; i < c->n_routes; i++) {
-		if (c->routes[i]->is_ignored)
-			continue;
-		const struct host *host = handlers_choose(&w->handlers, c->routes[i]);
-		if (has_real_commits(w, c->routes[i]))
-			has_series = true;
-		else if (host_takes_batches(host, false))
-			return BATCHING_TOGETHER;
-		has_series |= !host_traits(host)->has_perform && c->database->prepared_statements;
-	}
-	return has_series ? BATCHING_SERIES : BATCHING_NONE;
-}
-
 bool session_connect(struct worker *w)
 {
 	struct session *s = &w->session;
@@ -354,7 +335,7 @@ bool session_connect(struct worker *w)
 		FAULT("database-connected");
 		if (w->consumer->stream)
 			REPORT(w, FROM_OFFSET, .position = summary.position);
-		REPORT(w, FROM_READY, .ready = {batching_of(w), report_summary_of(w, &summary)});
+		REPORT(w, FROM_READY, .ready = {report_wish_of(w), report_summary_of(w, &summary)});
 		/* The worker has connected only to finish its calls. */
 		if (w->leaving.is_announced)
 			REPORT(w, FROM_LEAVING);

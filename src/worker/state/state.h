@@ -142,6 +142,7 @@ struct job {
 	struct host_item *run; /* `run` is NULL if the handler does not run for the job. */
 	enum turn turn;
 	bool is_left_out;     /* The job does not run, or not again, so its outcome is final. */
+	bool seems_done;      /* The inbox had the key a moment ago.  Only the claim decides. */
 	bool is_already_done; /* The work exists, so only the inbox row is written. */
 	bool is_suspended;    /* The handler's callback `resume` must run after the commit. */
 	/* Only assign_outcomes.c after a commit, parking.c and job.c assign the outcome. */
@@ -296,6 +297,7 @@ void parking_note_unresolved(struct worker *w, const struct config_route *route)
 void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n);
 /* Ends the jobs of a command, and answers it with their outcomes. */
 void answer_outcomes(struct worker *w, struct job **jobs, size_t n);
+struct batch_wish report_wish_of(const struct worker *w);
 /* Reports a retry that was a delayed message.  Returns the outcome as FROM_SUMMARY has it. */
 enum outcome report_retry(struct worker *w, const struct job *job);
 struct summary report_summary_of(const struct worker *w, const struct parked_summary *s);
@@ -489,8 +491,10 @@ struct worker {
 	} trial;
 	struct {
 		size_t most;           /* Limits the messages in the next transaction. */
+		size_t of_deliveries;  /* Limits the messages in the next frame. */
 		size_t of_retries;     /* Limits the parked messages that are taken together. */
 		size_t *of_calls;      /* Limits each plugin's batches with `concurrency`. */
+		uint64_t work_us;      /* Sums the time of this command's transactions. */
 		const char *why_alone; /* Holds the last logged reason for not batching. */
 	} size;
 	/* Holds the parked messages that the current command has taken. */
