@@ -171,8 +171,8 @@ void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_valu
 	bool binary_result, struct db_result **ret);
 /* The same for a statement of a handler, whose tables may change at any time.  The server decides
  * the types of parameters when it parses, so it parses anew in each transaction, whose locks keep
- * the tables as they are.  has_types: the text names all types and returns no rows, so that it need
- * not.  RC_UNAVAILABLE: the session is lost already. */
+ * the tables as they are, unless a guard covers the statement.  has_types: the text names all types
+ * and returns no rows, so that it need not.  RC_UNAVAILABLE: the session is lost already. */
 enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, size_t n,
 	const struct db_value *args, struct err *err) MUST_CHECK;
 /* The same for a statement that names all types, and leaves nothing in the session but the values
@@ -323,6 +323,19 @@ const struct db_catalog *db_catalog(const struct db_conn *c);
 void db_queue_check_constraints(struct db_conn *c);
 /* After that: queues what gives each constraint its initial mode again. */
 void db_queue_initial_constraints(struct db_conn *c);
+
+/* ---- handlers' statements that stay prepared: see guard.c ------------------------------------ */
+
+/* Makes a guard for the statements that handlers repeat, if there are new ones.  Outside a
+ * transaction, with nothing queued. */
+enum rc db_guard_refresh(struct db_conn *c, struct err *err) MUST_CHECK;
+/* Lets the handler of a single message use them.  One of the next two functions must follow. */
+void db_guard_begin(struct db_conn *c);
+/* After its last statement: queues what fails the transaction if they are outdated. */
+void db_queue_guard(struct db_conn *c);
+/* After a rollback: returns whether outdated statements may have caused the failure.  Then they are
+ * dropped, and the message must run again. */
+bool db_guard_finds_change(struct db_conn *c);
 
 /* ---- errors ---------------------------------------------------------------------------------- */
 

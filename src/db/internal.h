@@ -27,6 +27,23 @@ struct db_statement {
 	bool is_there;      /* the server said so */
 	uint64_t parsed_in; /* the transaction in which it was sent to be parsed; 0: it was not */
 	uint64_t used_in;   /* the last one in which a handler used it */
+
+	bool is_repeated; /* A handler has used it in several transactions. */
+	bool is_covered;  /* The guard was made for it. */
+	bool has_present; /* See sql_has_present_literal. */
+	bool is_kept;     /* It was parsed under the present guard. */
+};
+
+/* See guard.c. */
+struct db_guard {
+	struct db_statement statement; /* Its text is NULL if there is no guard. */
+	bool is_due;                   /* A repeated statement is not covered. */
+	uint64_t since, delay; /* No guard is made for `delay` transactions after `since`. */
+
+	bool is_on;      /* The handler's next statement may be a kept one. */
+	bool is_needed;  /* It has used one, and the guard has not passed since. */
+	bool has_failed; /* The guard has failed, or the server has refused an outdated statement.
+			  */
 };
 
 struct db_pending {
@@ -34,6 +51,7 @@ struct db_pending {
 	struct db_statement *statement; /* AWAIT_PREPARE, AWAIT_DEALLOCATE */
 	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
 	bool cleans;                    /* See db_queue_cleaning. */
+	bool guards;                    /* The statement is the guard. */
 };
 
 /* statement_timeout and lock_timeout; 0: none. */
@@ -100,6 +118,7 @@ struct db_conn {
 
 	struct db_statement *statements;
 	struct db_statement *last_statement; /* often the next one too; may be NULL */
+	struct db_guard guard;
 	uint64_t names_used;
 	bool is_stale; /* the server must parse all statements anew */
 
@@ -168,6 +187,9 @@ enum rc db_raw_end_after(struct db_conn *c, enum rc rc, struct err *err);
 
 /* Queues a statement of any kind that has no parameters. */
 void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
+/* Queues one that is not worth a name. */
+void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret);
+void db_queue_guard_statement(struct db_conn *c);
 /* Queues DISCARD SEQUENCES, unless that would waste the values that a sequence has cached. */
 void db_queue_discard_sequences(struct db_conn *c, enum db_awaited kind);
 /* Empties our table of prepared statements.  The server is not told. */

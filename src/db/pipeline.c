@@ -56,7 +56,6 @@ static struct db_statement *know_statement(struct db_conn *c, const char *sql)
 	if (s == NULL && HASH_COUNT(c->statements) < MOST_STATEMENTS) {
 		s = xcalloc(1, sizeof *s);
 		s->text = xstrdup(sql);
-		(void)snprintf(s->name, sizeof s->name, "inboxd_%" PRIu64, c->names_used++);
 		HASH_ADD_KEYPTR(hh, c->statements, s->text, strlen(s->text), s);
 	}
 	if (s != NULL)
@@ -72,6 +71,9 @@ void db_forget_statements(struct db_conn *c)
 		free(s->text);
 		free(s);
 	}
+	free(c->guard.statement.text);
+	c->guard.statement = (struct db_statement){0};
+	c->guard.is_due = false;
 	c->last_statement = NULL;
 	c->is_stale = false;
 }
@@ -99,6 +101,8 @@ static void refresh_statements(struct db_conn *c)
 static void parse(struct db_conn *c, struct db_statement *s)
 {
 	char deallocate[sizeof "DEALLOCATE " + sizeof s->name];
+	if (s->name[0] == '\0')
+		(void)snprintf(s->name, sizeof s->name, "inboxd_%" PRIu64, c->names_used++);
 	(void)snprintf(deallocate, sizeof deallocate, "DEALLOCATE %s", s->name);
 	if (s->is_there)
 		await(c, PQsendQueryParams(c->pg, deallocate, 0, NULL, NULL, NULL, NULL, 0),
@@ -106,18 +110,37 @@ static void parse(struct db_conn *c, struct db_statement *s)
 	await(c, PQsendPrepare(c->pg, s->name, s->text, 0, NULL),
 		(struct db_pending){AWAIT_PREPARE, s});
 	s->parsed_in = c->transaction;
+	s->is_kept = false;
+}
+
+/* The guard is parsed again, too, so that it looks for objects that have appeared meanwhile. */
+static const char *keep(struct db_conn *c, struct db_statement *s)
+{
+	if (s->parsed_in == 0 || !s->is_kept) {
+		parse(c, s);
+		c->guard.statement.parsed_in = 0;
+	}
+	s->is_kept = c->guard.is_needed = true;
+	return s->name;
 }
 
 /* The name under which the server has the statement; NULL: it parses the text for this time only.
- * is_volatile: the statement is parsed anew in each transaction. */
+ * is_volatile: the statement is parsed anew in each transaction, unless it is guarded. */
 static const char *prepare(struct db_conn *c, const char *sql, bool is_volatile)
 {
 	refresh_statements(c);
 	struct db_statement *s = c->keep_statements && !c->is_lost ? know_statement(c, sql) : NULL;
+	/* A statement that nobody has examined may change what the following ones mean. */
+	if (is_volatile && (s == NULL || !s->is_covered))
+		c->guard.is_on = false;
 	if (s == NULL)
 		return NULL;
+	if (is_volatile && c->guard.is_on && !s->has_present)
+		return keep(c, s);
 	/* A name costs the server more than it saves, until the text is used again. */
 	if (is_volatile && s->used_in != c->transaction) {
+		s->is_repeated = s->used_in != 0;
+		c->guard.is_due |= s->is_repeated && !s->is_covered;
 		s->used_in = c->transaction;
 		return NULL;
 	}
@@ -158,6 +181,21 @@ static void queue(struct db_conn *c, struct db_pending p, const char *sql, bool 
 void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql)
 {
 	queue(c, (struct db_pending){kind}, sql, false, 0, NULL, false);
+}
+
+void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret)
+{
+	await(c, PQsendQueryParams(c->pg, sql, 0, NULL, NULL, NULL, NULL, 0),
+		(struct db_pending){AWAIT_QUERY, .ret = ret});
+}
+
+void db_queue_guard_statement(struct db_conn *c)
+{
+	struct db_statement *s = &c->guard.statement;
+	if (s->parsed_in == 0)
+		parse(c, s);
+	await(c, PQsendQueryPrepared(c->pg, s->name, 0, NULL, NULL, NULL, 0),
+		(struct db_pending){AWAIT_QUERY, .guards = true});
 }
 
 void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
@@ -274,6 +312,18 @@ static bool is_for_cleaning(const struct db_conn *c, struct db_pending p)
 	return p.kind == AWAIT_PREPARE ? c->pending[c->pending_taken].cleans : p.cleans;
 }
 
+/* `state` is NULL if the statement has succeeded, or was skipped. */
+static void note_for_guard(struct db_conn *c, struct db_pending p, enum rc rc, const char *state)
+{
+	struct db_guard *g = &c->guard;
+	if (p.guards && rc == RC_OK)
+		g->is_needed = false;
+	if (state != NULL && g->is_needed &&
+		(p.guards || p.statement == &g->statement ||
+			db_error_cause(state) == DB_CAUSE_STALE_STATEMENT))
+		g->has_failed = true;
+}
+
 /* Takes the oldest result, which is that of p. */
 static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 {
@@ -283,6 +333,7 @@ static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 	enum rc rc = p.kind == AWAIT_COMMIT ? judge_commit(c, res, err) : judge(c, res, err);
 	if (state != NULL && db_error_cause(state) == DB_CAUSE_STALE_STATEMENT)
 		db_drop_statements(c);
+	note_for_guard(c, p, rc, state);
 	if (state != NULL && db_error_is_invalid_statement(state) && is_for_cleaning(c, p))
 		c->cleans_in_steps = true;
 	if (p.statement != NULL && rc == RC_OK)

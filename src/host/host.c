@@ -55,8 +55,10 @@ void host_add(
 	while (h->n_plugins < n)
 		h->plugins[h->n_plugins++] = NULL;
 	struct plugin *p = h->plugins[n - 1] = xcalloc(1, sizeof *p);
-	*p = (struct plugin){
-		.handler = handler, .table = &host_table, .route = route, .n_alone = ALONE_AT_FIRST};
+	*p = (struct plugin){.handler = handler,
+		.table = &host_table,
+		.route = route,
+		.n_alone = ALONE_AT_FIRST};
 	choose_route(h, route);
 	first_abi_adapt(h);
 	p->traits = traits_of(p->handler, route->consumer);
@@ -331,6 +333,8 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 		pass_on_effects(items, n);
 	if (n > 1 && how->only_joins)
 		sharing_restrict(&h->sharing);
+	if (n == 1 && !h->plugin->traits.uses_conn)
+		db_guard_begin(h->db);
 	join_buffer_enable(h);
 	(void)entry_announce(h);
 	if (n > 1 && h->plugin->traits.has_batch && !how->is_one_by_one && !how->is_mixed &&
@@ -344,6 +348,8 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 	if (rc == RC_OK) {
 		join_buffer_finish(h);
 		session_switch_end(h);
+		db_queue_guard(h->db);
+		queue_note_owner(h, n);
 		rc = h->queue.failure.is_set ? entry_fail_queued(h, err) : RC_OK;
 	}
 	*ret = entry_report(h);

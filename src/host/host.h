@@ -242,8 +242,8 @@ enum rc host_collect_results(struct host *h, struct host_report *ret, struct err
 /* Says which messages may share a transaction. */
 enum sharing_rule {
 	SHARING_NONE,
-	/* Those that only queue joined INSERTs which use neither its time nor its id.  A message that
-	 * wants more ends the batch with HOST_NOT_RUN. */
+	/* Those that only queue joined INSERTs which use neither its time nor its id.  A message
+	 * that wants more ends the batch with HOST_NOT_RUN. */
 	SHARING_JOINS,
 	SHARING_ALL,
 };

@@ -14,7 +14,7 @@ struct joined {
 	struct buf types; /* uint32_t for each parameter */
 	struct buf changes, reads; /* uint32_t each: see join_footprint in sql/ */
 	bool uses_sequences;       /* The INSERT may leave a value for lastval(). */
-	bool is_timeless;          /* It is joined, and uses neither time nor id of the transaction. */
+	bool is_timeless; /* It is joined, and uses neither time nor id of the transaction. */
 	uint64_t asked_ms;         /* 0: never */
 };
 

@@ -427,9 +427,10 @@ static bool has_rows_of(const struct join_buffer *buffer, size_t owner)
 	return buffer->rows.n != 0 && buffer->rows.items[buffer->rows.n - 1].owner == owner;
 }
 
-/* Applies SHARING_JOINS.  All work of a message stays in the buffer until its entry has returned, so
- * that it can still be dropped.  Therefore room is made in front of its first row. */
-static bool admit(struct inboxd_call *call, struct cached_text *statement, const struct join_row *row)
+/* Applies SHARING_JOINS.  All work of a message stays in the buffer until its entry has returned,
+ * so that it can still be dropped.  Therefore room is made in front of its first row. */
+static bool admit(
+	struct inboxd_call *call, struct cached_text *statement, const struct join_row *row)
 {
 	struct host *h = call->host;
 	const struct join_rows *rows = &h->join.rows;
@@ -449,7 +450,8 @@ bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, ui
 	struct host *h = call->host;
 	struct join_buffer *buffer = &h->join;
 	struct join_row row = {call->index, n, values};
-	if (!may_be_plain(call, statement) || (h->sharing.only_joins && !admit(call, statement, &row)))
+	if (!may_be_plain(call, statement) ||
+		(h->sharing.only_joins && !admit(call, statement, &row)))
 		return false;
 	make_way(call, statement);
 	if (h->queue.failure.is_set || (buffer->rows.n == 0 && h->use.last_user == call->index))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Decides which messages share a transaction.  Apart from its time and id, they get the results that
- * they would get alone, and keep nobody waiting.
+/* Decides which messages share a transaction.  Apart from its time and id, they get the results
+ * that they would get alone, and keep nobody waiting.
  *
  * Unless batches were asked for, only joined INSERTs share.  The last messages suggest whether the
  * next ones are such, but each statement is checked before it is sent.
@@ -191,5 +191,6 @@ void sharing_note_error(struct sharing *s, const struct err *err)
 
 bool sharing_allows_batch(const struct host *h)
 {
-	return !h->sharing.only_joins && (!h->sharing.interleaves || !h->sharing.checks_constraints);
+	return !h->sharing.only_joins &&
+		(!h->sharing.interleaves || !h->sharing.checks_constraints);
 }

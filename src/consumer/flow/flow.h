@@ -71,8 +71,8 @@ bool schedule_is_due(const struct schedule *s, const struct schedule_facts *f);
 /* Says whether a drain must still park a message that the queue would soon drop. */
 bool schedule_must_park_in_drain(const struct schedule_facts *f);
 /* Notes that a worker has sent outcomes or has died.  The worker must still have its task. */
-void schedule_end_batch(struct schedule *s, const struct worker_process *p,
-	bool has_conflict, uint64_t now_us);
+void schedule_end_batch(
+	struct schedule *s, const struct worker_process *p, bool has_conflict, uint64_t now_us);
 
 /* ---- schedule_retries.c ---------------------------------------------------------------------- */
 

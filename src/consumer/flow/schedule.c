@@ -217,8 +217,8 @@ uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms)
 	return earlier(next, if_future(now_ms, dispatch_next_ms(&s->dispatch)));
 }
 
-void schedule_end_batch(struct schedule *s, const struct worker_process *p,
-	bool has_conflict, uint64_t now_us)
+void schedule_end_batch(
+	struct schedule *s, const struct worker_process *p, bool has_conflict, uint64_t now_us)
 {
 	const struct dispatch_batch batch = {
 		.batching = p->wish.batching,

@@ -44,8 +44,9 @@ bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f
 
 uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_facts *f)
 {
-	const struct dispatch_facts facts = {
-		.now_us = f->exact_us, .batching = f->wish.batching, .n_several = f->workers.several};
+	const struct dispatch_facts facts = {.now_us = f->exact_us,
+		.batching = f->wish.batching,
+		.n_several = f->workers.several};
 	if (config_is_concurrent(s->config))
 		return MIN(f->limit.room, s->config->defaults.batch_max);
 	/* In a series, one slow program would hold up the other groups. */

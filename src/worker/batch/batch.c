@@ -307,7 +307,12 @@ void batch_run_together(struct worker *w, struct job **jobs, size_t n, enum shar
 {
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
 	AUTO(free) struct host_item *items = xmalloc(n * sizeof *items);
-	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}, .items = items, .rule = rule};
+	struct batch b = {.w = w,
+		.jobs = jobs,
+		.n = n,
+		.tx = {.claims = claims},
+		.items = items,
+		.rule = rule};
 	transact_prepare(&b);
 	run(&b);
 	after_commit_note(w, jobs, n);

@@ -43,6 +43,7 @@ struct tx_result {
 	const struct host_item *items;
 	struct host_report report;
 	bool was_one_call; /* Several items would share one call of handle_batch. */
+	bool was_outdated; /* A table has changed under the prepared statements. */
 	bool was_ended;    /* A handler has ended the transaction. */
 	bool has_given_up; /* The batch had several messages, and gave up a wait for a lock. */
 	bool is_isolated;  /* The next try would be above READ COMMITTED. */

@@ -60,6 +60,8 @@ static bool may_have_old_types(const struct tx_result *t)
 static enum step step_of(
 	const struct config_route *route, const struct tries *before, const struct tx_result *t)
 {
+	if (t->was_outdated)
+		return STEP_REPEAT;
 	if (t->rc == RC_RETRY && t->n_runnable == 1 && t->items[0].is_again &&
 		!before->is_performing_again)
 		return STEP_PERFORM_AGAIN;

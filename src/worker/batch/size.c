@@ -34,7 +34,8 @@ void batch_refresh(struct worker *w, bool may_share)
 	struct err err;
 	if (db == NULL || w->traits->holds_transaction)
 		return;
-	if (db_catalog_refresh(db, may_share ? CATALOG_FRESH_MS : SINGLE_FRESH_MS, &err) != RC_OK)
+	if (db_catalog_refresh(db, may_share ? CATALOG_FRESH_MS : SINGLE_FRESH_MS, &err) != RC_OK ||
+		db_guard_refresh(db, &err) != RC_OK)
 		session_lost(w, &err);
 	else if (may_share && host_sharing_allowed(w->host, w->route, true) == SHARING_ALL)
 		note_reason(w, host_why_alone(w->host));

@@ -283,6 +283,19 @@ static void roll_back(struct worker *w)
 		(void)!inbox_rollback(w->session.inbox, &ignored);
 }
 
+/* A handler that has got a wrong value may fail in any way, so the guard is asked after each one.
+ */
+static void excuse_if_outdated(struct running *r)
+{
+	r->t->was_outdated = db_guard_finds_change(r->w->session.db);
+	if (!r->t->was_outdated)
+		return;
+	r->b->items[0].outcome = HOST_NOT_RUN;
+	log_event(L_INFO, "statements_outdated",
+		LS("reason", "a table, function or setting has changed"),
+		LS("next", "preparing them again, which does not count as an attempt"));
+}
+
 static void count(struct running *r, bool is_committed, uint64_t begun_us)
 {
 	struct worker *w = r->w;
@@ -335,6 +348,8 @@ static enum rc run_transaction(struct running *r)
 	} else {
 		roll_back(w);
 	}
+	if (rc == RC_RETRY || rc == RC_REJECT)
+		excuse_if_outdated(r);
 	count(r, rc == RC_OK, begun_us);
 	return rc;
 }

@@ -77,7 +77,8 @@ struct batch_wish report_wish_of(const struct worker *w)
 
 void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n)
 {
-	const size_t at = REPORT(w, type, .outcomes = {(uint32_t)n, w->report.next_due_ms, report_wish_of(w)});
+	const size_t at = REPORT(
+		w, type, .outcomes = {(uint32_t)n, w->report.next_due_ms, report_wish_of(w)});
 	JOBS_EACH (job, jobs, n)
 		outcome_entry_encode(&w->report.channel.out, &job->item.ref, job->outcome);
 	channel_end(&w->report.channel, at);

@@ -1,0 +1,79 @@
+-- SPDX-License-Identifier: MIT
+-- Functions: the guard that lets a handler's statements stay prepared.  src/db/guard.c has the reasons.
+
+-- Finds the objects of users that these names may mean, in the schemas of p_path and in those among the names.  The
+-- relations include the row types of their columns and of the functions' results, whose fields also give a parameter its
+-- type.  `version` changes with any of that.
+-- The function is VOLATILE to get a new snapshot.  Above READ COMMITTED it gets none, but xmax still shows a change.
+CREATE OR REPLACE FUNCTION @schema@.named_objects(p_names name[], p_path name[],
+  OUT relations oid[], OUT functions oid[], OUT types oid[], OUT version text)
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  v_schemas oid[] := ARRAY(
+    SELECT n.oid FROM pg_namespace n WHERE n.nspname = ANY (p_names || p_path) AND n.nspname <> 'pg_catalog');
+  v_types   oid[];
+  v_more    oid[];
+BEGIN
+  relations := ARRAY(
+    SELECT c.oid FROM pg_class c WHERE c.relname = ANY (p_names) AND c.relnamespace = ANY (v_schemas) ORDER BY 1);
+  functions := ARRAY(
+    SELECT p.oid FROM pg_proc p WHERE p.proname = ANY (p_names) AND p.pronamespace = ANY (v_schemas) ORDER BY 1);
+  types := ARRAY(
+    SELECT y.oid FROM pg_type y
+    WHERE y.typname = ANY (p_names) AND y.typnamespace = ANY (v_schemas) AND y.typrelid = 0 ORDER BY 1);
+
+  v_types := types || ARRAY(SELECT unnest(p.proallargtypes || p.prorettype) FROM pg_proc p WHERE p.oid = ANY (functions));
+  v_more := relations;
+  LOOP
+    v_types := v_types || ARRAY(SELECT a.atttypid FROM pg_attribute a WHERE a.attrelid = ANY (v_more) AND a.atttypid >= 16384);
+    EXIT WHEN v_types = '{}';
+    v_more := ARRAY(SELECT y.typrelid FROM pg_type y WHERE y.oid = ANY (v_types) AND y.typrelid <> ALL (relations || 0::oid) ORDER BY 1);
+    v_types := array_remove(ARRAY(SELECT greatest(y.typelem, y.typbasetype) FROM pg_type y WHERE y.oid = ANY (v_types)), 0::oid);
+    relations := relations || v_more;
+  END LOOP;
+
+  version := encode(sha256(convert_to(concat(relations, functions, types, ARRAY(
+    SELECT concat(a.xmin, ' ', a.xmax) FROM pg_attribute a
+    WHERE a.attrelid = ANY (relations) AND a.attnum > 0 ORDER BY a.attrelid, a.attnum)), 'UTF8')), 'hex');
+END $$;
+
+-- Is declared IMMUTABLE so that the planner calls it, and not each execution.  p_relations is not read: its constants
+-- make PostgreSQL discard the caller's plan when one of these relations changes.
+CREATE OR REPLACE FUNCTION @schema@.are_objects_changed(p_names name[], p_path name[], p_version text, p_relations regclass[])
+RETURNS boolean LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN (@schema@.named_objects(p_names, p_path)).version <> p_version;
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.refuse_statements() RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RAISE 'a table, function or setting has changed since inboxd prepared the handler''s statements'
+    USING ERRCODE = 'object_not_in_prerequisite_state', HINT = 'No action is needed: the message runs again.';
+END $$;
+
+-- Returns two expressions for statements with these texts and names.  `is_changed` becomes true when a relation changes.
+-- `lookup` gets another value by the changes that discard no plan, such as a new table that hides an older one.
+-- Both are NULL if the handler may change what names or literals mean, because it could undo that in front of the guard.
+CREATE OR REPLACE FUNCTION @schema@.guard_parts(p_texts text, p_names jsonb, p_path name[], OUT is_changed text, OUT lookup text)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+DECLARE
+  -- SET, RESET and set_config count, except for time limits, constraints and an application's own settings.
+  c_harmless CONSTANT text := '(\w+\.|\w*timeout|constraints)';
+  c_sets     CONSTANT text := format('search_path|set_config\s*\((?!\s*''%1$s)|'
+    '(^|[;''/$]|\mbegin|\mthen)\s*(re)?set\s(?!\s*((local|session)\s+)?%1$s)', c_harmless);
+  v_names    name[] := ARRAY(SELECT DISTINCT jsonb_array_elements_text(p_names)::name);
+  v_found    record := @schema@.named_objects(v_names, p_path);
+BEGIN
+  IF pg_my_temp_schema() <> 0 OR p_texts ~* c_sets OR p_texts ~* '\m(create|alter|drop)\s|u&"'
+    OR EXISTS (SELECT FROM pg_proc p WHERE p.oid = ANY (v_found.functions) AND p.prosrc ~* c_sets)
+  THEN
+    RETURN;
+  END IF;
+  is_changed := format('%s(%L, %L, %L, ARRAY[%s]::pg_catalog.regclass[])', '@schema@.are_objects_changed',
+    v_names, p_path, v_found.version, (SELECT string_agg(format('%L::pg_catalog.regclass', r), ', ') FROM unnest(v_found.relations) r));
+  -- These types print a name with its schema if the name alone would find something else.
+  lookup := format('pg_catalog.concat(%L::pg_catalog.regclass[], %L::pg_catalog.regproc[], %L::pg_catalog.regtype[], '
+    'pg_catalog.current_schemas(true), pg_catalog.current_setting(''timezone''), '
+    'pg_catalog.right(pg_catalog.current_setting(''datestyle''), 3))', v_found.relations, v_found.functions, v_found.types);
+END $$;

@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: MIT */
+/* Lets the statements of handlers stay prepared, and notices when they must be prepared again.
+ *
+ * After a change of a table, PostgreSQL plans a prepared statement anew, but keeps the types of its
+ * parameters.  A value for a column that was a date would still lose its time of day.  So one more
+ * statement, the guard, follows the work while that holds its locks.  It fails unless each name in
+ * the statements means what it meant before they were prepared.  Then the message runs again.
+ *
+ * A statement that the guard does not cover yet is parsed in each transaction. */
+#include "db/internal.h"
+
+#include "base/fd.h"
+#include "base/json.h"
+#include "base/sql.h"
+
+/* A guard that fails within so many transactions makes the next one wait longer.  The handler
+ * itself may be changing what names mean. */
+enum { SHORT_LIFE = 1000, FIRST_DELAY = 2 };
+
+static void add_names(const char *sql, struct buf *json)
+{
+	struct sql_cursor c = {.text = bytes_str(sql), .is_standard = true};
+	char name[SQL_NAME_MAX];
+	for (struct bytes word; (word = sql_next_word(&c)).size != 0;) {
+		if (word.data[0] != '"' && (word.data[0] < 'A' || word.data[word.size - 1] == '\''))
+			continue;
+		sql_name(word, name);
+		buf_add_byte(json, json->size == 0 ? '[' : ',');
+		json_add_string(json, bytes_str(name));
+	}
+}
+
+/* Sets the text of the guard, unless the server finds that no statement can stay prepared. */
+static enum rc ask(struct db_conn *c, const char *texts, const char *names, struct err *err)
+{
+	AUTO(result) struct db_result *parts = NULL;
+	AUTO(result) struct db_result *meaning = NULL;
+	const struct db_value args[] = {{.data = texts}, {.data = names}};
+	if (db_exec(c,
+		    db_sql(c,
+			    "SELECT * FROM @.guard_parts($1, $2, "
+			    "pg_catalog.current_schemas(true))"),
+		    2, args, false, &parts, err) != RC_OK)
+		return err->rc;
+	const char *is_changed = db_result_text(parts, 0, 0), *lookup = db_result_text(parts, 0, 1);
+	if (is_changed == NULL)
+		return RC_OK;
+	AUTO(free) char *look = xasprintf("SELECT pg_catalog.quote_literal(%s)", lookup);
+	db_queue_once(c, look, &meaning);
+	if (db_run(c, err) != RC_OK)
+		return err->rc;
+	c->guard.statement.text =
+		xasprintf("SELECT %s.refuse_statements() WHERE %s OR pg_catalog.textne(%s, %s)",
+			buf_str(&c->schema), is_changed, lookup, db_result_text(meaning, 0, 0));
+	return RC_OK;
+}
+
+enum rc db_guard_refresh(struct db_conn *c, struct err *err)
+{
+	struct db_guard *g = &c->guard;
+	AUTO(buf) struct buf texts = {0}, names = {0};
+	if (!g->is_due || c->is_stale || c->trial != NULL || c->transaction < g->since + g->delay)
+		return RC_OK;
+	for (struct db_statement *s = c->statements; s != NULL; s = s->hh.next) {
+		s->is_kept = false;
+		if (!s->is_repeated)
+			continue;
+		s->is_covered = true;
+		s->has_present = sql_has_present_literal(s->text);
+		buf_addf(&texts, "%s;", s->text);
+		add_names(s->text, &names);
+	}
+	buf_add_byte(&names, ']');
+	free(g->statement.text);
+	g->statement.text = NULL;
+	g->is_due = false;
+	c->has_content = true;
+	const enum rc rc = ask(c, buf_str(&texts), buf_str(&names), err);
+	c->has_content = false;
+	/* Without a guard, the statements are only slower. */
+	return rc == RC_UNAVAILABLE ? err_ctx(err, "reading the catalog") : RC_OK;
+}
+
+void db_guard_begin(struct db_conn *c)
+{
+	c->guard.is_on = c->guard.statement.text != NULL && !c->is_stale;
+}
+
+void db_queue_guard(struct db_conn *c)
+{
+	c->guard.is_on = false;
+	if (c->guard.has_failed) /* The handler has caught the error of an outdated statement. */
+		db_queue_as(c, AWAIT_QUERY, "SELECT pg_catalog.int4div(1, 0)");
+	else if (c->guard.is_needed)
+		db_queue_guard_statement(c);
+}
+
+bool db_guard_finds_change(struct db_conn *c)
+{
+	struct db_guard *g = &c->guard;
+	struct err ignored;
+	/* The rollback may have undone the settings under which a statement was parsed. */
+	for (struct db_statement *s = c->statements; s != NULL; s = s->hh.next)
+		s->is_kept = s->is_kept && s->parsed_in != c->transaction;
+	if (g->is_needed && !g->has_failed && g->statement.text != NULL) {
+		db_queue_guard_statement(c);
+		(void)!db_run(c, &ignored);
+	}
+	const bool has_failed = g->has_failed || (g->is_needed && c->is_lost);
+	g->is_on = g->is_needed = g->has_failed = false;
+	if (!has_failed)
+		return false;
+	const bool was_short = c->transaction < g->since + g->delay + SHORT_LIFE;
+	g->delay = (was_short ? 2 * g->delay : 0) + FIRST_DELAY;
+	g->since = c->transaction;
+	db_drop_statements(c);
+	return true;
+}
