@@ -67,8 +67,15 @@ static int32_t take(host_t *host, struct inboxd_call *call, char *step)
 	const struct inboxd_value argument = inboxd_text(value);
 	STEP("error", host->exec(call, "SELECT raise($1)", 1, &argument, NULL));
 	STEP("late", host->queue(call, "SELECT raise($1)", 1, &argument));
-	STEP("exec", host->exec(call, value, 0, NULL, NULL));
-	STEP("queue", host->queue(call, value, 0, NULL));
+	/* The parameter $1 of a statement follows its text behind "|". */
+	char *bar = strchr(value, '|');
+	const uint32_t n = bar != NULL && strstr(value, "$1") != NULL;
+	if (n != 0)
+		*bar++ = '\0';
+	const struct inboxd_value parameter = inboxd_text(bar);
+	STEP("exec", host->exec(call, value, n, &parameter, NULL));
+	STEP("queue", host->queue(call, value, n, &parameter));
+	STEP("try", (void)!host->exec(call, value, n, &parameter, NULL), INBOXD_DONE);
 	MORE_STEPS(host, call, step, value);
 	return ask_host(host, call, step, strtol(value, NULL, 10));
 }

@@ -310,10 +310,12 @@ static void check_refuses_what_cannot_work(void)
 static void note_traits(void)
 {
 	const struct handler_traits *t = host_traits(steps.host);
-	steps_note("%s%s%s%s%s%s%s", host_can_share(&steps.handler) ? "shares" : "apart",
-		host_takes_batches(steps.host, false)          ? " batches"
-			: host_takes_batches(steps.host, true) ? " batches_after_calls"
-							       : "",
+	static const char *const rules[] = {"", " joins", " batches"};
+	const struct config_route *route = host_route(steps.host);
+	const enum sharing_rule rule = host_sharing_allowed(steps.host, route, true);
+	steps_note("%s%s%s%s%s%s%s%s", host_can_share(&steps.handler) ? "shares" : "apart",
+		rules[rule],
+		rule != host_sharing_allowed(steps.host, route, false) ? "_after_calls" : "",
 		t->has_batch ? " handle_batch" : "", t->uses_conn ? " conn" : "",
 		t->holds_transaction ? " holds" : "", t->has_reconcile ? " reconcile" : "",
 		t->has_after_commit ? " after_commit" : "");
@@ -323,16 +325,22 @@ static void note_traits(void)
 static void traits_follow_from_callbacks_and_flags(void)
 {
 	EXPECT(TRAITS("", .handle_batch = take_steps), "shares batches handle_batch");
-	EXPECT(TRAITS(ORDERED, .handle_batch = take_steps), "shares batches");
+	EXPECT(TRAITS(ORDERED, .handle_batch = take_steps), "shares joins");
+	EXPECT(TRAITS("", .handle_batch = take_steps, .flags = INBOXD_BATCH_IF_ASKED),
+		"shares joins handle_batch");
+	EXPECT(TRAITS("batch: {max: 2}", .flags = INBOXD_BATCH_IF_ASKED), "shares batches");
+	EXPECT(TRAITS("batch: {max: 2}", .flags = INBOXD_USES_CONN), "shares conn");
 	EXPECT(TRAITS("batch: {max: 1}", .after_commit = take_steps), "shares after_commit");
 	EXPECT(TRAITS("", .perform = take_steps, .reconcile = take_steps),
-		"shares batches_after_calls reconcile");
+		"shares joins_after_calls reconcile");
 	EXPECT(TRAITS("", .flags = INBOXD_USES_CONN), "shares conn");
-	EXPECT(TRAITS("", .flags = INBOXD_HOLDS_TRANSACTION), "apart batches conn holds");
+	EXPECT(TRAITS("", .flags = INBOXD_HOLDS_TRANSACTION), "apart conn holds");
+	EXPECT(TRAITS("batch: {max: 2}", .flags = INBOXD_HOLDS_TRANSACTION),
+		"apart batches conn holds");
 	steps_open("");
 	HANDLE("serializable");
 	EXPECT(note_traits(), "apart conn holds");
-	EXPECT(TRAITS("", .idle = take_steps), "apart batches");
+	EXPECT(TRAITS("", .idle = take_steps), "apart joins");
 	/* The first layout ends with close, in the place of idle. */
 	ck_assert(host_can_share(&(struct inboxd_handler){
 		.size = offsetof(struct inboxd_handler, close), .idle = take_steps}));

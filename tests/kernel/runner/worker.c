@@ -31,6 +31,7 @@ static struct {
 	struct delivery deliveries[MOST_DELIVERIES];
 	size_t n_deliveries;
 	struct retry_ref taken;
+	struct batch_wish wish;
 	int awaited;        /* Counts the answers that are still to come. */
 	bool needs_flush;   /* An outcome permits an acknowledgement that relies on a commit. */
 	struct buf answers; /* Holds the line that says what the worker has sent. */
@@ -108,6 +109,7 @@ static void take_notice(const struct notice *m)
 	if (m->type == FROM_DOWN && m->down.rc == RC_FATAL) {
 		buf_addf(&w.answers, ": %.*s", (int)m->down.text.size, m->down.text.data);
 	} else if (m->type == FROM_OUTCOMES || m->type == FROM_CALLS) {
+		w.wish = m->outcomes.wish;
 		take_outcomes(m);
 	} else if (m->type == FROM_TAKEN) {
 		w.taken = m->taken.retry;
@@ -219,7 +221,7 @@ static void configure(const char *consumer)
 		"%s\nhandlers: {directory: ['%s', '%s']}\nbroker: {uri: 'amqp://127.0.0.1:1'}\n"
 		"database: {conninfo: '%s port=%d sslmode=disable gssencmode=disable "
 		"options=-csearch_path=scratch,script', schema: " SCRIPT_SCHEMA ", %s}\n"
-		"defaults: {handler_timeout: 1m, batch: {time: 90s}, "
+		"defaults: {handler_timeout: 1m, batch: {max: 100, time: 90s}, "
 		"retry: {immediate: 1, delays: [5m], jitter: 0%%}}\n"
 		"consumers: {main: {queue: q, %s%s}}\n",
 		w.top, built("handlers"), built("tests/handlers"),
@@ -513,6 +515,26 @@ static void run_summarize(char *deliveries)
 	exchange(1);
 }
 
+static void run_repeat(char *line)
+{
+	static char body[180];
+	char text[200];
+	long n = strtol(line, &line, 10);
+	if (*line != '\0')
+		(void)snprintf(body, sizeof body, "%s", line + 1);
+	while (n-- > 0) {
+		(void)snprintf(text, sizeof text, "r%zu:%s", w.n_deliveries, body);
+		offer(add_delivery(text, PARK_NO_REASON), 1);
+	}
+}
+
+static void run_wish(char *nothing)
+{
+	static const char *const names[] = {"together", "in a series", "alone"};
+	(void)nothing;
+	say("%u %s", w.wish.size, names[w.wish.batching]);
+}
+
 static void run_logins(char *how)
 {
 	(void)start();
@@ -542,4 +564,5 @@ const struct script_command worker_commands[] = {{"top", run_top}, {"database", 
 	{"config", run_config}, {"start", run_start}, {"together", run_together},
 	{"stopping", run_stopping}, {"send", run_send}, {"park", run_park}, {"abort", run_abort},
 	{"retry", run_retry}, {"crashed", run_crashed}, {"summarize", run_summarize},
-	{"logins", run_logins}, {"shell", run_shell_line}, {NULL}};
+	{"repeat", run_repeat}, {"wish", run_wish}, {"logins", run_logins},
+	{"shell", run_shell_line}, {NULL}};

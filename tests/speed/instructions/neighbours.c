@@ -268,7 +268,9 @@ static uint32_t answer_batch(struct channel *c, const struct frame *f, uint64_t 
 	struct reader r = reader_of(m.batch.items);
 	uint32_t n = m.batch.n;
 	uint64_t left = run.count - done;
-	size_t at = notice_encode(c, (struct notice){FROM_OUTCOMES, .outcomes = {n, UINT64_MAX}});
+	size_t at = notice_encode(c,
+		(struct notice){
+			FROM_OUTCOMES, .outcomes = {n, UINT64_MAX, {.size = n + n / 4 + 1}}});
 	for (uint32_t i = 0; i < n; i++) {
 		struct item item;
 		must_be(item_decode(&r, &item), "an item is whole");

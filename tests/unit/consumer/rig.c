@@ -270,7 +270,8 @@ struct notice rig_outcome(enum notice_type type, uint64_t tag, enum outcome v)
 {
 	buf_clear(&rig.entries);
 	outcome_entry_encode(&rig.entries, &(struct delivery_ref){.tag = tag}, v);
-	return (struct notice){type, .outcomes = {1, UINT64_MAX, buf_bytes(&rig.entries)}};
+	return (struct notice){
+		type, .outcomes = {1, UINT64_MAX, {.size = 8}, buf_bytes(&rig.entries)}};
 }
 
 void rig_write(const struct worker_process *p, struct notice m)

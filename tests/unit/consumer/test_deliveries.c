@@ -163,7 +163,6 @@ START_TEST(reading_waits_two_milliseconds_while_no_worker_needs_a_message)
 
 	/* In a burst, a free worker waits for a full batch. */
 	rig_tell(p, rig_outcome(FROM_OUTCOMES, 1, OUTCOME_DONE));
-	c.schedule.dispatch.limit = 8;
 	c.schedule.dispatch.burst_until_us = UINT64_MAX;
 	c.schedule.dispatch.burst_wait_ms = 4;
 	ck_assert_uint_eq(deliveries_next_ms(&c, rig_now_ms()), rig_now_ms() + 2);
@@ -357,9 +356,9 @@ START_TEST(the_schedule_learns_how_the_free_worker_runs_messages)
 {
 	rig_begin(&c, "");
 	struct worker_process *p = c.workers.all;
-	p->batching = BATCHING_SERIES;
-	ck_assert_int_eq(schedule_facts_of(&c, p).batching, BATCHING_SERIES);
-	ck_assert_int_eq(schedule_facts_of(&c, NULL).batching, BATCHING_TOGETHER);
+	p->wish.batching = BATCHING_SERIES;
+	ck_assert_int_eq(schedule_facts_of(&c, p).wish.batching, BATCHING_SERIES);
+	ck_assert_int_eq(schedule_facts_of(&c, NULL).wish.batching, c.workers.all->wish.batching);
 	ck_assert(!schedule_facts_of(&c, p).has_calls);
 	rig_deliver("a");
 	ck_assert(schedule_facts_of(&c, rig_give(0, TASK_CALLS, 1)).has_calls);

@@ -5,58 +5,45 @@
 
 static const struct dispatch_facts quiet = {.now_us = 1000000,
 	.batching = BATCHING_TOGETHER,
+	.size = 100,
 	.n_free = 1,
 	.n_ready = 40,
 	.is_plain = true};
+static const struct dispatch usual = {.batch_max = 100, .prefetch = 400, .n_workers = 2};
 
-static struct dispatch dispatch_of(uint32_t limit)
-{
-	return (struct dispatch){.batch_max = 100,
-		.batch_time_us = 100000,
-		.prefetch = 400,
-		.n_workers = 2,
-		.limit = limit};
-}
-
-static void ends(struct dispatch *d, uint64_t since_us, uint64_t now_us, size_t n, bool failed,
-	bool conflict)
+static void ends(struct dispatch *d, uint64_t since_us, uint64_t now_us, size_t n, bool conflict)
 {
 	const struct dispatch_batch batch = {.batching = BATCHING_TOGETHER,
 		.since_us = since_us,
 		.now_us = now_us,
 		.n = n,
-		.has_failed = failed,
 		.has_conflict = conflict};
 	dispatch_ended(d, &batch);
 }
 
-START_TEST(batches_grow_from_one_to_the_most_and_halve)
+START_TEST(a_worker_gets_what_it_wishes_for_up_to_the_most)
 {
-	struct dispatch d = dispatch_of(1);
-	int steps = 0;
-	for (; d.limit < 100; steps++) {
-		uint32_t before = d.limit;
-		ends(&d, 0, 99999, 1, false, false);
-		ck_assert_uint_gt(d.limit, before);
+	/* The columns are batching, batch.max, the wish, and the result. */
+	static const uint32_t rows[][4] = {{BATCHING_TOGETHER, 100, 7, 7},
+		{BATCHING_TOGETHER, 5, 7, 5}, {BATCHING_TOGETHER, 100, 0, 1},
+		{BATCHING_SERIES, 1, 90, 32}, {BATCHING_SERIES, 60, 90, 60}};
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		struct dispatch d = usual;
+		struct dispatch_facts f = quiet;
+		f.n_ready = 400;
+		f.batching = (enum batching)rows[i][0];
+		d.batch_max = rows[i][1];
+		f.size = rows[i][2];
+		ck_assert_uint_eq(dispatch_batch_limit(&d, &f), rows[i][3]);
 	}
-	ck_assert_int_le(steps, 25);
-	ends(&d, 0, 100000, 1, false, false);
-	ck_assert_uint_eq(d.limit, 100);
-	ends(&d, 0, 100001, 1, false, false);
-	ck_assert_uint_eq(d.limit, 50);
-	ends(&d, 0, 1, 1, true, false);
-	ck_assert_uint_eq(d.limit, 25);
-	d.limit = 1;
-	ends(&d, 0, 1, 1, true, false);
-	ck_assert_uint_eq(d.limit, 1);
 }
 END_TEST
 
 START_TEST(a_message_goes_alone_where_several_would_be_wrong)
 {
-	const struct dispatch d = dispatch_of(50);
+	const struct dispatch d = usual;
 	struct dispatch_facts f = quiet;
-	ck_assert_uint_eq(dispatch_batch_limit(&d, &f), 50);
+	ck_assert_uint_eq(dispatch_batch_limit(&d, &f), 100);
 	f.is_alone = true;
 	ck_assert_uint_eq(dispatch_batch_limit(&d, &f), 1);
 	f = quiet;
@@ -67,10 +54,10 @@ END_TEST
 
 START_TEST(a_series_leaves_free_workers_their_share)
 {
-	struct dispatch d = dispatch_of(16);
+	struct dispatch d = usual;
 	struct dispatch_facts f = quiet;
 	f.batching = BATCHING_SERIES;
-	ck_assert_uint_eq(dispatch_batch_limit(&d, &f), 16);
+	ck_assert_uint_eq(dispatch_batch_limit(&d, &f), 40);
 	f.n_ready = 5;
 	f.n_free = 2;
 	ck_assert_uint_eq(dispatch_batch_limit(&d, &f), 3);
@@ -81,17 +68,17 @@ END_TEST
 
 START_TEST(after_a_conflict_one_batch_at_a_time_and_then_one_message)
 {
-	struct dispatch d = dispatch_of(50);
+	struct dispatch d = usual;
 	struct dispatch_facts f = quiet;
 	f.n_several = 1;
 	ck_assert(!dispatch_must_wait(&d, &f));
-	ends(&d, 0, 1000000, 50, false, true); /* it took a second: the next 20 are careful */
-	ends(&d, 0, 1000000, 50, false, true); /* the other side of the same conflict */
+	ends(&d, 0, 1000000, 50, true); /* it took a second: the next 20 are careful */
+	ends(&d, 0, 1000000, 50, true); /* the other side of the same conflict */
 	ck_assert(dispatch_must_wait(&d, &f));
 	f.n_several = 0;
 	ck_assert(!dispatch_must_wait(&d, &f));
 	ck_assert_uint_gt(dispatch_batch_limit(&d, &f), 1);
-	ends(&d, 1000000, 2000000, 50, false, true);
+	ends(&d, 1000000, 2000000, 50, true);
 	ck_assert_uint_eq(dispatch_batch_limit(&d, &f), 1);
 	f.n_several = 1;
 	ck_assert(!dispatch_must_wait(&d, &f));
@@ -103,11 +90,11 @@ END_TEST
 
 START_TEST(a_batch_waits_to_become_full_shortly_after_a_full_one)
 {
-	struct dispatch d = dispatch_of(100);
+	struct dispatch d = usual;
 	struct dispatch_facts f = quiet;
-	ends(&d, 990000, 1000000, 99, false, false);
+	ends(&d, 990000, 1000000, 99, false);
 	ck_assert(!dispatch_must_wait(&d, &f));
-	ends(&d, 990000, 1000000, 100, false, false);
+	ends(&d, 990000, 1000000, 100, false);
 	ck_assert(dispatch_must_wait(&d, &f));
 	ck_assert_uint_eq(dispatch_next_ms(&d), 1004);
 	f.now_us += 4000;
@@ -130,7 +117,7 @@ START_TEST(a_batch_waits_longer_while_the_broker_has_more_and_may_send_it)
 	backlog.n_unacked = 199;
 	backlog.are_small = true;
 	struct dispatch_facts f = backlog;
-	struct dispatch d = dispatch_of(100);
+	struct dispatch d = usual;
 	ck_assert(dispatch_must_wait(&d, &f));
 	f.now_us += 24000;
 	ck_assert(dispatch_must_wait(&d, &f));
@@ -156,16 +143,16 @@ END_TEST
 
 START_TEST(a_batch_waits_no_longer_than_a_full_one_takes)
 {
-	struct dispatch d = dispatch_of(100);
-	ends(&d, 999100, 1000000, 100, false, false);
+	struct dispatch d = usual;
+	ends(&d, 999100, 1000000, 100, false);
 	ck_assert(!dispatch_must_wait(&d, &quiet));
-	ends(&d, 998000, 1000000, 100, false, false);
+	ends(&d, 998000, 1000000, 100, false);
 	ck_assert(dispatch_must_wait(&d, &quiet));
 	ck_assert_uint_eq(dispatch_next_ms(&d), 1002);
 }
 END_TEST
 
-UNIT_SUITE("consumer/dispatch", batches_grow_from_one_to_the_most_and_halve,
+UNIT_SUITE("consumer/dispatch", a_worker_gets_what_it_wishes_for_up_to_the_most,
 	a_message_goes_alone_where_several_would_be_wrong, a_series_leaves_free_workers_their_share,
 	after_a_conflict_one_batch_at_a_time_and_then_one_message,
 	a_batch_waits_to_become_full_shortly_after_a_full_one,

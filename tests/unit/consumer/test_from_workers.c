@@ -55,8 +55,7 @@ enum effect {
 	NOW = 1 << 6,     /* It goes to a worker again at once. */
 	LATER = 1 << 7,
 	ALONE = 1 << 8,
-	SMALLER = 1 << 9,  /* Batches become smaller. */
-	IN_TURN = 1 << 10, /* Batches take turns. */
+	IN_TURN = 1 << 9, /* Batches take turns. */
 };
 
 static const unsigned effects[OUTCOME_COUNT] = {
@@ -76,10 +75,10 @@ static const unsigned effects[OUTCOME_COUNT] = {
 	[OUTCOME_BUSY] = LATER,
 	[OUTCOME_FOLLOWS] = LATER | UNRATED,
 	[OUTCOME_AGAIN] = NOW,
-	[OUTCOME_ALONE] = NOW | ALONE | SMALLER,
+	[OUTCOME_ALONE] = NOW | ALONE,
 	[OUTCOME_SINGLED_OUT] = NOW | ALONE,
 	[OUTCOME_CONFLICT] = NOW | IN_TURN,
-	[OUTCOME_BLOCKED] = NOW | ALONE | SMALLER | IN_TURN,
+	[OUTCOME_BLOCKED] = NOW | ALONE | IN_TURN,
 	[OUTCOME_LOST] = NOW | ALONE,
 	[OUTCOME_CRASHED] = NOW | ALONE,
 	[OUTCOME_REFUSED] = NOW | ALONE,
@@ -123,7 +122,6 @@ static void check_each_outcome(enum task task)
 		rig_begin(&c, "rate: 1/h, batch: {time: 1m}");
 		await_service();
 		c.limits.pause.awaits_success = true;
-		c.schedule.dispatch.limit = 8;
 		rig_deliver("aa");
 		const struct worker_process *p = rig_give(1, task, 1);
 		const uint64_t before = rated();
@@ -132,7 +130,6 @@ static void check_each_outcome(enum task task)
 		check_delivery(v);
 		check_counts(v);
 		EXPECT(before - rated() == HAS(UNRATED | KNOWN));
-		EXPECT((c.schedule.dispatch.limit < 8) == (is_batch && HAS(SMALLER)));
 		EXPECT((c.schedule.dispatch.in_turn_until_us != 0) == (is_batch && HAS(IN_TURN)));
 		EXPECT(workers_is_free(p) == is_batch && p->calls.n == 0);
 		rig_end();
@@ -162,12 +159,14 @@ START_TEST(each_message_of_a_batch_has_its_own_outcome_and_an_unknown_one_settle
 	for (size_t i = 0; i < 4; i++)
 		outcome_entry_encode(&entries, &p->deliveries[i], outcomes[i]);
 	await_service();
-	rig_tell(p, (struct notice){FROM_OUTCOMES, .outcomes = {4, 700, buf_bytes(&entries)}});
+	rig_tell(p,
+		(struct notice){
+			FROM_OUTCOMES, .outcomes = {4, 700, {.size = 3}, buf_bytes(&entries)}});
 	ck_assert_str_eq(rig_settle(), "ack 1, ack 3");
 	ck_assert_uint_eq(c.window.n_ready, 2);
 	ck_assert_uint_eq(c.schedule.retry_at_ms, rig_now_ms() + 700);
 	ck_assert_uint_eq(c.limits.backpressure.room, 2);
-	ck_assert(c.schedule.dispatch.limit == 1 && c.schedule.dispatch.in_turn_until_us != 0);
+	ck_assert(p->wish.size == 3 && c.schedule.dispatch.in_turn_until_us != 0);
 	rig_end();
 }
 END_TEST
@@ -359,8 +358,8 @@ START_TEST(a_ready_worker_brings_a_summary_which_holds_until_the_database_answer
 	const struct worker_process *p = c.workers.all;
 	rig_tell(p, (struct notice){FROM_LEAVING});
 	ck_assert(!p->is_ready);
-	rig_tell(p, (struct notice){FROM_READY, .ready = {BATCHING_SERIES, summary}});
-	ck_assert(p->is_ready && p->ready_life == 1 && p->batching == BATCHING_SERIES);
+	rig_tell(p, (struct notice){FROM_READY, .ready = {{BATCHING_SERIES, 1}, summary}});
+	ck_assert(p->is_ready && p->ready_life == 1 && p->wish.batching == BATCHING_SERIES);
 	ck_assert_int_eq(rig_logged("worker_ready"), 1);
 	rig_tell(rig_give(0, TASK_SUMMARY, 0),
 		(struct notice){FROM_SUMMARY, .answer = {OUTCOME_AGAIN, unknown}});
@@ -474,7 +473,6 @@ START_TEST(the_messages_of_a_dead_worker_run_again_alone_and_a_single_one_is_bla
 	crash_report_free(crash_report_new(&report_fd));
 	rig_begin(&c, "");
 	rig_deliver("abc");
-	c.schedule.dispatch.limit = 8;
 	c.limits.breaker.is_trying = true;
 	const struct worker_process *p = rig_give(0, TASK_BATCH, 2);
 	(void)rig_give(1, TASK_BATCH, 1);
@@ -483,7 +481,6 @@ START_TEST(the_messages_of_a_dead_worker_run_again_alone_and_a_single_one_is_bla
 	ck_assert(c.window.n_ready == 2 && c.window.n_running == 1);
 	for (uint64_t tag = 1; tag <= 2; tag++)
 		ck_assert(rig_delivery(tag)->flags == ITEM_ALONE && !rig_delivery(tag)->must_park);
-	ck_assert_uint_eq(c.schedule.dispatch.limit, 4);
 	ck_assert_uint_eq(c.limits.breaker.in_row, 0);
 
 	die(p + 1, report_fd);

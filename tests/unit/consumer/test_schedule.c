@@ -96,7 +96,7 @@ static void begin(const char *deliveries, unsigned is)
 	};
 	begin_limits(is);
 	schedule_init(&s, &config);
-	s.dispatch.limit = LIMIT;
+	facts.wish.size = LIMIT;
 	s.retry_at_ms = is & RETRY_DUE ? NOW_MS : UINT64_MAX;
 	s.was_retry = is & AFTER_RETRY;
 	s.has_older_retry = is & OLDER_RETRY;
@@ -325,11 +325,11 @@ START_TEST(only_the_end_of_a_batch_changes_the_size_of_the_next)
 {
 	struct worker_process p = {.task = TASK_PARK, .since_us = 1000, .n_deliveries = 1};
 	begin("", 0);
-	schedule_end_batch(&s, &p, true, false, 1300);
-	ck_assert(s.dispatch.limit == LIMIT && s.last_batch_us == 0);
+	schedule_end_batch(&s, &p, false, 1300);
+	ck_assert(s.last_batch_us == 0);
 	p.task = TASK_BATCH;
-	schedule_end_batch(&s, &p, true, false, 1300);
-	ck_assert(s.dispatch.limit == LIMIT / 2 && s.last_batch_us == 300);
+	schedule_end_batch(&s, &p, false, 1300);
+	ck_assert(s.last_batch_us == 300);
 	end();
 }
 END_TEST

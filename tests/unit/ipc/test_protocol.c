@@ -201,16 +201,7 @@ START_TEST(every_reason_has_a_name_of_its_own)
 }
 END_TEST
 
-START_TEST(a_batch_grows_by_a_quarter_up_to_what_fits)
-{
-	static const size_t rows[][3] = {
-		{1, 100, 2}, {40, 100, 51}, {90, 100, 100}, {90, 3, 3}, {1, 0, 1}};
-	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
-		ck_assert_uint_eq(batch_size_next(rows[i][0], rows[i][1]), rows[i][2]);
-}
-END_TEST
-
-UNIT_SUITE("ipc/protocol", a_batch_grows_by_a_quarter_up_to_what_fits, an_item_comes_back_as_it_was,
+UNIT_SUITE("ipc/protocol", an_item_comes_back_as_it_was,
 	the_longest_names_and_the_longest_key_come_back, a_head_without_its_body_comes_back,
 	items_follow_each_other, an_item_cut_at_any_byte_is_refused_and_touches_nothing,
 	a_body_larger_than_its_message_is_refused, a_reference_comes_back,
