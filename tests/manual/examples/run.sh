@@ -33,7 +33,7 @@ cp "$root"/usr/local/share/doc/inboxd/examples/*.c "$project"
 export PKG_CONFIG_PATH=$root/usr/local/lib/pkgconfig PKG_CONFIG_SYSROOT_DIR=$root
 quietly env -u MAKEFLAGS -u MAKELEVEL "$make" --no-print-directory -C "$project" all
 
-for handler in orders ledger bulk; do
+for handler in orders ledger bulk wholesale; do
 	so=$project/$handler.so
 	[ -f "$so" ] || {
 		fail "$handler.so was not built"
@@ -57,6 +57,7 @@ cat >"$root/inboxd.yaml" <<-END
 	  orders: {queue: orders, handler: orders}
 	  ledger: {queue: ledger, handler: ledger, options: {limit: 100}}
 	  bulk: {queue: bulk, handler: bulk}
+	  wholesale: {queue: wholesale, handler: wholesale}
 	  sql: {queue: sql, handler: sql, options: {statement: "INSERT INTO t VALUES (\$1)"}}
 END
 quietly "$root/usr/local/sbin/inboxd" --config "$root/inboxd.yaml" --check
