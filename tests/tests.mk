@@ -78,8 +78,9 @@ $(KERNEL_OBJECTS): MODE += -fprofile-instr-generate -fcoverage-mapping -fprofile
 OUR_LDFLAGS += -fprofile-instr-generate -fuse-ld=lld
 endif
 
-# The benchmark has three programs: load publishes, floor is what inboxd is measured against, and distance adds a delay.
-BENCH := $(B)/tests/bench/load $(B)/tests/bench/floor $(B)/tests/bench/distance
+# In the benchmark, load publishes, inboxd is measured against plain and floor, and distance adds a delay.
+BENCH := $(addprefix $(B)/tests/bench/,load plain floor distance)
+$(B)/tests/bench/plain: $(LIB)
 $(B)/tests/bench/distance: $(call obj,$(PROXY_SRC))
 $(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/speed/bench/%.o $(B)/obj/tests/speed/bench/amqp.o
 	@mkdir -p $(@D)
@@ -453,7 +454,7 @@ define HELP_KINDS
   check-slow          the tests that check leaves out, because they wait long or need much data
   check-all           all tests at their full size, for hours; ends with a list of the results
   lint                all linters
-  bench               says for each speed target whether it is met, in 15 minutes; QUICK=1 in two
+  bench               says for each speed target whether it is met, in ten minutes; QUICK=1 in two
 
 Tests by kind: check-NAME runs the folder tests/NAME/
   check-unit          functions in C, without servers

@@ -202,7 +202,7 @@ class Peer(Contestant):
         self.peer, self.mode = peer, mode
 
     def run(self, stage, *arguments, **options):
-        command = [os.path.join(HERE, "peers/run.sh"), stage.build.directory, self.peer, *arguments]
+        command = [os.path.join(HERE, "peers/run.sh"), harness.present().directory, self.peer, *arguments]
         return stage.spawn(*command, variables=stage.peer_env, **options)
 
     def prepare(self, stage):
@@ -228,8 +228,11 @@ class Inboxd(Contestant):
 
     def config(self, stage, i=0):
         options = {"database": {"schema": self.schema, "conninfo": stage.conninfo(port=stage.peer_env["PGPORT"])},
-                   "handlers": {"directory": [stage.build.handlers, stage.programs]}}
-        return stage.configure(options, name=f"inboxd{i}", text="consumers:\n" + "".join(f"""  {queue}:
+                   "handlers": {"directory": [harness.present().handlers, stage.programs]}}
+        return stage.configure(options, name=f"inboxd{i}", text="consumers:\n" + self.consumers())
+
+    def consumers(self):
+        return "".join(f"""  {queue}:
     queue: {queue}
     handler: {self.handler}
     commit: {self.commit}
@@ -240,7 +243,7 @@ class Inboxd(Contestant):
     retention: {{keep: {self.keep}}}
     batch: {{max: {self.batch}}}
     {self.more}
-""" for queue in self.queues))
+""" for queue in self.queues)
 
     def prepare(self, stage):
         path = self.config(stage)
@@ -249,6 +252,33 @@ class Inboxd(Contestant):
 
     def start(self, stage, count):
         return [stage.start(config=self.config(stage, i)) for i in range(self.daemons)]
+
+
+class Defaults(Inboxd):
+    """It has the default settings, apart from `workers`."""
+
+    def consumers(self):
+        return f"  bench: {{queue: bench, handler: {self.handler}, options: {self.options}, workers: {self.workers}}}\n"
+
+
+class CeleryTasks(Inboxd):
+    """Runs the application of the peer `celery` with real commits, and with as many processes as Celery starts."""
+    peer = Peer("celery", "worker")
+
+    def config(self, stage, i=0):
+        options = {"command": ["/usr/bin/python3", "-B", "-m", "inboxd.celery", "-A", "orders", "worker",
+                               "--without-mingle"],
+                   "directory": f"{HERE}/peers/celery", "long_running": True,
+                   "environment": {"PYTHONPATH": harness.ROOT / "src/adapters/python", "BENCH_HAS_INBOX": "1",
+                                   **{name: value for name, value in stage.peer_env.items() if "BENCH" in name}}}
+        return stage.configure({"consumers": {"bench": {
+            "queue": "bench", "key": ["first:header:inboxd-id|header:id", "header:retries"],
+            "on_missing_key": "process", "not_before": "header:eta", "unprotected": "allow",
+            "workers": os.cpu_count(), "handler": "exec", "commit": "real",
+            "outbox": True, "options": options}}})
+
+    def fill(self, stage, count, **mix):
+        return self.peer.fill(stage, count, **mix)
 
 
 class Large(Inboxd):
@@ -400,26 +430,51 @@ def run_calls(stage, contestant, count):
             endpoint.terminate()
 
 
-def run_far(stage, contestant, count, distance_us, **mix):
-    """A turn in which a round trip to the database takes so much longer."""
+@contextlib.contextmanager
+def distant(stage, distance_us):
+    """Contestants that start meanwhile reach the database through a forwarder with this delay."""
     port = stage.peer_env["PGPORT"]
     command = [stage.programs / "distance", port, str(distance_us)]
     with stage.spawn(*command, stdout=subprocess.PIPE, text=True) as distance:
         try:
             if distance_us != 0:
                 stage.peer_env["PGPORT"] = distance.stdout.readline().strip()
-            return run(stage, contestant, "classic", count, **mix)
+            yield
         finally:
             stage.peer_env["PGPORT"] = port
             distance.terminate()
 
 
-def run_hot(stage, contestant, count, distance_us):
+def run_far(stage, contestant, count, distance_us, **mix):
+    """A turn in which a round trip to the database takes so much longer."""
+    with distant(stage, distance_us):
+        return run(stage, contestant, "classic", count, **mix)
+
+
+def run_hot(stage, contestant, count, distance_us, **mix):
     """A turn in which each message inserts a row and updates one of 100."""
-    result = run_far(stage, contestant, count, distance_us)
+    result = run_far(stage, contestant, count, distance_us, **mix)
     if not stage.row("SELECT (SELECT sum(balance) FROM bench_account) = (SELECT sum(amount) FROM bench_row)")[0]:
         raise RuntimeError("the balances are not the sum of the rows")
     return result
+
+
+def run_slow_commits(stage, contestant, count):
+    """A turn in which each flush takes 100 ms, as with a throttled disk or a distant standby."""
+    stage.sql(f"ALTER ROLE {stage.name} SET commit_delay = 100000; ALTER ROLE {stage.name} SET commit_siblings = 0")
+    try:
+        return run(stage, contestant, "classic", count)
+    finally:
+        stage.sql(f"ALTER ROLE {stage.name} RESET ALL")
+
+
+def run_tasks(stage, contestant, count):
+    """A turn in which each task of Celery takes 10 ms."""
+    stage.peer_env["BENCH_TASK_S"] = "0.01"
+    try:
+        return run(stage, contestant, "classic", count)
+    finally:
+        del stage.peer_env["BENCH_TASK_S"]
 
 
 def latency(stage, contestant, rate, seconds=2):
@@ -556,6 +611,11 @@ def turns(fast):
                                         (SINGLES[0], Peer("go", "hot"), slow)):
             yield section, name, functools.partial(
                 run_hot, contestant=contestant, count=count, distance_us=distance_us), ROUNDS
+    for name, contestant in ("real commits", CeleryTasks()), ("Celery's worker", CeleryTasks.peer):
+        yield "tasks", name, functools.partial(run_tasks, contestant=contestant, count=150), ROUNDS
+    for name, contestant in ("an INSERT", Defaults()), ("an UPDATE and an INSERT", Defaults(options="{hot: true}")):
+        yield "defaults", f"slow commits, {name}", functools.partial(
+            run_slow_commits, contestant=contestant, count=3000), 3
     yield "outbox", "published from memory", functools.partial(publish_from_memory, count=fast), ROUNDS
     yield "outbox", "inboxd", functools.partial(publish_outbox, count=fast), ROUNDS
 
@@ -608,14 +668,17 @@ def comparisons():
     yield "classic", "floor, set-based, one round trip", ["floor"], "rate"
     for figure in "rate", "postgres":
         yield "quorum", "floor, set-based, one round trip", ["floor, set-based"], figure
+    yield "quorum", "inboxd, sql", ["floor, set-based"], "postgres"
     for figure in "p50", "p99":
         yield "at 200/s", "inboxd", ["floor"], figure
         yield "at 2000/s", "inboxd", ["floor"], figure
     yield "program", "long-running, singly", ["long-running, by hand"], "rate"
     yield "program", "long-running, real commits", ["long-running, by hand"], "rate"
+    yield "program", "long-running, real commits", ["long-running, by hand, forwarded"], "rate"
     yield "program", "long-running, real commits, 0.2 ms", ["long-running, by hand, 0.2 ms"], "rate"
     yield "program", "long-running, in batches", ["long-running, by hand"], "rate"
     yield "program", "a start for each", ["a start for each, shell loop"], "rate"
+    yield "tasks", "real commits", ["Celery's worker"], "rate"
     yield "calls", CALLS[0], CALLS[1:], "rate"
     yield "calls", CALLS[0], [], "sessions"
     yield "calls", CALLS[0], [], "memory"

@@ -3,26 +3,27 @@
 
 The two sides of a ratio take short turns, in the order A B, B A.  Each ratio gets PAIRS pairs of turns, spread over the
 run.  The remaining time goes to the control, which has the same program on both sides, and to undecided ratios.
-bench.py says how a turn is measured and checked.
+real_work.py and bench.py say how a turn is measured and checked.
 """
 import argparse
 import dataclasses
 import functools
 import json
-import os
 import re
 import statistics
 import sys
 import time
+from pathlib import Path
 
 import bench
 import harness
-from bench import LONG, PROGRAM, SQL, ByHand, Due, Floor, Inboxd, Peer
+import real_work
+from bench import Defaults, Floor, Peer
 from intervals import interval
 
 PAIRS = 6  # Fewer pairs give no interval at 95 %.
-CONTROL_WIDTH, MEMORY_MIB = 0.1, 25
-TURN_S = 0.5
+CONTROL_WIDTH, MEMORY_MIB = 0.1, 30
+QUICK_TURN = 16000  # A contestant that only inserts gets so many messages.
 
 
 @dataclasses.dataclass
@@ -30,7 +31,7 @@ class Ratio:
     name: str
     target: float
     sides: tuple
-    figure: str = "rate"
+    figures: tuple = ("rate",)
     pairs: list = dataclasses.field(default_factory=list)
     seconds: float = 0
     is_control: bool = False
@@ -39,78 +40,65 @@ class Ratio:
         begun, step = time.monotonic(), -1 if len(self.pairs) % 2 else 1
         self.pairs.append([side(stage) for side in self.sides[::step]][::step])
         self.seconds += time.monotonic() - begun
-        print(f"  {self.name}: {self.ratios()[-1]:.2f}, in {time.monotonic() - begun:.1f} s", file=sys.stderr)
+        last = " and ".join(f"{self.ratios(figure)[-1]:.2f}" for figure in self.figures)
+        print(f"  {self.name}: {last}, in {time.monotonic() - begun:.1f} s", file=sys.stderr)
 
-    def ratios(self):
-        return [ours[self.figure] / theirs[self.figure] for ours, theirs in self.pairs]
+    def ratios(self, figure):
+        return [ours[figure] / theirs[figure] for ours, theirs in self.pairs]
 
-    def verdict(self, confidence=0.95):
-        found = interval(self.ratios(), confidence)
+    def verdict(self, figure, confidence=0.95):
+        found = interval(self.ratios(figure), confidence)
         if not self.is_control:
-            return found.verdict(self.target, is_upper_limit=self.figure != "rate")
+            return found.verdict(self.target, is_upper_limit=figure != "rate")
         return "missed" if not found.low <= 1 <= found.high else \
             "met" if found.high - found.low <= CONTROL_WIDTH else "undecided"
 
     def needs_more(self):
         """Repeated looks would sooner or later find a decision by chance, so an early end needs a stricter level."""
-        return self.verdict() != "met" if self.is_control else self.verdict(0.99) == "undecided"
+        if self.is_control:
+            return self.verdict("rate") != "met"
+        return any(self.verdict(figure, 0.99) == "undecided" for figure in self.figures)
 
-    def line(self):
-        low, value, high = interval(self.ratios())
-        medians = (statistics.median(turn[self.figure] for turn in side) for side in zip(*self.pairs))
-        sign = "=" if self.is_control else ">=" if self.figure == "rate" else "<="
-        return (f"{self.name:52}{value:5.2f}  {low:4.2f} to {high:4.2f}  {sign:>2} {self.target:<5}{self.verdict():10}"
+    def line(self, figure):
+        low, value, high = interval(self.ratios(figure))
+        medians = (statistics.median(turn[figure] for turn in side) for side in zip(*self.pairs))
+        sign = "=" if self.is_control else ">=" if figure == "rate" else "<="
+        name = f"{self.name}, {figure}" if len(self.figures) > 1 else self.name
+        return (f"{name:52}{value:5.2f}  {low:4.2f} to {high:4.2f}  {sign:>2} {self.target:<5}{self.verdict(figure):10}"
                 f"{len(self.pairs):5}" + "".join(f"{median:9.{0 if median > 99 else 2}f}" for median in medians))
 
 
-class CeleryTasks(Inboxd):
-    """Runs the application of the peer `celery` with real commits, and with as many processes as Celery starts."""
-    peer = Peer("celery", "worker")
+def ratios(scale):
+    def turns(measure, count, contestants=(real_work.PLUGIN, real_work.PLAIN), **options):
+        return tuple(functools.partial(measure, contestant=contestant, count=int(count * scale), **options)
+                     for contestant in contestants)
 
-    def config(self, stage, i=0):
-        options = {"command": ["/usr/bin/python3", "-B", "-m", "inboxd.celery", "-A", "orders", "worker",
-                               "--without-mingle"],
-                   "directory": f"{bench.HERE}/peers/celery", "long_running": True,
-                   "environment": {"PYTHONPATH": harness.ROOT / "src/adapters/python", "BENCH_HAS_INBOX": "1",
-                                   **{name: value for name, value in stage.peer_env.items() if "BENCH" in name}}}
-        return stage.configure({"consumers": {"bench": {
-            "queue": "bench", "key": ["first:header:inboxd-id|header:id", "header:retries"],
-            "on_missing_key": "process", "not_before": "header:eta", "unprotected": "allow",
-            "workers": os.cpu_count(), "handler": "exec", "commit": "real",
-            "outbox": True, "options": options}}})
+    def inserts(other, queue_type):
+        return turns(bench.run, QUICK_TURN, (Defaults(), other), queue_type=queue_type, checkpoints=False)
 
-    def fill(self, stage, count, **mix):
-        return self.peer.fill(stage, count, **mix)
+    yield Ratio("wholesale / plain: rate, four connections", 1.15, turns(real_work.backlog, 2000))
+    yield Ratio("wholesale / plain: rate, database 1 ms away", 1.8, turns(real_work.backlog, 700, distance_us=1000))
+    yield Ratio("wholesale / plain: PostgreSQL's time at 40/s", 1, turns(real_work.steady, 120, rate=40), ("postgres",))
+    yield Ratio("wholesale / plain: UPDATE of a busy row", 1.2, turns(real_work.busy_row, 2000), ("mean",))
+    yield Ratio("wholesale / plain: latency at 200/s", 1.2, turns(real_work.steady, 700, rate=200), ("p50", "p99"))
+    ledgers = Defaults(real_work.CONNECTIONS, options="{hot: true}"), Peer("node", "hot")
+    yield Ratio("an UPDATE and an INSERT / Node", 3,
+                turns(bench.run_hot, 6000, ledgers, distance_us=0, checkpoints=False))
+    for kind in "classic", "quorum":
+        yield Ratio(f"a handler in C / the floor, {kind}", 1, inserts(Floor(), kind))
+    yield Ratio("control: a handler in C / the same", 1, inserts(Defaults(), "classic"), is_control=True)
 
 
-def ratios(count):
-    """Yields the ratios.  count is the number of messages for a quick turn on a classic queue."""
-    def turns(*contestants, queue_type="classic", count=count, **mix):
-        return tuple(functools.partial(bench.run, contestant=contestant, queue_type=queue_type, count=count,
-                                       checkpoints=False, **mix) for contestant in contestants)
-
-    yield Ratio("control: a handler in C / the same", 1, turns(Inboxd(), Inboxd()), is_control=True)
-    for kind, against_go in ("classic", 1.1), ("quorum", 1.5):
-        yield Ratio(f"a handler in C / the floor, {kind}", 1, turns(Inboxd(), Floor(), queue_type=kind))
-        yield Ratio(f"sql / Go, batched and set-based, {kind}", against_go,
-                    turns(Inboxd(**SQL), Peer("go", "sets"), queue_type=kind))
-    yield Ratio("PostgreSQL's time: sql / the set-based floor, quorum", 1.3,
-                turns(Inboxd(**SQL), Floor("set"), queue_type="quorum"), "postgres")
-    yield Ratio("waits for each row: in C / the floor", 0.85,
-                turns(Inboxd(options="{wait: true}"), Floor("wait", copies=2), count=count * 2 // 3))
-    yield Ratio("1 % of the messages fail / none", 0.8,
-                turns(Inboxd(), percent=0, failing=10) + turns(Inboxd(), percent=0))
-    for workers, name in (1, "one worker"), (2, "two workers"):
-        yield Ratio(f"due messages / deliveries, {name}", 0.7,
-                    turns(Due(workers, **SQL), Inboxd(workers, **SQL), count=count * 2 // 3, percent=0))
-    yield Ratio("median latency at 2000/s / the floor's", 1.5, tuple(
-        functools.partial(bench.latency, contestant=c, rate=2000, seconds=1) for c in (Inboxd(), Floor())), "p50")
-    yield Ratio("real commits / by hand behind a forwarder", 0.8, (
-        *turns(Inboxd(batch=1, commit="real", **LONG), count=800, percent=0),
-        functools.partial(bench.run_far, contestant=ByHand(PROGRAM + ["lines", "own-key"]), count=800, distance_us=1,
-                          checkpoints=False)))
-    yield Ratio("a task of 10 ms, real commits / Celery's worker", 0.9,
-                turns(CeleryTasks(), CeleryTasks.peer, count=150))
+def against(build, ratio):
+    """Returns a ratio that has inboxd on both sides, the second one from another build."""
+    def other_side(stage):
+        ours, stage.build = stage.build, build
+        try:
+            return ratio.sides[0](stage)
+        finally:
+            stage.build = ours
+    name = re.sub("/ [^:,]*", "/ other build", ratio.name)
+    return Ratio(name, 1, (ratio.sides[0], other_side), ratio.figures)
 
 
 def play(stage, chosen, end_at):
@@ -123,29 +111,59 @@ def play(stage, chosen, end_at):
         min(waiting, key=lambda ratio: ratio.seconds / (5 if ratio.is_control else 1)).play(stage)
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("out", help="the file that gets all measurements as JSON")
-    parser.add_argument("--only", default="", help="a regular expression for the names of the ratios")
-    parser.add_argument("--seconds", type=int, default=850, help="the time limit")
-    parser.add_argument("--quick", action="store_true", help="only a handler in C, in two minutes")
-    options = parser.parse_args()
-    if options.quick:
-        options.only, options.seconds = options.only or "a handler in C", 110
-    begun, steal = time.monotonic(), bench.steal_meter()
-    with bench.Stage() as stage:
-        stage.peer_env["BENCH_TASK_S"] = "0.01"
-        count = max(12000, int(bench.run(stage, Floor(), "classic", bench.LEAST)["rate"] * TURN_S))
-        chosen = [ratio for ratio in ratios(count) if re.search(options.only, ratio.name)]
-        play(stage, chosen, begun + options.seconds)
-    print(f"{bench.machine()}; {count} messages for a turn")
+def report(chosen):
+    print(bench.machine())
     print(f"{'':52}ratio  95 % interval  target  verdict   pairs  medians of the sides")
-    print(*(ratio.line() for ratio in chosen), sep="\n")
+    print(*(ratio.line(figure) for ratio in chosen for figure in ratio.figures), sep="\n")
     if used := [ours["memory"] for ratio in chosen if "a handler in C" in ratio.name for ours, _ in ratio.pairs]:
         print(f"memory: at most {max(used):.1f} MiB  <= {MEMORY_MIB}  {'met' if max(used) <= MEMORY_MIB else 'missed'}")
+
+
+def parse_arguments():
+    def build(directory):
+        return harness.Build(harness.ROOT, Path(directory).resolve())
+
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("out", type=Path, help="the file that gets all measurements as JSON")
+    parser.add_argument("--only", default="", help='a regular expression for the names of the ratios, and "kills"')
+    parser.add_argument("--seconds", type=int, default=540, help="the time limit of the ratios")
+    parser.add_argument("--pairs", type=int, help="so many pairs for each ratio, without a time limit")
+    parser.add_argument("--scale", type=float, default=1, help="multiplies the number of messages in a turn")
+    parser.add_argument("--side", type=int, choices=(1, 2), help="only one turn of this side, for a profiler")
+    parser.add_argument("--daemon", type=build, metavar="BUILD", help="takes inboxd and inboxctl from this directory")
+    parser.add_argument("--against", type=build, metavar="BUILD", help="the second side is the inboxd of that build")
+    parser.add_argument("--quick", action="store_true", help="only the first ratio and the control, in two minutes")
+    options = parser.parse_args()
+    if options.quick:
+        options.only, options.seconds = options.only or "four connections|control", 110
+    return options
+
+
+def main():
+    options, begun, steal = parse_arguments(), time.monotonic(), bench.steal_meter()
+    chosen = [ratio for ratio in ratios(options.scale) if re.search(options.only, ratio.name)]
+    has_kills = re.search(options.only, "kills")
+    if not chosen and not has_kills:
+        sys.exit(f"no ratio matches {options.only}")
+    if options.against:
+        chosen = [ratio if ratio.is_control else against(options.against, ratio) for ratio in chosen]
+    with bench.Stage() as stage:
+        stage.build = options.daemon or stage.build
+        real_work.create_tables(stage)
+        if options.side:
+            for ratio in chosen:
+                print(f"{ratio.name}: {ratio.sides[options.side - 1](stage)}")
+            return
+        if options.pairs:
+            for ratio in chosen * options.pairs:
+                ratio.play(stage)
+        else:
+            play(stage, chosen, begun + options.seconds)
+        report(chosen)
+        options.out.write_text(json.dumps({ratio.name: ratio.pairs for ratio in chosen}, indent=1))
+        if has_kills:
+            print(real_work.under_kills(stage, int(800 * options.scale)))
     print(f"took {time.monotonic() - begun:.0f} s; steal time {steal():.0f} %")
-    with open(options.out, "w", encoding="utf-8") as file:
-        json.dump({ratio.name: ratio.pairs for ratio in chosen}, file, indent=1)
 
 
 if __name__ == "__main__":

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # run.sh BUILD PEER MODE: becomes the peer, which empties BENCH_QUEUE until SIGTERM.
 #
-#   node pool|one|batch|calls, go pool|hot|one|batch|sets, python pika, celery worker, shell psql,
+#   node pool|hot|one|batch|calls, go pool|hot|one|batch|sets, python pika, celery worker, shell psql,
 #   outbox polling|replication
 #
 # `node endpoint` is no consumer, but the endpoint that `node calls` needs.

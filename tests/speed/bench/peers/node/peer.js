@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
-// peer.js pool|one|batch|calls: a consumer written by hand on amqplib and pg, for `make bench`.
+// peer.js pool|hot|one|batch|calls: a consumer written by hand on amqplib and pg, for `make bench`.
 // pool is a transaction for each message, one the same in a single statement, batch takes up to a hundred.
+// hot is like pool, and also adds to one of 100 balances.
 // calls posts each message to BENCH_ENDPOINT, and records its key afterwards.
 //
 // As amqplib's documentation has it: manual acks with a prefetch, and a channel that fails is not used again.
@@ -29,6 +30,10 @@ const row = {
 	name: 'row',
 	text: 'INSERT INTO bench_row (id, account, amount, sent_us) VALUES ($1, $2, $3, $4)',
 };
+const balance = {
+	name: 'balance',
+	text: 'UPDATE bench_account SET balance = balance + $2::numeric WHERE id = $1::integer % 100',
+};
 const both = {
 	name: 'both',
 	text: `WITH fresh AS (
@@ -52,14 +57,18 @@ const many = {
 
 const values_of = (body) => [body.id, body.account, body.amount, body.sent_us];
 
-async function in_transaction(pool, message) {
+async function in_transaction(pool, message, is_hot = false) {
 	const key = message.properties.messageId;
 	const client = await pool.connect();
 	try {
 		await client.query('BEGIN');
 		const claimed = await client.query({ ...claim, values: [key] });
-		if (claimed.rowCount === 1)
-			await client.query({ ...row, values: values_of(JSON.parse(message.content)) });
+		if (claimed.rowCount === 1) {
+			const body = JSON.parse(message.content);
+			await client.query({ ...row, values: values_of(body) });
+			if (is_hot)
+				await client.query({ ...balance, values: [body.account, body.amount] });
+		}
 		await client.query('COMMIT');
 	} catch (error) {
 		client.release(error);
@@ -174,6 +183,8 @@ async function main(mode) {
 	process.on('SIGTERM', () => process.exit(0));
 	if (mode === 'pool')
 		await consume_each(connection, pool, in_transaction);
+	else if (mode === 'hot')
+		await consume_each(connection, pool, (_, message) => in_transaction(pool, message, true));
 	else if (mode === 'one')
 		await consume_each(connection, pool, in_statement);
 	else if (mode === 'batch')
@@ -181,7 +192,7 @@ async function main(mode) {
 	else if (mode === 'calls')
 		await consume_calls(connection, pool);
 	else
-		throw new Error('usage: peer.js pool|one|batch|calls');
+		throw new Error('usage: peer.js pool|hot|one|batch|calls');
 }
 
 main(process.argv[2]).catch(fail);

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: MIT */
+/* Does the work of the example wholesale.c without inboxd:  plain URI QUEUE CONNINFO
+ *
+ * It has one connection to each server, and waits for each of its prepared statements.  A message
+ * gets one transaction that begins with its inbox row, and is acknowledged after the commit.  An
+ * invalid message is rolled back and rejected.  Any other failure ends the program. */
+#include "amqp.h"
+#include "base/json.h"
+
+/* NOLINTNEXTLINE(bugprone-suspicious-include): both sides must have the same statements. */
+#include "handlers/examples/wholesale.c"
+
+#include <libpq-fe.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { PREFETCH = 20, MAX_STATEMENTS = 32, TEXT_SIZE = 64 };
+
+static const char begin[] = "BEGIN", commit[] = "COMMIT", rollback[] = "ROLLBACK";
+static const char claim[] = "INSERT INTO bench_keys VALUES (1, $1) ON CONFLICT DO NOTHING";
+
+/* ---- values ---------------------------------------------------------------------------------- */
+
+struct text {
+	char s[TEXT_SIZE];
+};
+
+struct object {
+	struct bytes raw;
+	struct json_index index;
+};
+
+static struct text text_of(const void *data, size_t size)
+{
+	struct text text = {0};
+	if (size >= TEXT_SIZE)
+		give_up("value", "is too long");
+	memcpy(text.s, data, size);
+	return text;
+}
+
+static struct text decimal(int64_t number)
+{
+	struct text text;
+	(void)snprintf(text.s, TEXT_SIZE, "%lld", (long long)number);
+	return text;
+}
+
+static struct json member(struct object *object, const char *pointer)
+{
+	struct json value;
+	if (!json_find_by(&object->index, object->raw, pointer, &value) ||
+		value.kind == JSON_ABSENT)
+		give_up(pointer, "is not in the message");
+	return value;
+}
+
+/* The strings of the benchmark have no escapes. */
+static struct text field(struct object *object, const char *pointer)
+{
+	const struct json value = member(object, pointer);
+	const size_t quote = value.kind == JSON_STRING;
+	return text_of(value.raw.data + quote, value.raw.size - 2 * quote);
+}
+
+/* ---- statements ------------------------------------------------------------------------------ */
+
+struct session {
+	PGconn *pg;
+	const char *prepared[MAX_STATEMENTS];
+};
+
+struct row {
+	bool exists; /* The statement has returned or written a row. */
+	struct text column[2];
+};
+
+static struct row take_result(const struct session *db, PGresult *res)
+{
+	if (PQresultStatus(res) != PGRES_COMMAND_OK && PQresultStatus(res) != PGRES_TUPLES_OK)
+		give_up("statement", PQerrorMessage(db->pg));
+	struct row row = {.exists = strcmp(PQcmdTuples(res), "1") == 0};
+	for (int i = 0; row.exists && i < PQnfields(res); i++)
+		row.column[i] = text_of(PQgetvalue(res, 0, i), (size_t)PQgetlength(res, 0, i));
+	PQclear(res);
+	return row;
+}
+
+/* RUN(db, statement, values...) prepares a statement at its first use. */
+#define RUN(db, ...) run(db, (const char *[]){__VA_ARGS__, NULL})
+static struct row run(struct session *db, const char *const *arguments)
+{
+	const char *statement = arguments[0], *const *values = arguments + 1;
+	int slot = 0, n = 0;
+	while (db->prepared[slot] != NULL && db->prepared[slot] != statement)
+		slot++;
+	const char name[] = {(char)('A' + slot), '\0'};
+	if (db->prepared[slot] == NULL)
+		(void)take_result(db, PQprepare(db->pg, name, statement, 0, NULL));
+	db->prepared[slot] = statement;
+	while (values[n] != NULL)
+		n++;
+	return take_result(db, PQexecPrepared(db->pg, name, n, values, NULL, NULL, 0));
+}
+
+/* ---- the work: false means that the message is invalid --------------------------------------- */
+
+struct buyer {
+	struct text warehouse, district, id;
+	struct row row;
+};
+
+static bool write_line(struct session *db, const struct buyer *b, const char *order_id, int number,
+	struct object *line)
+{
+	const struct text item_id = field(line, "/item"), quantity = field(line, "/quantity");
+	const struct row item = RUN(db, get_item, item_id.s);
+	if (!item.exists)
+		return false;
+	const struct row stock = RUN(db, lock_stock, b->warehouse.s, item_id.s);
+	const int64_t left =
+		stock_after(strtoll(stock.column[0].s, NULL, 10), strtoll(quantity.s, NULL, 10));
+	RUN(db, set_stock, b->warehouse.s, item_id.s, decimal(left).s, quantity.s);
+	RUN(db, add_line, b->warehouse.s, b->district.s, order_id, decimal(number).s, item_id.s,
+		quantity.s, item.column[0].s, stock.column[1].s);
+	return true;
+}
+
+static bool write_order(struct session *db, const struct buyer *b, struct object *order)
+{
+	const struct json lines = member(order, "/lines");
+	int n_lines = 0, number = 0;
+	for (struct json_each e = json_each_of(&lines); json_each_next(&e);)
+		n_lines++;
+	const struct row warehouse = RUN(db, get_warehouse, b->warehouse.s);
+	const struct row district = RUN(db, lock_district, b->warehouse.s, b->district.s);
+	const char *order_id = district.column[1].s;
+	RUN(db, count_order, b->warehouse.s, b->district.s);
+	RUN(db, add_order, b->warehouse.s, b->district.s, order_id, b->id.s,
+		field(order, "/reference").s, decimal(n_lines).s, b->row.column[0].s,
+		warehouse.column[1].s, district.column[0].s);
+	RUN(db, add_new_order, b->warehouse.s, b->district.s, order_id);
+	for (struct json_each e = json_each_of(&lines); json_each_next(&e);)
+		if (!write_line(db, b, order_id, ++number, &(struct object){.raw = e.value.raw}))
+			return false;
+	return true;
+}
+
+static void write_payment(struct session *db, const struct buyer *b, struct object *payment)
+{
+	char place[3 * TEXT_SIZE];
+	const struct text amount = field(payment, "/amount");
+	const struct row warehouse = RUN(db, get_warehouse, b->warehouse.s);
+	const struct row district = RUN(db, get_district, b->warehouse.s, b->district.s);
+	(void)snprintf(place, sizeof place, "%s, %s", warehouse.column[0].s, district.column[0].s);
+	RUN(db, pay_warehouse, b->warehouse.s, amount.s);
+	RUN(db, pay_district, b->warehouse.s, b->district.s, amount.s);
+	RUN(db, credit_customer, b->warehouse.s, b->district.s, b->id.s, amount.s);
+	if (strcmp(b->row.column[1].s, "t") == 0) {
+		char note[2 * TEXT_SIZE];
+		(void)snprintf(note, sizeof note, "paid %s; ", amount.s);
+		RUN(db, add_note, b->warehouse.s, b->district.s, b->id.s, note);
+	}
+	RUN(db, add_payment, b->warehouse.s, b->district.s, b->id.s, field(payment, "/reference").s,
+		amount.s, place);
+}
+
+static bool write_message(struct session *db, amqp_bytes_t body)
+{
+	struct object message = {.raw = {.data = body.bytes, .size = body.len}};
+	struct buyer b;
+	b.warehouse = field(&message, "/warehouse");
+	b.district = field(&message, "/district");
+	b.id = field(&message, "/customer");
+	b.row = RUN(db, get_customer, b.warehouse.s, b.district.s, b.id.s);
+	if (!b.row.exists)
+		return false;
+	if (strcmp(field(&message, "/kind").s, "order") == 0)
+		return write_order(db, &b, &message);
+	write_payment(db, &b, &message);
+	return true;
+}
+
+/* ---- the consumer ---------------------------------------------------------------------------- */
+
+static void consume_one(amqp_connection_state_t broker, struct session *db)
+{
+	amqp_envelope_t e;
+	amqp_maybe_release_buffers(broker);
+	if (amqp_consume_message(broker, &e, NULL, 0).reply_type != AMQP_RESPONSE_NORMAL)
+		give_up("consume", "the connection is lost");
+	const amqp_bytes_t key = e.message.properties.message_id;
+
+	RUN(db, begin);
+	const bool is_new = RUN(db, claim, text_of(key.bytes, key.len).s).exists;
+	const bool is_done = !is_new || write_message(db, e.message.body);
+	RUN(db, is_done ? commit : rollback);
+
+	if ((is_done ? amqp_basic_ack : amqp_basic_reject)(broker, 1, e.delivery_tag, 0) != 0)
+		give_up("ack", "the connection is lost");
+	amqp_destroy_envelope(&e);
+}
+
+int main(int argc, char **argv)
+{
+	if (argc != 4)
+		give_up("usage", "plain URI QUEUE CONNINFO");
+	struct session db = {.pg = PQconnectdb(argv[3])};
+	if (PQstatus(db.pg) != CONNECTION_OK)
+		give_up("database", PQerrorMessage(db.pg));
+	amqp_connection_state_t broker = bench_connect(argv[1]);
+	(void)amqp_basic_qos(broker, 1, 0, PREFETCH, 0);
+	bench_expect(broker, "basic.qos");
+	(void)amqp_basic_consume(broker, 1, amqp_cstring_bytes(argv[2]), amqp_empty_bytes, 0, 0, 0,
+		amqp_empty_table);
+	bench_expect(broker, "basic.consume");
+	for (;;)
+		consume_one(broker, &db);
+}
