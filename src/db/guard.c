@@ -50,8 +50,9 @@ static enum rc ask(struct db_conn *c, const char *texts, const char *names, stru
 	if (db_run(c, err) != RC_OK)
 		return err->rc;
 	c->guard.statement.text =
-		xasprintf("SELECT %s.refuse_statements() WHERE %s OR pg_catalog.textne(%s, %s)",
-			buf_str(&c->schema), is_changed, lookup, db_result_text(meaning, 0, 0));
+		xasprintf("SELECT WHERE CASE WHEN %s OR pg_catalog.textne(%s, %s) "
+			  "THEN %s.refuse_statements() END",
+			is_changed, lookup, db_result_text(meaning, 0, 0), buf_str(&c->schema));
 	return RC_OK;
 }
 
@@ -83,12 +84,15 @@ enum rc db_guard_refresh(struct db_conn *c, struct err *err)
 
 void db_guard_begin(struct db_conn *c)
 {
+	c->guard.is_single = true;
 	c->guard.is_on = c->guard.statement.text != NULL && !c->is_stale;
 }
 
 void db_queue_guard(struct db_conn *c)
 {
-	c->guard.is_on = false;
+	if (c->guard.is_on)
+		c->guard.routine_in = c->transaction;
+	c->guard.is_single = c->guard.is_on = false;
 	if (c->guard.has_failed) /* The handler has caught the error of an outdated statement. */
 		db_queue_as(c, AWAIT_QUERY, "SELECT pg_catalog.int4div(1, 0)");
 	else if (c->guard.is_needed)
@@ -107,7 +111,7 @@ bool db_guard_finds_change(struct db_conn *c)
 		(void)!db_run(c, &ignored);
 	}
 	const bool has_failed = g->has_failed || (g->is_needed && c->is_lost);
-	g->is_on = g->is_needed = g->has_failed = false;
+	g->is_single = g->is_on = g->is_needed = g->has_failed = false;
 	if (!has_failed)
 		return false;
 	const bool was_short = c->transaction < g->since + g->delay + SHORT_LIFE;

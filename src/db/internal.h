@@ -39,7 +39,9 @@ struct db_guard {
 	struct db_statement statement; /* Its text is NULL if there is no guard. */
 	bool is_due;                   /* A repeated statement is not covered. */
 	uint64_t since, delay; /* No guard is made for `delay` transactions after `since`. */
+	uint64_t routine_in;   /* Names the last transaction that had no new statement. */
 
+	bool is_single;  /* The handler of a single message runs. */
 	bool is_on;      /* The handler's next statement may be a kept one. */
 	bool is_needed;  /* It has used one, and the guard has not passed since. */
 	bool has_failed; /* The guard has failed, or the server has refused an outdated statement.

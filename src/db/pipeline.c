@@ -208,7 +208,8 @@ enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, si
 	const struct db_value *args, struct err *err)
 {
 	c->is_used = true;
-	queue(c, (struct db_pending){AWAIT_QUERY}, sql, !has_types, n, args, false);
+	queue(c, (struct db_pending){AWAIT_QUERY}, sql, !has_types || c->guard.is_single, n, args,
+		false);
 	return c->is_lost ? db_lost(c, err) : RC_OK;
 }
 
@@ -320,6 +321,7 @@ static void note_for_guard(struct db_conn *c, struct db_pending p, enum rc rc, c
 		g->is_needed = false;
 	if (state != NULL && g->is_needed &&
 		(p.guards || p.statement == &g->statement ||
+			db_error_is_duplicate_statement(state) ||
 			db_error_cause(state) == DB_CAUSE_STALE_STATEMENT))
 		g->has_failed = true;
 }

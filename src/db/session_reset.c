@@ -70,20 +70,30 @@ void db_queue_forget_numbers(struct db_conn *c)
 	c->has_numbers = false;
 }
 
-/* Advisory locks are released only after the transaction, since they may protect its work. */
+/* Advisory locks are released only after the transaction, since they may protect its work.
+ *
+ * The look for names costs more than all the rest, so it is left out after statements that have run
+ * before and left none.  If a function has prepared a statement all the same, its next PREPARE
+ * fails.  That counts as a failure of the guard, and the rollback looks. */
 void db_queue_clean_session(struct db_conn *c)
 {
-	static const char end[] =
+	static const char unlock[] = "SELECT pg_catalog.pg_advisory_unlock_all(), false";
+	static const char unlock_and_look[] =
 		"SELECT pg_catalog.pg_advisory_unlock_all(), "
 		"EXISTS (SELECT FROM pg_catalog.pg_prepared_statements WHERE from_sql) OR "
 		"EXISTS (SELECT FROM pg_catalog.pg_cursors WHERE is_holdable) OR "
 		"EXISTS (SELECT FROM pg_catalog.pg_listening_channels())";
+	const bool is_routine = c->guard.routine_in == c->transaction && !c->leaves_names;
 	if (!db_is_used(c))
 		return;
 	db_queue_as(c, AWAIT_CLEAN, "RESET SESSION AUTHORIZATION");
 	db_queue_reset_session(c, AWAIT_CLEAN);
 	queue_undo(c, AWAIT_CLEAN);
-	db_queue_as(c, AWAIT_CLEAN, end);
+	if (is_routine) {
+		db_queue_as(c, AWAIT_CLEAN, "CLOSE ALL");
+		db_queue_as(c, AWAIT_CLEAN, "UNLISTEN *");
+	}
+	db_queue_as(c, AWAIT_CLEAN, is_routine ? unlock : unlock_and_look);
 }
 
 static enum rc discard_all(struct db_conn *c, struct err *err)

@@ -37,6 +37,7 @@ static void queue_rollback(struct db_conn *c)
 	/* An error may have skipped DISCARD SEQUENCES. */
 	c->is_used = c->is_used || c->has_content;
 	c->is_inside = c->has_content = false;
+	c->guard.routine_in = 0;
 	db_queue_as(c, AWAIT_QUERY, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK");
 }
 

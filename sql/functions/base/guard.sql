@@ -32,20 +32,22 @@ BEGIN
     relations := relations || v_more;
   END LOOP;
 
-  version := encode(sha256(convert_to(concat(relations, functions, types, ARRAY(
+  version := encode(sha256(convert_to(concat(relations, relations::regclass[], functions, types, ARRAY(
     SELECT concat(a.xmin, ' ', a.xmax) FROM pg_attribute a
     WHERE a.attrelid = ANY (relations) AND a.attnum > 0 ORDER BY a.attrelid, a.attnum)), 'UTF8')), 'hex');
 END $$;
 
 -- Is declared IMMUTABLE so that the planner calls it, and not each execution.  p_relations is not read: its constants
--- make PostgreSQL discard the caller's plan when one of these relations changes.
+-- make PostgreSQL discard the caller's plan when one of these relations changes.  Another search path discards it, too;
+-- to see that path, the function sets none.
 CREATE OR REPLACE FUNCTION @schema@.are_objects_changed(p_names name[], p_path name[], p_version text, p_relations regclass[])
-RETURNS boolean LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+RETURNS boolean LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
-  RETURN (@schema@.named_objects(p_names, p_path)).version <> p_version;
+  RETURN pg_catalog.array_ne(pg_catalog.current_schemas(true), p_path)
+    OR pg_catalog.textne((@schema@.named_objects(p_names, p_path)).version, p_version);
 END $$;
 
-CREATE OR REPLACE FUNCTION @schema@.refuse_statements() RETURNS void
+CREATE OR REPLACE FUNCTION @schema@.refuse_statements() RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RAISE 'a table, function or setting has changed since inboxd prepared the handler''s statements'
@@ -53,7 +55,8 @@ BEGIN
 END $$;
 
 -- Returns two expressions for statements with these texts and names.  `is_changed` becomes true when a relation changes.
--- `lookup` gets another value by the changes that discard no plan, such as a new table that hides an older one.
+-- `lookup` gets another value by the changes that discard no plan, such as a new table that hides an older one.  It is a
+-- constant if none can matter, and then the guard has nothing to execute.
 -- Both are NULL if the handler may change what names or literals mean, because it could undo that in front of the guard.
 CREATE OR REPLACE FUNCTION @schema@.guard_parts(p_texts text, p_names jsonb, p_path name[], OUT is_changed text, OUT lookup text)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
@@ -64,6 +67,9 @@ DECLARE
     '(^|[;''/$]|\mbegin|\mthen)\s*(re)?set\s(?!\s*((local|session)\s+)?%1$s)', c_harmless);
   v_names    name[] := ARRAY(SELECT DISTINCT jsonb_array_elements_text(p_names)::name);
   v_found    record := @schema@.named_objects(v_names, p_path);
+  v_hideable oid[] := ARRAY(
+    SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+    WHERE c.oid = ANY (v_found.relations) AND n.nspname = ANY ((array_remove(p_path, 'pg_catalog'))[2:]));
 BEGIN
   IF pg_my_temp_schema() <> 0 OR p_texts ~* c_sets OR p_texts ~* '\m(create|alter|drop)\s|u&"'
     OR EXISTS (SELECT FROM pg_proc p WHERE p.oid = ANY (v_found.functions) AND p.prosrc ~* c_sets)
@@ -73,7 +79,12 @@ BEGIN
   is_changed := format('%s(%L, %L, %L, ARRAY[%s]::pg_catalog.regclass[])', '@schema@.are_objects_changed',
     v_names, p_path, v_found.version, (SELECT string_agg(format('%L::pg_catalog.regclass', r), ', ') FROM unnest(v_found.relations) r));
   -- These types print a name with its schema if the name alone would find something else.
-  lookup := format('pg_catalog.concat(%L::pg_catalog.regclass[], %L::pg_catalog.regproc[], %L::pg_catalog.regtype[], '
-    'pg_catalog.current_schemas(true), pg_catalog.current_setting(''timezone''), '
-    'pg_catalog.right(pg_catalog.current_setting(''datestyle''), 3))', v_found.relations, v_found.functions, v_found.types);
+  lookup := coalesce('pg_catalog.concat(' || nullif(concat_ws(', ',
+    quote_literal(nullif(v_hideable, '{}')) || '::pg_catalog.regclass[]',
+    quote_literal(nullif(v_found.functions, '{}')) || '::pg_catalog.regproc[]',
+    quote_literal(nullif(v_found.types, '{}')) || '::pg_catalog.regtype[]',
+    -- A literal may be a time, which is read when its statement is prepared.
+    CASE WHEN p_texts ~ '''|\$\D' THEN
+      'pg_catalog.current_setting(''timezone''), pg_catalog.right(pg_catalog.current_setting(''datestyle''), 3)' END
+  ), '') || ')', quote_literal(''));
 END $$;
