@@ -295,7 +295,7 @@ DIFFERENTIAL_SEED ?= 0
 DIFFERENTIAL_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),100,20000)
 DIFFERENTIAL_OPTIONS ?=
 check-differential:
-	$(call prepare,harness,all)
+	$(call prepare,harness,all $(B)/tests/handlers/runs_statements.so)
 	$(PYTHON_RUN) $(NO_DISK) --set autovacuum_naptime=10s $(B) tests/generated/differential/main.py \
 	  --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
 

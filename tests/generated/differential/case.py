@@ -10,6 +10,7 @@ RUN = "SELECT public.run($1, $2)"
 @dataclass(frozen=True)
 class Step:
     """A step is a statement on connection `slot`.  `how` is simple, extended or named; close and drop disconnect.
+    A plugin does not wait for a step that is queued.
 
     The tag "end" marks the end of a transaction; for the others see statements.py and refusals.py.
     """
@@ -48,6 +49,8 @@ class Group:
 class Message:
     work: Group
     outcome: str = "ok"  # the outcome is ok or reject
+    change: str = ""  # another session runs this first, when the earlier messages have their outcomes
+    duplicates: tuple = ()  # the messages that are so many places before it are sent again, in front of it
 
 
 @dataclass(frozen=True)
@@ -80,7 +83,20 @@ class Setup:
 
     @property
     def is_sql(self):
-        return self.mode.startswith("sql")
+        """The handler runs a list of statements in the transaction of inboxd."""
+        return self.mode.startswith("sql") or self.is_backlog
+
+    @property
+    def is_backlog(self):
+        return self.mode.startswith("backlog-")
+
+    @property
+    def is_plugin(self):
+        return self.is_backlog and self.mode != "backlog-sql"
+
+    @property
+    def asks_for_batches(self):
+        return self.mode.endswith(("batch", "sql-workers"))
 
 
 @dataclass(frozen=True)
@@ -89,6 +105,8 @@ class Case:
     setup: Setup
     startups: tuple  # the start-up parameters of each slot
     messages: tuple
+    schema: str = ""  # a backlog has these objects besides those of schema.sql
+    topic: str = ""  # see applications.py
 
 
 def walk(node):
@@ -175,7 +193,8 @@ def lines_of(operation):
 def lines_of_message(work):
     if work.kind != "sql":
         return [line for operation in operations_of(work) for line in lines_of(operation)]
-    head, tail = ([f"{step.sql};" + (f"  -- {list(step.values)}" if step.values else "") for step in steps]
+    head, tail = ([f"{step.sql};" + (f"  -- {list(step.values)}" if step.values else "") +
+                   ("  -- queued" if step.how == "queued" else "") for step in steps]
                   for steps in (work.head, work.tail))
     note = "in the function run()" + (", which catches errors" if "catches" in work.tags else "")
     return head + [f"{step.sql};  -- {note}" for step in work.body] + tail
@@ -187,7 +206,10 @@ def text_of(case):
     lines = [f"-- {name} = '{value}', {place}" for name, value in case.setup.defaults]
     slots = {step.slot for message in case.messages for step in steps_of(message.work)}
     lines += [f"-- {'ABC'[slot]} connects with {case.startups[slot]}" for slot in sorted(slots) if case.startups[slot]]
+    lines += case.schema.splitlines()
     for number, message in enumerate(case.messages, 1):
+        lines += [f"{message.change};  -- in another session"] if message.change else []
+        lines += [f"-- message {number - back} again" for back in message.duplicates if back < number]
         lines.append(f"-- message {number}" + (", which the program rejects" if message.outcome == "reject" else ""))
         lines += [f"  {line}" for line in lines_of_message(message.work)]
     return "\n".join(lines)

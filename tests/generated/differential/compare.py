@@ -2,12 +2,13 @@
 """Runs directly on PostgreSQL what inboxd has committed, and compares the two.
 
 Each message is either done, with the answers and the tables of the direct run, or it has failed with a reason and has
-left nothing.  With `commit: real` each message runs once, is never refused, and keeps its commits.
+left nothing.  With `commit: real` each message runs once, is never refused, and keeps its commits.  Unless the setup
+asks for batches, only plain INSERTs may share a transaction.
 """
 import re
 from typing import NamedTuple
 
-from case import lines_of, operations_of
+from case import lines_of, operations_of, statements_of
 from program import Program
 from refusals import excuses
 from wire import LOST, errors_in
@@ -15,6 +16,7 @@ from wire import LOST, errors_in
 # These are the errors, and classes of errors, that generated statements get from PostgreSQL.
 OWN_ERRORS = ("22", "23", "25", "26", "34", "3B", "3F", "40001", "42", "55000", "55006", "55P03")
 NO_REFUSALS = ("crashed", "timed_out", "broken", "daemon_crashed")
+PLAIN_INSERT = re.compile(r"INSERT INTO [\w (),]+ VALUES \([$\d, ]+\)( ON CONFLICT.* DO NOTHING)?")
 
 
 class Difference(Exception):
@@ -32,11 +34,12 @@ class Refusal(NamedTuple):
 
 def compare(case, result, direct):
     """Raises the first Difference between the Result of inboxd and the database `direct`.  Returns the refusals."""
-    direct.start_over()
+    direct.start_over(case.schema)
     if case.setup.is_sql:
         errors = run_statements(case, result, direct)
         compare_tables(result.rows, direct.rows())
         compare_errors(result, errors)
+        check_sharing(case, result)
         return []
     check_journal(case, result)
     answers = replay(case, result, direct)
@@ -120,6 +123,7 @@ def run_statements(case, result, direct):
     program, errors = Program(direct.socket_path, direct.login, case.startups), []
     try:
         for message, failure in zip(case.messages, result.failures):
+            direct.change(message.change)
             answers = program.run([("query", 0, "BEGIN", ""), *operations_of(message.work)], stops_at_error=True)
             if failure and not errors_in(answers[-1]):
                 answers.append(program.query(0, "SET CONSTRAINTS ALL IMMEDIATE", ""))
@@ -138,6 +142,13 @@ def compare_errors(result, errors):
             raise Difference("outcomes differ" if error else "refused", error or reason_of(failure),
                              f"message {number}\n  PostgreSQL: {f'fails with {error}' if error else 'is done'}\n"
                              f"  inboxd:     {got}")
+
+
+def check_sharing(case, result):
+    for indexes in () if case.setup.asks_for_batches else result.batches:
+        texts = {sql for index in indexes for sql, _ in statements_of(case.messages[index].work)}
+        if not all(map(PLAIN_INSERT.fullmatch, texts)):
+            raise Difference("shared transaction", "", f"messages {[index + 1 for index in indexes]} have shared one")
 
 
 def compare_tables(got, expected):

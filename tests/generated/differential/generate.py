@@ -2,19 +2,24 @@
 """Makes a case from a seed.
 
 Each program takes a few features only, so that their statements meet often.  The seeds of one series share their
-setup, and so a daemon.
+setup, and so a daemon.  Each backlog has a daemon of its own, because a daemon learns from its messages.
 """
 import random
 import re
+from dataclasses import replace
 
+from applications import JOINED, OF_MEANINGS, OF_TRANSACTIONS
 from case import LEVELS, Case, Group, Message, Setup, Step, as_options
 from program import LAST_READ
 from statements import COMMON, FEATURES, JOINABLE, READS, SETTINGS, VALUES, Phrase
 
 SERIES = 10
-MODES = ("each", "long", "batch", "once", "sql", "sql-workers", "each-workers", "real-each", "real-long", "real-once")
-ROTATION = ("long", "batch", "sql", "each", "once", "batch", "real-long", "sql-workers", "sql", "batch", "long", "each",
-            "sql", "long", "batch", "each-workers", "once", "sql", "batch", "long", "real-each", "long", "real-once")
+BACKLOGS = {"backlog-plugin": 5, "backlog-sql": 3, "backlog-retry": 1, "backlog-batch": 1}  # each mode has a weight
+MODES = ("each", "long", "batch", "once", "sql", "sql-batch", "sql-workers", "each-workers", "real-each", "real-long",
+         "real-once", *BACKLOGS)
+ROTATION = ("long", "batch", "sql-batch", "each", "once", "backlog", "real-long", "sql-workers", "sql", "batch", "long",
+            "each", "sql-batch", "long", "batch", "each-workers", "once", "sql-batch", "batch", "long", "real-each",
+            "long", "real-once", "batch", "sql")
 SHAPES = ("savepoints", "together", "closing", "start-up", "threads", "overlap", "idle reader", "levels", "rejects",
           "many locks")
 DEFAULTS = (("datestyle", "ISO, DMY"), ("datestyle", "ISO, YMD"), ("timezone", "Europe/Berlin"),
@@ -25,10 +30,19 @@ def tags(text):
     return frozenset(text.split())
 
 
+def backlog_setup(seed, mode):
+    rng = random.Random(f"backlog {seed}")
+    chosen = rng.choices(list(BACKLOGS), BACKLOGS.values())[0]
+    more = rng.choice((("timezone", "Europe/Berlin"), ("default_transaction_isolation", rng.choice(LEVELS[1:]))))
+    return Setup(mode or chosen, (("datestyle", "ISO, MDY"), *[more] * (rng.random() < 0.2)))
+
+
 def setup_of(seed, mode=None):
     series = seed // SERIES
     rng = random.Random(f"setup {series}")
     setup = Setup(mode or ROTATION[series % len(ROTATION)])
+    if setup.mode == "backlog" or setup.is_backlog:
+        return backlog_setup(seed, mode if setup.is_backlog else None)
     defaults = [rng.choice(DEFAULTS)] if rng.random() < 0.4 else []
     if setup.is_sql and "datestyle" not in dict(defaults):
         defaults.append(("datestyle", "ISO, MDY"))  # Without a stated order, the handler rejects 03.04.26.
@@ -320,9 +334,67 @@ def parallel_messages(rng, setup, series):
     return tuple(messages)
 
 
+class Backlogs(Writer):
+    """Makes so many similar messages that inboxd joins their INSERTs, or keeps their statements prepared."""
+
+    def __init__(self, rng, setup, application):
+        super().__init__(rng)
+        self.setup, self.application = setup, application
+        self.text_seed = rng.random()
+        self.how = "queued" if setup.is_plugin and (application is JOINED or rng.random() < 0.8) else "extended"
+        # Retries are all due at once, so no other session gets between them.
+        by_messages = setup.mode == "backlog-retry" or rng.random() < 0.4
+        self.changes = () if by_messages else application.changes
+        self.rare = [text for text in application.rare + (application.changes if by_messages else ())
+                     if can_run(setup, text)]
+
+    def statements(self, text, text_rng=None):
+        return tuple(self.steps(Phrase(text), 0, "extended" if "?last_read" in text else self.how, text_rng))
+
+    def written_out(self, texts):
+        return tuple(self.steps(Phrase(self.rng.choice(texts)), 0, "simple")) if texts else ()
+
+    def work(self, is_rare):
+        usual = self.statements(self.application.usual, random.Random(self.text_seed))
+        if not self.setup.is_plugin:
+            return Group("sql", (), self.written_out(self.rare * is_rare), usual, tags("run" if self.rare else ""))
+        if not is_rare:
+            return Group("sql", usual)
+        rare = self.statements(self.rng.choice(self.rare)) if self.rare else ()
+        return Group("sql", self.rng.choice((rare + usual, rare + usual, usual + rare, rare)))
+
+    def message(self, is_rare, has_duplicates):
+        change = "; ".join(step.sql for step in self.written_out(self.changes * is_rare))
+        duplicates = tuple(self.rng.randint(1, 40) for _ in range(self.rng.randint(1, 3) * has_duplicates))
+        return Message(self.work(is_rare), change=change, duplicates=duplicates)
+
+    def messages(self):
+        """The first rare message mostly comes after inboxd has begun to join."""
+        first = self.rng.randint(50, 70) if self.rng.random() < 0.8 else self.rng.randint(0, 30)
+        count, duplicates = max(first, 40) + 20, self.rng.choice((0, 0.1, 0.3))
+        rare = {first, *self.rng.sample(range(first, count), self.rng.choice((0, 2, 5)))}
+        return tuple(self.message(index in rare, self.rng.random() < duplicates) for index in range(count))
+
+
+def can_run(setup, text):
+    return setup.is_plugin or "?last_read" not in text
+
+
+def backlog_of(seed, rng, setup):
+    """The first backlog of each series can be joined.  Who asks for batches accepts one time and id for each batch."""
+    topics = OF_MEANINGS if setup.asks_for_batches else OF_TRANSACTIONS | OF_MEANINGS
+    topic = sorted(topics)[seed % len(topics)]
+    application = rng.choice([each for each in topics[topic] if can_run(setup, each.usual)])
+    if seed % SERIES == 0:
+        topic, application, setup = "joins", JOINED, replace(setup, defaults=())
+    return Case(seed, setup, ({},), Backlogs(rng, setup, application).messages(), application.schema, topic)
+
+
 def case_of(seed, mode=None):
     """Returns the case of a seed; without `mode` the seed chooses one."""
     rng, setup = random.Random(seed), setup_of(seed, mode)
+    if setup.is_backlog:
+        return backlog_of(seed, rng, setup)
     if setup.is_parallel:
         return Case(seed, setup, ({},), parallel_messages(rng, setup, seed // SERIES))
     if setup.is_sql:

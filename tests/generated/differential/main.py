@@ -22,13 +22,15 @@ from shrink import shrink
 
 TRIES = 3  # a difference that depends on timing may not show in each run
 PROGRESS_S = 60
+JOINING = ("backlog-plugin", "backlog-sql", "backlog-batch")
 
 
 def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=0, help="the first seed (0)")
     parser.add_argument("--count", type=int, default=1, help="the number of seeds (1)")
-    parser.add_argument("--mode", choices=[*MODES, "all"], help="by default each seed chooses one")
+    parser.add_argument("--mode", choices=[*MODES, "backlog", "all"],
+                        help="by default each seed chooses one; with backlog, one of the backlogs")
     parser.add_argument("--keep-going", action="store_true", help="go on after differences, and group them")
     parser.add_argument("--groups", type=int, default=20, help="the number of groups that are shown (20)")
     parser.add_argument("--examples", type=int, default=1, help="the number of programs shown for each group (1)")
@@ -70,12 +72,14 @@ class Tester:
             return difference
         counts.update(refusals)
         counts.update({(case.setup.mode, "done"): result.failures.count(None),
-                       (case.setup.mode, "in a batch"): result.shared, (case.setup.mode, "refused"): len(refusals)})
+                       (case.setup.mode, "in a batch"): sum(len(batch) - 1 for batch in result.batches),
+                       (case.setup.mode, "joinable"): int(case.topic == "joins"),
+                       (case.setup.mode, "refused"): len(refusals)})
         return None
 
     def warm_up(self, case):
         """Sends messages with little work: a daemon that has just started has neither all workers nor full batches."""
-        if case.setup.kind not in ("each", "once"):
+        if case.setup.kind not in ("each", "once") and not case.setup.is_backlog:
             messages = tuple(Message(replace(message.work, body=())) for message in case.messages)
             with contextlib.suppress(Stuck):
                 self.lane.run(replace(case, messages=messages))
@@ -90,6 +94,8 @@ class Tester:
                     case = cases.pop(0)
                     difference = self.check(case, counts)
                     counts[case.setup.mode, "programs"] += 1
+                    if case.setup.is_backlog:
+                        break
             if difference:
                 counts[case.setup.mode, "differ"] += 1
                 found.append((case, difference, first.seed))
@@ -153,7 +159,8 @@ def print_findings(pool, options, findings):
     groups = collections.defaultdict(list)
     for finding in sorted(findings, key=lambda finding: finding[0].seed):
         case, difference, _ = finding
-        groups["sql" if case.setup.is_sql else "programs", difference.kind, difference.place].append(finding)
+        topic = case.topic or ("sql" if case.setup.is_sql else "programs")
+        groups[topic, difference.kind, difference.place].append(finding)
     ordered = sorted(groups.items(), key=lambda item: -len(item[1]))
     shown = [sorted(group, key=length_of)[:options.examples]
              for _, group in ordered[:options.groups if options.keep_going else 1]]
@@ -167,10 +174,10 @@ def print_findings(pool, options, findings):
 
 def print_counts(counts):
     columns = ("programs", "differ", "done", "in a batch", "refused")
-    print(f"{'':34}messages of those that do not differ\n{'mode':12}" + "".join(f"{name:>11}" for name in columns))
+    print(f"{'':36}messages of those that do not differ\n{'mode':14}" + "".join(f"{name:>11}" for name in columns))
     for mode in MODES:
         if counts[mode, "programs"]:
-            print(f"{mode:12}" + "".join(f"{counts[mode, name]:11}" for name in columns))
+            print(f"{mode:14}" + "".join(f"{counts[mode, name]:11}" for name in columns))
     for (excuse, reason), count in sorted(counts.items()):
         if excuse not in MODES:
             print(f"{count:6} refused, as allowed ({excuse}): {reason}")
@@ -193,7 +200,10 @@ def main():
         pool.close()
         pool.join()
     print(f"{sum(counts[mode, 'programs'] for mode in MODES)} programs in {seconds:.0f} s, {len(findings)} differ")
-    return 1 if findings else 0
+    unjoined = [mode for mode in JOINING if counts[mode, "joinable"] and not counts[mode, "in a batch"]]
+    for mode in unjoined:
+        print(f"mode {mode}: no messages have shared a transaction, though a backlog had only plain INSERTs")
+    return 1 if findings or unjoined else 0
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Runs a case under inboxd, in the mode of its setup."""
+import collections
 import contextlib
 import io
 import itertools
@@ -17,7 +18,7 @@ import pika
 from case import script_of, statements_of
 from databases import Database
 from harness import DEADLINE_S, Site, run, shared
-from program import MARK
+from program import LAST_READ, MARK
 
 # The time limit of a batch is long, so that batches form on a busy machine, too.
 OPTIONS = {
@@ -27,6 +28,11 @@ OPTIONS = {
     "real-long": {"commit": "real"},
     "batch": {"batch": {"max": 20, "time": "5s"}},
     "sql": {"batch": {"time": "5s"}},
+    "sql-batch": {"batch": {"max": 100, "time": "5s"}},
+    "backlog-plugin": {"batch": {"time": "5s"}},
+    "backlog-sql": {"batch": {"time": "5s"}},
+    "backlog-retry": {"batch": {"time": "5s"}},
+    "backlog-batch": {"batch": {"max": 20, "time": "5s"}},
     "each-workers": {"workers": 4, "batch": {"max": 1}},
     "sql-workers": {"workers": 4, "batch": {"max": 2}},
 }
@@ -54,7 +60,7 @@ class Result(NamedTuple):
     failures: list  # each message has a Failure, or None if it is done
     runs: list
     rows: dict
-    shared: int  # this many messages were committed in the transaction of another one
+    batches: list  # each has the indexes of several messages that were committed together
 
 
 class Stuck(Exception):
@@ -65,6 +71,14 @@ def compile_program(directory):
     """Puts the compiled program into `directory`: so it starts in half the time."""
     for name in ("program", "wire"):
         py_compile.compile(Path(__file__).with_name(f"{name}.py"), directory / f"{name}.pyc", doraise=True)
+
+
+def body_of(case, index):
+    work = case.messages[index].work
+    if case.setup.is_plugin:
+        return json.dumps([{"sql": step.sql, "values": [None if value == LAST_READ else value for value in step.values],
+                            "is_queued": step.how == "queued"} for step in work.head])
+    return json.dumps([values for _, values in statements_of(work)]) if case.setup.is_sql else f"{MARK}{index}{MARK}"
 
 
 class Lane(Site):
@@ -80,6 +94,7 @@ class Lane(Site):
         self.channel = self.enter_context(self.broker()).channel()
         self.channel.tx_select()  # the messages of a case arrive together, as a backlog
         self.numbers = itertools.count()
+        self.obstacle = self.directory / "obstacle"  # the plugin rejects all messages while this file exists
         self.daemon = self.consumer = None
 
     @contextlib.contextmanager
@@ -89,6 +104,7 @@ class Lane(Site):
         for database in (self.database, self.direct):
             database.set_defaults(case.setup)
         self.database.sql("DELETE FROM messaging.parked; DELETE FROM messaging.inbox")
+        self.database.start_over(case.schema)
         if case.setup.kind == "once":
             yield
             return
@@ -102,7 +118,9 @@ class Lane(Site):
             self.channel.queue_delete(self.consumer)
 
     def configuration(self, case):
-        if case.setup.is_sql:
+        if case.setup.is_plugin:
+            handler, options = "runs_statements", {"obstacle": self.obstacle}
+        elif case.setup.is_sql:
             handler, options = "sql", {"statements": [
                 {"statement": sql, "parameters": [f"json:/{number}/{place}" for place in range(len(values))]}
                 if values else sql for number, (sql, values) in enumerate(statements_of(case.messages[0].work))]}
@@ -114,21 +132,23 @@ class Lane(Site):
                     "retry": {"immediate": 0, "delays": []}, "breaker": {"failures": 1000000},
                     **OPTIONS[case.setup.mode]}
         return {"database": {"conninfo": self.database.conninfo}, "stop_timeout": "1s",
+                "handlers": {"directory": [self.build.handlers, self.build.directory / "tests/handlers"]},
                 "consumers": {self.consumer: consumer}}
 
     def run(self, case):
         """Runs a case under inboxd, and returns its Result."""
         name = f"case{next(self.numbers)}"
         keys = [f"{name}-{index}" for index in range(len(case.messages))]
-        self.database.start_over()
+        if not case.setup.is_backlog:
+            self.database.start_over(case.schema)
         (self.directory / "script").write_bytes(marshal.dumps(script_of(case, name)))
         (self.directory / "journal").write_bytes(b"")
         if case.setup.kind == "once":
-            failures, shared = [self.run_once(case.setup, key, index) for index, key in enumerate(keys)], 0
+            failures, batches = [self.run_once(case.setup, key, index) for index, key in enumerate(keys)], []
         else:
-            self.send(case, keys)
-            failures, shared = self.outcomes_of(keys)
-        return Result(failures, self.read_journal(), self.database.rows(), shared)
+            (self.send_as_retries if case.setup.mode == "backlog-retry" else self.send)(case, keys)
+            failures, batches = self.outcomes_of(keys)
+        return Result(failures, self.read_journal(), self.database.rows(), batches)
 
     def run_once(self, setup, key, index):
         command = [self.build.inboxctl, "once", "--conninfo", self.database.conninfo, "--consumer", self.name,
@@ -142,11 +162,24 @@ class Lane(Site):
         return Failure("crashed" if done.returncode < 0 else "failed", "", " ".join(done.stderr.split()))
 
     def send(self, case, keys):
-        for index, (key, message) in enumerate(zip(keys, case.messages)):
-            body = (json.dumps([values for _, values in statements_of(message.work)]) if case.setup.is_sql else
-                    f"{MARK}{index}{MARK}")
-            self.channel.basic_publish("", self.consumer, body, pika.BasicProperties(message_id=key))
+        for index, message in enumerate(case.messages):
+            if message.change:
+                self.channel.tx_commit()
+                self.outcomes_of(keys[:index])
+                self.database.change(message.change)
+            for sent in (index - back for back in (*message.duplicates, 0) if back <= index):
+                self.channel.basic_publish("", self.consumer, body_of(case, sent),
+                                           pika.BasicProperties(message_id=keys[sent]))
         self.channel.tx_commit()
+
+    def send_as_retries(self, case, keys):
+        self.obstacle.touch()
+        try:
+            self.send(case, keys)
+            self.outcomes_of(keys)
+        finally:
+            self.obstacle.unlink()
+        self.ctl("parked", "retry", "--consumer", self.consumer, "--yes")
 
     def outcomes_of(self, keys):
         """Waits until each message is done or has failed for good."""
@@ -160,8 +193,11 @@ class Lane(Site):
             if waited_s > DEADLINE_S or self.daemon.poll() is not None:
                 raise Stuck(f"{len(rows)} of {len(keys)} messages have an outcome; {self.daemon.explain()}")
         failures = {key: Failure(*failure) for key, _, *failure in rows if failure[0]}
-        times = [at for _, at, *_ in rows if at]
-        return [failures.get(key) for key in keys], len(times) - len(set(times))
+        by_time = collections.defaultdict(list)
+        for key, at, *_ in rows:
+            by_time[at].append(keys.index(key))
+        return ([failures.get(key) for key in keys],
+                [sorted(indexes) for at, indexes in by_time.items() if at and len(indexes) > 1])
 
     def read_journal(self):
         data = (self.directory / "journal").read_bytes()

@@ -41,8 +41,11 @@ def fewer_statements(case):
 def smaller_cases(case):
     """Yields the cases that have one part less, beginning with those that lose the most."""
     messages = case.messages
-    for index in reversed(range(len(messages) if len(messages) > 1 else 0)):
-        yield replace(case, messages=without(messages, index))
+    if any(message.duplicates for message in messages):
+        yield replace(case, messages=tuple(replace(message, duplicates=()) for message in messages))
+    for size in (32, 8, 1):
+        for index in reversed(range(0, len(messages) if len(messages) > size else 0, size)):
+            yield replace(case, messages=messages[:index] + messages[index + size:])
     for index, (name, _) in enumerate(case.setup.defaults):
         # The messages for several workers rely on their isolation level.
         if not (case.setup.is_parallel and name == "default_transaction_isolation"):

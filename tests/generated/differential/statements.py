@@ -21,6 +21,8 @@ Its tags say what it does, and where it may stand:
 """
 from typing import NamedTuple
 
+from program import LAST_READ
+
 
 class Phrase(NamedTuple):
     text: str
@@ -36,6 +38,10 @@ VALUES = {
     "day": ("03.04.26", "03.04.26", "01/02/03", "05.06.07", "2026-04-03", "13.04.2026"),
     "moment": ("2026-04-03 12:00", "2026-12-24 23:30"),
     "is_local": ("true", "false"),
+    "now": ("now", "now", "NOW", " now "),
+    "seldom_now": ("now", *["2001-02-03 04:05"] * 30),
+    "path": ("differential_ann", *['"$user"'] * 9),
+    "last_read": (LAST_READ,),
 }
 
 SETTINGS = {
