@@ -94,9 +94,10 @@ consumers:
     #prefetch: 400
     #prefetch_bytes: 256MiB
     #batch:
-      #max: 100
+      #max: auto
       #bytes: 4MiB
       #time: 100ms
+      #share_flush: true
     #max_message_bytes: 16MiB
     #body: {decode: false}
 

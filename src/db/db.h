@@ -170,11 +170,10 @@ struct pg_conn *db_open_for_program(
 void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
 	bool binary_result, struct db_result **ret);
 /* The same for a statement of a handler, whose tables may change at any time.  The server decides
- * the types of parameters when it parses, so it parses anew in each transaction, whose locks keep
- * the tables as they are, unless a guard covers the statement.  has_types: the text names all types
- * and returns no rows, so that it need not.  RC_UNAVAILABLE: the session is lost already. */
-enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, size_t n,
-	const struct db_value *args, struct err *err) MUST_CHECK;
+ * the types of parameters when it parses, so it parses each time, except after db_guard_begin.
+ * RC_UNAVAILABLE: the session is lost already. */
+enum rc db_queue_handlers(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
+	struct err *err) MUST_CHECK;
 /* The same for a statement that names all types, and leaves nothing in the session but the values
  * of sequences.  The session does not count as used: db_note_numbers must follow. */
 enum rc db_queue_plain(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
@@ -329,7 +328,7 @@ void db_queue_initial_constraints(struct db_conn *c);
 /* Makes a guard for the statements that handlers repeat, if there are new ones.  Outside a
  * transaction, with nothing queued. */
 enum rc db_guard_refresh(struct db_conn *c, struct err *err) MUST_CHECK;
-/* Lets the handler of a single message use them.  One of the next two functions must follow. */
+/* Lets handlers use them in this transaction.  One of the next two functions must follow. */
 void db_guard_begin(struct db_conn *c);
 /* After its last statement: queues what fails the transaction if they are outdated. */
 void db_queue_guard(struct db_conn *c);

@@ -6,7 +6,7 @@
  * statement, the guard, follows the work while that holds its locks.  It fails unless each name in
  * the statements means what it meant before they were prepared.  Then the message runs again.
  *
- * A statement that the guard does not cover yet is parsed in each transaction. */
+ * A statement that the guard does not cover yet is parsed each time. */
 #include "db/internal.h"
 
 #include "base/fd.h"
@@ -63,9 +63,9 @@ enum rc db_guard_refresh(struct db_conn *c, struct err *err)
 	if (!g->is_due || c->is_stale || c->trial != NULL || c->transaction < g->since + g->delay)
 		return RC_OK;
 	for (struct db_statement *s = c->statements; s != NULL; s = s->hh.next) {
-		s->is_kept = false;
-		if (!s->is_repeated)
+		if (s->uses < 2)
 			continue;
+		s->parsed_in = 0;
 		s->is_covered = true;
 		s->has_present = sql_has_present_literal(s->text);
 		buf_addf(&texts, "%s;", s->text);
@@ -74,6 +74,7 @@ enum rc db_guard_refresh(struct db_conn *c, struct err *err)
 	buf_add_byte(&names, ']');
 	free(g->statement.text);
 	g->statement.text = NULL;
+	g->statement.parsed_in = 0;
 	g->is_due = false;
 	c->has_content = true;
 	const enum rc rc = ask(c, buf_str(&texts), buf_str(&names), err);
@@ -84,7 +85,6 @@ enum rc db_guard_refresh(struct db_conn *c, struct err *err)
 
 void db_guard_begin(struct db_conn *c)
 {
-	c->guard.is_single = true;
 	c->guard.is_on = c->guard.statement.text != NULL && !c->is_stale;
 }
 
@@ -92,7 +92,7 @@ void db_queue_guard(struct db_conn *c)
 {
 	if (c->guard.is_on)
 		c->guard.routine_in = c->transaction;
-	c->guard.is_single = c->guard.is_on = false;
+	c->guard.is_on = false;
 	if (c->guard.has_failed) /* The handler has caught the error of an outdated statement. */
 		db_queue_as(c, AWAIT_QUERY, "SELECT pg_catalog.int4div(1, 0)");
 	else if (c->guard.is_needed)
@@ -105,13 +105,14 @@ bool db_guard_finds_change(struct db_conn *c)
 	struct err ignored;
 	/* The rollback may have undone the settings under which a statement was parsed. */
 	for (struct db_statement *s = c->statements; s != NULL; s = s->hh.next)
-		s->is_kept = s->is_kept && s->parsed_in != c->transaction;
+		if (s->is_covered && s->parsed_in == c->transaction)
+			s->parsed_in = 0;
 	if (g->is_needed && !g->has_failed && g->statement.text != NULL) {
 		db_queue_guard_statement(c);
 		(void)!db_run(c, &ignored);
 	}
 	const bool has_failed = g->has_failed || (g->is_needed && c->is_lost);
-	g->is_single = g->is_on = g->is_needed = g->has_failed = false;
+	g->is_on = g->is_needed = g->has_failed = false;
 	if (!has_failed)
 		return false;
 	const bool was_short = c->transaction < g->since + g->delay + SHORT_LIFE;

@@ -26,12 +26,10 @@ struct db_statement {
 	char name[32];      /* "inboxd_" and any number of names_used */
 	bool is_there;      /* the server said so */
 	uint64_t parsed_in; /* the transaction in which it was sent to be parsed; 0: it was not */
-	uint64_t used_in;   /* the last one in which a handler used it */
 
-	bool is_repeated; /* A handler has used it in several transactions. */
+	uint64_t uses;    /* Counts how often handlers have used it before it was covered. */
 	bool is_covered;  /* The guard was made for it. */
 	bool has_present; /* See sql_has_present_literal. */
-	bool is_kept;     /* It was parsed under the present guard. */
 };
 
 /* See guard.c. */
@@ -41,7 +39,6 @@ struct db_guard {
 	uint64_t since, delay; /* No guard is made for `delay` transactions after `since`. */
 	uint64_t routine_in;   /* Names the last transaction that had no new statement. */
 
-	bool is_single;  /* The handler of a single message runs. */
 	bool is_on;      /* The handler's next statement may be a kept one. */
 	bool is_needed;  /* It has used one, and the guard has not passed since. */
 	bool has_failed; /* The guard has failed, or the server has refused an outdated statement.

@@ -110,53 +110,49 @@ static void parse(struct db_conn *c, struct db_statement *s)
 	await(c, PQsendPrepare(c->pg, s->name, s->text, 0, NULL),
 		(struct db_pending){AWAIT_PREPARE, s});
 	s->parsed_in = c->transaction;
-	s->is_kept = false;
 }
 
-/* The guard is parsed again, too, so that it looks for objects that have appeared meanwhile. */
-static const char *keep(struct db_conn *c, struct db_statement *s)
+/* A handler's statement keeps its name only while the guard covers it: see guard.c. */
+static const char *prepare_guarded(struct db_conn *c, struct db_statement *s)
 {
-	if (s->parsed_in == 0 || !s->is_kept) {
-		parse(c, s);
-		c->guard.statement.parsed_in = 0;
+	struct db_guard *g = &c->guard;
+	/* A statement that nobody has examined may change what the following ones mean. */
+	if (s == NULL || !s->is_covered) {
+		g->is_on = false;
+		g->is_due |= s != NULL && ++s->uses > 1;
+		return NULL;
 	}
-	s->is_kept = c->guard.is_needed = true;
+	if (!g->is_on || s->has_present)
+		return NULL;
+	if (s->parsed_in == 0) {
+		parse(c, s);
+		g->statement.parsed_in = 0; /* It must look for objects that have appeared since. */
+	}
+	g->is_needed = true;
 	return s->name;
 }
 
 /* The name under which the server has the statement; NULL: it parses the text for this time only.
- * is_volatile: the statement is parsed anew in each transaction, unless it is guarded. */
-static const char *prepare(struct db_conn *c, const char *sql, bool is_volatile)
+ */
+static const char *prepare(struct db_conn *c, const char *sql, bool is_handlers)
 {
 	refresh_statements(c);
 	struct db_statement *s = c->keep_statements && !c->is_lost ? know_statement(c, sql) : NULL;
-	/* A statement that nobody has examined may change what the following ones mean. */
-	if (is_volatile && (s == NULL || !s->is_covered))
-		c->guard.is_on = false;
-	if (s == NULL)
-		return NULL;
-	if (is_volatile && c->guard.is_on && !s->has_present)
-		return keep(c, s);
-	/* A name costs the server more than it saves, until the text is used again. */
-	if (is_volatile && s->used_in != c->transaction) {
-		s->is_repeated = s->used_in != 0;
-		c->guard.is_due |= s->is_repeated && !s->is_covered;
-		s->used_in = c->transaction;
-		return NULL;
-	}
-	if (s->parsed_in == 0 || (is_volatile && s->parsed_in != c->transaction))
+	if (is_handlers)
+		return prepare_guarded(c, s);
+	if (s != NULL && s->parsed_in == 0)
 		parse(c, s);
-	return s->name;
+	return s != NULL ? s->name : NULL;
 }
 
 /* Nothing follows a statement that could not be sent, so no COMMIT is executed without it. */
-static void queue(struct db_conn *c, struct db_pending p, const char *sql, bool is_volatile,
+static void queue(struct db_conn *c, struct db_pending p, const char *sql, bool is_handlers,
 	size_t n, const struct db_value *args, bool binary_result)
 {
 	const char *values[DB_PARAMETERS_MAX];
 	int lengths[DB_PARAMETERS_MAX];
 	int formats[DB_PARAMETERS_MAX];
-	const char *name = prepare(c, sql, is_volatile);
+	const char *name = prepare(c, sql, is_handlers);
 
 	assert(n <= DB_PARAMETERS_MAX);
 	if (c->is_lost)
@@ -204,12 +200,11 @@ void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_valu
 	queue(c, (struct db_pending){AWAIT_QUERY, .ret = ret}, sql, false, n, args, binary_result);
 }
 
-enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, size_t n,
-	const struct db_value *args, struct err *err)
+enum rc db_queue_handlers(
+	struct db_conn *c, const char *sql, size_t n, const struct db_value *args, struct err *err)
 {
 	c->is_used = true;
-	queue(c, (struct db_pending){AWAIT_QUERY}, sql, !has_types || c->guard.is_single, n, args,
-		false);
+	queue(c, (struct db_pending){AWAIT_QUERY}, sql, true, n, args, false);
 	return c->is_lost ? db_lost(c, err) : RC_OK;
 }
 

@@ -128,7 +128,7 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	h->use.is_dirty = h->use.is_dirty || ret->leaves_state;
 	if (h->hooks.trace != NULL)
 		h->hooks.trace(h->hooks.trace_arg, sql, n, values);
-	if (db_queue_handlers(h->db, sql, cached->has_types, n, values, &err) != RC_OK)
+	if (db_queue_handlers(h->db, sql, n, values, &err) != RC_OK)
 		return queue_fail_call(call, &err);
 	if (!has_result)
 		queue_note_text(h, sql);
@@ -202,7 +202,6 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 	const char *sql = arena_printf(&h->entry.arena,
 		"SELECT %s.publish($1, $2, $3::pg_catalog.bytea, $4, $5, $6)",
 		db_conn_schema(h->db));
-	cache_statement(h, sql)->has_types = true; /* The parameter types of publish are fixed. */
 	return lend_queue(call, sql, sizeof args / sizeof args[0], args);
 }
 
@@ -218,7 +217,6 @@ static int32_t call_timeout_function(struct inboxd_call *call, const char *funct
 		return INBOXD_REJECT;
 	const char *sql =
 		arena_printf(&h->entry.arena, "SELECT %s.%s", db_conn_schema(h->db), function);
-	cache_statement(h, sql)->has_types = true; /* The parameter types are fixed. */
 	if (ret_was_waiting == NULL)
 		return lend_queue(call, sql, n, args);
 	const int32_t result = lend_exec(call, sql, n, args, &rows);

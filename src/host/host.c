@@ -333,7 +333,7 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 		pass_on_effects(items, n);
 	if (n > 1 && how->only_joins)
 		sharing_restrict(&h->sharing);
-	if (n == 1 && !h->plugin->traits.uses_conn)
+	if (!h->plugin->traits.uses_conn)
 		db_guard_begin(h->db);
 	join_buffer_enable(h);
 	(void)entry_announce(h);

@@ -162,7 +162,6 @@ struct cached_text {
 	struct cached_text *follower; /* the source that was asked for after it, last time */
 
 	struct statement statement;
-	bool has_types; /* the text names the types of all parameters, and it returns nothing */
 	bool is_insert;
 	enum db_catching catching;
 	struct buf types; /* uint32_t for each parameter, as `prepare` has found them */

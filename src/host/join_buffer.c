@@ -197,8 +197,7 @@ static void send_singly(struct host *h, size_t begin, size_t end)
 		const struct join_row *row = &buffer->rows.items[i];
 		const struct cached_text *statement = buffer->lanes[row->lane];
 		session_switch_to(&h->calls.each[row->owner]);
-		if (db_queue_handlers(h->db, statement->text, statement->has_types, row->n,
-			    row->values, &err) != RC_OK)
+		if (db_queue_handlers(h->db, statement->text, row->n, row->values, &err) != RC_OK)
 			queue_note_failure(h, row->owner, &err, true);
 		else
 			queue_note_text(h, statement->text);

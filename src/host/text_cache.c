@@ -72,21 +72,6 @@ const struct cached_text *cache_source(struct text_cache *cache, const char *tex
 	return cache->last_source = find_source(cache, text);
 }
 
-/* Returns whether sql is an INSERT, UPDATE or DELETE without result that casts each parameter. */
-static bool has_types(const char *sql)
-{
-	if ((strncasecmp(sql, "insert", 6) != 0 && strncasecmp(sql, "update", 6) != 0 &&
-		    strncasecmp(sql, "delete", 6) != 0) ||
-		strcasestr(sql, "returning") != NULL || sql_has_present_literal(sql))
-		return false;
-	for (const char *p = strchr(sql, '$'); p != NULL; p = strchr(p + 1, '$')) {
-		size_t digits = strspn(p + 1, "0123456789");
-		if (digits != 0 && strncmp(p + 1 + digits, "::", 2) != 0)
-			return false;
-	}
-	return true;
-}
-
 struct cached_text *cache_statement(struct host *h, const char *sql)
 {
 	struct cached_text *cached = h->cache.last_statement;
@@ -94,7 +79,6 @@ struct cached_text *cache_statement(struct host *h, const char *sql)
 		return cached;
 	if (find_or_add(&h->cache.statements, sql, &cached)) {
 		cached->statement = statement_parse(sql);
-		cached->has_types = has_types(sql);
 		cached->catching = sharing_learn(h, sql, cached->statement.has_code);
 		cached->is_insert = strncasecmp(sql + strspn(sql, " \t\r\n"), "insert", 6) == 0;
 	}

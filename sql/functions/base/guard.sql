@@ -70,6 +70,10 @@ DECLARE
   v_hideable oid[] := ARRAY(
     SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE c.oid = ANY (v_found.relations) AND n.nspname = ANY ((array_remove(p_path, 'pg_catalog'))[2:]));
+  -- The default of a domain is a part of the plan, but its change discards none.
+  v_domains  oid[] := ARRAY(
+    SELECT DISTINCT y.oid FROM pg_attribute a JOIN pg_type y ON y.oid = a.atttypid
+    WHERE a.attrelid = ANY (v_found.relations) AND y.typtype = 'd');
 BEGIN
   IF pg_my_temp_schema() <> 0 OR p_texts ~* c_sets OR p_texts ~* '\m(create|alter|drop)\s|u&"'
     OR EXISTS (SELECT FROM pg_proc p WHERE p.oid = ANY (v_found.functions) AND p.prosrc ~* c_sets)
@@ -83,6 +87,8 @@ BEGIN
     quote_literal(nullif(v_hideable, '{}')) || '::pg_catalog.regclass[]',
     quote_literal(nullif(v_found.functions, '{}')) || '::pg_catalog.regproc[]',
     quote_literal(nullif(v_found.types, '{}')) || '::pg_catalog.regtype[]',
+    'ARRAY(SELECT (xmin, xmax) FROM pg_catalog.pg_type WHERE oid OPERATOR(pg_catalog.=) ANY (' ||
+      quote_literal(nullif(v_domains, '{}')) || ') ORDER BY oid)',
     -- A literal may be a time, which is read when its statement is prepared.
     CASE WHEN p_texts ~ '''|\$\D' THEN
       'pg_catalog.current_setting(''timezone''), pg_catalog.right(pg_catalog.current_setting(''datestyle''), 3)' END

@@ -297,10 +297,8 @@ typedef void inboxd_unexpected_fn(struct inboxd_call *call, const char *function
  * Returns INBOXD_DONE and, if rows is not NULL, the result.  After an error it returns
  * INBOXD_REJECT if the data is wrong (SQLSTATE classes 22 and 23 except foreign keys; a NUL in a
  * parameter) and else INBOXD_RETRY; the reason is noted.  Put values into parameters, never into
- * the text: that is safe, and faster.  The server parses a text again in each transaction, because
- * tables change; but only once if it is an INSERT, UPDATE or DELETE that names all types, as in
- * $1::text, and returns nothing.  At most 1024 parameters; another n than the text has is a
- * misuse. */
+ * the text: that is safe, and faster.  A text that is repeated stays prepared, until its tables
+ * change.  At most 1024 parameters; another n than the text has is a misuse. */
 typedef int32_t inboxd_exec_fn(struct inboxd_call *call, const char *sql, uint32_t n,
 	const struct inboxd_value *args, struct inboxd_rows **rows);
 
@@ -858,7 +856,8 @@ struct inboxd_handler {
 	 * retry or reject.  After any other result, and after any failure, all are rolled back and
 	 * run again through handle; those that fail then are run once more, each by itself.
 	 * From 1.11 on, that also follows a mark that comes after a statement of the batch.
-	 * handle is also used for a second after the row of a joined INSERT has failed. */
+	 * handle is also used for a second after the row of a joined INSERT has failed.
+	 * Messages of a batch share now() and their locks, also without the option batch.max. */
 	int32_t (*handle_batch)(const struct inboxd_host *host, struct inboxd_call *call);
 
 	/* Between messages, when a descriptor of watch is readable.  Outside a transaction, in a

@@ -71,6 +71,10 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
         consumer["outbox"] = True
     if settings.dead_letter == "yes":
         consumer["dead_letter"] = {"exchange": "dead"}
+    if settings.batch == "flushed":
+        consumer["batch"] = {"share_flush": False}
+    elif settings.batch == "asked" and not settings.has_program:
+        consumer["batch"] = {"max": 100}
     if settings.limit != "none":
         consumer["batch"] = {"max": 1}
     if settings.limit == "parked":

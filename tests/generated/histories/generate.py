@@ -55,6 +55,7 @@ class Generator(random.Random):
     def __init__(self, seed: int):
         super().__init__(seed)
         self.has_dump = seed % 3 == 2
+        self.batch = random.Random(f"batch {seed}").choice(["auto", "auto", "auto", "asked", "asked", "flushed"])
         self.features = {name for name, share in FEATURES.items() if self.random() < share}
         if seed % 5 == 4:
             self.features |= {"database", self.choice(list(DATABASE_FEATURES)[:3])}
@@ -125,7 +126,7 @@ class Generator(random.Random):
                 "moves": {"dead_letter": ["yes", "yes", "no"]}, "limits": {"limit": ["parked", "breaker"]}}.items():
             if self.has(feature):
                 choices |= more
-        settings = Settings(**{name: self.choice(values) for name, values in choices.items()})
+        settings = Settings(**{name: self.choice(values) for name, values in choices.items()}, batch=self.batch)
         if not settings.has_program:
             settings = replace(settings, commit="at_end")
         if settings.dedup == "own_key":

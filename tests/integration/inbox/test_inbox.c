@@ -929,7 +929,7 @@ static void did_terminate(pid_t child)
 START_TEST(a_connection_cut_after_a_handlers_statement_gives_a_vague_error)
 {
 	inbox_world_begin("");
-	MUST_OK(db_queue_handlers(world.a.db, "SELECT 1", false, 0, NULL, &world.err));
+	MUST_OK(db_queue_handlers(world.a.db, "SELECT 1", 0, NULL, &world.err));
 	ck_assert_int_eq(shutdown(db_conn_fd(world.a.db), SHUT_RDWR), 0);
 	enum rc rc = db_exec(world.a.db, "SELECT 2", 0, NULL, false, NULL, &world.err);
 	ck_assert_int_eq(rc, RC_UNAVAILABLE);

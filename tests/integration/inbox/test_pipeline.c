@@ -61,7 +61,7 @@ static void queue(const char *statement)
 
 static void queue_for_handler(const char *statement)
 {
-	MUST_OK(db_queue_handlers(db, statement, false, 0, NULL, err));
+	MUST_OK(db_queue_handlers(db, statement, 0, NULL, err));
 }
 
 static enum rc run(const char *statement)
@@ -157,7 +157,7 @@ static void a_handlers_statement_is_parsed_in_each_transaction(void)
 	for (int i = 0; i < 3; i++) {
 		db_queue_begin(db);
 		queue("SELECT 1");
-		MUST_OK(db_queue_handlers(db, "SELECT 2", true, 0, NULL, err));
+		MUST_OK(db_queue_handlers(db, "SELECT 2", 0, NULL, err));
 		queue_for_handler("SELECT 3");
 		for (int k = 0; k < 3; k++)
 			queue_for_handler("SELECT 4");
@@ -407,7 +407,7 @@ static void a_lost_answer_leaves_the_commit_unknown(void)
 	reopen(DIRECT);
 	MUST_OK(run("SET default_transaction_read_only = off"));
 	FAILS(run(AT_COMMIT(KILL)), RC_UNAVAILABLE, "57P01");
-	FAILS(db_queue_handlers(db, "SELECT", false, 0, NULL, err), RC_UNAVAILABLE, "");
+	FAILS(db_queue_handlers(db, "SELECT", 0, NULL, err), RC_UNAVAILABLE, "");
 	FAILS(db_prepare(db, "SELECT", NULL, 0, &(size_t){0}, err), RC_UNAVAILABLE, "");
 	FAILS(run_commit(), RC_UNAVAILABLE, "");
 	ck_assert_uint_eq(db_queued(db), 0);
