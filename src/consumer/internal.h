@@ -25,6 +25,7 @@ struct status {
 	const struct config_consumer *config;
 	struct stats_slot *slot;
 	struct rate rate;
+	struct rate_sample backlog; /* Its count is 0 while there is nothing to compare with. */
 	uint64_t slow_log_at_ms, summary_at_ms;
 	uint32_t late_s; /* Says how overdue the oldest due message was at summary_at_ms. */
 };

@@ -10,6 +10,7 @@ enum {
 	SLOW_MS = 10000, /* A batch that runs longer than SLOW_MS is logged. */
 	SLOW_LOG_EVERY_MS = 300000,
 	SAMPLE_EVERY_MS = 1000,
+	BACKLOG_EVERY_MS = 5000, /* The broker is asked at least twice in this time. */
 };
 
 uint64_t rate_update(struct rate *r, uint64_t count, uint64_t now_ms)
@@ -55,6 +56,21 @@ static void set_state(
 	}
 }
 
+/* Only a consumer that works as fast as it can is measured. */
+static void watch_backlog(
+	struct status *r, const struct limit_facts *state, const struct status_facts *f)
+{
+	const bool is_held = stats_get(r->slot, STATS_state) != CONSUMER_CONSUMING ||
+		f->reason.text != NULL || r->config->rate.messages != 0 ||
+		stats_get(r->slot, STATS_group_waiting) != 0 || r->rate.per_minute == 0;
+	const uint64_t before = r->backlog.count;
+	const uint64_t n = is_held || f->n_queued == STATS_UNKNOWN ? 0 : f->n_queued;
+	if (n != 0 && before != 0 && state->now_ms < r->backlog.at_ms + BACKLOG_EVERY_MS)
+		return;
+	stats_set(r->slot, STATS_backlog_grows, before != 0 && n > before);
+	r->backlog = (struct rate_sample){state->now_ms, n};
+}
+
 void status_note_summary(struct status *r, uint8_t flags, uint32_t late_s, uint64_t now_ms)
 {
 	r->summary_at_ms = now_ms;
@@ -81,5 +97,6 @@ void status_update(struct status *r, const struct limit_facts *state, const stru
 		rate_update(&r->rate, stats_get(r->slot, STATS_acked), state->now_ms));
 	stats_set(r->slot, STATS_batch_ms,
 		(f->running_us > f->last_batch_us ? f->running_us : f->last_batch_us) / 1000);
+	watch_backlog(r, state, f);
 	stats_add(r->slot, STATS_progress, 1);
 }

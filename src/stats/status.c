@@ -19,6 +19,7 @@ struct consumer {
 	const struct stats_slot *failed; /* the slot with the last error */
 	enum consumer_state state;
 	unsigned workers, workers_alive;
+	bool could_batch;
 	uint64_t error_at_s, n_unprotected;
 	char reason[STATS_TEXT_MAX], next[STATS_TEXT_MAX]; /* "": none */
 };
@@ -72,6 +73,11 @@ static void advise_consuming(struct consumer *c)
 		SAY(c->next,
 			"inboxctl parked list --state unresolved; find out whether their effects "
 			"have happened, then inboxctl parked resolve done|again ID");
+	} else if (c->could_batch && stats_get(c->slot, STATS_backlog_grows) != 0) {
+		SAY(c->reason, "backlog: the queue grows, and each message has its own transaction");
+		SAY(c->next,
+			"raise workers, or set batch.max; the messages of a batch share now(), the "
+			"transaction's id and their locks");
 	} else if (stats_get(c->slot, STATS_parked) != 0) {
 		SAY(c->next,
 			"see why messages are parked: inboxctl parked list --consumer %s --group",
@@ -134,6 +140,7 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 			continue;
 		c.workers += other != slot;
 		c.workers_alive += other != slot && stats_is_alive(other);
+		c.could_batch |= stats_get(other, STATS_could_batch) != 0;
 		if (stats_get(other, STATS_error_at_s) > c.error_at_s) {
 			c.error_at_s = stats_get(other, STATS_error_at_s);
 			c.failed = other;

@@ -80,5 +80,30 @@ START_TEST(a_slow_batch_is_logged_once_in_five_minutes)
 }
 END_TEST
 
+static bool grows_with(uint64_t n_queued)
+{
+	state.now_ms += 5000;
+	stats_add(&slot, STATS_acked, 1);
+	status_update(&r, &state, &(struct status_facts){.n_queued = n_queued});
+	return stats_get(&slot, STATS_backlog_grows) != 0;
+}
+
+START_TEST(a_backlog_grows_only_between_two_samples_of_a_working_consumer)
+{
+	begin();
+	ck_assert(!grows_with(0));
+	ck_assert(!grows_with(900));
+	ck_assert(grows_with(1000));
+	ck_assert(!grows_with(999));
+	ck_assert(!grows_with(STATS_UNKNOWN));
+	state.is_accepted = false;
+	ck_assert(!grows_with(2000));
+	state.is_accepted = true;
+	ck_assert(!grows_with(3000));
+	ck_assert(grows_with(4000));
+}
+END_TEST
+
 UNIT_SUITE("consumer/status", each_step_sets_state_and_gauges, a_hold_says_when_a_message_is_tried,
-	a_slow_batch_is_logged_once_in_five_minutes)
+	a_slow_batch_is_logged_once_in_five_minutes,
+	a_backlog_grows_only_between_two_samples_of_a_working_consumer)
