@@ -6,10 +6,10 @@
 #include "base/fd.h"
 #include "base/proc.h"
 #include "check/application.h"
+#include "check/transactions.h"
 #include "config/config.h"
 #include "config/service.h"
 #include "config/yaml.h"
-#include "db/grants.h"
 #include "host/handlers.h"
 #include "inbox/inbox.h"
 #include "mq/journal.h"
@@ -214,23 +214,6 @@ static void check_broker(struct findings *f, const struct config_consumer *c, st
 		findings_note_away(f, c->broker);
 }
 
-static enum rc check_batches(struct findings *f, const struct config_consumer *c,
-	const struct host *host, struct db_conn *db, struct err *err)
-{
-	if (host_sharing_allowed(host, host_route(host), false) != SHARING_ALL)
-		return RC_OK;
-	if (db_catalog_refresh(db, 0, err) != RC_OK)
-		return grants_advise_daemon(db, err);
-	if (host_why_alone(host) == NULL)
-		findings_note_batches(f, c->database);
-	else
-		findings_add(f, FINDING_NOTE, "batches",
-			"each message has a transaction of its own, because %s" FINDING_NEXT
-			"change that if messages are too slow",
-			host_why_alone(host));
-	return RC_OK;
-}
-
 /* inboxctl doctor has a check of its own, which also looks into the other databases. */
 static enum rc check_rival(
 	struct findings *f, struct inbox *inbox, const struct inbox_origin *origin, struct err *err)
@@ -247,7 +230,7 @@ static enum rc check_rival(
 
 /* place: NULL for all but the last host of the consumer. */
 static void check_database(struct findings *f, const struct config_consumer *c, struct host *host,
-	const struct mq_place *place)
+	const struct mq_place *place, struct transactions_check *transactions)
 {
 	struct db_conn *db = NULL;
 	struct inbox inbox = {.db = NULL};
@@ -270,7 +253,7 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 		rc = host_open(host, db, &errors, &err);
 	if (rc == RC_OK) {
 		application_check_tables(f, buf_bytes(host_hooks(host)->application), db);
-		rc = check_batches(f, c, host, db, &err);
+		rc = transactions_check_host(transactions, host, db, &err);
 	}
 	if (rc == RC_OK && place != NULL && place->vhost[0] != '\0') {
 		const struct inbox_origin origin = {place->cluster, place->places, place->vhost};
@@ -303,12 +286,14 @@ static void check_servers(struct findings *f, const struct config *config,
 {
 	AUTO(buf) struct buf missing = {0};
 	struct mq_place place = {.vhost = ""};
+	struct transactions_check transactions = transactions_begin(f, c, handlers);
 	check_broker(f, c, &place, &missing);
 	for (size_t i = 0; i < handlers->n_hosts; i++) {
 		AUTO(buf) struct buf application = {0};
 		struct host *host = handlers->hosts[i];
 		host_hooks(host)->application = &application;
-		check_database(f, c, host, i + 1 == handlers->n_hosts ? &place : NULL);
+		check_database(
+			f, c, host, i + 1 == handlers->n_hosts ? &place : NULL, &transactions);
 		host_hooks(host)->application = NULL;
 		findings_about(f, "consumer", c->name);
 		if (place.vhost[0] != '\0')
@@ -317,6 +302,7 @@ static void check_servers(struct findings *f, const struct config *config,
 		if (application_declares(buf_bytes(&application), c->queue))
 			buf_clear(&missing);
 	}
+	transactions_end(&transactions);
 	if (missing.size != 0)
 		findings_fail(f, "broker", RC_FATAL, buf_str(&missing));
 }

@@ -116,6 +116,10 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	if (bind_parameters(call, n, args, values) != INBOXD_DONE)
 		return INBOXD_REJECT;
 	call->statements++;
+	if (!cached->is_noted && time_use_matters(h)) {
+		time_use_note(h, sql);
+		cached->is_noted = true;
+	}
 	if (!has_result && join_buffer_add(call, cached, n, values))
 		return INBOXD_DONE;
 	if (sharing_put_off(call))
@@ -266,6 +270,7 @@ int32_t lend_prepare(struct inboxd_call *call, const char *sql, const char *opti
 		return queue_fail_call(call, &err);
 	if (rc != RC_OK)
 		return lend_bad_option(call, option_path, err_words(&err));
+	time_use_declare(h, sql);
 	if (count <= *n) {
 		struct cached_text *cached = cache_statement(h, sql);
 		buf_clear(&cached->types);
@@ -351,6 +356,8 @@ int32_t lend_copy_begin(struct inboxd_call *call, const char *sql)
 		h->hooks.trace(h->hooks.trace_arg, sql, 0, NULL);
 	call->statements++;
 	h->queue.text = (const char *)arena_copy(&h->calls.attached, bytes_str(sql)).data;
+	if (time_use_matters(h))
+		time_use_note(h, sql);
 	if (db_copy_begin(h->db, sql, &err) != RC_OK) {
 		queue_trace_result(h, NULL, &err);
 		return end_copy(call, &err);

@@ -114,6 +114,7 @@ void host_free(struct host *h)
 			continue;
 		buf_done(&h->plugins[i]->data.watched);
 		arena_done(&h->plugins[i]->memory);
+		time_use_done(&h->plugins[i]->time_use);
 		free(h->plugins[i]);
 	}
 	free(h->plugins);
@@ -205,6 +206,7 @@ static int32_t prepare_statements(const struct inboxd_host *host, struct inboxd_
 	size_t n;
 	(void)host;
 	for (const char *const *sql = h->plugin->handler->statements; *sql != NULL; sql++) {
+		time_use_declare(h, *sql);
 		const char *wrong = statement_parse(*sql).error;
 		const enum rc rc =
 			wrong == NULL ? db_prepare(h->db, *sql, NULL, 0, &n, &err) : RC_FATAL;

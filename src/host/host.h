@@ -256,9 +256,22 @@ enum sharing_rule host_sharing(
 	const struct host *h, const struct config_route *route, bool follows_calls);
 /* Why SHARING_ALL is not possible, by what is known of the catalog; NULL: it is. */
 const char *host_why_alone(const struct host *h);
+/* Returns whether messages have a transaction each only because batch.max is not set. */
+bool host_could_batch(const struct host *h, const struct config_route *route);
 /* Whether the last transaction had several messages and has failed with this error because it does
  * not wait long for a lock.  No message is to blame. */
 bool host_has_given_up(const struct host *h, const struct err *err);
+
+/* Returns the statements that an open handler lists in `statements`, or has prepared in `open`. */
+const struct string_list *host_declared(const struct host *h, const struct config_route *route);
+/* Finds the next use of the transaction's time or id by these, or by statements that have run under
+ * SHARING_ALL.  *ret is borrowed, quotes no message, and is NULL if there is no new one.  Outside a
+ * transaction, with nothing queued. */
+enum rc host_next_time_use(struct host *h, const struct config_route *route, const char **ret,
+	struct err *err) MUST_CHECK;
+#define HOST_TIME_USE "%s, which is the same for all messages of a batch"
+#define HOST_TIME_USE_NEXT \
+	"if each message needs its own, set batch.max to 1, or use clock_timestamp() for a time"
 
 /* What all handlers need of the session.  own_ms: the limit for our own statements. */
 struct db_limits host_limits(const struct host *h, uint32_t own_ms);

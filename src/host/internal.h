@@ -163,6 +163,7 @@ struct cached_text {
 
 	struct statement statement;
 	bool is_insert;
+	bool is_noted; /* time_use_note has had it. */
 	enum db_catching catching;
 	struct buf types; /* uint32_t for each parameter, as `prepare` has found them */
 	struct joined joined;
@@ -241,6 +242,13 @@ struct first_abi {
  * worker, and after a message that did more. */
 enum { ALONE_AT_FIRST = 8, ALONE_AFTER_OTHER = 1000 };
 
+/* See time_use.c. */
+struct time_use {
+	struct string_list declared, shapes, found;
+	size_t n_examined; /* Counts the shapes that the server has seen. */
+	uint64_t again_ms; /* After an error, it is not asked before this time. */
+};
+
 /* A handler with its options.  Several routes may have the same. */
 struct plugin {
 	const struct inboxd_handler *handler;
@@ -249,6 +257,7 @@ struct plugin {
 	struct handler_traits traits;
 	struct first_abi first;
 	struct handler_data data;
+	struct time_use time_use;
 	struct inboxd_tree option_tree; /* in `memory`, after the first use */
 	struct arena memory;
 	bool has_doubt;    /* call_doubt has logged a line */
@@ -516,6 +525,16 @@ void queue_undo_failure(struct host *h);
 bool queue_suspects_join(const struct host *h);
 /* Calls the hook trace_result. */
 void queue_trace_result(struct host *h, const struct db_result *result, const struct err *err);
+
+/* ---- time_use.c ------------------------------------------------------------------------------ */
+
+/* Returns whether the running entry handles messages for which batches were asked. */
+bool time_use_matters(const struct host *h);
+/* Keeps a statement for host_next_time_use. */
+void time_use_note(struct host *h, const char *sql);
+/* Also keeps it for host_declared.  Does nothing unless the handler is being opened. */
+void time_use_declare(struct host *h, const char *sql);
+void time_use_done(struct time_use *t);
 
 /* ---- sharing.c ------------------------------------------------------------------------------- */
 

@@ -107,6 +107,7 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 	db_queue_own_limits(db);
 	if (db_exec(db, db_sql(db, joined_sql), 3, args, false, &res, err) != RC_OK)
 		return err->rc;
+	j->is_plain = db_result_text(res, 0, 0) != NULL;
 	j->many = statement_of(res, 1);
 	j->one = statement_of(res, 2);
 	read_oids(db_result_text(res, 0, 4), &j->changes);

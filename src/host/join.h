@@ -13,6 +13,7 @@ struct joined {
 	char *one;        /* owned; the same for one row.  NULL: there is none */
 	struct buf types; /* uint32_t for each parameter */
 	struct buf changes, reads; /* uint32_t each: see join_footprint in sql/ */
+	bool is_plain;             /* The text allows a join, whatever its table is. */
 	bool uses_sequences;       /* The INSERT may leave a value for lastval(). */
 	bool is_timeless; /* It is joined, and uses neither time nor id of the transaction. */
 	uint64_t asked_ms;         /* 0: never */

@@ -70,6 +70,15 @@ enum sharing_rule host_sharing(
 		: SHARING_NONE;
 }
 
+bool host_could_batch(const struct host *h, const struct config_route *route)
+{
+	const struct handler_traits *traits = &h->plugins[route->plugin]->traits;
+	return route->batch_asked == 0 && route->commit != COMMIT_REAL && !traits->has_perform &&
+		traits->uses_conn == traits->holds_transaction &&
+		host_isolation(h) == DB_READ_COMMITTED && host_why_alone(h) == NULL &&
+		host_sharing(h, route, false) == SHARING_NONE;
+}
+
 void sharing_begin(struct host *h)
 {
 	static const enum db_wait waits[] = {[DB_CATCHES_NOTHING] = DB_WAIT_SHORT,

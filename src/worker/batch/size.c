@@ -4,6 +4,7 @@
 #include "worker/batch/batch.h"
 
 #include "base/catalog.h"
+#include "base/fd.h"
 
 #include <sys/param.h>
 
@@ -28,10 +29,29 @@ static void note_reason(struct worker *w, const char *why)
 	w->size.why_alone = why;
 }
 
+/* The text of an error is not logged, because it may quote a statement with parts of a message. */
+static void warn_of_time(struct worker *w)
+{
+	const char *use;
+	struct err err;
+	enum rc rc;
+	while ((rc = host_next_time_use(w->host, w->route, &use, &err)) == RC_OK && use != NULL) {
+		AUTO(free) char *reason = xasprintf(HOST_TIME_USE, use);
+		log_event(L_WARNING, "batch_shares_time", LS("reason", reason),
+			LS("next", HOST_TIME_USE_NEXT));
+		stats_set_error(w->slot, "%s: " HOST_TIME_USE_NEXT, reason);
+	}
+	if (rc == RC_UNAVAILABLE && !db_conn_is_alive(w->session.db, false))
+		session_lost(w, &err);
+	else if (rc != RC_OK)
+		log_event(L_INFO, "statement_not_examined", LS("sqlstate", err.sqlstate));
+}
+
 void batch_refresh(struct worker *w, bool may_share)
 {
 	struct db_conn *db = w->session.db;
 	struct err err;
+	stats_set(w->slot, STATS_could_batch, db != NULL && host_could_batch(w->host, w->route));
 	if (db == NULL || w->traits->holds_transaction)
 		return;
 	if (db_catalog_refresh(db, may_share ? CATALOG_FRESH_MS : SINGLE_FRESH_MS, &err) != RC_OK ||
@@ -39,6 +59,8 @@ void batch_refresh(struct worker *w, bool may_share)
 		session_lost(w, &err);
 	else if (may_share && host_sharing_allowed(w->host, w->route, true) == SHARING_ALL)
 		note_reason(w, host_why_alone(w->host));
+	if (!w->trial.is_on && host_sharing(w->host, w->route, true) == SHARING_ALL)
+		warn_of_time(w);
 }
 
 /* ---- one transaction ------------------------------------------------------------------------- */

@@ -26,7 +26,8 @@ static const char *findings(void)
 	int code = inboxctl(&w, "inboxd", ARGS("doctor", "--json"));
 	const char *found = sql_text(&w,
 		"SELECT string_agg(concat(f ->> 'level', ' ', f ->> 'check'), ', ') FROM "
-		"json_array_elements($j$%s$j$) f WHERE f ->> 'level' <> 'skipped'",
+		"json_array_elements($j$%s$j$) f WHERE f ->> 'level' <> 'skipped' AND "
+		"f ->> 'check' <> 'transactions'",
 		said);
 	ck_assert_int_eq(code, found[0] != '\0');
 	return found;

@@ -6,7 +6,7 @@
 #include "base/fd.h"
 
 #define NO_RETRY "    retry: {immediate: 0, delays: []}\n    breaker: {failures: 1000}\n"
-#define ONE_WORKER "    workers: 1\n    batch: {time: 5s}\n" NO_RETRY
+#define ONE_WORKER "    workers: 1\n    batch: {max: 100, time: 5s}\n" NO_RETRY
 #define CALLS "    options: {statement: \"SELECT work($1, $2)\", parameters: [message_id, body]}\n"
 #define INSERTS                                                                           \
 	"    options: {statement: \"INSERT INTO effect (key) VALUES ($1)\", parameters: " \
@@ -127,7 +127,7 @@ START_TEST(constraints_of_one_name_and_two_modes_give_each_message_a_transaction
 	ck_assert_int_eq(transactions(), 20);
 	ck_assert_int_eq(log_lines(&d, "event=not_batched"), 1);
 	inboxctl_ok(&w, ARGS("doctor"));
-	ck_assert_ptr_nonnull(strstr(said, "note [batches]"));
+	ck_assert_ptr_nonnull(strstr(said, "because a constraint that is DEFERRABLE"));
 	world_end(&w);
 }
 END_TEST
@@ -343,12 +343,12 @@ START_TEST(doctor_warns_of_a_unique_key_over_the_time_of_the_transaction)
 		"CREATE TABLE good (id serial, n int, at timestamptz DEFAULT now(), PRIMARY KEY "
 		"(id, at), "
 		"UNIQUE (n) INCLUDE (at), exact timestamptz DEFAULT clock_timestamp() UNIQUE)");
-	config_main(&w, "%s", "");
+	config_main(&w, "    batch: {max: 100}\n");
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("doctor", "--json")), 1);
 	ck_assert_str_eq(
 		sql_text(&w,
 			"SELECT string_agg(substring(f ->> 'text' FROM '\\.(\\w+)'), ' ') FROM "
-			"json_array_elements($j$%s$j$) f WHERE f ->> 'check' = 'batches'",
+			"json_array_elements($j$%s$j$) f WHERE f ->> 'text' ^@ 'unique'",
 			said),
 		"a_pkey b_second c_at_key");
 	config_main(&w, "    batch: {max: 1}\n");

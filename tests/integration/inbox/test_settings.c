@@ -182,7 +182,7 @@ START_TEST(check_and_doctor_name_what_is_overridden_and_still_pass)
 	inboxctl_ok(&w, ARGS("doctor", "--json"));
 	ck_assert_str_eq(sql_text(&w,
 				 "SELECT string_agg(split_part(f ->> 'text', ' ', 1), ' ') FROM "
-				 "json_array_elements($j$%s$j$) f WHERE f ->> 'level' = 'note'",
+				 "json_array_elements($j$%s$j$) f WHERE f ->> 'check' = 'settings'",
 				 said),
 		"datestyle standard_conforming_strings statement_timeout "
 		"idle_in_transaction_session_timeout synchronous_commit");

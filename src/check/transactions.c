@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: MIT */
+/* Explains what src/host/sharing.c will decide for each route, as far as a check can know it. */
+#include "check/transactions.h"
+
+#include "base/catalog.h"
+#include "base/fd.h"
+#include "config/scalar.h"
+#include "config/yaml.h"
+#include "db/grants.h"
+#include "host/join.h"
+
+#include <stdio.h>
+
+#define EACH "a transaction for each message"
+#define UNLESS_JOINED                                                                              \
+	EACH " by default; only the run shows whether messages queue just one joined INSERT, and " \
+	     "share"
+
+/* One route, whose handler is open and chosen in its host. */
+struct visit {
+	struct findings *f;
+	const struct config_route *route;
+	struct host *host;
+	struct db_conn *db;
+	struct buf *line;
+};
+
+/* ---- without batches ------------------------------------------------------------------------- */
+
+static const char *why_never_shared(const struct visit *v)
+{
+	const struct handler_traits *traits = host_traits(v->host);
+	if (traits->has_perform && !config_is_concurrent(v->route->consumer))
+		return "the handler makes outside calls";
+	if (traits->uses_conn && !traits->holds_transaction)
+		return "the handler uses the raw connection";
+	if (host_isolation(v->host) != DB_READ_COMMITTED)
+		return "the isolation level is above READ COMMITTED";
+	if (v->route->batch_asked == 0 && traits->holds_transaction)
+		return "a program gets batches only by batch.max";
+	return "batch.max is 1";
+}
+
+/* Returns whether the handler sql executes its only statement at once, and does not queue it. */
+static bool waits_for_result(const struct config_route *route)
+{
+	const struct yaml_node *result = yaml_find(route->options, "result");
+	const struct yaml_node *list = yaml_find(route->options, "statements");
+	const struct yaml_node *outcome =
+		list != NULL && list->n != 0 ? yaml_find(list->items[0], "on_no_rows") : NULL;
+	bool is_on;
+	if (outcome == NULL)
+		outcome = yaml_find(route->options, "on_no_rows");
+	return route->consumer->dedup == DEDUP_OWN_KEY ||
+		(result != NULL && result->kind == NODE_SCALAR &&
+			scalar_boolean(result->text, &is_on) && is_on) ||
+		(outcome != NULL && !bytes_match(bytes_str(outcome->text), "done"));
+}
+
+/* Sets *ret to what keeps a statement from sharing a transaction by default, or to NULL. */
+static enum rc find_obstacle(struct db_conn *db, const char *sql, const char **ret, struct err *err)
+{
+	struct joined j = {0};
+	const enum rc rc = joined_ask(&j, db, sql, err);
+	if (!j.is_plain)
+		*ret = "the statement is no plain INSERT";
+	else if (j.many == NULL)
+		*ret = "the table or its types allow no joined INSERT";
+	else
+		*ret = j.is_timeless ? NULL : "the table may use now() or the transaction's id";
+	joined_done(&j);
+	return rc;
+}
+
+static enum rc explain_sql(const struct visit *v, struct err *err)
+{
+	const struct string_list *statements = host_declared(v->host, v->route);
+	const char *obstacle = NULL;
+	if (waits_for_result(v->route))
+		obstacle = "the handler needs the statement's result";
+	else if (statements->n != 1)
+		obstacle = "there are several statements";
+	else if (find_obstacle(v->db, statements->items[0], &obstacle, err) != RC_OK)
+		return err->rc;
+	if (obstacle != NULL)
+		buf_addf(v->line, EACH " by default, because %s", obstacle);
+	else
+		buf_add_str(v->line,
+			"shared transactions for joined INSERTs, which use neither now() nor the "
+			"transaction's id");
+	return RC_OK;
+}
+
+/* A plugin need not declare its statements, and may use any of them for a message. */
+static enum rc explain_plugin(const struct visit *v, struct err *err)
+{
+	const struct string_list *statements = host_declared(v->host, v->route);
+	const char *obstacle = NULL;
+	for (size_t i = 0; i < statements->n && (i == 0 || obstacle != NULL); i++)
+		if (find_obstacle(v->db, statements->items[i], &obstacle, err) != RC_OK)
+			return err->rc;
+	if (obstacle == NULL)
+		buf_add_str(v->line, UNLESS_JOINED);
+	else
+		buf_addf(v->line, EACH " that runs a declared statement, because %s",
+			statements->n == 1 ? obstacle : "none is a joined INSERT without now()");
+	return RC_OK;
+}
+
+/* ---- with batches ---------------------------------------------------------------------------- */
+
+static enum rc warn_of_time(const struct visit *v, struct err *err)
+{
+	AUTO(buf) struct buf place = {0};
+	const char *use;
+	enum rc rc;
+	if (v->route->name != NULL)
+		buf_addf(&place, "route \"%s\": ", v->route->name);
+	while ((rc = host_next_time_use(v->host, v->route, &use, err)) == RC_OK && use != NULL)
+		findings_add(v->f, FINDING_WARNING, "batches",
+			"%s" HOST_TIME_USE FINDING_NEXT HOST_TIME_USE_NEXT, buf_str(&place), use);
+	return rc;
+}
+
+static enum rc explain_batches(const struct visit *v, struct err *err)
+{
+	const char *why_alone = host_why_alone(v->host);
+	if (why_alone != NULL) {
+		buf_addf(v->line, EACH " except for joined INSERTs, because %s", why_alone);
+		return RC_OK;
+	}
+	buf_addf(v->line, "batches of up to %u messages in a transaction, because of %s",
+		v->route->batch_max, v->route->batch_asked != 0 ? "batch.max" : "handle_batch");
+	if (!host_traits(v->host)->has_perform)
+		findings_note_batches(v->f, v->route->consumer->database);
+	return warn_of_time(v, err);
+}
+
+/* ---- a consumer ------------------------------------------------------------------------------ */
+
+static enum rc explain_rule(const struct visit *v, enum sharing_rule rule, struct err *err)
+{
+	if (rule == SHARING_ALL)
+		return explain_batches(v, err);
+	if (rule == SHARING_NONE)
+		buf_addf(v->line, EACH ", because %s", why_never_shared(v));
+	else if (host_traits(v->host)->has_perform)
+		buf_add_str(v->line,
+			"shared transactions after the outside calls, unless a message needs more "
+			"than one joined INSERT");
+	else if (strcmp(v->route->handler, "sql") == 0)
+		return explain_sql(v, err);
+	else
+		return explain_plugin(v, err);
+	return RC_OK;
+}
+
+static const char *flush_of(const struct visit *v)
+{
+	const struct config_consumer *c = v->route->consumer;
+	if (host_traits(v->host)->has_perform)
+		return "no shared flush";
+	if (!c->database->prepared_statements)
+		return "no shared flush behind a pooler (prepared_statements: false)";
+	return c->shares_flush ? "commits share a flush (batch.share_flush)"
+			       : "no shared flush (batch.share_flush: false)";
+}
+
+/* The daemon works without the explanation, so a failure of that is no error. */
+static enum rc check_route(const struct visit *v, struct err *err)
+{
+	if (v->route->commit == COMMIT_REAL) {
+		buf_add_str(v->line, "the program's own transactions, because of `commit: real`");
+		return RC_OK;
+	}
+	const enum sharing_rule rule =
+		host_sharing_allowed(v->host, v->route, config_is_concurrent(v->route->consumer));
+	if (rule != SHARING_NONE && db_catalog_refresh(v->db, CATALOG_FRESH_MS, err) != RC_OK)
+		return grants_advise_daemon(v->db, err);
+	if (rule != SHARING_ALL && v->f->form == FINDINGS_LOG && v->f->is_quiet)
+		return RC_OK;
+	if (explain_rule(v, rule, err) != RC_OK)
+		findings_add(v->f, FINDING_SKIPPED, "batches",
+			"the handler's statements cannot be examined: %s" FINDING_NEXT
+			"try again; if a function or a right is missing, run inboxctl migrate",
+			err_words(err));
+	if (v->line->size != 0)
+		buf_addf(v->line, "; %s", flush_of(v));
+	return RC_OK;
+}
+
+struct transactions_check transactions_begin(
+	struct findings *f, const struct config_consumer *c, const struct handlers *handlers)
+{
+	return (struct transactions_check){
+		f, c, handlers, xcalloc(c->n_routes, sizeof(struct buf))};
+}
+
+enum rc transactions_check_host(
+	struct transactions_check *t, struct host *host, struct db_conn *db, struct err *err)
+{
+	for (size_t i = 0; i < t->consumer->n_routes; i++) {
+		const struct visit v = {t->f, t->consumer->routes[i], host, db, &t->lines[i]};
+		if (!v.route->is_ignored && handlers_choose(t->handlers, v.route) == host &&
+			check_route(&v, err) != RC_OK)
+			return err->rc;
+	}
+	return RC_OK;
+}
+
+/* inboxd --check would log a note as a warning.  `route` is NULL for the whole consumer. */
+static void tell(struct findings *f, const char *route, const char *line)
+{
+	if (line[0] == '\0')
+		return;
+	AUTO(free) char *text =
+		route != NULL ? xasprintf("route \"%s\": %s", route, line) : xstrdup(line);
+	if (f->form != FINDINGS_LOG)
+		findings_add(f, FINDING_NOTE, "transactions", "%s", text);
+	else if (!f->is_quiet)
+		(void)printf("%s: %s\n", f->subject, text);
+}
+
+/* Returns NULL if the routes differ. */
+static const char *common_line(const struct transactions_check *t)
+{
+	const char *common = NULL;
+	for (size_t i = 0; i < t->consumer->n_routes; i++) {
+		if (t->consumer->routes[i]->is_ignored)
+			continue;
+		if (common != NULL && strcmp(common, buf_str(&t->lines[i])) != 0)
+			return NULL;
+		common = buf_str(&t->lines[i]);
+	}
+	return common;
+}
+
+void transactions_end(struct transactions_check *t)
+{
+	const char *common = common_line(t);
+	if (common != NULL)
+		tell(t->f, NULL, common);
+	for (size_t i = 0; i < t->consumer->n_routes; i++) {
+		if (common == NULL)
+			tell(t->f, t->consumer->routes[i]->name, buf_str(&t->lines[i]));
+		buf_done(&t->lines[i]);
+	}
+	free(t->lines);
+}
