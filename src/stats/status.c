@@ -74,7 +74,8 @@ static void advise_consuming(struct consumer *c)
 			"inboxctl parked list --state unresolved; find out whether their effects "
 			"have happened, then inboxctl parked resolve done|again ID");
 	} else if (c->could_batch && stats_get(c->slot, STATS_backlog_grows) != 0) {
-		SAY(c->reason, "backlog: the queue grows, and each message has its own transaction");
+		SAY(c->reason,
+			"backlog: the queue grows, and each message has its own transaction");
 		SAY(c->next,
 			"raise workers, or set batch.max; the messages of a batch share now(), the "
 			"transaction's id and their locks");

@@ -41,11 +41,9 @@ END $$;
 -- make PostgreSQL discard the caller's plan when one of these relations changes.  Another search path discards it, too;
 -- to see that path, the function sets none.
 CREATE OR REPLACE FUNCTION @schema@.are_objects_changed(p_names name[], p_path name[], p_version text, p_relations regclass[])
-RETURNS boolean LANGUAGE plpgsql IMMUTABLE AS $$
-BEGIN
-  RETURN pg_catalog.array_ne(pg_catalog.current_schemas(true), p_path)
-    OR pg_catalog.textne((@schema@.named_objects(p_names, p_path)).version, p_version);
-END $$;
+RETURNS boolean LANGUAGE sql IMMUTABLE
+RETURN pg_catalog.array_ne(pg_catalog.current_schemas(true), p_path)
+  OR pg_catalog.textne((@schema@.named_objects(p_names, p_path)).version, p_version);
 
 CREATE OR REPLACE FUNCTION @schema@.refuse_statements() RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

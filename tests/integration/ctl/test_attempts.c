@@ -135,6 +135,7 @@ START_TEST(of_several_statements_the_one_that_failed_is_kept_also_in_a_batch)
 	world_begin(&w, "attempts");
 	sql(&w, "ALTER TABLE effect ADD CHECK (size < 100)");
 	config_handler(&w, "sql",
+		"    batch: {max: 100}\n"
 		"    options:\n      statements:\n"
 		"        - {statement: 'INSERT INTO effect (key) VALUES ($1)', parameters: "
 		"[body]}\n"

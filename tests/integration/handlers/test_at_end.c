@@ -206,7 +206,7 @@ END_TEST
 static void run_batches(const char *code)
 {
 	AUTO(free) char *lines =
-		xasprintf("    workers: 1\n    batch: {time: 5s}\n"
+		xasprintf("    workers: 1\n    batch: {max: 100, time: 5s}\n"
 			  "    options: {parameters: message_id, statement: \"INSERT INTO later "
 			  "VALUES (format('%s', $1::text))\"}\n",
 			code);

@@ -566,7 +566,7 @@ END_TEST
 
 START_TEST(a_handle_that_fails_in_a_batch_is_repeated_without_any_call)
 {
-	begin("callsc", "defers", MANY);
+	begin("callsc", "defers", MANY "    batch: {max: 100}\n");
 	sql(&w, "ALTER TABLE effect ADD CONSTRAINT closed CHECK (key <> 'm7')");
 	publish_all("m", 50, "receipt");
 	publish_text(&w, "quick", "receipt");

@@ -290,7 +290,7 @@ END_TEST
 START_TEST(a_handler_in_c_holds_back_from_inside_a_batch)
 {
 	world_begin(&w, "heldbatch");
-	config_handler(&w, "holds_back", ONCE QUICK);
+	config_handler(&w, "holds_back", ONCE QUICK "    batch: {max: 100}\n");
 	publish_many(&w, w.queue, "m", 200);
 	daemon_start_main(&w, &d);
 	all_once(&w, 200);

@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define ONE_WORKER "    workers: 1\n    retry: {immediate: 0, delays: []}\n"
+#define ONE_WORKER "    workers: 1\n    batch: {max: 100}\n    retry: {immediate: 0, delays: []}\n"
 
 static void send_to(struct world *w, const char *id, const char *act, const char *body)
 {

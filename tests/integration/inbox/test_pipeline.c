@@ -152,12 +152,11 @@ static void parameters_are_described(void)
 	"SELECT concat(string_agg((generic_plans + custom_plans)::text, ' ')) " \
 	"FROM pg_prepared_statements WHERE statement = '" statement "'"
 
-static void a_handlers_statement_is_parsed_in_each_transaction(void)
+static void a_handlers_statement_has_no_name_without_a_guard(void)
 {
 	for (int i = 0; i < 3; i++) {
 		db_queue_begin(db);
 		queue("SELECT 1");
-		MUST_OK(db_queue_handlers(db, "SELECT 2", 0, NULL, err));
 		queue_for_handler("SELECT 3");
 		for (int k = 0; k < 3; k++)
 			queue_for_handler("SELECT 4");
@@ -165,9 +164,8 @@ static void a_handlers_statement_is_parsed_in_each_transaction(void)
 	}
 	FAILS(run("SELECT 1/0"), RC_REJECT, "22012");
 	ANSWERS(RUNS("SELECT 1"), "3");
-	ANSWERS(RUNS("SELECT 2"), "3");
 	ANSWERS(RUNS("SELECT 3"), "");
-	ANSWERS(RUNS("SELECT 4"), "2");
+	ANSWERS(RUNS("SELECT 4"), "");
 }
 
 static void stale_statements_are_dropped_between_transactions(void)
@@ -276,7 +274,7 @@ START_TEST(statements_are_prepared_and_leave_nothing_behind)
 	set_up();
 	results_come_in_order();
 	parameters_are_described();
-	a_handlers_statement_is_parsed_in_each_transaction();
+	a_handlers_statement_has_no_name_without_a_guard();
 	stale_statements_are_dropped_between_transactions();
 	only_so_many_statements_are_kept();
 	sequences_are_discarded_unless_they_have_a_cache();

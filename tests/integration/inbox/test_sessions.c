@@ -374,7 +374,7 @@ START_TEST(what_a_function_leaves_in_the_session_reaches_no_other_message_of_its
 	struct daemon d;
 	char id[32];
 	world_begin(&w, "leaving");
-	config_leaving(&w, "");
+	config_leaving(&w, "    batch: {max: 100}\n");
 	for (int i = 0; i < N; i++) {
 		(void)snprintf(id, sizeof id, "m%d", i);
 		publish(&w, w.queue, &(struct msg){.id = id, .body = i % 3 == 0 ? "dirty" : "clean"});

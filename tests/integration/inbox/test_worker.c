@@ -108,6 +108,8 @@ static void take_outcomes(struct bytes payload)
 	struct reader r = reader_of(payload);
 	w.n = reader_u32(&r);
 	(void)reader_u64(&r);
+	(void)reader_u8(&r);
+	(void)reader_u32(&r);
 	ck_assert_uint_le(w.n, MOST);
 	for (size_t i = 0; i < w.n; i++) {
 		struct delivery_ref ref = ref_decode(&r);
@@ -154,7 +156,9 @@ static void flush(void)
 
 static void begin_world(const char *more)
 {
-	inbox_world_begin(more);
+	AUTO(free) char *options = xasprintf(
+		"%s%s", strstr(more, "batch:") == NULL ? "batch: {max: 100}\n" : "", more);
+	inbox_world_begin(options);
 	(void)admin("SET ROLE inboxd");
 	(void)admin("CREATE TABLE done (key text); CREATE SEQUENCE calls");
 	(void)admin("CREATE FUNCTION act(p_key text, p_body text) RETURNS void LANGUAGE plpgsql AS "

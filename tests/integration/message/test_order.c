@@ -174,7 +174,7 @@ END_TEST
 
 START_TEST(a_batch_that_ends_early_commits_no_version_that_did_not_run)
 {
-	begin("orderearly", BY_VERSION "    batch: {time: 20ms}\n");
+	begin("orderearly", BY_VERSION "    batch: {max: 100, time: 20ms}\n");
 	for (int i = 1; i <= 300; i++) {
 		put(1, 2 * i, i % 30 == 0 ? "sleep:30" : NULL);
 		put(1, 2 * i - 1, NULL);

@@ -366,7 +366,7 @@ START_TEST(a_failure_or_a_crash_in_a_mixed_batch_is_that_of_one_message)
 				    "p: {" BY_PROGRAM
 				    "}, bad: {retry: {sqlstates: {23502: done}}, " INTO(
 					    "strict") "}",
-		"");
+		"    batch: {max: 100}\n");
 	sql(&w, "CREATE TABLE strict (key text, n int NOT NULL); GRANT ALL ON strict TO inboxd");
 	send_act("c", "crashes", "{}", "crash");
 	send_act("s", "-1", "{}", NULL);
@@ -438,7 +438,8 @@ START_TEST(inserts_of_different_routes_are_joined_where_their_order_changes_noth
 	enum { N = 600 };
 	static const char *const types[] = {"a", "b"};
 	for (size_t i = 0; i < COUNT(pairs); i++) {
-		begin("a: {" INTO("a") "}, b: {" INTO("b") "}", "    batch: {time: 10s}\n");
+		begin("a: {" INTO("a") "}, b: {" INTO("b") "}",
+			"    batch: {max: 100, time: 10s}\n");
 		sql(&w,
 			"%s; GRANT ALL ON ALL TABLES IN SCHEMA %s TO inboxd; GRANT ALL ON ALL "
 			"SEQUENCES IN SCHEMA %s TO inboxd",

@@ -515,17 +515,31 @@ static void run_summarize(char *deliveries)
 	exchange(1);
 }
 
-static void run_repeat(char *line)
+/* Adds the deliveries of the line "N [BODY]", and returns N. */
+static size_t add_several(char *line)
 {
 	static char body[180];
 	char text[200];
-	long n = strtol(line, &line, 10);
+	const size_t n = strtoul(line, &line, 10);
 	if (*line != '\0')
 		(void)snprintf(body, sizeof body, "%s", line + 1);
-	while (n-- > 0) {
+	for (size_t i = 0; i < n; i++) {
 		(void)snprintf(text, sizeof text, "r%zu:%s", w.n_deliveries, body);
-		offer(add_delivery(text, PARK_NO_REASON), 1);
+		(void)add_delivery(text, PARK_NO_REASON);
 	}
+	return n;
+}
+
+static void run_repeat(char *line)
+{
+	for (size_t n = add_several(line); n != 0; n--)
+		offer(w.deliveries + w.n_deliveries - n, 1);
+}
+
+static void run_backlog(char *line)
+{
+	const size_t n = add_several(line);
+	offer(w.deliveries + w.n_deliveries - n, n);
 }
 
 static void run_wish(char *nothing)
@@ -564,5 +578,5 @@ const struct script_command worker_commands[] = {{"top", run_top}, {"database", 
 	{"config", run_config}, {"start", run_start}, {"together", run_together},
 	{"stopping", run_stopping}, {"send", run_send}, {"park", run_park}, {"abort", run_abort},
 	{"retry", run_retry}, {"crashed", run_crashed}, {"summarize", run_summarize},
-	{"repeat", run_repeat}, {"wish", run_wish}, {"logins", run_logins},
-	{"shell", run_shell_line}, {NULL}};
+	{"backlog", run_backlog}, {"repeat", run_repeat}, {"wish", run_wish},
+	{"logins", run_logins}, {"shell", run_shell_line}, {NULL}};
