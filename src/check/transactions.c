@@ -12,9 +12,7 @@
 #include <stdio.h>
 
 #define EACH "a transaction for each message"
-#define UNLESS_JOINED                                                                              \
-	EACH " by default; only the run shows whether messages queue just one joined INSERT, and " \
-	     "share"
+#define UNLESS_JOINED EACH " by default, unless messages only queue a plain INSERT"
 
 /* One route, whose handler is open and chosen in its host. */
 struct visit {
@@ -184,7 +182,10 @@ static enum rc check_route(const struct visit *v, struct err *err)
 			"the handler's statements cannot be examined: %s" FINDING_NEXT
 			"try again; if a function or a right is missing, run inboxctl migrate",
 			err_words(err));
-	if (v->line->size != 0)
+	const char *why = handler_why_no_series(host_traits(v->host), v->route->consumer);
+	if (v->line->size != 0 && why != NULL)
+		buf_addf(v->line, "; no shared flush, because %s", why);
+	else if (v->line->size != 0)
 		buf_addf(v->line, "; %s", flush_of(v));
 	return RC_OK;
 }

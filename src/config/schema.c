@@ -204,7 +204,7 @@ static const struct option consumer[] = {
 		OPTION_COUNT, CONSUMER(concurrency), "1", 1, 10000},
 	{"prefetch", "unacknowledged messages held at a time", OPTION_COUNT, CONSUMER(prefetch),
 		NULL, 1, 65535,
-		.computed = "4 × workers × batch.max or, if not set, 100; at least 64 × workers",
+		.computed = "4 × workers × batch.max, where auto is 100; at least 64 × workers",
 		.refused = "0", .why = "0 would ask the broker for the whole queue at once"},
 	{"prefetch_bytes", "bytes of messages held at a time; reading pauses above this limit",
 		OPTION_SIZE, CONSUMER(prefetch_bytes), "256MiB", KIB, 64 * GIB},

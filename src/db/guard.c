@@ -13,6 +13,8 @@
 #include "base/json.h"
 #include "base/sql.h"
 
+#include <stdio.h>
+
 /* A guard that fails within so many transactions makes the next one wait longer.  The handler
  * itself may be changing what names mean. */
 enum { SHORT_LIFE = 1000, FIRST_DELAY = 2 };
@@ -30,6 +32,24 @@ static void add_names(const char *sql, struct buf *json)
 	}
 }
 
+/* A generic plan locks all partitions of a table that it scans, and would wait for the maintenance
+ * of any.  The target of an INSERT is not scanned. */
+static bool scans_any(const char *sql, const char *parents)
+{
+	struct sql_cursor c = {.text = bytes_str(sql), .is_standard = true};
+	char name[SQL_NAME_MAX], line[SQL_NAME_MAX + 2];
+	bool is_target = false;
+	for (struct bytes word; parents != NULL && (word = sql_next_word(&c)).size != 0;) {
+		sql_name(word, name);
+		(void)snprintf(line, sizeof line, "\n%s\n", name);
+		if (!is_target && strstr(parents, line) != NULL)
+			return true;
+		is_target = strcmp(name, "insert") == 0 ||
+			(is_target && strstr("\n(\nselect\ntable\n", line) == NULL);
+	}
+	return false;
+}
+
 /* Sets the text of the guard, unless the server finds that no statement can stay prepared. */
 static enum rc ask(struct db_conn *c, const char *texts, const char *names, struct err *err)
 {
@@ -45,6 +65,10 @@ static enum rc ask(struct db_conn *c, const char *texts, const char *names, stru
 	const char *is_changed = db_result_text(parts, 0, 0), *lookup = db_result_text(parts, 0, 1);
 	if (is_changed == NULL)
 		return RC_OK;
+	for (struct db_statement *s = c->statements; s != NULL; s = s->hh.next)
+		s->is_excepted = s->is_covered &&
+			(sql_has_present_literal(s->text) ||
+				scans_any(s->text, db_result_text(parts, 0, 2)));
 	AUTO(free) char *look = xasprintf("SELECT pg_catalog.quote_literal(%s)", lookup);
 	db_queue_once(c, look, &meaning);
 	if (db_run(c, err) != RC_OK)
@@ -67,7 +91,6 @@ enum rc db_guard_refresh(struct db_conn *c, struct err *err)
 			continue;
 		s->parsed_in = 0;
 		s->is_covered = true;
-		s->has_present = sql_has_present_literal(s->text);
 		buf_addf(&texts, "%s;", s->text);
 		add_names(s->text, &names);
 	}

@@ -29,7 +29,7 @@ struct db_statement {
 
 	uint64_t uses;    /* Counts how often handlers have used it before it was covered. */
 	bool is_covered;  /* The guard was made for it. */
-	bool has_present; /* See sql_has_present_literal. */
+	bool is_excepted; /* It is parsed each time all the same. */
 };
 
 /* See guard.c. */

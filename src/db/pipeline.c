@@ -122,7 +122,7 @@ static const char *prepare_guarded(struct db_conn *c, struct db_statement *s)
 		g->is_due |= s != NULL && ++s->uses > 1;
 		return NULL;
 	}
-	if (!g->is_on || s->has_present)
+	if (!g->is_on || s->is_excepted)
 		return NULL;
 	if (s->parsed_in == 0) {
 		parse(c, s);

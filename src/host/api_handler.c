@@ -133,6 +133,8 @@ void lend_log(struct inboxd_call *call, int32_t level, const char *text)
 						    : (enum log_level)level;
 	AUTO(buf) struct buf key = {0};
 	struct field trace = {.kind = FIELD_ABSENT};
+	if (call->is_put_off) /* The handler may be complaining of the refused statement. */
+		l = L_DEBUG;
 	if (!log_enabled(l))
 		return;
 	(void)props_header(&call->item->message->props, bytes_str("traceparent"), &trace);

@@ -52,17 +52,27 @@ BEGIN
     USING ERRCODE = 'object_not_in_prerequisite_state', HINT = 'No action is needed: the message runs again.';
 END $$;
 
+-- Returns an expression that changes with the rows of a catalog that have these values, or NULL if there are none.
+CREATE OR REPLACE FUNCTION @schema@.catalog_lookup(p_catalog name, p_column name, p_values text[]) RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT format('ARRAY(SELECT (xmin, xmax) FROM pg_catalog.%I WHERE %I OPERATOR(pg_catalog.=) ANY (%L) ORDER BY oid)',
+    p_catalog, p_column, p_values) WHERE p_values <> '{}'
+$$;
+
 -- Returns two expressions for statements with these texts and names.  `is_changed` becomes true when a relation changes.
 -- `lookup` gets another value by the changes that discard no plan, such as a new table that hides an older one.  It is a
 -- constant if none can matter, and then the guard has nothing to execute.
 -- Both are NULL if the handler may change what names or literals mean, because it could undo that in front of the guard.
-CREATE OR REPLACE FUNCTION @schema@.guard_parts(p_texts text, p_names jsonb, p_path name[], OUT is_changed text, OUT lookup text)
+-- `parents` has the names of the tables with partitions or children, each between two line feeds.
+CREATE OR REPLACE FUNCTION @schema@.guard_parts(p_texts text, p_names jsonb, p_path name[],
+  OUT is_changed text, OUT lookup text, OUT parents text)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 DECLARE
   -- SET, RESET and set_config count, except for time limits, constraints and an application's own settings.
   c_harmless CONSTANT text := '(\w+\.|\w*timeout|constraints)';
   c_sets     CONSTANT text := format('search_path|set_config\s*\((?!\s*''%1$s)|'
     '(^|[;''/$]|\mbegin|\mthen)\s*(re)?set\s(?!\s*((local|session)\s+)?%1$s)', c_harmless);
+  c_literal  CONSTANT text := '''|\$\D';
   v_names    name[] := ARRAY(SELECT DISTINCT jsonb_array_elements_text(p_names)::name);
   v_found    record := @schema@.named_objects(v_names, p_path);
   v_hideable oid[] := ARRAY(
@@ -72,6 +82,11 @@ DECLARE
   v_domains  oid[] := ARRAY(
     SELECT DISTINCT y.oid FROM pg_attribute a JOIN pg_type y ON y.oid = a.atttypid
     WHERE a.attrelid = ANY (v_found.relations) AND y.typtype = 'd');
+  -- Nor does a new overload of a function, or a new name for the value of an enum.
+  v_callees  name[] := ARRAY(SELECT DISTINCT p.proname FROM pg_proc p WHERE p.oid = ANY (v_found.functions));
+  v_labels   oid[] := ARRAY(
+    SELECT e.oid FROM pg_enum e
+    WHERE p_texts ~ c_literal AND strpos(p_texts, replace(e.enumlabel, '''', '''''')) > 0);
 BEGIN
   IF pg_my_temp_schema() <> 0 OR p_texts ~* c_sets OR p_texts ~* '\m(create|alter|drop)\s|u&"'
     OR EXISTS (SELECT FROM pg_proc p WHERE p.oid = ANY (v_found.functions) AND p.prosrc ~* c_sets)
@@ -80,15 +95,18 @@ BEGIN
   END IF;
   is_changed := format('%s(%L, %L, %L, ARRAY[%s]::pg_catalog.regclass[])', '@schema@.are_objects_changed',
     v_names, p_path, v_found.version, (SELECT string_agg(format('%L::pg_catalog.regclass', r), ', ') FROM unnest(v_found.relations) r));
+  SELECT E'\n' || string_agg(c.relname || E'\n', '') INTO parents
+  FROM pg_class c WHERE c.oid = ANY (v_found.relations) AND (c.relkind = 'p' OR c.relhassubclass);
   -- These types print a name with its schema if the name alone would find something else.
   lookup := coalesce('pg_catalog.concat(' || nullif(concat_ws(', ',
     quote_literal(nullif(v_hideable, '{}')) || '::pg_catalog.regclass[]',
     quote_literal(nullif(v_found.functions, '{}')) || '::pg_catalog.regproc[]',
     quote_literal(nullif(v_found.types, '{}')) || '::pg_catalog.regtype[]',
-    'ARRAY(SELECT (xmin, xmax) FROM pg_catalog.pg_type WHERE oid OPERATOR(pg_catalog.=) ANY (' ||
-      quote_literal(nullif(v_domains, '{}')) || ') ORDER BY oid)',
+    @schema@.catalog_lookup('pg_type', 'oid', v_domains::text[]),
+    @schema@.catalog_lookup('pg_proc', 'proname', v_callees::text[]),
+    @schema@.catalog_lookup('pg_enum', 'oid', v_labels::text[]),
     -- A literal may be a time, which is read when its statement is prepared.
-    CASE WHEN p_texts ~ '''|\$\D' THEN
+    CASE WHEN p_texts ~ c_literal THEN
       'pg_catalog.current_setting(''timezone''), pg_catalog.right(pg_catalog.current_setting(''datestyle''), 3)' END
   ), '') || ')', quote_literal(''));
 END $$;

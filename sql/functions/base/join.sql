@@ -112,10 +112,12 @@ LANGUAGE sql VOLATILE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
     OR EXISTS (
       SELECT FROM parts, regexp_matches(tree, ':resulttype (\d+) :resultcollid \d+ :coerceformat', 'g') AS m
       JOIN pg_type y ON y.oid = m[1]::oid WHERE y.typcategory NOT IN ('S', 'N', 'B') AND y.oid <> 'uuid'::regtype)
-    -- A stable function may depend on the transaction, unless it is known not to.
+    -- A stable function may depend on the transaction, unless it is known not to.  A clock counts, too: the rows of one
+    -- statement can get the same microsecond.
     OR EXISTS (
       SELECT FROM parts, regexp_matches(tree, ':funcid (\d+)', 'g') AS m JOIN pg_proc f ON f.oid = m[1]::oid
-      WHERE f.provolatile = 's' AND f.proname !~ ('^(current_(setting|database|schema)|concat(_ws)?|format|regclass|money|'
+      WHERE f.proname IN ('clock_timestamp', 'timeofday') OR f.provolatile = 's' AND f.proname !~ (
+        '^(current_(setting|database|schema)|concat(_ws)?|format|regclass|money|'
         'to_(char|jsonb?)|jsonb?_build_\w+|date(_part|_trunc)?|extract|timestamp(tz)?)$'))
 $$;
 

@@ -42,6 +42,16 @@ bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f
 	return f->workers.retrying + f->workers.retry_calls < half;
 }
 
+/* Programs have no batches by default, and others none with `batch.max: 1`. */
+static bool has_only_singles(const struct config_consumer *c)
+{
+	for (size_t i = 0; i < c->n_routes; i++)
+		if (c->routes[i]->batch_max > 1 && c->routes[i]->commit != COMMIT_REAL &&
+			!c->routes[i]->is_ignored)
+			return false;
+	return true;
+}
+
 uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_facts *f)
 {
 	const struct dispatch_facts facts = {.now_us = f->exact_us,
@@ -50,7 +60,8 @@ uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_fa
 	if (config_is_concurrent(s->config))
 		return MIN(f->limit.room, s->config->defaults.batch_max);
 	/* In a series, one slow program would hold up the other groups. */
-	if (config_has_groups(s->config) && f->wish.batching == BATCHING_SERIES)
+	if (config_has_groups(s->config) && f->wish.batching == BATCHING_SERIES &&
+		has_only_singles(s->config))
 		return 1;
 	const uint32_t size = dispatch_retry_limit(&s->dispatch, &facts);
 	return MIN(f->limit.room, size);

@@ -13,6 +13,7 @@
  * Errors stick.  If a value is missing or a statement fails, the message has failed, and nothing
  * of it commits.  The functions then return empty values, and the first error decides the outcome.
  * So most code needs no checks; ask inboxd_failed before anything that a rollback cannot undo.
+ * Even a valid statement can fail, for example after ALTER TABLE.  Then the message runs again.
  *
  * Whatever a function returns is valid until the callback returns.  Do not free it.  Call these
  * functions only in a callback, on its thread.  inboxd/handler.h has the rarer ones.
@@ -94,7 +95,8 @@ INBOXD_API struct inboxd_value inboxd_get(inboxd_context *in, const char *source
 #define inboxd_queue(in, ...) inboxd_queue_(in, INBOXD_SQL_(__VA_ARGS__))
 /* Returns an array of rows. */
 #define inboxd_query(in, ...) inboxd_query_(in, INBOXD_SQL_(__VA_ARGS__))
-/* Returns the only row, or a null if there is none.  Several rows fail the message. */
+/* Returns the only row, or a null if there is none or inboxd_failed.  Several rows fail the
+ * message. */
 #define inboxd_query_row(in, ...) inboxd_only_row_(inboxd_query(in, __VA_ARGS__))
 
 /* Counts the rows that the last statement has written or returned.  It must not be queued. */

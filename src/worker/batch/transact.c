@@ -209,6 +209,14 @@ static enum rc call_handler(struct running *r)
 	return rc;
 }
 
+/* If the next message crashes the worker, this one is delivered again.  Then it must be recognized,
+ * and must not miss a callback. */
+static bool ends_series(const struct worker *w, const struct job *job)
+{
+	return job->is_suspended || handler_why_no_series(traits_of(w, job), w->consumer) != NULL ||
+		(job->item.key.size == 0 && w->consumer->dedup == DEDUP_INBOX);
+}
+
 static enum rc handle(struct running *r)
 {
 	struct batch *b = r->b;
@@ -223,7 +231,7 @@ static enum rc handle(struct running *r)
 	JOBS_EACH (job, b->jobs, b->n)
 		if (job->run != NULL) {
 			job_read_item(job, rc == RC_OK);
-			b->is_last |= job->is_suspended;
+			b->is_last |= ends_series(r->w, job);
 		}
 	if (rc == RC_OK)
 		batch_size_note(r->w, b->items, r->t->n_runnable, &r->t->report);

@@ -284,10 +284,15 @@ static void commit_some(struct worker *w)
 	if (w->session.db == NULL)
 		return;
 	const enum sharing_rule rule = host_sharing(w->host, w->route, true);
-	size_t n = rule != SHARING_NONE ? batch_size_beside_calls(w) : 1;
+	/* The commit of an outside effect must not wait for a flush. */
+	const bool is_series = rule == SHARING_NONE && !w->traits->has_perform;
+	size_t n = rule != SHARING_NONE || is_series ? batch_size_beside_calls(w) : 1;
 	AUTO(free) struct job **jobs = calls_take(&all->to_commit, n, fits_batch, &n);
 	const uint64_t begun_us = clock_us();
-	batch_run_together(w, jobs, n, rule);
+	if (is_series)
+		batch_run_jobs(w, jobs, n);
+	else
+		batch_run_together(w, jobs, n, rule);
 	batch_size_note_calls(w, n, clock_us() - begun_us);
 	JOBS_EACH (job, jobs, n)
 		calls_put(&all->to_answer, job);

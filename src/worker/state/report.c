@@ -65,7 +65,9 @@ static enum batching batching_of(const struct worker *w)
 			has_series = true;
 		else if (host_sharing(w->handlers.hosts[place->host], route, false) != SHARING_NONE)
 			return BATCHING_TOGETHER;
-		has_series |= !place->traits->has_perform && c->database->prepared_statements;
+		has_series |= !place->traits->has_perform &&
+			handler_why_no_series(place->traits, c) == NULL &&
+			c->database->prepared_statements;
 	}
 	return has_series ? BATCHING_SERIES : BATCHING_NONE;
 }

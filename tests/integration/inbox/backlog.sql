@@ -155,6 +155,7 @@ INSERT INTO cases (name, statement) VALUES
   ('insert_uses_transaction', $$SELECT insert_uses_transaction('effect'::regclass, NULL, 1)$$),
   ('named_objects', $$SELECT named_objects('{effect}', current_schemas(true))$$),
   ('are_objects_changed', $$SELECT are_objects_changed('{effect}', current_schemas(true), '', '{}')$$),
+  ('catalog_lookup', $$SELECT catalog_lookup('pg_type', 'oid', '{25}')$$),
   ('guard_parts', $$SELECT guard_parts('TABLE effect', '["effect"]', current_schemas(true))$$),
   ('refuse_statements', $$DO 'BEGIN PERFORM refuse_statements(); EXCEPTION WHEN SQLSTATE ''55000'' THEN END'$$),
   ('table_version', $$SELECT table_version('effect'::regclass)$$),

@@ -321,7 +321,7 @@ START_TEST(a_death_is_a_crash_of_a_retry_only_if_the_worker_had_taken_one)
 }
 END_TEST
 
-START_TEST(only_the_end_of_a_batch_changes_the_size_of_the_next)
+START_TEST(only_the_end_of_a_batch_is_timed)
 {
 	struct worker_process p = {.task = TASK_PARK, .since_us = 1000, .n_deliveries = 1};
 	begin("", 0);
@@ -334,12 +334,28 @@ START_TEST(only_the_end_of_a_batch_changes_the_size_of_the_next)
 }
 END_TEST
 
-UNIT_SUITE("consumer/schedule", a_free_worker_gets_the_task_of_the_table,
-	retries_and_deliveries_take_turns,
+START_TEST(groups_get_a_series_unless_batches_are_ruled_out)
+{
+	struct config_route *route = &config.defaults;
+	begin("", 0);
+	config.routes = &route;
+	config.n_routes = 1;
+	config.group.source = (char[]){"routing_key"};
+	facts.wish.batching = BATCHING_SERIES;
+	ck_assert_uint_eq(schedule_retry_limit(&s, &facts), 32);
+	route->batch_max = 1;
+	ck_assert_uint_eq(schedule_retry_limit(&s, &facts), 1);
+	end();
+	config = (struct config_consumer){0};
+}
+END_TEST
+
+UNIT_SUITE("consumer/schedule", groups_get_a_series_unless_batches_are_ruled_out,
+	a_free_worker_gets_the_task_of_the_table, retries_and_deliveries_take_turns,
 	ready_deliveries_are_due_if_a_worker_is_free_and_no_more_are_expected,
 	the_timer_is_for_the_next_summary_retry_or_batch,
 	only_an_idle_consumer_without_parked_messages_or_a_pause_asks_less_often,
 	a_second_retry_is_looked_for_unless_the_first_ends_at_once,
 	an_answer_says_when_to_look_for_a_retry_and_which_crashes_remain,
 	a_death_is_a_crash_of_a_retry_only_if_the_worker_had_taken_one,
-	only_the_end_of_a_batch_changes_the_size_of_the_next)
+	only_the_end_of_a_batch_is_timed)
