@@ -21,7 +21,8 @@ class Running(Case):
         return set(zip(*map(self.column, columns)))
 
     def test_a_delivery_and_a_batch_are_listed_while_they_run(self) -> None:
-        shop, b = self.begin({"orders": {"route": "property:type", "routes": {"placed": {}}, "batch": {"time": "10m"}}})
+        shop, b = self.begin({"orders": {"route": "property:type", "routes": {"placed": {}},
+                                         "batch": {"max": 100, "time": "10m"}}})
         shop.process.stop()
         shop.sql(HOLDING)
         # A batch that hangs is split after a fifth of this time.

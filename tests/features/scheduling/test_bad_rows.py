@@ -8,7 +8,7 @@ COUNT = 3000
 
 
 class BadRows(Case):
-    options = {"options": PLAIN, "batch": {"time": "5s"}}
+    options = {"options": PLAIN, "batch": {"max": 100, "time": "5s"}}
 
     def run_backlog(self, every, **options):
         """Some of the bad rows violate a constraint, and the others have a value of the wrong type."""

@@ -15,7 +15,7 @@ class Due(Case):
         self.drained()
 
     def test_a_backlog_runs_in_batches_on_all_workers(self):
-        self.run_backlog("ab", range(1500), workers=2, batch={"time": "5s"})
+        self.run_backlog("ab", range(1500), workers=2, batch={"max": 100, "time": "5s"})
         self.assert_once(3000)
         self.assertLess(self.site.value("SELECT count(DISTINCT tx) FROM t"), 300)
         self.assertEqual(self.site.value("SELECT count(DISTINCT backend) FROM t"), 2)
@@ -27,7 +27,7 @@ class Due(Case):
         self.assertEqual(self.site.sql("SELECT state, attempts FROM messaging.parked"), [("failed", 1)] * 5)
 
     def test_entities_keep_their_order_in_batches(self):
-        self.run_backlog("abc", range(300), order={"entity": "json:/tenant"}, batch={"time": "5s"})
+        self.run_backlog("abc", range(300), order={"entity": "json:/tenant"}, batch={"max": 100, "time": "5s"})
         self.assert_once(900)
         self.assert_in_order()
         self.assertLess(self.site.value("SELECT count(DISTINCT tx) FROM t"), 100)
@@ -48,7 +48,7 @@ class Due(Case):
 
     def crash_in_a_series(self, commit):
         self.run_backlog("a", [*range(60), -1, *range(60, 100)], handler="exec", options=PROGRAM, commit=commit,
-                         batch={"time": "5s"}, handler_timeout="10m")
+                         batch={"max": 100, "time": "5s"}, handler_timeout="10m")
         self.assert_once(100)
         self.assertEqual(self.site.sql("SELECT key, reason FROM messaging.parked_view"), [("a:-1", "crashed")])
 
@@ -80,7 +80,7 @@ class Due(Case):
         self.assertLess(self.done().index("other:0"), 100)
 
     def test_a_message_that_is_discarded_after_it_was_taken_does_not_run(self):
-        self.run_backlog("a", range(50), batch={"time": "5s"})
+        self.run_backlog("a", range(50), batch={"max": 100, "time": "5s"})
         self.site.sql("""
             CREATE FUNCTION discard() RETURNS trigger LANGUAGE plpgsql AS
               'BEGIN PERFORM messaging.parked_discard(NEW.parked[2]); RETURN NULL; END';

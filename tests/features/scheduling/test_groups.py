@@ -26,7 +26,7 @@ class Groups(Case):
         self.assertEqual((self.status()["parked"], self.status()["state"]), (0, "consuming"))
 
     def test_many_groups_share_batches_and_copies_stay_duplicates(self):
-        self.start(workers=2, group=group(concurrency=1), batch={"time": "5s"})
+        self.start(workers=2, group=group(concurrency=1), batch={"max": 100, "time": "5s"})
         self.send(range(500), [0, 1, 0, 2, 1])
         self.drained()
         self.assert_once(1500)
@@ -156,7 +156,7 @@ class Groups(Case):
         self.assert_once(300)
 
     def test_a_neighbours_failure_in_a_batch_costs_no_rate(self):
-        self.start(group=group(rate="1/h"), not_before="json:/at", batch={"time": "5s"})
+        self.start(group=group(rate="1/h"), not_before="json:/at", batch={"max": 100, "time": "5s"})
         for tenants, n in (range(40), 0), (["bad"], -1), (range(40, 80), 0):
             self.send(tenants, [n], at=4000000000)
         self.come_due()

@@ -110,7 +110,8 @@ class Clients(TimeoutsCase):
 class Handlers(TimeoutsCase):
     def test_a_message_that_fails_in_a_batch_takes_back_only_its_own_cancel(self) -> None:
         self.site.sql("CREATE TABLE paid (id text CHECK (id <> '12'), in_time boolean)")
-        self.install(pay={"queue": "in", "handler": "sql", "workers": 1, "batch": {"time": "10s"}, "options": {
+        batch = {"max": 100, "time": "10s"}
+        self.install(pay={"queue": "in", "handler": "sql", "workers": 1, "batch": batch, "options": {
             "statement": "INSERT INTO paid VALUES ($1, messaging.cancel_timeout($1))"}})
         for name in map(str, range(30)):
             set_timeout(self.db, name, name)

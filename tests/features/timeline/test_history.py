@@ -48,7 +48,8 @@ class History(Shop):
                 self.daemon.stop()
 
     def test_under_kills_it_has_exactly_the_committed_messages_in_their_transactions(self):
-        options, chance = {"workers": 2, "breaker": {"failures": 1000}, "rate": "1500/s"}, random.Random(1)
+        options = {"workers": 2, "breaker": {"failures": 1000}, "rate": "1500/s", "batch": {"max": 100}}
+        chance = random.Random(1)
         self.send("abcd", [n if n % 100 else -n for n in range(1, 1001)])
         self.start(**options)
         for count in range(300, 3600, 500):
