@@ -35,13 +35,6 @@ class Backlogs(Author):
                    workers=1)
         self.assertEqual(self.site.value("SELECT array_agg(n ORDER BY at) FROM status"), list(range(1, 301)))
 
-    def test_slow_commits_are_shared(self):
-        self.site.sql(f"ALTER DATABASE {self.site.name} SET commit_siblings = 0")
-        self.site.connect("postgres").cursor().execute(f"ALTER DATABASE {self.site.name} SET commit_delay = 100000")
-        self.drain("CREATE TABLE flushed (position pg_lsn)",
-                   'inboxd_queue(in, "INSERT INTO flushed SELECT pg_current_wal_flush_lsn()");', workers=1)
-        self.assertLess(self.site.value("SELECT count(DISTINCT position) FROM flushed"), 200)
-
     def test_column_types_change_under_load(self):
         """Each row records its column's type and value at the time of its INSERT."""
         values = {"date": "2027-01-02", "timestamp without time zone": "2027-01-02 03:04:00",

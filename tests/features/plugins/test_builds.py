@@ -131,6 +131,7 @@ class Known(Builds):
         self.ship(booking(1, "1"))
         self.start()
         self.release(booking(2, "2"))
+        self.assertEqual(self.booked(), 2)
         (self.site.directory / "state/builds/c.accepted.new").mkdir()
         self.assertIn("ends this rollback", self.site.ctl("rollback", "p", status=os.EX_CANTCREAT).stderr)
         self.assertEqual(self.booked(), 1)
