@@ -201,7 +201,7 @@ START_TEST(the_state_is_that_of_the_table)
 		const struct status_facts shown = {
 			.reason = limits_strictest(&limits, &facts).reason,
 			.is_draining = rows[i].conditions & DRAINING};
-		status_update(&(struct status){.slot = &slot}, &facts, &shown);
+		status_update(&(struct status){.slot = &slot, .config = &config}, &facts, &shown);
 		const uint64_t state = stats_get(&slot, STATS_state);
 		ck_assert_msg(state == rows[i].state && strcmp(slot.trouble, rows[i].reason) == 0,
 			"row %zu: state %d, %s", i, (int)state, slot.trouble);
