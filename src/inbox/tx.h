@@ -125,7 +125,7 @@ struct tx {
 
 	struct history_rows *history; /* inbox_commit writes these rows, unless that is NULL. */
 
-	bool was_ended; /* inbox_commit has found that a handler had ended the transaction. */
+	bool was_ended;   /* inbox_commit has found that a handler had ended the transaction. */
 	uint64_t work_us; /* inbox_commit sets the server's time from BEGIN to the gate. */
 
 	/* Only src/inbox/ uses the following members. */
