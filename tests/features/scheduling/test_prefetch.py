@@ -169,7 +169,7 @@ class Classic(unittest.TestCase):
 
     def test_a_single_active_consumer_keeps_its_order_and_speed_beside_a_standby(self):
         self.declare(**SINGLE)
-        daemons = self.start_idle(batch={"max": 100}), self.start("second")
+        daemons = self.start_idle(batch={"max": 100}), self.start("second", batch={"max": 100})
         self.publish(15, SLOW_S)
         self.wait_for_done(1)
         largest_batch = "SELECT count(*) FROM done GROUP BY xmin::text ORDER BY 1 DESC LIMIT 1"
