@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Lets the statements of handlers stay prepared, and notices when they must be prepared again.
  *
- * After a change of a table, PostgreSQL plans a prepared statement anew, but keeps the types of its
+ * After a change of a table, PostgreSQL replans a prepared statement, but keeps the types of its
  * parameters.  A value for a column that was a date would still lose its time of day.  So one more
  * statement, the guard, follows the work while that holds its locks.  It fails unless each name in
  * the statements means what it meant before they were prepared.  Then the message runs again.

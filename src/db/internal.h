@@ -119,7 +119,7 @@ struct db_conn {
 	struct db_statement *last_statement; /* often the next one too; may be NULL */
 	struct db_guard guard;
 	uint64_t names_used;
-	bool is_stale; /* the server must parse all statements anew */
+	bool is_stale; /* the server must parse all statements again */
 
 	struct db_pending *pending; /* in the order in which they were sent */
 	size_t pending_cap, pending_n, pending_taken;

@@ -133,7 +133,7 @@ void lend_log(struct inboxd_call *call, int32_t level, const char *text)
 						    : (enum log_level)level;
 	AUTO(buf) struct buf key = {0};
 	struct field trace = {.kind = FIELD_ABSENT};
-	if (call->is_put_off) /* The handler may be complaining of the refused statement. */
+	if (call->is_excluded) /* The handler may be complaining of the refused statement. */
 		l = L_DEBUG;
 	if (!log_enabled(l))
 		return;

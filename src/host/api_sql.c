@@ -43,7 +43,7 @@ static bool may_queue(struct inboxd_call *call, const char *what)
 /* Switches the session to the call.  Returns false if the handler may not use the session now. */
 static bool may_execute(struct inboxd_call *call, const char *what)
 {
-	if (!may_queue(call, what) || sharing_put_off(call))
+	if (!may_queue(call, what) || sharing_exclude(call))
 		return false;
 	join_buffer_send(call->host, call->index);
 	session_switch_to(call);
@@ -87,7 +87,7 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 		return call_misuse(call, "%s: %s is NULL", function, sql == NULL ? "sql" : "args");
 	/* Buffered rows are sent first, because a full cache is about to drop their statement. */
 	if (cache_is_full(&h->cache)) {
-		if (sharing_put_off(call))
+		if (sharing_exclude(call))
 			return INBOXD_REJECT;
 		join_buffer_send(h, call->index);
 	}
@@ -122,7 +122,7 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	}
 	if (!has_result && join_buffer_add(call, cached, n, values))
 		return INBOXD_DONE;
-	if (sharing_put_off(call))
+	if (sharing_exclude(call))
 		return INBOXD_REJECT;
 	join_buffer_send(h, call->index);
 	const bool is_only_insert = join_buffer_is_only_insert(call, cached);

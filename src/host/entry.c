@@ -103,7 +103,7 @@ static enum rc fail_by_result(struct inboxd_call *call, int32_t result, struct e
 	return entry_fail_call(call, HOST_BROKEN, "", err);
 }
 
-/* Decides the outcome of handle.  Returns RC_RETRY unless the message is done or put off. */
+/* Decides the outcome of handle.  Returns RC_RETRY unless the message is done or excluded. */
 static enum rc decide_one(struct inboxd_call *call, int32_t result, struct err *err)
 {
 	struct host *h = call->host;
@@ -111,7 +111,7 @@ static enum rc decide_one(struct inboxd_call *call, int32_t result, struct err *
 		(void)err_set(&call->item->err, RC_RETRY, "the handler ended the transaction");
 		return entry_fail_call(call, HOST_BROKEN, "", err);
 	}
-	if (call->is_put_off && !h->queue.failure.is_set) {
+	if (call->is_excluded && !h->queue.failure.is_set) {
 		join_buffer_drop(call);
 		return RC_OK;
 	}

@@ -33,7 +33,7 @@ struct inboxd_call {
 	bool is_own_mark;       /* the handler knows: it called retry or reject */
 	bool has_own_reason;    /* likewise: no later error replaces it in item->err */
 	bool is_final;          /* it is rejected, and nothing replaces the mark or the reason */
-	bool is_put_off;        /* See sharing_put_off. */
+	bool is_excluded;       /* See sharing_exclude. */
 	bool is_unknown;        /* the handler called unknown */
 	int32_t returned;       /* by the last entry */
 	size_t statements;      /* executed or queued for it */
@@ -544,7 +544,7 @@ void sharing_begin(struct host *h);
 void sharing_restrict(struct sharing *s);
 /* A call needs the session for itself.  Returns true if it must leave its batch for that: its
  * statements are refused, and the message runs again in a transaction of its own. */
-bool sharing_put_off(struct inboxd_call *call);
+bool sharing_exclude(struct inboxd_call *call);
 /* For each new text of a statement; returns what it may catch. */
 enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code);
 /* Whether a statement that catches so much may run in this transaction. */

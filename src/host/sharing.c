@@ -56,7 +56,7 @@ enum sharing_rule host_sharing_allowed(
 	return p->traits.uses_conn && !p->traits.has_perform ? SHARING_NONE : SHARING_JOINS;
 }
 
-/* A handler that watches transactions may remember the rows of a message that is put off. */
+/* A handler that watches transactions may remember the rows of a message that is excluded. */
 enum sharing_rule host_sharing(
 	const struct host *h, const struct config_route *route, bool follows_calls)
 {
@@ -102,13 +102,13 @@ void sharing_restrict(struct sharing *s)
 	s->wait = DB_WAIT_SHORT;
 }
 
-bool sharing_put_off(struct inboxd_call *call)
+bool sharing_exclude(struct inboxd_call *call)
 {
 	struct host *h = call->host;
 	if (!h->sharing.only_joins)
 		return false;
 	call_refuse_finally(call, "the message runs again, in a transaction of its own");
-	call->is_put_off = h->calls.has_ended_batch = true;
+	call->is_excluded = h->calls.has_ended_batch = true;
 	h->plugin->n_alone = ALONE_AFTER_OTHER;
 	return true;
 }

@@ -155,8 +155,8 @@ enum rc dedup_find_known(struct inbox *x, struct tx *tx, struct err *err)
 enum rc inbox_find_keys(struct inbox *x, struct array *keys, bool *ret, struct err *err)
 {
 	static const char sql[] =
-		"SELECT t.o FROM pg_catalog.unnest((SELECT $2::bytea[])) WITH ORDINALITY AS t (k, "
-		"o) "
+		"SELECT t.o FROM pg_catalog.unnest((SELECT $2::bytea[])) "
+		"WITH ORDINALITY AS t (k, o) "
 		"WHERE (SELECT true FROM @.inbox x WHERE x.consumer = $1::integer AND x.key = t.k)";
 	AUTO(result) struct db_result *res = NULL;
 	inbox_send_read(x, sql, VALUES(VALUE_INT(x->id), array_value(keys)), &res);

@@ -291,8 +291,7 @@ static void roll_back(struct worker *w)
 		(void)!inbox_rollback(w->session.inbox, &ignored);
 }
 
-/* A handler that has got a wrong value may fail in any way, so the guard is asked after each one.
- */
+/* A wrong value can make a handler fail in any way, so the guard is asked after each failure. */
 static void excuse_if_outdated(struct running *r)
 {
 	r->t->was_outdated = db_guard_finds_change(r->w->session.db);
