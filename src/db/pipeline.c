@@ -181,6 +181,8 @@ void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql)
 
 void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret)
 {
+	if (c->is_lost)
+		return;
 	await(c, PQsendQueryParams(c->pg, sql, 0, NULL, NULL, NULL, NULL, 0),
 		(struct db_pending){AWAIT_QUERY, .ret = ret});
 }

@@ -38,7 +38,8 @@ static void queue_rollback(struct db_conn *c)
 	c->is_used = c->is_used || c->has_content;
 	c->is_inside = c->has_content = false;
 	c->guard.routine_in = 0;
-	db_queue_as(c, AWAIT_QUERY, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK");
+	/* It has no name, because it must also work after a function's DEALLOCATE ALL. */
+	db_queue_once(c, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK", NULL);
 }
 
 /* A plan fits the size that the tables had when it was made.  One that was made for an empty table
