@@ -217,7 +217,7 @@ int32_t concurrent_open(struct exec *x)
 	c->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
 	c->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
 	if (c->epoll_fd < 0 || c->timer_fd < 0)
-		abort(); /* No descriptors are left.  The supervisor starts another worker. */
+		return x->host->retry(x->call, "no descriptors are left; raise LimitNOFILE", 0);
 	environment_init(&x->environment, x->host, x->call, NULL, NULL);
 	const char *error = c->end;
 	if (exec_start(x, "command", c->end)) {

@@ -15,23 +15,35 @@
 /* Those that run.  With routes a process has several, and its children belong to all of them. */
 static struct program *running;
 
-static void open_pipe(int *ret_read, int *ret_write)
+static bool open_pipe(int *ret_read, int *ret_write)
 {
 	int ends[2];
 	if (pipe2(ends, O_CLOEXEC) != 0)
-		abort(); /* no descriptors are left: the supervisor starts another worker */
+		return false;
 	*ret_read = ends[0];
 	*ret_write = ends[1];
+	return true;
+}
+
+static bool open_output(int *fd, int *end)
+{
+	return *fd >= 0 || (open_pipe(fd, end) && fcntl(*fd, F_SETFL, O_NONBLOCK) == 0);
+}
+
+/* These pipes outlive a program.  If descriptors are lacking, each start tries again. */
+static bool open_lasting(struct program *p)
+{
+	return open_output(&p->output_fd, &p->output_end) &&
+		open_output(&p->errors_fd, &p->errors_end) &&
+		(p->lifeline[0] >= 0 || open_pipe(&p->lifeline[0], &p->lifeline[1]));
 }
 
 void program_init(struct program *p, bool has_one_input)
 {
 	*p = (struct program){.end_fd = -1, .input_fd = -1, .has_one_input = has_one_input};
-	open_pipe(&p->output_fd, &p->output_end);
-	open_pipe(&p->errors_fd, &p->errors_end);
-	(void)fcntl(p->output_fd, F_SETFL, O_NONBLOCK);
-	(void)fcntl(p->errors_fd, F_SETFL, O_NONBLOCK);
-	open_pipe(&p->lifeline[0], &p->lifeline[1]);
+	p->output_fd = p->output_end = p->errors_fd = p->errors_end = -1;
+	p->lifeline[0] = p->lifeline[1] = -1;
+	(void)open_lasting(p);
 	proc_adopt(); /* what a program leaves behind ends with it */
 }
 
@@ -59,7 +71,11 @@ int program_start(struct program *p, const char *const command[], char *const en
 {
 	int input;
 	posix_spawn_file_actions_t actions;
-	open_pipe(&input, &p->input_fd);
+	if (!open_lasting(p) || !open_pipe(&input, &p->input_fd)) {
+		const int lack = errno;
+		program_end_input(p);
+		return lack;
+	}
 	(void)fcntl(p->input_fd, F_SETFL, O_NONBLOCK);
 	program_write(p); /* most inputs fit into the pipe, so the program need not wait */
 	(void)posix_spawn_file_actions_init(&actions);
