@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Reads the first exchange and routing key from the headers of inboxd's and RabbitMQ's dead
- * letters. */
+ * letters, and of messages that queue federation or Spring AMQP has moved. */
 #include "message/origin.h"
 
 enum { NAME_MAX_SIZE = 255 };
@@ -53,6 +53,15 @@ static void restore_by_deaths(struct message *m, struct field deaths)
 	}
 }
 
+static void restore_moved(struct message *m, struct bytes headers)
+{
+	const struct field exchange = member(headers, "x-original-exchange");
+	if (exchange.content.size == 0)
+		return;
+	restore(m, exchange, member(headers, "x-original-routingKey"));
+	restore(m, exchange, member(headers, "x-original-routing-key"));
+}
+
 enum origin origin_restore(struct message *m, const struct props *props, const char *consumer)
 {
 	const struct bytes headers = props->value[PROP_HEADERS];
@@ -72,6 +81,8 @@ enum origin origin_restore(struct message *m, const struct props *props, const c
 			member(headers, "inboxd-routing-key"));
 	} else {
 		restore_by_deaths(m, member(headers, "x-death"));
+		if (m->exchange.size == 0)
+			restore_moved(m, headers);
 	}
 	return m->exchange.size != 0 ? ORIGIN_KNOWN : ORIGIN_UNKNOWN;
 }

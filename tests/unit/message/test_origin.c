@@ -38,7 +38,7 @@ static void add_death(struct buf *out, const struct place *p)
 static const struct {
 	const char *wanted;
 	enum origin origin;
-	const char *exchange, *header;
+	const char *exchange, *header, *moved_by;
 	struct place ours, deaths[3];
 	size_t body_size;
 } cases[] = {
@@ -60,6 +60,10 @@ static const struct {
 	{"shop/a", ORIGIN_KNOWN,
 		.deaths = {{"rk", "", "rk"}, {"rk", "shop", "a"}, {"w", "d", "5"}}},
 	{"shop/a", ORIGIN_KNOWN, .deaths = {{"rk", "retry", "b"}, {"rk", "shop", "a"}}},
+	{"old/m", ORIGIN_KNOWN, .moved_by = "x-original-routing-key"},
+	{"old/m", ORIGIN_KNOWN, .moved_by = "x-original-routingKey"},
+	{"/rk", ORIGIN_UNKNOWN, .moved_by = "x-other"},
+	{"new/rk", ORIGIN_KNOWN, .exchange = "new", .moved_by = "x-original-routing-key"},
 };
 
 START_TEST(a_message_that_is_back_in_its_queue_has_its_first_exchange_and_routing_key)
@@ -77,6 +81,10 @@ START_TEST(a_message_that_is_back_in_its_queue_has_its_first_exchange_and_routin
 		}
 		if (cases[i].header != NULL)
 			maker_header(&m, cases[i].header, "main");
+		if (cases[i].moved_by != NULL) {
+			maker_header(&m, "x-original-exchange", "old");
+			maker_header(&m, cases[i].moved_by, "m");
+		}
 		for (size_t k = 0; k < 3 && cases[i].deaths[k].queue != NULL; k++)
 			add_death(&deaths, &cases[i].deaths[k]);
 		add_nested(&m.headers, "x-death", 'A', buf_bytes(&deaths));
