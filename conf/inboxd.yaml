@@ -56,8 +56,8 @@ database:
     #delays: [10s, 1m, 10m]
     #jitter: 20%
   #crash_limit: 3
-  # After so many messages parked in a row one is tried at a time:
-  #breaker: {failures: 10, pause: 30s}
+  # After ten transient failures in a row, one message is tried at a time:
+  #breaker: {failures: auto, pause: 30s}
   #parked: {max: 10000}
   # How long a key is known, at least; a copy that comes later is new:
   #retention: {keep: 7d}

@@ -77,6 +77,8 @@ CREATE TABLE consumer (
   routes                  bytea,
   -- hides its search values in the header inboxd-about: see salt_term
   salt                    uuid DEFAULT gen_random_uuid(),
+  -- a change lets each open circuit breaker try a message at once
+  resumed_at              timestamptz,
   PRIMARY KEY (id),
   UNIQUE (name)
 );
@@ -561,6 +563,8 @@ CREATE TABLE parked (
   is_unread      boolean NOT NULL DEFAULT false,
   -- the consumer does not deduplicate, so this is no variant of the rows with its key
   stands_alone   boolean NOT NULL DEFAULT false,
+  -- the end of the last delay that the handler has asked for
+  asked_until    timestamptz,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id),
   CHECK (CASE WHEN replaced_by IS NOT NULL THEN next_at IS NULL AND (state IN ('waiting', 'failed')) AND replaced_by

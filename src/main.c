@@ -9,6 +9,7 @@
 #include "config/service.h"
 #include "dev/dev.h"
 #include "plugin/tools.h"
+#include "stats/warnings.h"
 #include "supervisor/probe.h"
 #include "supervisor/roles.h"
 #include "supervisor/supervisor.h"
@@ -89,8 +90,11 @@ static int run_role(const struct options *o)
 			.stats = stats,
 			.slot = stats_slot_take(stats, role->counters, o->unit, (uint32_t)o->index),
 		};
-		if (start.slot != NULL)
+		if (start.slot != NULL) {
+			warnings_begin(stats, start.slot);
 			code = role->run(&start);
+			warnings_end();
+		}
 	}
 	stats_unmap(stats);
 	config_free(config);

@@ -201,6 +201,33 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 3m, exp_samples: []}
       - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="InboxdClockDiffers"}', value: 1}]}
+  - name: every message is invalid
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_consecutive_failures{consumer="orders", instance="a"}', values: '9x4 50x9'}
+      - {series: 'inboxd_parked{consumer="orders", instance="a", state="failed"}', values: '9x4 50x9'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: [{labels: '{alertname="InboxdMessagesFailed"}', value: 1}]}
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="InboxdMessagesFailed"}', value: 1}
+          - {labels: '{alertname="InboxdFailing"}', value: 1}
+  - name: one message needs a missing column
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_parked{consumer="orders", instance="a", state="waiting"}', values: '1x50'}
+      - {series: 'inboxd_messages_total{consumer="orders", instance="a", outcome="retried"}', values: '0+2x50'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 25m, exp_samples: []}
+      - {expr: *firing, eval_time: 40m, exp_samples: [{labels: '{alertname="InboxdRetrying"}', value: 1}]}
+  - name: a warning lasts
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_warnings{instance="a"}', values: '1x20'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5m, exp_samples: []}
+      - {expr: *firing, eval_time: 15m, exp_samples: [{labels: '{alertname="InboxdWarning"}', value: 1}]}
   - name: a stream had a gap, also long ago
     interval: 1m
     input_series:

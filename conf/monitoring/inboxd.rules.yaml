@@ -62,6 +62,32 @@ groups:
         annotations:
           summary: "Consumer {{ $labels.consumer }} has parked messages as failed"
           next: "inboxctl parked list --consumer {{ $labels.consumer }} --group shows their errors"
+      - alert: InboxdFailing
+        expr: >
+          inboxd_consecutive_failures >= 10 and on (instance, consumer) inboxd_parked{state=~"failed|mismatch"} > 0
+          unless inboxd_consumer_breaker_open == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Consumer {{ $labels.consumer }} parks every message"
+          next: "inboxctl parked list --consumer {{ $labels.consumer }} --group shows their errors"
+      - alert: InboxdRetrying
+        expr: >
+          (inboxd_parked{state="waiting"} > 0 unless on (instance, consumer) inboxd_parked{state="failed"} > 0)
+          and on (instance, consumer) increase(inboxd_messages_total{outcome="retried"}[5m]) > 5
+          unless on (instance, consumer) inboxd_consumer_breaker_open == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Retries of consumer {{ $labels.consumer }} have kept failing for 30 minutes"
+          next: "inboxctl parked list --consumer {{ $labels.consumer }} --group shows their errors"
+      - alert: InboxdWarning
+        expr: inboxd_warnings > 0 unless on (job, instance) inboxd_database_up == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "inboxd on {{ $labels.instance }} has a lasting trouble"
+          next: "inboxctl status names it"
       - alert: InboxdUnprotected
         expr: inboxd_unprotected_total > 0
         labels: {severity: warning}

@@ -17,6 +17,9 @@ BEGIN
   IF has_table_privilege(v_role, '@schema@.consumer'::regclass, 'SELECT') THEN
     EXECUTE format('GRANT SELECT ON @schema@.consumer_view, @schema@.entry_view, @schema@.routes_view TO %s', v_role);
   END IF;
+  IF has_column_privilege(v_role, '@schema@.consumer'::regclass, 'paused_at', 'UPDATE') THEN
+    EXECUTE format('GRANT UPDATE (resumed_at) ON @schema@.consumer TO %s', v_role);
+  END IF;
   IF has_column_privilege(v_role, '@schema@.parked'::regclass, 'next_at', 'UPDATE') THEN -- The role retries or discards.
     EXECUTE format('GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, token, changed_at, entry, not_before, '
       'is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by) ON @schema@.parked TO %s', v_role);

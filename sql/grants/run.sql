@@ -4,7 +4,7 @@ REVOKE ALL ON ALL FUNCTIONS IN SCHEMA @schema@ FROM PUBLIC;
 GRANT USAGE ON SCHEMA @schema@ TO @role@;
 GRANT SELECT ON ALL TABLES IN SCHEMA @schema@ TO @role@;
 GRANT INSERT, UPDATE (cluster, places, keep_s, dead_letter_broker, dead_letter_exchange, dead_letter_routing_key,
-  paused_at, paused_by, pause_reason, routes) ON @schema@.consumer TO @role@;
+  paused_at, paused_by, pause_reason, resumed_at, routes) ON @schema@.consumer TO @role@;
 GRANT INSERT, UPDATE (cluster, places, dead_letter_broker, dead_letter_exchange, dead_letter_routing_key)
   ON @schema@.consumer_entry TO @role@;
 GRANT INSERT, UPDATE, DELETE ON

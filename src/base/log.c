@@ -19,6 +19,7 @@
 #include <sys/stat.h>
 #include <sys/uio.h>
 #include <syslog.h>
+#include <sysexits.h>
 #include <systemd/sd-journal.h>
 #include <time.h>
 #include <unistd.h>
@@ -33,6 +34,7 @@ static struct {
 	uint64_t lost;             /* lines dropped since one was written */
 	bool is_torn;              /* only a part of the last line was written */
 	int fd;
+	log_observer *observer;
 } sink = {.level = L_INFO, .format = LOG_LOGFMT, .fd = STDERR_FILENO};
 
 /* Protects `lost` and `is_torn`: a process may have a second thread that logs. */
@@ -286,9 +288,23 @@ static void to_journal(enum log_level level, const char *event, struct bytes obj
 		buf_done(&text[i]);
 }
 
+void log_set_observer(log_observer *observer)
+{
+	sink.observer = observer;
+}
+
 void log_write(enum log_level level, const char *event, const struct log_field *fields, size_t n)
 {
+	if (level != L_DEBUG && sink.observer != NULL)
+		sink.observer(event, fields, n);
 	log_write_object(level, event, bytes_str(NULL), fields, n);
+}
+
+void log_lack_and_exit(const char *what, int error)
+{
+	log_event(L_ERROR, "resource_lacking", LS("purpose", what), LS("error", strerror(error)),
+		LS("next", "the process starts again; raise LimitNOFILE, TasksMax or MemoryMax"));
+	_exit(EX_OSERR);
 }
 
 void log_write_object(enum log_level level, const char *event, struct bytes object,

@@ -42,6 +42,13 @@ bool log_enabled(enum log_level level);
  * `log_lines_lost` says so as soon as a line can be written again. */
 void log_write(enum log_level level, const char *event, const struct log_field *fields, size_t n);
 
+/* The observer gets each event above the level debug, also one that is not written. */
+typedef void log_observer(const char *event, const struct log_field *fields, size_t n);
+void log_set_observer(log_observer *observer);
+
+/* Ends a process that cannot get a descriptor, a thread or a timer.  `error` is an errno. */
+_Noreturn void log_lack_and_exit(const char *what, int error);
+
 /* Appends the line of an event, or nothing.  `consumer` is that of log_set_role. */
 struct buf;
 typedef void log_formatter(struct buf *line, enum log_level level, struct bytes consumer,

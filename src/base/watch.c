@@ -2,6 +2,9 @@
 /* Watched descriptors. */
 #include "base/watch.h"
 
+#include "base/log.h"
+
+#include <errno.h>
 #include <sys/epoll.h>
 
 static int note(sd_event_source *source, int fd, uint32_t revents, void *arg)
@@ -16,7 +19,9 @@ static int note(sd_event_source *source, int fd, uint32_t revents, void *arg)
 void watch_begin(struct watch *w, sd_event *event, int fd)
 {
 	*w = (struct watch){.asked = EPOLLIN};
-	(void)sd_event_add_io(event, &w->source, fd, w->asked, note, w);
+	const int error = -sd_event_add_io(event, &w->source, fd, w->asked, note, w);
+	if (error == ENOMEM || error == ENOSPC)
+		log_lack_and_exit("watching a descriptor", error);
 }
 
 void watch_end(struct watch *w)

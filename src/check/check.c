@@ -13,6 +13,7 @@
 #include "host/handlers.h"
 #include "inbox/inbox.h"
 #include "mq/journal.h"
+#include "mq/limit.h"
 #include "mq/uri.h"
 #include "plugin/accepted.h"
 #include "plugin/crash.h"
@@ -177,6 +178,16 @@ static enum rc check_journal(const struct config_consumer *c, size_t which, stru
 	return rc;
 }
 
+static void check_limit(struct findings *f, const struct config_consumer *c, struct mq_conn *mq,
+	const struct mq_place *at)
+{
+	struct mq_limit limit;
+	mq_limit_read(mq, at, c, &limit);
+	if (limit.risk[0] != '\0')
+		findings_add(f, FINDING_WARNING, "delivery_limit", "%s" FINDING_NEXT "%s",
+			limit.risk, limit.remedy);
+}
+
 /* Logs in to each address.  The queue is checked at the first one that accepts us; *ret, which is
  * that place, stays empty if there is none.  The error for a missing queue goes to ret_missing,
  * because an application may declare it. */
@@ -197,6 +208,8 @@ static void check_broker(struct findings *f, const struct config_consumer *c, st
 		if (rc == RC_OK && ret->vhost[0] == '\0') {
 			*ret = at;
 			rc = mq_check_queue(mq, c->queue, &c->topology, &err);
+			if (rc == RC_OK)
+				check_limit(f, c, mq, &at);
 		}
 		mq_conn_close(mq, rc == RC_OK);
 		if (rc == RC_OK && c->journal_s != 0)

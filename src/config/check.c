@@ -7,8 +7,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* The argument x-delivery-limit of a queue that is declared; NULL: none. */
-static const struct config_argument *find_delivery_limit(const struct config_topology *t)
+const struct config_argument *config_delivery_limit_argument(const struct config_topology *t)
 {
 	for (size_t i = 0; i < t->n_arguments; i++)
 		if (strcmp(t->arguments[i].name, "x-delivery-limit") == 0)
@@ -249,8 +248,6 @@ uint32_t usual_batch_max(const struct config_route *route)
 /* Options that follow from others unless they are set. */
 static void set_computed(struct reading *r, struct config_consumer *c)
 {
-	const struct config_argument *limit = find_delivery_limit(&c->topology);
-	bool is_usable = limit != NULL && limit->integer > 0 && limit->integer < DELIVERY_LIMIT_MAX;
 	/* Messages with a transaction each still share the wait for the disk, so as many are held.
 	 */
 	uint32_t batch = c->defaults.batch_asked != 0 ? c->defaults.batch_asked : 100;
@@ -258,13 +255,10 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 	uint64_t for_calls = UINT64_C(2) * config_side_by_side(c);
 	uint64_t held = rate_prefetch(c, usual > for_calls ? usual : for_calls);
 	AUTO(free) char *prefetch = xasprintf("%" PRIu64, held < UINT16_MAX ? held : UINT16_MAX);
-	AUTO(free) char *deliveries = xasprintf(
-		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */
 	c->defaults.batch_max = usual_batch_max(&c->defaults);
 	if (c->prefetch == 0)
 		read_computed(r, SECTION_CONSUMER, c, "prefetch_is_default", "true");
 	read_computed(r, SECTION_CONSUMER, c, "prefetch", prefetch);
-	read_computed(r, SECTION_CONSUMER, c, "delivery_limit", deliveries);
 	read_computed(r, SECTION_CONSUMER, c, "on_missing_key",
 		c->dedup == DEDUP_INBOX ? "park" : "process");
 	read_computed(
@@ -438,16 +432,17 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 	c->defaults.origin = c->origin;
 	c->defaults.consumer = c;
 	const struct level *at = &c->origin->level;
-	const struct config_argument *limit = find_delivery_limit(&c->topology);
-	bool loses = limit != NULL && (limit->kind != ARGUMENT_INTEGER || limit->integer < 1);
+	const struct config_argument *limit = config_delivery_limit_argument(&c->topology);
+	bool loses = limit != NULL &&
+		(limit->kind != ARGUMENT_INTEGER || limit->integer < -1 || limit->integer == 0);
 	bool is_quorum = c->topology.type != NULL && strcmp(c->topology.type, "quorum") == 0;
 	refuse_if(r, at, loses, "topology.arguments.x-delivery-limit",
-		"must be a whole number from 1 on\n"
-		"with less, a message is lost with the first connection");
+		"must be a whole number from 1 on, or -1 for no limit in RabbitMQ 4\n"
+		"with 0, a message is lost with the first connection");
 	refuse_if(r, at, limit != NULL && !loses && (uint64_t)limit->integer < c->delivery_limit,
 		"topology.arguments.x-delivery-limit",
 		"is less than delivery_limit\n"
-		"leave delivery_limit out: it is taken from here");
+		"lower delivery_limit, or leave it out");
 	refuse_if(r, at, leads_back(c), "dead_letter",
 		"leads back to the consumer's own queue\n"
 		"name another queue, or write dead_letter: {}");
@@ -480,7 +475,8 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 	 * all others on it.  Half of that time, because a message waits for its turn before it
 	 * runs. */
 	uint32_t most_ms = c->broker != NULL ? c->broker->consumer_timeout_ms : 0;
-	refuse_if(r, at, most_ms != 0 && c->handler_timeout_ms > most_ms / 2, "handler_timeout",
+	refuse_if(r, at, most_ms != 0 && c->handler_timeout_ms > most_ms / 2 && !r->is_role,
+		"handler_timeout",
 		"must be at most half of what the broker waits for an acknowledgement\n"
 		"that is consumer_timeout of broker \"%s\", now %u s; if RabbitMQ waits longer, "
 		"say so there",

@@ -196,8 +196,9 @@ struct config_consumer {
 	bool outbox;             /* its handler publishes messages */
 	uint32_t handler_timeout_ms;
 	uint32_t crash_limit;
-	uint32_t delivery_limit;   /* of the queue */
-	uint32_t breaker_failures; /* parked in a row */
+	uint32_t delivery_limit;   /* of the queue; 0: auto, see mq/limit.h */
+	uint32_t breaker_failures; /* parked in a row; 0: auto, for which final failures do not
+				      count */
 	uint32_t breaker_pause_ms;
 	uint32_t parked_max;
 	uint32_t keep_s;    /* how long a key is known at least; 0: for ever */
@@ -227,6 +228,14 @@ static inline bool config_is_ordered(const struct config_consumer *c)
 {
 	return c->stream || c->order.entity.text != NULL;
 }
+
+static inline uint32_t config_breaker_failures(const struct config_consumer *c)
+{
+	return c->breaker_failures != 0 ? c->breaker_failures : 10;
+}
+
+/* The argument x-delivery-limit of a queue that is declared; NULL: none. */
+const struct config_argument *config_delivery_limit_argument(const struct config_topology *t);
 
 /* Parses a rate such as "5/s" or "100/10m". */
 bool config_parse_rate(const char *text, struct config_rate *ret);

@@ -11,6 +11,7 @@ struct printing {
 	int depth;
 	bool is_masked;
 	bool shows_variables; /* the values of the present option cannot be secrets */
+	bool only_topology;
 	unsigned left_out; /* options with one of these flags */
 };
 
@@ -145,6 +146,9 @@ static void print_section(struct printing *p, enum section_id id, const void *ba
 		bool is_inner = o->name[n] == '.';
 		if (value == NULL || (o->flags & p->left_out) != 0 || !has_effect(o, id, base))
 			continue;
+		if (p->only_topology && strcmp(o->name, "queue") != 0 &&
+			strncmp(o->name, "topology.", 9) != 0)
+			continue;
 		if (is_inner && strncmp(last, o->name, n + 1) != 0)
 			buf_addf(p->out, "%*s%.*s:\n", 2 * p->depth, "", (int)n, o->name);
 		last = o->name;
@@ -212,6 +216,25 @@ static void print_schedules(
 	print_sections(p, "schedule", SECTION_SCHEDULE, chosen, n, NULL);
 }
 
+/* An outbox publisher declares these.  Other changes of a consumer must not restart it, so each
+ * has the same handler. */
+static void print_topologies(struct printing p, const struct config *c, const char *broker)
+{
+	p.only_topology = true;
+	for (size_t i = 0, printed = 0; i < c->n_consumers; i++) {
+		const struct config_consumer *consumer = c->consumers[i];
+		if (consumer->topology.n_bindings == 0 ||
+			strcmp(consumer->broker_name, broker) != 0)
+			continue;
+		buf_add_str(p.out, printed++ == 0 ? "consumers:\n" : "");
+		p.depth = 1;
+		put_name(&p, consumer->name);
+		buf_add_str(p.out, "\n    handler: sql\n");
+		p.depth = 2;
+		print_section(&p, SECTION_CONSUMER, consumer);
+	}
+}
+
 void config_print(const struct config *c, enum config_part part, const char *only, struct buf *out)
 {
 	static const unsigned left_out[] = {
@@ -251,6 +274,8 @@ void config_print(const struct config *c, enum config_part part, const char *onl
 	if (pair == NULL && part != CONFIG_FOR_WEB && part != CONFIG_FOR_TRACER)
 		print_sections(&p, "consumer", SECTION_CONSUMER, (void *const *)c->consumers,
 			c->n_consumers, only);
+	if (pair != NULL)
+		print_topologies(p, c, broker);
 	if (part == CONFIG_FOR_PEOPLE || part == CONFIG_FOR_PUBLISHER)
 		print_schedules(&p, c, broker, database);
 }

@@ -10,6 +10,7 @@
 #include "config/route.h"
 #include "consumer/internal.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <sysexits.h>
 
@@ -74,6 +75,9 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 	while ((got = control_receive(c->control_fd, &m, &with_fd)) == 1) {
 		switch ((enum control_kind)m.kind) {
 		case CONTROL_WORKER:
+			if (with_fd <
+				0) /* The kernel drops a descriptor for which we have no room. */
+				log_lack_and_exit("talking to a worker", EMFILE);
 			workers_connect(&c->workers, m.index, m.life, with_fd, c->event);
 			break;
 		case CONTROL_GONE:
@@ -85,6 +89,9 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 			break;
 		case CONTROL_REPLACE:
 			replace_worker(c, &m);
+			break;
+		case CONTROL_TRY:
+			limits_try_now(&c->limits);
 			break;
 		}
 	}
@@ -207,7 +214,7 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
 	return 0;
 }
 
-static bool begin(struct consumer *c)
+static void begin(struct consumer *c)
 {
 	const struct config_consumer *config = c->config;
 	sigset_t signals;
@@ -229,11 +236,10 @@ static bool begin(struct consumer *c)
 	if (sd_event_new(&c->event) < 0 ||
 		sd_event_add_signal(c->event, NULL, SIGTERM, on_signal, c) < 0 ||
 		sd_event_add_signal(c->event, NULL, SIGINT, on_signal, c) < 0)
-		return false;
+		log_lack_and_exit("waiting for events", errno);
 	watch_begin(&c->control, c->event, c->control_fd);
 	connection_init(&c->connection, config, c->slot, c->event);
 	c->journal = journal_begin(config, c->event);
-	return true;
 }
 
 static void end(struct consumer *c)
@@ -258,11 +264,13 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 			.window = &c.window,
 			.stream = &c.stream,
 			.slow_start = &c.limits.slow_start,
+			.delivery_limit = &c.connection.limit.deliveries,
 			.receive = {.config = config}},
 		.stream = {.queue = config->queue, .slot = slot},
 		.status = {.config = config, .slot = slot},
 	};
-	int code = begin(&c) ? run(&c) : EX_OSERR;
+	begin(&c);
+	const int code = run(&c);
 	deliveries_give_back(&c, clock_ms());
 	deliveries_forget_if_lost(&c);
 	log_event(L_INFO, "stopped", LU("delivered", stats_get(slot, STATS_delivered)),

@@ -52,7 +52,8 @@ struct limit_facts limit_facts_of(const struct consumer *c)
 		.is_open = connection_is_open(connection),
 		.is_consuming = is_consuming,
 		.is_accepted = connection->consuming_since_ms != 0,
-		.is_uncounted = c->config->stream || connection_is_old_classic(connection),
+		.is_uncounted = c->config->stream || connection_is_old_classic(connection) ||
+			connection->has_one_consumer,
 		.error = connection->error,
 		.patience_ms = is_consuming ? connection_patience_ms(connection) : 0,
 	};
@@ -73,6 +74,7 @@ struct schedule_facts schedule_facts_of(const struct consumer *c, const struct w
 		.n_queued = connection_queue_depth(&c->connection),
 		.may_read = may_read(c),
 		.is_large_held = c->incoming.receive.state == RECEIVE_HELD,
+		.must_wake = c->limits.wake_since_ms != 0,
 		.is_draining = c->is_draining,
 		.drain_tag = c->drain_tag,
 	};
@@ -171,6 +173,8 @@ void deliveries_forget_if_lost(struct consumer *c)
 	c->incoming.receive.state = RECEIVE_NONE;
 	limits_connection_ended(&c->limits, c->connection.has_internal_error, c->now_us / 1000);
 	c->resize = (struct resize){0};
+	if (c->connection.has_one_consumer) /* Another prefetch needs another consumer. */
+		c->limits.pace.cap = c->connection.cap = 0;
 	window_reset(&c->window, c->connection.n_ended);
 }
 

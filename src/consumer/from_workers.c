@@ -78,7 +78,7 @@ static void note_outcomes(
 {
 	const bool is_calls = m->type == FROM_CALLS;
 	const char *cause = workers_cause_of_loss(p);
-	bool has_done = false, has_settled = false, has_conflict = false;
+	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
 	size_t n_unhandled = 0; /* Counts the task's messages that are exempt from `rate`. */
 	FAULT("outcomes-read");
 	schedule_retry_in(&c->schedule, m->outcomes.next_due_ms, now_ms);
@@ -86,14 +86,16 @@ static void note_outcomes(
 		struct delivery_ref ref;
 		const enum outcome v = outcome_entry_decode(&r, &ref);
 		const struct outcome_traits *traits = &outcome_traits[v];
-		bool is_of_task = true;
+		const uint64_t since_us =
+			is_calls ? in_flight_remove(&p->calls, &ref) : p->since_us;
+		const bool is_of_task =
+			!is_calls || (p->task == TASK_CALLS && since_us == p->since_us);
 		has_done |= v == OUTCOME_DONE;
 		has_settled |= traits->settles;
+		has_failed |= traits->adds_parked;
 		has_conflict |= traits->is_conflict;
-		if (is_calls) {
-			const uint64_t since_us = in_flight_remove(&p->calls, &ref);
-			is_of_task = p->task == TASK_CALLS && since_us == p->since_us;
-		}
+		if (traits->settles && !traits->is_failure)
+			status_note_progress(&c->status, v == OUTCOME_DONE ? since_us : 0, now_ms);
 		/* After backpressure, each call that is done lets one more call begin. */
 		if (is_calls && traits->settles)
 			backpressure_answered(&c->limits.backpressure, v == OUTCOME_DONE, now_ms);
@@ -110,6 +112,7 @@ static void note_outcomes(
 		return;
 	if (has_settled)
 		backpressure_answered(&c->limits.backpressure, has_done, now_ms);
+	p->is_success = has_done && !has_failed;
 	schedule_end_batch(&c->schedule, p, has_conflict, clock_us());
 	p->wish = m->outcomes.wish;
 	workers_end_task(p);
@@ -123,6 +126,9 @@ static void note_summary(struct consumer *c, const struct summary *s, uint64_t n
 	status_note_summary(&c->status, s->flags, s->late_s, now_ms);
 	limits_check_parked(&c->limits, s->parked);
 	pause_note_operator(&c->limits.pause, s->pause, now_ms);
+	if (s->resumed_at != c->limits.resumed_at)
+		limits_try_now(&c->limits);
+	c->limits.resumed_at = s->resumed_at;
 }
 
 /* Handles the answer to a retry, to the count of a crash, or to the request for a summary. */
@@ -132,8 +138,11 @@ static void note_answer(
 	enum outcome v = m->answer.outcome;
 	note_summary(c, &m->answer.summary, now_ms);
 	FAULT("retry-answer-read");
-	if (v == OUTCOME_DONE)
+	p->is_success = v == OUTCOME_DONE;
+	if (v == OUTCOME_DONE) {
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
+		status_note_progress(&c->status, p->since_us, now_ms);
+	}
 	if (v != OUTCOME_CALLING && v != OUTCOME_BUSY)
 		limits_note_answer(&c->limits, p->task == TASK_RETRY, v, now_ms);
 	rate_limit_give_back(
@@ -170,6 +179,7 @@ static void take_notice(
 		break;
 	case FROM_RETRY_CALL:
 		in_flight_remove_retry(&p->calls, m->retry_call.retry.token);
+		status_note_progress(&c->status, 0, now_ms);
 		note_progress(c, p, m->retry_call.outcome == OUTCOME_DONE, false);
 		limits_note_answer(&c->limits, true, m->retry_call.outcome, now_ms);
 		schedule_note_retry_call(
@@ -204,7 +214,8 @@ static void take_notice(
 		c->connection.start = m->start;
 		break;
 	case FROM_AT_RISK:
-		slow_start_note_risk(&c->limits.slow_start);
+		slow_start_note_risk(
+			&c->limits.slow_start, m->deliveries, c->connection.limit.deliveries);
 		break;
 	case FROM_HELD_BACK:
 		limits_note_refusal(&c->limits, m, now_ms);

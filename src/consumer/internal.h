@@ -26,6 +26,8 @@ struct status {
 	struct stats_slot *slot;
 	struct rate rate;
 	struct rate_sample backlog; /* Its count is 0 while there is nothing to compare with. */
+	uint64_t waiting_since_ms; /* Since then messages wait, and none was done; 0: none waits. */
+	uint64_t usual_ms;         /* Holds the duration of the last task that was done. */
 	uint64_t slow_log_at_ms, summary_at_ms;
 	uint32_t late_s; /* Says how overdue the oldest due message was at summary_at_ms. */
 };
@@ -41,6 +43,13 @@ struct status_facts {
 /* Returns the growth per minute.  The function must be called at least about once a second. */
 uint64_t rate_update(struct rate *r, uint64_t count, uint64_t now_ms);
 void status_update(struct status *r, const struct limit_facts *state, const struct status_facts *f);
+/* Notes that a message has ended without a failure.  since_us is the begin of its work, or 0. */
+static inline void status_note_progress(struct status *r, uint64_t since_us, uint64_t now_ms)
+{
+	r->waiting_since_ms = 0;
+	if (since_us != 0 && since_us / 1000 <= now_ms)
+		r->usual_ms = now_ms - since_us / 1000;
+}
 void status_note_summary(struct status *r, uint8_t flags, uint32_t late_s, uint64_t now_ms);
 
 /* ---- consumer.c ------------------------------------------------------------------------------ */

@@ -5,10 +5,12 @@
 #include "base/log.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 enum {
 	SLOW_MS = 10000, /* A batch that runs longer than SLOW_MS is logged. */
 	SLOW_LOG_EVERY_MS = 300000,
+	STALLED_LEAST_MS = 3000,
 	SAMPLE_EVERY_MS = 1000,
 	BACKLOG_EVERY_MS = 5000, /* The broker is asked at least twice in this time. */
 };
@@ -71,6 +73,32 @@ static void watch_backlog(
 	r->backlog = (struct rate_sample){state->now_ms, n};
 }
 
+/* A standby has a backlog and no work, and `rate` makes messages wait on purpose. */
+static bool are_waiting(const struct status *r, const struct limit_facts *state, uint64_t n_queued)
+{
+	const uint32_t n_working = workers_working(&state->workers);
+	if (n_working == 0)
+		return state->n_to_do != 0 && r->config->rate.messages == 0;
+	return state->n_to_do + state->workers.retrying > n_working || r->late_s != 0 ||
+		(n_queued != STATS_UNKNOWN && n_queued != 0);
+}
+
+/* A handler that is always slow gets more time. */
+static void watch_stall(
+	struct status *r, const struct limit_facts *state, const struct status_facts *f)
+{
+	const uint64_t timeout_ms = r->config->handler_timeout_ms;
+	const uint64_t usual_ms = MIN(4 * r->usual_ms, timeout_ms);
+	const uint64_t least_ms = MAX(timeout_ms / 3, STALLED_LEAST_MS);
+	if (stats_get(r->slot, STATS_state) != CONSUMER_CONSUMING ||
+		!are_waiting(r, state, f->n_queued))
+		r->waiting_since_ms = 0;
+	else if (r->waiting_since_ms == 0)
+		r->waiting_since_ms = state->now_ms;
+	const uint64_t for_ms = r->waiting_since_ms != 0 ? state->now_ms - r->waiting_since_ms : 0;
+	stats_set(r->slot, STATS_stalled_s, for_ms >= MAX(usual_ms, least_ms) ? for_ms / 1000 : 0);
+}
+
 void status_note_summary(struct status *r, uint8_t flags, uint32_t late_s, uint64_t now_ms)
 {
 	r->summary_at_ms = now_ms;
@@ -98,5 +126,6 @@ void status_update(struct status *r, const struct limit_facts *state, const stru
 	stats_set(r->slot, STATS_batch_ms,
 		(f->running_us > f->last_batch_us ? f->running_us : f->last_batch_us) / 1000);
 	watch_backlog(r, state, f);
+	watch_stall(r, state, f);
 	stats_add(r->slot, STATS_progress, 1);
 }

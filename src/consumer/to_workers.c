@@ -37,6 +37,15 @@ static void give_parking(struct consumer *c, struct worker_process *p, struct de
 		large_begin(&c->large, p);
 }
 
+static void give_summary(struct consumer *c, struct worker_process *p, uint64_t now_ms)
+{
+	enum { REPORT_MS = 5000 }; /* A message is parked some time before its outcome arrives. */
+	const uint64_t since_ms = c->limits.wake_since_ms;
+	workers_summarize(
+		p, c->window.n_held != 0, since_ms != 0 ? now_ms - since_ms + REPORT_MS : 0);
+	c->limits.wake_since_ms = 0;
+}
+
 static void give_task(struct consumer *c, struct worker_process *p)
 {
 	const struct schedule_facts facts = schedule_facts_of(c, p);
@@ -60,7 +69,7 @@ static void give_task(struct consumer *c, struct worker_process *p)
 		workers_count_crash(p, a.crash);
 		break;
 	case TASK_SUMMARY:
-		workers_summarize(p, c->window.n_held != 0);
+		give_summary(c, p, facts.now_ms);
 		break;
 	}
 	if (a.runs_handler)

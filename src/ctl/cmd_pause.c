@@ -45,7 +45,9 @@ static int run_resume(struct ctl *ctl)
 	if (change(ctl, "SELECT @.resume_consumer($1)", 1))
 		(void)fprintf(stderr, "resumed: all daemons go on within 5 s\n");
 	else
-		(void)fprintf(stderr, "no operator had paused it; see inboxctl status\n");
+		(void)fprintf(stderr,
+			"no operator had paused it, but an open breaker tries again within 5 s; "
+			"see inboxctl status\n");
 	return EX_OK;
 }
 

@@ -154,8 +154,8 @@ static int run_status(struct ctl *ctl)
 	if (st->watch)
 		return watch(st);
 	const struct stats *s = need_counters(ctl);
-	bool is_ready =
-		health_is_ready(s, &reasons) && health_is_publishing(s) && health_has_no_gap(s);
+	bool is_ready = health_is_ready(s, &reasons) && health_is_flowing(s) &&
+		health_is_publishing(s) && health_has_no_gap(s);
 	status_add(&out, s, ctl->json ? STATUS_JSON : STATUS_TEXT, (uint64_t)time(NULL));
 	ctl_write(buf_bytes(&out));
 	if (!ctl->json && st->is_own_directory && ctl->config == NULL && geteuid() == 0)
@@ -177,7 +177,7 @@ const struct ctl_command ctl_status = {.name = "status",
 	.summary = "Shows what the inboxd on this host does, what is wrong, and what to do",
 	.details = "\nAny user may run this command.  --json prints all counters.  The exit code "
 		   "is 0\n"
-		   "if each consumer is consuming or was paused by an operator, no outbox is\n"
+		   "if each consumer is consuming or was paused by an operator, nothing is\n"
 		   "stalled, and no database has a gap; 1 otherwise; 69 if inboxd is not running.",
 	.options = options,
 	.n_options = 2,

@@ -180,6 +180,16 @@ bool db_error_is_full_disk(const char *state)
 	return starts_with_any(state, "53100");
 }
 
+bool db_error_is_missing_object(const char *state)
+{
+	return starts_with_any(state, "42P01 42703 42883 42704 3F000 42501");
+}
+
+bool db_error_may_be_about_data(const char *state)
+{
+	return starts_with_any(state, "23503 P0");
+}
+
 bool db_error_is_handlers_loss(const char *state)
 {
 	/* A server becomes read-only (25006) only in a failover, and ends an idle (25P03) or long

@@ -2,6 +2,7 @@
 /* Opens and closes a session, and tells what is known of it. */
 #include "db/internal.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "db/default_schema.h"
 #include "db/migrations.h"
@@ -70,6 +71,8 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 		err->rc = RC_UNAVAILABLE;
 		return err_ctx(err, "database \"%s\"", database->name);
 	}
+	c->backend = db_conn_backend(c);
+	c->opened_ms = clock_ms();
 	c->schema_name = xstrdup(schema);
 	sql_add_identifier(&c->schema, schema);
 	db_conn_patience(c, limits.statement_ms);

@@ -63,11 +63,17 @@ void db_conn_close(struct db_conn *c);
 /* The session is given up when an answer takes a few seconds longer than the limit for a statement;
  * 0: never.  COPY and the raw connection have no such limit. */
 void db_conn_patience(struct db_conn *c, uint32_t statement_ms);
-/* on_silence is asked first: true waits as long again.  With is_early a COMMIT has not been
- * answered for some seconds: its result is ignored, it is called so that the log can name the
- * reason.  on_wait is called when each wait begins and ends. */
+/* on_silence is asked first: true waits as long again.  It is also called with is_early after
+ * DB_EARLY_MS, so that the reason can be named; then true asks for another such call.  on_wait is
+ * called when each wait begins and ends. */
+enum { DB_EARLY_MS = 3000 };
 void db_conn_on_silence(struct db_conn *c, bool (*on_silence)(void *arg, bool is_early),
 	void (*on_wait)(void *arg, bool is_waiting), void *arg);
+
+/* For on_silence: how long the present wait has lasted. */
+uint64_t db_waited_ms(const struct db_conn *c);
+/* Lets the first early call come after first_ms, unless that is 0.  Ends db_has_cancelled. */
+void db_expect_locks(struct db_conn *c, uint32_t first_ms);
 
 /* Looks from a second session at one that does not answer.  It takes about twice connect_timeout_ms
  * for each address of the server, and the time of the name lookup.  Behind a pooler the session
@@ -76,8 +82,26 @@ enum db_seen {
 	DB_SEEN_NOTHING, /* the server does not answer either */
 	DB_SEEN_OTHER,   /* it answers; the session does something else, or is gone */
 	DB_SEEN_STANDBY, /* the session's COMMIT waits for a synchronous standby */
+	DB_SEEN_LOCK, /* it waits for a lock, and *ret is the session that all waiters wait for */
 };
-enum db_seen db_look_at(const struct config_database *database, const struct db_conn *c);
+struct db_holder {
+	char transaction[48]; /* Identifies the holder's present transaction. */
+	char name[200];       /* Is for people. */
+};
+/* If the holder is of another application, and its transaction stands between two blanks in
+ * to_cancel, the waiting statement fails as after lock_timeout. */
+enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
+	const char *to_cancel, struct db_holder *ret);
+bool db_has_cancelled(const struct db_conn *c);
+
+/* A server may not notice that the connection of a session has ended, and then keeps its locks. */
+struct db_orphan {
+	int backend; /* 0: there is none, or it cannot be identified. */
+	uint64_t opened_ms;
+};
+struct db_orphan db_orphan_of(const struct db_conn *c);
+/* Ends that session if it is still there.  c must have the same server, role and name. */
+void db_end_orphan(struct db_conn *c, struct db_orphan orphan);
 
 /* Opens a session to ask whether the server or the database makes new sessions read-only.  A
  * setting of the role or the conninfo does not count, but hides the others. */
@@ -378,8 +402,13 @@ const char *db_error_name(const char *sqlstate);
 bool db_error_is_refusal(const char *sqlstate);       /* at login: waiting does not help */
 bool db_error_is_serialization(const char *sqlstate); /* 40001, 40P01, …: run again at once */
 #define DB_CONNECTION_FAILURE "08006"
+#define DB_LOCK_NOT_AVAILABLE "55P03"
 bool db_error_is_snapshot_conflict(const char *sqlstate); /* 40001, but no deadlock */
 bool db_error_is_full_disk(const char *sqlstate);
+/* A table, column, function, type, schema or privilege is missing. */
+bool db_error_is_missing_object(const char *state);
+/* A foreign key is violated, or PL/pgSQL has raised an error. */
+bool db_error_may_be_about_data(const char *state);
 bool db_error_is_lock_timeout(const char *sqlstate);
 bool db_error_is_cancel(const char *sqlstate); /* by statement_timeout, or by somebody */
 /* A shutdown, the crash of another session, or an operator has ended this session. */

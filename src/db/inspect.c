@@ -2,9 +2,53 @@
 /* Opens a second session to find what a session waits for, or which settings inboxd overrides. */
 #include "db/internal.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
+#include "base/utf8.h"
 
-enum db_seen db_look_at(const struct config_database *database, const struct db_conn *c)
+#include <inttypes.h>
+
+/* Any role may read these columns of other sessions.  A prepared transaction has the pid 0. */
+static const char holder_sql[] =
+	"WITH RECURSIVE chain (pid) AS (SELECT $1::integer UNION "
+	"SELECT next FROM chain, pg_catalog.unnest(pg_catalog.pg_blocking_pids(pid)) AS next), "
+	"holder AS MATERIALIZED (SELECT pid, pg_catalog.concat(pid, ':', ("
+	"SELECT virtualtransaction FROM pg_catalog.pg_locks l WHERE l.pid = chain.pid LIMIT 1)) AS "
+	"id "
+	"FROM chain WHERE pid <> $1 AND pg_catalog.pg_blocking_pids(pid) = '{}' ORDER BY pid LIMIT "
+	"1) "
+	"SELECT id, CASE pid WHEN 0 THEN 'a prepared transaction' ELSE pg_catalog.format("
+	"'session %s (role %s, application \"%s\")', pid, usename, application_name) END, "
+	"CASE WHEN pg_catalog.strpos($2, pg_catalog.concat(' ', id, ' ')) > 0 AND application_name "
+	"IS DISTINCT FROM (SELECT application_name FROM pg_catalog.pg_stat_activity WHERE pid = "
+	"$1) "
+	"THEN pg_catalog.pg_cancel_backend($1) END "
+	"FROM holder LEFT JOIN pg_catalog.pg_stat_activity USING (pid)";
+
+static bool find_holder(
+	struct db_conn *other, struct db_conn *c, const char *to_cancel, struct db_holder *ret)
+{
+	AUTO(result) struct db_result *rows = NULL;
+	struct err ignored;
+	AUTO(free) char *pid = xasprintf("%d", db_conn_backend(c));
+	const struct db_value args[] = {{.data = pid}, {.data = to_cancel}};
+	if (db_conn_backend(c) == 0 ||
+		db_exec(other, holder_sql, 2, args, false, &rows, &ignored) != RC_OK ||
+		db_result_rows(rows) == 0)
+		return false;
+	utf8_clean(db_result_value(rows, 0, 0), ret->transaction, sizeof ret->transaction);
+	utf8_clean(db_result_value(rows, 0, 1), ret->name, sizeof ret->name);
+	c->has_cancelled |= db_result_text(rows, 0, 2) != NULL;
+	return true;
+}
+
+bool db_has_cancelled(const struct db_conn *c)
+{
+	return c->has_cancelled;
+}
+
+enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
+	const char *to_cancel, struct db_holder *ret)
 {
 	AUTO(free) char *sql =
 		xasprintf("SELECT 1 FROM pg_catalog.pg_stat_activity WHERE wait_event = 'SyncRep' "
@@ -15,13 +59,40 @@ enum db_seen db_look_at(const struct config_database *database, const struct db_
 	struct err ignored;
 	enum db_seen seen = DB_SEEN_NOTHING;
 
-	if (db_conn_open(database, "inboxd", (struct db_limits){0}, &other, &ignored) != RC_OK)
+	struct config_database same = *database;
+	same.schema = c->schema_name; /* Looking for it could wait for the same lock. */
+	if (db_conn_open(&same, "inboxd", (struct db_limits){0}, &other, &ignored) != RC_OK)
 		return seen;
 	other->patience_ms = database->connect_timeout_ms;
 	if (db_exec(other, sql, 0, NULL, false, &rows, &ignored) == RC_OK)
 		seen = db_result_rows(rows) != 0 ? DB_SEEN_STANDBY : DB_SEEN_OTHER;
+	if (seen == DB_SEEN_OTHER && find_holder(other, c, to_cancel, ret))
+		seen = DB_SEEN_LOCK;
 	db_conn_close(other);
 	return seen;
+}
+
+struct db_orphan db_orphan_of(const struct db_conn *c)
+{
+	return (struct db_orphan){c->is_lost ? c->backend : 0, c->opened_ms};
+}
+
+/* A later session may have got the pid.  Ending the wait for a standby would show a commit that a
+ * failover can undo. */
+void db_end_orphan(struct db_conn *c, struct db_orphan orphan)
+{
+	static const char sql[] =
+		"SELECT pg_catalog.pg_terminate_backend(pid) FROM pg_catalog.pg_stat_activity "
+		"WHERE pid = $1::integer AND usename = session_user AND "
+		"application_name = pg_catalog.current_setting('application_name') AND "
+		"backend_start <= pg_catalog.clock_timestamp() - $2::float8 * '1 ms'::interval AND "
+		"wait_event IS DISTINCT FROM 'SyncRep'";
+	AUTO(free) char *pid = xasprintf("%d", orphan.backend);
+	AUTO(free) char *age_ms = xasprintf("%" PRIu64, clock_ms() - orphan.opened_ms);
+	const struct db_value args[] = {{.data = pid}, {.data = age_ms}};
+	struct err ignored;
+	if (orphan.backend != 0)
+		(void)!db_exec(c, sql, 2, args, false, NULL, &ignored);
 }
 
 enum rc db_is_set_read_only(const struct config_database *database, bool *ret, struct err *err)

@@ -95,6 +95,10 @@ struct db_conn {
 	struct db_times times;   /* that we have set last in this transaction */
 
 	bool is_lost;
+	int backend; /* libpq forgets it with the connection */
+	uint64_t opened_ms, waiting_since_ms;
+	uint32_t first_look_ms; /* see db_expect_locks */
+	bool has_cancelled;     /* see db_look_at */
 	bool is_given_up;  /* by us: the server did not answer */
 	bool is_dismissed; /* by the server, with all other sessions */
 	bool is_unsafe;    /* COMMIT did not wait for the standbys */

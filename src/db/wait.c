@@ -7,11 +7,12 @@
 
 #include <openssl/ssl.h>
 #include <poll.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 
 enum {
 	MARGIN_MS = 3000, /* so that the server's own limit ends the statement first */
-	EARLY_MS = 3000,  /* after which the log should give the reason */
+	AGAIN_MS = 1000,  /* between two early looks */
 	GSS_POLL_MS = 50,
 };
 
@@ -51,29 +52,59 @@ static bool poll_server(const struct db_conn *c, bool has_unsent, uint64_t until
 	return ready != 0;
 }
 
+uint64_t db_waited_ms(const struct db_conn *c)
+{
+	return clock_ms() - c->waiting_since_ms;
+}
+
+void db_expect_locks(struct db_conn *c, uint32_t first_ms)
+{
+	c->first_look_ms = first_ms;
+	c->has_cancelled = false;
+}
+
+/* Behind a pooler only a wait for a standby can be seen. */
+static uint64_t first_look_at_ms(const struct db_conn *c)
+{
+	if (c->on_silence == NULL || c->patience_ms <= 4 * DB_EARLY_MS ||
+		!(c->is_committing || c->keep_statements))
+		return UINT64_MAX;
+	return c->waiting_since_ms + (c->first_look_ms != 0 ? c->first_look_ms : DB_EARLY_MS);
+}
+
+/* Returns the time of the next look. */
+static uint64_t look_early(struct db_conn *c)
+{
+	if (!c->on_silence(c->on_silence_arg, true))
+		return UINT64_MAX;
+	const uint64_t again_ms = clock_ms() + AGAIN_MS;
+	return MAX(again_ms, c->waiting_since_ms + DB_EARLY_MS);
+}
+
 /* Until all that was queued is sent, or until a result is there.  False: the session was given up,
  * or nothing can be sent any more. */
 static bool wait_until(struct db_conn *c, bool just_send)
 {
-	uint64_t since_ms = clock_ms();
-	bool is_early = c->is_committing && c->patience_ms > 4 * EARLY_MS;
+	uint64_t since_ms = c->waiting_since_ms = clock_ms();
+	uint64_t look_at_ms = first_look_at_ms(c);
 	for (;;) {
 		int unsent = PQflush(c->pg);
 		/* libpq reports errors with the next result. */
 		if (unsent < 0 || (just_send ? unsent == 0 : PQisBusy(c->pg) == 0))
 			return true;
-		uint64_t until_ms = since_ms + (is_early ? EARLY_MS : c->patience_ms);
+		uint64_t until_ms = MIN(look_at_ms, since_ms + c->patience_ms);
 		if (!poll_server(c, unsent > 0, until_ms) && c->patience_ms != 0 &&
 			clock_ms() >= until_ms) {
-			bool may_wait =
-				c->on_silence != NULL && c->on_silence(c->on_silence_arg, is_early);
-			if (!may_wait && !is_early) {
+			if (until_ms == look_at_ms) {
+				look_at_ms = look_early(c);
+			} else if (c->on_silence != NULL &&
+				c->on_silence(c->on_silence_arg, false)) {
+				since_ms = clock_ms();
+			} else {
 				c->is_lost = c->is_given_up = true;
 				(void)shutdown(PQsocket(c->pg), SHUT_RDWR);
 				return false;
 			}
-			since_ms = is_early ? since_ms : clock_ms();
-			is_early = false;
 		}
 		if (PQconsumeInput(c->pg) != 1)
 			return !just_send;

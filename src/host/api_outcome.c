@@ -56,6 +56,11 @@ void lend_spare_breaker(struct inboxd_call *call)
 	call->item->spares_breaker = true;
 }
 
+void lend_blame_handler(struct inboxd_call *call)
+{
+	call->item->blames_handler = true;
+}
+
 int32_t lend_duplicate(struct inboxd_call *call)
 {
 	call->item->is_duplicate = true;
@@ -196,6 +201,7 @@ int32_t lend_unprotected(struct inboxd_call *call, const char *reason)
 		call->item->unprotected = copy_reason(call, reason);
 	if (policy != UNPROTECTED_FAIL)
 		return INBOXD_DONE;
+	lend_blame_handler(call);
 	return lend_reject(call,
 		arena_printf(&call->host->calls.results,
 			"%s; that work is not rolled back, so check it before a retry; if messages "

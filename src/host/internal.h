@@ -402,7 +402,7 @@ void first_abi_adapt(struct host *h);
 	X(is_batched) X(short_wait) X(raised) X(failed_in) X(open_session) X(spare_breaker) \
 	X(set_timeout) X(cancel_timeout) \
 	X(alloc) X(json_tree) X(rows_tree) X(option_tree) X(unexpected) X(misuse) X(sqlstate) \
-	X(count) X(backtrace)
+	X(count) X(backtrace) X(blame_handler)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

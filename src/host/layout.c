@@ -135,7 +135,8 @@ AT(host, misuse, 720);
 AT(host, sqlstate, 728);
 AT(host, count, 736);
 AT(host, backtrace, 744);
-SIZE(host, 752);
+AT(host, blame_handler, 752);
+SIZE(host, 760);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

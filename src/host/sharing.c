@@ -161,7 +161,8 @@ enum db_wait sharing_wait(const struct sharing *s, bool is_joined)
 bool host_has_given_up(const struct host *h, const struct err *err)
 {
 	const struct sharing *s = &h->sharing;
-	return db_error_ends_short_wait(err, s->has_own_wait ? DB_WAIT_SHORT : s->wait) ||
+	const bool is_short = s->has_own_wait || (h->db != NULL && db_has_cancelled(h->db));
+	return db_error_ends_short_wait(err, is_short ? DB_WAIT_SHORT : s->wait) ||
 		db_error_cause(err->sqlstate) == DB_CAUSE_CHAINED_TRIGGER;
 }
 

@@ -4,7 +4,9 @@
 #include "host/tickets.h"
 
 #include "base/buf.h"
+#include "base/log.h"
 
+#include <errno.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -33,7 +35,7 @@ timer_t kill_timer_new(uint64_t at_ms)
 	struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGKILL};
 	timer_t timer;
 	if (timer_create(CLOCK_MONOTONIC, &event, &timer) != 0)
-		abort(); /* The kernel is out of memory. */
+		log_lack_and_exit("limiting the time of calls", errno);
 	arm(timer, at_ms);
 	return timer;
 }
@@ -44,7 +46,7 @@ struct tickets *tickets_new(void)
 	all->timer = kill_timer_new(0);
 	all->fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (all->fd < 0 || pthread_mutex_init(&all->lock, NULL) != 0)
-		abort(); /* The process is out of memory or descriptors. */
+		log_lack_and_exit("waiting for calls", errno);
 	return all;
 }
 

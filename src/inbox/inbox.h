@@ -61,6 +61,8 @@ void inbox_expect_handler(struct inbox *x);
 
 /* Whether the database has room: writes something and rolls it back. */
 enum rc inbox_probe(struct inbox *x, struct err *err) MUST_CHECK;
+/* The same, and whether messages can be parked and a commit becomes durable. */
+enum rc inbox_probe_parking(struct inbox *x, struct err *err) MUST_CHECK;
 
 /* The broker that messages come from, as in struct mq_place; places is "" until it was reached. */
 struct inbox_origin {
@@ -168,6 +170,7 @@ struct park {
 	const struct attached *attached; /* of the attempt that has failed; NULL: there was none */
 	uint32_t attempts, crashes;
 	uint64_t delay_ms;
+	bool is_delay_asked;      /* by the handler, so nothing may shorten it */
 	uint64_t not_before_ms;   /* since 1970; 0: it names no time */
 	struct bytes preliminary; /* the key that it would have without a route */
 	struct array *former;     /* its fingerprints by earlier rules; or NULL */
@@ -300,6 +303,7 @@ struct due due_of_row(struct db_result *res, size_t row);
 enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err) MUST_CHECK;
 
 struct parked_summary {
+	int64_t resumed_at;       /* changes with each inboxctl resume */
 	uint64_t next_due_ms;     /* until the next retry is due; UINT64_MAX: none waits */
 	uint32_t parked;          /* those that count for parked.max, and up to that */
 	bool has_never_run;       /* one that is due was parked before its first attempt */
@@ -314,9 +318,12 @@ struct parked_summary {
 enum rc inbox_summarize_parked(
 	struct inbox *x, bool must_count, struct parked_summary *ret, struct err *err) MUST_CHECK;
 
-/* Whether the last message that was parked near the queue's delivery limit, and has not run yet,
- * had used two thirds of that limit.  Then those that are still in the queue have little left. */
-enum rc inbox_is_at_risk(struct inbox *x, bool *ret, struct err *err) MUST_CHECK;
+/* The delivery count of the last message that was parked near the queue's limit, or 0.  It says how
+ * much those that are still in the queue have left. */
+enum rc inbox_last_deliveries(struct inbox *x, uint32_t *ret, struct err *err) MUST_CHECK;
+
+/* Ends the backoff of the messages that have failed within this time. */
+enum rc inbox_wake_failed(struct inbox *x, uint64_t within_ms, struct err *err) MUST_CHECK;
 
 /* Gives back the attempt of a retry that an outage ended, or that has failed beside others. */
 enum give_back {

@@ -122,6 +122,7 @@ static void add_row(struct buf *out, const struct inbox *x, const struct park *p
 	add_text(out, "reason", park_reason_name(p->reason));
 	add_text(out, "detail", p->detail != NULL ? p->detail : "");
 	add_text(out, "sqlstate", p->sqlstate != NULL ? p->sqlstate : "");
+	add_text(out, "asked_until", p->is_delay_asked ? "infinity" : NULL);
 	add_number(out, "attempts", true, p->attempts);
 	add_number(out, "crashes", true, p->crashes);
 	/* A stream may be read again. */
@@ -341,4 +342,15 @@ enum rc inbox_park_end(struct inbox *x, struct err *err)
 		return err->rc;
 	inbox_note_key(x, NOTE_STORED, bytes_of(NULL, 0));
 	return RC_OK;
+}
+
+enum rc inbox_probe_parking(struct inbox *x, struct err *err)
+{
+	if (inbox_probe(x, err) == RC_OK) {
+		inbox_send(
+			x, END_SAFE, "SELECT @.probe_parked($1)", VALUES(VALUE_INT(x->id)), NULL);
+		if (inbox_wait(x, NULL, err) == RC_OK)
+			return RC_OK;
+	}
+	return err_ctx(err, "the database cannot store messages");
 }

@@ -341,10 +341,11 @@ static const char summarize_sql[] =
 	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer LIMIT 1), "
 	"s.next, s.mark, p.need, p.readmit, extract(epoch FROM pg_catalog.clock_timestamp() - "
 	"least(p.next_at, p.other_at))::bigint, p.other_at < coalesce(p.next_at, 'infinity'), "
-	"p.visited, " INBOX_RUNNING_SQL ", " LINEAGE_SIGN_SQL " "
+	"p.visited, (SELECT resumed_at FROM @.consumer WHERE id = $1::integer), " INBOX_RUNNING_SQL
+	", " LINEAGE_SIGN_SQL " "
 	"FROM @.stream_position($1::integer, $3::text) s, "
 	"@.survey_from($8::text, $1::integer, $6::integer, $7::bigint) p";
-enum { SUMMARY_NEED = 6, SUMMARY_VISITED = 10, SUMMARY_SIGN = 12 };
+enum { SUMMARY_NEED = 6, SUMMARY_VISITED = 10, SUMMARY_RESUMED, SUMMARY_SIGN = 13 };
 
 static enum rc ask_summary(
 	struct inbox *x, bool must_count, bool may_write, struct db_result **ret, struct err *err)
@@ -386,6 +387,7 @@ enum rc inbox_summarize_parked(
 	ret->parked = (uint32_t)db_result_int(res, 0, 1);
 	ret->position.offset = (uint64_t)db_result_int(res, 0, 4);
 	ret->position.mark = (uint64_t)db_result_int(res, 0, 5);
+	ret->resumed_at = db_result_int(res, 0, SUMMARY_RESUMED);
 	ret->has_never_run = db_result_int(res, 0, 2) != 0;
 	ret->readmit = (enum readmit)db_result_int(res, 0, SUMMARY_NEED);
 	ret->other_rules = (int32_t)db_result_int(res, 0, 7);
@@ -395,7 +397,14 @@ enum rc inbox_summarize_parked(
 	return RC_OK;
 }
 
-enum rc inbox_is_at_risk(struct inbox *x, bool *ret, struct err *err)
+enum rc inbox_wake_failed(struct inbox *x, uint64_t within_ms, struct err *err)
+{
+	inbox_send(x, END_QUICK, "SELECT @.wake_failed($1, $2, $3)",
+		VALUES(VALUE_INT(x->id), VALUE_INT(x->rules), VALUE_INT(within_ms)), NULL);
+	return inbox_wait(x, "ending the backoff of retries", err);
+}
+
+enum rc inbox_last_deliveries(struct inbox *x, uint32_t *ret, struct err *err)
 {
 	static const char sql[] =
 		"SELECT properties FROM @.parked WHERE consumer = $1::integer AND state = "
@@ -408,9 +417,11 @@ enum rc inbox_is_at_risk(struct inbox *x, bool *ret, struct err *err)
 	inbox_send(x, END_QUICK, sql, VALUES(VALUE_INT(x->id)), &res);
 	if (inbox_wait(x, "looking for parked messages", err) != RC_OK)
 		return err->rc;
-	*ret = db_result_rows(res) != 0 && props_decode(db_result_value(res, 0, 0), &props) &&
+	const bool has_count = db_result_rows(res) != 0 &&
+		props_decode(db_result_value(res, 0, 0), &props) &&
 		props_header(&props, bytes_str("x-delivery-count"), &count) &&
-		count.kind == FIELD_INTEGER && count.integer >= x->consumer->delivery_limit * 2 / 3;
+		count.kind == FIELD_INTEGER;
+	*ret = has_count ? (uint32_t)count.integer : 0;
 	return RC_OK;
 }
 

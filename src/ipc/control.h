@@ -15,6 +15,7 @@ enum control_kind {
 	CONTROL_GONE,       /* that worker is reaped; its crash report may come with it */
 	CONTROL_DRAIN,      /* stop taking, finish what runs, give the rest back, exit */
 	CONTROL_REPLACE,    /* end that worker when it is free; answered by struct control_answer */
+	CONTROL_TRY,        /* a reload has kept the consumer: an open breaker tries at once */
 };
 
 struct control {
@@ -27,6 +28,7 @@ struct control {
 	uint8_t timed_out;   /* by us, because its handler took too long */
 	uint8_t over_memory; /* it held more than it may, then or when we killed it for that */
 	uint8_t handler_ran; /* a handler had been started for what it had not answered for */
+	uint64_t running_tag; /* see STATS_running_tag */
 	uint64_t timeout_ms; /* CONTROL_DRAIN */
 };
 

@@ -60,6 +60,7 @@ static void summary(struct codec *c, struct summary *s)
 	NUMBER(c, s->parked);
 	NUMBER(c, s->flags);
 	NUMBER(c, s->late_s);
+	NUMBER(c, s->resumed_at);
 	rest(c, &s->pause);
 }
 
@@ -97,7 +98,8 @@ static bool command_fields(struct codec *c, struct command *m)
 		short_text(c, &m->crashed.report);
 		return true;
 	case TO_SUMMARIZE:
-		NUMBER(c, m->has_deliveries);
+		NUMBER(c, m->summarize.has_deliveries);
+		NUMBER(c, m->summarize.wake_ms);
 		return true;
 	case TO_PARK_END:
 	case TO_PARK_ABORT:
@@ -165,8 +167,10 @@ static bool notice_fields(struct codec *c, struct notice *m)
 	case FROM_DELAYED:
 		ENUM(c, m->delayed, OUTCOME_COUNT - 1);
 		return true;
-	case FROM_LEAVING:
 	case FROM_AT_RISK:
+		NUMBER(c, m->deliveries);
+		return true;
+	case FROM_LEAVING:
 	case FROM_CALLING:
 		return true;
 	}

@@ -41,7 +41,11 @@ struct command {
 			bool timed_out;
 			struct bytes detail, report;
 		} crashed;           /* TO_CRASHED */
-		bool has_deliveries; /* TO_SUMMARIZE */
+		struct {
+			bool has_deliveries;
+			uint64_t
+				wake_ms; /* Retries that have failed within this time become due. */
+		} summarize;             /* TO_SUMMARIZE */
 	};
 };
 
@@ -52,6 +56,7 @@ struct summary {
 	uint8_t flags;   /* The flags are bits of enum summary_flag. */
 	uint32_t late_s; /* Says how long the oldest due message has been due. */
 	struct bytes pause; /* Says who paused the consumer and why, or is empty. */
+	int64_t resumed_at; /* Changes with each inboxctl resume. */
 };
 
 struct notice {
@@ -94,6 +99,7 @@ struct notice {
 			enum outcome outcome;
 		} retry_call;         /* FROM_RETRY_BEGUN, FROM_RETRY_CALL */
 		enum outcome delayed; /* FROM_DELAYED */
+		uint32_t deliveries;  /* FROM_AT_RISK */
 	};
 };
 

@@ -29,7 +29,7 @@ struct outcome_traits {
 	X(OUTCOME_DONE, "processed", .settles = 1, .waits_for_flush = 1, .is_key_done = 1) \
 	/* The message has failed, and is parked. */ \
 	X(OUTCOME_PARKED, "parked", .settles = 1, .adds_parked = 1, .is_failure = 1) \
-	/* The same, but the handler says that other messages will not fail for that reason. */ \
+	/* The same, but other messages need not fail for that reason. */ \
 	X(OUTCOME_OWN_FAILURE, "parked", .settles = 1, .adds_parked = 1) \
 	/* The work was committed before. */ \
 	X(OUTCOME_DUPLICATE, "duplicate", .settles = 1, .waits_for_flush = 1, .is_key_done = 1, \
@@ -41,7 +41,7 @@ struct outcome_traits {
 		.skips_handler = 1) \
 	/* The message is parked behind an older message of its entity. */ \
 	X(OUTCOME_BEHIND, "parked", .settles = 1, .adds_parked = 1, .skips_handler = 1) \
-	/* The message is parked, because the service that the handler calls stays busy. */ \
+	/* The message is parked, because a service stays busy, or a row stays locked. */ \
 	X(OUTCOME_SET_BACK, "parked", .settles = 1, .adds_parked = 1) \
 	/* The message is parked until the time that it names. */ \
 	X(OUTCOME_DELAYED, "parked", .settles = 1, .skips_handler = 1) \
@@ -55,6 +55,8 @@ struct outcome_traits {
 	X(OUTCOME_PARKED_DUE, "parked", .settles = 1, .adds_parked = 1) \
 	/* Another transaction holds the key, so the message runs later. */ \
 	X(OUTCOME_BUSY, NULL, .is_no_attempt = 1) \
+	/* A statement has waited too long for a lock.  The message keeps its place. */ \
+	X(OUTCOME_LOCKED, NULL, .is_no_attempt = 1) \
 	/* Parked messages of the entity are running, so the message runs later.  Others pass it. */ \
 	X(OUTCOME_FOLLOWS, NULL, .is_no_attempt = 1, .skips_handler = 1) \
 	/* The batch has failed, so the message runs again alone. */ \

@@ -56,7 +56,7 @@ enum notice_type {
 	FROM_OFFSET,     /* the position in a stream; comes before each summary */
 	FROM_LEAVING,    /* comes before an answer: the worker ends after that answer */
 	FROM_HELD_BACK,  /* comes before an answer: see hold_back in inboxd/handler.h */
-	FROM_AT_RISK,    /* before FROM_READY: see inbox_is_at_risk */
+	FROM_AT_RISK,    /* before FROM_READY: see inbox_last_deliveries */
 	FROM_START,      /* before FROM_OFFSET: see inbox_begin_stream */
 	FROM_CALLING,    /* the worker takes the next command */
 	FROM_CALLS,      /* as FROM_OUTCOMES, for items of any TO_CALLS */
@@ -120,6 +120,7 @@ uint64_t loss_delay_ms(uint32_t losses);
 	X(PARK_BROKEN, "broken")                 \
 	X(PARK_UNKNOWN, "unknown")               \
 	X(PARK_HELD_BACK, "held_back")           \
+	X(PARK_LOCKED, "locked")                 \
 	X(PARK_BEHIND, "behind")                 \
 	X(PARK_NOT_BEFORE, "not_before")         \
 	X(PARK_GROUP, "group")                   \

@@ -13,6 +13,8 @@ enum mq_cause mq_cause_of(uint16_t code, const char *text)
 		return MQ_CAUSE_LEADER_LOCATOR;
 	if (code == AMQP_PRECONDITION_FAILED && strstr(text, MQ_CLASSIC_ONLY) != NULL)
 		return MQ_CAUSE_NOT_CLASSIC;
+	if (strstr(text, "consumers per channel") != NULL)
+		return MQ_CAUSE_CONSUMER_MAX;
 	if (strstr(text, MQ_STREAM_OFFSET) != NULL)
 		return MQ_CAUSE_NOT_STREAM;
 	if (strstr(text, MQ_QUEUE_TYPE) != NULL)

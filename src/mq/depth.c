@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* The depth of a queue, by a passive queue.declare.  It has a channel of its own: a refusal closes
  * the channel, and a slow answer delays all that was sent behind the question.  RabbitMQ 4.2.6 and
- * 4.3.0 refuse it to users who may only read (rabbitmq-server pull request 16272). */
+ * 4.3.0 refuse it to users who may only read (rabbitmq-server pull request 16272).  Bindings are
+ * repeated on the same channel. */
 #include "mq/internal.h"
 
 bool mq_may_ask_depth(const struct mq_conn *c)
@@ -9,18 +10,59 @@ bool mq_may_ask_depth(const struct mq_conn *c)
 	return c->depth_state != DEPTH_REFUSED && amqp_get_channel_max(c->amqp) >= MQ_DEPTH_CHANNEL;
 }
 
-enum rc mq_ask_depth(struct mq_conn *c, const char *queue, struct err *err)
+static bool is_waiting(const struct mq_conn *c)
+{
+	return c->depth_state == DEPTH_ASKED || c->depth_state == DEPTH_BINDING;
+}
+
+static enum rc request(struct mq_conn *c, enum mq_depth_state state, amqp_method_number_t id,
+	const void *method, struct err *err)
 {
 	const amqp_channel_open_t open = {.out_of_band = amqp_empty_bytes};
-	const amqp_queue_declare_t ask = {.queue = amqp_cstring_bytes(queue), .passive = 1};
-	if (c->depth_state == DEPTH_ASKED || !mq_may_ask_depth(c))
-		return RC_OK;
 	if (c->depth_state == DEPTH_CLOSED &&
 		mq_send_method(c, MQ_DEPTH_CHANNEL, AMQP_CHANNEL_OPEN_METHOD, &open, err) != RC_OK)
 		return err->rc;
-	c->depth_state = DEPTH_ASKED;
+	c->depth_state = state;
 	amqp_maybe_release_buffers_on_channel(c->amqp, MQ_DEPTH_CHANNEL);
-	return mq_send_method(c, MQ_DEPTH_CHANNEL, AMQP_QUEUE_DECLARE_METHOD, &ask, err);
+	return mq_send_method(c, MQ_DEPTH_CHANNEL, id, method, err);
+}
+
+enum rc mq_ask_depth(struct mq_conn *c, const char *queue, struct err *err)
+{
+	const amqp_queue_declare_t ask = {.queue = amqp_cstring_bytes(queue), .passive = 1};
+	if (is_waiting(c) || !mq_may_ask_depth(c))
+		return RC_OK;
+	return request(c, DEPTH_ASKED, AMQP_QUEUE_DECLARE_METHOD, &ask, err);
+}
+
+bool mq_may_rebind(const struct mq_conn *c)
+{
+	return !is_waiting(c) && mq_may_ask_depth(c);
+}
+
+enum rc mq_rebind(
+	struct mq_conn *c, const char *queue, const struct config_binding *b, struct err *err)
+{
+	const amqp_queue_bind_t bind = mq_bind_method(queue, b);
+	c->rebind_refusal[0] = '\0';
+	return request(c, DEPTH_BINDING, AMQP_QUEUE_BIND_METHOD, &bind, err);
+}
+
+const char *mq_rebind_refusal(const struct mq_conn *c)
+{
+	return c->rebind_refusal;
+}
+
+static void note_refusal(struct mq_conn *c, const amqp_channel_close_t *m)
+{
+	if (c->depth_state == DEPTH_BINDING) {
+		mq_text(c->rebind_refusal, m->reply_text);
+		c->depth_state = DEPTH_CLOSED;
+		return;
+	}
+	c->depth = m->reply_code == AMQP_NOT_FOUND ? MQ_NO_QUEUE : MQ_NO_DEPTH;
+	c->depth_state = m->reply_code == AMQP_NOT_FOUND ? DEPTH_CLOSED : DEPTH_REFUSED;
+	c->n_depth_answers++;
 }
 
 enum rc mq_read_depth(struct mq_conn *c, const amqp_method_t *method, struct err *err)
@@ -31,12 +73,11 @@ enum rc mq_read_depth(struct mq_conn *c, const amqp_method_t *method, struct err
 		c->n_consumers = m->consumer_count;
 		c->depth_state = DEPTH_ANSWERED;
 		c->n_depth_answers++;
+	} else if (method->id == AMQP_QUEUE_BIND_OK_METHOD) {
+		c->depth_state = DEPTH_ANSWERED;
 	} else if (method->id == AMQP_CHANNEL_CLOSE_METHOD) {
-		const amqp_channel_close_t *m = method->decoded;
 		const amqp_channel_close_ok_t ok = {0};
-		c->depth = m->reply_code == AMQP_NOT_FOUND ? MQ_NO_QUEUE : MQ_NO_DEPTH;
-		c->depth_state = m->reply_code == AMQP_NOT_FOUND ? DEPTH_CLOSED : DEPTH_REFUSED;
-		c->n_depth_answers++;
+		note_refusal(c, method->decoded);
 		return mq_send_method(c, MQ_DEPTH_CHANNEL, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok, err);
 	}
 	return RC_OK;

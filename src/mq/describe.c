@@ -76,6 +76,25 @@ static void add_json(struct buf *out, const struct settings *s)
 	buf_add_str(out, "}}");
 }
 
+/* A declaration without a type gets the default of its virtual host, so no refusal may have named
+ * the type yet. */
+static void learn_type(struct mq_conn *c, const char *queue, struct settings *s)
+{
+	struct err ignored;
+	for (size_t i = 0; i < s->n; i++)
+		if (strcmp(s->arguments[i].name, MQ_QUEUE_TYPE) == 0)
+			return;
+	if (s->n == ARGUMENTS_MAX)
+		return;
+	s->arguments[s->n++] = (struct config_argument){.name = UNCONST(MQ_QUEUE_TYPE),
+		.kind = ARGUMENT_STRING,
+		.string = UNCONST("classic")};
+	(void)declare(c, queue, s, false, &ignored);
+	s->n--;
+	if (c->refusal_code != 0 && c->refusal.cause == MQ_CAUSE_QUEUE_TYPE)
+		(void)learn(s, c->refusal.text);
+}
+
 enum rc mq_describe_queue(struct mq_conn *c, const char *queue, struct buf *out, struct err *err)
 {
 	AUTO(settings) struct settings s = {.durable = true};
@@ -84,6 +103,7 @@ enum rc mq_describe_queue(struct mq_conn *c, const char *queue, struct buf *out,
 	for (int i = 0; i < ARGUMENTS_MAX; i++) {
 		if (declare(c, queue, &s, false, err) == RC_OK ||
 			(c->refusal_code != 0 && c->refusal.cause == MQ_CAUSE_LEADER_LOCATOR)) {
+			learn_type(c, queue, &s);
 			add_json(out, &s);
 			return RC_OK;
 		}
@@ -137,4 +157,34 @@ enum rc mq_ask_management(const struct config_broker *broker, const char *kind, 
 		buf_add(out, h.answer.data, h.answer.size);
 	http_done(&h);
 	return rc == RC_OK ? RC_OK : err_ctx(err, "management API");
+}
+
+/* ---- reading a description ------------------------------------------------------------------- */
+
+char *mq_text_at(struct bytes json, const char *before, const char *name)
+{
+	AUTO(free) char *pointer = xasprintf("%s%s", before, name);
+	AUTO(buf) struct buf text = {0};
+	struct json value;
+	if (!json_find(bytes_or_empty(json), pointer, &value) || value.kind == JSON_ABSENT)
+		return NULL;
+	json_text(&value, &text);
+	return xstrdup(buf_str(&text));
+}
+
+int64_t mq_queue_number(struct bytes queue, const char *name)
+{
+	AUTO(free) char *argument = mq_text_at(queue, "/arguments/x-", name);
+	AUTO(free) char *policy = mq_text_at(queue, "/effective_policy_definition/", name);
+	int64_t a = argument != NULL ? strtoll(argument, NULL, 10) : MQ_NOT_SET;
+	int64_t p = policy != NULL ? strtoll(policy, NULL, 10) : MQ_NOT_SET;
+	return (a < 0 || p < 0) == (a > p) ? a : p;
+}
+
+bool mq_queue_has_type(struct bytes queue, const char *type)
+{
+	AUTO(free) char *own = mq_text_at(queue, "/type", "");
+	AUTO(free) char *declared = mq_text_at(queue, "/arguments/", MQ_QUEUE_TYPE);
+	return (own != NULL && strcmp(own, type) == 0) ||
+		(declared != NULL && strcmp(declared, type) == 0);
 }

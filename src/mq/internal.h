@@ -25,7 +25,7 @@ struct mq_content {
 };
 
 /* Of the channel that asks for the depth of the queue. */
-enum mq_depth_state { DEPTH_CLOSED, DEPTH_ASKED, DEPTH_ANSWERED, DEPTH_REFUSED };
+enum mq_depth_state { DEPTH_CLOSED, DEPTH_ASKED, DEPTH_BINDING, DEPTH_ANSWERED, DEPTH_REFUSED };
 
 struct mq_conn {
 	amqp_connection_state_t amqp;
@@ -38,6 +38,8 @@ struct mq_conn {
 	bool is_lost;
 	bool is_unreadable; /* a frame could not be decoded, so the next one cannot be found */
 	bool is_channel_open;
+	uint32_t n_channels;
+	unsigned version; /* as in struct mq_place */
 	char consumer_name[MQ_SHORT_MAX - 20];
 	char consumer_tag[MQ_SHORT_MAX + 1]; /* the name and the number of basic.consume */
 	char probe_tag[MQ_SHORT_MAX + 1];    /* of mq_probe's consumer; "": never used */
@@ -48,6 +50,7 @@ struct mq_conn {
 	int64_t depth; /* see mq_depth */
 	uint32_t n_consumers;
 	uint64_t n_depth_answers;
+	char rebind_refusal[MQ_TEXT_SIZE];
 	char replaced_tag[MQ_SHORT_MAX + 1]; /* see mq_consume_anew; "" once it has ended */
 	char witness_tag[MQ_SHORT_MAX + 1];  /* see mq_witness_begin */
 	bool has_witness;
@@ -90,6 +93,7 @@ static inline amqp_table_entry_t mq_text_entry(const char *name, const char *val
 }
 
 amqp_table_entry_t mq_argument_entry(const struct config_argument *a);
+amqp_queue_bind_t mq_bind_method(const char *queue, const struct config_binding *b);
 
 static inline amqp_bytes_t mq_amqp_bytes(struct bytes b)
 {

@@ -42,6 +42,7 @@ enum mq_cause {
 	MQ_CAUSE_QUEUE_TYPE,     /* a declaration: the queue has another type */
 	MQ_CAUSE_LEADER_LOCATOR, /* a declaration: the argument that the broker checks last */
 	MQ_CAUSE_ARGUMENT,       /* a declaration: no such queue can have an argument */
+	MQ_CAUSE_CONSUMER_MAX,   /* of MQ_CLOSED: the channel may have no further consumer */
 };
 
 /* Pointers live until the next call of mq_read or of anything that waits. */
@@ -139,6 +140,15 @@ enum rc mq_reject(struct mq_conn *c, uint64_t tag, struct err *err) MUST_CHECK;
 enum rc mq_declare(struct mq_conn *c, const char *queue, const struct config_topology *topology,
 	struct err *err) MUST_CHECK;
 
+/* These are the parts of mq_declare.  mq_ensure_queue leaves an existing queue unchecked. */
+enum rc mq_ensure_queue(struct mq_conn *c, const char *queue,
+	const struct config_topology *topology, bool *ret_is_new, struct err *err) MUST_CHECK;
+enum rc mq_bind(struct mq_conn *c, const char *queue, const struct config_binding *b,
+	struct err *err) MUST_CHECK;
+void mq_log_new_queue(const char *queue, bool has_existed);
+/* Grows whenever the channel is opened. */
+uint32_t mq_channels_opened(const struct mq_conn *c);
+
 /* What to do when the broker refuses, with this code, to let us consume from a queue. */
 const char *mq_consume_remedy(uint16_t code, const struct config_topology *topology);
 
@@ -165,6 +175,21 @@ enum rc mq_describe_queue(
  * there is no such thing. */
 enum rc mq_ask_management(const struct config_broker *broker, const char *kind, const char *name,
 	const char *rest, struct buf *out, struct err *err) MUST_CHECK;
+
+/* These read such a description.  mq_text_at joins a JSON pointer from two parts, and returns a
+ * text that the caller frees, or NULL. */
+char *mq_text_at(struct bytes json, const char *before, const char *name);
+/* Of an argument and a policy the lower one holds.  A negative number is no limit. */
+#define MQ_NOT_SET INT64_MIN
+int64_t mq_queue_number(struct bytes queue, const char *name);
+bool mq_queue_has_type(struct bytes queue, const char *type);
+
+/* Repeats a binding on the channel of mq_ask_depth, without waiting.  Only if mq_may_rebind. */
+enum rc mq_rebind(struct mq_conn *c, const char *queue, const struct config_binding *b,
+	struct err *err) MUST_CHECK;
+bool mq_may_rebind(const struct mq_conn *c);
+/* Why the broker has refused the last mq_rebind; "": it has not. */
+const char *mq_rebind_refusal(const struct mq_conn *c);
 
 /* Asks how many messages are ready in the queue, on a second channel.  mq_read takes the answer
  * without an event. */

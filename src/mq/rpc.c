@@ -24,6 +24,7 @@ enum rc mq_answer_close(
 	const amqp_connection_close_ok_t ok = {0};
 	*ret = (struct mq_event){.kind = MQ_CLOSED, .code = m->reply_code};
 	mq_text(ret->text, m->reply_text);
+	ret->cause = mq_cause_of(ret->code, ret->text);
 	c->patience_ms = 0; /* The close-ok is optional, so the write must not wait. */
 	(void)!mq_send_method(c, 0, AMQP_CONNECTION_CLOSE_OK_METHOD, &ok, err);
 	c->is_lost = true;
@@ -78,7 +79,13 @@ enum rc mq_channel_reopen(struct mq_conn *c, struct err *err)
 	amqp_channel_open_t m = {0};
 	enum rc rc = mq_call(c, AMQP_CHANNEL_OPEN_METHOD, AMQP_CHANNEL_OPEN_OK_METHOD, &m, err);
 	c->is_channel_open = rc == RC_OK;
+	c->n_channels++;
 	return rc;
+}
+
+uint32_t mq_channels_opened(const struct mq_conn *c)
+{
+	return c->n_channels;
 }
 
 enum rc mq_confirm_select(struct mq_conn *c, struct err *err)

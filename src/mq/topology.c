@@ -3,6 +3,7 @@
 #include "mq/internal.h"
 
 #include "base/fd.h"
+#include "base/log.h"
 #include "mq/classify.h"
 
 amqp_table_entry_t mq_argument_entry(const struct config_argument *a)
@@ -79,6 +80,13 @@ static enum rc declare_queue(struct mq_conn *c, const char *queue, const struct 
 {
 	struct err as_classic;
 	const char *type = t->type == NULL && !t->durable ? "classic" : t->type;
+	const struct config_argument *limit = config_delivery_limit_argument(t);
+	if (limit != NULL && limit->integer < 0 && c->version < 4)
+		return err_set(err, RC_FATAL,
+			"declaring queue %s: with x-delivery-limit -1, RabbitMQ 3 drops each "
+			"message "
+			"that comes back; remove it from topology.arguments",
+			queue);
 	enum rc rc = declare_as(c, queue, t, type, just_try, err);
 	if (rc != RC_OK && !t->durable && c->is_lost)
 		return err_set(err, rc,
@@ -94,13 +102,37 @@ static enum rc declare_queue(struct mq_conn *c, const char *queue, const struct 
 	return rc;
 }
 
-static enum rc bind_queue(
+enum rc mq_ensure_queue(struct mq_conn *c, const char *queue,
+	const struct config_topology *topology, bool *ret_is_new, struct err *err)
+{
+	*ret_is_new = mq_find_queue(c, queue, err) == RC_REJECT;
+	if (c->is_lost || (!c->is_channel_open && mq_channel_reopen(c, err) != RC_OK))
+		return err->rc;
+	return *ret_is_new ? declare_queue(c, queue, topology, false, err) : RC_OK;
+}
+
+void mq_log_new_queue(const char *queue, bool has_existed)
+{
+	if (has_existed)
+		log_event(L_WARNING, "queue_recreated", LS("queue", queue),
+			LS("reason", "the queue was gone, and has been declared again"),
+			LS("next", "let publishers send again what it had, or has missed"));
+	else
+		log_event(L_INFO, "queue_created", LS("queue", queue));
+}
+
+amqp_queue_bind_t mq_bind_method(const char *queue, const struct config_binding *b)
+{
+	return (amqp_queue_bind_t){.queue = amqp_cstring_bytes(queue),
+		.exchange = amqp_cstring_bytes(b->exchange),
+		.routing_key = amqp_cstring_bytes(b->routing_key != NULL ? b->routing_key : "")};
+}
+
+enum rc mq_bind(
 	struct mq_conn *c, const char *queue, const struct config_binding *b, struct err *err)
 {
 	AUTO(free) char *what = xasprintf("binding queue %s to exchange %s", queue, b->exchange);
-	amqp_queue_bind_t m = {.queue = amqp_cstring_bytes(queue),
-		.exchange = amqp_cstring_bytes(b->exchange),
-		.routing_key = amqp_cstring_bytes(b->routing_key != NULL ? b->routing_key : "")};
+	amqp_queue_bind_t m = mq_bind_method(queue, b);
 	return answer(c, mq_call(c, AMQP_QUEUE_BIND_METHOD, AMQP_QUEUE_BIND_OK_METHOD, &m, err),
 		what, err);
 }
@@ -110,7 +142,7 @@ enum rc mq_declare(struct mq_conn *c, const char *queue, const struct config_top
 {
 	enum rc rc = declare_queue(c, queue, topology, false, err);
 	for (size_t i = 0; rc == RC_OK && i < topology->n_bindings; i++)
-		rc = bind_queue(c, queue, &topology->bindings[i], err);
+		rc = mq_bind(c, queue, &topology->bindings[i], err);
 	return rc;
 }
 

@@ -59,6 +59,7 @@ void broker_disconnect(struct publisher *p, bool is_polite)
 	(void)epoll_ctl(p->events, EPOLL_CTL_DEL, mq_conn_fd(p->mq), NULL);
 	mq_conn_close(p->mq, is_polite && !p->is_blocked);
 	p->mq = NULL;
+	p->declare_at_ms = 0;
 	p->is_blocked = false;
 	errors_set(&p->errors, PUBLISHER_BLOCKED, "");
 	p->channels++;

@@ -53,6 +53,11 @@ struct publisher {
 	struct destinations destinations;
 	uint64_t slow_tag; /* broker_await_answers ignores the delivery tags up to slow_tag. */
 
+	/* The members below describe the consumers' bindings (topology.c). */
+	const struct config *config; /* Its consumers have only a queue and a topology. */
+	uint64_t declared_ms, declare_at_ms;
+	struct buf unbound; /* Lists the exchanges of failed bindings, each with a NUL. */
+
 	struct schedule *schedules; /* The publisher owns the array. */
 	size_t n_schedules;
 
@@ -70,6 +75,16 @@ bool publisher_must_poll(const struct publisher *p, uint64_t now_ms);
 void publisher_poll(struct publisher *p);
 /* Records the broker's answers at a stop, and releases the lease.  The session must be open. */
 enum rc publisher_last_poll(struct publisher *p, struct err *err) MUST_CHECK;
+
+/* ---- topology.c ------------------------------------------------------------------------------ */
+
+/* Declares on a new connection, from time to time, and after topology_doubt.  The connection must
+ * be open, and may be lost. */
+void topology_declare_if_due(struct publisher *p);
+/* Notes that a message has failed, perhaps because the broker has forgotten something. */
+void topology_doubt(struct publisher *p);
+/* Returns whether a consumer would miss the messages of this exchange. */
+bool topology_is_unbound(const struct publisher *p, struct bytes exchange);
 
 /* ---- schedules.c ----------------------------------------------------------------------------- */
 

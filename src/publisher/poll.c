@@ -85,6 +85,7 @@ static void report_outcomes(struct publisher *p, size_t n)
 		if (f->error == NULL)
 			continue;
 		p->failing_polls = FAILING_POLLS;
+		topology_doubt(p);
 		errors_reason(f->error, reason);
 		if (errors_should_log(&p->errors, reason, clock_ms()))
 			log_event(L_WARNING, "publish_failed", LS("broker", p->broker->name),

@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "publisher/internal.h"
 
+#include <errno.h>
 #include <sys/epoll.h>
 #include <sysexits.h>
 
@@ -68,6 +69,7 @@ int publisher_main(const struct config *config, int wake_fd, struct spans spans,
 	const struct config_broker *broker = config->brokers[0];
 	const struct config_database *database = config->databases[0];
 	struct publisher p = {
+		.config = config,
 		.broker = broker,
 		.database = database,
 		.stats = stats,
@@ -87,7 +89,7 @@ int publisher_main(const struct config *config, int wake_fd, struct spans spans,
 		.step = WINDOW_MAX,
 	};
 	if (p.events < 0 || p.stop_fd < 0)
-		return EX_OSERR;
+		log_lack_and_exit("waiting for events", errno);
 	publisher_watch(&p, p.stop_fd, EPOLLIN);
 	/* Edge-triggered: each write wakes all publishers, and none of them has to read. */
 	publisher_watch(&p, wake_fd, EPOLLIN | EPOLLET);
@@ -95,6 +97,7 @@ int publisher_main(const struct config *config, int wake_fd, struct spans spans,
 	run(&p);
 	finish(&p);
 	free(p.schedules);
+	buf_done(&p.unbound);
 	db_conn_close(p.outbox.db);
 	lineage_done(&p.outbox.lineage);
 	confirms_done(&p.confirms);

@@ -128,6 +128,9 @@ static bool publish_alone(struct publisher *p, const struct outbox_message *m)
 void send_taken(struct publisher *p, const struct outbox_taken *taken, uint64_t until_ms)
 {
 	uint32_t channel = p->channels, n_alone = 0;
+	topology_declare_if_due(p);
+	if (p->mq == NULL)
+		return;
 	const uint64_t alone_until_ms = clock_ms() + ALONE_MS;
 	if (p->confirms.n_open == 0)
 		p->answered_ms = clock_ms();
@@ -143,7 +146,11 @@ void send_taken(struct publisher *p, const struct outbox_taken *taken, uint64_t 
 		outbox_read(taken->rows, i, &m);
 		const enum sending sending = destinations_choose(&p->destinations,
 			destination_of(&m), errors_cause(m.error), now_ms, &error);
-		if (sending == SEND_TOGETHER) {
+		if (topology_is_unbound(p, m.exchange)) {
+			(void)add_confirm(p, &m, 0,
+				"404 NOT_FOUND - a queue of this daemon cannot be bound to the "
+				"exchange");
+		} else if (sending == SEND_TOGETHER) {
 			(void)publish(p, &m);
 		} else if (sending == SEND_NOT) {
 			(void)add_confirm(p, &m, 0, error);

@@ -40,6 +40,15 @@ bool health_is_ready(const struct stats *s, struct buf *out)
 	return is_ready;
 }
 
+bool health_is_flowing(const struct stats *s)
+{
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++)
+		if (atomic_load(&slot->role) == STATS_CONSUMER &&
+			stats_get(slot, STATS_stalled_s) != 0)
+			return false;
+	return true;
+}
+
 bool health_is_publishing(const struct stats *s)
 {
 	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++) {

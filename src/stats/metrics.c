@@ -3,9 +3,11 @@
 #include "stats/metrics.h"
 
 #include "base/version.h"
+#include "stats/warnings.h"
 
 #include <inttypes.h>
 #include <string.h>
+#include <time.h>
 
 enum { SERIES_MAX = 16 };
 
@@ -405,6 +407,38 @@ static void add_schedules(struct buf *out, const struct stats *s)
 				(uint64_t)each->next_s);
 }
 
+static void add_troubles(struct buf *out, const struct stats *s)
+{
+	static const struct {
+		const char *name, *type, *help;
+		enum stats_counter value;
+	} metrics[] = {
+		{"inboxd_stalled_seconds", "gauge",
+			"For how long messages have waited while none was done; 0: not unusually "
+			"long.",
+			STATS_stalled_s},
+		{"inboxd_consecutive_failures", "gauge",
+			"Messages that have failed since the last one that was done.",
+			STATS_failed_in_row},
+		{"inboxd_stream_undelivered_total", "counter",
+			"Offsets in gaps of the stream that are too small to count as a loss.",
+			STATS_small_gaps},
+	};
+	const struct stats_slot *slot;
+	unsigned n_warnings = 0;
+	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
+		add_head(out, metrics[i].name, metrics[i].type, metrics[i].help);
+		for (slot = s->slot; slot < s->slot + s->n_slots; slot++)
+			if (atomic_load(&slot->role) == STATS_CONSUMER)
+				buf_addf(out, "%s{consumer=\"%s\"} %" PRIu64 "\n", metrics[i].name,
+					slot->name, stats_get(slot, metrics[i].value));
+	}
+	for (const struct stats_warning *w = s->warning; w < s->warning + STATS_WARNINGS; w++)
+		n_warnings += warning_owner(s, w, (uint64_t)time(NULL)) != NULL;
+	add_head(out, "inboxd_warnings", "gauge", "Lasting troubles that inboxctl status lists.");
+	buf_addf(out, "inboxd_warnings %u\n", n_warnings);
+}
+
 void metrics_add(struct buf *out, const struct stats *s)
 {
 	add_head(out, "inboxd_build_info", "gauge", "1; the version is a label.");
@@ -417,5 +451,6 @@ void metrics_add(struct buf *out, const struct stats *s)
 	for (int h = 0; h < STATS_HISTOGRAM_COUNT; h++)
 		add_histogram(out, s, (enum stats_histogram)h);
 	add_schedules(out, s);
+	add_troubles(out, s);
 	add_plugins(out, s);
 }

@@ -117,6 +117,9 @@ struct stats_slot *stats_slot_take(
 		slot = &s->slot[s->n_slots++];
 	if (slot == NULL)
 		return NULL;
+	for (struct stats_warning *w = s->warning; w < s->warning + STATS_WARNINGS; w++)
+		if (w->owner == slot - s->slot + 1)
+			stats_warning_release(w);
 	memset(slot->counter, 0, sizeof slot->counter);
 	memset(slot->histogram, 0, sizeof slot->histogram);
 	stats_set(slot, STATS_state_since_s, (uint64_t)time(NULL));

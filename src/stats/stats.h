@@ -15,12 +15,13 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 19
+#define STATS_VERSION 20
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
 #define STATS_OWN 512
 #define STATS_SCHEDULES 256
+#define STATS_WARNINGS 64
 #define STATS_NAME_MAX 128
 #define STATS_TEXT_MAX 512
 #define STATS_UNKNOWN UINT64_MAX /* a gauge that has no value now */
@@ -128,6 +129,13 @@ enum stats_counter {
 	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
 	STATS_could_batch,   /* 1: batch.max would let a worker's last messages share a commit */
 	STATS_backlog_grows, /* 1: the queue grows, although nothing holds the consumer back */
+	STATS_stalled_s, /* for how long messages have waited while none was done; 0: not long */
+	STATS_failed_in_row,   /* deliveries that have failed since the last one that was done */
+	STATS_failed_at_ms,    /* monotonic time of the last of those that the breaker counted */
+	STATS_broken_since_ms, /* that of the first, if the breaker is open; otherwise 0 */
+	STATS_running_tag,     /* of the only delivery to which the handler's time limit applies */
+	STATS_can_store,  /* 1: the database has passed inbox_probe_parking, and not failed since */
+	STATS_small_gaps, /* offsets of a stream that were not delivered, but may be no messages */
 
 	/* gauges of a database, in the janitor's slot */
 	STATS_database_up, /* 1: the last connection succeeded */
@@ -263,6 +271,19 @@ struct stats_schedule {
 	char publisher[STATS_NAME_MAX], name[64];
 };
 
+/* See stats/warnings.h. */
+struct stats_warning {
+	_Atomic uint32_t owner; /* number of the slot, from 1; 0: the entry is free */
+	_Atomic uint64_t at_s, until_s;
+	char event[32], text[STATS_TEXT_MAX];
+};
+
+static inline void stats_warning_release(struct stats_warning *w)
+{
+	w->until_s = 0;
+	w->owner = 0;
+}
+
 struct stats {
 	uint32_t magic, version;
 	uint64_t life; /* random: a daemon that is started again has another one */
@@ -276,6 +297,7 @@ struct stats {
 	struct stats_build build[STATS_BUILDS];
 	struct stats_own own[STATS_OWN];
 	struct stats_schedule schedule[STATS_SCHEDULES];
+	struct stats_warning warning[STATS_WARNINGS];
 };
 
 /* Makes an empty map: the file `stats` in a directory, where `inboxctl status` finds it, or

@@ -10,8 +10,9 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/table.h"
+#include "stats/warnings.h"
 
-enum { SLOW_MS = 2000, RECENT_S = 3600, LATE_S = 60 };
+enum { SLOW_MS = 2000, RECENT_S = 3600, LATE_S = 60, MANY_FAILED = 10 };
 
 /* A consumer together with its workers. */
 struct consumer {
@@ -20,6 +21,7 @@ struct consumer {
 	enum consumer_state state;
 	unsigned workers, workers_alive;
 	bool could_batch;
+	const char *lock; /* that a worker waits for; NULL: none is known */
 	uint64_t error_at_s, n_unprotected;
 	char reason[STATS_TEXT_MAX], next[STATS_TEXT_MAX]; /* "": none */
 };
@@ -27,6 +29,23 @@ struct consumer {
 /* ---- what is wrong, and what to do ----------------------------------------------------------- */
 
 #define SAY(text_, ...) (void)snprintf((text_), sizeof(text_), __VA_ARGS__)
+
+static void advise_stalled(struct consumer *c)
+{
+	const char *cause = c->lock != NULL ? c->lock
+		: stats_get(c->slot, STATS_batch_ms) >= SLOW_MS
+		? "a slow message runs, at most until handler_timeout"
+		: "messages fail, or other sessions hold their keys";
+	SAY(c->reason, "stalled: no message was done for %" PRIu64 " s; %.400s",
+		stats_get(c->slot, STATS_stalled_s), cause);
+	if (c->lock != NULL)
+		SAY(c->next, "let that session finish, or end it by pg_terminate_backend");
+	else
+		SAY(c->next,
+			"see what \"inboxd %s\" waits for in pg_stat_activity; idle in transaction "
+			"means the handler",
+			c->slot->name);
+}
 
 static void advise_consuming(struct consumer *c)
 {
@@ -39,6 +58,8 @@ static void advise_consuming(struct consumer *c)
 			stats_get(c->slot, STATS_readmitting) != 0
 				? "wait; they are being read again"
 				: "give all daemons the same configuration, and reload them");
+	} else if (stats_get(c->slot, STATS_stalled_s) != 0) {
+		advise_stalled(c);
 	} else if (stats_get(c->slot, STATS_late_s) >= LATE_S) {
 		SAY(c->reason, "late: a parked message has been due for %" PRIu64 " s",
 			stats_get(c->slot, STATS_late_s));
@@ -73,6 +94,14 @@ static void advise_consuming(struct consumer *c)
 		SAY(c->next,
 			"inboxctl parked list --state unresolved; find out whether their effects "
 			"have happened, then inboxctl parked resolve done|again ID");
+	} else if (stats_get(c->slot, STATS_failed_in_row) >= MANY_FAILED &&
+		stats_get(c->slot, STATS_parked) != 0) {
+		SAY(c->reason, "failing: the last %" PRIu64 " messages were parked",
+			stats_get(c->slot, STATS_failed_in_row));
+		SAY(c->next,
+			"inboxctl parked list --consumer %s --group; if the messages are not to "
+			"blame, pause the consumer",
+			c->slot->name);
 	} else if (c->could_batch && stats_get(c->slot, STATS_backlog_grows) != 0) {
 		SAY(c->reason,
 			"backlog: the queue grows, and each message has its own transaction");
@@ -96,8 +125,14 @@ static void advise(struct consumer *c)
 	case CONSUMER_NO_WORKER:
 		SAY(c->next, "fix the cause; inboxd keeps trying");
 		break;
-	case CONSUMER_PARKED_FULL:
 	case CONSUMER_BREAKER_OPEN:
+		SAY(c->next,
+			"inboxctl parked list --consumer %s --group; fix the cause; waiting "
+			"messages "
+			"then run by themselves, or at once after inboxctl resume %s",
+			c->slot->name, c->slot->name);
+		break;
+	case CONSUMER_PARKED_FULL:
 		SAY(c->next,
 			"inboxctl parked list --consumer %s --group; fix the cause, then retry or "
 			"discard them",
@@ -141,6 +176,8 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 			continue;
 		c.workers += other != slot;
 		c.workers_alive += other != slot && stats_is_alive(other);
+		if (other != slot && other->trouble[0] != '\0')
+			c.lock = other->trouble;
 		c.could_batch |= stats_get(other, STATS_could_batch) != 0;
 		if (stats_get(other, STATS_error_at_s) > c.error_at_s) {
 			c.error_at_s = stats_get(other, STATS_error_at_s);
@@ -216,7 +253,8 @@ static void add_consumer(
 	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "      \
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed "   \
 	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed #unprotected #warnings" \
-	" #delayed #ignored #late_s #superseded #work_left waiting_groups #parked_queued"
+	" #delayed #ignored #late_s #superseded #work_left waiting_groups #parked_queued"          \
+	" #stalled_s #small_gaps"
 
 /* What only JSON has in its rows. */
 static void add_details(
@@ -240,6 +278,8 @@ static void add_details(
 		table_add_number(t, stats_sum(s, c->slot, counters[i]));
 	add_text(t, form == STATUS_JSON ? c->slot->groups : "");
 	table_add_number(t, stats_get(c->slot, STATS_parked_queued));
+	table_add_number(t, stats_get(c->slot, STATS_stalled_s));
+	table_add_number(t, stats_get(c->slot, STATS_small_gaps));
 }
 
 static void add_line(struct buf *out, const char *label, const char *text)
@@ -257,8 +297,9 @@ static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 	char label[64];
 	const uint64_t n_waiting = stats_get(c->slot, STATS_group_waiting);
 	const uint64_t n_queued = stats_get(c->slot, STATS_parked_queued);
-	if (c->next[0] == '\0' && n_waiting + n_queued == 0 && c->slot->groups[0] == '\0' &&
-		c->error_at_s + RECENT_S < now_s)
+	const uint64_t n_missing = stats_get(c->slot, STATS_small_gaps);
+	if (c->next[0] == '\0' && n_waiting + n_queued + n_missing == 0 &&
+		c->slot->groups[0] == '\0' && c->error_at_s + RECENT_S < now_s)
 		return;
 	buf_addf(out, "\n%s: %s since %s\n", c->slot->name, stats_state_name(c->state),
 		clock_text(stats_get(c->slot, STATS_state_since_s)).s);
@@ -272,6 +313,11 @@ static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 	else if (n_queued != 0)
 		buf_addf(out, "  messages that are queued in the database: about %" PRIu64 "\n",
 			n_queued);
+	if (n_missing != 0)
+		buf_addf(out,
+			"  gap: %" PRIu64 " offsets of the stream were not delivered; they are the "
+			"broker's own, or messages in compressed sub-entries\n",
+			n_missing);
 	add_line(out, "groups that wait longest", c->slot->groups);
 	SAY(label, "last error, %s", age_text(c->error_at_s, now_s).s);
 	if (strcmp(c->failed->error, c->reason) != 0)
@@ -467,6 +513,36 @@ static void add_schedules(struct buf *out, const struct stats *s, bool is_json, 
 	}
 }
 
+static void add_warning(struct table *t, struct buf *notes, const struct stats_slot *slot,
+	const char *event, const char *text, uint64_t at_s)
+{
+	AUTO(free) char *process = xasprintf("%s%s%s", stats_role_name(slot->role),
+		slot->name[0] != '\0' ? " " : "", slot->name);
+	AUTO(free) char *next = xasprintf("see %s in inboxd-trouble(7)", event);
+	add_text(t, process);
+	add_text(t, event);
+	add_time(t, at_s, 0);
+	add_text(t, text);
+	add_text(t, next);
+	buf_addf(notes, "\n%s: warning: %s at %s\n", process, event, clock_text(at_s).s);
+	add_line(notes, "reason", text);
+	add_line(notes, "next", next);
+}
+
+/* The table is for JSON only.  Consumers and publishers have a state that says if they run. */
+static void add_warnings(struct table *t, struct buf *notes, const struct stats *s, uint64_t now_s)
+{
+	const struct stats_slot *slot;
+	table_init(t, true, "process event at reason next");
+	for (const struct stats_warning *w = s->warning; w < s->warning + STATS_WARNINGS; w++)
+		if ((slot = warning_owner(s, w, now_s)) != NULL)
+			add_warning(t, notes, slot, w->event, w->text, w->at_s);
+	for (slot = s->slot; slot < s->slot + s->n_slots; slot++)
+		if (slot->role >= STATS_JANITOR && slot->error[0] != '\0' && !stats_is_alive(slot))
+			add_warning(t, notes, slot, "process_died", slot->error,
+				stats_get(slot, STATS_error_at_s));
+}
+
 static int by_name(const void *a, const void *b)
 {
 	return strcmp((*(const struct stats_slot *const *)a)->name,
@@ -532,5 +608,11 @@ void status_add(struct buf *out, const struct stats *s, enum status_form form, u
 		table_print(&builds, out);
 	}
 	add_schedules(out, s, is_json, now_s);
+	AUTO(table) struct table warnings = {0};
+	add_warnings(&warnings, &notes, s, now_s);
+	if (is_json) {
+		buf_add_str(out, ", \"warnings\": ");
+		table_print(&warnings, out);
+	}
 	buf_add_str(out, is_json ? "}\n" : buf_str(&notes));
 }

@@ -9,6 +9,7 @@
 #include "ipc/channel.h"
 #include "ipc/request.h"
 #include "plugin/accepted.h"
+#include "stats/warnings.h"
 #include "supervisor/restart.h"
 #include "supervisor/rollback.h"
 #include "supervisor/unit.h"
@@ -411,6 +412,7 @@ static void apply(struct supervisor *s, const char *event)
 		struct unit *new = find_unit(wanted, u);
 		if (u->state == UNIT_RUNNING && new != NULL && unit_equals(u, new)) {
 			builds_take_stamps(&u->builds, &new->builds);
+			unit_try_now(u);
 			DL_DELETE(wanted, new);
 			unit_free(new);
 			continue;
@@ -682,13 +684,14 @@ static bool set_up_stats(struct supervisor *s, const struct config *config)
 			log_event(L_ERROR, "start_failed", LS("error", err.text));
 			return false;
 		}
-	} else {
-		restarts_open(&s->restarts, config->runtime_directory); /* the directory is ours */
 	}
 	(void)snprintf(s->host.stats->config, sizeof s->host.stats->config, "%s", config->path);
 	(void)snprintf(s->host.stats->store, sizeof s->host.stats->store, "%s",
 		s->host.store != NULL ? s->host.store : "");
 	s->slot = stats_slot_take(s->host.stats, STATS_SUPERVISOR, "", 0);
+	warnings_begin(s->host.stats, s->slot);
+	if (has_directory)
+		restarts_open(&s->restarts, config->runtime_directory); /* the directory is ours */
 	return true;
 }
 

@@ -424,8 +424,10 @@ static void worker_ended(struct process *p, const siginfo_t *si)
 		.timed_out = p->timed_out,
 		.over_memory = p->over_memory,
 		.handler_ran = stats_get(p->slot, STATS_handler_ran) != 0,
+		.running_tag = stats_get(p->slot, STATS_running_tag),
 	};
 	stats_set(p->slot, STATS_handler_ran, 0);
+	stats_set(p->slot, STATS_running_tag, 0);
 	FAULT("before-worker-end-reported");
 	tell_consumer(p->unit, &gone, report_fd(&p->report));
 	report_end(&p->report);
@@ -654,6 +656,12 @@ uint64_t unit_step(struct unit *u, uint64_t now_ms)
 	else
 		next = smaller(next, u->drain_until_ms);
 	return next;
+}
+
+void unit_try_now(struct unit *u)
+{
+	if (unit_consumes(u))
+		tell_consumer(u, &(struct control){.kind = CONTROL_TRY}, -1);
 }
 
 void unit_drain(struct unit *u, uint64_t now_ms, uint64_t timeout_ms)

@@ -124,6 +124,8 @@ uint64_t unit_step(struct unit *u, uint64_t now_ms);
  * UNIT_DOWN follows. */
 void unit_drain(struct unit *u, uint64_t now_ms, uint64_t timeout_ms);
 void unit_kill(struct unit *u);
+/* Lets an open circuit breaker try a message at once. */
+void unit_try_now(struct unit *u);
 
 /* To be called when a process has ended.  max_memory: the most bytes that it ever used. */
 void unit_process_ended(struct process *p, const siginfo_t *si, uint64_t max_memory);

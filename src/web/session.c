@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/log.h"
 #include "db/migrate.h"
 
 #include <poll.h>
@@ -120,8 +121,9 @@ struct session *session_new(const struct config_database *database,
 		.owner = owner,
 		.lock = PTHREAD_MUTEX_INITIALIZER,
 		.has_jobs = PTHREAD_COND_INITIALIZER};
-	if (pthread_create(&thread, NULL, serve, s) != 0)
-		abort(); /* as without memory: the supervisor starts us again */
+	const int error = pthread_create(&thread, NULL, serve, s);
+	if (error != 0)
+		log_lack_and_exit("starting a thread", error);
 	return s;
 }
 

@@ -11,6 +11,8 @@ from release import releases
 # These defaults have changed.  The table has the reason for each release, configuration and option.
 CHANGED = {
     ("*", "*", "consumers.*.batch.max"): "a batch changes the results of some programs, so exec has none by default",
+    ("*", "*", "consumers.*.breaker.failures"): "invalid messages must not stop the others",
+    ("*", "*", "consumers.*.delivery_limit"): "a policy may set a lower one, so it is read or assumed to be low",
     ("*", "*", "consumers.*.topology.type"): "a new queue gets the default of its virtual host; a classic one opens",
     ("*", "*", "database*.schema"): "without the option, the database says which schema has the inbox",
     ("6a8179b", "*", "consumers.*.identity"): "it is printed only where it is set",

@@ -383,6 +383,11 @@ class SecondHeader(Handlers):
             self.add(f"session_{header.name}", header, SOURCES / "own_session.c")
         self.assert_one_effect_each()
 
+    def test_blaming_the_handler_fails_no_message(self):
+        for header in headers_for(SOURCES / "blames.c", SECOND):
+            self.add(f"blames_{header.name}", header, SOURCES / "blames.c")
+        self.assert_one_effect_each()
+
     def test_a_timeout_is_set_replaced_and_cancelled(self) -> None:
         for header in headers_for(SOURCES / "timeouts.c", SECOND):
             self.add(f"timeouts_{header.name}", header, SOURCES / "timeouts.c", outbox=True)

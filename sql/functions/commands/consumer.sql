@@ -389,9 +389,10 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   SELECT EXISTS (SELECT FROM changed) FROM @schema@.consumer WHERE name = @schema@.identity_of(p_name)
 $$;
 
--- Ends a pause.  Returns false if there was none.  NULL: there is no such consumer.
+-- Ends a pause, and lets an open breaker try at once.  Returns false if there was no pause.  NULL: there is no such consumer.
 CREATE OR REPLACE FUNCTION @schema@.resume_consumer(p_name text) RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  UPDATE @schema@.consumer SET resumed_at = clock_timestamp() WHERE name = @schema@.identity_of(p_name);
   WITH changed AS (
     UPDATE @schema@.consumer SET paused_at = NULL, paused_by = NULL, pause_reason = NULL
     WHERE name = @schema@.identity_of(p_name) AND paused_at IS NOT NULL RETURNING @schema@.record_action('resume', id))

@@ -86,6 +86,26 @@ BEGIN
   WHERE x.id = ANY (p_ids) AND x.state || '' = 'waiting' AND x.replaced_by IS NULL;
 END $$;
 
+-- Notes that the handler has asked for the row's present delay.
+CREATE OR REPLACE FUNCTION @schema@.keep_delay(p_id bigint) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  UPDATE @schema@.parked x SET asked_until = x.next_at WHERE x.id = p_id;
+END $$;
+
+-- Fails unless some pages of messages can be parked, and leaves no row.  The caller's commit then waits for the standbys.
+CREATE OR REPLACE FUNCTION @schema@.probe_parked(p_consumer integer) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  INSERT INTO @schema@.parked (id, token, place, consumer, rules, state, reason, fingerprint, queue, exchange, routing_key,
+    redelivered, properties, body, body_size) OVERRIDING SYSTEM VALUE
+  SELECT -(pg_backend_pid() * 100::bigint + n), 0, 0, p_consumer, -1, 'discarded', 'probe', '', '', '', '', false, '',
+    repeat('x', 1500)::bytea, 1500 FROM generate_series(1, 20) n;
+  RAISE SQLSTATE 'IBPRB';
+EXCEPTION WHEN SQLSTATE 'IBPRB' THEN
+  PERFORM pg_logical_emit_message(true, 'inboxd', '');
+END $$;
+
 -- Returns the row at the end of the links replaced_by that begin at p_id.
 CREATE OR REPLACE FUNCTION @schema@.root_of(p_id bigint) RETURNS bigint
 LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$

@@ -84,6 +84,7 @@ END $$;
 --
 -- m.state NULL: only look, because a claim could not decide.
 -- m.id, m.token: the row of a retry; NULL for a delivery.
+-- m.asked_until not NULL: the handler has asked for p_delay_ms.
 -- p_body NULL: the body follows in parked_chunk, with the id that is returned.
 -- p_max_wait_ms: 0 unless the message is debounced.
 -- p_by_inbox false: the consumer's `dedup` is another one, so inbox rows decide nothing.
@@ -216,6 +217,9 @@ BEGIN
     INTO r.state, r.reason, r.detail, r.sqlstate, r.attempts, r.crashes, r.losses, r.next_at, r.lane, r.last_outcome;
     SELECT r.id, @schema@.settle_parked(r) INTO id, v_state;
   END IF;
+  IF m.asked_until IS NOT NULL THEN
+    PERFORM @schema@.keep_delay(id);
+  END IF;
   outcome := CASE WHEN v_state IN ('mismatch', 'unresolved') THEN v_state WHEN c_looks THEN 'revived' ELSE 'parked' END;
 END $$;
 
@@ -278,7 +282,22 @@ BEGIN
   FOR NO KEY UPDATE;
   SELECT greatest(r.attempts - 1, 0), r.losses + (p_lost IS TRUE)::integer, r.runs_alone OR p_lost IS NULL,
     clock_timestamp() + p_delay_ms * interval '1 ms' INTO r.attempts, r.losses, r.runs_alone, r.next_at;
+  IF p_delay_ms = 0 AND r.attempts = 0 AND r.reason = 'redelivered' THEN -- It keeps its place in the queue's order.
+    r.next_at := r.parked_at;
+  END IF;
   PERFORM @schema@.settle_parked(r);
+END $$;
+
+-- Ends the backoff of the messages that have failed in the last p_ms, because their handler may work again.
+CREATE OR REPLACE FUNCTION @schema@.wake_failed(p_consumer integer, p_rules integer, p_ms bigint) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ AS $$
+BEGIN
+  PERFORM @schema@.postpone_parked(ARRAY(
+    SELECT x.id FROM @schema@.parked x
+    WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = 'retry' AND x.next_at > now() AND
+      x.last_outcome = 'failed' AND x.token IS DISTINCT FROM x.run_token AND x.changed_at > now() - p_ms * interval '1 ms' AND
+      (greatest(x.asked_until, x.not_before) > now()) IS NOT TRUE
+    ORDER BY x.next_at FOR NO KEY UPDATE SKIP LOCKED), now());
 END $$;
 
 -- Counts a crash of the worker that ran a retry.  After too many the message has failed.

@@ -17,6 +17,7 @@ struct incoming {
 	struct window *window;
 	struct stream *stream;
 	struct slow_start *slow_start;
+	const uint32_t *delivery_limit;
 
 	/* The members below describe the message that is arriving from the broker. */
 	struct receive receive;

@@ -14,7 +14,7 @@
 
 enum {
 	STABLE_AFTER_MS = 10000, /* then the back-off of earlier failures ends */
-	TOPOLOGY_RETRY_MS = 30000,
+	REBIND_EVERY_MS = 10000,
 	DEPTH_EVERY_MS = 2000,
 	BACKLOG_EVERY_MS = 100, /* see is_depth_due */
 	NOT_ALLOWED = 530,
@@ -30,6 +30,7 @@ void connection_init(struct connection *c, const struct config_consumer *config,
 		.event = event,
 		.which_uri = random_u32(), /* spreads daemons over the nodes */
 		.backoff = {.first_ms = 500, .cap_ms = 7000},
+		.limit = {.deliveries = mq_limit_assumed(config)},
 	};
 }
 
@@ -134,6 +135,8 @@ static void opened(struct connection *c)
 	c->has_internal_error = false;
 	c->has_input = true; /* the library may have read something already */
 	c->received_at_ms = clock_ms();
+	c->rebinding.at_ms = c->received_at_ms + REBIND_EVERY_MS;
+	c->rebinding.n_sent = 0;
 	if (!c->config->stream) /* Each consumer of a stream gets all messages. */
 		mq_set_priority(c->mq, (int32_t)c->config->consumer_priority);
 	watch_begin(&c->watch, c->event, mq_conn_fd(c->mq));
@@ -150,11 +153,29 @@ static void opened(struct connection *c)
 			LS("next", "set tls.verify to full"));
 }
 
+static void note_limit(struct connection *c, const struct mq_limit *limit)
+{
+	if (limit == NULL)
+		return;
+	if (limit->risk[0] != '\0' && strcmp(limit->risk, c->limit.risk) != 0)
+		log_event(L_WARNING, "delivery_limit", LS("queue", c->config->queue),
+			LS("reason", limit->risk), LS("next", limit->remedy));
+	c->limit = *limit;
+}
+
+static bool is_not_classic(const struct connection *c)
+{
+	const char *type = c->config->topology.type;
+	return c->is_not_classic || c->config->stream ||
+		(type != NULL && strcmp(type, "quorum") == 0);
+}
+
 static void finish_opening(struct connection *c)
 {
 	struct err err;
 	bool is_declaring;
 	watch_end(&c->watch);
+	note_limit(c, opening_limit(c->opening));
 	enum rc rc = opening_end(c->opening, &c->mq, &c->place, &is_declaring, &err);
 	c->opening = NULL;
 	c->state = CONNECTION_DOWN;
@@ -162,7 +183,7 @@ static void finish_opening(struct connection *c)
 	if (rc == RC_OK)
 		opened(c);
 	else if (is_declaring && rc == RC_FATAL)
-		open_later(c, L_ERROR, "topology_differs", err.text, TOPOLOGY_RETRY_MS);
+		open_later(c, L_ERROR, "topology_differs", err.text, next_wait_ms(c));
 	else
 		open_later(c, L_WARNING, is_declaring ? "topology_failed" : "broker_unavailable",
 			err.text, next_wait_ms(c));
@@ -172,7 +193,11 @@ static void finish_opening(struct connection *c)
 void connection_open(struct connection *c, uint64_t now_ms)
 {
 	if (c->state == CONNECTION_DOWN && now_ms >= c->open_at_ms) {
-		c->opening = opening_begin(c->config, c->which_uri);
+		c->opening = opening_begin(c->config,
+			(struct opening_request){.which = c->which_uri,
+				.reads_limit = !c->limit.is_lasting && !c->config->stream,
+				.is_not_classic = is_not_classic(c),
+				.has_seen_queue = c->has_seen_queue});
 		c->state = CONNECTION_OPENING;
 		watch_begin(&c->watch, c->event, opening_fd(c->opening));
 	} else if (c->state == CONNECTION_OPENING && watch_take(&c->watch) != 0) {
@@ -206,7 +231,9 @@ static void connection_closed(struct connection *c, const struct mq_event *ev)
 	(void)snprintf(text, sizeof text, "closed by the broker: %u %s%s", ev->code, ev->text,
 		ev->code == INTERNAL_ERROR ? hint : "");
 	c->has_internal_error = ev->code == INTERNAL_ERROR;
-	if (ev->code == NOT_ALLOWED) /* a limit of channels: the depth needs a second one */
+	if (ev->cause == MQ_CAUSE_CONSUMER_MAX)
+		c->has_one_consumer = true;
+	else if (ev->code == NOT_ALLOWED) /* a limit of channels: the depth needs a second one */
 		c->has_no_depth = true;
 	connection_fail(c, text);
 }
@@ -235,7 +262,8 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 		c->asked_at_ms = 0;
 		break;
 	case MQ_CANCELLED:
-		c->is_not_classic = false; /* it may come back with another type */
+		c->is_not_classic = c->limit.is_lasting =
+			false; /* it may come back with another type */
 		fail(c, "cancelled_by_broker",
 			"queue deleted or its node gone, or a message was held for longer than the "
 			"consumer timeout");
@@ -362,9 +390,7 @@ static bool needs_new_consumer(const struct connection *c, uint16_t prefetch)
 
 bool connection_is_old_classic(const struct connection *c)
 {
-	const char *type = c->config->topology.type;
-	return c->mq != NULL && c->place.version == 3 && !c->is_not_classic && !c->config->stream &&
-		(type == NULL || strcmp(type, "quorum") != 0);
+	return c->mq != NULL && c->place.version == 3 && !is_not_classic(c);
 }
 
 bool connection_must_not_cancel(const struct connection *c, uint16_t prefetch)
@@ -502,8 +528,37 @@ static void ask_depth(struct connection *c, uint64_t now_ms)
 		stats_set_error(c->slot, "the broker has no queue %s (404)", c->config->queue);
 	c->is_queue_gone = is_gone;
 	c->depth_asked_ms = now_ms;
-	if (mq_ask_depth(c->mq, c->config->queue, &err) != RC_OK)
+	if (is_gone && c->config->topology.declare)
+		connection_close(c, next_wait_ms(c));
+	else if (mq_ask_depth(c->mq, c->config->queue, &err) != RC_OK)
 		connection_fail(c, err.text);
+}
+
+/* The broker tells nobody when a binding is deleted, by itself or with its exchange.  So the
+ * bindings are repeated, one after the other. */
+static void rebind(struct connection *c, uint64_t now_ms)
+{
+	const struct config_topology *t = &c->config->topology;
+	struct err err;
+	if (c->rebinding.n_sent != 0 && mq_rebind_refusal(c->mq)[0] != '\0') {
+		if (!c->rebinding.has_failed && !c->rebinding.was_failing)
+			log_event(L_WARNING, "binding_failed", LS("queue", c->config->queue),
+				LS("error", mq_rebind_refusal(c->mq)),
+				LS("next", "the queue misses these messages; trying again"));
+		c->rebinding.has_failed = true;
+	}
+	if (c->rebinding.n_sent < t->n_bindings) {
+		if (mq_rebind(c->mq, c->config->queue, &t->bindings[c->rebinding.n_sent++], &err) !=
+			RC_OK)
+			connection_fail(c, err.text);
+		return;
+	}
+	if (c->rebinding.was_failing && !c->rebinding.has_failed)
+		log_event(L_INFO, "bindings_restored", LS("queue", c->config->queue));
+	c->rebinding.at_ms = now_ms + (c->rebinding.has_failed ? DEPTH_EVERY_MS : REBIND_EVERY_MS);
+	c->rebinding.n_sent = 0;
+	c->rebinding.was_failing = c->rebinding.has_failed;
+	c->rebinding.has_failed = false;
 }
 
 uint64_t connection_queue_depth(const struct connection *c)
@@ -531,11 +586,13 @@ void connection_check(struct connection *c, bool holds_none, uint64_t now_ms)
 	if (c->asked_at_ms != 0 && now_ms >= c->asked_at_ms + timeout_ms && is_reading)
 		give_up(c, timeout_ms);
 	else if (!c->config->stream && /* a probe would get copies */
-		c->asked_at_ms == 0 && c->state == CONNECTION_CONSUMING && holds_none &&
-		now_ms >= c->received_at_ms + connection_patience_ms(c))
+		!c->has_one_consumer && c->asked_at_ms == 0 && c->state == CONNECTION_CONSUMING &&
+		holds_none && now_ms >= c->received_at_ms + connection_patience_ms(c))
 		probe(c, now_ms);
 	else if (is_depth_due(c, now_ms))
 		ask_depth(c, now_ms);
+	else if (now_ms >= c->rebinding.at_ms && !c->has_no_depth && mq_may_rebind(c->mq))
+		rebind(c, now_ms);
 }
 
 /* ---- settling -------------------------------------------------------------------------------- */

@@ -7,7 +7,7 @@
 #include "stats/stats.h"
 #include "base/watch.h"
 #include "message/order.h"
-#include "mq/mq.h"
+#include "mq/limit.h"
 
 enum connection_state {
 	CONNECTION_DOWN,       /* until open_at_ms */
@@ -56,10 +56,18 @@ struct connection {
 	uint64_t last_read_ms;       /* when all input had been read */
 	uint64_t depth_asked_ms;     /* when the broker was last asked for the depth of the queue */
 	bool has_no_depth;           /* the broker allows no second channel for that */
+	bool has_one_consumer;       /* the broker allows no second consumer on the channel */
 	bool has_seen_queue;
 	bool has_consumed;           /* on any connection */
 	bool is_queue_gone;          /* by its last answer */
 	bool has_input;              /* there may be something to read */
+
+	struct mq_limit limit;
+	struct {
+		uint64_t at_ms;               /* of the next round */
+		size_t n_sent;                /* in this round */
+		bool has_failed, was_failing; /* in this round, and in the one before */
+	} rebinding;
 };
 
 void connection_init(struct connection *c, const struct config_consumer *config,

@@ -76,7 +76,7 @@ enum stream_problem incoming_begin(struct incoming *in, const struct mq_event *e
 		return problem;
 	stats_add(in->slot, STATS_delivered, 1);
 	in->is_returned = head.redelivered && receive_is_counted(&head);
-	in->is_near_limit = in->is_returned && receive_is_near_limit(in->config, &head);
+	in->is_near_limit = in->is_returned && receive_is_near_limit(*in->delivery_limit, &head);
 	FAULT("delivery-read");
 	if (ev->kind != MQ_UNDECODABLE)
 		return receive_begin(&in->receive, &head) ? add_received(in, now_us) : STREAM_OK;

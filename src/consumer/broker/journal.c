@@ -10,7 +10,7 @@
 #include "base/log.h"
 #include "mq/journal.h"
 
-#include <assert.h>
+#include <errno.h>
 #include <poll.h>
 #include <pthread.h>
 #include <sys/eventfd.h>
@@ -204,8 +204,11 @@ struct journal *journal_begin(const struct config_consumer *config, sd_event *ev
 		.done_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
 		.lock = PTHREAD_MUTEX_INITIALIZER,
 		.which_uri = random_u32()};
-	const int failed = pthread_create(&j->thread, NULL, run, j);
-	assert(j->work_fd >= 0 && j->stop_fd >= 0 && j->done_fd >= 0 && failed == 0);
+	const int error = j->work_fd < 0 || j->stop_fd < 0 || j->done_fd < 0
+		? errno
+		: pthread_create(&j->thread, NULL, run, j);
+	if (error != 0)
+		log_lack_and_exit("writing the journal", error);
 	watch_begin(&j->watch, event, j->done_fd);
 	return j;
 }

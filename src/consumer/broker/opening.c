@@ -4,8 +4,9 @@
 
 #include "base/buf.h"
 #include "base/fd.h"
+#include "base/log.h"
 
-#include <assert.h>
+#include <errno.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
@@ -13,16 +14,28 @@
 
 struct opening {
 	const struct config_consumer *config;
-	size_t which;
+	struct opening_request request;
 	int stop_fd, finished_fd;
 	pthread_t thread;
 	/* Only the thread uses these until finished_fd is readable. */
 	enum rc rc;
 	struct mq_conn *mq;
 	struct mq_place place;
-	bool is_declaring;
+	struct mq_limit limit;
+	bool is_declaring, has_limit;
 	struct err err;
 };
+
+static enum rc declare(struct opening *o)
+{
+	const struct config_consumer *config = o->config;
+	bool is_new;
+	if (mq_ensure_queue(o->mq, config->queue, &config->topology, &is_new, &o->err) != RC_OK)
+		return o->err.rc;
+	if (is_new)
+		mq_log_new_queue(config->queue, o->request.has_seen_queue);
+	return mq_declare(o->mq, config->queue, &config->topology, &o->err);
+}
 
 static void *run(void *arg)
 {
@@ -30,33 +43,44 @@ static void *run(void *arg)
 	const struct config_consumer *config = o->config;
 	AUTO(free) char *name = xasprintf("inboxd %s", config->name);
 	o->rc = mq_conn_open(
-		config->broker, o->which, name, o->stop_fd, &o->mq, &o->place, &o->err);
+		config->broker, o->request.which, name, o->stop_fd, &o->mq, &o->place, &o->err);
 	if (o->rc == RC_OK && config->topology.declare) {
 		o->is_declaring = true;
-		o->rc = mq_declare(o->mq, config->queue, &config->topology, &o->err);
+		o->rc = declare(o);
 		if (o->rc != RC_OK)
 			mq_conn_close(o->mq, true);
 	}
+	o->has_limit = o->rc == RC_OK && o->request.reads_limit &&
+		(o->place.version != 3 || o->request.is_not_classic);
+	if (o->has_limit)
+		mq_limit_read(o->mq, &o->place, config, &o->limit);
 	(void)eventfd_write(o->finished_fd, 1);
 	return NULL;
 }
 
-struct opening *opening_begin(const struct config_consumer *config, size_t which)
+struct opening *opening_begin(const struct config_consumer *config, struct opening_request request)
 {
 	struct opening *o = xcalloc(1, sizeof *o);
 	o->config = config;
-	o->which = which;
+	o->request = request;
 	o->stop_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	o->finished_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	int failed = pthread_create(&o->thread, NULL, run, o);
-	assert(o->stop_fd >= 0 && o->finished_fd >= 0 &&
-		failed == 0); /* out of descriptors or memory */
+	const int error = o->stop_fd < 0 || o->finished_fd < 0
+		? errno
+		: pthread_create(&o->thread, NULL, run, o);
+	if (error != 0)
+		log_lack_and_exit("connecting to the broker", error);
 	return o;
 }
 
 int opening_fd(const struct opening *o)
 {
 	return o->finished_fd;
+}
+
+const struct mq_limit *opening_limit(const struct opening *o)
+{
+	return o->has_limit ? &o->limit : NULL;
 }
 
 static void opening_free(struct opening *o)

@@ -4,15 +4,25 @@
 #ifndef INBOXD_CONSUMER_BROKER_OPENING_H
 #define INBOXD_CONSUMER_BROKER_OPENING_H
 
-#include "mq/mq.h"
+#include "mq/limit.h"
 
 struct opening;
 
-/* which: index of the URI, modulo their number.  config must outlive the opening. */
-struct opening *opening_begin(const struct config_consumer *config, size_t which);
+struct opening_request {
+	size_t which;        /* index of the URI, modulo their number */
+	bool reads_limit;    /* of deliveries, unless the queue is a classic one of RabbitMQ 3 */
+	bool is_not_classic; /* as the broker or the configuration has said */
+	bool has_seen_queue;
+};
+
+/* config must outlive the opening. */
+struct opening *opening_begin(const struct config_consumer *config, struct opening_request request);
 
 /* Readable when the thread has finished. */
 int opening_fd(const struct opening *o);
+
+/* The delivery limit, once it has finished; NULL: it was not read. */
+const struct mq_limit *opening_limit(const struct opening *o);
 
 /* The result, once it has finished; frees o.  *ret_place is set as far as it is known, also after
  * an error.  *ret_is_declaring: the connection was open, so an error is about the topology. */

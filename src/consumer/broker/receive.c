@@ -167,10 +167,10 @@ bool receive_is_counted(const struct message *head)
 
 /* Whatever we have declared, the queue may be a quorum queue: a broker may accept any type for one
  * that exists.  If the header comes from a publisher, the message is parked and runs at once. */
-bool receive_is_near_limit(const struct config_consumer *c, const struct message *head)
+bool receive_is_near_limit(uint32_t limit, const struct message *head)
 {
 	struct field count;
-	int64_t near = c->delivery_limit > 1 ? c->delivery_limit / 2 : 1;
+	int64_t near = limit > 1 ? limit / 2 : 1;
 	return head->redelivered && has_integer(head, "x-delivery-count", &count) &&
 		(count.is_unsigned || count.integer >= near);
 }

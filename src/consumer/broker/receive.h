@@ -45,7 +45,7 @@ bool receive_piece(struct receive *r, struct bytes piece);
  * Whether this one has a count. */
 bool receive_is_counted(const struct message *head);
 /* Whether it was delivered half as often as the limit allows. */
-bool receive_is_near_limit(const struct config_consumer *c, const struct message *head);
+bool receive_is_near_limit(uint32_t limit, const struct message *head);
 /* Whether the message is like those from a stream: they have the header x-stream-offset, and are
  * never marked redelivered. */
 bool receive_is_like_stream(const struct message *head);

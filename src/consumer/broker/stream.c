@@ -52,6 +52,8 @@ static void note_gap(struct stream *s, uint64_t wanted, uint64_t delivered)
 		stats_set_error(s->slot,
 			"the stream has deleted up to %llu messages before they were read",
 			(unsigned long long)gap);
+	} else if (gap != 0) {
+		stats_add(s->slot, STATS_small_gaps, gap);
 	}
 }
 

@@ -33,7 +33,7 @@ struct schedule {
 		futile_ms; /* Delays the next look for retries, after looks that have found none. */
 
 	bool parks_all;             /* Deliveries are only parked; see config_parks_all. */
-	uint64_t parking_until_ms;  /* Until then, deliveries go before retries. */
+	uint64_t deliveries_until_ms; /* Until then, deliveries go before retries. */
 	uint64_t expected_until_ms; /* Until then, retries wait for further deliveries. */
 };
 
@@ -47,6 +47,7 @@ struct schedule_facts {
 	uint64_t n_queued;      /* Counts the queue's ready messages, or is STATS_UNKNOWN. */
 	bool may_read;          /* The consumer has room for more deliveries. */
 	bool is_large_held;     /* Nothing is read until a worker takes the large message. */
+	bool must_wake;         /* See limits.wake_since_ms. */
 	bool is_draining;
 	uint64_t drain_tag; /* Holds the first delivery tag that belongs to the drain. */
 };
@@ -83,6 +84,8 @@ uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_fa
 /* Notes that a retry is due after in_ms.  UINT64_MAX changes nothing. */
 void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms);
 void schedule_note_summary(struct schedule *s, const struct summary *summary, uint64_t now_ms);
+/* Notes the end of a batch or a retry.  The worker must still have its task. */
+void schedule_note_duration(struct schedule *s, const struct worker_process *p, uint64_t now_ms);
 /* Notes that a worker has taken n due messages. */
 void schedule_note_taken(struct schedule *s, uint32_t n, uint64_t now_ms);
 /* Notes the answer to TASK_RETRY, TASK_CRASH or TASK_SUMMARY, before workers_end_task. */
@@ -101,6 +104,8 @@ struct death {
 	bool had_one;     /* The worker had a batch of one message. */
 	bool handler_ran; /* The handler had begun for the worker's task. */
 	bool timed_out;
+	uint64_t late_tag;   /* Names the one of several deliveries that has used up its time, or is
+				0. */
 	char detail[128];    /* Says how the worker ended, and is stored with a crash. */
 	struct bytes report; /* The worker's crash report is borrowed. */
 };
@@ -109,7 +114,8 @@ struct death {
 struct death death_of(
 	const struct worker_process *p, const struct control *m, uint32_t handler_timeout_ms);
 /* Ends the run of a delivery that is not large.  A message that ran alone is charged with the
- * crash, if its handler had begun.  Messages of a batch run again one by one. */
+ * crash, if its handler had begun, and so is one that has used up its own time.  Otherwise the
+ * messages of a batch run again one by one. */
 void death_charge(const struct death *death, struct window *w, struct delivery *d, uint64_t now_ms);
 
 #endif

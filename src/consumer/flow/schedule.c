@@ -49,10 +49,9 @@ static bool may_run(
 
 /* A message that killed its worker, or that the queue would soon drop, is only parked.  Neither an
  * open breaker nor a pause nor the order delays that. */
-static bool is_urgent(const struct schedule_facts *f, const struct delivery *d)
+static bool is_urgent(const struct delivery *d)
 {
-	return (d->must_park && d->crashes != 0) ||
-		(f->limit.deliveries >= ALLOW_NEAR_LIMIT && (d->flags & ITEM_NEAR_LIMIT) != 0);
+	return (d->must_park && d->crashes != 0) || (d->flags & ITEM_NEAR_LIMIT) != 0;
 }
 
 /* A large message is the youngest delivery.  In a stream it becomes ready only in its turn. */
@@ -70,7 +69,7 @@ static struct delivery *next_delivery(const struct schedule *s, const struct sch
 		return d->prev;
 	if (d == NULL || may_run(s, f, d))
 		return d;
-	while (d != NULL && !is_urgent(f, d))
+	while (d != NULL && !is_urgent(d))
 		d = d->next;
 	return d;
 }
@@ -142,7 +141,7 @@ bool schedule_must_park_in_drain(const struct schedule_facts *f)
 {
 	const struct delivery *d = f->window->ready;
 	return d != NULL && (d->flags & ITEM_NEAR_LIMIT) != 0 && d->tag < f->drain_tag &&
-		f->limit.deliveries >= ALLOW_NEAR_LIMIT && f->workers.ready != 0;
+		f->workers.ready != 0;
 }
 
 /* ---- the choice of a task -------------------------------------------------------------------- */
@@ -164,7 +163,7 @@ static struct assignment assign_retry(struct schedule *s, const struct schedule_
 /* Deliveries and retries take turns, so that neither can starve the other. */
 static struct assignment assign_in_turn(struct schedule *s, const struct schedule_facts *f)
 {
-	s->was_retry |= f->now_ms < s->parking_until_ms;
+	s->was_retry |= f->now_ms < s->deliveries_until_ms;
 	struct assignment a = s->was_retry ? assign_delivery(s, f) : assign_retry(s, f);
 	if (a.task == TASK_NONE)
 		a = s->was_retry ? assign_retry(s, f) : assign_delivery(s, f);
@@ -187,7 +186,7 @@ static bool needs_summary(const struct schedule *s, const struct schedule_facts 
 {
 	uint64_t age_ms = f->now_ms - s->last_summary_ms;
 	bool must_readmit = s->readmit_at_ms != 0 && f->now_ms >= s->readmit_at_ms;
-	return !f->is_draining && (age_ms >= summary_every_ms(s) || must_readmit) &&
+	return !f->is_draining && (age_ms >= summary_every_ms(s) || must_readmit || f->must_wake) &&
 		(age_ms >= SUMMARY_STALE_MS || f->workers.summarizing == 0);
 }
 
@@ -229,8 +228,9 @@ void schedule_end_batch(
 	};
 	if (p->task != TASK_BATCH)
 		return;
-	if (s->parks_all && batch.n >= dispatch_largest_batch(1))
-		s->expected_until_ms = MIN(s->parking_until_ms, now_us / 1000 + EXPECTED_MS);
+	schedule_note_duration(s, p, now_us / 1000);
+	if (!s->parks_all || batch.n >= dispatch_largest_batch(1))
+		s->expected_until_ms = MIN(s->deliveries_until_ms, now_us / 1000 + EXPECTED_MS);
 	dispatch_ended(&s->dispatch, &batch);
 	s->last_batch_us = batch.now_us - batch.since_us;
 }

@@ -12,12 +12,28 @@ enum {
 	READMIT_EVERY_MS = 250, /* Spaces the rereading of messages parked under other rules. */
 	BUSY_RETRY_MS = 500,    /* Delays a retry, or the count of a crash, whose key was busy. */
 	SINGLE_RETRY_MS = 25,   /* Delays the look for a second retry while the first one runs. */
-	/* A small group's message may stand behind a backlog in the queue.  So parking gets up to
-	 * PARKING_TIMES as much time as handlers. */
-	PARKING_TIMES = 4,
+	DELIVERY_TIMES = 4,     /* Deliveries go first for so many times the duration of a task. */
 };
 
 static const char session_lost[] = "the session was lost while the handler ran";
+
+/* A small group's message may stand behind a backlog in the queue.  And a message that has used up
+ * its time, or waited long for a lock, must not run again before those that have waited for it. */
+void schedule_note_duration(struct schedule *s, const struct worker_process *p, uint64_t now_ms)
+{
+	const uint64_t took_ms = now_ms + 1 - MIN(p->since_us / 1000, now_ms);
+	if (s->parks_all ? p->task == TASK_RETRY
+			 : took_ms >= s->config->handler_timeout_ms / 2 && !p->is_success)
+		s->deliveries_until_ms =
+			MAX(s->deliveries_until_ms, now_ms + DELIVERY_TIMES * took_ms);
+}
+
+static bool expects_deliveries(const struct schedule *s, const struct schedule_facts *f)
+{
+	return f->limit.deliveries == ALLOW_ALL && !s->has_older_retry &&
+		(f->now_ms < s->expected_until_ms ||
+			(f->n_queued != STATS_UNKNOWN && f->n_queued != 0));
+}
 
 bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f)
 {
@@ -28,10 +44,12 @@ bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f
 		return false;
 	/* Messages that the queue would soon drop are parked first.  A retry may take down the
 	 * daemon, which costs each held message one more delivery. */
-	if (f->limit.deliveries >= ALLOW_NEAR_LIMIT && window_has_near_limit(f->window))
+	if (window_has_near_limit(f->window))
 		return false;
 	if (s->parks_all)
 		return ready != NULL || f->now_ms >= s->expected_until_ms;
+	if (f->now_ms < s->deliveries_until_ms && expects_deliveries(s, f))
+		return false;
 	if (ready == NULL || f->limit.deliveries < ALLOW_LARGE)
 		return true;
 	/* A further call would starve a delivery that waits for the end of all calls. */
@@ -135,11 +153,8 @@ void schedule_note_answer(struct schedule *s, struct worker_process *p, enum out
 		s->futile_ms = MIN(2 * s->futile_ms + 2, BUSY_RETRY_MS);
 		due_in_ms = due_in_ms != 0 ? due_in_ms : s->futile_ms;
 	} else if (p->task == TASK_RETRY) {
-		const uint64_t took_ms = now_ms + 1 - MIN(p->since_us / 1000, now_ms);
 		s->futile_ms = 0;
-		if (s->parks_all)
-			s->parking_until_ms =
-				MAX(s->parking_until_ms, now_ms + PARKING_TIMES * took_ms);
+		schedule_note_duration(s, p, now_ms);
 	} else if (p->task == TASK_CRASH) {
 		LL_DELETE(s->crashes, p->crash);
 		free(p->crash);
@@ -163,6 +178,8 @@ void schedule_note_retry_call(
 void schedule_note_death(struct schedule *s, const struct worker_process *p, bool timed_out,
 	const char *detail, uint64_t now_ms)
 {
+	if (p->task == TASK_RETRY)
+		schedule_note_duration(s, p, now_ms);
 	if (p->task == TASK_RETRY && p->retry.parked_id != 0 && p->calls.n == 0)
 		add_crash(s, p->retry, timed_out, detail, buf_bytes(&p->report));
 	else if (p->task == TASK_RETRY)

@@ -327,11 +327,27 @@ static void run_later(struct window *w, struct delivery *d, uint64_t now_ms)
 		wait_until(w, d, now_ms + delay_ms);
 }
 
+static bool is_busy(enum outcome v)
+{
+	return v == OUTCOME_BUSY || v == OUTCOME_FOLLOWS || v == OUTCOME_LOCKED;
+}
+
 static bool holds_up(const struct delivery *d)
 {
-	return d->losses != 0 ||
-		(d->busy_times != 0 && !d->must_park && !d->follows_parked &&
+	if (d->losses != 0 || d->busy_times == 0 || d->must_park)
+		return d->losses != 0;
+	return d->busy_outcome == OUTCOME_LOCKED ||
+		(d->busy_outcome == OUTCOME_BUSY &&
 			d->wait_until_ms - d->busy_since_ms < BUSY_HOLDS_UP_MS);
+}
+
+/* One lost session may hold many keys, so a delivery joins the wait of the others. */
+static uint64_t busy_since_ms(const struct window *w, uint64_t now_ms)
+{
+	const struct delivery *other = w->waiting;
+	return other != NULL && other->busy_times != 0 && other->busy_outcome == OUTCOME_BUSY
+		? other->busy_since_ms
+		: now_ms;
 }
 
 bool window_has_near_limit(const struct window *w)
@@ -388,10 +404,10 @@ static void offer_again(
 		d->flags |= ITEM_ALONE | ITEM_SOLO;
 	}
 
-	if (v == OUTCOME_BUSY || v == OUTCOME_FOLLOWS) {
-		d->follows_parked = v == OUTCOME_FOLLOWS;
+	if (is_busy(v)) {
+		d->busy_outcome = v;
 		if (d->busy_times++ == 0)
-			d->busy_since_ms = now_ms;
+			d->busy_since_ms = busy_since_ms(w, now_ms);
 		wait_until(w, d, now_ms + window_busy_delay_ms(d->busy_times));
 	} else if (v == OUTCOME_LOST) {
 		run_later(w, d, now_ms);
@@ -407,7 +423,7 @@ size_t window_outcome(
 {
 	const struct outcome_traits *traits = &outcome_traits[v];
 	stopped_running(w, d);
-	if (v != OUTCOME_BUSY && v != OUTCOME_FOLLOWS)
+	if (!is_busy(v))
 		d->busy_times = 0;
 	if (!traits->settles) {
 		offer_again(w, d, v, cause, now_ms);

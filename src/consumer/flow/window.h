@@ -39,7 +39,7 @@ struct delivery {
 	bool had_death;    /* its worker has ended while it was in flight */
 	bool had_conflict; /* its batch had one with another transaction */
 	bool is_copy;      /* an older delivery with its key is not settled */
-	bool follows_parked; /* it waits because of OUTCOME_FOLLOWS */
+	enum outcome busy_outcome; /* the last one that busy_times has counted */
 	enum park_reason park_reason;
 	char *park_detail;         /* owned; NULL: none */
 	struct bytes *park_report; /* likewise; of the crash that it is parked for */
@@ -147,9 +147,9 @@ void window_give_back(struct window *w, struct delivery *d, uint64_t until_ms);
 /* Whether there is a message that the queue would soon drop, and that is not parked yet. */
 bool window_has_near_limit(const struct window *w);
 
-/* Whether an older delivery waits to run again, because its session was lost or its key is busy. To
- * keep the queue's order, d must wait for it.  A busy key counts only for as long as a server needs
- * to notice that the session of a dead worker has ended. */
+/* Whether an older delivery waits to run again, because its session was lost or its key or rows
+ * are locked.  To keep the queue's order, d must wait for it.  All busy keys together count only
+ * for as long as a server needs to notice that the session of a dead worker has ended. */
 bool window_is_held_up(const struct window *w, const struct delivery *d);
 
 /* Ends the waits that are over; returns when the next one ends, UINT64_MAX if there is none. */

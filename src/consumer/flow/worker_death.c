@@ -15,6 +15,9 @@ struct death death_of(
 		.had_one = p->task == TASK_BATCH && p->n_deliveries == 1 && p->calls.n == 0,
 		.handler_ran = m->handler_ran,
 		.timed_out = m->timed_out,
+		.late_tag = m->timed_out && p->task == TASK_BATCH && p->calls.n == 0
+			? m->running_tag
+			: 0,
 		.report = buf_bytes(&p->report),
 	};
 	const char *memory = m->over_memory ? "; it held more than worker.memory_max" : "";
@@ -43,8 +46,9 @@ static void charge_crash(const struct death *death, struct window *w, struct del
 
 void death_charge(const struct death *death, struct window *w, struct delivery *d, uint64_t now_ms)
 {
-	if (!death->had_one)
-		(void)window_outcome(w, d, OUTCOME_ALONE, NULL, now_ms);
+	if (!death->had_one && d->tag != death->late_tag)
+		(void)window_outcome(
+			w, d, death->late_tag != 0 ? OUTCOME_AGAIN : OUTCOME_ALONE, NULL, now_ms);
 	else if (!death->handler_ran && d->losses < DEATHS_NOT_CHARGED)
 		(void)window_outcome(w, d, OUTCOME_LOST, NULL, now_ms);
 	else

@@ -9,6 +9,8 @@ bool breaker_parked(struct breaker *b, uint64_t tag, uint64_t now_ms)
 	 * handler does not fail everything. */
 	if (!b->is_open && tag != 0 && tag <= b->done_tag)
 		return false;
+	if (b->in_row == 0)
+		b->since_ms = now_ms;
 	bool opens = !b->is_open && ++b->in_row >= b->limit;
 	b->is_open = b->is_open || opens;
 	if (opens || b->is_trying)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Stops the consumer before a handler that fails everything, or a wrong key rule, moves the whole
- * queue into the table `parked`.  After breaker.failures messages parked in a row, one message at a
- * time is tried, until one is done.  With parked.max messages parked, none is tried.  Pure. */
+/* Stops the consumer before a handler that fails everything moves the whole queue into the table
+ * `parked`.  After breaker.failures messages parked in a row, one message at a time is tried, until
+ * one is done.  With parked.max messages parked, none is tried.  Pure. */
 #ifndef INBOXD_CONSUMER_LIMITS_BREAKER_H
 #define INBOXD_CONSUMER_LIMITS_BREAKER_H
 
@@ -12,6 +12,7 @@ struct breaker {
 	uint32_t limit;    /* breaker.failures */
 	uint64_t pause_ms; /* between tries while it is open */
 	uint32_t in_row;
+	uint64_t since_ms; /* of the first of those */
 	uint64_t done_tag; /* the highest tag of a delivery that was done; 0: none */
 	bool is_open;
 	bool is_trying; /* one message runs, and its outcome is not known yet */

@@ -17,7 +17,7 @@ void limits_init(struct limits *t, const struct config_consumer *config, struct 
 		.config = config,
 		.slot = slot,
 		.pause = {.queue = config->queue, .slot = slot},
-		.breaker = {.limit = config->breaker_failures,
+		.breaker = {.limit = config_breaker_failures(config),
 			.pause_ms = config->breaker_pause_ms,
 			.max_parked = config->parked_max},
 		.backpressure = {.n_workers = config_side_by_side(config),
@@ -26,11 +26,13 @@ void limits_init(struct limits *t, const struct config_consumer *config, struct 
 			.timeout_ms = config->broker->consumer_timeout_ms},
 		.slow_start = {.prefetch = (uint16_t)config->prefetch,
 			.n_workers = (uint16_t)config->workers,
-			.delivery_limit = config->delivery_limit,
 			.keeps_order =
 				config_side_by_side(config) == 1 || config_is_ordered(config),
 			.started_ms = now_ms},
+		/* A reload may have replaced a process whose breaker was open. */
+		.wake_since_ms = stats_get(slot, STATS_broken_since_ms),
 	};
+	stats_set(slot, STATS_broken_since_ms, 0);
 	rate_limit_init(&t->rate_limit, config->rate);
 	pace_init(&t->pace, config);
 }
@@ -145,8 +147,20 @@ enum pause_action limits_update(struct limits *t, const struct limit_facts *f, b
 
 static void note_done(struct limits *t, uint64_t tag)
 {
-	if (breaker_succeeded(&t->breaker, tag))
-		log_event(L_INFO, "breaker_closed", LS("queue", t->config->queue));
+	stats_set(t->slot, STATS_failed_in_row, 0);
+	if (!breaker_succeeded(&t->breaker, tag))
+		return;
+	log_event(L_INFO, "breaker_closed", LS("queue", t->config->queue));
+	stats_set(t->slot, STATS_broken_since_ms, 0);
+	t->wake_since_ms = t->breaker.since_ms;
+}
+
+void limits_try_now(struct limits *t)
+{
+	if (!t->breaker.is_open)
+		return;
+	t->breaker.try_at_ms = 0;
+	t->wake_since_ms = t->breaker.since_ms;
 }
 
 void limits_note_delivery_task(struct limits *t)
@@ -157,6 +171,10 @@ void limits_note_delivery_task(struct limits *t)
 
 void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_t now_ms)
 {
+	if (v == OUTCOME_PARKED || v == OUTCOME_OWN_FAILURE)
+		stats_add(t->slot, STATS_failed_in_row, 1);
+	if (v == OUTCOME_PARKED)
+		stats_set(t->slot, STATS_failed_at_ms, now_ms);
 	if (v == OUTCOME_DONE) {
 		note_done(t, tag);
 	} else if (!outcome_traits[v].is_failure) {
@@ -167,6 +185,7 @@ void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_
 		if (v == OUTCOME_QUEUED)
 			stats_add(t->slot, STATS_group_waiting, 1);
 	} else if (breaker_parked(&t->breaker, tag, now_ms)) {
+		stats_set(t->slot, STATS_broken_since_ms, t->breaker.since_ms);
 		stats_add(t->slot, STATS_breaker_opened, 1);
 		stats_add(t->slot, STATS_pauses, 1);
 		log_event(L_ERROR, "breaker_open", LS("queue", t->config->queue),
@@ -189,8 +208,10 @@ void limits_note_answer(struct limits *t, bool is_retry, enum outcome v, uint64_
 {
 	if (is_retry && v != OUTCOME_AGAIN)
 		backpressure_answered(&t->backpressure, v == OUTCOME_DONE, now_ms);
-	if (v == OUTCOME_DONE)
+	if (v == OUTCOME_DONE) {
 		t->refused_groups = 0;
+		stats_set(t->slot, STATS_failed_in_row, 0);
+	}
 	if (v == OUTCOME_DONE && t->breaker.is_open) /* The handler works again. */
 		note_done(t, 0);
 }

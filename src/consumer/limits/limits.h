@@ -23,10 +23,11 @@ static inline uint64_t if_future(uint64_t now_ms, uint64_t t)
 
 /* Says which deliveries a worker may get.  Each level includes the levels before it. */
 enum allowed {
-	ALLOW_CRASHED,    /* A message that has ended its worker is always parked. */
-	ALLOW_NEAR_LIMIT, /* Messages that the queue would soon drop may be parked. */
-	ALLOW_LARGE,      /* A large message, which blocks the connection, may be parked. */
-	ALLOW_WAITING,    /* Messages may be parked to wait for their group, or to be debounced. */
+	/* A message is always parked if it has ended its worker, or the queue would soon drop it.
+	 */
+	ALLOW_NEAR_LIMIT,
+	ALLOW_LARGE,   /* A large message, which blocks the connection, may be parked. */
+	ALLOW_WAITING, /* Messages may be parked to wait for their group, or to be debounced. */
 	ALLOW_ALL,
 };
 
@@ -71,7 +72,7 @@ struct limit_facts {
 	bool is_open;         /* The connection to the broker is open. */
 	bool is_consuming;    /* The consumer has sent basic.consume. */
 	bool is_accepted;     /* The broker has confirmed basic.consume. */
-	bool is_uncounted;    /* The queue does not count the deliveries of a message. */
+	bool is_uncounted;    /* A slow start is needless, or the broker forbids it. */
 	const char *error;    /* Says why the last connection to the broker failed, or is empty. */
 	uint64_t patience_ms; /* Limits how long deliveries are held while no worker is ready. */
 };
@@ -126,15 +127,12 @@ struct limit limit_of_backpressure(const struct backpressure *h, const struct li
 
 struct slow_start {
 	uint16_t prefetch, n_workers;
-	uint32_t delivery_limit;
 	bool keeps_order;
 	uint64_t started_ms; /* Says when the consumer process started. */
 	uint32_t n_broken;   /* Counts the connections in a row that a message may have ended. */
 	bool has_lasted;     /* An earlier connection has finished its slow start. */
 	bool is_at_risk;     /* Messages of the queue may have few deliveries left. */
 	size_t n_unparked;   /* Counts the latest connection's messages near the limit. */
-	uint64_t take_at_ms; /* Says when the next connection may take them again. */
-	uint64_t wait_ms;    /* Gives the wait after one more connection that parks none. */
 
 	/* The members below describe the current connection to the broker. */
 	bool is_over, has_delivery, has_settled;
@@ -148,7 +146,8 @@ struct slow_start {
 
 void slow_start_note_delivery(
 	struct slow_start *p, bool is_returned, bool is_near_limit, uint64_t now_ms);
-void slow_start_note_risk(struct slow_start *p);
+/* Notes the delivery count of the last message that any daemon has parked near the limit. */
+void slow_start_note_risk(struct slow_start *p, uint32_t deliveries, uint32_t limit);
 void slow_start_note_settled(struct slow_start *p, uint64_t now_ms);
 /* The broker closes a connection with an internal error when it cannot deliver a message. */
 void slow_start_connection_ended(struct slow_start *p, bool by_internal_error, uint64_t now_ms);
@@ -183,7 +182,6 @@ struct pause {
 	uint64_t no_worker_since_ms;      /* Says since when no worker is ready, or is 0. */
 	char by_operator[STATS_TEXT_MAX]; /* Says who paused the consumer and why, or is empty. */
 	uint64_t read_at_ms;              /* Says when a worker last read the operator's pause. */
-	char withheld[STATS_TEXT_MAX];    /* Says why a due handover is withheld, or is empty. */
 };
 
 enum pause_action {
@@ -214,12 +212,18 @@ struct limits {
 	uint32_t refused_groups; /* Counts the groups that were refused since the last success. */
 	struct pace pace;
 	uint64_t hold_log_at_ms; /* Says until when short backpressure is logged at level debug. */
+	uint64_t wake_since_ms; /* Unless 0, the retries that have failed since then are to run now.
+				 */
+	int64_t resumed_at;     /* Holds consumer.resumed_at as of the last summary. */
 };
 
 void limits_init(struct limits *t, const struct config_consumer *config, struct stats_slot *slot,
 	uint64_t now_ms);
 /* Advances the slow start and the pause.  The loop calls this function once in each step. */
 enum pause_action limits_update(struct limits *t, const struct limit_facts *f, bool is_draining);
+
+/* Lets an open breaker try a delivery and its retries at once. */
+void limits_try_now(struct limits *t);
 
 /* Notes that a worker has got deliveries, which may be the trial of an open breaker. */
 void limits_note_delivery_task(struct limits *t);

@@ -19,6 +19,8 @@ const char *pace_why_fixed(const struct config_consumer *config)
 {
 	if (!config->is_prefetch_default)
 		return "prefetch is set";
+	if (config->consumer_priority != 0) /* The others would get most of a burst. */
+		return "consumer_priority is set";
 	if (config->stream)
 		return "the queue is a stream";
 	if (config_has_groups(config))

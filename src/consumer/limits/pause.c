@@ -72,21 +72,11 @@ static const char *reason_to_pause(const struct pause *p, bool is_full, const st
 	return p->awaits_success && f->n_to_do != 0 ? workers_reason(f) : NULL;
 }
 
-static void withhold(struct pause *p, const struct limit_facts *f, const char *why)
-{
-	static const char advice[] = "messages near the delivery limit are not handed over; if "
-				     "another daemon can work, stop this one";
-	if (p->withheld[0] == '\0')
-		log_event(L_WARNING, "paused", LS("queue", p->queue), LS("reason", why),
-			LU("held", f->n_held), LS("next", advice));
-	(void)snprintf(p->withheld, sizeof p->withheld, "%.380s (%s)", why, advice);
-}
-
 /* We keep the messages that we hold, and the broker keeps our consumer; it sends no more than the
  * prefetch.  If we cancelled, the next single active consumer would overtake the messages we hold.
  * If we gave them back, each would come nearer to the queue's x-delivery-limit.
  * Without a worker for long, we do give them back: other daemons may still have a database.
- * That ends near the limit, because a database that accepts only logins would make us repeat it. */
+ * We take them again only when a worker has shown that it can park. */
 static enum pause_action pause_consuming(
 	struct pause *p, const struct limit_facts *f, const char *why)
 {
@@ -99,12 +89,7 @@ static enum pause_action pause_consuming(
 	}
 	bool is_long =
 		p->no_worker_since_ms != 0 && f->now_ms >= p->no_worker_since_ms + f->patience_ms;
-	if (!is_long || f->workers.busy != 0)
-		return PAUSE_WAIT;
-	if (f->n_near_limit == 0)
-		return PAUSE_GIVE_BACK;
-	withhold(p, f, why);
-	return PAUSE_WAIT;
+	return is_long && f->workers.busy == 0 ? PAUSE_GIVE_BACK : PAUSE_WAIT;
 }
 
 enum pause_action pause_update(struct pause *p, bool is_full, const struct limit_facts *f)
@@ -113,8 +98,6 @@ enum pause_action pause_update(struct pause *p, bool is_full, const struct limit
 		p->no_worker_since_ms = 0;
 	else if (p->no_worker_since_ms == 0)
 		p->no_worker_since_ms = f->now_ms;
-	if (f->workers.ready != 0 || f->n_near_limit == 0)
-		p->withheld[0] = '\0';
 	if (is_by_operator(p))
 		return PAUSE_WAIT;
 	const char *why = reason_to_pause(p, is_full, f);
@@ -130,7 +113,7 @@ struct limit limit_of_parked_max(bool is_full, const struct limit_facts *f)
 	struct limit l = NO_LIMIT;
 	if (!is_full)
 		return l;
-	l.deliveries = ALLOW_CRASHED;
+	l.deliveries = ALLOW_NEAR_LIMIT;
 	l.last_lane = LANE_AWAITED;
 	if (f->is_open)
 		l.reason = (struct limit_reason){CONSUMER_PARKED_FULL, parked_full};
@@ -150,7 +133,6 @@ struct limit limit_of_outage(const struct pause *p, const struct limit_facts *f)
 	if (f->is_open && !f->has_summary && f->trouble == NULL)
 		l.reason = (struct limit_reason){CONSUMER_STARTING, ""};
 	else if (is_shown)
-		l.reason = (struct limit_reason){CONSUMER_NO_WORKER,
-			p->withheld[0] != '\0' ? p->withheld : workers_reason(f)};
+		l.reason = (struct limit_reason){CONSUMER_NO_WORKER, workers_reason(f)};
 	return l;
 }

@@ -15,9 +15,7 @@
  * Returned messages need not arrive in the order of their counts, and only a free worker can park.
  * So no handler begins while returned messages are arriving for a new prefetch.  A handler that has
  * outlived its connection may keep them from being parked, by its worker or by its key.  So if a
- * connection ends with messages near the limit, the next one takes none until all handlers end.
- * The cause may also be another daemon's handler, or the database.  So each further connection that
- * parks none is followed by a longer wait. */
+ * connection ends with messages near the limit, the next one takes none until all handlers end. */
 #include "consumer/limits/limits.h"
 
 #include <sys/param.h>
@@ -29,8 +27,6 @@ enum {
 	PATIENCE_MS = 5000,  /* Limits how long the slow start waits for an answer or outcome. */
 	LASTING_MS = 10000,  /* An internal error within LASTING_MS may be caused by a message. */
 	BROKEN_IN_A_ROW = 2, /* After BROKEN_IN_A_ROW early internal errors, the prefetch is 1. */
-	SHORTEST_WAIT_MS = 5000,
-	LONGEST_WAIT_MS = 600000,
 };
 
 void slow_start_note_delivery(
@@ -42,9 +38,10 @@ void slow_start_note_delivery(
 	p->active_ms = p->asked_ms = now_ms;
 }
 
-void slow_start_note_risk(struct slow_start *p)
+/* A message that was parked at its first chance shows no risk. */
+void slow_start_note_risk(struct slow_start *p, uint32_t deliveries, uint32_t limit)
 {
-	p->is_at_risk = true;
+	p->is_at_risk |= deliveries >= MAX(limit * 2 / 3, limit / 2 + 1);
 }
 
 void slow_start_note_settled(struct slow_start *p, uint64_t now_ms)
@@ -53,31 +50,12 @@ void slow_start_note_settled(struct slow_start *p, uint64_t now_ms)
 	p->active_ms = now_ms;
 }
 
-/* Half of the limit is left, and two deliveries go before the first wait.  Each further one halves
- * that wait. */
-static uint64_t first_wait_ms(const struct slow_start *p)
-{
-	const uint32_t n_spare = MAX(p->delivery_limit / 2, 2) - 2;
-	return MAX((uint64_t)LONGEST_WAIT_MS >> MIN(n_spare, 63), SHORTEST_WAIT_MS);
-}
-
-/* Few deliveries are left, and other daemons use them too, so the wait grows quickly. */
-static void back_off(struct slow_start *p, uint64_t now_ms)
-{
-	if (now_ms > p->take_at_ms + LONGEST_WAIT_MS)
-		p->wait_ms = 0;
-	p->take_at_ms = now_ms + p->wait_ms;
-	p->wait_ms = p->wait_ms != 0 ? MIN(4 * p->wait_ms, LONGEST_WAIT_MS) : first_wait_ms(p);
-}
-
 void slow_start_connection_ended(struct slow_start *p, bool by_internal_error, uint64_t now_ms)
 {
 	if (p->begun_ms != 0) {
 		bool is_broken = by_internal_error && now_ms - p->begun_ms < LASTING_MS;
 		p->n_broken = is_broken ? p->n_broken + 1 : 0;
 		p->has_lasted = p->has_lasted || p->is_over;
-		if (p->n_unparked != 0)
-			back_off(p, now_ms);
 	}
 	p->is_over = p->has_delivery = p->has_settled = p->is_near = false;
 	p->is_returned = p->has_gathered = false;
@@ -131,11 +109,9 @@ void slow_start_update(struct slow_start *p, const struct limit_facts *f)
 	if (f->is_accepted && p->begun_ms == 0)
 		p->begun_ms = p->active_ms = f->now_ms;
 	if (p->begun_ms != 0) {
-		if (f->n_near_limit < p->n_unparked)
-			p->wait_ms = 0;
 		p->n_unparked = f->n_near_limit;
 	} else if (f->is_open && !f->is_consuming) {
-		if (f->now_ms >= p->take_at_ms && is_idle(&f->workers))
+		if (is_idle(&f->workers))
 			p->n_unparked = 0;
 		p->active_ms = f->now_ms;
 	}
@@ -160,28 +136,17 @@ static uint64_t retries_at_ms(const struct slow_start *p, const struct limit_fac
 	return f->is_consuming ? p->active_ms + PATIENCE_MS : p->started_ms + CONNECT_MS;
 }
 
-static struct limit limit_of_unparked(const struct slow_start *p, uint64_t now_ms)
-{
-	struct limit l = NO_LIMIT;
-	l.prefetch = 0;
-	l.reason.state = CONSUMER_CONNECTING;
-	if (now_ms < p->take_at_ms) {
-		l.until_ms = l.reason.try_at_ms = p->take_at_ms;
-		l.reason.text = "connections keep ending, and messages near the delivery limit "
-				"could not be parked; a restart of the service ends the wait";
-	} else {
-		l.holds_retries = true;
-		l.reason.text = "connections keep ending; messages near the delivery limit are "
-				"taken again when no handler runs";
-	}
-	return l;
-}
-
 struct limit limit_of_slow_start(const struct slow_start *p, const struct limit_facts *f)
 {
-	if (p->n_unparked != 0 && p->begun_ms == 0 && f->is_open)
-		return limit_of_unparked(p, f->now_ms);
 	struct limit l = NO_LIMIT;
+	if (p->n_unparked != 0 && p->begun_ms == 0 && f->is_open) {
+		l.prefetch = 0;
+		l.holds_retries = true;
+		l.reason = (struct limit_reason){CONSUMER_CONNECTING,
+			"connections keep ending; messages near the delivery limit are taken again "
+			"when no handler runs"};
+		return l;
+	}
 	const bool can_park = f->workers.free + f->workers.summarizing != 0 || f->is_consuming;
 	l.prefetch = allowed_prefetch(p, can_park);
 	l.is_all_or_none =

@@ -222,7 +222,7 @@ void workers_end_task(struct worker_process *p)
 	p->task = TASK_NONE;
 	p->n_deliveries = 0;
 	p->retry = (struct retry_ref){0};
-	p->is_delayed = false;
+	p->is_delayed = p->is_success = false;
 	if (p->crash != NULL)
 		p->crash->count_at_ms = clock_ms() + CRASH_AGAIN_MS;
 	p->crash = NULL;
@@ -290,10 +290,10 @@ void workers_park(struct worker_process *p, const struct item *item, struct byte
 	FAULT(is_large ? "large-formed" : "parking-formed");
 }
 
-void workers_summarize(struct worker_process *p, bool has_deliveries)
+void workers_summarize(struct worker_process *p, bool has_deliveries, uint64_t wake_ms)
 {
-	command_encode(
-		&p->channel, (struct command){TO_SUMMARIZE, .has_deliveries = has_deliveries});
+	command_encode(&p->channel,
+		(struct command){TO_SUMMARIZE, .summarize = {has_deliveries, wake_ms}});
 	begin_task(p, TASK_SUMMARY);
 }
 

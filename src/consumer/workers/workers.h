@@ -69,6 +69,7 @@ struct worker_process {
 	struct delivery_ref *deliveries; /* of the task; owned */
 	size_t n_deliveries;
 	struct retry_ref retry;       /* of TASK_RETRY; 0: it is still looking for a message */
+	bool is_success;              /* the task has committed work, and parked none */
 	bool is_delayed;              /* that is the first attempt of a delayed message */
 	struct in_flight calls;       /* those of TASK_CALLS are among them */
 	struct buf report;            /* of its death; see struct command */
@@ -164,7 +165,7 @@ void workers_end_batch(struct worker_process *p);
 void workers_park(struct worker_process *p, const struct item *item, struct bytes encoded,
 	enum park_reason reason, const char *detail, struct bytes report);
 
-void workers_summarize(struct worker_process *p, bool has_deliveries);
+void workers_summarize(struct worker_process *p, bool has_deliveries, uint64_t wake_ms);
 void workers_retry(struct worker_process *p, enum lane last, uint32_t most);
 void workers_count_crash(struct worker_process *p, struct crash *crash);
 

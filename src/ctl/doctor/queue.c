@@ -4,15 +4,13 @@
 
 #include "base/fd.h"
 #include "base/json.h"
-#include "mq/mq.h"
+#include "mq/limit.h"
 
 #include <inttypes.h>
 
-#define NOT_SET INT64_MIN
 #define SET_TARGET "give it a dead-letter-exchange that leads to a queue, by rabbitmqctl set_policy"
 
 enum {
-	DEFAULT_DELIVERY_LIMIT = 20, /* of quorum queues, since RabbitMQ 4.0 */
 	HOPS_MAX = 8,
 	VISITS_MAX = 64, /* of exchanges, for one consumer */
 };
@@ -30,44 +28,17 @@ struct visit {
 
 /* ---- settings -------------------------------------------------------------------------------- */
 
-/* NULL if it is absent.  The caller frees it. */
-static char *text_at(struct bytes json, const char *before, const char *name)
-{
-	AUTO(free) char *pointer = xasprintf("%s%s", before, name);
-	AUTO(buf) struct buf text = {0};
-	struct json value;
-	if (!json_find(json, pointer, &value) || value.kind == JSON_ABSENT)
-		return NULL;
-	json_text(&value, &text);
-	return xstrdup(buf_str(&text));
-}
-
 static bool is_at(struct bytes json, const char *pointer, const char *wanted)
 {
-	AUTO(free) char *text = text_at(json, pointer, "");
+	AUTO(free) char *text = mq_text_at(json, pointer, "");
 	return text != NULL && strcmp(text, wanted) == 0;
 }
 
 /* An argument goes before a policy. */
 static char *text_setting(struct bytes queue, const char *name)
 {
-	char *text = text_at(queue, "/arguments/x-", name);
-	return text != NULL ? text : text_at(queue, "/effective_policy_definition/", name);
-}
-
-/* Of an argument and a policy the lower one holds.  A negative number is no limit. */
-static int64_t number_setting(struct bytes queue, const char *name)
-{
-	AUTO(free) char *argument = text_at(queue, "/arguments/x-", name);
-	AUTO(free) char *policy = text_at(queue, "/effective_policy_definition/", name);
-	int64_t a = argument != NULL ? strtoll(argument, NULL, 10) : NOT_SET;
-	int64_t p = policy != NULL ? strtoll(policy, NULL, 10) : NOT_SET;
-	return (a < 0 || p < 0) == (a > p) ? a : p;
-}
-
-static bool has_type(struct bytes queue, const char *type)
-{
-	return is_at(queue, "/type", type) || is_at(queue, "/arguments/x-queue-type", type);
+	char *text = mq_text_at(queue, "/arguments/x-", name);
+	return text != NULL ? text : mq_text_at(queue, "/effective_policy_definition/", name);
 }
 
 /* RC_REJECT: the queue does not exist. */
@@ -88,7 +59,7 @@ static enum rc describe(struct visit *v, const char *name, struct buf *ret)
 		findings_add(v->f, FINDING_SKIPPED, "queue",
 			"queue \"%s\" cannot be read: %s" FINDING_NEXT "set broker.management",
 			name, err.text);
-	AUTO(free) char *policy = text_at(buf_bytes(ret), "/effective_policy_definition", "");
+	AUTO(free) char *policy = mq_text_at(buf_bytes(ret), "/effective_policy_definition", "");
 	if (rc == RC_OK && v->has_management && policy == NULL)
 		findings_add(v->f, FINDING_SKIPPED, "queue",
 			"the management API does not name the policy of queue \"%s\"" FINDING_NEXT
@@ -100,20 +71,20 @@ static enum rc describe(struct visit *v, const char *name, struct buf *ret)
 /* Quorum queues know no reject-publish-dlx, and for them a policy goes before the argument. */
 static bool drops_when_full(struct bytes queue)
 {
-	AUTO(free) char *policy = text_at(queue, "/effective_policy_definition/overflow", "");
+	AUTO(free) char *policy = mq_text_at(queue, "/effective_policy_definition/overflow", "");
 	AUTO(free) char *setting = text_setting(queue, "overflow");
-	const bool is_quorum = has_type(queue, "quorum");
+	const bool is_quorum = mq_queue_has_type(queue, "quorum");
 	const struct bytes overflow = bytes_str(is_quorum && policy != NULL ? policy : setting);
-	return (number_setting(queue, "max-length") >= 0 ||
-		       number_setting(queue, "max-length-bytes") >= 0) &&
+	return (mq_queue_number(queue, "max-length") >= 0 ||
+		       mq_queue_number(queue, "max-length-bytes") >= 0) &&
 		!bytes_match(overflow, is_quorum ? "reject-publish" : "reject-publish*") &&
-		!has_type(queue, "stream");
+		!mq_queue_has_type(queue, "stream");
 }
 
 /* When the broker deletes the queue; NULL: never.  The caller frees it. */
 static char *find_deletion(struct bytes queue)
 {
-	int64_t expires_ms = number_setting(queue, "expires");
+	int64_t expires_ms = mq_queue_number(queue, "expires");
 	if (is_at(queue, "/durable", "false"))
 		return xstrdup("when it restarts");
 	if (is_at(queue, "/auto_delete", "true"))
@@ -153,7 +124,7 @@ static char *follow_to_queue(struct visit *v, const char *name)
 	if (describe(v, name, &json) == RC_REJECT)
 		return xasprintf("its dead-letter queue \"%s\" does not exist", name);
 	const struct bytes queue = buf_bytes(&json);
-	const int64_t ttl_ms = number_setting(queue, "message-ttl");
+	const int64_t ttl_ms = mq_queue_number(queue, "message-ttl");
 	AUTO(free) char *deletion = find_deletion(queue);
 	AUTO(free) char *further = text_setting(queue, "dead-letter-exchange");
 	if (deletion != NULL)
@@ -191,14 +162,14 @@ static bool is_topic(const char *pattern, const char *key)
 /* keys: a JSON array of objects with a routing_key; one with wildcards stands for any key. */
 static bool is_routed(struct bytes exchange, struct bytes binding, struct bytes keys)
 {
-	AUTO(free) char *pattern = text_at(binding, "/routing_key", "");
+	AUTO(free) char *pattern = mq_text_at(binding, "/routing_key", "");
 	const bool is_direct = is_at(exchange, "/type", "direct");
 	struct json all;
 	if (pattern == NULL || !(is_direct || is_at(exchange, "/type", "topic")) ||
 		!json_find(keys, "", &all))
 		return true;
 	for (struct json_each e = json_each_of(&all); json_each_next(&e);) {
-		AUTO(free) char *key = text_at(e.value.raw, "/routing_key", "");
+		AUTO(free) char *key = mq_text_at(e.value.raw, "/routing_key", "");
 		if (key == NULL || strpbrk(key, "*#") != NULL ||
 			(is_direct ? strcmp(pattern, key) == 0 : is_topic(pattern, key)))
 			return true;
@@ -221,7 +192,7 @@ static char *follow_to_exchange(struct visit *v, const char *name, struct bytes 
 		!json_find(buf_bytes(&bindings), "", &all))
 		return NULL;
 	for (struct json_each e = json_each_of(&all); json_each_next(&e);) {
-		AUTO(free) char *to = text_at(e.value.raw, "/destination", "");
+		AUTO(free) char *to = mq_text_at(e.value.raw, "/destination", "");
 		if (to == NULL || !is_routed(buf_bytes(&exchange), e.value.raw, keys))
 			continue;
 		free(loss);
@@ -231,8 +202,9 @@ static char *follow_to_exchange(struct visit *v, const char *name, struct bytes 
 		if (loss == NULL)
 			return NULL;
 	}
-	AUTO(free) char *other = text_at(buf_bytes(&exchange), "/arguments/alternate-exchange", "");
-	AUTO(free) char *policy = text_at(buf_bytes(&exchange), "/policy", "");
+	AUTO(free) char *other =
+		mq_text_at(buf_bytes(&exchange), "/arguments/alternate-exchange", "");
+	AUTO(free) char *policy = mq_text_at(buf_bytes(&exchange), "/policy", "");
 	if (loss != NULL || policy != NULL) /* a policy may name an alternate exchange */
 		return loss;
 	return other != NULL
@@ -270,20 +242,17 @@ static char *follow_from(struct visit *v, const char *name, struct bytes queue)
 
 /* ---- the queue of a consumer ----------------------------------------------------------------- */
 
-static int64_t delivery_limit(const struct visit *v, struct bytes queue)
-{
-	int64_t limit = number_setting(queue, "delivery-limit");
-	if (!has_type(queue, "quorum"))
-		return NOT_SET;
-	return limit == NOT_SET && v->version >= 4 ? DEFAULT_DELIVERY_LIMIT : limit;
-}
-
 static void check_losses(struct visit *v, struct bytes queue)
 {
 	const char *name = v->consumer->queue;
 	AUTO(free) char *loss = follow_from(v, name, queue);
-	int64_t limit = delivery_limit(v, queue), ttl_ms = number_setting(queue, "message-ttl");
-	if (loss != NULL && limit >= 0)
+	int64_t limit = mq_limit_of(queue, v->version),
+		ttl_ms = mq_queue_number(queue, "message-ttl");
+	/* A policy that AMQP does not show may have raised the default. */
+	if (!v->has_management && v->consumer->delivery_limit != 0 &&
+		mq_queue_number(queue, "delivery-limit") == MQ_NOT_SET && limit != MQ_LIMIT_NONE)
+		limit = v->consumer->delivery_limit;
+	if (loss != NULL && limit < MQ_LIMIT_FAR)
 		findings_add(v->f, FINDING_WARNING, "delivery_limit",
 			"queue \"%s\" drops a message after %" PRId64
 			" deliveries, and %s" FINDING_NEXT SET_TARGET,
@@ -298,7 +267,7 @@ static void check_losses(struct visit *v, struct bytes queue)
 			"queue \"%s\" drops its oldest messages when it is full, and "
 			"%s" FINDING_NEXT "set its overflow to reject-publish, or " SET_TARGET,
 			name, loss);
-	if (limit >= 0 && limit < v->consumer->delivery_limit)
+	if (limit < v->consumer->delivery_limit)
 		findings_add(v->f, FINDING_WARNING, "delivery_limit",
 			"queue \"%s\" has the delivery limit %" PRId64
 			", but inboxd expects %u, and "
@@ -311,7 +280,7 @@ static void check_queue(struct visit *v, struct bytes queue)
 {
 	const struct config_consumer *c = v->consumer;
 	AUTO(free) char *deletion = find_deletion(queue);
-	int64_t timeout_ms = number_setting(queue, "consumer-timeout");
+	int64_t timeout_ms = mq_queue_number(queue, "consumer-timeout");
 	if (deletion != NULL)
 		findings_add(v->f, FINDING_WARNING, "queue",
 			"the broker deletes queue \"%s\" with its messages %s" FINDING_NEXT
@@ -332,9 +301,9 @@ static void check_queue(struct visit *v, struct bytes queue)
 			"if the order matters, remove its delayed-retry-type; inboxd has delays of "
 			"its own",
 			c->queue);
-	if (!has_type(queue, "stream"))
+	if (!mq_queue_has_type(queue, "stream"))
 		check_losses(v, queue);
-	if (has_type(queue, "stream") != c->stream)
+	if (mq_queue_has_type(queue, "stream") != c->stream)
 		findings_add(v->f, FINDING_ERROR, "queue",
 			"queue \"%s\" is %s stream" FINDING_NEXT "set `stream: %s`", c->queue,
 			c->stream ? "no" : "a", c->stream ? "false" : "true");

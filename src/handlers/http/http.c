@@ -223,6 +223,13 @@ static bool says_busy(const struct request *r)
 	return r->status == 429 || r->status == 503;
 }
 
+/* A wrong URL or token fails all messages alike. */
+static bool may_be_misconfigured(const struct request *r)
+{
+	return (r->status >= 300 && r->status <= 407 && r->status != 400 && r->status != 402) ||
+		r->status == 415;
+}
+
 static int64_t configured_meaning(
 	const struct inboxd_host *host, struct inboxd_call *call, const struct request *r)
 {
@@ -311,6 +318,8 @@ static int32_t read_answer(
 	case BUSY:
 		return say_later(host, call, r, reason);
 	case REJECT:
+		if (may_be_misconfigured(r) && configured_meaning(host, call, r) < 0)
+			host->blame_handler(call);
 		return host->reject(call, reason);
 	case MISMATCH:
 		return host->mismatch(call);

@@ -60,7 +60,7 @@
  * 1.11 Trees, INBOXD_SECRET, INBOXD_PUBLISHES, statements, counters, and inboxd_describe.  The
  *      handler's own symbols win over those of inboxd's libraries.  An index or type that cannot
  *      be right fails the message; for a handler of an older header it causes a warning.
- * 1.12 INBOXD_BATCH_IF_ASKED.
+ * 1.12 INBOXD_BATCH_IF_ASKED and blame_handler.
  *
  * struct inboxd_host shows which version has added each function.
  */
@@ -663,6 +663,10 @@ typedef int32_t inboxd_unprotected_fn(struct inboxd_call *call, const char *reas
 /* Says that a failure of this message does not count for the circuit breaker. */
 typedef void inboxd_spare_breaker_fn(struct inboxd_call *call);
 
+/* Says that a rejection of this message counts for the circuit breaker, because the next messages
+ * may fail for the same reason, such as an expired token.  Since 1.12. */
+typedef void inboxd_blame_handler_fn(struct inboxd_call *call);
+
 /* ---- deprecated ------------------------------------------------------------------------------ */
 
 /* Old; a table of options does this.  In check and open: reports each name in the map at path that
@@ -786,6 +790,8 @@ struct inboxd_host {
 	inboxd_sqlstate_fn *sqlstate;
 	inboxd_count_fn *count;
 	inboxd_backtrace_fn *backtrace;
+	/* 1.12 */
+	inboxd_blame_handler_fn *blame_handler;
 };
 
 enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };

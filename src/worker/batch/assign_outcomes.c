@@ -13,6 +13,7 @@ void conclude_failed(struct worker *w, struct job *job)
 	if (hold_back_conclude(w, job) || conflict_conclude(w, job))
 		return;
 	outcome_dispose(job->route, job->run, job->attempts, random_u32(), &park);
+	breaker_dispose(w, job, &park);
 	perform_dispose(w, job, &park);
 	park.attached = &job->run->attached;
 	parking_store(w, job, &park);
@@ -291,6 +292,7 @@ void conclude(struct batch *b, enum outcome outcome, const struct tx_result *t)
 {
 	if (outcome == OUTCOME_DONE) {
 		FAULT("committed");
+		waits_forget_lock(b->w);
 		if (b->w->session.db != NULL)
 			session_note_success(&b->w->session);
 		JOBS_EACH (job, b->jobs, b->n)

@@ -18,6 +18,7 @@ struct running {
 	struct batch *b;
 	struct tx_result *t;
 	uint64_t until_us;   /* After until_us, only the batch's first message may begin. */
+	struct job **next_job; /* The search for the job of the next entry begins here. */
 	bool is_lost_inside; /* The session was lost in a handler's statement, before COMMIT. */
 };
 
@@ -153,11 +154,27 @@ static void set_deadline(const struct running *r, uint64_t now_ms, bool is_share
 	deadline_set(w->slot, until_ms);
 }
 
+/* Tells the supervisor whose time is running.  In a batch that is unknown, because the statements
+ * of earlier messages may run meanwhile. */
+static void name_running(struct running *r)
+{
+	if (r->t->n_runnable > 1 && r->b->rule == SHARING_ALL)
+		return;
+	while (r->next_job < r->b->jobs + r->b->n) {
+		const struct job *job = *r->next_job++;
+		if (job->run != NULL) {
+			stats_set(r->w->slot, STATS_running_tag, job->item.ref.tag);
+			break;
+		}
+	}
+}
+
 /* Returns false when batch.time is over.  The other messages then run later. */
 static bool before_entry(void *arg)
 {
-	const struct running *r = arg;
+	struct running *r = arg;
 	uint64_t now_us = clock_us();
+	name_running(r);
 	set_deadline(r, now_us / 1000,
 		r->t->n_runnable > 1 && r->t->was_one_call && !r->b->tries.is_one_by_one);
 	return now_us < r->until_us;
@@ -197,10 +214,12 @@ static enum rc call_handler(struct running *r)
 	r->until_us = begun_us + (uint64_t)w->consumer->batch_time_ms * 1000;
 	w->leaving.handled += t->n_runnable;
 	stats_set(w->slot, STATS_handler_ran, 1);
+	waits_begin(w, t->n_runnable == 1 && conflict_may_cancel(w, b->first));
 	FAULT("before-handler");
 	enum rc rc = w->traits->has_perform && !how.follows_calls
 		? host_perform(w->host, b->items, &how, &t->report, &t->err)
 		: host_handle(w->host, b->items, t->n_runnable, &how, &t->report, &t->err);
+	stats_set(w->slot, STATS_running_tag, 0);
 	if (!how.follows_calls) /* With `concurrency`, note_end has recorded the duration. */
 		stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	host_choose(w->host, w->route);
@@ -355,6 +374,7 @@ static enum rc run_transaction(struct running *r)
 	} else {
 		roll_back(w);
 	}
+	w->waits.may_cancel = false;
 	if (rc == RC_RETRY || rc == RC_REJECT)
 		excuse_if_outdated(r);
 	count(r, rc == RC_OK, begun_us);
@@ -381,7 +401,7 @@ static void describe_failure(struct running *r)
 
 void transact(struct batch *b, struct tx_result *ret)
 {
-	struct running r = {.w = b->w, .b = b, .t = ret};
+	struct running r = {.w = b->w, .b = b, .t = ret, .next_job = b->jobs};
 	*ret = (struct tx_result){.n_jobs = b->n,
 		.items = b->items,
 		.was_one_call = b->w->traits->has_batch && !b->is_mixed && b->rule == SHARING_ALL};

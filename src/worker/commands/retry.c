@@ -241,6 +241,16 @@ void retry_go_on(struct worker *w)
 
 /* ---- after the end of a worker --------------------------------------------------------------- */
 
+static void save_attempt(struct worker *w, struct retry_ref retry)
+{
+	struct err err;
+	if (w->session.db != NULL &&
+		inbox_give_back(w->session.inbox, retry.parked_id, retry.token,
+			w->consumer->breaker_pause_ms, GIVE_BACK_ALONE, &err) != RC_OK)
+		session_lost(w, &err);
+	answer_summary(w, w->session.db != NULL ? OUTCOME_PARKED : OUTCOME_AGAIN);
+}
+
 void retry_crashed(struct worker *w, const struct command *m)
 {
 	int64_t parked = m->crashed.retry.parked_id;
@@ -264,6 +274,11 @@ void retry_crashed(struct worker *w, const struct command *m)
 	if (w->session.db != NULL &&
 		inbox_find_route(w->session.inbox, parked, &route, &err) != RC_OK)
 		session_lost(w, &err);
+	if (breaker_excuses_crash(w, route)) {
+		job_count(&w->jobs, route, timed_out ? STATS_timed_out : STATS_crashed);
+		save_attempt(w, m->crashed.retry);
+		return;
+	}
 	struct crash_texts report;
 	plugins_read_report(m->crashed.report, &report);
 	const struct attached attached = plugins_complete(w, route, &report.attached);

@@ -56,10 +56,14 @@ static struct parked_summary summarize_for_work(struct worker *w, bool has_deliv
 
 void answer_summarize(struct worker *w, const struct command *m)
 {
-	struct parked_summary summary = summarize_for_work(w, m->has_deliveries);
+	struct err err;
+	if (m->summarize.wake_ms != 0 && w->session.db != NULL &&
+		inbox_wake_failed(w->session.inbox, m->summarize.wake_ms, &err) != RC_OK)
+		session_lost(w, &err);
+	struct parked_summary summary = summarize_for_work(w, m->summarize.has_deliveries);
 	if (readmit_is_due(summary.readmit)) {
 		readmit_some(w, summary.other_rules);
-		summary = summarize_for_work(w, m->has_deliveries);
+		summary = summarize_for_work(w, m->summarize.has_deliveries);
 	}
 	answer_with(w, OUTCOME_AGAIN, &summary);
 }

@@ -212,6 +212,8 @@ static struct job job_of(const struct due *due)
 		.replay = due->replay,
 		.key_for_handler = due->replay.id != 0 ? due->replay.key : due->called_key,
 		.was_refused = due->was_unanswered,
+		.is_in_queue_order = due->attempts == 1 &&
+			bytes_equal(due->reason, bytes_str(park_reason_name(PARK_REDELIVERED))),
 		.was_accepted = due->was_accepted,
 		.has_lease = due->has_lease,
 	};

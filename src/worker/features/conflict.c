@@ -3,6 +3,9 @@
  * conflict with other transactions, or after a long wait for a lock. */
 #include "worker/features/features.h"
 
+/* A shorter wait, as with NOWAIT, costs the other messages little. */
+enum { LONG_WAIT_US = 1000000, LOCKED_MS = 1000 };
+
 enum rc conflict_choose_level(struct worker *w, struct err *err)
 {
 	enum db_isolation former = w->session.inbox->isolation;
@@ -36,6 +39,33 @@ void conflict_put_off(struct worker *w, struct job *job, const struct err *err)
 	job_offer_again(job, OUTCOME_BUSY);
 }
 
+/* A single worker keeps the queue's order, also for messages parked near the delivery limit. */
+static bool keeps_place(const struct config_consumer *c, const struct job *job)
+{
+	return config_side_by_side(c) == 1 && (c->stream || !config_is_ordered(c)) &&
+		(job->row.id == 0 || job->is_in_queue_order);
+}
+
+bool conflict_may_cancel(const struct worker *w, const struct job *job)
+{
+	return !keeps_place(w->consumer, job) && !w->traits->uses_conn && !w->traits->has_perform &&
+		!w->trial.is_on &&
+		db_error_class_of(job->route, DB_LOCK_NOT_AVAILABLE, RC_UNKNOWN) == RC_UNKNOWN;
+}
+
+/* In the database the message takes up neither a worker nor the prefetch. */
+static void park_locked(struct worker *w, struct job *job)
+{
+	struct park park = job_to_park(job);
+	park.state = PARK_STATE_WAITING;
+	park.reason = PARK_LOCKED;
+	park.detail = w->slot->error;
+	park.attempts = job->attempts - 1;
+	park.delay_ms = LOCKED_MS;
+	parking_store(w, job, &park);
+	parking_refine(job, OUTCOME_SET_BACK);
+}
+
 static void note_lock_timeout(struct worker *w, struct job *job)
 {
 	/* When many retries wait for a lock, only a few warnings are logged. */
@@ -43,8 +73,18 @@ static void note_lock_timeout(struct worker *w, struct job *job)
 	job_log(is_warning ? L_WARNING : L_DEBUG, "lock_timeout", job,
 		"the message is run again, and this does not count as an attempt",
 		job->run->err.text);
-	stats_set_error(w->slot, "a statement waited too long for a lock; it is tried again");
-	job_offer_again(job, OUTCOME_BUSY);
+	if (w->slot->trouble[0] == '\0') /* Otherwise the error names the holder. */
+		stats_set_error(
+			w->slot, "a statement waited too long for a lock; it is tried again");
+	const bool was_long = w->size.work_us >= LONG_WAIT_US ||
+		(w->session.db != NULL && db_has_cancelled(w->session.db));
+	const bool is_plain = !w->trial.is_on && job->call == NULL;
+	if (is_plain && keeps_place(w->consumer, job) && (was_long || job->row.id == 0))
+		job_offer_again(job, OUTCOME_LOCKED);
+	else if (is_plain && was_long && job->row.id == 0)
+		park_locked(w, job);
+	else
+		job_offer_again(job, OUTCOME_BUSY);
 }
 
 bool conflict_conclude(struct worker *w, struct job *job)

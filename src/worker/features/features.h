@@ -27,6 +27,13 @@ bool readmit_taken(struct worker *w, const struct due *due, struct job **jobs, s
 /* Applies the current rules to messages parked under `rules`, for a fraction of a second. */
 void readmit_some(struct worker *w, int32_t rules);
 
+/* ---- breaker.c ------------------------------------------------------------------------------- */
+
+/* Returns whether other messages fail, too, so that the crash of a retry does not count. */
+bool breaker_excuses_crash(const struct worker *w, const struct config_route *route);
+/* Changes the parking of a message that has failed, if its handler is broken. */
+void breaker_dispose(const struct worker *w, const struct job *job, struct park *park);
+
 /* ---- delay.c --------------------------------------------------------------------------------- */
 
 /* Returns how long a delivery must still wait, by the database's clock.  Without a session the
@@ -152,6 +159,8 @@ enum rc conflict_choose_level(struct worker *w, struct err *err) MUST_CHECK;
 /* Gives a job that has failed alone its outcome, if other transactions were the cause.  Returns
  * false if the failure counts as an attempt. */
 bool conflict_conclude(struct worker *w, struct job *job);
+/* Returns whether the job, which runs alone, should give up a lasting wait for a lock. */
+bool conflict_may_cancel(const struct worker *w, const struct job *job);
 /* Lets the consumer offer a message again later, after repeated transaction conflicts. */
 void conflict_put_off(struct worker *w, struct job *job, const struct err *err);
 

@@ -83,7 +83,7 @@ static void count_failure(struct worker *w, struct job *job)
 	*g = (struct failing_group){id, g->id == id ? g->in_row + 1 : 1};
 	if (g->in_row > 1)
 		parking_refine(job, OUTCOME_OWN_FAILURE);
-	if (g->in_row >= w->consumer->breaker_failures)
+	if (g->in_row >= config_breaker_failures(w->consumer))
 		(void)hold_group(w, buf_bytes(&group), w->consumer->breaker_pause_ms,
 			"its messages were parked one after another");
 }

@@ -37,6 +37,7 @@ void outcome_dispose(const struct config_route *route, const struct host_item *i
 	park->sqlstate = item->err.sqlstate;
 	park->attempts = attempts;
 	park->delay_ms = 0;
+	park->is_delay_asked = item->delay_ms != 0;
 	if (may_wait)
 		park->delay_ms = retry_delay_ms(route, attempts, random);
 	if (may_wait && item->delay_ms > (item->is_least_delay ? park->delay_ms : 0))

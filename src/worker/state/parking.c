@@ -38,7 +38,7 @@ static void note_error(struct worker *w, const struct job *job, const struct par
 	bool is_crash = park->reason == PARK_CRASHED || park->reason == PARK_TIMED_OUT;
 	const char *state = park_state_name(park->state), *reason = park_reason_name(park->reason);
 	bool has_sqlstate = park->sqlstate != NULL && park->sqlstate[0] != '\0';
-	if (park->reason == PARK_REDELIVERED)
+	if (park->reason == PARK_REDELIVERED || park->reason == PARK_LOCKED)
 		return;
 	span_fail(job->span, bytes_str(has_sqlstate ? park->sqlstate : reason));
 	if (has_sqlstate)
@@ -120,6 +120,13 @@ static enum outcome conclude_delayed(
 	return park->reason == PARK_GROUP ? OUTCOME_QUEUED : OUTCOME_DELAYED;
 }
 
+/* With `breaker.failures: auto`, bad data does not count as a broken handler. */
+static enum outcome outcome_of_bad_data(const struct worker *w)
+{
+	return w->consumer->breaker_failures == 0 && !w->trial.is_on ? OUTCOME_OWN_FAILURE
+								     : OUTCOME_PARKED;
+}
+
 static enum outcome conclude_answer(
 	struct worker *w, const struct job *job, const struct park *park, enum park_outcome outcome)
 {
@@ -140,6 +147,9 @@ static enum outcome conclude_answer(
 		else
 			note_due(w, park);
 		log_parked(w, level_of(park), "parked", park, reason, detail);
+		if (park->reason <= PARK_UNDECODABLE ||
+			(park->reason == PARK_REJECTED && job->run == NULL))
+			return outcome_of_bad_data(w);
 		return park->reason == PARK_NO_ROUTE ? OUTCOME_UNROUTED : OUTCOME_PARKED;
 	case PARK_MISMATCH:
 		span_fail(job->span, bytes_str("mismatch"));
@@ -149,7 +159,7 @@ static enum outcome conclude_answer(
 			"a message was parked as mismatch: its key is known with other content");
 		log_parked(w, L_WARNING, "parked", park, "mismatch",
 			"the key is known with other content");
-		return OUTCOME_PARKED;
+		return outcome_of_bad_data(w);
 	case PARK_UNRESOLVED:
 		span_fail(job->span, bytes_str("unresolved"));
 		parking_note_unresolved(w, job->route);
@@ -326,10 +336,32 @@ void parking_refine(struct job *job, enum outcome outcome)
 		job->outcome = outcome;
 }
 
+uint64_t parking_consumer_gauge(const struct worker *w, enum stats_counter gauge)
+{
+	const struct stats_slot *slot = w->trial.is_on
+		? NULL
+		: stats_slot_find(w->stats, STATS_CONSUMER, w->consumer->name, 0);
+	return slot != NULL ? stats_get(slot, gauge) : 0;
+}
+
+bool parking_is_breaker_open(const struct worker *w)
+{
+	return parking_consumer_gauge(w, STATS_broken_since_ms) != 0;
+}
+
+/* Some errors come from bad data as well as from a broken handler.  They open the breaker, which
+ * saves the attempts, but then the next message is tried without a pause. */
 void parking_spare_breaker(const struct worker *w, struct job *job)
 {
-	if (job->run->spares_breaker && !w->trial.is_on)
+	const struct host_item *item = job->run;
+	const bool is_final =
+		item->outcome == HOST_REJECT && !item->blames_handler && job->wait_ms == 0;
+	if (item->spares_breaker && !w->trial.is_on)
 		parking_refine(job, OUTCOME_OWN_FAILURE);
+	else if (is_final ||
+		(db_error_may_be_about_data(item->err.sqlstate) &&
+			job->route->n_retry_delays != 0 && parking_is_breaker_open(w)))
+		parking_refine(job, outcome_of_bad_data(w));
 }
 
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n)

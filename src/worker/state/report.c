@@ -105,6 +105,7 @@ struct summary report_summary_of(const struct worker *w, const struct parked_sum
 			(s->readmit >= READMIT_FORBIDDEN ? SUMMARY_OTHER_RULES : 0) |
 			(s->is_late_elsewhere ? SUMMARY_LATE_ELSEWHERE : 0)),
 		.late_s = s->late_s,
+		.resumed_at = s->resumed_at,
 		.pause = bytes_str(s->pause)};
 }
 

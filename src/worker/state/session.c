@@ -58,6 +58,8 @@ void session_lost(struct worker *w, const struct err *err)
 	if (s->db == NULL)
 		return;
 	log_event(L_DEBUG, "database_lost", LS("error", err->text), LS("next", "connecting again"));
+	s->orphan = db_orphan_of(s->db);
+	stats_set(w->slot, STATS_can_store, 0);
 	disconnect(w);
 	report_down(w, err);
 	/* The first lost session is replaced at once.  Then the delay grows until a commit. */
@@ -104,49 +106,6 @@ void session_notice_end(struct worker *w, size_t host, bool is_readable)
 	/* Between two commands, the server sends data only when it ends the session. */
 	if (w->session.db != NULL && !db_conn_is_alive(w->session.all[host].db, is_readable))
 		session_lost(w, &closed);
-}
-
-/* ---- a server that does not answer ----------------------------------------------------------- */
-
-/* Extends the deadline during a wait for the server, which enforces the limit of a statement
- * itself.  So on_silence runs before the supervisor acts, and a silent server is not blamed on the
- * handler. */
-static void on_wait(void *arg, bool is_waiting)
-{
-	const struct worker *w = arg;
-	const uint64_t until_ms = stats_get(w->slot, STATS_handler_until_ms);
-	if (until_ms != 0)
-		deadline_set(w->slot, is_waiting ? until_ms + SERVER_MS : until_ms - SERVER_MS);
-}
-
-/* The session has not answered in time.  Another session is opened to see why:
- *   - COMMIT waits for a standby.  This is an outage, and no handler is to blame: wait on.
- *   - The server does not answer there either.  This is an outage, too: give the session up.
- *   - The server runs a statement.  If it is a handler's, the supervisor will end this process. */
-static bool on_silence(void *arg, bool is_early)
-{
-	static const struct err awaited = {.rc = RC_UNAVAILABLE,
-		.text = "COMMIT waits for a synchronous standby (synchronous_standby_names)"};
-	struct worker *w = arg;
-	uint64_t handler_until_ms = stats_get(w->slot, STATS_handler_until_ms);
-	deadline_clear(w->slot);
-	switch (db_look_at(w->consumer->database, w->session.db)) {
-	case DB_SEEN_STANDBY:
-		if (!w->session.is_standby_awaited)
-			report_down(w, &awaited);
-		w->session.is_standby_awaited = true;
-		return channel_flush(&w->report.channel) == RC_OK;
-	case DB_SEEN_OTHER:
-		deadline_set(w->slot, handler_until_ms);
-		return handler_until_ms != 0;
-	case DB_SEEN_NOTHING:
-		if (is_early)
-			deadline_set(w->slot, handler_until_ms);
-		else
-			w->session.is_server_silent = true;
-		break;
-	}
-	return false;
 }
 
 /* ---- the handler ----------------------------------------------------------------------------- */
@@ -224,7 +183,7 @@ static enum rc log_in(struct worker *w, struct err *err)
 		return err->rc;
 	process_state_set_session(&w->process.state, db_conn_fd(s->db));
 	inbox_init(s->inbox, s->db, c);
-	db_conn_on_silence(s->db, on_silence, on_wait, w);
+	waits_watch(w, s->db);
 	inbox_expect_own(s->inbox);
 	return inbox_check_schema(s->inbox, err);
 }
@@ -239,6 +198,9 @@ static enum rc log_in_all(struct worker *w, struct err *err)
 	}
 	s->has_server_restarted = s->server_since != 0 && s->server_since != s->inbox->server_since;
 	s->server_since = s->inbox->server_since;
+	if (!s->has_server_restarted)
+		db_end_orphan(s->db, s->orphan);
+	s->orphan.backend = 0;
 	if (!w->trial.is_on &&
 		(lineage_enter(&s->lineage, s->db, err) != RC_OK ||
 			register_consumer(w, err) != RC_OK))
@@ -298,15 +260,26 @@ static enum rc register_rules(struct worker *w, struct err *err)
 	return history_register(s->inbox, &w->handlers, err);
 }
 
+/* The consumer takes deliveries as soon as a worker is ready.  Each costs a message a part of its
+ * delivery limit, and only parking saves it then. */
+static enum rc probe(struct worker *w, struct err *err)
+{
+	if (w->trial.is_on || stats_get(w->slot, STATS_can_store) != 0)
+		return RC_OK;
+	const enum rc rc = inbox_probe_parking(w->session.inbox, err);
+	stats_set(w->slot, STATS_can_store, rc == RC_OK);
+	return rc;
+}
+
 static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err *err)
 {
-	bool is_at_risk = false;
+	uint32_t deliveries = 0;
 	if (log_in_all(w, err) != RC_OK ||
 		pending_write(&w->pending, w->session.inbox, err) != RC_OK)
 		return err->rc;
 	if (!w->trial.is_on && begin_stream(w, err) != RC_OK)
 		return err->rc;
-	if (open_all(w, err) != RC_OK) {
+	if (probe(w, err) != RC_OK || open_all(w, err) != RC_OK) {
 		say_pause(w);
 		return err->rc;
 	}
@@ -316,10 +289,10 @@ static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err 
 		fingerprint_rules_load(x, &w->jobs.former, err) != RC_OK ||
 		inbox_summarize_parked(x, true, ret, err) != RC_OK)
 		return err->rc;
-	if (ret->has_never_run && inbox_is_at_risk(x, &is_at_risk, err) != RC_OK)
+	if (ret->has_never_run && inbox_last_deliveries(x, &deliveries, err) != RC_OK)
 		return err->rc;
-	if (is_at_risk)
-		REPORT(w, FROM_AT_RISK);
+	if (deliveries != 0)
+		REPORT(w, FROM_AT_RISK, .deliveries = deliveries);
 	w->jobs.has_first_form = x->key_form == KEY_FORM_FIRST;
 	return RC_OK;
 }

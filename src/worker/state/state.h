@@ -142,6 +142,7 @@ struct job {
 	struct host_item *run; /* `run` is NULL if the handler does not run for the job. */
 	enum turn turn;
 	bool is_left_out;     /* The job does not run, or not again, so its outcome is final. */
+	bool is_in_queue_order; /* It was parked near the delivery limit, and has not run yet. */
 	bool seems_done;      /* The inbox had the key a moment ago.  Only the claim decides. */
 	bool is_already_done; /* The work exists, so only the inbox row is written. */
 	bool is_suspended;    /* The handler's callback `resume` must run after the commit. */
@@ -274,6 +275,9 @@ void parking_store_pieces(struct worker *w, struct job *job, const struct park *
 void parking_refine(struct job *job, enum outcome outcome);
 /* Changes the outcome of a parked failure whose handler has called spare_breaker. */
 void parking_spare_breaker(const struct worker *w, struct job *job);
+/* Returns a value of the consumer's process, or 0 if there is none. */
+uint64_t parking_consumer_gauge(const struct worker *w, enum stats_counter gauge);
+bool parking_is_breaker_open(const struct worker *w);
 /* Parks deliveries with one commit, and sets their outcomes.  The session must be open.
  * If it returns false, the caller must park the deliveries one by one. */
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n);
@@ -366,6 +370,26 @@ static inline void deadline_clear(struct stats_slot *slot)
 	deadline_set(slot, 0);
 }
 
+/* ---- waits.c --------------------------------------------------------------------------------- */
+
+enum { KNOWN_HOLDERS = 8 };
+
+struct waits {
+	bool may_cancel;  /* The running handler may be made to give up its wait for a lock. */
+	uint64_t seen_ms; /* Says when a lock was last in the way, or is 0 if that is long ago. */
+	struct known_holder {
+		char transaction[sizeof((struct db_holder *)NULL)->transaction];
+		uint64_t since_ms;
+	} holders[KNOWN_HOLDERS]; /* Is a ring of the last transactions that were in the way. */
+	uint32_t n_holders;
+};
+
+void waits_watch(struct worker *w, struct db_conn *db);
+/* Must precede each call of a handler in a transaction. */
+void waits_begin(struct worker *w, bool may_cancel);
+/* Takes the lock out of the status. */
+void waits_forget_lock(struct worker *w);
+
 /* ---- session.c ------------------------------------------------------------------------------- */
 
 /* Each host has a session with PostgreSQL.  The sessions begin and end together; one is in use. */
@@ -381,6 +405,7 @@ struct session {
 	bool is_standby_awaited;   /* FROM_DOWN was sent, because COMMIT waits for a standby. */
 	int64_t server_since;      /* Holds the server's start time, as read at the last login. */
 	bool has_server_restarted; /* The server was restarted between the last two sessions. */
+	struct db_orphan orphan;   /* The last session that was lost may still be at the server. */
 	bool has_found_rival;      /* The log has warned of another consumer of the queue. */
 	struct lineage lineage;    /* `inboxctl try` has no witness, and enters no lineage. */
 	struct buf origin_texts;
@@ -504,6 +529,7 @@ struct worker {
 		struct due_request request;
 		struct due_list list;
 	} retry;
+	struct waits waits;
 	bool has_held_back; /* A handler has called hold_back during this command. */
 	struct failing_group failing_groups[FAILING_GROUPS];
 	bool has_outbox_rows;   /* The current command may have written to the outbox. */

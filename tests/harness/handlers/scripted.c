@@ -32,6 +32,7 @@ static int32_t ask_host(host_t *host, struct inboxd_call *call, const char *step
 	STEP("publish", host->publish(call, "x", "next", inboxd_text("body"), NULL, NULL));
 	STEP("warn", host->warn(call, "beware"), INBOXD_DONE);
 	STEP("spare", host->spare_breaker(call), INBOXD_DONE);
+	STEP("blame", host->blame_handler(call), INBOXD_DONE);
 	STEP("end_batch", host->end_batch(call), INBOXD_DONE);
 	STEP("suspend", host->suspend(call), INBOXD_DONE);
 	STEP("key", host->log(call, INBOXD_LOG_INFO, host->key(call).data), INBOXD_DONE);

@@ -10,6 +10,9 @@
 
 enum { MESSAGES = 300, LIMIT = 20 };
 
+/* Exempts the trial of a worker that starts from a trigger. */
+#define UNLESS_PROBE "WHEN (current_query() NOT LIKE '%%probe_parked%%') "
+
 static struct world w;
 static struct daemon d;
 
@@ -120,7 +123,8 @@ START_TEST(messages_near_the_limit_are_parked_during_a_stop)
 	sql(&w,
 		"CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
 		"PERFORM pg_advisory_xact_lock_shared(32); RETURN NULL; END $$; "
-		"CREATE TRIGGER hold AFTER INSERT ON parked EXECUTE FUNCTION hold(); "
+		"CREATE TRIGGER hold AFTER INSERT ON parked " UNLESS_PROBE
+		"EXECUTE FUNCTION hold(); "
 		"SELECT pg_advisory_lock(32)");
 	daemon_start_main(&w, &d);
 	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM pg_locks WHERE NOT granted") == 1 &&
@@ -271,7 +275,8 @@ START_TEST(a_stop_that_cannot_park_messages_near_the_limit_says_so)
 	sql(&w,
 		"CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
 		"RAISE disk_full; END $$; "
-		"CREATE TRIGGER refuse BEFORE INSERT ON parked EXECUTE FUNCTION refuse()");
+		"CREATE TRIGGER refuse BEFORE INSERT ON parked " UNLESS_PROBE
+		"EXECUTE FUNCTION refuse()");
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(log_lines(&d, "event=near_delivery_limit") == 1, 30);
 	ck_assert_int_eq(daemon_stop(&d), 0);
@@ -321,8 +326,10 @@ START_TEST(restarts_keep_the_order_of_a_quorum_queue)
 			buf_addf(&expected, "%s%s", k != 0 ? " " : "", id);
 		}
 		publish_confirm(&w);
-		config_main(&w, "    crash_limit: 1000\n    batch: {max: 1}\n    prefetch: 100\n%s",
-			options[i]);
+		config_main(&w,
+			"    crash_limit: 1000\n    batch: {max: 1}\n    prefetch: 100\n"
+			"    delivery_limit: %d\n%s",
+			LIMIT, options[i]);
 		for (int life = 0; life < (i == 0 ? 2 : LIMIT / 2); life++) {
 			daemon_start(&w, "inboxd", &d);
 			WAIT_FOR(effects(&w) == QUICK &&

@@ -260,7 +260,7 @@ START_TEST(a_schema_that_does_not_fit_is_refused_with_the_remedy)
 		"'9.8.7')", migrations_newest() + 1);
 	EXPECT(EX_CONFIG, "install inboxd 9.8.7 or a later one", ctl(&w, try));
 	sql(&w, "DELETE FROM migration WHERE version > 1");
-	EXPECT(EX_CONFIG, "is at version 1, this program needs 16: run inboxctl migrate",
+	EXPECT(EX_CONFIG, "is at version 1, this program needs 17: run inboxctl migrate",
 		ctl(&w, try));
 	sql(&w, "DELETE FROM migration");
 	EXPECT(EX_CONFIG, "wait until the restore has ended", ctl(&w, try));

@@ -111,6 +111,7 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(failed_in,       "1111111", h->failed_in(c, "23514", "ExecFindPartition", "not yet")) \
 	X(open_session,    "0000000", h->open_session(c, (const char *[]){NULL}) != NULL) \
 	X(spare_breaker,   "0000000", FAILS(h->spare_breaker(c))) \
+	X(blame_handler,   "0000000", FAILS(h->blame_handler(c))) \
 	X(set_timeout,     "2220222", h->set_timeout(c, inboxd_text("t"), 1, "", "q", \
 					      inboxd_text("x"), NULL, NULL, NULL)) \
 	X(cancel_timeout,  "2220222", h->cancel_timeout(c, inboxd_text("t"), NULL)) \

@@ -351,6 +351,8 @@ INSERT INTO cases (name, statement) VALUES
   ('outbox_rows', $$SELECT outbox_rows(20)$$),
   ('own_entry', $$SELECT own_entry()$$),
   ('park_row', $$SELECT park_row(p, '', 0, 0, true, NULL, NULL) FROM parked p WHERE id = 1000002$$),
+  ('keep_delay', $$SELECT keep_delay(1000002)$$),
+  ('probe_parked', $$SELECT probe_parked(1)$$),
   ('postpone_parked', $$SELECT postpone_parked('{1, 1000002}', now())$$),
   ('replace_parked', $$SELECT replace_parked('{1000001}', 1000002, now())$$),
   ('root_of', $$SELECT root_of(1)$$),
@@ -382,6 +384,7 @@ INSERT INTO cases (name, statement, bound) VALUES
   ('size_view', $$SELECT * FROM size_view$$, 10000);
 INSERT INTO cases (name, statement, grows) VALUES
   ('parked_count_view', $$SELECT * FROM parked_count_view$$, 'it counts all parked messages'),
+  ('wake_failed', $$SELECT wake_failed(1, 0, 60000)$$, 'it looks at each retry of the consumer that is not due'),
   ('unserved_consumers', $$SELECT unserved_consumers('d', '{}')$$, 'it counts the messages of other consumers'),
   ('erase_unrelated', $$SELECT erase_unrelated('{"values": {"order": "7"}}', '')$$, 'it looks for the value in the whole outbox'),
   ('erase_outbox', $$SELECT erase_outbox('{"values": {"order": "7"}}')$$, 'it looks for the value in the whole outbox'),

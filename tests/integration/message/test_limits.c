@@ -123,7 +123,7 @@ START_TEST(redelivered_messages_without_key_are_all_parked)
 		publish(&w, w.queue, &(struct msg){.body = "same"});
 	publish_confirm(&w);
 	ck_assert_int_eq(requeue_messages(&w, w.queue), 10);
-	daemon_start(&w, "inboxd", &d); /* the breaker opens at the tenth */
+	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(is_settled(w.queue), 30);
 	ck_assert_int_eq(parked(&w, "no_key"), 10);
 	world_end(&w);

@@ -119,6 +119,8 @@ static void take_notice(const struct notice *m)
 		add_summary(&m->answer.summary);
 	} else if (m->type == FROM_RETRY_CALL || m->type == FROM_DELAYED) {
 		add_outcome(m->type == FROM_DELAYED ? m->delayed : m->retry_call.outcome);
+	} else if (m->type == FROM_AT_RISK) {
+		buf_addf(&w.answers, " %" PRIu32, m->deliveries);
 	} else if (m->type == FROM_OFFSET) {
 		buf_addf(&w.answers, " %" PRIu64 "%s", m->position.offset,
 			m->position.mark != 0 ? " marked" : "");
@@ -222,7 +224,7 @@ static void configure(const char *consumer)
 		"database: {conninfo: '%s port=%d sslmode=disable gssencmode=disable "
 		"options=-csearch_path=scratch,script', schema: " SCRIPT_SCHEMA ", %s}\n"
 		"defaults: {handler_timeout: 1m, batch: {max: 100, time: 90s}, "
-		"retry: {immediate: 1, delays: [5m], jitter: 0%%}}\n"
+		"breaker: {failures: 10}, retry: {immediate: 1, delays: [5m], jitter: 0%%}}\n"
 		"consumers: {main: {queue: q, %s%s}}\n",
 		w.top, built("handlers"), built("tests/handlers"),
 		environment("INBOXD_TEST_CONNINFO"), statements_port(), w.database,
@@ -508,10 +510,12 @@ static void run_crashed(char *how)
 	exchange(1);
 }
 
-static void run_summarize(char *deliveries)
+static void run_summarize(char *how)
 {
 	(void)start();
-	COMMAND(TO_SUMMARIZE, .has_deliveries = *deliveries != '\0');
+	COMMAND(TO_SUMMARIZE,
+		.summarize = {
+			strcmp(how, "deliveries") == 0, strcmp(how, "wake") == 0 ? 600000 : 0});
 	exchange(1);
 }
 
@@ -549,6 +553,13 @@ static void run_wish(char *nothing)
 	say("%u %s", w.wish.size, names[w.wish.batching]);
 }
 
+static void run_breaker(char *state)
+{
+	(void)start();
+	stats_set(stats_slot_take(w.process.stats, STATS_CONSUMER, "main", 0),
+		STATS_broken_since_ms, strcmp(state, "open") == 0);
+}
+
 static void run_logins(char *how)
 {
 	(void)start();
@@ -579,4 +590,4 @@ const struct script_command worker_commands[] = {{"top", run_top}, {"database", 
 	{"stopping", run_stopping}, {"send", run_send}, {"park", run_park}, {"abort", run_abort},
 	{"retry", run_retry}, {"crashed", run_crashed}, {"summarize", run_summarize},
 	{"backlog", run_backlog}, {"repeat", run_repeat}, {"wish", run_wish},
-	{"logins", run_logins}, {"shell", run_shell_line}, {NULL}};
+	{"logins", run_logins}, {"breaker", run_breaker}, {"shell", run_shell_line}, {NULL}};

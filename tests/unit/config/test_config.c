@@ -2,6 +2,7 @@
 #include "config/config.h"
 
 #include "fixture.h"
+#include "mq/limit.h"
 #include "unit.h"
 
 #include <stdlib.h>
@@ -76,8 +77,8 @@ START_TEST(fills_in_every_default_of_a_consumer)
 	ck_assert_uint_eq(o->defaults.retry_delays_ms[2], 600000);
 	ck_assert_uint_eq(o->defaults.retry_jitter_percent, 20);
 	ck_assert_uint_eq(o->crash_limit, 3);
-	ck_assert_uint_eq(o->delivery_limit, 20);
-	ck_assert_uint_eq(o->breaker_failures, 10);
+	ck_assert_uint_eq(o->delivery_limit, 0);
+	ck_assert_uint_eq(o->breaker_failures, 0);
 	ck_assert_uint_eq(o->breaker_pause_ms, 30000);
 	ck_assert_uint_eq(o->parked_max, 10000);
 	ck_assert_uint_eq(o->keep_s, 7 * 86400);
@@ -183,11 +184,11 @@ START_TEST(takes_the_delivery_limit_from_the_declared_queue)
 {
 	struct config *c = config_of(
 		CONSUMER("    topology: {type: quorum, arguments: {x-delivery-limit: 3}}\n"));
-	ck_assert_uint_eq(c->consumers[0]->delivery_limit, 3);
+	ck_assert_uint_eq(mq_limit_assumed(c->consumers[0]), 3);
 	config_free(c);
 	c = config_of(CONSUMER(
 		"    delivery_limit: 3\n    topology: {arguments: {x-delivery-limit: 6}}\n"));
-	ck_assert_uint_eq(c->consumers[0]->delivery_limit, 3);
+	ck_assert_uint_eq(mq_limit_assumed(c->consumers[0]), 3);
 	config_free(c);
 }
 END_TEST

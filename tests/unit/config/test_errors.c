@@ -516,11 +516,11 @@ END_TEST
 
 START_TEST(refuses_a_delivery_limit_that_would_lose_messages)
 {
-	static const char what[] =
-		"topology.arguments.x-delivery-limit must be a whole number from 1 on";
-	static const char hint[] = "with less, a message is lost with the first connection";
+	static const char what[] = "topology.arguments.x-delivery-limit must be a whole number "
+				   "from 1 on, or -1 for no limit in RabbitMQ 4";
+	static const char hint[] = "with 0, a message is lost with the first connection";
 	CHECK({"topology: {arguments: {x-delivery-limit: 0}}", 28, what, hint},
-		{"topology: {arguments: {x-delivery-limit: -1}}", 28, what, hint},
+		{"topology: {arguments: {x-delivery-limit: -2}}", 28, what, hint},
 		{"topology: {arguments: {x-delivery-limit: abc}}", 28, what, hint});
 	struct fixture f;
 	fixture_open(&f,

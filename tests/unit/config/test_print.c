@@ -323,7 +323,7 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"30s\n"
 		"    retry:\n      immediate: 2\n      delays:\n        - 10s\n        - 1m\n      "
 		"  - 10m\n      jitter: 20%\n"
-		"    crash_limit: 3\n    delivery_limit: 20\n    breaker:\n      failures: 10\n"
+		"    crash_limit: 3\n    delivery_limit: auto\n    breaker:\n      failures: auto\n"
 		"      pause: 30s\n    parked:\n      max: 10000\n    retention:\n      keep: 7d\n"
 		"    worker:\n      memory_max: 512MiB\n      recycle_after: 0\n    identity: "
 		"orders\n"

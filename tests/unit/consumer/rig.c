@@ -87,7 +87,7 @@ void rig_begin(struct consumer *consumer, const char *options)
 	*c = (struct consumer){.config = config,
 		.slot = &rig.slot,
 		.incoming = {config, &rig.slot, &c->window, &c->stream, &c->limits.slow_start,
-			.receive.config = config},
+			&c->connection.limit.deliveries, .receive.config = config},
 		.stream = {.queue = config->queue, .slot = &rig.slot},
 		.status = {.config = config, .slot = &rig.slot},
 		.now_us = clock_us()};
@@ -99,6 +99,7 @@ void rig_begin(struct consumer *consumer, const char *options)
 	large_init(&c->large, &c->incoming.receive, config->broker);
 	connect_workers();
 	connection_init(&c->connection, config, c->slot, c->event);
+	c->connection.limit.is_lasting = true; /* The fake broker describes no queue. */
 	connection_open(&c->connection, rig_now_ms());
 	while (c->connection.state == CONNECTION_OPENING && sd_event_run(c->event, UINT64_MAX) >= 0)
 		connection_open(&c->connection, rig_now_ms());

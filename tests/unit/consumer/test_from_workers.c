@@ -73,6 +73,7 @@ static const unsigned effects[OUTCOME_COUNT] = {
 	[OUTCOME_IGNORED] = ACK | UNRATED,
 	[OUTCOME_PARKED_DUE] = ACK | PARKED,
 	[OUTCOME_BUSY] = LATER,
+	[OUTCOME_LOCKED] = LATER,
 	[OUTCOME_FOLLOWS] = LATER | UNRATED,
 	[OUTCOME_AGAIN] = NOW,
 	[OUTCOME_ALONE] = NOW | ALONE,
@@ -453,7 +454,7 @@ START_TEST(pauses_risks_and_refusals_reach_the_limits)
 	const struct worker_process *p = c.workers.all;
 	rig_tell(p, (struct notice){FROM_PAUSE, .pause = bytes_str("by ann")});
 	ck_assert_str_eq(c.limits.pause.by_operator, "by ann");
-	rig_tell(p, (struct notice){FROM_AT_RISK});
+	rig_tell(p, (struct notice){FROM_AT_RISK, .deliveries = 3});
 	ck_assert(c.limits.slow_start.is_at_risk);
 	rig_tell(p, refusal);
 	ck_assert(c.limits.refused_groups == 1 && c.limits.backpressure.until_ms == 0);
@@ -578,7 +579,28 @@ START_TEST(the_death_in_a_delayed_message_is_a_crash_and_a_failure)
 }
 END_TEST
 
-UNIT_SUITE("consumer/from_workers", each_outcome_of_a_batch_has_its_effects_and_no_others,
+START_TEST(only_a_new_resume_lets_an_open_breaker_try_at_once)
+{
+	rig_begin(&c, "breaker: {failures: 1}");
+	rig_deliver("ab");
+	rig_run(OUTCOME_PARKED);
+	ck_assert_uint_eq(stats_get(c.slot, STATS_broken_since_ms), rig_now_ms());
+	for (int64_t i = 0; i < 3; i++) {
+		rig_tell(c.workers.all,
+			(struct notice){FROM_SUMMARY, .answer.summary.resumed_at = i != 0});
+		ck_assert_int_eq(breaker_lets_through(&c.limits.breaker, rig_now_ms()), i != 0);
+		ck_assert_int_eq(schedule_facts_of(&c, NULL).must_wake, i == 1);
+		c.limits.wake_since_ms = 0;
+	}
+	rig_run(OUTCOME_DONE);
+	ck_assert_uint_eq(c.limits.wake_since_ms, rig_now_ms());
+	ck_assert_uint_eq(stats_get(c.slot, STATS_broken_since_ms), 0);
+	rig_end();
+}
+END_TEST
+
+UNIT_SUITE("consumer/from_workers", only_a_new_resume_lets_an_open_breaker_try_at_once,
+	each_outcome_of_a_batch_has_its_effects_and_no_others,
 	each_outcome_of_a_call_has_the_same_effects_but_ends_no_task,
 	each_message_of_a_batch_has_its_own_outcome_and_an_unknown_one_settles_nothing,
 	an_outcome_settles_only_a_running_delivery_of_the_same_connection,

@@ -32,8 +32,8 @@ static void begin(bool is_stream)
 	window_init(&window, NULL);
 	stream = (struct stream){.queue = "q", .slot = &slot};
 	slow_start = (struct slow_start){0};
-	in = (struct incoming){
-		&config, &slot, &window, &stream, &slow_start, .receive = {.config = &config}};
+	in = (struct incoming){&config, &slot, &window, &stream, &slow_start,
+		&config.delivery_limit, .receive = {.config = &config}};
 }
 
 static void end(void)

@@ -53,7 +53,7 @@ static void begin(unsigned is)
 	memset(&slot, 0, sizeof slot);
 	limits = (struct limits){.breaker = {.is_full = is & FULL, .is_open = is & BREAKER},
 		.config = &config,
-		.slow_start = {.n_unparked = !!(is & UNPARKED), .take_at_ms = NOW_MS + 9000},
+		.slow_start = {.n_unparked = !!(is & UNPARKED)},
 		.backpressure.reason = "429"};
 	if (is & HELD)
 		backpressure_refused(&limits.backpressure, 1000, false, NOW_MS);
@@ -101,7 +101,7 @@ START_TEST(the_consumer_pauses_as_the_table_says)
 		{NO_WORKER_2S, PAUSE_WAIT, true, true},
 		{NO_WORKER_LONG, PAUSE_GIVE_BACK, true, true},
 		{NO_WORKER_LONG | BUSY, PAUSE_WAIT, true, true},
-		{NO_WORKER_LONG | NEAR_LIMIT, PAUSE_WAIT, true, true},
+		{NO_WORKER_LONG | NEAR_LIMIT, PAUSE_GIVE_BACK, true, true},
 		{NO_WORKER_LONG | OPERATOR, PAUSE_WAIT, false, false},
 		{FULL, PAUSE_WAIT, true, false},
 		{FULL | IS_ON, PAUSE_WAIT, true, false},
@@ -149,15 +149,30 @@ START_TEST(an_empty_text_ends_the_pause_of_an_operator)
 }
 END_TEST
 
-START_TEST(a_withheld_handover_is_shown_until_a_worker_is_ready)
+START_TEST(a_consumer_is_stalled_if_messages_wait_unusually_long)
 {
-	begin(NO_WORKER_LONG | NEAR_LIMIT | TROUBLE);
-	(void)pause_update(&p, false, &facts);
-	const char *text = limit_of_outage(&p, &facts).reason.text;
-	ck_assert(strstr(text, "stop this one") != NULL && strstr(text, "no database") != NULL);
-	facts.workers.ready = 1;
-	(void)pause_update(&p, false, &facts);
-	ck_assert_str_eq(limit_of_outage(&p, &facts).reason.text, "no database");
+	static const struct {
+		uint32_t to_do, busy, queued, rate, usual_s, for_s, stalled_s;
+	} rows[] = {{2, 1, 0, 0, 0, 9, 0}, {2, 1, 0, 0, 0, 10, 10}, {1, 1, 0, 0, 0, 20, 0},
+		{1, 1, 1, 0, 0, 20, 20}, {1, 0, 0, 0, 0, 20, 20}, {0, 0, 5, 0, 0, 20, 0},
+		{2, 0, 0, 1, 0, 20, 0}, {2, 1, 0, 1, 0, 20, 20}, {2, 1, 0, 0, 5, 19, 0},
+		{2, 1, 0, 0, 5, 20, 20}, {2, 1, 0, 0, 25, 30, 30}};
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		const struct config_consumer options = {
+			.handler_timeout_ms = 30000, .rate.messages = rows[i].rate};
+		const struct status_facts shown = {.n_queued = rows[i].queued};
+		struct status status = {.slot = &slot, .config = &options};
+		begin(rows[i].busy != 0 ? BUSY : 0);
+		facts.n_to_do = rows[i].to_do;
+		status_note_progress(&status, (NOW_MS - rows[i].usual_s * 1000ull) * 1000, NOW_MS);
+		status_update(&status, &facts, &shown);
+		facts.now_ms += rows[i].for_s * 1000ull;
+		status_update(&status, &facts, &shown);
+		ck_assert_msg(stats_get(&slot, STATS_stalled_s) == rows[i].stalled_s, "row %zu", i);
+		status_note_progress(&status, 0, facts.now_ms);
+		status_update(&status, &facts, &shown);
+		ck_assert_uint_eq(stats_get(&slot, STATS_stalled_s), 0);
+	}
 }
 END_TEST
 
@@ -189,9 +204,8 @@ START_TEST(the_state_is_that_of_the_table)
 			"messages were parked one after another, so one is tried at a time"},
 		{HELD, CONSUMER_HELD_BACK, "429; a message is tried in 1 s"},
 		{HELD | UNPARKED | IDLE, CONSUMER_CONNECTING,
-			"connections keep ending, and messages near the delivery limit could not "
-			"be parked; a restart of the service ends the wait; a message is tried in "
-			"9 s"},
+			"connections keep ending; messages near the delivery limit are taken again "
+			"when no handler runs"},
 		{FULL | NO_SUMMARY | BREAKER | HELD | FAILED, CONSUMER_CONNECTING, "refused"},
 		{IDLE, CONSUMER_CONNECTING, ""},
 	};
@@ -212,4 +226,4 @@ END_TEST
 UNIT_SUITE("consumer/pause", the_consumer_pauses_as_the_table_says,
 	the_time_without_a_worker_runs_from_the_first_step_without_one,
 	an_empty_text_ends_the_pause_of_an_operator,
-	a_withheld_handover_is_shown_until_a_worker_is_ready, the_state_is_that_of_the_table)
+	a_consumer_is_stalled_if_messages_wait_unusually_long, the_state_is_that_of_the_table)

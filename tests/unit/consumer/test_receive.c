@@ -121,38 +121,31 @@ END_TEST
 /* ---- the limit of quorum queues -------------------------------------------------------------- */
 
 /* A message with nothing but a header table. */
-static bool is_near(struct buf *table, bool redelivered, uint32_t limit, const char *declared)
+static bool is_near(struct buf *table, bool redelivered, uint32_t limit)
 {
 	AUTO(buf) struct buf raw = {0};
 	struct props p = {0};
-	char type[10];
-	(void)snprintf(type, sizeof type, "%s", declared != NULL ? declared : "");
-	const struct config_consumer c = {
-		.delivery_limit = limit, .topology = {.declare = declared != NULL, .type = type}};
 	p.value[PROP_HEADERS] = buf_bytes(table);
 	props_encode(&raw, &p);
 	const struct message m = {.properties = buf_bytes(&raw), .redelivered = redelivered};
-	return receive_is_near_limit(&c, &m);
+	return receive_is_near_limit(limit, &m);
 }
 
-static bool is_near_after(int64_t count, bool redelivered, uint32_t limit, const char *declared)
+static bool is_near_after(int64_t count, bool redelivered, uint32_t limit)
 {
 	AUTO(buf) struct buf table = {0};
 	field_add_string(&table, "other", bytes_str("x"));
 	field_add_integer(&table, "x-delivery-count", count);
-	return is_near(&table, redelivered, limit, declared);
+	return is_near(&table, redelivered, limit);
 }
 
 START_TEST(half_of_a_quorum_queues_limit_is_near)
 {
-	ck_assert(!is_near_after(9, true, 20, NULL));
-	ck_assert(is_near_after(10, true, 20, NULL));
-	ck_assert(is_near_after(10, true, 20, "quorum"));
-	/* A broker may accept any type for a queue that exists. */
-	ck_assert(is_near_after(99, true, 20, "classic"));
-	ck_assert(is_near_after(1, true, 3, NULL));
-	ck_assert(is_near_after(1, true, 1, NULL));
-	ck_assert(!is_near_after(0, true, 1, NULL));
+	ck_assert(!is_near_after(9, true, 20));
+	ck_assert(is_near_after(10, true, 20));
+	ck_assert(is_near_after(1, true, 3));
+	ck_assert(is_near_after(1, true, 1));
+	ck_assert(!is_near_after(0, true, 1));
 }
 END_TEST
 
@@ -160,14 +153,13 @@ START_TEST(a_count_that_no_quorum_queue_has_written_says_nothing)
 {
 	AUTO(buf) struct buf text = {0};
 	AUTO(buf) struct buf acquired = {0};
-	ck_assert(
-		!is_near_after(99, false, 20, NULL)); /* the first delivery: it is a publisher's */
-	ck_assert(!is_near(&(struct buf){0}, true, 20, NULL));
+	ck_assert(!is_near_after(99, false, 20)); /* the first delivery: it is a publisher's */
+	ck_assert(!is_near(&(struct buf){0}, true, 20));
 	field_add_string(&text, "x-delivery-count", bytes_str("99"));
-	ck_assert(!is_near(&text, true, 20, NULL));
+	ck_assert(!is_near(&text, true, 20));
 	/* What was only given back has no limit since RabbitMQ 4.3. */
 	field_add_integer(&acquired, "x-acquired-count", 99);
-	ck_assert(!is_near(&acquired, true, 20, NULL));
+	ck_assert(!is_near(&acquired, true, 20));
 }
 END_TEST
 
@@ -188,7 +180,6 @@ START_TEST(only_a_natural_number_is_an_offset_and_a_stream_redelivers_nothing)
 		{"? damaged", true, OFFSET_UNKNOWN},
 	};
 	struct maker m = {0};
-	config.delivery_limit = 20;
 	const struct message bare = head_of(0);
 	ck_assert(!receive_is_counted(&bare) && receive_offset(&bare) == OFFSET_UNKNOWN);
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -199,7 +190,7 @@ START_TEST(only_a_natural_number_is_an_offset_and_a_stream_redelivers_nothing)
 		m.message.redelivered = cases[i].redelivered;
 		ck_assert_uint_eq(receive_offset(&m.message), cases[i].offset);
 		ck_assert_int_eq(receive_is_like_stream(&m.message), cases[i].is_like_stream);
-		ck_assert_int_eq(receive_is_near_limit(&config, &m.message), cases[i].is_near);
+		ck_assert_int_eq(receive_is_near_limit(20, &m.message), cases[i].is_near);
 		ck_assert_int_eq(
 			receive_is_counted(&m.message), strchr("lL", cases[i].wire[0]) != NULL);
 		m.message.properties.size--;

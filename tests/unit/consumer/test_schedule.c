@@ -28,6 +28,8 @@ enum condition {
 	RETRIES_HELD = 1 << 18,
 	SLOW_START = 1 << 19,
 	BACKLOG = 1 << 20,
+	AFTER_TIMEOUT = 1 << 21,
+	MUST_WAKE = 1 << 22,
 };
 
 static struct config_broker broker;
@@ -59,7 +61,8 @@ static void add(char kind)
 
 static void begin_limits(unsigned is)
 {
-	limits_init(&limits, &config, NULL, NOW_MS);
+	static struct stats_slot slot;
+	limits_init(&limits, &config, &slot, NOW_MS);
 	limits.slow_start.is_over = !(is & SLOW_START);
 	limits.breaker.is_open = is & (BREAKER_OPEN | BREAKER_TRIES);
 	limits.breaker.try_at_ms = is & BREAKER_OPEN ? NOW_MS + 1 : NOW_MS;
@@ -76,6 +79,7 @@ static void begin(const char *deliveries, unsigned is)
 	config = (struct config_consumer){.broker = &broker,
 		.workers = is & ONE_WORKER ? 1 : 4,
 		.prefetch = 100,
+		.handler_timeout_ms = 3000,
 		.defaults.batch_max = 10,
 		.batch_bytes = 1000,
 		.batch_time_ms = 100};
@@ -91,6 +95,7 @@ static void begin(const char *deliveries, unsigned is)
 			.retrying = is & HALF_RETRYING ? 2 : 1},
 		.n_queued = is & BACKLOG ? 1000 : STATS_UNKNOWN,
 		.may_read = true,
+		.must_wake = is & MUST_WAKE,
 		.is_draining = is & (DRAINING | DRAINED_FIRST),
 		.drain_tag = is & DRAINED_FIRST ? 1 : 100,
 	};
@@ -103,10 +108,15 @@ static void begin(const char *deliveries, unsigned is)
 	s.last_summary_ms = NOW_MS - (is & SUMMARY_STALE ? 4000 : is & SUMMARY_DUE ? 2000 : 1999);
 	if (is & (CRASH_DUE | CRASH_LATER)) {
 		schedule_note_death(&s,
-			&(struct worker_process){.task = TASK_RETRY, .retry.parked_id = 7}, false,
-			"", NOW_MS);
+			&(struct worker_process){.task = TASK_RETRY,
+				.retry.parked_id = 7,
+				.since_us = facts.exact_us},
+			false, "", NOW_MS);
 		s.crashes->count_at_ms = is & CRASH_DUE ? NOW_MS : NOW_MS + 1;
 	}
+	if (is & AFTER_TIMEOUT)
+		schedule_note_duration(
+			&s, &(struct worker_process){.since_us = facts.exact_us - 3000000}, NOW_MS);
 	window_init(&window, NULL);
 	while (*deliveries != '\0')
 		add(*deliveries++);
@@ -153,10 +163,18 @@ static const struct {
 	{"", RETRY_DUE | HALF_RETRYING, TASK_RETRY, 0, 10},
 	{"p", RETRY_DUE | HALF_RETRYING | BREAKER_OPEN, TASK_RETRY, 0, 1},
 	{"n", RETRY_DUE, TASK_BATCH, 1, 32},
-	{"n", RETRY_DUE | FULL, TASK_RETRY, 0, 10},
+	{"n", RETRY_DUE | FULL, TASK_BATCH, 1, 32},
 	{"p", RETRY_DUE | RETRIES_HELD, TASK_BATCH, 1, LIMIT},
 	{"p", OLDER_RETRY, TASK_BATCH, 1, LIMIT},
 	{"p", OLDER_RETRY | ONE_WORKER, TASK_NONE, 0, 0},
+
+	/* After a timeout, retries wait until the queue is empty. */
+	{"p", RETRY_DUE | AFTER_TIMEOUT, TASK_BATCH, 1, LIMIT},
+	{"", RETRY_DUE | AFTER_TIMEOUT | BACKLOG, TASK_NONE, 0, 0},
+	{"", RETRY_DUE | AFTER_TIMEOUT, TASK_RETRY, 0, 10},
+	{"", RETRY_DUE | AFTER_TIMEOUT | BACKLOG | OLDER_RETRY, TASK_RETRY, 0, 10},
+	{"", RETRY_DUE | AFTER_TIMEOUT | BACKLOG | BREAKER_OPEN, TASK_RETRY, 0, 1},
+	{"p", MUST_WAKE, TASK_SUMMARY, 0, 0},
 
 	/* While no message may run, urgent ones are parked, one at a time. */
 	{"pk", RETRY_DUE | PAUSED, TASK_NONE, 0, 0},
@@ -167,13 +185,13 @@ static const struct {
 	{"pc", FULL, TASK_PARK, 2, 0},
 	{"nn", PAUSED, TASK_BATCH, 1, 32},
 	{"nn", BREAKER_OPEN, TASK_BATCH, 1, 32},
-	{"nn", FULL, TASK_NONE, 0, 0},
+	{"nn", FULL, TASK_BATCH, 1, 32},
 
 	/* During a drain, workers only park messages. */
 	{"p", DRAINING | SUMMARY_STALE | CRASH_DUE | RETRY_DUE, TASK_NONE, 0, 0},
 	{"pl", DRAINING, TASK_PARK, 2, 0},
 	{"n", DRAINING, TASK_BATCH, 1, 32},
-	{"n", DRAINING | FULL, TASK_NONE, 0, 0},
+	{"n", DRAINING | FULL, TASK_BATCH, 1, 32},
 	{"n", DRAINED_FIRST, TASK_NONE, 0, 0},
 };
 

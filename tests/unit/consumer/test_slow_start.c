@@ -114,55 +114,6 @@ START_TEST(messages_that_could_not_be_parked_are_taken_again_when_no_handler_run
 }
 END_TEST
 
-START_TEST(connections_that_park_nothing_are_followed_by_longer_waits)
-{
-	static const struct {
-		uint64_t lasts_s;
-		size_t n_left; /* of 5 messages near the limit */
-		uint64_t wait_s;
-	} connections[] = {{1, 5, 0}, {1, 5, 5}, {1, 5, 20}, {1, 5, 80}, {1, 5, 320}, {1, 5, 600},
-		{1, 5, 600}, {1, 4, 0}, {1, 5, 5}, {1, 0, 0}, {1, 5, 0}, {1, 5, 5}, {601, 5, 0}};
-	struct slow_start p = {.prefetch = WHOLE, .n_workers = 1, .delivery_limit = 20};
-	struct limit_facts f = {
-		.now_ms = BEGUN, .is_open = true, .workers = {.ready = 1, .free = 1}};
-	for (size_t i = 0; i < sizeof connections / sizeof connections[0]; i++) {
-		f.is_accepted = true;
-		f.n_near_limit = 5;
-		slow_start_update(&p, &f);
-		f.n_near_limit = connections[i].n_left;
-		slow_start_update(&p, &f);
-		const uint64_t ended_ms = f.now_ms += 1000 * connections[i].lasts_s;
-		slow_start_connection_ended(&p, false, ended_ms);
-		f.is_accepted = false;
-		slow_start_update(&p, &f);
-		const struct limit l = limit_of_slow_start(&p, &f);
-		ck_assert(!l.holds_retries);
-		f.now_ms = l.prefetch == 0 ? l.until_ms : f.now_ms;
-		ck_assert_msg(f.now_ms - ended_ms == 1000 * connections[i].wait_s, "case %zu", i);
-		slow_start_update(&p, &f);
-		ck_assert_uint_ne(limit_of_slow_start(&p, &f).prefetch, 0);
-	}
-}
-END_TEST
-
-START_TEST(a_lower_limit_begins_with_a_longer_wait)
-{
-	static const uint32_t limit_and_wait_s[][2] = {
-		{1, 600}, {4, 600}, {6, 300}, {10, 75}, {1000000, 5}};
-	for (size_t i = 0; i < sizeof limit_and_wait_s / sizeof limit_and_wait_s[0]; i++) {
-		struct slow_start p = {.delivery_limit = limit_and_wait_s[i][0]};
-		const struct limit_facts f = {
-			.now_ms = BEGUN, .is_open = true, .is_accepted = true, .n_near_limit = 1};
-		for (int k = 0; k < 2; k++) {
-			slow_start_update(&p, &f);
-			slow_start_connection_ended(&p, false, BEGUN);
-		}
-		ck_assert_uint_eq((limit_of_slow_start(&p, &f).until_ms - BEGUN) / 1000,
-			limit_and_wait_s[i][1]);
-	}
-}
-END_TEST
-
 static bool holds_at(struct slow_start *p, uint64_t after_ms, size_t n_to_do, bool has_free_worker)
 {
 	slow_start_update(p,
@@ -224,7 +175,10 @@ END_TEST
 START_TEST(a_risk_goes_before_the_order_until_the_queue_has_no_more)
 {
 	struct slow_start p = {.prefetch = WHOLE, .n_workers = 1, .keeps_order = true};
-	slow_start_note_risk(&p);
+	slow_start_note_risk(&p, 12, 20);
+	slow_start_note_risk(&p, 2, 4);
+	ck_assert(!p.is_at_risk);
+	slow_start_note_risk(&p, 3, 4);
 	slow_start_update(&p, &(struct limit_facts){.is_uncounted = true});
 	slow_start_update(&p, &(struct limit_facts){.is_uncounted = false});
 	/* The queue was not a classic queue after all. */
@@ -242,6 +196,5 @@ UNIT_SUITE("consumer/slow_start", a_risk_goes_before_the_order_until_the_queue_h
 	the_whole_prefetch_comes_with_a_proof, retries_wait_while_messages_near_the_limit_may_come,
 	retries_wait_for_the_answer_to_a_late_request_but_not_for_ever,
 	messages_that_could_not_be_parked_are_taken_again_when_no_handler_runs,
-	connections_that_park_nothing_are_followed_by_longer_waits,
-	a_lower_limit_begins_with_a_longer_wait, no_handler_begins_while_returned_messages_arrive,
+	no_handler_begins_while_returned_messages_arrive,
 	only_connections_that_a_message_may_have_ended_make_it_take_each_alone)

@@ -760,6 +760,24 @@ START_TEST(a_waiting_message_holds_up_only_younger_ones_and_only_if_it_will_run_
 }
 END_TEST
 
+START_TEST(busy_keys_share_one_wait_but_a_lock_holds_up_for_as_long_as_it_lasts)
+{
+	for (int is_lock = 0; is_lock < 2; is_lock++) {
+		setup();
+		(void)deliver("");
+		(void)deliver("");
+		const struct delivery *youngest = deliver("");
+		(void)window_outcome(&w, take(), OUTCOME_BUSY, NULL, 1000);
+		(void)window_wake(&w, 60000);
+		(void)window_outcome(&w, take(), OUTCOME_BUSY, NULL, 60000);
+		(void)window_outcome(
+			&w, take(), is_lock ? OUTCOME_LOCKED : OUTCOME_BUSY, NULL, 60000);
+		ck_assert_int_eq(window_is_held_up(&w, youngest), is_lock);
+		done();
+	}
+}
+END_TEST
+
 START_TEST(repeated_outcomes_are_counted)
 {
 	setup();
@@ -1132,5 +1150,6 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	neither_a_copy_nor_a_message_with_a_busy_key_follows_in_a_batch,
 	a_waiting_message_holds_up_only_younger_ones_and_only_if_it_will_run_soon,
 	repeated_outcomes_are_counted,
+	busy_keys_share_one_wait_but_a_lock_holds_up_for_as_long_as_it_lasts,
 	a_message_near_the_delivery_limit_takes_the_older_ones_with_it,
 	the_end_of_a_window_leaves_no_memory_behind, each_copy_is_judged_by_its_own_content)

@@ -43,6 +43,9 @@ START_TEST(only_a_message_that_ran_alone_is_charged)
 		{TASK_BATCH, 1, {0}, 4, 5, NOT_PARKED},
 		{TASK_BATCH, 1, {0}, 5, 0, PARK_CRASHED},
 		{TASK_BATCH, 2, {.handler_ran = 1}, 5, 5, NOT_PARKED},
+		{TASK_BATCH, 2, {.handler_ran = 1, .running_tag = 1}, 0, 0, NOT_PARKED},
+		{TASK_BATCH, 2, {.handler_ran = 1, .timed_out = 1, .running_tag = 1}, 0, 0,
+			PARK_TIMED_OUT},
 		{TASK_PARK, 1, {.handler_ran = 1}, 5, 5, NOT_PARKED},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {

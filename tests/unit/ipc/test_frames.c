@@ -10,7 +10,7 @@
 #define U32(s) "\0\0\0" s
 #define U64(s) "\0\0\0\0\0\0\0" s
 #define ENTRY U32("\1") U64("\2") "\3"
-#define SUMMARY U64("\2") U32("\3") "\4" U32("\5") "who"
+#define SUMMARY U64("\2") U32("\3") "\4" U32("\5") U64("\6") "who"
 
 /* The last n_open bytes of a payload belong to a field that may have any length. */
 static const struct sample {
@@ -30,10 +30,11 @@ static const struct sample {
 	{TEXT("\3" U32("\7")), 0, {TO_RETRY, .retry = {LANE_DELAYED, 7}}},
 	{TEXT(U64("\1") U64("\2") "\1\0\1x\0\1r"), 0,
 		{TO_CRASHED, .crashed = {{1, 2}, true, TEXT("x"), TEXT("r")}}},
-	{TEXT("\1"), 0, {TO_SUMMARIZE, .has_deliveries = true}},
+	{TEXT("\1" U64("\2")), 0, {TO_SUMMARIZE, .summarize = {true, 2}}},
 	{TEXT("\1" U32("\7") SUMMARY), 3,
-		.notice = {FROM_READY, .ready = {{1, 7}, {2, 3, 4, 5, TEXT("who")}}}},
-	{TEXT("\1" SUMMARY), 3, .notice = {FROM_SUMMARY, .answer = {1, {2, 3, 4, 5, TEXT("who")}}}},
+		.notice = {FROM_READY, .ready = {{1, 7}, {2, 3, 4, 5, TEXT("who"), 6}}}},
+	{TEXT("\1" SUMMARY), 3,
+		.notice = {FROM_SUMMARY, .answer = {1, {2, 3, 4, 5, TEXT("who"), 6}}}},
 	{TEXT("\5\1why"), 3, .notice = {FROM_DOWN, .down = {RC_FATAL, true, TEXT("why")}}},
 	{TEXT(U32("\1") U64("\2") "\1" U32("\7") ENTRY), 0,
 		.notice = {FROM_OUTCOMES, .outcomes = {1, 2, {1, 7}, TEXT(ENTRY)}}},
@@ -50,7 +51,7 @@ static const struct sample {
 	{TEXT(U64("\1") U64("\2") "\3"), 0, .notice = {FROM_RETRY_CALL, .retry_call = {{1, 2}, 3}}},
 	{TEXT("\3"), 0, .notice = {FROM_DELAYED, .delayed = 3}},
 	{TEXT(""), 0, .notice = {FROM_LEAVING}},
-	{TEXT(""), 0, .notice = {FROM_AT_RISK}},
+	{TEXT(U32("\3")), 0, .notice = {FROM_AT_RISK, .deliveries = 3}},
 	{TEXT(""), 0, .notice = {FROM_CALLING}},
 };
 enum { N_SAMPLES = sizeof samples / sizeof samples[0] };

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+/* Finds the number of deliveries after which a quorum queue drops a message. */
+#ifndef INBOXD_MQ_LIMIT_H
+#define INBOXD_MQ_LIMIT_H
+
+#include "mq/mq.h"
+
+enum {
+	MQ_LIMIT_ASSUMED = 4,    /* Policies often set 5, and AMQP does not show them. */
+	MQ_LIMIT_FAR = 100000,   /* A loop of crashes would need more than a day for this. */
+	MQ_LIMIT_NONE = 1000000, /* Stands for no limit, and is the value that inboxd advises. */
+};
+
+struct mq_limit {
+	uint32_t deliveries; /* inboxd relies on so many. */
+	bool is_lasting;     /* Asking again would show no more. */
+	char risk[800];      /* Says how messages may be dropped, and is empty if they cannot. */
+	char remedy[3072];
+};
+
+/* Returns the limit for a queue of which only the configuration is known. */
+uint32_t mq_limit_assumed(const struct config_consumer *consumer);
+
+/* Returns the limit that a description of mq_describe_queue's form shows, or MQ_LIMIT_NONE. */
+uint32_t mq_limit_of(struct bytes queue, unsigned version);
+
+/* Asks the management API if there is one, and otherwise the queue.  Not while consuming.  The
+ * channel is open afterwards, unless the connection is lost. */
+void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
+	const struct config_consumer *consumer, struct mq_limit *ret);
+
+#endif

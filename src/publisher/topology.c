@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: MIT */
+/* Declares the queues and bindings of the daemon's consumers before the outbox publishes.
+ *
+ * One bound queue satisfies `mandatory`.  So if the broker has forgotten its bindings, a consumer
+ * that binds later than another one would miss messages, and nobody would notice. */
+#include "publisher/internal.h"
+
+#include "base/clock.h"
+
+enum { DECLARE_EVERY_MS = 10000 };
+
+static bool has_had_messages(const struct publisher *p, const struct config_consumer *c)
+{
+	const struct stats_slot *slot = stats_slot_find(p->stats, STATS_CONSUMER, c->name, 0);
+	return slot != NULL && stats_get(slot, STATS_delivered) != 0;
+}
+
+/* A queue with other arguments can still be bound.  Its consumer reports all errors in full. */
+static void declare(struct publisher *p, const struct config_consumer *c)
+{
+	const struct config_topology *t = &c->topology;
+	struct err err;
+	bool is_new;
+	if (mq_ensure_queue(p->mq, c->queue, t, &is_new, &err) == RC_OK && is_new)
+		mq_log_new_queue(c->queue, has_had_messages(p, c));
+	for (size_t i = 0; i < t->n_bindings && !mq_is_lost(p->mq); i++)
+		if (mq_bind(p->mq, c->queue, &t->bindings[i], &err) != RC_OK)
+			buf_add(&p->unbound, t->bindings[i].exchange,
+				strlen(t->bindings[i].exchange) + 1);
+}
+
+/* A refusal closes the channel, so nothing may be unconfirmed. */
+void topology_declare_if_due(struct publisher *p)
+{
+	struct err err;
+	if (p->config->n_consumers == 0 || clock_ms() < p->declare_at_ms)
+		return;
+	broker_await_answers(p);
+	if (!broker_may_publish(p) || p->confirms.n_open != 0)
+		return;
+	const uint32_t n_channels = mq_channels_opened(p->mq);
+	buf_clear(&p->unbound);
+	for (size_t i = 0; i < p->config->n_consumers && !mq_is_lost(p->mq); i++)
+		declare(p, p->config->consumers[i]);
+	p->declared_ms = clock_ms();
+	p->declare_at_ms = p->declared_ms + DECLARE_EVERY_MS;
+	if (mq_is_lost(p->mq)) {
+		broker_lost(p, "the connection was lost while the topology was declared");
+	} else if (mq_channels_opened(p->mq) != n_channels) {
+		p->slow_tag = 0;
+		confirms_reset(&p->confirms, NULL);
+		if (mq_confirm_select(p->mq, &err) != RC_OK)
+			broker_lost(p, err.text);
+	}
+}
+
+void topology_doubt(struct publisher *p)
+{
+	if (p->declare_at_ms != 0)
+		p->declare_at_ms = p->declared_ms + DESTINATION_REFUSED_MS;
+}
+
+bool topology_is_unbound(const struct publisher *p, struct bytes exchange)
+{
+	const char *names = (const char *)p->unbound.data;
+	for (size_t at = 0; at < p->unbound.size; at += strlen(names + at) + 1)
+		if (bytes_equal(bytes_str(names + at), exchange))
+			return true;
+	return false;
+}

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: MIT */
+/* Saves the attempts of messages while their handler is broken: the circuit breaker is open, or a
+ * statement does not fit the database. */
+#include "worker/features/features.h"
+
+#include <sys/param.h>
+
+/* A route without retry.delays does not want its messages to wait. */
+static bool saves_attempts(const struct worker *w, const struct config_route *route)
+{
+	return route->n_retry_delays != 0 && parking_is_breaker_open(w);
+}
+
+/* Crashes reach crash_limit within seconds, which is before the breaker opens.  So they are also
+ * excused while further deliveries fail, if the route lets a message wait for that long. */
+bool breaker_excuses_crash(const struct worker *w, const struct config_route *route)
+{
+	const uint64_t pause_ms = w->consumer->breaker_pause_ms;
+	const size_t n = route->n_retry_delays;
+	if (saves_attempts(w, route))
+		return true;
+	return n != 0 && route->retry_delays_ms[n - 1] >= pause_ms &&
+		parking_consumer_gauge(w, STATS_failed_in_row) > 1 &&
+		clock_ms() < parking_consumer_gauge(w, STATS_failed_at_ms) + pause_ms;
+}
+
+static bool misses_object(const struct config_route *route, const struct err *err)
+{
+	return route->n_retry_delays != 0 && !err->is_raised &&
+		db_error_is_missing_object(err->sqlstate) &&
+		db_error_class_of(route, err->sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
+}
+
+/* The first attempt stays counted, to show that the message has run.  A replay must be able to
+ * fail, because that stops it. */
+void breaker_dispose(const struct worker *w, const struct job *job, struct park *park)
+{
+	const struct config_route *route = job->route;
+	const struct host_item *item = job->run;
+	uint64_t delay_ms = w->consumer->breaker_pause_ms;
+	if (item->outcome != HOST_RETRY || item->spares_breaker || job->wait_ms != 0 ||
+		job->replay.id != 0 || w->trial.is_on)
+		return;
+	if (!saves_attempts(w, route)) {
+		if (!misses_object(route, &item->err))
+			return;
+		const size_t step = job->row.id == 0 ? 0 : route->n_retry_delays - 1;
+		delay_ms = MIN(delay_ms, route->retry_delays_ms[step]);
+	}
+	park->state = PARK_STATE_WAITING;
+	park->attempts = MAX(MIN(job->attempts, retry_attempts_max(route)) - 1, 1);
+	park->delay_ms = MAX(delay_ms, MIN(item->delay_ms, OUTCOME_DELAY_MAX_MS));
+}
