@@ -169,6 +169,7 @@ def parse_arguments():
                         "processor", default=os.environ.get("INBOXD_TEST_LANES") or
                         min(3 * len(os.sched_getaffinity(0)), 8))
     parser.add_argument("--set", action="append", default=[], metavar="NAME=VALUE", help="a setting of PostgreSQL")
+    parser.add_argument("--plugins", metavar="NAME,...", help="plugins of RabbitMQ")
     parser.add_argument("--no-servers", action="store_true", help="the tests start their own, or need none")
     parser.add_argument("build", type=Path, help="the directory with inboxd, inboxctl and handlers/")
     parser.add_argument("path", type=Path, help="a folder with files test_*.py, or a script")
@@ -226,6 +227,7 @@ def main():
             harness.Servers(Path(running).parent).use()
         elif not options.no_servers and "--help" not in options.arguments:
             settings = [word for setting in options.set for word in ("--set", setting)]
+            settings += ["--plugins", options.plugins] if options.plugins else []
             stack.enter_context(harness.Servers(f"{logs}-servers").running(*settings))
         if path.is_dir():
             return run_tests(find_tests(folder, options.arguments), options.lanes)

@@ -137,7 +137,7 @@ endif
 
 # Each folder of tests/ has a target of its name.  These folders have several parts.
 check-features: check-plugins check-commits check-environment check-scheduling check-timeline check-page check-monitoring
-check-crashes: check-faults check-kills check-program-kills check-cluster check-database
+check-crashes: check-faults check-kills check-program-kills check-cluster check-database check-incidents
 check-generated: check-differential check-histories check-model fuzz
 check-clients: check-applications check-frameworks check-drivers check-publishers check-suites
 check-manual: check-docs check-schema check-examples demo
@@ -212,6 +212,14 @@ check-database: export INBOXD_TEST_DEADLINE ?= 120
 check-database:
 	$(call prepare,pooler,all $(B)/tests/handlers/effect.so $(B)/tests/handlers/preload_clock.so)
 	$(PYTHON_RUN) $(B) tests/crashes/database $(SUITES)
+
+# Good messages keep coming while something goes wrong.  The tests mostly wait, so many run at once.  It needs micromamba.
+.PHONY: check-incidents
+check-incidents: export INBOXD_TEST_LANES ?= 12
+check-incidents:
+	$(call prepare,harness,all $(B)/tests/handlers/preload_clock.so)
+	$(Q)exec tests/harness/newest.sh --broker tests/run.py $(NO_DISK) --set max_connections=400 \
+	  --plugins rabbitmq_management,rabbitmq_federation $(B) tests/crashes/incidents $(SUITES)
 
 # These targets test what was just built, each in a directory of its own.
 # `make check` skips the examples of the pages, and so needs neither PHP nor Node.js.
@@ -500,6 +508,8 @@ Parts of check-crashes
                       shard is added as the manual says; SUITES=test_failover or test_shards for one
   check-database      dumps, restores, failovers, copies, moves, outages and clocks of PostgreSQL, under load with
                       each kind of work; SUITES=test_operations.Failover for one kind
+  check-incidents     good messages keep flowing beside bad ones, locks, outages, full disks and policies, on RabbitMQ 4;
+                      twenty minutes with the default timers
 Parts of check-generated
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
                       a quarter of an hour; check runs the first 100

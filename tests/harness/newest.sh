@@ -3,7 +3,9 @@
 # `make check-newest` runs the integration tests on the newest servers, and the core ones on the oldest PostgreSQL.
 #
 #   tests/harness/newest.sh [--core] PROGRAM [SUITE...]
+#   tests/harness/newest.sh --broker COMMAND...
 #
+# With --broker, any command runs with the newest RabbitMQ.
 # With --core, only the core tests run, and only on the newest servers.
 # micromamba installs the servers from conda-forge, once, into INBOXD_TEST_CACHE.  Servers that root starts run as other
 # users, who must be able to read that directory.
@@ -30,7 +32,7 @@ programs_of() {
 	local prefix=$cache/${1/=/-}
 	if [ ! -e "$prefix/.whole" ]; then
 		if ! command -v micromamba >/dev/null; then
-			echo "check-newest needs micromamba to install $1: put it into PATH" >&2
+			echo "this target needs micromamba to install $1: put it into PATH" >&2
 			return 1
 		fi
 		echo "installing $1 into $prefix" >&2
@@ -42,7 +44,9 @@ programs_of() {
 	echo "$prefix/bin"
 }
 
-rabbitmq=$(programs_of "$RABBITMQ") && newest=$(programs_of "$NEWEST_POSTGRES") || exit 1
+rabbitmq=$(programs_of "$RABBITMQ") || exit 1
+[ "$program" != --broker ] || INBOXD_TEST_RABBITBIN=$rabbitmq exec "$@"
+newest=$(programs_of "$NEWEST_POSTGRES") || exit 1
 unset INBOXD_TEST_ENV
 all=("$@")
 [ $# -gt 0 ] || set -- inbox/ "${CORE[@]/#/integration/}"

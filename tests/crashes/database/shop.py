@@ -14,7 +14,7 @@ import pika
 import psycopg2
 
 from harness import HttpServer, Site, connect, query
-from postgres import Postgres
+from harness.postgres import Postgres
 
 SCHEMA = """
 CREATE TABLE effects (work text, number integer, place bigserial PRIMARY KEY, filler text);

@@ -9,7 +9,7 @@ import unittest
 import psycopg2
 
 from harness import connect, postgres_program, query, run, wait_for
-from postgres import Postgres, as_server, can_mount
+from harness.postgres import Postgres, as_server, can_mount
 from shop import KINDS, Shop
 
 DAY_S = 24 * 3600

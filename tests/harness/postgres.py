@@ -12,7 +12,9 @@ from pathlib import Path
 
 import psycopg2
 
-from harness import ROOT, Process, connect, postgres_program, present, query, run, wait_for
+from .builds import ROOT, present
+from .processes import Process, run, wait_for
+from .servers import connect, postgres_program, query
 
 # As root the servers run as Debian's user.  A change of the user clears the signal that ends them with the test.
 AS_SERVER = ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", "--pdeathsig=QUIT"] \

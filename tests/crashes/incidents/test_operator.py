@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: MIT
+"""What an operator sees of an incident, and can do about it."""
+import resource
+import unittest
+
+from bank import Bank
+from harness import Answer, HttpServer
+
+LONG = {"retry": {"delays": ["1h"]}, "breaker": {"pause": "10m"}}
+
+
+def await_status(bank, text):
+    bank.wait_for(lambda: text in bank.status().text, f"{text} in status", seconds=30, every_s=0.5)
+
+
+class Breaker(unittest.TestCase):
+    def try_at_once(self, action):
+        bank = Bank(self, **LONG).open()
+        bank.sql("UPDATE world SET act = 'retry'")
+        for _ in range(30):
+            bank.send()
+        await_status(bank, "breaker open")
+        bank.wait_for(lambda: bank.count("messaging.parked WHERE next_at > now() + '5 min'") == 10, "all retries")
+        bank.sql("UPDATE world SET act = ''")
+        action(bank)
+        bank.wait_for(lambda: bank.count("entry") == 30, "all messages", seconds=30)
+
+    def test_resume_tries_at_once(self):
+        self.try_at_once(lambda bank: bank.ctl("resume", "bank"))
+
+    def test_a_reload_tries_at_once(self):
+        self.try_at_once(lambda bank: bank.daemon.reload())
+
+    def test_so_does_one_that_replaces_the_consumer(self):
+        def change(bank):
+            bank.configure({**bank.servers, "consumers": {"bank": {**bank.consumer, "workers": 2}}})
+            bank.daemon.reload()
+        self.try_at_once(change)
+
+    def test_what_opens_it(self):
+        def endpoint(status):
+            server = self.enterContext(HttpServer(lambda _: Answer(status)))
+            return {"handler": "http", "options": {"url": server.url + "/"}}
+        for settings, state, parked in (({}, "failing: the last 30 messages", 30),
+                                        ({"breaker": {"failures": 10}}, "breaker open", 10),
+                                        (endpoint(422), "failing: the last 30 messages", 30),
+                                        (endpoint(401), "breaker open", 10)):
+            with self.subTest(settings):
+                bank = Bank(self, **settings).open()
+                for _ in range(30):
+                    bank.send(act="reject")
+                await_status(bank, state)
+                self.assertEqual(bank.count("messaging.parked"), parked)
+
+
+class Status(unittest.TestCase):
+    def test_it_shows_a_state_directory_that_takes_nothing(self):
+        bank = Bank(self)
+        (bank.directory / "state").write_text("no directory")
+        bank.configure({**bank.servers, "state_directory": bank.directory / "state",
+                        "consumers": {"bank": bank.consumer}})
+        await_status(bank.open(), "supervisor: warning: state_not_stored")
+
+    def test_it_shows_a_refused_reload_until_the_next_one(self):
+        bank = Bank(self).open()
+        for handler, count in ("missing", 1), ("bank", 0):
+            bank.configure({**bank.servers, "consumers": {"bank": {**bank.consumer, "handler": handler}}})
+            bank.daemon.reload()
+            self.assertEqual(bank.status().text.count("warning: reload_refused"), count)
+            self.assertIn(f"inboxd_warnings {count}\n", bank.ctl("metrics").stdout)
+
+    def test_it_names_a_lack_of_descriptors(self):
+        bank = Bank(self).open()
+        resource.prlimit(*bank.daemon.pids("consumer"), resource.RLIMIT_NOFILE, (3, 3))
+        bank.to_broker.cut()
+        await_status(bank, "Too many open files")
+        self.assertNotIn("signal", bank.status().text)
+        bank.send()
+        bank.settle(bank.daemon, "q")
+
+    def test_a_program_that_lacks_descriptors_runs_later(self):
+        bank = Bank(self, handler="exec", options={"command": ["true"], "outside": True}).open()
+        worker, = bank.daemon.pids("worker")
+        limits = resource.prlimit(worker, resource.RLIMIT_NOFILE)
+        resource.prlimit(worker, resource.RLIMIT_NOFILE, (8, limits[1]))
+        bank.send()
+        bank.wait_for(lambda: "Too many open files" in bank.log(), "the cause")
+        resource.prlimit(worker, resource.RLIMIT_NOFILE, limits)
+        bank.wait_for(lambda: bank.count("messaging.inbox") == 1, "the message")
+        self.assertNotIn("process_died", bank.log())
