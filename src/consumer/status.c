@@ -83,20 +83,22 @@ static bool are_waiting(const struct status *r, const struct limit_facts *state,
 		(n_queued != STATS_UNKNOWN && n_queued != 0);
 }
 
-/* A handler that is always slow gets more time. */
+/* A handler that is always slow gets more time.  The count goes on while a worker restarts. */
 static void watch_stall(
 	struct status *r, const struct limit_facts *state, const struct status_facts *f)
 {
 	const uint64_t timeout_ms = r->config->handler_timeout_ms;
 	const uint64_t usual_ms = MIN(4 * r->usual_ms, timeout_ms);
 	const uint64_t least_ms = MAX(timeout_ms / 3, STALLED_LEAST_MS);
-	if (stats_get(r->slot, STATS_state) != CONSUMER_CONSUMING ||
+	const uint64_t shown = stats_get(r->slot, STATS_state);
+	if ((shown != CONSUMER_CONSUMING && shown != CONSUMER_NO_WORKER) ||
 		!are_waiting(r, state, f->n_queued))
 		r->waiting_since_ms = 0;
 	else if (r->waiting_since_ms == 0)
 		r->waiting_since_ms = state->now_ms;
 	const uint64_t for_ms = r->waiting_since_ms != 0 ? state->now_ms - r->waiting_since_ms : 0;
-	stats_set(r->slot, STATS_stalled_s, for_ms >= MAX(usual_ms, least_ms) ? for_ms / 1000 : 0);
+	const bool is_stalled = shown == CONSUMER_CONSUMING && for_ms >= MAX(usual_ms, least_ms);
+	stats_set(r->slot, STATS_stalled_s, is_stalled ? for_ms / 1000 : 0);
 }
 
 void status_note_summary(struct status *r, uint8_t flags, uint32_t late_s, uint64_t now_ms)

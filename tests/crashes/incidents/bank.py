@@ -22,7 +22,7 @@ from harness.postgres import Postgres, can_mount
 FACTOR = 3 if os.environ.get("INBOXD_TEST_QUICK") == "1" else 1
 TIMEOUT_S = PAUSE_S = 30 / FACTOR
 RECONNECT_S = 7
-SLACK_S = 15  # for the fixed timers, such as those of reconnecting, and for a loaded machine
+SLACK_S = 15  # for the fixed timers, such as those of reconnecting
 NOTICE_S = TIMEOUT_S / 3 + 5  # After so long without work, status must know.
 ACCOUNTS, GOOD_EVERY_S = 10, 0.5
 TIMERS = {} if FACTOR == 1 else {
@@ -71,6 +71,7 @@ class Bank(Site):
         self.test, self.settings = test, settings
         self.good, self.samples, self.excuses, self.causes = {}, [], [], []
         self.bound_s, self.every_s, self.numbers = SLACK_S, GOOD_EVERY_S, itertools.count()
+        self.overload_s = 0
         self.keeps_order = "workers" not in settings and "order" not in settings
         self.to_database, self.to_broker = (
             self.enter_context(contextlib.closing(Forwarder(os.environ[f"INBOXD_TEST_{port}"])))
@@ -91,8 +92,9 @@ class Bank(Site):
         self.daemon = self.start().wait_until_ready()
         return self
 
-    def set_policy(self, definition, command="set_policy"):
-        harness.Servers().rabbitmqctl(command, "-p", self.name, "test", "^q$", json.dumps(definition))
+    def set_policy(self, definition):
+        console(f'ok = rabbit_policy:parse_set(<<"{self.name}">>, <<"test">>, <<"^q$">>, '
+                f'<<{json.dumps(json.dumps(definition))}>>, 0, <<"all">>, <<"test">>)')
 
     def send(self, has_key=True, **members):
         """Sends a message, which is a good one unless it has other members or no key."""
@@ -128,11 +130,12 @@ class Bank(Site):
     def watch(self):
         while True:
             self.samples.append(self.status())
+            self.overload_s = max(self.overload_s, SLACK_S * (os.getloadavg()[0] / os.cpu_count() - 1) / 2)
             yield 2
 
     def await_work(self):
         until = time.time() + self.bound_s
-        while time.time() < until and self.good.keys() - self.done().keys():
+        while time.time() < until + self.overload_s and self.good.keys() - self.done().keys():
             yield 1
 
     @staticmethod
@@ -166,10 +169,11 @@ class Bank(Site):
 
     def standing(self, at, moves):
         """Returns the good messages that have waited while nothing moved.  A repair needs time to be noticed."""
-        if (any(at - NOTICE_S < other < at + 1 for other in moves.values()) or
-                any(at - NOTICE_S - RECONNECT_S < excuse.until < at for excuse in self.excuses)):
+        since = at - NOTICE_S - self.overload_s / 10
+        if (any(since < other < at + 1 for other in moves.values()) or
+                any(since - RECONNECT_S < excuse.until < at for excuse in self.excuses)):
             return set()
-        return {key for key, sent in self.good.items() if sent.at < at - NOTICE_S and moves.get(key, at) >= at}
+        return {key for key, sent in self.good.items() if sent.at < since and moves.get(key, at) >= at}
 
     def judge(self):
         queued = self.queued("q")
@@ -177,14 +181,14 @@ class Bank(Site):
         done = self.done()
         longest = max(self.delay_s(sent, done.get(key, time.time())) for key, sent in self.good.items())
         print(f"{self.test.id()}: {len(done)} of {len(self.good)} good messages are done; the longest delay is "
-              f"{longest:.0f} s of {self.bound_s:.0f} s", flush=True)
+              f"{longest:.0f} s of {self.bound_s:.0f} s + {self.overload_s:.0f} s for the load", flush=True)
         if self.value("SELECT (SELECT sum(balance) FROM account) <> count(DISTINCT id) FROM entry"):
             yield "work was doubled"
         if (lost := len(self.good.keys() - done.keys() - parked.keys()) - queued) > 0:
             yield f"{lost} good messages are lost"
         if failed := [key for key in self.good if parked.get(key, "waiting") != "waiting"]:
             yield f"{len(failed)} good messages need a person"
-        if longest > self.bound_s or self.good.keys() - done.keys():
+        if longest > self.bound_s + self.overload_s or self.good.keys() - done.keys():
             yield f"a good message has waited for {longest:.0f} s"
         for account in range(ACCOUNTS) if "order" in self.settings else [None] if self.keeps_order else []:
             order = [int(key[1:]) for key in done if account in (None, self.good[key].account)]

@@ -80,7 +80,7 @@ def outage(bank, server):
 
 
 def restart(bank, count, how="stop"):
-    bank.expect("starting|connecting|no inboxd runs", keeps_order=how == "stop")
+    bank.expect("starting|connecting|not running|no inboxd runs", keeps_order=how == "stop")
     for _ in range(count):
         getattr(bank.daemon, how)()
         bank.daemon = bank.start()

@@ -167,6 +167,11 @@ START_TEST(a_consumer_is_stalled_if_messages_wait_unusually_long)
 		status_note_progress(&status, (NOW_MS - rows[i].usual_s * 1000ull) * 1000, NOW_MS);
 		status_update(&status, &facts, &shown);
 		facts.now_ms += rows[i].for_s * 1000ull;
+		struct status_facts restarting = shown;
+		restarting.reason.state = CONSUMER_NO_WORKER;
+		restarting.reason.text = "the worker has ended";
+		status_update(&status, &facts, &restarting);
+		ck_assert_uint_eq(stats_get(&slot, STATS_stalled_s), 0);
 		status_update(&status, &facts, &shown);
 		ck_assert_msg(stats_get(&slot, STATS_stalled_s) == rows[i].stalled_s, "row %zu", i);
 		status_note_progress(&status, 0, facts.now_ms);
