@@ -11,15 +11,16 @@ static bool saves_attempts(const struct worker *w, const struct config_route *ro
 	return route->n_retry_delays != 0 && parking_is_breaker_open(w);
 }
 
-/* Crashes reach crash_limit within seconds, which is before the breaker opens.  So they are also
- * excused while further deliveries fail, if the route lets a message wait for that long. */
+/* Crashes reach crash_limit within seconds, which is before the default breaker opens.  So they are
+ * also excused while further deliveries fail, if the route lets a message wait for that long. */
 bool breaker_excuses_crash(const struct worker *w, const struct config_route *route)
 {
 	const uint64_t pause_ms = w->consumer->breaker_pause_ms;
 	const size_t n = route->n_retry_delays;
 	if (saves_attempts(w, route))
 		return true;
-	return n != 0 && route->retry_delays_ms[n - 1] >= pause_ms &&
+	return w->consumer->breaker_failures == 0 && n != 0 &&
+		route->retry_delays_ms[n - 1] >= pause_ms &&
 		parking_consumer_gauge(w, STATS_failed_in_row) > 1 &&
 		clock_ms() < parking_consumer_gauge(w, STATS_failed_at_ms) + pause_ms;
 }

@@ -163,8 +163,13 @@ class Groups(Case):
         self.drained()
         self.assert_once(80)
 
+    def test_invalid_messages_do_not_hold_back_their_tenant(self):
+        self.start(breaker={"pause": "10m"})
+        self.send(["mixed"], range(-30, 5))
+        self.until("count(*) = 5 FROM t")
+
     def test_a_failing_tenant_is_held_back_alone(self):
-        self.start(workers=2, breaker={"pause": "10m"})
+        self.start(workers=2, breaker={"pause": "10m", "failures": 10})
         self.send(["bad"], range(-300, 0))
         self.until("EXISTS (SELECT FROM messaging.group_view WHERE held_until > now() + '5 minutes')")
         self.send(["good"], range(50))
