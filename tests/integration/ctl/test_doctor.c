@@ -10,6 +10,7 @@
 static struct world w;
 
 #define QUORUM entry_text("x-queue-type", "quorum")
+#define IN_REACH "warning delivery_limit"
 #define DLX(name) entry_text("x-dead-letter-exchange", (name))
 #define DLX_QUEUE(name) DLX(""), entry_text("x-dead-letter-routing-key", (name))
 #define TTL(ms) entry_int("x-message-ttl", (ms))
@@ -69,24 +70,25 @@ END_TEST
 
 START_TEST(queues_that_drop_messages_are_found_by_their_arguments)
 {
-	begin("drops", "    retention: {keep: 1h}\n");
+	begin("drops", "    retention: {keep: 1h}\n    delivery_limit: 20\n");
 	AUTO(free) char *dead = xasprintf("%s.dead", w.name);
 	DECLARE(w.queue, QUORUM, entry_int("x-delivery-limit", 5));
-	EXPECT("warning delivery_limit, warning delivery_limit", "set delivery_limit: 5");
+	EXPECT(IN_REACH ", warning delivery_limit, warning delivery_limit",
+		"set delivery_limit: 5");
 	DECLARE(w.queue, QUORUM, entry_int("x-delivery-limit", 30), DLX("it's gone"));
-	EXPECT("warning delivery_limit", "exchange \\\"it's gone\\\" does not exist");
+	EXPECT(IN_REACH ", warning delivery_limit", "exchange \\\"it's gone\\\" does not exist");
 	DECLARE(w.queue, QUORUM, entry_int("x-delivery-limit", 30), TTL(300), DLX_QUEUE(dead));
-	EXPECT("warning delivery_limit, warning ttl", "has waited for 300ms");
+	EXPECT(IN_REACH ", warning delivery_limit, warning ttl", "has waited for 300ms");
 	queue_declare(&w, dead, NULL);
-	EXPECT("", "");
+	EXPECT(IN_REACH, "set_operator_policy");
 	DECLARE(dead, TTL(7200000), DLX_QUEUE(w.queue));
-	EXPECT("warning retention, warning delivery_limit, warning ttl", "in a circle");
+	EXPECT(IN_REACH ", warning retention, warning delivery_limit, warning ttl", "in a circle");
 	ck_assert_ptr_nonnull(strstr(said, "for 2h, but its key is forgotten after 1h"));
 	DECLARE(dead, TTL(1000));
-	EXPECT("warning delivery_limit, warning ttl", "drops a message after 1s");
+	EXPECT(IN_REACH ", warning delivery_limit, warning ttl", "drops a message after 1s");
 	DECLARE(dead, QUORUM, entry_int("x-max-length", 1),
 		entry_text("x-overflow", "reject-publish-dlx"));
-	EXPECT("warning delivery_limit, warning ttl", "drops a message when it is full");
+	EXPECT(IN_REACH ", warning delivery_limit, warning ttl", "drops a message when it is full");
 	DECLARE(w.queue, entry_int("x-expires", 600000), entry_int("x-max-length", 9));
 	EXPECT("warning queue, warning queue", "no consumer for 10m");
 	DECLARE(w.queue, entry_int("x-max-length", 9), entry_text("x-overflow", "reject-publish"));

@@ -710,7 +710,7 @@ END_TEST
 static bool count_early(void *arg, bool is_early)
 {
 	*(int *)arg += is_early;
-	return true;
+	return !is_early;
 }
 
 /* A look costs a session of its own, which a pooler may not have. */
@@ -724,11 +724,15 @@ START_TEST(why_nothing_comes_is_asked_early_of_a_commit_alone)
 		    "ON effect DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION slow()");
 	struct claim c = claim_of("\001k", 'x');
 	MUST_OK(begin(&world.a, &c, 1));
+	world.a.db->keep_statements = false; /* as behind a pooler */
 	exec(&world.a, "SELECT pg_sleep(3.3)");
 	ck_assert_int_eq(asked, 0);
 	work(&world.a, &c);
 	MUST_OK(commit(&world.a, &c, 1, 1, NULL));
 	ck_assert_int_eq(asked, 1);
+	world.a.db->keep_statements = true;
+	exec(&world.a, "SELECT pg_sleep(3.3)");
+	ck_assert_int_eq(asked, 2);
 	inbox_world_end();
 }
 END_TEST

@@ -204,7 +204,7 @@ static int64_t sessions_that(struct world *w, const char *condition)
 
 START_TEST(duplicates_write_nothing_and_an_idle_daemon_holds_no_transaction_and_no_snapshot)
 {
-	enum { N = 2000 };
+	enum { N = 2000, PROBED = 20 }; /* Each start tries to park so many rows. */
 	struct world w;
 	struct daemon d;
 	world_begin(&w, "nothing");
@@ -212,7 +212,7 @@ START_TEST(duplicates_write_nothing_and_an_idle_daemon_holds_no_transaction_and_
 	daemon_start_main(&w, &d);
 	WAIT_FOR(effects(&w) == N && is_settled(w.queue), 60);
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	WAIT_FOR(writes(&w) == 2 * N, 20);
+	WAIT_FOR(writes(&w) == 2 * N + PROBED, 20);
 
 	publish_many(&w, w.queue, "m", N);
 	daemon_start_main(&w, &d);
@@ -226,8 +226,8 @@ START_TEST(duplicates_write_nothing_and_an_idle_daemon_holds_no_transaction_and_
 	publish_many(&w, w.queue, "new", 1);
 	WAIT_FOR(effects(&w) == N + 1 && is_settled(w.queue), 30);
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	WAIT_FOR(writes(&w) > 2 * N + 1, 20);
-	ck_assert_int_eq(writes(&w), 2 * N + 2);
+	WAIT_FOR(writes(&w) > 2 * (N + PROBED) + 1, 20);
+	ck_assert_int_eq(writes(&w), 2 * (N + PROBED) + 2);
 	world_end(&w);
 }
 END_TEST
