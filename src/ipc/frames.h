@@ -40,7 +40,7 @@ struct command {
 			struct retry_ref retry;
 			bool timed_out;
 			struct bytes detail, report;
-		} crashed;           /* TO_CRASHED */
+		} crashed; /* TO_CRASHED */
 		struct {
 			bool has_deliveries;
 			uint64_t

@@ -57,9 +57,11 @@ static struct stats_warning *find(const char *event)
 static struct stats_warning *take(const char *event)
 {
 	struct stats_warning *found = find(event), *all = sink.stats->warning;
-	for (struct stats_warning *w = all; found == NULL && w < all + STATS_WARNINGS; w++)
-		if (atomic_compare_exchange_strong(&w->owner, &(uint32_t){0}, sink.owner))
+	for (struct stats_warning *w = all; found == NULL && w < all + STATS_WARNINGS; w++) {
+		uint32_t nobody = 0;
+		if (atomic_compare_exchange_strong(&w->owner, &nobody, sink.owner))
 			found = w;
+	}
 	return found;
 }
 

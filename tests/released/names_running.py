@@ -254,7 +254,7 @@ def of_status(scene, daemon):
     def whole_metrics():
         """Returns the text of the metrics, once each metric has a value."""
         text = scene.ctl("metrics").stdout
-        return all(re.search(f"^{name}[{{_]", text, re.M) for name in re.findall(r"# TYPE (\w+)", text)) and text
+        return all(re.search(f"^{name}[{{_ ]", text, re.M) for name in re.findall(r"# TYPE (\w+)", text)) and text
 
     daemon.wait_for(lambda: scene.ctl("status").returncode == 0, "all consumers")
     if scene.has("metrics"):

@@ -113,6 +113,7 @@ pub mod abi {
         pub sqlstate: unsafe extern "C" fn(Call) -> Text,
         pub count: unsafe extern "C" fn(Call, Text, u64),
         pub backtrace: unsafe extern "C" fn(Call),
+        pub blame_handler: unsafe extern "C" fn(Call),
     }
 
     #[repr(C)]
@@ -838,7 +839,7 @@ fn offer<const WHICH: usize>(plugin: &Plugin) -> abi::Callback {
 #[allow(non_upper_case_globals)]
 static mut inboxd_handler: abi::Handler = abi::Handler {
     abi_major: 1,
-    abi_minor: 11,
+    abi_minor: 12,
     size: std::mem::size_of::<abi::Handler>(),
     version: null(),
     flags: 0,

@@ -32,9 +32,9 @@ struct schedule {
 	uint32_t
 		futile_ms; /* Delays the next look for retries, after looks that have found none. */
 
-	bool parks_all;             /* Deliveries are only parked; see config_parks_all. */
+	bool parks_all;               /* Deliveries are only parked; see config_parks_all. */
 	uint64_t deliveries_until_ms; /* Until then, deliveries go before retries. */
-	uint64_t expected_until_ms; /* Until then, retries wait for further deliveries. */
+	uint64_t expected_until_ms;   /* Until then, retries wait for further deliveries. */
 };
 
 struct schedule_facts {

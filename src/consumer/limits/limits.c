@@ -173,7 +173,7 @@ void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_
 {
 	if (v == OUTCOME_PARKED || v == OUTCOME_OWN_FAILURE)
 		stats_add(t->slot, STATS_failed_in_row, 1);
-	if (v == OUTCOME_PARKED)
+	if (v == OUTCOME_PARKED && t->breaker.in_row != 0)
 		stats_set(t->slot, STATS_failed_at_ms, now_ms);
 	if (v == OUTCOME_DONE) {
 		note_done(t, tag);

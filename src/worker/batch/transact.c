@@ -17,9 +17,9 @@ struct running {
 	struct worker *w;
 	struct batch *b;
 	struct tx_result *t;
-	uint64_t until_us;   /* After until_us, only the batch's first message may begin. */
+	uint64_t until_us;     /* After until_us, only the batch's first message may begin. */
 	struct job **next_job; /* The search for the job of the next entry begins here. */
-	bool is_lost_inside; /* The session was lost in a handler's statement, before COMMIT. */
+	bool is_lost_inside;   /* The session was lost in a handler's statement, before COMMIT. */
 };
 
 /* ---- the claim ------------------------------------------------------------------------------- */

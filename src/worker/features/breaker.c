@@ -11,12 +11,21 @@ static bool saves_attempts(const struct worker *w, const struct config_route *ro
 	return route->n_retry_delays != 0 && parking_is_breaker_open(w);
 }
 
+/* The route of an unknown message is the consumer's defaults, which may have no handler. */
+static bool may_have_left_effect(const struct worker *w, const struct config_route *route)
+{
+	const struct handler_traits *traits = w->handlers.places[route->plugin].traits;
+	return route->commit == COMMIT_REAL || traits == NULL || traits->has_perform;
+}
+
 /* Crashes reach crash_limit within seconds, which is before the default breaker opens.  So they are
  * also excused while further deliveries fail, if the route lets a message wait for that long. */
 bool breaker_excuses_crash(const struct worker *w, const struct config_route *route)
 {
 	const uint64_t pause_ms = w->consumer->breaker_pause_ms;
 	const size_t n = route->n_retry_delays;
+	if (may_have_left_effect(w, route))
+		return false;
 	if (saves_attempts(w, route))
 		return true;
 	return w->consumer->breaker_failures == 0 && n != 0 &&

@@ -141,11 +141,11 @@ struct job {
 	struct claim *claim;   /* `claim` is NULL if the job is left out of the batch. */
 	struct host_item *run; /* `run` is NULL if the handler does not run for the job. */
 	enum turn turn;
-	bool is_left_out;     /* The job does not run, or not again, so its outcome is final. */
+	bool is_left_out;       /* The job does not run, or not again, so its outcome is final. */
 	bool is_in_queue_order; /* It was parked near the delivery limit, and has not run yet. */
-	bool seems_done;      /* The inbox had the key a moment ago.  Only the claim decides. */
-	bool is_already_done; /* The work exists, so only the inbox row is written. */
-	bool is_suspended;    /* The handler's callback `resume` must run after the commit. */
+	bool seems_done;        /* The inbox had the key a moment ago.  Only the claim decides. */
+	bool is_already_done;   /* The work exists, so only the inbox row is written. */
+	bool is_suspended;      /* The handler's callback `resume` must run after the commit. */
 	/* Only assign_outcomes.c after a commit, parking.c and job.c assign the outcome. */
 	enum outcome outcome;
 	struct host_hold *hold; /* Holds a refusal that is still to be stored for the group. */

@@ -134,7 +134,8 @@ class DeliveryLimit(unittest.TestCase):
                     broker={"management": f"http://127.0.0.1:{os.environ['INBOXD_TEST_MANAGEMENT_PORT']}"})
         bank.declare(name)
         bank.wait_for(lambda: "after 20 redeliveries" in self.advice(bank)[0], "the default limit")
-        harness.Servers().rabbitmqctl(*shlex.split(re.search("`rabbitmqctl (.*?)`", self.assert_advised(bank, True))[1]))
+        command = re.search("`rabbitmqctl (.*?)`", self.assert_advised(bank, True))[1]
+        harness.Servers().rabbitmqctl(*shlex.split(command))
         bank.wait_for(lambda: "rabbitmqctl" not in self.advice(bank)[0], "the new limit")
         self.assert_advised(bank, False)
 
