@@ -186,13 +186,18 @@ void builds_accept(struct builds *b, struct stats *stats)
 		(void)write_list(b, &list);
 }
 
+const char *builds_id(const struct builds *b, const char *handler)
+{
+	for (size_t i = 0; i < b->copies.n; i++)
+		if (b->files[i].name != NULL && strcmp(b->files[i].name, handler) == 0)
+			return b->copies.each[i].build.s;
+	return "";
+}
+
 const char *builds_choose(const struct builds *b, const char *handler, bool *is_stored)
 {
 	AUTO(accepted) struct accepted list = accepted_read(b->store, b->consumer);
-	const char *id = "";
-	for (size_t i = 0; i < b->copies.n; i++)
-		if (b->files[i].name != NULL && strcmp(b->files[i].name, handler) == 0)
-			id = b->copies.each[i].build.s;
+	const char *id = builds_id(b, handler);
 	(void)accepted_inherit(&list, b->store, handler);
 	accepted_choose(&list, handler, id);
 	*is_stored &= write_list(b, &list);

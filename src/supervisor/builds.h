@@ -48,6 +48,9 @@ void builds_stand_in(struct builds *b, const struct builds *refused);
 void builds_announce(const struct builds *b, struct stats *stats);
 /* Records that a worker has opened them. */
 void builds_accept(struct builds *b, struct stats *stats);
+/* Returns the id of the handler's build, or "" if its file could not be taken. */
+const char *builds_id(const struct builds *b, const char *handler);
+
 /* Records a rollback, and returns the id of the handler's build.  Clears *is_stored if the list
  * cannot be written. */
 const char *builds_choose(const struct builds *b, const char *handler, bool *is_stored);

@@ -44,11 +44,24 @@ static bool has_handler(const struct config_consumer *c, const char *handler)
 	return false;
 }
 
+/* Such a build is not in the list yet.  A rollback would go back two builds. */
+static bool awaits_opening(const struct unit *u, const struct accepted *list, const char *handler)
+{
+	const struct accepted_build *current = accepted_current(list, handler);
+	return u->has_handlers && !u->builds.is_accepted && current != NULL &&
+		strcmp(builds_id(&u->builds, handler), current->id.s) != 0;
+}
+
 static enum rc make_unit(const struct unit *u, const struct config *config, const char *handler,
 	const char *build, struct unit **ret, struct err *err)
 {
 	AUTO(accepted) struct accepted list = accepted_read(u->host->store, u->name);
 	(void)accepted_inherit(&list, u->host->store, handler);
+	if (build[0] == '\0' && awaits_opening(u, &list, handler))
+		return err_set(err, RC_FATAL,
+			"the new build of \"%s\" has not begun to run: "
+			"try again, or install the earlier file and reload",
+			handler);
 	const struct accepted_build *b = build[0] != '\0' ? accepted_find(&list, handler, build)
 							  : accepted_previous(&list, handler);
 	if (b == NULL)

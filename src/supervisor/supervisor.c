@@ -606,10 +606,10 @@ static uint64_t step(struct supervisor *s)
 	reap(s);
 	finish_reload(s, now);
 	const uint64_t restarts_at = restarts_step(&s->restarts, s->units, now);
-	begin_rollback_if_asked(s);
 	uint64_t next = step_units(s, now);
 	if (!is_stopping(s))
 		replace_refused(s);
+	begin_rollback_if_asked(s); /* Only now each build that has run is accepted. */
 	const uint64_t builds_at = watch_builds(s, now);
 	next = builds_at < next ? builds_at : next;
 	next = restarts_at < next ? restarts_at : next;

@@ -7,7 +7,7 @@ import shutil
 import signal
 
 from author import Author, booking, plugin
-from harness import Daemon
+from harness import Daemon, query
 
 OTHER = {"other": {"queue": "other", "handler": "sql",
                    "options": {"statement": "INSERT INTO booked VALUES ($1, 0)", "parameters": ["message_id"]}}}
@@ -126,6 +126,23 @@ class Known(Builds):
         self.configure(more)
         self.assertTrue(self.daemon.reload())
         self.assertEqual([self.booked(name) for name in "cde"], [1, 1, 1])
+
+    def test_a_rollback_right_after_a_reload_skips_no_build(self):
+        self.ship(booking(1, "1"))
+        self.start()
+        self.release(booking(2, "2"))
+        holder = self.site.connect()
+        query(holder, "BEGIN; LOCK booked")
+        self.site.publish("c", "{}", message_id="keeps the old worker")
+        self.daemon.wait_for(lambda: self.site.sql("SELECT FROM pg_locks WHERE relation = 'booked'::regclass "
+                                                   "AND NOT granted"))
+        self.ship(booking(3, "3"))
+        self.assertTrue(self.daemon.reload())
+        self.assertIn("has not begun to run", self.site.ctl("rollback", "p", status=1).stderr)
+        query(holder, "COMMIT")
+        self.assertEqual(self.booked(), 3)
+        self.site.ctl("rollback", "p")
+        self.assertEqual(self.booked(), 2)
 
     def test_a_rollback_that_is_not_stored_says_so(self):
         self.ship(booking(1, "1"))
