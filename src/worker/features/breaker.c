@@ -18,20 +18,34 @@ static bool may_have_left_effect(const struct worker *w, const struct config_rou
 	return route->commit == COMMIT_REAL || traits == NULL || traits->has_perform;
 }
 
-/* Crashes reach crash_limit within seconds, which is before the default breaker opens.  So they are
- * also excused while further deliveries fail, if the route lets a message wait for that long. */
+static uint64_t last_delay_ms(const struct config_route *route)
+{
+	return route->n_retry_delays != 0 ? route->retry_delays_ms[route->n_retry_delays - 1] : 0;
+}
+
+/* Crashes, and the failures of a quiet queue, use up attempts before the default breaker opens.  So
+ * it suffices that further deliveries fail, if the route lets a message wait for a pause. */
+static bool others_fail_too(
+	const struct worker *w, const struct config_route *route, uint64_t within_ms)
+{
+	return w->consumer->breaker_failures == 0 &&
+		last_delay_ms(route) >= w->consumer->breaker_pause_ms &&
+		parking_consumer_gauge(w, STATS_failed_in_row) > 1 &&
+		clock_ms() < parking_consumer_gauge(w, STATS_failed_at_ms) + within_ms;
+}
+
 bool breaker_excuses_crash(const struct worker *w, const struct config_route *route)
 {
-	const uint64_t pause_ms = w->consumer->breaker_pause_ms;
-	const size_t n = route->n_retry_delays;
-	if (may_have_left_effect(w, route))
-		return false;
-	if (saves_attempts(w, route))
-		return true;
-	return w->consumer->breaker_failures == 0 && n != 0 &&
-		route->retry_delays_ms[n - 1] >= pause_ms &&
-		parking_consumer_gauge(w, STATS_failed_in_row) > 1 &&
-		clock_ms() < parking_consumer_gauge(w, STATS_failed_at_ms) + pause_ms;
+	return !may_have_left_effect(w, route) &&
+		(saves_attempts(w, route) ||
+			others_fail_too(w, route, w->consumer->breaker_pause_ms));
+}
+
+/* Messages that arrived together do not excuse each other, because that is a whole delay ago. */
+static bool saves_last_attempt(const struct worker *w, const struct job *job)
+{
+	return job->attempts >= retry_attempts_max(job->route) &&
+		others_fail_too(w, job->route, last_delay_ms(job->route) / 2);
 }
 
 static bool misses_object(const struct config_route *route, const struct err *err)
@@ -51,7 +65,7 @@ void breaker_dispose(const struct worker *w, const struct job *job, struct park 
 	if (item->outcome != HOST_RETRY || item->spares_breaker || job->wait_ms != 0 ||
 		job->replay.id != 0 || w->trial.is_on)
 		return;
-	if (!saves_attempts(w, route)) {
+	if (!saves_attempts(w, route) && !saves_last_attempt(w, job)) {
 		if (!misses_object(route, &item->err))
 			return;
 		const size_t step = job->row.id == 0 ? 0 : route->n_retry_delays - 1;

@@ -40,8 +40,15 @@ def missing_column(bank, table="entry", column="amount", **options):
                           f"ALTER TABLE {table} RENAME gone TO {column}", "column does not exist", **options)
 
 
-def partner_is_down(bank):
-    return broken_handler(bank, "UPDATE world SET act = 'retry'", "UPDATE world SET act = ''", "breaker open")
+def partner_is_down(bank, **options):
+    return broken_handler(bank, "UPDATE world SET act = 'retry'", "UPDATE world SET act = ''", "breaker open",
+                          **options)
+
+
+def partner_is_down_at_night(bank):
+    """The breaker does not open, so a message may wait for the last of retry.delays."""
+    bank.expect("parked as waiting", 660 / FACTOR)
+    return partner_is_down(bank, every_s=240 / FACTOR)
 
 
 def always_crashes(bank):
@@ -138,6 +145,7 @@ INCIDENTS = {
     "a_missing_column_and_few_messages": partial(missing_column, every_s=LONG_S / 3),
     "a_column_that_only_some_messages_miss": partial(missing_column, table="account", column="is_audited"),
     "a_partner_that_is_down": partner_is_down,
+    "a_partner_that_is_down_and_few_messages": partner_is_down_at_night,
     "a_plugin_that_always_crashes": always_crashes,
     "hanging_messages": partial(hanging_messages, act="hang"),
     "hanging_statements": partial(hanging_messages, act="hang_in_sql"),

@@ -42,7 +42,8 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
         "workers": settings.workers, "concurrency": settings.concurrency, "handler_timeout": f"{HANDLER_TIMEOUT_S}s",
         "max_message_bytes": settings.max_bytes,
         "retry": {"immediate": 0, "delays": ["50ms" if settings.retries == "quick" else "1h"]},
-        "breaker": {"failures": LIMIT if settings.limit == "breaker" else 1000, "pause": f"{BREAKER_PAUSE_S}s"}}
+        "breaker": {"failures": {"breaker": LIMIT, "auto": "auto"}.get(settings.limit, 1000),
+                    "pause": f"{BREAKER_PAUSE_S}s"}}
     handler = handler_of(settings, url)
     if settings.route == "none":
         consumer |= handler
@@ -75,7 +76,7 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
         consumer["batch"] = {"share_flush": False}
     elif settings.batch == "asked" and not settings.has_program:
         consumer["batch"] = {"max": 100}
-    if settings.limit != "none":
+    if settings.limit in ("parked", "breaker"):
         consumer["batch"] = {"max": 1}
     if settings.limit == "parked":
         consumer["parked"] = {"max": LIMIT}

@@ -56,6 +56,7 @@ class Generator(random.Random):
         super().__init__(seed)
         self.has_dump = seed % 3 == 2
         self.batch = random.Random(f"batch {seed}").choice(["auto", "auto", "auto", "asked", "asked", "flushed"])
+        self.has_default_breaker = random.Random(f"breaker {seed}").random() < 0.4
         self.features = {name for name, share in FEATURES.items() if self.random() < share}
         if seed % 5 == 4:
             self.features |= {"database", self.choice(list(DATABASE_FEATURES)[:3])}
@@ -127,6 +128,8 @@ class Generator(random.Random):
             if self.has(feature):
                 choices |= more
         settings = Settings(**{name: self.choice(values) for name, values in choices.items()}, batch=self.batch)
+        if settings.limit == "none" and self.has_default_breaker:
+            settings = replace(settings, limit="auto")
         if not settings.has_program:
             settings = replace(settings, commit="at_end")
         if settings.dedup == "own_key":

@@ -606,7 +606,7 @@ def breaker_is_spared(record: Record) -> Iterator[Violation]:
 
 def limits_hold_for_delayed(record: Record) -> Iterator[Violation]:
     first, *others = record.periods
-    if first.settings.limit == "none":
+    if first.settings.limit in ("none", "auto"):
         return
     retries = [each.before.ended for each in record.commands if each.contents and each.verb != "discard"]
     until = min([*(period.begun for period in others), *record.kills, *retries], default=math.inf)

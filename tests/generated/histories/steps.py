@@ -113,7 +113,7 @@ class Settings:
     others: str = "park"       # with "ignore", the kinds without a route are ignored
     retries: str = "quick"     # the second attempt follows at once, or with slow after an hour
     dead_letter: str = "no"
-    limit: str = "none"        # none, parked (parked.max) or breaker (breaker.failures)
+    limit: str = "none"        # none, parked (parked.max), breaker (breaker.failures), or auto: the default breaker
     max_bytes: str = "16MiB"   # the option max_message_bytes is 16MiB or 1KiB
     group: str = "none"        # none, account or payee; one message of a group runs at a time
     rate: int = 0              # so many messages of a group begin in a second; 0 is no limit

@@ -5,6 +5,7 @@
 #include "process.h"
 #include "runner.h"
 
+#include "base/clock.h"
 #include "consumer/broker/receive.h"
 #include "message/draft.h"
 #include "stats/alone.h"
@@ -556,8 +557,10 @@ static void run_wish(char *nothing)
 static void run_breaker(char *state)
 {
 	(void)start();
-	stats_set(stats_slot_take(w.process.stats, STATS_CONSUMER, "main", 0),
-		STATS_broken_since_ms, strcmp(state, "open") == 0);
+	struct stats_slot *slot = stats_slot_take(w.process.stats, STATS_CONSUMER, "main", 0);
+	stats_set(slot, STATS_broken_since_ms, strcmp(state, "open") == 0);
+	stats_set(slot, STATS_failed_in_row, strcmp(state, "closed") != 0 ? 2 : 0);
+	stats_set(slot, STATS_failed_at_ms, strcmp(state, "failing") == 0 ? clock_ms() : 0);
 }
 
 static void run_logins(char *how)
