@@ -197,8 +197,7 @@ struct config_consumer {
 	uint32_t handler_timeout_ms;
 	uint32_t crash_limit;
 	uint32_t delivery_limit;   /* of the queue; 0: auto, see mq/limit.h */
-	uint32_t breaker_failures; /* parked in a row; 0: auto, for which final failures do not
-				      count */
+	uint32_t breaker_failures; /* parked in a row; 0: auto, which ignores final failures */
 	uint32_t breaker_pause_ms;
 	uint32_t parked_max;
 	uint32_t keep_s;    /* how long a key is known at least; 0: for ever */

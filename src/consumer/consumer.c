@@ -75,8 +75,7 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 	while ((got = control_receive(c->control_fd, &m, &with_fd)) == 1) {
 		switch ((enum control_kind)m.kind) {
 		case CONTROL_WORKER:
-			if (with_fd <
-				0) /* The kernel drops a descriptor for which we have no room. */
+			if (with_fd < 0) /* The kernel drops it if we have no room. */
 				log_lack_and_exit("talking to a worker", EMFILE);
 			workers_connect(&c->workers, m.index, m.life, with_fd, c->event);
 			break;

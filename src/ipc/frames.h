@@ -43,8 +43,7 @@ struct command {
 		} crashed; /* TO_CRASHED */
 		struct {
 			bool has_deliveries;
-			uint64_t
-				wake_ms; /* Retries that have failed within this time become due. */
+			uint64_t wake_ms; /* See inbox_wake_failed. */
 		} summarize;             /* TO_SUMMARIZE */
 	};
 };

@@ -84,8 +84,7 @@ static enum rc declare_queue(struct mq_conn *c, const char *queue, const struct 
 	if (limit != NULL && limit->integer < 0 && c->version < 4)
 		return err_set(err, RC_FATAL,
 			"declaring queue %s: with x-delivery-limit -1, RabbitMQ 3 drops each "
-			"message "
-			"that comes back; remove it from topology.arguments",
+			"message that comes back; remove it from topology.arguments",
 			queue);
 	enum rc rc = declare_as(c, queue, t, type, just_try, err);
 	if (rc != RC_OK && !t->durable && c->is_lost)

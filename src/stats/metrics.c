@@ -414,8 +414,7 @@ static void add_troubles(struct buf *out, const struct stats *s)
 		enum stats_counter value;
 	} metrics[] = {
 		{"inboxd_stalled_seconds", "gauge",
-			"For how long messages have waited while none was done; 0: not unusually "
-			"long.",
+			"For how long messages have waited while none was done; 0: not long.",
 			STATS_stalled_s},
 		{"inboxd_consecutive_failures", "gauge",
 			"Messages that have failed since the last one that was done.",

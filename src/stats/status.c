@@ -128,8 +128,7 @@ static void advise(struct consumer *c)
 	case CONSUMER_BREAKER_OPEN:
 		SAY(c->next,
 			"inboxctl parked list --consumer %s --group; fix the cause; waiting "
-			"messages "
-			"then run by themselves, or at once after inboxctl resume %s",
+			"messages then run by themselves, or at once after inboxctl resume %s",
 			c->slot->name, c->slot->name);
 		break;
 	case CONSUMER_PARKED_FULL:

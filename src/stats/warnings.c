@@ -74,10 +74,8 @@ static void store(const struct kind *kind, const struct log_field *fields, size_
 	for (const struct log_field *f = fields; f < fields + n; f++) {
 		if (f->kind != LOG_FIELD_TEXT || f->value.size == 0)
 			continue;
-		buf_add_str(&text,
-			text.size == 0                         ? ""
-				: strcmp(f->name, "next") == 0 ? "; "
-							       : ": ");
+		if (text.size != 0)
+			buf_add_str(&text, strcmp(f->name, "next") == 0 ? "; " : ": ");
 		buf_add(&text, f->value.data, f->value.size);
 	}
 	utf8_clean(bytes_str(kind->event), w->event, sizeof w->event);

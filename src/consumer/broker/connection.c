@@ -262,8 +262,8 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 		c->asked_at_ms = 0;
 		break;
 	case MQ_CANCELLED:
-		c->is_not_classic = c->limit.is_lasting =
-			false; /* it may come back with another type */
+		/* The queue may come back with another type. */
+		c->is_not_classic = c->limit.is_lasting = false;
 		fail(c, "cancelled_by_broker",
 			"queue deleted or its node gone, or a message was held for longer than the "
 			"consumer timeout");
@@ -548,8 +548,8 @@ static void rebind(struct connection *c, uint64_t now_ms)
 		c->rebinding.has_failed = true;
 	}
 	if (c->rebinding.n_sent < t->n_bindings) {
-		if (mq_rebind(c->mq, c->config->queue, &t->bindings[c->rebinding.n_sent++], &err) !=
-			RC_OK)
+		const struct config_binding *next = &t->bindings[c->rebinding.n_sent++];
+		if (mq_rebind(c->mq, c->config->queue, next, &err) != RC_OK)
 			connection_fail(c, err.text);
 		return;
 	}

@@ -104,8 +104,7 @@ struct death {
 	bool had_one;     /* The worker had a batch of one message. */
 	bool handler_ran; /* The handler had begun for the worker's task. */
 	bool timed_out;
-	uint64_t late_tag;   /* Names the one of several deliveries that has used up its time, or is
-				0. */
+	uint64_t late_tag;   /* Names the delivery that has used up its own time, or is 0. */
 	char detail[128];    /* Says how the worker ended, and is stored with a crash. */
 	struct bytes report; /* The worker's crash report is borrowed. */
 };

@@ -23,8 +23,7 @@ static inline uint64_t if_future(uint64_t now_ms, uint64_t t)
 
 /* Says which deliveries a worker may get.  Each level includes the levels before it. */
 enum allowed {
-	/* A message is always parked if it has ended its worker, or the queue would soon drop it.
-	 */
+	/* A message is always parked if it has ended its worker, or may soon be dropped. */
 	ALLOW_NEAR_LIMIT,
 	ALLOW_LARGE,   /* A large message, which blocks the connection, may be parked. */
 	ALLOW_WAITING, /* Messages may be parked to wait for their group, or to be debounced. */
@@ -212,8 +211,7 @@ struct limits {
 	uint32_t refused_groups; /* Counts the groups that were refused since the last success. */
 	struct pace pace;
 	uint64_t hold_log_at_ms; /* Says until when short backpressure is logged at level debug. */
-	uint64_t wake_since_ms; /* Unless 0, the retries that have failed since then are to run now.
-				 */
+	uint64_t wake_since_ms;  /* Unless 0, retries that have failed since then run now. */
 	int64_t resumed_at;     /* Holds consumer.resumed_at as of the last summary. */
 };
 
