@@ -94,7 +94,7 @@ static void note_outcomes(
 		has_settled |= traits->settles;
 		has_failed |= traits->adds_parked;
 		has_conflict |= traits->is_conflict;
-		if (traits->settles && !traits->is_failure)
+		if (traits->settles && !traits->adds_parked)
 			status_note_progress(&c->status, v == OUTCOME_DONE ? since_us : 0, now_ms);
 		/* After backpressure, each call that is done lets one more call begin. */
 		if (is_calls && traits->settles)

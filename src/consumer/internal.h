@@ -43,7 +43,7 @@ struct status_facts {
 /* Returns the growth per minute.  The function must be called at least about once a second. */
 uint64_t rate_update(struct rate *r, uint64_t count, uint64_t now_ms);
 void status_update(struct status *r, const struct limit_facts *state, const struct status_facts *f);
-/* Notes that a message has ended without a failure.  since_us is the begin of its work, or 0. */
+/* Notes that a message is done, or waits on purpose.  since_us is the begin of its work, or 0. */
 static inline void status_note_progress(struct status *r, uint64_t since_us, uint64_t now_ms)
 {
 	r->waiting_since_ms = 0;

@@ -77,6 +77,9 @@ static void watch_backlog(
 static bool are_waiting(const struct status *r, const struct limit_facts *state, uint64_t n_queued)
 {
 	const uint32_t n_working = workers_working(&state->workers);
+	if (stats_get(r->slot, STATS_failed_in_row) >= config_breaker_failures(r->config) &&
+		stats_get(r->slot, STATS_parked) != 0)
+		return true;
 	if (n_working == 0)
 		return state->n_to_do != 0 && r->config->rate.messages == 0;
 	return state->n_to_do + state->workers.retrying > n_working || r->late_s != 0 ||

@@ -130,8 +130,8 @@ enum stats_counter {
 	STATS_could_batch,   /* 1: batch.max would let a worker's last messages share a commit */
 	STATS_backlog_grows, /* 1: the queue grows, although nothing holds the consumer back */
 	STATS_stalled_s, /* for how long messages have waited while none was done; 0: not long */
-	STATS_failed_in_row,   /* deliveries that have failed since the last one that was done */
-	STATS_failed_at_ms,    /* monotonic time of the last, if the breaker counted several */
+	STATS_failed_in_row, /* deliveries since the last success that failed, or wait behind one */
+	STATS_failed_at_ms,  /* monotonic time of the last that hints at a broken handler */
 	STATS_broken_since_ms, /* that of the first, if the breaker is open; otherwise 0 */
 	STATS_running_tag,     /* of the only delivery to which the handler's time limit applies */
 	STATS_can_store,  /* 1: the database has passed inbox_probe_parking, and not failed since */

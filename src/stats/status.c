@@ -12,7 +12,9 @@
 #include "base/table.h"
 #include "stats/warnings.h"
 
-enum { SLOW_MS = 2000, RECENT_S = 3600, LATE_S = 60, MANY_FAILED = 10 };
+#include <time.h>
+
+enum { SLOW_MS = 2000, FRESH_S = 15, RECENT_S = 3600, LATE_S = 60, MANY_FAILED = 10 };
 
 /* A consumer together with its workers. */
 struct consumer {
@@ -21,6 +23,7 @@ struct consumer {
 	enum consumer_state state;
 	unsigned workers, workers_alive;
 	bool could_batch;
+	bool has_crashed; /* and the last error is fresh */
 	const char *lock; /* that a worker waits for; NULL: none is known */
 	uint64_t error_at_s, n_unprotected;
 	char reason[STATS_TEXT_MAX], next[STATS_TEXT_MAX]; /* "": none */
@@ -30,12 +33,32 @@ struct consumer {
 
 #define SAY(text_, ...) (void)snprintf((text_), sizeof(text_), __VA_ARGS__)
 
+static bool is_failing(const struct consumer *c)
+{
+	return stats_get(c->slot, STATS_failed_in_row) >= MANY_FAILED &&
+		stats_get(c->slot, STATS_parked) != 0;
+}
+
+static void advise_failing(struct consumer *c)
+{
+	SAY(c->reason, "failing: the last %" PRIu64 " messages were parked",
+		stats_get(c->slot, STATS_failed_in_row));
+	SAY(c->next,
+		"inboxctl parked list --consumer %s --group; if the messages are not to blame, "
+		"fix the cause, and run the failed ones by inboxctl parked retry",
+		c->slot->name);
+}
+
 static void advise_stalled(struct consumer *c)
 {
+	if (c->lock == NULL && is_failing(c)) {
+		advise_failing(c);
+		return;
+	}
 	const char *cause = c->lock != NULL ? c->lock
 		: stats_get(c->slot, STATS_batch_ms) >= SLOW_MS
 		? "a slow message runs, at most until handler_timeout"
-		: "messages fail, or other sessions hold their keys";
+		: "messages fail or hang, or other sessions hold their keys";
 	SAY(c->reason, "stalled: no message was done for %" PRIu64 " s; %.400s",
 		stats_get(c->slot, STATS_stalled_s), cause);
 	if (c->lock != NULL)
@@ -94,13 +117,13 @@ static void advise_consuming(struct consumer *c)
 		SAY(c->next,
 			"inboxctl parked list --state unresolved; find out whether their effects "
 			"have happened, then inboxctl parked resolve done|again ID");
-	} else if (stats_get(c->slot, STATS_failed_in_row) >= MANY_FAILED &&
-		stats_get(c->slot, STATS_parked) != 0) {
-		SAY(c->reason, "failing: the last %" PRIu64 " messages were parked",
-			stats_get(c->slot, STATS_failed_in_row));
+	} else if (is_failing(c)) {
+		advise_failing(c);
+	} else if (c->has_crashed && stats_get(c->slot, STATS_backlog_grows) != 0) {
+		SAY(c->reason, "backlog: the queue grows, and messages crash their workers");
 		SAY(c->next,
-			"inboxctl parked list --consumer %s --group; if the messages are not to "
-			"blame, pause the consumer",
+			"fix the handler, or use inboxctl rollback; then inboxctl parked retry "
+			"--consumer %s --reason crashed",
 			c->slot->name);
 	} else if (c->could_batch && stats_get(c->slot, STATS_backlog_grows) != 0) {
 		SAY(c->reason,
@@ -185,6 +208,8 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 	}
 	memcpy(c.reason, slot->trouble, sizeof c.reason - 1);
 	c.n_unprotected = stats_sum(s, slot, STATS_BIT(unprotected));
+	c.has_crashed = stats_sum(s, slot, STATS_BIT(crashed)) != 0 &&
+		c.error_at_s + FRESH_S >= (uint64_t)time(NULL);
 	advise(&c);
 	return c;
 }

@@ -169,12 +169,29 @@ void limits_note_delivery_task(struct limits *t)
 		breaker_try(&t->breaker);
 }
 
+static bool delays_on_purpose(const struct config_consumer *c)
+{
+	for (size_t i = 0; i < c->n_routes; i++)
+		if (c->routes[i]->not_before.text != NULL || c->routes[i]->debounce.quiet_ms != 0)
+			return true;
+	return false;
+}
+
+/* With few entities or groups the breaker never opens, because most messages only wait behind those
+ * that fail.  Workers and the status need to know of that. */
+static void count_failures(struct limits *t, enum outcome v, uint64_t now_ms)
+{
+	const bool has_failed = t->breaker.in_row != 0;
+	const bool is_stuck = v == OUTCOME_BEHIND && (has_failed || !delays_on_purpose(t->config));
+	if (is_stuck || v == OUTCOME_PARKED || v == OUTCOME_OWN_FAILURE)
+		stats_add(t->slot, STATS_failed_in_row, 1);
+	if (is_stuck || (has_failed && (v == OUTCOME_PARKED || config_has_groups(t->config))))
+		stats_set(t->slot, STATS_failed_at_ms, now_ms);
+}
+
 void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_t now_ms)
 {
-	if (v == OUTCOME_PARKED || v == OUTCOME_OWN_FAILURE)
-		stats_add(t->slot, STATS_failed_in_row, 1);
-	if (v == OUTCOME_PARKED && t->breaker.in_row != 0)
-		stats_set(t->slot, STATS_failed_at_ms, now_ms);
+	count_failures(t, v, now_ms);
 	if (v == OUTCOME_DONE) {
 		note_done(t, tag);
 	} else if (!outcome_traits[v].is_failure) {

@@ -23,8 +23,8 @@ static uint64_t last_delay_ms(const struct config_route *route)
 	return route->n_retry_delays != 0 ? route->retry_delays_ms[route->n_retry_delays - 1] : 0;
 }
 
-/* Crashes, and the failures of a quiet queue, use up attempts before the default breaker opens.  So
- * it suffices that further deliveries fail, if the route lets a message wait for a pause. */
+/* Crashes, and the failures of a quiet queue or of few entities, use up attempts before the default
+ * breaker opens.  So it suffices that further deliveries fail, if the route permits a pause. */
 static bool others_fail_too(
 	const struct worker *w, const struct config_route *route, uint64_t within_ms)
 {
@@ -41,11 +41,15 @@ bool breaker_excuses_crash(const struct worker *w, const struct config_route *ro
 			others_fail_too(w, route, w->consumer->breaker_pause_ms));
 }
 
-/* Messages that arrived together do not excuse each other, because that is a whole delay ago. */
-static bool saves_last_attempt(const struct worker *w, const struct job *job)
+/* Two failures in a row prevent a final one, and ten a long delay.  Messages that arrived together
+ * still fail in the end, because their failures stop counting after half a delay. */
+static bool saves_early(const struct worker *w, const struct job *job, const struct park *park)
 {
-	return job->attempts >= retry_attempts_max(job->route) &&
-		others_fail_too(w, job->route, last_delay_ms(job->route) / 2);
+	const bool are_many = parking_consumer_gauge(w, STATS_failed_in_row) >=
+		config_breaker_failures(w->consumer);
+	return others_fail_too(w, job->route, last_delay_ms(job->route) / 2) &&
+		(job->attempts >= retry_attempts_max(job->route) ||
+			(are_many && park->delay_ms > w->consumer->breaker_pause_ms));
 }
 
 static bool misses_object(const struct config_route *route, const struct err *err)
@@ -65,7 +69,7 @@ void breaker_dispose(const struct worker *w, const struct job *job, struct park 
 	if (item->outcome != HOST_RETRY || item->spares_breaker || job->wait_ms != 0 ||
 		job->replay.id != 0 || w->trial.is_on)
 		return;
-	if (!saves_attempts(w, route) && !saves_last_attempt(w, job)) {
+	if (!saves_attempts(w, route) && !saves_early(w, job, park)) {
 		if (!misses_object(route, &item->err))
 			return;
 		const size_t step = job->row.id == 0 ? 0 : route->n_retry_delays - 1;

@@ -24,7 +24,7 @@ TIMEOUT_S = PAUSE_S = 30 / FACTOR
 RECONNECT_S = 7
 SLACK_S = 15  # for the fixed timers, such as those of reconnecting
 NOTICE_S = TIMEOUT_S / 3 + 5  # After so long without work, status must know.
-ACCOUNTS, GOOD_EVERY_S = 10, 0.5
+ACCOUNTS, GOOD_EVERY_S, MANY = 10, 0.5, 60
 TIMERS = {} if FACTOR == 1 else {
     "handler_timeout": f"{30000 // FACTOR}ms", "breaker": {"pause": f"{30000 // FACTOR}ms"},
     "retry": {"delays": [f"{ms // FACTOR}ms" for ms in (10000, 60000, 600000)]}}
@@ -194,11 +194,12 @@ class Bank(Site):
             order = [int(key[1:]) for key in done if account in (None, self.good[key].account)]
             if order != sorted(order):
                 yield f"the order is {order}"
-        # Parking bad messages is work, too.
+        # Parking bad messages is work, too.  A few parked messages are no queue that stands still.
         moves = done | dict(self.sql("SELECT id, extract(epoch FROM parked_at)::float8 FROM messaging.parked "
                                      "WHERE reason <> 'timed_out'"))
         standing = [sample for sample in self.samples if self.standing(sample.at, moves)]
-        unparked = [sample for sample in standing if self.standing(sample.at, moves) - sample.parked.keys()]
+        unparked = [sample for sample in standing
+                    if (keys := self.standing(sample.at, moves)) - sample.parked.keys() or len(keys) > MANY]
         for sample in [sample for sample in unparked if sample.code == 0][:1]:
             yield f"the queue stands still, but status exits with 0:\n{sample.text}"
         for sample in [each for each in standing if not any(re.search(cause, each.text) for cause in self.causes)][:1]:

@@ -41,8 +41,8 @@ def missing_column(bank, table="entry", column="amount", **options):
 
 
 def partner_is_down(bank, **options):
-    return broken_handler(bank, "UPDATE world SET act = 'retry'", "UPDATE world SET act = ''", "breaker open",
-                          **options)
+    return broken_handler(bank, "UPDATE world SET act = 'retry'", "UPDATE world SET act = ''",
+                          "breaker open|failing", **options)
 
 
 def partner_is_down_at_night(bank):

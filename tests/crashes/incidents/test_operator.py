@@ -51,6 +51,7 @@ class Breaker(unittest.TestCase):
                     bank.send(act="reject")
                 await_status(bank, state)
                 self.assertEqual(bank.count("messaging.parked"), parked)
+                bank.wait_for(lambda bank=bank: bank.status().code == 1, "the exit code 1", seconds=30, every_s=0.5)
 
 
 class Status(unittest.TestCase):
