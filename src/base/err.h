@@ -21,7 +21,7 @@ enum rc {
 struct err {
 	enum rc rc;
 	char sqlstate[6]; /* "" unless PostgreSQL named one */
-	bool is_raised;  /* by RAISE in a function or by another server, not by the server itself */
+	bool is_raised;   /* by RAISE, a row security policy or another server */
 	bool is_vague;   /* text says that a session was lost, and nothing else */
 	char text[1024]; /* valid UTF-8; cut between characters if it is too long */
 	/* What the server said, if that may quote a message: stored with the message and shown to

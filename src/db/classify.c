@@ -115,9 +115,11 @@ enum rc db_error_class(const char *state)
 
 bool db_error_is_raised(const char *source)
 {
-	/* PL/pgSQL's RAISE, and what postgres_fdw and dblink pass on from other servers. */
+	/* PL/pgSQL's RAISE, a policy, and what postgres_fdw and dblink pass on from other servers.
+	 */
 	return source != NULL &&
-		starts_with_any(source, "exec_stmt_raise pgfdw_report_error dblink_res_error");
+		starts_with_any(source,
+			"exec_stmt_raise ExecWithCheckOptions pgfdw_report_error dblink_res_error");
 }
 
 enum rc db_error_class_of_statement(const char *state, const char *source)

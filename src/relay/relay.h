@@ -77,7 +77,7 @@ static inline bool relay_is_conflict(enum relay_cause cause)
 
 struct relay_error {
 	enum relay_cause cause;
-	bool is_raised; /* The error comes from RAISE, which may name any SQLSTATE. */
+	bool is_raised; /* The error comes from RAISE or a policy, so its SQLSTATE says little. */
 	bool is_nested; /* The error comes from inside a function. */
 	bool is_fatal;  /* The server ends the session. */
 };

@@ -64,7 +64,8 @@ struct relay_error relay_error_of(struct bytes body)
 	const struct bytes text = bytes_or_empty(wire_error_field(body, 'M'));
 	struct relay_error e = {
 		.cause = relay_cause_of(sqlstate),
-		.is_raised = bytes_match(routine, "exec_stmt_raise"),
+		.is_raised = bytes_match(routine, "exec_stmt_raise") ||
+			bytes_match(routine, "ExecWithCheckOptions"),
 		.is_nested = wire_error_field(body, 'W').size != 0,
 		.is_fatal = bytes_match(severity, "FATAL") || bytes_match(severity, "PANIC"),
 	};

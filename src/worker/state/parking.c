@@ -349,6 +349,15 @@ bool parking_is_breaker_open(const struct worker *w)
 	return parking_consumer_gauge(w, STATS_broken_since_ms) != 0;
 }
 
+/* A missing column often concerns all messages, and then only so many leave the queue. */
+static bool may_concern_some(const struct worker *w, const char *sqlstate)
+{
+	enum { MISSING_MOST = 1000 };
+	return db_error_may_be_about_data(sqlstate) ||
+		(db_error_is_missing_object(sqlstate) &&
+			parking_consumer_gauge(w, STATS_failed_in_row) <= MISSING_MOST);
+}
+
 /* Some errors come from bad data as well as from a broken handler.  They open the breaker, which
  * saves the attempts, but then the next message is tried without a pause. */
 void parking_spare_breaker(const struct worker *w, struct job *job)
@@ -359,8 +368,8 @@ void parking_spare_breaker(const struct worker *w, struct job *job)
 	if (item->spares_breaker && !w->trial.is_on)
 		parking_refine(job, OUTCOME_OWN_FAILURE);
 	else if (is_final ||
-		(db_error_may_be_about_data(item->err.sqlstate) &&
-			job->route->n_retry_delays != 0 && parking_is_breaker_open(w)))
+		(may_concern_some(w, item->err.sqlstate) && job->route->n_retry_delays != 0 &&
+			parking_is_breaker_open(w)))
 		parking_refine(job, outcome_of_bad_data(w));
 }
 

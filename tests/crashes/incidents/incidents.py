@@ -12,11 +12,21 @@ LONG_S = 14 * 60 / FACTOR  # The default retries end after about eleven minutes.
 SHORT_S = 90 / FACTOR
 
 
+def trigger(statement):
+    return (f"CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN {statement}; RETURN new; END'; "
+            "CREATE TRIGGER t BEFORE INSERT ON entry FOR EACH ROW EXECUTE FUNCTION f()")
+
+
 def bad_messages(bank, count=1000 // FACTOR, cause=None, delay_s=45, **members):
     bank.expect(cause, delay_s / FACTOR)
     for number in range(count):
         bank.send(**{name: value(number) if callable(value) else value for name, value in members.items()})
     yield 0
+
+
+def refused_by(bank, damage, cause, **members):
+    bank.sql(damage)
+    return bad_messages(bank, 100, cause, 120, **members)
 
 
 def hanging_messages(bank, act, count=5):
@@ -164,6 +174,11 @@ INCIDENTS = {
     "messages_that_violate_a_check": partial(bad_messages, amount=-1, account=99),
     "messages_with_a_reused_key": partial(bad_messages, id="m0", amount=lambda number: 2 + number),
     "messages_for_unknown_accounts": partial(bad_messages, account=99, cause="foreign key", delay_s=120),
+    "messages_that_violate_a_policy": partial(
+        refused_by, damage="ALTER TABLE entry ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; "
+        "CREATE POLICY small ON entry USING (amount < 100)", cause="42501", amount=100),
+    "messages_that_need_a_missing_table": partial(
+        refused_by, damage=trigger("IF new.amount = 100 THEN DELETE FROM missing; END IF"), cause="42P01", amount=100),
 }
 # Any two of these can happen at once.
 CROSSED = {

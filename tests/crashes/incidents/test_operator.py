@@ -37,6 +37,12 @@ class Breaker(unittest.TestCase):
             bank.daemon.reload()
         self.try_at_once(change)
 
+    def test_a_violated_policy_is_no_missing_privilege(self):
+        bank = Bank(self, retry={"delays": ["100ms"]}).open()
+        bank.sql("ALTER TABLE entry ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY")
+        bank.send()
+        bank.wait_for(lambda: bank.parked() == {"m0": "failed"}, "the last attempt", seconds=30)
+
     def test_what_opens_it(self):
         def endpoint(status):
             server = self.enterContext(HttpServer(lambda _: Answer(status)))
