@@ -28,6 +28,8 @@ static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enu
 	struct delivery *d = window_find(&c->window, ref);
 	if (v == OUTCOME_PARKED_DUE)
 		c->schedule.has_older_retry = true;
+	if (v == OUTCOME_SET_BACK)
+		schedule_note_set_back(&c->schedule, now_ms);
 	limits_note_outcome(&c->limits, d != NULL ? d->tag : 0, v, now_ms);
 	if (d == NULL || d->state != DELIVERY_RUNNING) {
 		stats_add(c->slot, STATS_dropped_outcomes, 1);

@@ -289,6 +289,9 @@ static inline void auto_result(struct db_result **r)
  * max of them (types may be NULL if max is 0).  Nothing may be queued. */
 enum rc db_prepare(struct db_conn *c, const char *sql, uint32_t *ret_types, size_t max,
 	size_t *ret_parameters, struct err *err) MUST_CHECK;
+/* The same, but a locked table is an outage, because it says nothing about the statement. */
+enum rc db_validate(struct db_conn *c, const char *sql, uint32_t *ret_types, size_t max,
+	size_t *ret_parameters, struct err *err) MUST_CHECK;
 
 /* COPY … FROM STDIN; nothing may be queued when it begins (take everything first with db_sync and
  * db_sync_end). */

@@ -24,15 +24,22 @@ static const char holder_sql[] =
 	"THEN pg_catalog.pg_cancel_backend($1) END "
 	"FROM holder LEFT JOIN pg_catalog.pg_stat_activity USING (pid)";
 
+/* A session belongs to the role of its login, which ALTER ROLE ... SET role hides. */
+static enum rc exec_as_login(struct db_conn *c, const char *sql, size_t n,
+	const struct db_value *args, struct db_result **ret)
+{
+	struct err ignored;
+	db_queue_once(c, "SELECT pg_catalog.set_config('role', 'none', true)", NULL);
+	return db_exec(c, sql, n, args, false, ret, &ignored);
+}
+
 static bool find_holder(
 	struct db_conn *other, struct db_conn *c, const char *to_cancel, struct db_holder *ret)
 {
 	AUTO(result) struct db_result *rows = NULL;
-	struct err ignored;
 	AUTO(free) char *pid = xasprintf("%d", db_conn_backend(c));
 	const struct db_value args[] = {{.data = pid}, {.data = to_cancel}};
-	if (db_conn_backend(c) == 0 ||
-		db_exec(other, holder_sql, 2, args, false, &rows, &ignored) != RC_OK ||
+	if (db_conn_backend(c) == 0 || exec_as_login(other, holder_sql, 2, args, &rows) != RC_OK ||
 		db_result_rows(rows) == 0)
 		return false;
 	utf8_clean(db_result_value(rows, 0, 0), ret->transaction, sizeof ret->transaction);
@@ -63,7 +70,7 @@ enum db_seen db_look_at(const struct config_database *database, struct db_conn *
 	if (db_conn_open(&same, "inboxd", (struct db_limits){0}, &other, &ignored) != RC_OK)
 		return seen;
 	other->patience_ms = database->connect_timeout_ms;
-	if (db_exec(other, sql, 0, NULL, false, &rows, &ignored) == RC_OK)
+	if (exec_as_login(other, sql, 0, NULL, &rows) == RC_OK)
 		seen = db_result_rows(rows) != 0 ? DB_SEEN_STANDBY : DB_SEEN_OTHER;
 	if (seen == DB_SEEN_OTHER && find_holder(other, c, to_cancel, ret))
 		seen = DB_SEEN_LOCK;
@@ -89,9 +96,8 @@ void db_end_orphan(struct db_conn *c, struct db_orphan orphan)
 	AUTO(free) char *pid = xasprintf("%d", orphan.backend);
 	AUTO(free) char *age_ms = xasprintf("%" PRIu64, clock_ms() - orphan.opened_ms);
 	const struct db_value args[] = {{.data = pid}, {.data = age_ms}};
-	struct err ignored;
 	if (orphan.backend != 0)
-		(void)!db_exec(c, sql, 2, args, false, NULL, &ignored);
+		(void)exec_as_login(c, sql, 2, args, NULL);
 }
 
 enum rc db_is_set_read_only(const struct config_database *database, bool *ret, struct err *err)

@@ -422,6 +422,17 @@ enum rc db_prepare(struct db_conn *c, const char *sql, uint32_t *ret_types, size
 	return RC_OK;
 }
 
+enum rc db_validate(struct db_conn *c, const char *sql, uint32_t *ret_types, size_t max,
+	size_t *ret_parameters, struct err *err)
+{
+	if (db_prepare(c, sql, ret_types, max, ret_parameters, err) == RC_OK)
+		return RC_OK;
+	if (!db_error_is_lock_timeout(err->sqlstate) && !db_error_is_cancel(err->sqlstate))
+		return err->rc;
+	return err_set(err, RC_UNAVAILABLE,
+		"another session locks a table of the handler; find it in pg_locks");
+}
+
 /* ---- results ------------------------------------------------------------------------------- */
 
 void db_result_free(struct db_result *r)

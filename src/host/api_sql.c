@@ -265,7 +265,7 @@ int32_t lend_prepare(struct inboxd_call *call, const char *sql, const char *opti
 	const char *wrong = statement_parse(sql).error;
 	if (wrong != NULL)
 		return lend_bad_option(call, option_path, wrong);
-	enum rc rc = db_prepare(h->db, sql, types, *n, &count, &err);
+	enum rc rc = db_validate(h->db, sql, types, *n, &count, &err);
 	if (rc == RC_UNAVAILABLE)
 		return queue_fail_call(call, &err);
 	if (rc != RC_OK)

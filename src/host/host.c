@@ -209,7 +209,7 @@ static int32_t prepare_statements(const struct inboxd_host *host, struct inboxd_
 		time_use_declare(h, *sql);
 		const char *wrong = statement_parse(*sql).error;
 		const enum rc rc =
-			wrong == NULL ? db_prepare(h->db, *sql, NULL, 0, &n, &err) : RC_FATAL;
+			wrong == NULL ? db_validate(h->db, *sql, NULL, 0, &n, &err) : RC_FATAL;
 		if (rc == RC_UNAVAILABLE)
 			return queue_fail_call(call, &err);
 		if (rc != RC_OK)

@@ -86,6 +86,8 @@ void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms);
 void schedule_note_summary(struct schedule *s, const struct summary *summary, uint64_t now_ms);
 /* Notes the end of a batch or a retry.  The worker must still have its task. */
 void schedule_note_duration(struct schedule *s, const struct worker_process *p, uint64_t now_ms);
+/* Notes that a delivery was parked to let others pass, so these go before retries for a moment. */
+void schedule_note_set_back(struct schedule *s, uint64_t now_ms);
 /* Notes that a worker has taken n due messages. */
 void schedule_note_taken(struct schedule *s, uint32_t n, uint64_t now_ms);
 /* Notes the answer to TASK_RETRY, TASK_CRASH or TASK_SUMMARY, before workers_end_task. */

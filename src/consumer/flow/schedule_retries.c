@@ -28,6 +28,11 @@ void schedule_note_duration(struct schedule *s, const struct worker_process *p, 
 			MAX(s->deliveries_until_ms, now_ms + DELIVERY_TIMES * took_ms);
 }
 
+void schedule_note_set_back(struct schedule *s, uint64_t now_ms)
+{
+	s->deliveries_until_ms = MAX(s->deliveries_until_ms, now_ms + BUSY_RETRY_MS);
+}
+
 static bool expects_deliveries(const struct schedule *s, const struct schedule_facts *f)
 {
 	return f->limit.deliveries == ALLOW_ALL && !s->has_older_retry &&

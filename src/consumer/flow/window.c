@@ -7,7 +7,7 @@
 #include <assert.h>
 #include <utlist.h>
 
-enum { BUSY_FIRST_MS = 10, BUSY_CAP_MS = 5000, BUSY_HOLDS_UP_MS = 12000 };
+enum { BUSY_FIRST_MS = 10, BUSY_CAP_MS = 5000, BUSY_HOLDS_UP_MS = 12000, BUSY_OFTEN = 7 };
 enum {
 	ACK_HOLD_MS = 100,
 	ACKS_PER_MS = 16, /* single ones that a broker takes, roughly */
@@ -408,6 +408,8 @@ static void offer_again(
 		d->busy_outcome = v;
 		if (d->busy_times++ == 0)
 			d->busy_since_ms = busy_since_ms(w, now_ms);
+		if (d->busy_times == BUSY_OFTEN)
+			d->flags |= ITEM_OFTEN_BUSY;
 		wait_until(w, d, now_ms + window_busy_delay_ms(d->busy_times));
 	} else if (v == OUTCOME_LOST) {
 		run_later(w, d, now_ms);

@@ -77,6 +77,7 @@ static void note_lock_timeout(struct worker *w, struct job *job)
 		stats_set_error(
 			w->slot, "a statement waited too long for a lock; it is tried again");
 	const bool was_long = w->size.work_us >= LONG_WAIT_US ||
+		(job->item.flags & ITEM_OFTEN_BUSY) != 0 ||
 		(w->session.db != NULL && db_has_cancelled(w->session.db));
 	const bool is_plain = !w->trial.is_on && job->call == NULL;
 	if (is_plain && keeps_place(w->consumer, job) && (was_long || job->row.id == 0))

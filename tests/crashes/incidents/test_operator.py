@@ -4,7 +4,8 @@ import resource
 import unittest
 
 from bank import Bank
-from harness import Answer, HttpServer
+from harness import Answer, HttpServer, administer, query
+from incidents import trigger
 
 LONG = {"retry": {"delays": ["1h"]}, "breaker": {"pause": "10m"}}
 
@@ -58,6 +59,45 @@ class Breaker(unittest.TestCase):
                 await_status(bank, state)
                 self.assertEqual(bank.count("messaging.parked"), parked)
                 bank.wait_for(lambda bank=bank: bank.status().code == 1, "the exit code 1", seconds=30, every_s=0.5)
+
+
+class Locks(unittest.TestCase):
+    def others_pass(self, bank, table):
+        holder = bank.open().connect()
+        query(holder, f"BEGIN; SELECT FROM {table} WHERE id = 3 FOR UPDATE")
+        for _ in range(20):
+            bank.send(account=3)
+        bank.send()
+        bank.wait_for(lambda: bank.count("entry") == 1, "the message of another account", seconds=45)
+        query(holder, "COMMIT")
+        bank.wait_for(lambda: bank.count("entry") == 21, "all messages")
+
+    def test_others_pass_messages_that_do_not_wait(self):
+        bank = Bank(self, workers=2, prefetch=10)
+        bank.sql("CREATE TABLE card AS SELECT 3 AS id; " +
+                 trigger("PERFORM FROM card WHERE id = new.account FOR UPDATE NOWAIT"))
+        self.others_pass(bank, "card")
+
+    def test_others_pass_if_the_login_has_another_role(self):
+        bank = Bank(self, workers=2, handler_timeout="30s")
+        login = bank.role("_login")
+        administer(f"GRANT {bank.name} TO {login}; ALTER ROLE {login} SET role = {bank.name}")
+        bank.configure({**bank.servers, "database": {"conninfo": bank.conninfo(login)},
+                        "consumers": {"bank": bank.consumer}})
+        self.others_pass(bank, "account")
+
+    def test_a_locked_table_is_no_wrong_configuration(self):
+        bank = Bank(self, handler="sql", options={"statement": "INSERT INTO entry DEFAULT VALUES"},
+                    handler_timeout="4s")
+        holder = bank.connect()
+        query(holder, "BEGIN; LOCK entry")
+        bank.daemon = bank.start()
+        await_status(bank, "another session locks a table")
+        report = bank.ctl("doctor", status=None).stdout
+        self.assertIn("another session locks a table", report)
+        self.assertNotIn("[configuration]", report)
+        query(holder, "COMMIT")
+        bank.daemon.wait_until_ready()
 
 
 class Status(unittest.TestCase):
