@@ -72,6 +72,8 @@ void publisher_open_outbox(struct publisher *p)
 /* Counts and logs the answers among the first n messages. */
 static void report_outcomes(struct publisher *p, size_t n)
 {
+	static const char unroutable[] =
+		"trying again; for events without a subscriber, see the option not_mandatory";
 	for (size_t i = 0; i < n; i++) {
 		char reason[REFUSAL_REASON_MAX];
 		const struct confirm *f = &p->confirms.items[i];
@@ -91,8 +93,8 @@ static void report_outcomes(struct publisher *p, size_t n)
 			log_event(L_WARNING, "publish_failed", LS("broker", p->broker->name),
 				LI("outbox", f->id), LS("error", reason),
 				LS("next",
-					"trying again; for events without a subscriber, see the "
-					"option not_mandatory"));
+					strncmp(reason, "returned", 8) == 0 ? unroutable
+									    : "trying again"));
 	}
 }
 

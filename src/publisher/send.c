@@ -148,8 +148,8 @@ void send_taken(struct publisher *p, const struct outbox_taken *taken, uint64_t 
 			destination_of(&m), errors_cause(m.error), now_ms, &error);
 		if (topology_is_unbound(p, m.exchange)) {
 			(void)add_confirm(p, &m, 0,
-				"404 NOT_FOUND - a queue of this daemon cannot be bound to the "
-				"exchange");
+				"not sent: the exchange is missing, or a consumer's queue "
+				"cannot be bound to it");
 		} else if (sending == SEND_TOGETHER) {
 			(void)publish(p, &m);
 		} else if (sending == SEND_NOT) {

@@ -7,7 +7,10 @@
 
 #include "base/clock.h"
 
-enum { DECLARE_EVERY_MS = 10000 };
+#include <sys/param.h>
+
+/* Publishing waits meanwhile, so many consumers are declared less often. */
+enum { DECLARE_EVERY_MS = 1000, FOR_EACH_CONSUMER_MS = 100 };
 
 static bool has_had_messages(const struct publisher *p, const struct config_consumer *c)
 {
@@ -43,7 +46,8 @@ void topology_declare_if_due(struct publisher *p)
 	for (size_t i = 0; i < p->config->n_consumers && !mq_is_lost(p->mq); i++)
 		declare(p, p->config->consumers[i]);
 	p->declared_ms = clock_ms();
-	p->declare_at_ms = p->declared_ms + DECLARE_EVERY_MS;
+	p->declare_at_ms = p->declared_ms +
+		MAX(DECLARE_EVERY_MS, p->config->n_consumers * FOR_EACH_CONSUMER_MS);
 	if (mq_is_lost(p->mq)) {
 		broker_lost(p, "the connection was lost while the topology was declared");
 	} else if (mq_channels_opened(p->mq) != n_channels) {

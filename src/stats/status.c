@@ -370,6 +370,9 @@ static const char *advise_publisher(const struct stats_slot *slot)
 	}
 	if (stats_get(slot, STATS_refused) == 0)
 		return "";
+	if (strncmp(slot->trouble, "404", 3) == 0)
+		return "declare the missing exchange, which the view outbox_view names; the "
+		       "messages then follow within five minutes";
 	return "see their destinations and errors in the view outbox_view, where attempts > 0; fix "
 	       "the cause, or delete them from the table outbox";
 }
@@ -394,9 +397,8 @@ static void add_publisher(struct table *t, struct buf *notes, const struct stats
 	} else if (next[0] != '\0') {
 		buf_addf(notes, "\npublisher %s: %s", slot->name, name);
 		if (state == PUBLISHER_WELL)
-			buf_addf(notes,
-				", but the broker has refused %" PRIu64 " messages or more\n",
-				refused);
+			buf_addf(
+				notes, ", but %" PRIu64 " messages or more are refused\n", refused);
 		else if (state == PUBLISHER_NOT_RUNNING)
 			buf_add_byte(notes, '\n');
 		else

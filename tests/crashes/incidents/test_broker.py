@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shlex
+import time
 import unittest
 from unittest import mock
 
@@ -78,6 +79,17 @@ class Topology(unittest.TestCase):
         bank.wait_for(lambda: not warnings(bank), "the bindings", every_s=1)
         bank.publish("paid", "x", exchange="events", message_id="x")
         self.assert_each_has(2)
+
+    def test_events_reach_all_soon_after_an_exchange_was_replaced(self):
+        bank = self.bank
+        for count in range(2, 5):
+            bank.bind("another_service", "other")
+            bank.channel.exchange_delete("events")
+            bank.channel.exchange_declare("events", "topic", durable=True)
+            bank.channel.queue_bind("another_service", "events", "#")
+            time.sleep(1.5)
+            self.write_events(1)
+            self.assert_each_has(count)
 
     def test_the_queue_of_a_paused_consumer_comes_back(self):
         bank = self.bank
