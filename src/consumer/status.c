@@ -11,6 +11,7 @@ enum {
 	SLOW_MS = 10000, /* A batch that runs longer than SLOW_MS is logged. */
 	SLOW_LOG_EVERY_MS = 300000,
 	STALLED_LEAST_MS = 3000,
+	MANY_FAILED = 10,
 	SAMPLE_EVERY_MS = 1000,
 	BACKLOG_EVERY_MS = 5000, /* The broker is asked at least twice in this time. */
 };
@@ -77,7 +78,8 @@ static void watch_backlog(
 static bool are_waiting(const struct status *r, const struct limit_facts *state, uint64_t n_queued)
 {
 	const uint32_t n_working = workers_working(&state->workers);
-	if (stats_get(r->slot, STATS_failed_in_row) >= config_breaker_failures(r->config) &&
+	const uint32_t many = MAX(r->config->breaker_failures, MANY_FAILED);
+	if (stats_get(r->slot, STATS_failed_in_row) >= many &&
 		stats_get(r->slot, STATS_parked) != 0)
 		return true;
 	if (n_working == 0)

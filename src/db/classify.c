@@ -115,8 +115,7 @@ enum rc db_error_class(const char *state)
 
 bool db_error_is_raised(const char *source)
 {
-	/* PL/pgSQL's RAISE, a policy, and what postgres_fdw and dblink pass on from other servers.
-	 */
+	/* RAISE, a policy, and what postgres_fdw and dblink pass on from other servers. */
 	return source != NULL &&
 		starts_with_any(source,
 			"exec_stmt_raise ExecWithCheckOptions pgfdw_report_error dblink_res_error");

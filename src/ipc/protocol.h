@@ -143,9 +143,8 @@ enum item_flag {
 	ITEM_OF_STREAM = 8,  /* it has offsets */
 	ITEM_RESUMED = 16, /* among the first from a stream: a daemon may have ended while it ran */
 	ITEM_SOLO = 32,    /* with `concurrency`: it runs as without, and no call beside it */
-	ITEM_OFTEN_BUSY =
-		64,         /* it has met locks for a second, although it does not wait for them */
-	ITEM_REFUSED = 128, /* the other side was busy for it twice: the next time it is parked */
+	ITEM_OFTEN_BUSY = 64, /* it has met locks for a second, as with NOWAIT */
+	ITEM_REFUSED = 128,   /* the other side was busy for it twice: the next time it is parked */
 };
 
 struct item {
