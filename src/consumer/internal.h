@@ -28,6 +28,7 @@ struct status {
 	struct rate_sample backlog; /* Its count is 0 while there is nothing to compare with. */
 	uint64_t waiting_since_ms; /* Since then messages wait, and none was done; 0: none waits. */
 	uint64_t usual_ms;         /* Holds the duration of the last task that was done. */
+	bool is_failing;           /* Then only work that is done counts as progress. */
 	uint64_t slow_log_at_ms, summary_at_ms;
 	uint32_t late_s; /* Says how overdue the oldest due message was at summary_at_ms. */
 };
@@ -46,7 +47,8 @@ void status_update(struct status *r, const struct limit_facts *state, const stru
 /* Notes that a message is done, or waits on purpose.  since_us is the begin of its work, or 0. */
 static inline void status_note_progress(struct status *r, uint64_t since_us, uint64_t now_ms)
 {
-	r->waiting_since_ms = 0;
+	if (since_us != 0 || !r->is_failing)
+		r->waiting_since_ms = 0;
 	if (since_us != 0 && since_us / 1000 <= now_ms)
 		r->usual_ms = now_ms - since_us / 1000;
 }

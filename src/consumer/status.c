@@ -78,10 +78,6 @@ static void watch_backlog(
 static bool are_waiting(const struct status *r, const struct limit_facts *state, uint64_t n_queued)
 {
 	const uint32_t n_working = workers_working(&state->workers);
-	const uint32_t many = MAX(r->config->breaker_failures, MANY_FAILED);
-	if (stats_get(r->slot, STATS_failed_in_row) >= many &&
-		stats_get(r->slot, STATS_parked) != 0)
-		return true;
 	if (n_working == 0)
 		return state->n_to_do != 0 && r->config->rate.messages == 0;
 	return state->n_to_do + state->workers.retrying > n_working || r->late_s != 0 ||
@@ -96,8 +92,11 @@ static void watch_stall(
 	const uint64_t usual_ms = MIN(4 * r->usual_ms, timeout_ms);
 	const uint64_t least_ms = MAX(timeout_ms / 3, STALLED_LEAST_MS);
 	const uint64_t shown = stats_get(r->slot, STATS_state);
+	const uint32_t many = MAX(r->config->breaker_failures, MANY_FAILED);
+	r->is_failing = stats_get(r->slot, STATS_failed_in_row) >= many &&
+		stats_get(r->slot, STATS_parked) != 0;
 	if ((shown != CONSUMER_CONSUMING && shown != CONSUMER_NO_WORKER) ||
-		!are_waiting(r, state, f->n_queued))
+		!(r->is_failing || are_waiting(r, state, f->n_queued)))
 		r->waiting_since_ms = 0;
 	else if (r->waiting_since_ms == 0)
 		r->waiting_since_ms = state->now_ms;

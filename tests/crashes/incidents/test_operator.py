@@ -116,6 +116,16 @@ class Status(unittest.TestCase):
             self.assertEqual(bank.status().text.count("warning: reload_refused"), count)
             self.assertIn(f"inboxd_warnings {count}\n", bank.ctl("metrics").stdout)
 
+    def test_it_blames_crashes_for_a_backlog(self):
+        bank = Bank(self).open()
+
+        def is_named():
+            for _ in range(20):
+                bank.send(act="crash")
+                bank.send()
+            return "messages crash their workers" in bank.status().text
+        bank.wait_for(is_named, "the cause", every_s=0.5)
+
     def test_it_names_a_lack_of_descriptors(self):
         bank = Bank(self).open()
         resource.prlimit(*bank.daemon.pids("consumer"), resource.RLIMIT_NOFILE, (3, 3))
