@@ -44,7 +44,7 @@ struct command {
 		struct {
 			bool has_deliveries;
 			uint64_t wake_ms; /* See inbox_wake_failed. */
-		} summarize;             /* TO_SUMMARIZE */
+		} summarize;              /* TO_SUMMARIZE */
 	};
 };
 

@@ -212,7 +212,7 @@ struct limits {
 	struct pace pace;
 	uint64_t hold_log_at_ms; /* Says until when short backpressure is logged at level debug. */
 	uint64_t wake_since_ms;  /* Unless 0, retries that have failed since then run now. */
-	int64_t resumed_at;     /* Holds consumer.resumed_at as of the last summary. */
+	int64_t resumed_at;      /* Holds consumer.resumed_at as of the last summary. */
 };
 
 void limits_init(struct limits *t, const struct config_consumer *config, struct stats_slot *slot,
