@@ -71,7 +71,7 @@ class Bank(Site):
         self.test, self.settings = test, settings
         self.good, self.samples, self.excuses, self.causes = {}, [], [], []
         self.bound_s, self.every_s, self.numbers = SLACK_S, GOOD_EVERY_S, itertools.count()
-        self.overload_s = 0
+        self.overload_s, self.starts = 0, []
         self.keeps_order = "workers" not in settings and "order" not in settings
         self.to_database, self.to_broker = (
             self.enter_context(contextlib.closing(Forwarder(os.environ[f"INBOXD_TEST_{port}"])))
@@ -168,9 +168,9 @@ class Bank(Site):
         return done_at - max([sent.at, *(excuse.until for excuse in self.excuses if sent.account in excuse.accounts)])
 
     def standing(self, at, moves):
-        """Returns the good messages that have waited while nothing moved.  A repair needs time to be noticed."""
+        """Returns the good messages that have waited while nothing moved.  A repair or a new daemon needs time."""
         since = at - NOTICE_S - self.overload_s / 10
-        if (any(since < other < at + 1 for other in moves.values()) or
+        if (any(since < other < at + 1 for other in [*moves.values(), *self.starts]) or
                 any(since - RECONNECT_S < excuse.until < at for excuse in self.excuses)):
             return set()
         return {key for key, sent in self.good.items() if sent.at < since and moves.get(key, at) >= at}

@@ -101,6 +101,7 @@ def restart(bank, count, how="stop"):
     for _ in range(count):
         getattr(bank.daemon, how)()
         bank.daemon = bank.start()
+        bank.starts.append(time.time())
         until = time.time() + 10
         while time.time() < until and not {"event=consuming", "event=worker_down"} & set(bank.daemon.log().split()):
             yield 0.1

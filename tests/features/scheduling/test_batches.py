@@ -36,8 +36,12 @@ class Batches(Case):
         self.site.sql("TRUNCATE t, messaging.inbox, messaging.parked CASCADE")
         self.site.declare("out")
         self.send(["ü"], numbers)
+        # The publisher waits, because it may find a row that commits late only after newer ones.
+        self.site.sql("TRUNCATE messaging.outbox_lease; INSERT INTO messaging.outbox_lease (broker, token, until) "
+                      "VALUES ('default', 0, now() + '1 min')")
         self.start(**{"options": PUBLISHING} | options)
         self.drained()
+        self.site.sql("DELETE FROM messaging.outbox_lease WHERE token = 0")
         self.until("NOT EXISTS (TABLE messaging.outbox)")
         self.daemon.stop()
         return [(properties.message_id, properties.type, body) for _, properties, body in self.site.take("out")]
