@@ -103,6 +103,10 @@ int64_t sql_int(struct world *w, const char *fmt, ...) PRINTF(2, 3);
 void sql(struct world *w, const char *fmt, ...) PRINTF(2, 3);
 /* For pg_stat_activity: the short transaction of a login is no work of the daemon. */
 #define IS_PAST_LOGIN "query !~ '_lineage|check_notes|check_programs'"
+/* For pg_stat_activity: the session has claimed a key, and waits for its handler. */
+#define IS_IN_HANDLER                                                         \
+	"state = 'idle in transaction' AND pid IN (SELECT pid FROM pg_locks " \
+	"WHERE relation = 'inbox'::regclass AND mode = 'RowExclusiveLock')"
 
 int64_t effects(struct world *w);                    /* rows of effect */
 int64_t effect_keys(struct world *w);                /* distinct keys in it */

@@ -276,10 +276,7 @@ START_TEST(what_a_worker_runs_is_refused_and_not_waited_for)
 	publish(&w, w.queue, &(struct msg){.properties = &p});
 	publish_confirm(&w);
 	daemon_start_main(&w, &d);
-	WAIT_FOR(sql_int(&w,
-			 "SELECT count(*) FROM pg_stat_activity WHERE application_name = "
-			 "'inboxd main' AND state = 'idle in transaction' AND " IS_PAST_LOGIN) ==
-				1 &&
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM pg_stat_activity WHERE " IS_IN_HANDLER) == 1 &&
 			parked(&w, NULL) == 1,
 		30);
 	(void)snprintf(row, sizeof row, "%s", sql_text(&w, "SELECT id FROM parked"));

@@ -97,7 +97,7 @@ START_TEST(a_session_ended_between_two_statements_or_at_rest_costs_no_attempt)
 	ck_assert_int_eq(each_session(&w, "pg_terminate_backend"), 1);
 	publish(&w, w.queue, &(struct msg){.id = "m", .act = "sleep:1500"});
 	publish_confirm(&w);
-	WAIT_FOR(sessions_where(&w, "state = 'idle in transaction' AND " IS_PAST_LOGIN) == 1, 20);
+	WAIT_FOR(sessions_where(&w, IS_IN_HANDLER) == 1, 20);
 	ck_assert_int_eq(each_session(&w, "pg_terminate_backend"), 1);
 	all_once(&w, 1);
 	ck_assert_int_eq(log_lines(&d, "event=parked"), 0);

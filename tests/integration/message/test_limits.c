@@ -132,9 +132,7 @@ END_TEST
 
 static int n_in_transaction(struct world *w)
 {
-	return (int)sql_int(w,
-		"SELECT count(*) FROM pg_stat_activity WHERE usename = 'inboxd' AND "
-		"state = 'idle in transaction' AND " IS_PAST_LOGIN);
+	return (int)sql_int(w, "SELECT count(*) FROM pg_stat_activity WHERE " IS_IN_HANDLER);
 }
 
 /* A message that waits in its handler for a file of that name. */

@@ -201,7 +201,8 @@ static void send_long_spans(const char *limit, char first, int n)
 	sql(&w, "UPDATE go SET how = 'limit %s'", limit);
 	WAIT_FOR(counted("exported") + counted("dropped") == before + n, 60);
 	ck_assert_int_eq(counted("dropped"), 0);
-	ck_assert_int_eq(spans(), before + n);
+	/* A request that was held beyond its time limit is sent again. */
+	ck_assert_int_eq(sql_int(&w, "SELECT count(DISTINCT s) FROM span"), before + n);
 }
 
 START_TEST(requests_fit_the_limit_of_a_gateway)
