@@ -11,7 +11,6 @@ enum {
 	SLOW_MS = 10000, /* A batch that runs longer than SLOW_MS is logged. */
 	SLOW_LOG_EVERY_MS = 300000,
 	STALLED_LEAST_MS = 3000,
-	MANY_FAILED = 10,
 	SAMPLE_EVERY_MS = 1000,
 	BACKLOG_EVERY_MS = 5000, /* The broker is asked at least twice in this time. */
 };
@@ -92,9 +91,8 @@ static void watch_stall(
 	const uint64_t usual_ms = MIN(4 * r->usual_ms, timeout_ms);
 	const uint64_t least_ms = MAX(timeout_ms / 3, STALLED_LEAST_MS);
 	const uint64_t shown = stats_get(r->slot, STATS_state);
-	const uint32_t many = MAX(r->config->breaker_failures, MANY_FAILED);
-	r->is_failing = stats_get(r->slot, STATS_failed_in_row) >= many &&
-		stats_get(r->slot, STATS_parked) != 0;
+	r->is_failing = stats_is_failing(r->slot) &&
+		stats_get(r->slot, STATS_failed_in_row) >= r->config->breaker_failures;
 	if ((shown != CONSUMER_CONSUMING && shown != CONSUMER_NO_WORKER) ||
 		!(r->is_failing || are_waiting(r, state, f->n_queued)))
 		r->waiting_since_ms = 0;

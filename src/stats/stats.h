@@ -408,6 +408,14 @@ static inline uint64_t stats_get(const struct stats_slot *slot, enum stats_count
 	return atomic_load_explicit(&slot->counter[c], memory_order_relaxed);
 }
 
+/* Says whether a consumer's last messages have all failed, and something is still parked. */
+static inline bool stats_is_failing(const struct stats_slot *slot)
+{
+	enum { MANY_FAILED = 10 };
+	return stats_get(slot, STATS_failed_in_row) >= MANY_FAILED &&
+		stats_get(slot, STATS_parked) != 0;
+}
+
 /* Upper bound of a bucket: times from 1 ms to 60 s, in microseconds; sizes of batches from 1 to
  * 1000. */
 static inline uint64_t stats_bound(enum stats_histogram h, size_t bucket)

@@ -14,7 +14,7 @@
 
 #include <time.h>
 
-enum { SLOW_MS = 2000, FRESH_S = 15, RECENT_S = 3600, LATE_S = 60, MANY_FAILED = 10 };
+enum { SLOW_MS = 2000, FRESH_S = 15, RECENT_S = 3600, LATE_S = 60 };
 
 /* A consumer together with its workers. */
 struct consumer {
@@ -33,12 +33,6 @@ struct consumer {
 
 #define SAY(text_, ...) (void)snprintf((text_), sizeof(text_), __VA_ARGS__)
 
-static bool is_failing(const struct consumer *c)
-{
-	return stats_get(c->slot, STATS_failed_in_row) >= MANY_FAILED &&
-		stats_get(c->slot, STATS_parked) != 0;
-}
-
 static void advise_failing(struct consumer *c)
 {
 	SAY(c->reason, "failing: the last %" PRIu64 " messages were parked",
@@ -51,7 +45,7 @@ static void advise_failing(struct consumer *c)
 
 static void advise_stalled(struct consumer *c)
 {
-	if (c->lock == NULL && is_failing(c)) {
+	if (c->lock == NULL && stats_is_failing(c->slot)) {
 		advise_failing(c);
 		return;
 	}
@@ -117,7 +111,7 @@ static void advise_consuming(struct consumer *c)
 		SAY(c->next,
 			"inboxctl parked list --state unresolved; find out whether their effects "
 			"have happened, then inboxctl parked resolve done|again ID");
-	} else if (is_failing(c)) {
+	} else if (stats_is_failing(c->slot)) {
 		advise_failing(c);
 	} else if (c->has_crashed && stats_get(c->slot, STATS_backlog_grows) != 0) {
 		SAY(c->reason, "backlog: the queue grows, and messages crash their workers");

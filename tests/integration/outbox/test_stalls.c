@@ -309,6 +309,7 @@ START_TEST(refused_messages_stay_in_the_status_while_others_are_published_and_ov
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(shows("/publishers/0/published", "1"), 30);
 	is_troubled(0, "404 NOT_FOUND");
+	is_troubled(0, "declare the missing exchange");
 	has_metric("inboxd_outbox_refused_rows{publisher=\"default/default\"} 3\n");
 	has_metric("inboxd_publisher_up{publisher=\"default/default\"} 1\n");
 	sql(&w, "DELETE FROM outbox");

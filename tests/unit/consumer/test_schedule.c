@@ -30,6 +30,7 @@ enum condition {
 	BACKLOG = 1 << 20,
 	AFTER_TIMEOUT = 1 << 21,
 	MUST_WAKE = 1 << 22,
+	AFTER_SET_BACK = 1 << 23,
 };
 
 static struct config_broker broker;
@@ -117,6 +118,8 @@ static void begin(const char *deliveries, unsigned is)
 	if (is & AFTER_TIMEOUT)
 		schedule_note_duration(
 			&s, &(struct worker_process){.since_us = facts.exact_us - 3000000}, NOW_MS);
+	if (is & AFTER_SET_BACK)
+		schedule_note_set_back(&s, NOW_MS);
 	window_init(&window, NULL);
 	while (*deliveries != '\0')
 		add(*deliveries++);
@@ -169,6 +172,9 @@ static const struct {
 	{"p", OLDER_RETRY | ONE_WORKER, TASK_NONE, 0, 0},
 
 	/* After a timeout, retries wait until the queue is empty. */
+	{"p", RETRY_DUE | AFTER_SET_BACK, TASK_BATCH, 1, LIMIT},
+	{"", RETRY_DUE | AFTER_SET_BACK | BACKLOG, TASK_NONE, 0, 0},
+	{"", RETRY_DUE | AFTER_SET_BACK, TASK_RETRY, 0, 10},
 	{"p", RETRY_DUE | AFTER_TIMEOUT, TASK_BATCH, 1, LIMIT},
 	{"", RETRY_DUE | AFTER_TIMEOUT | BACKLOG, TASK_NONE, 0, 0},
 	{"", RETRY_DUE | AFTER_TIMEOUT, TASK_RETRY, 0, 10},
