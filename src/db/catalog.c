@@ -20,6 +20,12 @@ static const char watched_triggers[] =
 	"SELECT (TABLE f), pg_catalog.array_agg(tgrelid)::text, pg_catalog.array_agg(tgtype)::text "
 	"FROM t WHERE (is_of_user OR $2 OR (TABLE f)) AND EXISTS (SELECT FROM t WHERE is_of_user)";
 
+/* A function may run PREPARE if it has that word, or executes a text whose first word is unknown. */
+static const char may_prepare[] =
+	"SELECT EXISTS (SELECT FROM pg_catalog.pg_proc p WHERE oid >= 16384 AND "
+	"prosrc ~* $$\\mprepare\\M|\\mexecute\\M(?!\\s*(format\\s*\\(\\s*)?'[a-z])$$ "
+	"AND NOT (" CATALOG_IS_OWN_FUNCTION "))";
+
 /* The block runs with the role of a message, which may have no right to call inboxd's functions. */
 #define WATCHED_CHECK \
 	"DO $$ DECLARE n numeric[]; BEGIN FOR i IN 1..2 LOOP " \
@@ -51,6 +57,16 @@ static enum rc read_triggers(struct db_conn *c, bool reads_functions, struct err
 	return RC_OK;
 }
 
+static enum rc read_may_prepare(struct db_conn *c, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	db_queue_own_limits(c);
+	if (db_exec(c, may_prepare, 0, NULL, true, &res, err) != RC_OK)
+		return err->rc;
+	c->catalog.may_prepare = db_result_int(res, 0, 0) != 0;
+	return RC_OK;
+}
+
 enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err)
 {
 	struct db_catalog *known = &c->catalog;
@@ -63,7 +79,8 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 	if (db_exec(c, db_sql(c, "SELECT * FROM @.catalog_facts($1)"), 1, &functions, true, &res,
 		    err) != RC_OK)
 		return err_ctx(err, "reading the catalog");
-	const bool reads_functions = !known->has_deferrable || db_result_text(res, 0, 5) != NULL;
+	const bool has_new_functions = db_result_text(res, 0, 5) != NULL;
+	const bool reads_functions = !known->has_deferrable || has_new_functions;
 	known->has_cached_sequences = db_result_int(res, 0, 0) != 0;
 	known->has_deferrable = db_result_int(res, 0, 1) != 0;
 	known->has_deferred = db_result_int(res, 0, 2) != 0;
@@ -72,10 +89,11 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 	if (db_result_text(res, 0, 4) != NULL)
 		buf_addf(&known->set_immediate, "SET CONSTRAINTS %s IMMEDIATE",
 			db_result_text(res, 0, 4));
-	if (db_result_text(res, 0, 5) != NULL)
+	if (has_new_functions)
 		known->catching = (enum db_catching)db_result_int(res, 0, 5);
 	(void)snprintf(known->functions, sizeof known->functions, "%s", db_result_text(res, 0, 6));
-	if (read_triggers(c, reads_functions, err) != RC_OK)
+	if (read_triggers(c, reads_functions, err) != RC_OK ||
+		(has_new_functions && read_may_prepare(c, err) != RC_OK))
 		return err_ctx(err, "reading the catalog");
 	/* The first call of a session also fills the server's caches. */
 	known->took_us = known->asked_us != 0 ? clock_us() - now_us : 0;

@@ -332,6 +332,7 @@ struct db_catalog {
 	bool is_ambiguous;         /* and the others cannot be named apart from them */
 	struct buf set_immediate;  /* the statement that names the others; empty: there are none */
 	enum db_catching catching; /* by its functions */
+	bool may_prepare;          /* one of them may leave a prepared statement behind */
 	char functions[64];        /* stands for the versions of those that were read */
 	uint64_t asked_us, took_us;
 	bool catches_violations; /* A function names the error of a deferrable constraint. */

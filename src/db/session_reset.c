@@ -73,8 +73,8 @@ void db_queue_forget_numbers(struct db_conn *c)
 /* Advisory locks are released only after the transaction, since they may protect its work.
  *
  * The look for names costs more than all the rest, so it is left out after statements that have run
- * before and left none.  If a function has prepared a statement all the same, its next PREPARE
- * fails.  That counts as a failure of the guard, and the rollback looks. */
+ * before and left none, unless a function may prepare one.  If one has done so all the same, its
+ * next PREPARE fails.  That counts as a failure of the guard, and the rollback looks. */
 void db_queue_clean_session(struct db_conn *c)
 {
 	static const char unlock[] = "SELECT pg_catalog.pg_advisory_unlock_all(), false";
@@ -83,7 +83,8 @@ void db_queue_clean_session(struct db_conn *c)
 		"EXISTS (SELECT FROM pg_catalog.pg_prepared_statements WHERE from_sql) OR "
 		"EXISTS (SELECT FROM pg_catalog.pg_cursors WHERE is_holdable) OR "
 		"EXISTS (SELECT FROM pg_catalog.pg_listening_channels())";
-	const bool is_routine = c->guard.routine_in == c->transaction && !c->leaves_names;
+	const bool is_routine = c->guard.routine_in == c->transaction && !c->leaves_names &&
+		!c->catalog.may_prepare;
 	if (!db_is_used(c))
 		return;
 	db_queue_as(c, AWAIT_CLEAN, "RESET SESSION AUTHORIZATION");

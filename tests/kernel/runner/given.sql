@@ -63,8 +63,9 @@ BEGIN
   RETURN v_all;
 END $$;
 
-CREATE FUNCTION script.without_triggers(p_statement text, p_columns jsonb) RETURNS void
-LANGUAGE plpgsql SET session_replication_role = replica AS $$ BEGIN EXECUTE p_statement USING p_columns; END $$;
+-- Each EXECUTE of the scripts begins with a literal word.  Otherwise workers would take their careful way: see may_prepare.
+CREATE FUNCTION script.update_without_triggers(p_rest text, p_columns jsonb) RETURNS void
+LANGUAGE plpgsql SET session_replication_role = replica AS $$ BEGIN EXECUTE 'UPDATE ' || p_rest USING p_columns; END $$;
 
 -- Inserts a row, or changes the one that has this id.
 CREATE FUNCTION script.put_row(p_table text, p_id text, p_words text) RETURNS void LANGUAGE plpgsql AS $$
@@ -88,8 +89,8 @@ BEGIN
   END IF;
   SELECT string_agg(quote_ident(k), ', ') INTO v_names FROM jsonb_object_keys(v_row) k;
   IF v_exists THEN
-    PERFORM script.without_triggers(format(
-      'UPDATE %1$I SET (%2$s) = (SELECT %2$s FROM jsonb_populate_record(NULL::%1$I, $1)) WHERE id = %3$s',
+    PERFORM script.update_without_triggers(format(
+      '%1$I SET (%2$s) = (SELECT %2$s FROM jsonb_populate_record(NULL::%1$I, $1)) WHERE id = %3$s',
       p_table, v_names, c_id), v_row);
   ELSE
     EXECUTE format('INSERT INTO %1$I (%2$s) OVERRIDING SYSTEM VALUE SELECT %2$s FROM jsonb_populate_record(NULL::%1$I, $1)',

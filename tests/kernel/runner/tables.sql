@@ -147,7 +147,11 @@ BEGIN
     WHERE c.relnamespace IN ('messaging'::regnamespace, 'script'::regnamespace) AND c.relkind IN ('r', 'S') AND
       c.relname !~ '^(migration|lineage|history_cursor|watched|twin_id)' AND pg_relation_size(c.oid) > 0
   LOOP
-    EXECUTE format(CASE r.relkind WHEN 'r' THEN 'DELETE FROM %s' ELSE 'SELECT setval(%L, 1, false)' END, r.name);
+    IF r.relkind = 'r' THEN
+      EXECUTE format('DELETE FROM %s', r.name);
+    ELSE
+      PERFORM setval(r.name, 1, false);
+    END IF;
   END LOOP;
   RESET session_replication_role;
   INSERT INTO consumer (id, name, vhost, queue, key_rule, fingerprint_rule, keep_s) OVERRIDING SYSTEM VALUE
