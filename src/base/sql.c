@@ -294,26 +294,42 @@ void sql_name(struct bytes name, char ret[SQL_NAME_MAX])
 	ret[n] = '\0';
 }
 
+/* A backslash may hide a letter, and in a range or an array, quotes may split a word. */
 bool sql_names_present(struct bytes value)
 {
 	static const char *const words[] = {"now", "today", "tomorrow", "yesterday"};
-	for (size_t at = 0, n; at < value.size; at += n + 1) {
-		const char *text = (const char *)value.data + at;
-		n = 0;
-		while (at + n < value.size && (text[n] | ' ') >= 'a' && (text[n] | ' ') <= 'z')
-			n++;
-		for (size_t i = 0; n >= 3 && i < sizeof words / sizeof words[0]; i++)
-			if (n == strlen(words[i]) && strncasecmp(text, words[i], n) == 0)
-				return true;
+	char word[sizeof "yesterday"];
+	size_t n = 0;
+	for (size_t at = 0; at <= value.size; at++) {
+		const uint8_t c = at < value.size ? value.data[at] : ' ', lower = c | ' ';
+		if (c == '\\')
+			return true;
+		if (lower >= 'a' && lower <= 'z') {
+			if (n < sizeof word)
+				word[n++] = (char)lower;
+		} else if (c != '"') {
+			for (size_t i = 0; n >= 3 && i < sizeof words / sizeof words[0]; i++)
+				if (bytes_equal(bytes_of(word, n), bytes_str(words[i])))
+					return true;
+			n = 0;
+		}
 	}
 	return false;
+}
+
+/* U&'…' has escapes of its own choice, and a literal may go on in the next line. */
+static bool is_spelt_out(struct bytes literal)
+{
+	return (literal.data[0] | ' ') != 'u' && memchr(literal.data, '\n', literal.size) == NULL &&
+		memchr(literal.data, '\r', literal.size) == NULL;
 }
 
 bool sql_has_present_literal(const char *sql)
 {
 	struct sql_cursor c = {.text = bytes_str(sql), .is_standard = true};
 	for (struct bytes word; (word = sql_next_word(&c)).size != 0;)
-		if (strchr("'$", word.data[word.size - 1]) != NULL && sql_names_present(word))
+		if (strchr("'$", word.data[word.size - 1]) != NULL &&
+			(!is_spelt_out(word) || sql_names_present(word)))
 			return true;
 	return false;
 }

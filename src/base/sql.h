@@ -69,10 +69,10 @@ bool sql_has(const struct sql_statement *s, const char *keywords);
 /* The name as PostgreSQL stores it: in lower case unless it was quoted, and cut to its limit. */
 void sql_name(struct bytes name, char ret[SQL_NAME_MAX]);
 
-/* Returns whether a value has a word such as "now" or "today", for which PostgreSQL's date and time
- * types take the time of the transaction. */
+/* Returns whether a value may have a word such as "now" or "today", for which PostgreSQL's date and
+ * time types take the time of the transaction. */
 bool sql_names_present(struct bytes value);
-/* Returns whether a literal has such a word.  A prepared statement would keep its first value. */
+/* Returns whether a literal may have one.  A prepared statement would keep its first value. */
 bool sql_has_present_literal(const char *sql);
 
 #endif

@@ -172,7 +172,22 @@ START_TEST(no_text_takes_long)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(120, "base/sql", semicolons_end_statements, quotes_hide_semicolons,
-	a_backslash_hides_a_quote_where_it_escapes, a_literal_goes_on_behind_a_newline,
-	the_body_of_a_routine_is_one_statement, words_stand_as_written,
-	finds_what_a_transaction_is_to_be, names_are_taken_as_postgresql_does, no_text_takes_long)
+START_TEST(no_spelling_hides_the_present)
+{
+	static const char *const present[] = {"'now'", "' Today 10:00'", "$a$tomorrow$a$",
+		"'YESTERDAY'", "E'n\\157w'", "E'no\\w'", "U&'n!006fw' UESCAPE '!'", "'no'\n'w'",
+		"'no' --\r'w'", "'[n\"o\"w,)'", "'{\"now\"}'"};
+	static const char *const others[] = {
+		"now()", "'known'", "'yesterdays'", "''", "$1", "\"now\"", "'a',\n'b'"};
+	for (size_t i = 0; i < sizeof present / sizeof present[0]; i++)
+		ck_assert_msg(sql_has_present_literal(present[i]), "%s", present[i]);
+	for (size_t i = 0; i < sizeof others / sizeof others[0]; i++)
+		ck_assert_msg(!sql_has_present_literal(others[i]), "%s", others[i]);
+}
+END_TEST
+
+UNIT_SUITE_TIMEOUT(120, "base/sql", no_spelling_hides_the_present, semicolons_end_statements,
+	quotes_hide_semicolons, a_backslash_hides_a_quote_where_it_escapes,
+	a_literal_goes_on_behind_a_newline, the_body_of_a_routine_is_one_statement,
+	words_stand_as_written, finds_what_a_transaction_is_to_be,
+	names_are_taken_as_postgresql_does, no_text_takes_long)
