@@ -8,7 +8,7 @@ asks for batches, only plain INSERTs may share a transaction.
 import re
 from typing import NamedTuple
 
-from case import lines_of, operations_of, statements_of
+from case import lines_of, operations_of, statements_of, steps_of
 from program import Program
 from refusals import excuses
 from wire import LOST, errors_in
@@ -161,8 +161,17 @@ def compare_tables(got, expected):
     raise Difference("tables differ", " ".join(tables), "\n".join(["rows", *lines]))
 
 
+def without_last_settings(answers):
+    return [*answers[:-1], [part for part in answers[-1] if part[0] != "setting"]]
+
+
 def compare_answers(case, run, answers):
-    for operation, got, expected in zip(operations_of(case.messages[run.index].work), run.answers, answers):
+    work, given = case.messages[run.index].work, run.answers
+    # A function may set for the session what is set locally already.  inboxd cannot see that, so the report of the
+    # commit may be wrong.  It refuses any further statement.
+    if any("stays" in step.tags for step in steps_of(work)[1:]):
+        given, answers = without_last_settings(given), without_last_settings(answers)
+    for operation, got, expected in zip(operations_of(work), given, answers):
         if got != expected:
             lines = lines_of(operation)
             place = " instead of ".join(" ".join(errors_in(answer)) or "no error" for answer in (got, expected))
