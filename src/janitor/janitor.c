@@ -123,6 +123,23 @@ static uint64_t pause_ms(const struct janitor *j)
 		PAUSE_FACTOR * j->step_ms);
 }
 
+/* The clocks were compared when the sweep began, and on a busy inbox it hardly ends.  So each step
+ * fails if the server's clock has jumped ahead since. */
+static enum rc commit_in_time(const struct janitor *j, struct db_conn *db, struct err *err)
+{
+	const int64_t latest_us = j->clock.boot_us + (int64_t)clock_read_us(CLOCK_BOOTTIME) +
+		j->lineage.skew_us + CLOCK_TOLERANCE_US;
+	db_queue(db,
+		"SELECT 1 / (pg_catalog.clock_timestamp() < "
+		"pg_catalog.to_timestamp($1::bigint))::integer",
+		VALUES(VALUE_INT(latest_us / 1000000)), true, NULL);
+	if (db_exec(db, "COMMIT", 0, NULL, false, NULL, err) == RC_OK)
+		return RC_OK;
+	return db_error_is_division_by_zero(err->sqlstate)
+		? err_set(err, RC_RETRY, "the server's clock has jumped ahead")
+		: err->rc;
+}
+
 /* A transaction of its own, in one round trip, so that it is never idle.  A pause follows.  After a
  * failure the session cannot be used any more. */
 static enum rc step(struct janitor *j, struct db_conn *db, const char *sql, size_t n,
@@ -131,7 +148,7 @@ static enum rc step(struct janitor *j, struct db_conn *db, const char *sql, size
 	const uint64_t begun_ms = clock_ms();
 	db_queue_begin(db);
 	db_queue(db, db_sql(db, sql), n, args, true, ret);
-	if (db_exec(db, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
+	if (commit_in_time(j, db, err) != RC_OK)
 		return err->rc;
 	j->step_ms = clock_ms() - begun_ms;
 	rest(j, pause_ms(j));
@@ -273,7 +290,7 @@ static enum rc count_history(const struct janitor *j, struct db_conn *db, struct
 		db_queue_begin(db);
 		db_queue(db, db_sql(db, "SELECT @.count_history($1)"),
 			VALUES(VALUE_INT(COUNT_STEP_ROWS)), true, &res);
-		if (db_exec(db, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
+		if (commit_in_time(j, db, err) != RC_OK)
 			return err_ctx(err, "counting the history");
 		if (db_result_int(res, 0, 0) == 0)
 			break;

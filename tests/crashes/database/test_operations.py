@@ -429,6 +429,17 @@ class Clock(Case):
         self.check(shop)
         self.assertIn("event=clock_differs", shop.log())
 
+    def test_ahead_in_the_middle_of_a_sweep(self):
+        shop = Shop(self, {"history"}, settings={"log_connections": "on"}).open()
+        shop.sql("CREATE OR REPLACE FUNCTION messaging.mend_times() RETURNS void LANGUAGE plpgsql AS $$ BEGIN "
+                 "WHILE clock_timestamp() < now() + '1 day' LOOP PERFORM pg_sleep(0.01); END LOOP; END $$")
+        wait_for(lambda: shop.count("pg_stat_activity WHERE wait_event = 'PgSleep' AND query ~ 'mend_times'"), "a step")
+        known = shop.count("messaging.history")
+        shop.server.step_clock(30 * DAY_S)
+        wait_for(lambda: "event=clock_differs" in shop.log(), "the next sweep")
+        self.assertGreater(known, 0)
+        self.assertNotIn("event=history_dropped", shop.log())
+
     def test_behind(self):
         shop = self.step(-30 * DAY_S)
         shop.server.step_clock(0)
