@@ -115,12 +115,15 @@ START_TEST(nothing_is_published_before_its_commit_is_on_the_disk)
 	postgres_set("wal_writer_delay", "10s");
 	sql(&w, "SET synchronous_commit = off");
 	for (int i = 0; i < 3; i++) {
+		/* A later position could lie behind the publisher's own unflushed work. */
+		sql(&w, "BEGIN");
 		sql(&w, "SELECT publish('', '%s', 'a')", w.queue);
 		sql(&w, "SELECT set_config('test.end', pg_current_wal_insert_lsn()::text, false)");
+		sql(&w, "COMMIT");
 		amqp_message_t m = message_get(&w, w.queue);
 		amqp_destroy_message(&m);
 		ck_assert_int_eq(sql_int(&w,
-					 "SELECT (pg_current_wal_flush_lsn() >= "
+					 "SELECT (pg_current_wal_flush_lsn() > "
 					 "current_setting('test.end')::pg_lsn)::integer"),
 			1);
 	}
