@@ -371,12 +371,16 @@ CREATE TABLE lineage (
 
 -- versions of the schema that were applied, and by which program; 0: functions and views, as last created
 CREATE TABLE migration (
-  version    integer NOT NULL,
-  name       text NOT NULL,
-  sha256     bytea NOT NULL,
-  program    text NOT NULL,
-  applied_at timestamptz NOT NULL DEFAULT clock_timestamp(),
-  applied_by text NOT NULL DEFAULT CURRENT_USER,
+  version     integer NOT NULL,
+  name        text NOT NULL,
+  sha256      bytea NOT NULL,
+  program     text NOT NULL,
+  applied_at  timestamptz NOT NULL DEFAULT clock_timestamp(),
+  applied_by  text NOT NULL DEFAULT CURRENT_USER,
+  -- of version 0: a hash of the functions and views that migrate has left
+  definitions text,
+  -- of version 0: a hash of the privileges that it has left, and of its options
+  privileges  text,
   PRIMARY KEY (version)
 );
 
@@ -565,6 +569,12 @@ CREATE TABLE parked (
   stands_alone   boolean NOT NULL DEFAULT false,
   -- the end of the last delay that the handler has asked for
   asked_until    timestamptz,
+  -- see admission_of; NULL: the reason tells, because nothing has changed it yet
+  admission      text,
+  -- its place by its arrival; NULL unless it has taken the place of an older row with its key
+  own_place      bigint,
+  -- the uid of the copy that an operator has made of it by an edit
+  copy_uid       bigint,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id),
   CHECK (CASE WHEN replaced_by IS NOT NULL THEN next_at IS NULL AND (state IN ('waiting', 'failed')) AND replaced_by
@@ -585,6 +595,7 @@ CREATE INDEX parked_discarded ON parked (consumer, changed_at) WHERE state = 'di
 -- Messages that do not wait are in it, too, behind the others: they are read again when the rules change. The condition
 -- is always true.  It keeps statements that do not repeat it from this index.
 CREATE INDEX parked_due ON parked (consumer, rules, lane, next_at) WHERE rules >= 0;
+CREATE INDEX parked_edited ON parked (copy_uid) WHERE copy_uid IS NOT NULL;
 CREATE INDEX parked_entity ON parked (consumer, entity, place)
   WHERE entity IS NOT NULL AND (state NOT IN ('mismatch', 'discarded')) AND replaced_by IS NULL;
 CREATE INDEX parked_group ON parked (rules, group_name, lane, next_at)
@@ -665,6 +676,10 @@ CREATE TABLE replay (
   fed_at         timestamptz,
   -- so many messages had failed when it was last resumed
   known_failures bigint NOT NULL DEFAULT 0,
+  -- the row of history at which scans for its messages begin, so that they pass no deleted rows under an old snapshot
+  scan_from      bigint NOT NULL DEFAULT 0,
+  -- the earlier rows of history that may still be parked for it, in their order
+  left_behind    bigint[] NOT NULL DEFAULT '{}'::bigint[],
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id) ON DELETE CASCADE
 );
@@ -672,7 +687,7 @@ CREATE TABLE replay (
 -- the outcomes of replayed messages, written in the commit of their work
 CREATE TABLE replay_count (
   replay     integer NOT NULL,
-  -- each server process has a row of its own, so workers do not wait for each other
+  -- each server process has rows of its own, so workers do not wait for each other: see record_handled
   backend    integer NOT NULL,
   done       bigint NOT NULL,
   stale      bigint NOT NULL,

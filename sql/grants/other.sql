@@ -22,7 +22,7 @@ BEGIN
   END IF;
   IF has_column_privilege(v_role, '@schema@.parked'::regclass, 'next_at', 'UPDATE') THEN -- The role retries or discards.
     EXECUTE format('GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, token, changed_at, entry, not_before, '
-      'is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by) ON @schema@.parked TO %s', v_role);
+      'is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by, admission) ON @schema@.parked TO %s', v_role);
     EXECUTE format('GRANT INSERT ON @schema@.group_turn TO %s', v_role);
     EXECUTE format('GRANT SELECT, UPDATE (free_at) ON @schema@.group_limit TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.rules, @schema@.parked_view, @schema@.in_progress, @schema@.inbox TO %s',

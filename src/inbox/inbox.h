@@ -170,11 +170,12 @@ struct park {
 	const struct attached *attached; /* of the attempt that has failed; NULL: there was none */
 	uint32_t attempts, crashes;
 	uint64_t delay_ms;
+	bool is_refused;          /* by the admission, whatever the reason is */
 	bool is_delay_asked;      /* by the handler, so nothing may shorten it */
 	uint64_t not_before_ms;   /* since 1970; 0: it names no time */
 	struct bytes preliminary; /* the key that it would have without a route */
 	struct array *former;     /* its fingerprints by earlier rules; or NULL */
-	bool has_revision; /* it has run with a lease, and keeps that idempotency key */
+	bool has_revision;        /* it has run with a lease, and keeps that idempotency key */
 	int64_t revision;
 	struct bytes group, terms;
 	struct {
@@ -228,15 +229,11 @@ enum rc inbox_park_end(struct inbox *x, struct err *err) MUST_CHECK;
 
 /* ---- retries --------------------------------------------------------------------------------- */
 
-/* Says in SQL whether the parked row d has passed the admission of the release that stored it.  The
- * others were refused, were parked unread, have the new content of an edit, or come from a journal.
- * No release has stored this fact, so the reason stands for it.  An admission rejects without a key
- * and without an attempt. */
-#define INBOX_WAS_ACCEPTED_SQL(d)                                                              \
-	"CASE " d ".reason WHEN 'rejected' THEN " d ".key IS NOT NULL OR " d ".last_attempts " \
-	"IS NOT NULL ELSE " d ".reason NOT IN "                                                \
-	"('no_key', 'unusable_key', 'no_route', 'too_large', 'undecodable', 'edited', "        \
-	"'recovered') END"
+/* Gives in SQL the admission of the parked row d: see the SQL function admission_of. */
+#define INBOX_ADMISSION_SQL(d)                                                      \
+	"@.admission_of(" d ".admission, " d ".reason, " d ".key IS NOT NULL OR " d \
+	".last_attempts IS NOT NULL)"
+#define INBOX_WAS_ACCEPTED_SQL(d) INBOX_ADMISSION_SQL(d) " = 'passed'"
 
 struct due {
 	int64_t parked, token, uid;
@@ -251,13 +248,15 @@ struct due {
 	enum lane lane;
 	bool is_key_current; /* it is known that the rule has not changed since it made the key */
 	bool was_unanswered; /* the other side was busy in its last attempt, or gave no answer */
-	bool was_accepted;   /* see INBOX_WAS_ACCEPTED_SQL */
+	bool was_accepted;   /* see INBOX_ADMISSION_SQL */
+	bool was_requested;  /* likewise */
+	bool is_unread;      /* an edited copy whose facts are not stored yet */
 	struct message message;
-	enum park_state state;              /* as in the row now */
-	struct bytes reason, detail;        /* likewise */
-	struct bytes route;                 /* likewise */
-	bool has_lease;                     /* its key has a row in in_progress */
-	bool must_be_alone;                 /* not taken: see inbox_take_due */
+	enum park_state state;       /* as in the row now */
+	struct bytes reason, detail; /* likewise */
+	struct bytes route;          /* likewise */
+	bool has_lease;              /* its key has a row in in_progress */
+	bool must_be_alone;          /* not taken: see inbox_take_due */
 };
 
 struct due_request {
@@ -303,12 +302,12 @@ struct due due_of_row(struct db_result *res, size_t row);
 enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err) MUST_CHECK;
 
 struct parked_summary {
-	int64_t resumed_at;       /* changes with each inboxctl resume */
-	uint64_t next_due_ms;     /* until the next retry is due; UINT64_MAX: none waits */
-	uint32_t parked;          /* those that count for parked.max, and up to that */
-	bool has_never_run;       /* one that is due was parked before its first attempt */
-	uint32_t late_s;          /* for how long the oldest message is due */
-	bool is_late_elsewhere;   /* that one is left to a daemon with other rules */
+	int64_t resumed_at;     /* changes with each inboxctl resume */
+	uint64_t next_due_ms;   /* until the next retry is due; UINT64_MAX: none waits */
+	uint32_t parked;        /* those that count for parked.max, and up to that */
+	bool has_never_run;     /* one that is due was parked before its first attempt */
+	uint32_t late_s;        /* for how long the oldest message is due */
+	bool is_late_elsewhere; /* that one is left to a daemon with other rules */
 	enum readmit readmit;
 	int32_t other_rules;      /* whose messages are to be readmitted */
 	struct position position; /* of a stream */

@@ -118,7 +118,8 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 	is_key_current ", " INBOX_MS_SQL("d.parked_at") ", d.replay, d.replay_of, d.original_key, " \
 	OF_REPLAY("NOT r.sends") ", " \
 	OF_REPLAY("pg_catalog.concat(E'\\n', pg_catalog.array_to_string(r.effects, E'\\n'), E'\\n')") ", " \
-	INBOX_WAS_ACCEPTED_SQL("d") ", d.uid, " OF_REPLAY("r.runs_stale")
+	INBOX_WAS_ACCEPTED_SQL("d") ", d.uid, " OF_REPLAY("r.runs_stale") ", " \
+	INBOX_ADMISSION_SQL("d") " = 'requested', d.is_unread "
 
 static const char take_due_sql[] =
 	"SELECT " DUE_COLUMNS("d.state = 'waiting'", "true")
@@ -177,6 +178,8 @@ struct due due_of_row(struct db_result *res, size_t row)
 			.runs_stale = db_result_int(res, row, 31) != 0},
 		.uid = db_result_int(res, row, 30),
 		.was_accepted = db_result_int(res, row, 29) != 0,
+		.was_requested = db_result_int(res, row, 32) != 0,
+		.is_unread = db_result_int(res, row, 33) != 0,
 	};
 }
 

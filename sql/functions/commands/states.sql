@@ -383,6 +383,7 @@ BEGIN
   SELECT r.consumer, r.entry, r.rules, r.queue, r.key, r.entity, r.place, r.group_name, r.version, r.terms, r.stands_alone
   INTO m.consumer, m.entry, m.rules, m.queue, m.key, m.entity, m.place, m.group_name, m.version, m.terms, m.stands_alone;
   m.route := r.route;
+  m.own_place := r.own_place;
   m.original := p_id;
   m.is_unread := true;
   m.fingerprint := @schema@.unique_fingerprint(r.fingerprint);
@@ -394,6 +395,8 @@ BEGIN
   m.lane := 'urgent';
   m.next_at := clock_timestamp();
   SELECT i.id INTO copy FROM @schema@.insert_parked(ARRAY[m]) i;
+  r.copy_uid := (SELECT x.uid FROM @schema@.parked x WHERE x.id = copy);
+  PERFORM @schema@.amend_parked(r);
   -- The copy stands for what the original has replaced, unless it may have a lower version.  readmit checks the other facts.
   PERFORM @schema@.replace_parked(ARRAY(
     SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v_folded) AND x.state || '' <> 'discarded'), copy, NULL)

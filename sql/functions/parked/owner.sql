@@ -6,6 +6,20 @@
 --
 -- `state || ''` keeps the planner from a partial index that seems to be empty; see tests/integration/inbox/backlog.sql.
 
+-- Returns whether a message has passed the checks for new messages: see src/worker/features/admit.c.
+--
+-- passed     it has, under the release that stored it
+-- pending    it was refused, was parked unread, or comes from a journal
+-- requested  the same, but an operator has retried or edited it
+--
+-- Earlier releases have stored only the reason.  Their admission rejects without a key and without an attempt.
+CREATE OR REPLACE FUNCTION @schema@.admission_of(p_stored text, p_reason text, p_has_key_or_attempt boolean) RETURNS text
+LANGUAGE sql IMMUTABLE RETURN coalesce(p_stored, CASE
+  WHEN p_reason = 'edited' THEN 'requested'
+  WHEN p_reason IN ('no_key', 'unusable_key', 'no_route', 'too_large', 'undecodable', 'recovered') OR
+    p_reason = 'rejected' AND NOT p_has_key_or_attempt THEN 'pending'
+  ELSE 'passed' END);
+
 -- Inserts rows.  Their id, token and missing values are made here.
 CREATE OR REPLACE FUNCTION @schema@.insert_parked(p_rows @schema@.parked[]) RETURNS TABLE (id bigint, state text)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @PLAN_ONCE@ AS $$
@@ -13,14 +27,14 @@ BEGIN
   RETURN QUERY INSERT INTO @schema@.parked AS x (uid, consumer, entry, rules, queue, exchange, routing_key, redelivered,
     properties, body, body_size, key, fingerprint, route, entity, place, group_name, not_before, debounce_until, version, terms,
     revision, original, is_unread, stands_alone, replay, replay_of, original_key, state, reason, detail, sqlstate, attempts,
-    crashes, next_at, lane, last_outcome, parked_at)
+    crashes, next_at, lane, last_outcome, parked_at, admission, own_place)
   SELECT coalesce(r.uid, (1 + random() * 9e18)::bigint), r.consumer, r.entry, r.rules, r.queue, r.exchange, r.routing_key,
     r.redelivered IS TRUE, r.properties, r.body, coalesce(r.body_size, length(r.body)), r.key, r.fingerprint, r.route, r.entity,
     coalesce(r.place, nextval('@schema@.parked_token')), r.group_name, r.not_before, r.debounce_until, r.version, r.terms,
     r.revision, r.original, r.is_unread IS TRUE, r.stands_alone IS TRUE, r.replay, r.replay_of, r.original_key,
     coalesce(r.state, 'waiting'), r.reason, coalesce(r.detail, ''), coalesce(r.sqlstate, ''), coalesce(r.attempts, 0),
     coalesce(r.crashes, 0), CASE WHEN coalesce(r.state, 'waiting') = 'waiting' THEN r.next_at END, r.lane,
-    coalesce(r.last_outcome, 'none'), coalesce(r.parked_at, clock_timestamp())
+    coalesce(r.last_outcome, 'none'), coalesce(r.parked_at, clock_timestamp()), r.admission, r.own_place
   FROM unnest(p_rows) r RETURNING x.id, x.state;
 END $$;
 
@@ -54,6 +68,7 @@ BEGIN
   SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, attempts = r.attempts, crashes = r.crashes,
       losses = r.losses, lane = r.lane, last_outcome = r.last_outcome, runs_alone = r.runs_alone, is_released = r.is_released,
       not_before = r.not_before, entry = r.entry,
+      admission = @schema@.admission_of(coalesce(r.admission, x.admission), x.reason, num_nonnulls(x.key, x.last_attempts) > 0),
       next_at = CASE WHEN r.state = 'waiting' AND x.replaced_by IS NULL THEN r.next_at END,
       replaced_by = CASE WHEN r.state IN ('waiting', 'failed') THEN x.replaced_by END,
       token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
@@ -72,6 +87,7 @@ BEGIN
   SET state = p_state, reason = coalesce(p_reason, x.reason), detail = coalesce(p_detail, x.detail),
       sqlstate = CASE WHEN p_reason IS NULL THEN x.sqlstate ELSE '' END, was_unknown = x.was_unknown OR p_state = 'unresolved',
       is_released = x.is_released AND p_state <> 'discarded', replaced_by = CASE p_state WHEN 'failed' THEN x.replaced_by END,
+      admission = @schema@.admission_of(x.admission, x.reason, num_nonnulls(x.key, x.last_attempts) > 0),
       -- The first releases have stored the publisher's time only as next_at.
       not_before = coalesce(x.not_before, CASE WHEN x.rules = 0 AND x.lane IN ('delayed', 'awaited') THEN x.next_at END),
       next_at = NULL, token = nextval('@schema@.parked_token'), changed_at = c_now
@@ -160,7 +176,7 @@ BEGIN
       properties = r.properties, key = r.key, fingerprint = r.fingerprint, route = r.route, entity = r.entity, place = r.place,
       is_replaced = r.is_replaced, group_name = r.group_name, not_before = r.not_before, debounce_until = r.debounce_until,
       version = r.version, terms = r.terms, revision = r.revision, was_unknown = r.was_unknown, is_unread = r.is_unread,
-      parked_at = r.parked_at
+      parked_at = r.parked_at, own_place = r.own_place, copy_uid = r.copy_uid
   WHERE x.id = r.id;
 END $$;
 

@@ -134,6 +134,9 @@ BEGIN
   IF r.state <> 'waiting' THEN
     SELECT 'waiting', 0, 0 INTO r.state, r.attempts, r.crashes;
   END IF;
+  IF p_is_urgent AND @schema@.admission_of(r.admission, r.reason, num_nonnulls(r.key, r.last_attempts) > 0) = 'pending' THEN
+    r.admission := 'requested';
+  END IF;
   r.is_released := r.is_released OR p_is_released;
   r.next_at := clock_timestamp();
   r.lane := CASE WHEN p_is_urgent THEN 'urgent' ELSE 'retry' END;

@@ -84,6 +84,7 @@ END $$;
 --
 -- m.state NULL: only look, because a claim could not decide.
 -- m.id, m.token: the row of a retry; NULL for a delivery.
+-- m.admission NULL: it follows from m.reason.
 -- m.asked_until not NULL: the handler has asked for p_delay_ms.
 -- p_body NULL: the body follows in parked_chunk, with the id that is returned.
 -- p_max_wait_ms: 0 unless the message is debounced.
@@ -126,6 +127,7 @@ BEGIN
     outcome := 'busy';
     RETURN;
   END IF;
+  m.admission := @schema@.admission_of(m.admission, m.reason, m.key IS NOT NULL OR m.attempts > 0);
   DELETE FROM @schema@.started x
   WHERE x.consumer = m.consumer AND x.key = coalesce(m.key, '\x06' || sha256(p_body)) AND x.fingerprint = c_plain;
 
@@ -183,6 +185,7 @@ BEGIN
       WHERE p.consumer = m.consumer AND p.key = k.key OFFSET 0) x
     WHERE x.entity = m.entity AND x.state <> 'discarded' AND
       (p_by_inbox OR x.state <> 'waiting' OR @schema@.plain_fingerprint(x.fingerprint) = c_plain);
+    m.own_place := CASE WHEN m.place IS NOT NULL THEN nextval('@schema@.parked_token') END;
   END IF;
   m.place := coalesce(r.place, m.place, nextval('@schema@.parked_token'));
 
@@ -213,8 +216,9 @@ BEGIN
       PERFORM @schema@.amend_parked(r);
     END IF;
     SELECT v_state, m.reason, m.detail, m.sqlstate, m.attempts, m.crashes, 0, m.next_at, m.lane,
-      coalesce(v_outcome, r.last_outcome)
-    INTO r.state, r.reason, r.detail, r.sqlstate, r.attempts, r.crashes, r.losses, r.next_at, r.lane, r.last_outcome;
+      coalesce(v_outcome, r.last_outcome), m.admission
+    INTO r.state, r.reason, r.detail, r.sqlstate, r.attempts, r.crashes, r.losses, r.next_at, r.lane, r.last_outcome,
+      r.admission;
     SELECT r.id, @schema@.settle_parked(r) INTO id, v_state;
   END IF;
   IF m.asked_until IS NOT NULL THEN

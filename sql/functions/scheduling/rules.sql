@@ -210,6 +210,44 @@ BEGIN
   RETURN 'parked';
 END $$;
 
+-- Rows that have shared a key share a place in the order, as variants of one message.  If other rules have given them different
+-- keys, they are different messages, so the later ones get the places of their arrival back.  A message with a route that
+-- has corrected one without a route keeps its place.
+CREATE OR REPLACE FUNCTION @schema@.separate_places(r @schema@.parked) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+DECLARE
+  c_no_route CONSTANT bytea := '\x01'::bytea || '(no route) '::bytea; -- See key_add_preliminary.
+  m          @schema@.parked;
+  v_moved    record;
+BEGIN
+  FOR v_moved IN
+    WITH shared AS MATERIALIZED (
+      SELECT p.id, p.key, coalesce(p.own_place, p.place) AS arrival, p.admission FROM @schema@.parked p
+      WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place BETWEEN r.place AND r.place AND
+        p.rules + 0 = r.rules AND NOT p.is_unread ORDER BY p.place),
+    message AS (SELECT s.key, min(s.arrival) AS arrival, bool_or(s.admission <> 'passed') AS was_refused FROM shared s GROUP BY 1)
+    SELECT s.id, g.arrival FROM message g JOIN shared s USING (key)
+    WHERE EXISTS (
+      SELECT FROM message e WHERE e.arrival < g.arrival AND (g.was_refused OR position(c_no_route IN e.key) <> 1))
+  LOOP
+    SELECT * INTO m FROM @schema@.parked x WHERE x.id = v_moved.id FOR NO KEY UPDATE;
+    CONTINUE WHEN NOT FOUND;
+    m.place := v_moved.arrival;
+    PERFORM @schema@.amend_parked(m);
+  END LOOP;
+END $$;
+
+-- Returns the time of the message from which r was made by edits.
+CREATE OR REPLACE FUNCTION @schema@.time_of_original(r @schema@.parked) RETURNS timestamptz
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  WHILE r.is_unread AND r.not_before IS NULL LOOP
+    SELECT x.is_unread, x.not_before, x.original INTO r.is_unread, r.not_before, r.original
+    FROM @schema@.parked x WHERE x.id = r.original;
+  END LOOP;
+  RETURN r.not_before;
+END $$;
+
 -- Stores the facts that the rules p_rules find in a parked message.  A NULL argument other than p_group keeps the stored
 -- value.  p_is_taken says that the caller has taken the message for an attempt.  A debounced message is no longer
 -- superseded if its entity, version or route may have changed, or if its route has lost the option.
@@ -240,6 +278,13 @@ BEGIN
     RETURN 'busy';
   ELSIF r.token <> p_token THEN
     RETURN 'dropped';
+  END IF;
+
+  -- A message keeps its time if the rules name none, and so does its edited copy.
+  IF r.is_unread AND NOT EXISTS (
+    SELECT FROM @schema@.rules u
+    WHERE u.id = p_rules AND u.definition -> 'routes' -> coalesce(p_route, r.route, '#') ? 'not_before') THEN
+    p_not_before := coalesce(p_not_before, @schema@.time_of_original(r));
   END IF;
 
   v_was := r;
@@ -314,6 +359,9 @@ BEGIN
     PERFORM @schema@.postpone_parked(ARRAY[r.id], r.next_at);
   END IF;
   PERFORM @schema@.amend_parked(r);
+  IF r.entity IS NOT NULL THEN
+    PERFORM @schema@.separate_places(r);
+  END IF;
   RETURN v_outcome;
 END $$;
 

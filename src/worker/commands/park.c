@@ -33,7 +33,8 @@ static struct park read_request(
 void park_request_run(struct worker *w, const struct command *m)
 {
 	struct job *job = &(struct job){0};
-	struct refusal ignored; /* The message is parked with the consumer's reason instead. */
+	struct refusal refusal = {
+		0}; /* The message is parked with the consumer's reason instead. */
 	char detail[sizeof w->large.detail];
 	struct crash_texts report;
 
@@ -42,7 +43,8 @@ void park_request_run(struct worker *w, const struct command *m)
 	struct park park = read_request(m->park.item, m->park.reason, detail, job);
 	job_begin(&w->jobs, job);
 	if (park.reason != PARK_UNDECODABLE)
-		admit_read(w, &job, 0, &ignored);
+		admit_read(w, &job, 0, &refusal);
+	park.is_refused = refusal.reason != PARK_NO_REASON;
 	park.key = job->item.key;
 	park.fingerprint = buf_bytes(&job->fingerprint);
 	park.entity = buf_bytes(&job->own_entity.name);

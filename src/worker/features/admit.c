@@ -56,7 +56,8 @@ static bool has_lost_its_key(struct worker *w, const struct job *job)
 	if (job->origin != ORIGIN_UNKNOWN || !job->route->key.reads_routing_key ||
 		!job->has_handler || (route != NULL && strcmp(route, c->queue) == 0) ||
 		c->dedup != DEDUP_INBOX || job->was_accepted || job->replay.id != 0 ||
-		w->trial.is_on || (job->row.id != 0 && job->lane == LANE_URGENT))
+		w->trial.is_on || job->was_requested ||
+		(job->row.id != 0 && job->lane == LANE_URGENT))
 		return false;
 	w->has_other_origins |= c->topology.n_bindings != 0;
 	if (!w->has_other_origins && w->session.db != NULL && clock_ms() >= w->origins_at_ms) {
@@ -157,6 +158,7 @@ static void park_refused(struct worker *w, struct job *job, const struct refusal
 	struct err ignored;
 	char value[ROUTE_NAME_MAX + 4];
 	park.state = PARK_STATE_FAILED;
+	park.is_refused = true;
 	park.reason = r->reason;
 	park.detail = r->why.text;
 	if (r->reason == PARK_NO_ROUTE) {
@@ -215,6 +217,7 @@ static struct job job_of(const struct due *due)
 		.is_in_queue_order = due->attempts == 1 &&
 			bytes_equal(due->reason, bytes_str(park_reason_name(PARK_REDELIVERED))),
 		.was_accepted = due->was_accepted,
+		.was_requested = due->was_requested,
 		.has_lease = due->has_lease,
 	};
 }
@@ -254,7 +257,7 @@ static bool are_stored(const struct facts *f, const struct due *due)
 {
 	const bool is_same_key =
 		bytes_equal(f->key, due->key) && bytes_equal(f->fingerprint, due->fingerprint);
-	return (f->key.size == 0 || is_same_key) &&
+	return !due->is_unread && (f->key.size == 0 || is_same_key) &&
 		(f->entity.size == 0 || bytes_equal(f->entity, due->entity)) &&
 		(f->not_before_ms == 0 || f->not_before_ms == due->not_before_ms);
 }

@@ -117,6 +117,7 @@ struct job {
 	struct bytes key_for_handler; /* Replaces item.key for the handler, unless empty. */
 	bool was_refused;             /* The service was busy or silent in the last attempt. */
 	bool was_accepted;            /* The message has passed the admission of some release. */
+	bool was_requested;           /* It has not, and an operator has retried or edited it. */
 	bool has_lease;               /* An earlier call has left a row in in_progress. */
 
 	/* In a trial, this stands in for an outside call, which is then not made. */

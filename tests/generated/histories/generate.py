@@ -48,6 +48,9 @@ THEMES = ["debounced routes mixed rush discard", "debounced versions counts rush
           "history erase resends expire drop", "history replay forget corrections",
           "history replay bursts search abandon", "history replay order versions",
           "routes mixed refunds copies aging", "doubts edit corrections failures"]
+# One in seventeen seeds has one of these instead: what is known of a message must outlast its waiting.
+FACT_THEMES = ["delays not_before edit", "delays damage order groups retry discard",
+               "history replay order bursts failures retry"]
 HANDSHAKE_ANSWERS = ["0-busy", "1-busy", "0-reject-spare", "0-retry-spare", "1-fail-spare", "1-retry-spare"]
 
 
@@ -75,6 +78,8 @@ class Generator(random.Random):
             self.features = {name for name, share in FEATURES.items() if self.random() < share / 5}
             self.features |= {"theme", *THEMES[seed // 3 % len(THEMES)].split()}
             self.features -= {"key"} if self.has("resends") else set()
+        if seed % 17 == 16:
+            self.features = {"theme", *FACT_THEMES[seed // 17 % len(FACT_THEMES)].split()}
         self.features.update(needed for name, needed in NEEDS.items() if self.has(name))
         if not self.features & {"failures", "delays", "damage", "theme"}:  # something must make messages wait
             self.features.add(self.choice(["failures", "delays", "damage"]))

@@ -113,6 +113,17 @@ def the_booked_content_is_the_done_one(record: Record) -> Iterator[Violation]:
             yield Violation("{} is done, but the endpoint has booked {}", b, a)
 
 
+def an_edit_keeps_the_time(record: Record) -> Iterator[Violation]:
+    """That holds even if the option not_before has been removed."""
+    for arrival, call in itertools.product(record.arrivals, record.calls):
+        old, new = arrival.replaces, arrival.content
+        if (old and call.content == new and old.at == new.at == "far" and len(record.arrivals_of(new)) == 1 and
+                any(row.awaits_its_time and row.reason == "not_before"
+                    for row in record.before(arrival.begun).rows_of(old)) and
+                not record.commands_on(new, "retry", ended=call.begun)):
+            yield Violation("{} runs before its time, after an edit of {}", new, old)
+
+
 def each_tick_is_sent_once(record: Record) -> Iterator[Violation]:
     """The outbox repeats a message whose confirmation was lost in a kill."""
     for tick in record.ticks_due:
@@ -121,4 +132,5 @@ def each_tick_is_sent_once(record: Record) -> Iterator[Violation]:
 
 
 RULES = [debounce_folds_only_neighbours, turns_are_kept, commands_reach_the_backlog, what_waits_runs_or_shows,
-         parked_keys_do_not_expire, the_booked_content_is_the_done_one, each_tick_is_sent_once]
+         parked_keys_do_not_expire, the_booked_content_is_the_done_one, an_edit_keeps_the_time,
+         each_tick_is_sent_once]

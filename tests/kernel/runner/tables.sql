@@ -19,7 +19,7 @@ INSERT INTO script.watched VALUES
   ('inbox', 'key_text(r.key)', '{"key": null, "at": "now", "fingerprint": null}', true),
   ('result', 'key_text(r.key)', '{"key": null, "at": "now"}', true),
   ('parked', 'r.id', '{"id": null, "token": null, "uid": "*", "parked_at": "now", "changed_at": "now", "queue": "q",
-    "exchange": "x", "routing_key": "k", "rules": "1", "lane": "retry", "last_outcome": "none"}', true),
+    "exchange": "x", "routing_key": "k", "rules": "1", "lane": "retry", "last_outcome": "none", "admission": "passed"}', true),
   ('parked_chunk', 'r.parked || ''.'' || r.seq', '{"parked": null, "seq": null}', false),
   ('started', 'key_text(r.key)', '{"key": null, "at": "now", "life": null}', true),
   ('in_progress', 'key_text(r.key)', '{"key": null, "token": null}', true),
@@ -51,7 +51,8 @@ BEGIN
       jsonb_strip_nulls(p_value -> 0) - '{at, host, attempt, reason, detail}'::text[]) k), '');
   ELSIF v IS NULL OR v = '\x' THEN
     RETURN CASE WHEN v IS NULL THEN 'null' ELSE '' END;
-  ELSIF p_column IN ('token', 'run_token', 'tokens', 'backend', 'life') OR p_column IN ('uid', 'mark') AND length(v) > 6 THEN
+  ELSIF p_column IN ('token', 'run_token', 'tokens', 'backend', 'life', 'own_place') OR
+    p_column IN ('uid', 'copy_uid', 'mark') AND length(v) > 6 THEN
     RETURN '*';
   ELSIF v LIKE '\\x%' THEN
     v := CASE WHEN p_column IN ('key', 'entity', 'group_name', 'original_key') THEN key_text(v::bytea)
@@ -65,7 +66,8 @@ BEGIN
   RETURN (
     SELECT string_agg(c.key || '=' || v, ' ' ORDER BY array_position('{key, state, reason, attempts}', c.key), c.key)
     FROM jsonb_each(p_new) c, script.shown(c.key, c.value) v
-    WHERE CASE WHEN p_old IS NOT NULL THEN c.value <> p_old -> c.key
+    WHERE CASE WHEN p_old IS NOT NULL THEN c.value <> p_old -> c.key AND
+        (c.key, p_old -> c.key, c.value) <> ('admission', 'null', '"passed"')
       ELSE c.value NOT IN ('null', '0', 'false', '""', '"\\x"') AND (c.key, c.value) <> ('consumer', '1') END AND
       (p_old IS NOT NULL OR NOT p_usual ? c.key OR p_usual ->> c.key <> v));
 END $$;
