@@ -6,7 +6,8 @@ GRANT USAGE ON SCHEMA @schema@ TO @role@;
 GRANT SELECT ON ALL TABLES IN SCHEMA @schema@ TO @role@;
 GRANT UPDATE ON @schema@.consumer, @schema@.consumer_entry TO @role@;
 GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token, changed_at, entry,
-  not_before, is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by) ON @schema@.parked TO @role@;
+  not_before, is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by, admission)
+  ON @schema@.parked TO @role@;
 GRANT INSERT, DELETE ON @schema@.outbox, @schema@.outbox_delayed TO @role@;
 GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress, @schema@.entity, @schema@.stream TO @role@;
 GRANT INSERT ON @schema@.group_turn TO @role@;
@@ -38,6 +39,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.history_chart, @schema@.message_chain, @schema@.chain_cause, @schema@.chain_effects,
   @schema@.leave_trace, @schema@.describe_database, @schema@.pending_work, @schema@.adopt_database, @schema@.resolve_gaps,
   @schema@.recovery_facts, @schema@.find_lacking, @schema@.recover_messages,
+  @schema@.admission_of, @schema@.damaged_copies, @schema@.is_unsearchable_with, @schema@.unsearchable_with,
   @schema@.retry_message, @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),
   @schema@.accept_consumer(text, text, text, text, text, text)
   TO @role@;

@@ -215,6 +215,25 @@ static void report(const struct ctl *ctl, struct erased *e, bool is_dry)
 	buf_done(&e->left);
 }
 
+/* The value may mean something else in such a body, so the message is only named. */
+static void warn_of_unsearchable(struct erase *e)
+{
+	static const char sql[] = "SELECT count(*), array_to_string((array_agg(id))[:20], ', ') "
+				  "FROM @.unsearchable_with($1) id";
+	while (selection_next_database(&e->selection)) {
+		AUTO(free) char *json = selection_json(&e->selection, false);
+		AUTO(result) struct db_result *res =
+			selection_run(&e->selection, sql, VALUES(value_text(json)));
+		if (number(res, 0) != 0)
+			(void)fprintf(stderr,
+				"warning: %s parked messages have the value in their text, but "
+				"have no "
+				"search value, and may be damaged: %s\ncheck them with inboxctl "
+				"parked show, and erase them by --key or --text\n",
+				ctl_text(res, 0, 0), ctl_text(res, 0, 1));
+	}
+}
+
 static int erase(struct ctl *ctl)
 {
 	struct erase *e = (struct erase *)ctl;
@@ -239,6 +258,8 @@ static int erase(struct ctl *ctl)
 	}
 	const bool is_complete = done.left.size == 0;
 	report(ctl, &done, false);
+	if (ctl->n_operands != 0 && !e->only_history)
+		warn_of_unsearchable(e);
 	return is_complete ? EX_OK : CTL_NO;
 }
 

@@ -123,6 +123,17 @@ static void add_names(struct ctl *ctl, const char *sql, struct buf *names)
 			buf_addf(names, "%s%s ", names->size == 0 ? " " : "", ctl_text(res, i, 0));
 }
 
+/* A database that has only an outbox does not know where its messages have their values. */
+static void add_sources(struct selection *s)
+{
+	AUTO(result) struct db_result *res = ctl_query(&s->ctl,
+		"SELECT DISTINCT json_build_array(name, source)::text FROM @.search_view", 0, NULL,
+		false);
+	for (size_t i = 0; i < db_result_rows(res); i++)
+		buf_addf(
+			&s->sources, "%s%s", s->sources.size != 0 ? ", " : "", ctl_text(res, i, 0));
+}
+
 /* The records of a consumer that was removed outlast its rules. */
 static void add_recorded_name(struct ctl *ctl, const char *operand, struct buf *names)
 {
@@ -161,6 +172,8 @@ void selection_check(struct selection *s)
 		selection_require_one_database(s);
 	while (selection_next_database(s)) {
 		add_names(ctl, "SELECT name FROM @.search_view ORDER BY 1", &names);
+		if (ctl->n_operands != 0 && s->next_database != SIZE_MAX)
+			add_sources(s);
 		for (int i = 0; i < ctl->n_operands; i++)
 			add_recorded_name(ctl, ctl->operands[i], &names);
 		add_names(ctl,
@@ -201,6 +214,8 @@ char *selection_json(struct selection *s, bool is_as_typed)
 		add_member(&out, name, ctl->operands[i] + strlen(name) + 1);
 	}
 	buf_add_str(&out, ctl->n_operands != 0 ? "}" : "");
+	if (s->sources.size != 0 && !is_as_typed)
+		buf_addf(&out, ", \"sources\": [%s]", buf_str(&s->sources));
 	add_member(&out, "consumer", s->consumer);
 	add_member(&out, "key", s->key);
 	add_member(&out, "route", s->route);

@@ -13,6 +13,7 @@
 -- among      the ids of the only rows that may match, for each table: see erase_steps
 -- in_history true leaves out all other tables
 -- erased     false leaves out erased messages
+-- sources    [name, source] of history.search in other databases, by which messages in the outbox match, too
 -- outbox_rows  so many rows of each table of the outbox are read; 0 means all, and the default is 5000
 
 -- ---- terms
@@ -146,7 +147,7 @@ CREATE OR REPLACE FUNCTION @schema@.read_selection(p_selection jsonb,
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_members CONSTANT text[] :=
-    '{values, key, consumer, route, outcome, build, since, until, text, id, before, in_history, erased, outbox_rows, among}';
+    '{values, key, consumer, route, outcome, build, since, until, text, id, before, in_history, erased, outbox_rows, among, sources}';
 BEGIN
   IF jsonb_typeof(p_selection) IS DISTINCT FROM 'object' OR p_selection - c_members <> '{}' OR
     p_selection <> jsonb_strip_nulls(p_selection) THEN
@@ -255,7 +256,8 @@ DECLARE
   c_argument CONSTANT text := substr(p_source, strpos(p_source, ':') + 1);
 BEGIN
   RETURN p_value = CASE split_part(p_source, ':', 1)
-    WHEN 'json' THEN convert_from(p_body, 'UTF8')::json #>> (string_to_array(c_argument, '/'))[2:]
+    WHEN 'json' THEN convert_from(p_body, 'UTF8')::json #>> ARRAY(
+      SELECT replace(replace(s, '~1', '/'), '~0', '~') FROM unnest((string_to_array(c_argument, '/'))[2:]) s)
     WHEN 'header' THEN p_properties -> 'headers' ->> c_argument
     WHEN 'routing_key' THEN p_routing_key
     ELSE p_properties ->> c_argument END;
@@ -292,7 +294,9 @@ BEGIN
   END IF;
   SELECT 'outbox', coalesce(p_selection -> 'values', '{}'), false INTO r.state, r.search, r.is_match;
   FOR r.at, r.kind, r.id, r.detail, r.exchange, r.routing_key, r.next_at IN
-    WITH sources AS MATERIALIZED (SELECT DISTINCT x.name, x.source FROM @schema@.search_view x)
+    WITH sources AS MATERIALIZED (
+      SELECT x.name, x.source FROM @schema@.search_view x UNION
+      SELECT x ->> 0, x ->> 1 FROM jsonb_array_elements(p_selection -> 'sources') x)
     SELECT o.at, o.kind, o.id, o.error, o.exchange, o.routing_key, o.next_at FROM @schema@.outbox_rows(p_most) o
     WHERE o.at >= s.since AND o.at < s.until AND (s.text IS NULL OR @schema@.has_text(o.body, s.text, s.pattern)) AND
       CASE WHEN p_selection ?| '{values, text}' THEN (o.history = ANY (p_known)) IS NOT TRUE
@@ -349,9 +353,45 @@ BEGIN
     WHERE c_first IS NOT NULL AND h.terms @> ARRAY[':replays=' || c_first] UNION ALL
     SELECT 'parked', p.id FROM @schema@.parked p
     WHERE p.replay = ANY (ARRAY(SELECT r.id FROM @schema@.replay r)) AND p.replay_of = c_first UNION ALL
-    SELECT 'parked', p.original FROM @schema@.parked p WHERE p_kind = 'parked' AND p.id = p_id OFFSET 0) m (kind, id),
+    SELECT 'parked', p.original FROM @schema@.parked p WHERE p_kind = 'parked' AND p.id = p_id UNION ALL
+    SELECT 'parked', p.id FROM @schema@.parked p
+    WHERE p_kind = 'history' AND p.copy_uid = (SELECT h.uid FROM @schema@.history h WHERE h.id = p_id) OFFSET 0) m (kind, id),
     @schema@.timeline_row(m.kind, m.id) v
   WHERE m.id IS NOT NULL AND (m.kind, m.id) <> (p_kind, p_id);
+END $$;
+
+-- Returns whether a body has all the values of a selection as text, although the message has none of them as a search value.
+-- That is so if the body is damaged.
+CREATE OR REPLACE FUNCTION @schema@.is_unsearchable_with(p_terms text[], p_body bytea, p_values jsonb) RETURNS boolean
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT CASE WHEN NOT @schema@.term_values(p_terms) ?| ARRAY(SELECT jsonb_object_keys(p_values)) THEN (
+    SELECT bool_and(@schema@.has_text(p_body, convert_to(v.value, 'UTF8'), @schema@.escaped_pattern(v.value)))
+    FROM jsonb_each_text(p_values) v) END
+$$;
+
+-- Returns such parked messages with the key of a match, as after a publisher has sent a correction.
+CREATE OR REPLACE FUNCTION @schema@.damaged_copies(p_match @schema@.timeline_view, p_values jsonb)
+RETURNS SETOF @schema@.timeline_view
+LANGUAGE plpgsql STABLE ROWS 1 SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+BEGIN
+  RETURN QUERY SELECT v.* FROM (
+    SELECT h.consumer, h.key FROM @schema@.history h WHERE p_match.kind = 'history' AND h.id = p_match.id UNION ALL
+    SELECT p.consumer, p.key FROM @schema@.parked p WHERE p_match.kind = 'parked' AND p.id = p_match.id OFFSET 0) m, LATERAL (
+    SELECT p.id FROM (SELECT * FROM @schema@.parked x WHERE x.consumer = m.consumer AND x.key = m.key OFFSET 0) p
+    WHERE @schema@.is_unsearchable_with(p.terms, p.body, p_values) OFFSET 0) d, @schema@.timeline_row('parked', d.id) v;
+END $$;
+
+-- Returns the ids of such messages that have failed or were discarded.  Only a person can tell whether they are meant.
+CREATE OR REPLACE FUNCTION @schema@.unsearchable_with(p_selection jsonb) RETURNS SETOF bigint
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  RETURN QUERY SELECT p.id FROM @schema@.consumer c, LATERAL (
+    SELECT x.id, x.terms, x.body FROM @schema@.parked x
+    WHERE x.consumer = c.id AND x.state <> 'discarded' AND x.state <> 'waiting' UNION ALL
+    SELECT x.id, x.terms, x.body FROM @schema@.parked x WHERE x.consumer = c.id AND x.state = 'discarded' OFFSET 0) p
+  WHERE c.name IN (SELECT s.consumer FROM @schema@.search_view s WHERE p_selection -> 'values' ? s.name) AND
+    c.name = coalesce(@schema@.identity_of(p_selection ->> 'consumer'), c.name) AND
+    @schema@.is_unsearchable_with(p.terms, p.body, p_selection -> 'values') ORDER BY 1;
 END $$;
 
 -- Returns the unsent messages of p_causes, and of messages with the search values p_terms, among p_most rows of each table of the
@@ -445,6 +485,10 @@ BEGIN
       (NOT p_selection ? 'build' OR p_selection ->> 'build' IN (f.build, f.version)) AND
       (s.consumer IS NULL OR f.consumer = (SELECT c.name FROM @schema@.consumer c WHERE c.id = s.consumer))
     LIMIT p_most_related);
+  IF c_is_wide AND s.terms IS NOT NULL AND NOT p_selection ?| '{outcome, build}' THEN
+    v_related := v_related || ARRAY(
+      SELECT f FROM unnest(v_rows) m, @schema@.damaged_copies(m, p_selection -> 'values') f LIMIT p_most_related);
+  END IF;
   v_related := v_related || ARRAY(
     WITH RECURSIVE same AS (
       SELECT f.* FROM unnest(v_rows || v_related) m, @schema@.same_content(m.kind, m.id) f

@@ -1,7 +1,11 @@
 # SPDX-License-Identifier: MIT
 """Tests inboxctl erase."""
-from shop import PUBLISHING, Shop, and_call, statement
+import json
 
+from harness import query
+from shop import HISTORY, PUBLISHING, Shop, and_call, statement
+
+GOOD = json.dumps({"id": "a", "tenant": "SECRET", "n": 0, "sleep": 0})
 EVERYWHERE = {
     "outbox": True, "not_before": "json:/at", "dead_letter": {"exchange": "missing"},
     "options": {"result": True} | statement(
@@ -70,6 +74,48 @@ class Erase(Shop):
         planned = self.json("erase", "tenant=a", "--dry-run", "--timeout", "1m")
         self.assertEqual(planned["history"], 500)
         self.assertEqual(self.json("erase", "tenant=a", "--yes", "--timeout", "1m"), planned | {"dry_run": False})
+
+    def park_damaged(self, key):
+        self.site.publish("q", GOOD[:-1], message_id=key)
+        self.stored()
+
+    def test_a_damaged_message_is_erased_with_its_edited_copy(self):
+        self.start(key="json:/id")
+        self.park_damaged("a")
+        file = self.site.directory / "edited"
+        for body in GOOD[1:], GOOD:
+            file.write_text(body)
+            self.ctl("parked", "edit", str(self.site.value("SELECT max(id) FROM messaging.parked")), file, "--body")
+            self.drained()
+        self.assertEqual(self.find("tenant=SECRET", columns=["state"]), [("discarded",), ("discarded",), ("done",)])
+        self.assertEqual(self.ctl("erase", "tenant=SECRET", "--yes").stderr, "")
+        self.assertFalse(self.is_stored("SECRET"))
+
+    def test_a_damaged_message_is_erased_with_its_correction_and_any_other_is_named(self):
+        self.start()
+        for key in "ab":
+            self.park_damaged(key)
+        self.site.publish("q", GOOD, message_id="a")
+        self.drained()
+        self.assertRegex(self.ctl("erase", "tenant=SECRET", "--yes").stderr, r"warning: 1 parked .*: 2\n")
+        self.ctl("erase", "--key", "b", "--yes")
+        self.assertFalse(self.is_stored("SECRET"))
+
+    def test_a_database_with_only_an_outbox_is_searched_by_the_sources_of_the_others(self):
+        self.start(history=HISTORY | {"search": {"tenant": "json:/a~1b"}})
+        other = self.site.conninfo(dbname=self.site.create_database("_other"))
+        config = self.site.configure({"database": None, "databases": {
+            "default": {"conninfo": self.site.conninfo()}, "other": {"conninfo": other, "outbox": True}},
+            "consumers": {"c": {"queue": "q", "database": "default", **EVERYWHERE, "handler": "sql"}}}, name="two")
+        self.site.ctl("migrate", "--database", "other", config=config)
+        session = self.site.connect(dbname=self.site.name + "_other")
+        for tenant in "SECRET", "OTHER":
+            query(session, "SELECT messaging.set_timeout(%s, '1 h', '', 'mail', %s::text)",
+                  tenant.lower(), json.dumps({"a/b": tenant}))
+        left = self.site.ctl("erase", "tenant=SECRET", "--yes", config=config, status=1)
+        self.assertIn("1 in the outbox that", left.stdout)
+        self.site.ctl("erase", "tenant=SECRET", "--yes", "--outbox", config=config)
+        self.assertEqual(query(session, "SELECT name FROM messaging.outbox_delayed"), [("other",)])
 
     def test_a_key_is_erased_without_a_history(self):
         self.start(**EVERYWHERE, history=None)
