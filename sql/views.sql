@@ -161,7 +161,9 @@ CREATE OR REPLACE VIEW @schema@.replay_view AS
       count(*) FILTER (WHERE p.next_at IS NOT NULL AND (p.last_outcome = 'none' OR p.crashes > 0)) AS queued,
       count(*) FILTER (WHERE p.state = 'discarded') AS discarded,
       count(*) FILTER (WHERE p.state <> 'discarded' AND (p.state <> 'waiting' OR p.last_outcome <> 'none')) AS failed
-    FROM @schema@.parked p WHERE p.replay = r.id) n;
+    FROM (
+      SELECT * FROM @schema@.parked x WHERE x.replay = r.id AND x.replay_of = ANY (r.left_behind) UNION ALL
+      SELECT * FROM @schema@.parked x WHERE x.replay = r.id AND x.replay_of >= r.scan_from) p) n;
 
 -- What the janitor measures for metrics.  `queued` are those of the `delayed` messages that do not wait for a time.
 CREATE OR REPLACE VIEW @schema@.parked_count_view AS

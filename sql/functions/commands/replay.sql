@@ -54,6 +54,25 @@ BEGIN
   END IF;
 END $$;
 
+-- Raises an error if another replay has parked some of the remaining messages of p_replay, and these would still run, or
+-- hold back their entities.  A failed message would be retried to let p_replay go on, and so run twice.
+CREATE OR REPLACE FUNCTION @schema@.refuse_overlap(p_consumer integer, p_replay integer) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  v_other record;
+BEGIN
+  SELECT r.id, count(*) AS messages INTO v_other FROM @schema@.replay r, LATERAL (
+    SELECT p.replay_of FROM @schema@.parked p
+    WHERE p.replay = r.id AND (p.state || '' = 'waiting' OR p.entity IS NOT NULL AND p.state || '' <> 'discarded') OFFSET 0) p
+  WHERE r.consumer = p_consumer AND r.id <> p_replay AND
+    (SELECT true FROM @schema@.replay_item i WHERE i.replay = p_replay AND i.history = p.replay_of)
+  GROUP BY r.id ORDER BY r.id LIMIT 1;
+  IF FOUND THEN
+    RAISE EXCEPTION 'replay % still has % of these messages parked: retry or discard them first; inboxctl parked list shows them',
+      v_other.id, v_other.messages USING ERRCODE = 'object_in_use';
+  END IF;
+END $$;
+
 -- Begins a replay of the messages up to p_last_id that plan_replay has counted, and returns its id.  If the request has a
 -- later replay than p_after, it returns that one instead, so that a repeated command repeats no message.
 CREATE OR REPLACE FUNCTION @schema@.start_replay(
@@ -76,6 +95,7 @@ BEGIN
   INSERT INTO @schema@.replay_item (replay, history) SELECT v_id, h.id FROM @schema@.select_replayable(p_selection) h
   WHERE h.consumer = c_consumer AND NOT h.is_erased AND NOT (p_skips_caused AND h.is_caused) AND h.id <= p_last_id;
   GET DIAGNOSTICS v_messages = ROW_COUNT;
+  PERFORM @schema@.refuse_overlap(c_consumer, v_id);
   UPDATE @schema@.replay r SET messages = v_messages, unparked = v_messages WHERE r.id = v_id;
   PERFORM @schema@.record_action('replay', c_consumer, p_detail => concat_ws('; ',
     format('replay %s: %s messages', v_id, v_messages), CASE WHEN p_sends THEN 'with follow-ups' END,
@@ -95,7 +115,7 @@ BEGIN
     known_failures = (SELECT v.failed FROM @schema@.replay_view v WHERE v.id = p_replay)
   WHERE r.id = p_replay AND (r.stopped_at IS NOT NULL OR NOT r.effects @> p_effects) RETURNING r.consumer INTO v_consumer;
   IF FOUND THEN
-    PERFORM @schema@.refuse_second_replay(v_consumer, p_replay);
+    PERFORM @schema@.refuse_second_replay(v_consumer, p_replay), @schema@.refuse_overlap(v_consumer, p_replay);
     PERFORM @schema@.record_action('replay', v_consumer, p_detail => concat_ws('; ', format('replay %s: resumed', p_replay),
       'with the effects of ' || nullif(array_to_string(p_effects, ', '), '')));
   END IF;

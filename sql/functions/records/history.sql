@@ -164,8 +164,10 @@ BEGIN
         unnest(p_replays_of) replay_of, unnest(p_uids) uid) t
     WHERE keep > 0));
   IF p_replays IS NOT NULL THEN
+    -- Under an old snapshot each update passes all versions of its row, so every thousand messages get other rows.
     INSERT INTO @schema@.replay_count AS c
-    SELECT t.replay, pg_backend_pid(), count(*) FILTER (WHERE coalesce(t.flags, 0) & 6 = 0),
+    SELECT t.replay, pg_backend_pid() # (SELECT hashint8(r.unparked / 1000) FROM @schema@.replay r WHERE r.id = t.replay),
+      count(*) FILTER (WHERE coalesce(t.flags, 0) & 6 = 0),
       count(*) FILTER (WHERE t.flags & 2 = 2), count(*) FILTER (WHERE t.flags & 4 = 4)
     FROM unnest(p_replays, p_flags) t (replay, flags) WHERE t.replay <> 0 GROUP BY 1
     ON CONFLICT (replay, backend) DO UPDATE

@@ -14,9 +14,31 @@ RETURN '\x01' || convert_to(format('(replay %s of history %s)', p_replay, p_hist
 CREATE OR REPLACE FUNCTION @schema@.replay_queue(p_replay integer)
 RETURNS TABLE (replay_of bigint, token bigint, rules integer, is_untouched boolean, body_size bigint)
 LANGUAGE sql STABLE BEGIN ATOMIC
-  SELECT p.replay_of, p.token, p.rules, p.next_at = p.parked_at, p.body_size FROM @schema@.parked p
-  WHERE p.replay = p_replay AND p.next_at IS NOT NULL AND (p.last_outcome = 'none' OR p.crashes > 0) ORDER BY p.replay_of;
+  SELECT p.replay_of, p.token, p.rules, p.next_at = p.parked_at, p.body_size FROM (
+    SELECT x.* FROM unnest((SELECT r.left_behind FROM @schema@.replay r WHERE r.id = p_replay)) b (history), LATERAL (
+      SELECT * FROM @schema@.parked x WHERE x.replay = p_replay AND x.replay_of = b.history OFFSET 0) x
+    UNION ALL (
+    SELECT * FROM @schema@.parked x
+    WHERE x.replay = p_replay AND x.replay_of >= (SELECT r.scan_from FROM @schema@.replay r WHERE r.id = p_replay)
+    ORDER BY x.replay_of)) p
+  WHERE p.next_at IS NOT NULL AND (p.last_outcome = 'none' OR p.crashes > 0);
 END;
+
+-- Moves scan_from to the first message that is to run.  The caller has locked the replay, and stores the result.
+CREATE OR REPLACE FUNCTION @schema@.advance_replay(INOUT r @schema@.replay)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+DECLARE
+  c_first CONSTANT bigint := greatest(r.scan_from, least(
+    (SELECT q.replay_of FROM @schema@.replay_queue(r.id) q WHERE q.replay_of >= r.scan_from LIMIT 1),
+    (SELECT i.history FROM @schema@.replay_item i WHERE i.replay = r.id AND i.history >= r.scan_from ORDER BY 1 LIMIT 1)));
+BEGIN
+  r.left_behind := ARRAY(
+    SELECT b FROM unnest(r.left_behind) b
+    WHERE (SELECT true FROM @schema@.parked p WHERE p.replay = r.id AND p.replay_of = b LIMIT 1)) || ARRAY(
+    SELECT p.replay_of FROM @schema@.parked p
+    WHERE p.replay = r.id AND p.replay_of >= r.scan_from AND p.replay_of < c_first ORDER BY 1);
+  r.scan_from := c_first;
+END $$;
 
 -- For lock_due: returns the last replay_of in the queue of the consumer's replay that may be taken now.  So the messages run
 -- in their order, in one worker at a time, also if they are stored under different rules.
@@ -45,7 +67,7 @@ DECLARE
   v_consumer integer;
   v_rows     bigint[];
 BEGIN
-  UPDATE @schema@.replay r SET stopped_at = clock_timestamp()
+  UPDATE @schema@.replay r SET stopped_at = clock_timestamp(), scan_from = 0, left_behind = '{}'
   WHERE r.id = p_replay AND r.stopped_at IS NULL AND
     (SELECT v.remaining + v.parked FROM @schema@.replay_view v WHERE v.id = p_replay) > 0
   RETURNING r.consumer INTO v_consumer;
@@ -95,6 +117,7 @@ BEGIN
     PERFORM @schema@.stop_replay(p_replay);
     RETURN;
   END IF;
+  r := @schema@.advance_replay(r);
   r.next_at := greatest(r.next_at, clock_timestamp());
   SELECT CASE WHEN r.next_at > clock_timestamp() + c_ahead THEN 0
       ELSE least(ceil(date_part('epoch', c_ahead) / date_part('epoch', r.spacing)), c_rows) - count(*) END,
@@ -104,7 +127,9 @@ BEGIN
     SELECT n.id FROM (
       SELECT i.history AS id, sum((SELECT length(h.body) FROM @schema@.history h WHERE h.id = i.history))
         OVER (ORDER BY i.history ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before
-      FROM (SELECT x.history FROM @schema@.replay_item x WHERE x.replay = p_replay ORDER BY 1 LIMIT greatest(v_room, 0)) i) n
+      FROM (
+        SELECT x.history FROM @schema@.replay_item x WHERE x.replay = p_replay AND x.history >= r.scan_from
+        ORDER BY 1 LIMIT greatest(v_room, 0)) i) n
     WHERE coalesce(n.before, 0) < v_bytes);
   DELETE FROM @schema@.replay_item i WHERE i.replay = p_replay AND i.history = ANY (v_ids);
   SELECT r.consumer, 'replay', 'replay', '', p_replay INTO m.consumer, m.reason, m.lane, m.fingerprint, m.replay;
@@ -138,7 +163,8 @@ BEGIN
     v_rows := v_rows || m;
   END LOOP;
   PERFORM @schema@.insert_parked(v_rows);
-  UPDATE @schema@.replay x SET next_at = r.next_at, fed_at = clock_timestamp(), unparked = x.unparked - cardinality(v_ids)
+  UPDATE @schema@.replay x SET next_at = r.next_at, fed_at = clock_timestamp(), unparked = x.unparked - cardinality(v_ids),
+    scan_from = r.scan_from, left_behind = r.left_behind
   WHERE x.id = p_replay;
 END $$;
 

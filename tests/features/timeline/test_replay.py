@@ -139,10 +139,26 @@ class Replay(Shop):
         self.send("a", [20])
         self.stored()
         self.site.sql("ALTER TABLE t DROP CONSTRAINT bug")
+        for again in [*ALL, "--again", "1"], ["replay", "tenant=a", "--yes"]:
+            self.assertIn("replay 1 still has 15 of these messages parked", self.ctl(*again, status=None).stderr)
         self.ctl("parked", "retry", "--all", "--yes")
         self.drained()
         self.assert_once(41)
         self.assert_in_order()
+
+    def test_under_an_old_snapshot_it_passes_few_deleted_rows(self):
+        self.start(order={"entity": "json:/tenant"})
+        self.handle_and_undo("a", [0])
+        self.handle("b", range(3000))
+        self.site.sql("DELETE FROM t; ALTER TABLE t ADD CHECK (tenant <> 'a')")
+        holder = self.site.hold_snapshot()
+        self.ctl(*ALL, "--rate", "250/s", status=1)
+        self.assertEqual(self.site.sql("SELECT done, parked FROM messaging.replay_view"), [(3000, 1)])
+        visited = "messaging.visited('parked_replay')"
+        self.site.sql(f"BEGIN; CREATE TEMP TABLE counted AS SELECT {visited}; TABLE messaging.replay_view; "
+                      "SELECT messaging.replay_limit(id, 100) FROM messaging.consumer")
+        self.assertLess(self.site.value(f"SELECT {visited} - visited FROM counted"), 4000)
+        holder.close()
 
     def test_a_failing_replay_stops_and_leaves_deliveries_alone(self):
         self.start(dead_letter={"exchange": "missing"}, breaker={"failures": 3, "pause": "5m"})
