@@ -6,7 +6,8 @@
  * has found no message.  Other scans begin there: see scan_floor in sql/functions/base/schema.sql.
  *
  * A row may appear below the floor, if its transaction commits late.  It is only found later,
- * because the whole scan is repeated.  Without an old snapshot there is no floor. */
+ * because the whole scan is repeated.  In the outbox that would change the order, so its floor
+ * waits for such transactions.  Without an old snapshot there is no floor. */
 #ifndef INBOXD_INBOX_FLOOR_H
 #define INBOXD_INBOX_FLOOR_H
 

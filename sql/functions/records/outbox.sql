@@ -107,6 +107,10 @@ BEGIN
   RETURN p_cause;
 END $$;
 
+-- Returns a time in tenths of a second, which wrap around.
+CREATE OR REPLACE FUNCTION @schema@.tenths_of(p_at timestamptz) RETURNS integer
+LANGUAGE sql STABLE RETURN floor(date_part('epoch', p_at) * 10)::bigint % 2147483648;
+
 -- Publishes a message after the commit of the caller's transaction.  The caller needs no rights on the
 -- tables.  Unless properties has a message_id, one is made here, so that a second copy can be recognized.  Rows with
 -- the same order_key have ids in the order of their commits.  A message with the member "delay" in its properties
@@ -185,6 +189,8 @@ BEGIN
       @schema@.cause_terms(v_cause));
     RETURN;
   END IF;
+  -- The lock tells outbox_floor since when this transaction may have messages, in tenths of a second.
+  PERFORM pg_try_advisory_xact_lock_shared('@schema@.outbox'::regclass::integer, @schema@.tenths_of(now()));
   INSERT INTO @schema@.outbox (broker, order_key, exchange, routing_key, properties, body, writer, is_answer, correlation_id,
     history, cause_terms)
   VALUES (broker, order_key, exchange,

@@ -106,12 +106,19 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.visited_in_outbox() RETURNS bigint
 LANGUAGE sql STABLE RETURN @schema@.visited('outbox_due') + @schema@.visited('outbox_delayed_pkey');
 
--- Returns a new floor for the messages of a broker, and counts the rows that it has visited.
+-- Returns a new floor for the messages of a broker, and counts the rows that it has visited.  The floor stays below each open
+-- transaction that has published, or later messages would overtake its first ones.  The locks are read before the tables.
 CREATE OR REPLACE FUNCTION @schema@.outbox_floor(p_broker text, OUT at bigint, OUT visited bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+DECLARE
+  c_open CONSTANT timestamptz := now() - interval '100 ms' * (
+    SELECT 1 + max(t.age) FROM pg_lock_status() l,
+      LATERAL (SELECT (@schema@.tenths_of(now()) - l.objid::bigint + 2147483648) % 2147483648) t (age)
+    WHERE l.locktype = 'advisory' AND l.classid = '@schema@.outbox'::regclass AND l.objsubid = 2 AND t.age < 1073741824 AND
+      l.database = (SELECT d.oid FROM pg_database d WHERE d.datname = current_database()));
 BEGIN
   visited := @schema@.visited_in_outbox();
-  SELECT @schema@.floor_at(t.at) INTO at FROM (SELECT least(now(),
+  SELECT @schema@.floor_at(t.at) INTO at FROM (SELECT least(now(), c_open,
     (SELECT o.next_at FROM @schema@.outbox o WHERE o.broker = p_broker AND o.next_at <= now() ORDER BY 1 LIMIT 1),
     (SELECT d.due_at FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at <= now() ORDER BY 1 LIMIT 1))
     OFFSET 0) t (at);

@@ -26,6 +26,29 @@ class OldSnapshot(Case):
         self.until("NOT EXISTS (TABLE messaging.outbox) AND NOT EXISTS (TABLE messaging.outbox_lease)")
         self.assertEqual([body for _, _, body in self.site.take("out")], [b"first", b"late", b"behind"])
 
+    def test_the_floor_of_the_outbox_waits_for_a_transaction_that_has_published(self):
+        floor = "SELECT to_timestamp(at / 1000.0) FROM messaging.outbox_floor('default')"
+        late = self.site.connect()
+        query(late, "BEGIN; SELECT messaging.publish('', 'out', 'first')")
+        (written,), = query(late, "SELECT next_at FROM messaging.outbox")
+        self.site.sql("SELECT pg_sleep(0.3)")
+        self.assertLess(self.site.value(floor), written)
+        query(late, "ROLLBACK")
+        self.assertGreater(self.site.value(floor), written)
+
+    def test_the_messages_of_a_long_transaction_keep_their_order(self):
+        self.site.declare("out")
+        self.start(outbox=True)
+        self.site.hold_snapshot()
+        late = self.site.connect()
+        self.site.sql("SELECT messaging.publish('', 'out', '-1')")
+        self.await_floor("outbox_due")
+        for number in range(0, 12, 2):
+            query(late, "BEGIN; SELECT messaging.publish('', 'out', %s::text), pg_sleep(1.4); "
+                        "SELECT messaging.publish('', 'out', %s::text); COMMIT", number, number + 1)
+        self.until("NOT EXISTS (TABLE messaging.outbox)")
+        self.assertEqual([int(body) for _, _, body in self.site.take("out")], [-1, *range(12)])
+
     def test_a_delayed_message_does_not_pass_one_of_its_order_key_below_the_floor(self):
         for body, age in ("first", "1 h"), ("second", "1 s"):
             self.site.sql("INSERT INTO messaging.outbox_delayed (broker, due_at, order_key, exchange, routing_key, "
