@@ -130,6 +130,13 @@ BEGIN
   WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND (x.kind = 'call' OR x.effect = 'none');
 END $$;
 
+-- Returns when the caller's session began, which only its login role may see.
+CREATE OR REPLACE FUNCTION @schema@.logged_in_at() RETURNS timestamptz
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET role = 'none' AS $$
+BEGIN
+  RETURN (SELECT a.backend_start FROM pg_stat_get_activity(pg_backend_pid()) a);
+END $$;
+
 -- Does lease_key for different keys, and revise_lease for calls.  p_locks has their key_lock.  p_parked has the rows of retries,
 -- and is empty for deliveries.  p_backend is NULL for calls, which share the token.  For programs it is the server process that
 -- the caller was told at its login, which shows whether there is a pooler; their tokens are p_token, p_token + 1 and so on.
@@ -154,7 +161,9 @@ BEGIN
   IF p_backend IS NOT NULL THEN
     SELECT now(), CASE p_backend WHEN pg_backend_pid() THEN p_backend ELSE 0 END, @schema@.entity_lease_key(p_entity)
     INTO l.began_at, l.backend, l.entity_key;
-    PERFORM set_config('idle_session_timeout', '0', false) WHERE l.backend <> 0; -- The idle session is a sign of life.
+    IF l.backend <> 0 THEN -- The idle session is a sign of life, even if the clock has been set back to before its login.
+      SELECT greatest(l.began_at, @schema@.logged_in_at()) INTO l.began_at FROM set_config('idle_session_timeout', '0', false);
+    END IF;
   END IF;
   WITH taken AS (
     INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)

@@ -87,6 +87,13 @@ BEGIN
   INTO backends, marked_at, attempt.until FROM @schema@.commit_mark m WHERE m.token = attempt.token;
 END $$;
 
+-- A later session may get the pid of an attempt or of a mark, so their times are compared with the session's start.  This
+-- returns that start, or -infinity if the clock has been set back since, because the session may then be of any age.
+CREATE OR REPLACE FUNCTION @schema@.session_since(p_backend_start timestamptz, p_query_start timestamptz) RETURNS timestamptz
+LANGUAGE sql RETURN CASE
+  WHEN coalesce(p_backend_start, pg_postmaster_start_time()) > least(p_query_start, clock_timestamp()) THEN '-infinity'
+  ELSE coalesce(p_backend_start, pg_postmaster_start_time()) END;
+
 -- Returns false while the worker of an open attempt is alive.  Otherwise it ends the marked sessions, and returns whether
 -- they are gone.  The sessions of a pooler also serve others, so it waits for their transactions instead.  Only the login
 -- role sees when its sessions began; a session of another role counts as alive.
@@ -95,7 +102,7 @@ RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET role 
 BEGIN
   PERFORM pg_stat_clear_snapshot();
   IF p.until > clock_timestamp() AND (p.backend = 0 OR p.backend <> pg_backend_pid() AND EXISTS (
-    SELECT FROM pg_stat_get_activity(p.backend) a WHERE coalesce(a.backend_start, pg_postmaster_start_time()) <= p.began_at))
+    SELECT FROM pg_stat_get_activity(p.backend) a WHERE @schema@.session_since(a.backend_start, a.query_start) <= p.began_at))
   THEN
     RETURN false;
   ELSIF p_backends IS NULL THEN
@@ -107,11 +114,12 @@ BEGIN
         a.query_start >= p.began_at AND least(a.xact_start, a.query_start) <= p.until);
   END IF;
   PERFORM pg_terminate_backend(a.pid, 500) FROM pg_stat_activity a
-  WHERE a.pid = ANY (p_backends) AND a.backend_start <= p_marked_at AND a.usename = session_user;
+  WHERE a.pid = ANY (p_backends) AND a.backend_start IS NOT NULL AND a.usename = session_user AND
+    @schema@.session_since(a.backend_start, a.query_start) <= p_marked_at;
   PERFORM pg_stat_clear_snapshot();
   RETURN NOT EXISTS (
     SELECT FROM pg_stat_activity a
-    WHERE a.pid = ANY (p_backends) AND coalesce(a.backend_start, pg_postmaster_start_time()) <= p_marked_at);
+    WHERE a.pid = ANY (p_backends) AND @schema@.session_since(a.backend_start, a.query_start) <= p_marked_at);
 END $$;
 
 -- Closes an open attempt whose sessions can commit no more, and returns whether it has committed.  If so, it gets p_effect,
@@ -196,7 +204,7 @@ DECLARE
 BEGIN
   FOR r IN
     WITH session AS MATERIALIZED (
-      SELECT a.pid, coalesce(a.backend_start, pg_postmaster_start_time()) AS since FROM pg_stat_get_activity(NULL) a
+      SELECT a.pid, @schema@.session_since(a.backend_start, a.query_start) AS since FROM pg_stat_get_activity(NULL) a
       WHERE a.pid <> pg_backend_pid()),
     lost AS MATERIALIZED (
       SELECT i.key, i.fingerprint, i.token, i.began_at, i.backend, i.until, i.kind FROM @schema@.in_progress i

@@ -440,6 +440,19 @@ class Clock(Case):
         self.assertGreater(known, 0)
         self.assertNotIn("event=history_dropped", shop.log())
 
+    def test_back_to_before_the_login_of_a_worker_whose_program_runs(self):
+        shop = Shop(self, {"real"}).open()
+        shop.server.step_clock(-120)
+        wait_for(lambda: shop.count("messaging.inbox WHERE at < now()"), "a message at the earlier time")
+        with contextlib.closing(connect(shop.conninfo())) as holder:
+            query(holder, "BEGIN; LOCK effects")
+            wait_for(lambda: shop.count("pg_stat_activity WHERE wait_event = 'relation'"), "the program")
+            self.assertEqual({verdict for verdict, in query(
+                holder, "SELECT r.verdict FROM messaging.in_progress i, "
+                "messaging.review_attempt(i.consumer, i.key, i.fingerprint, true) r")}, {"busy"})
+        shop.server.step_clock(0)
+        self.judge(shop)
+
     def test_behind(self):
         shop = self.step(-30 * DAY_S)
         shop.server.step_clock(0)
