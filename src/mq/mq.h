@@ -145,6 +145,10 @@ enum rc mq_ensure_queue(struct mq_conn *c, const char *queue,
 	const struct config_topology *topology, bool *ret_is_new, struct err *err) MUST_CHECK;
 enum rc mq_bind(struct mq_conn *c, const char *queue, const struct config_binding *b,
 	struct err *err) MUST_CHECK;
+/* Repeats a binding without waiting.  The broker makes it before it routes the next message.  A
+ * refusal closes the channel, so that message is not confirmed. */
+enum rc mq_bind_ahead(struct mq_conn *c, const char *queue, const struct config_binding *b,
+	struct err *err) MUST_CHECK;
 void mq_log_new_queue(const char *queue, bool has_existed);
 /* Grows whenever the channel is opened. */
 uint32_t mq_channels_opened(const struct mq_conn *c);

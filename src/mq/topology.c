@@ -136,6 +136,16 @@ enum rc mq_bind(
 		what, err);
 }
 
+enum rc mq_bind_ahead(
+	struct mq_conn *c, const char *queue, const struct config_binding *b, struct err *err)
+{
+	amqp_queue_bind_t m = mq_bind_method(queue, b);
+	m.nowait = 1;
+	if (!c->is_channel_open && !c->is_lost)
+		return err_set(err, RC_RETRY, "the channel is closed");
+	return mq_send_method(c, MQ_CHANNEL, AMQP_QUEUE_BIND_METHOD, &m, err);
+}
+
 enum rc mq_declare(struct mq_conn *c, const char *queue, const struct config_topology *topology,
 	struct err *err)
 {

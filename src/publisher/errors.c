@@ -22,6 +22,10 @@ enum refusal_cause errors_cause(struct bytes error)
 		{"403 ACCESS_REFUSED - access to exchange ", REFUSAL_EXCHANGE},
 		{"403 ACCESS_REFUSED - write access to exchange ", REFUSAL_EXCHANGE},
 		{"403 ACCESS_REFUSED - cannot publish to internal exchange ", REFUSAL_EXCHANGE},
+		/* These three refuse a consumer's binding. */
+		{"403 ACCESS_REFUSED - read access to exchange ", REFUSAL_EXCHANGE},
+		{"403 ACCESS_REFUSED - access to queue ", REFUSAL_EXCHANGE},
+		{"403 ACCESS_REFUSED - write access to queue ", REFUSAL_EXCHANGE},
 		{"403 ACCESS_REFUSED - access to topic ", REFUSAL_ROUTING_KEY},
 		{"403 ACCESS_REFUSED - write access to topic ", REFUSAL_ROUTING_KEY},
 	};

@@ -56,7 +56,7 @@ struct publisher {
 	/* The members below describe the consumers' bindings (topology.c). */
 	const struct config *config; /* Its consumers have only a queue and a topology. */
 	uint64_t declared_ms, declare_at_ms;
-	struct buf unbound; /* Lists the exchanges of failed bindings, each with a NUL. */
+	struct buf bound; /* Lists the exchanges bound since the last wait, each with a NUL. */
 
 	struct schedule *schedules; /* The publisher owns the array. */
 	size_t n_schedules;
@@ -78,13 +78,15 @@ enum rc publisher_last_poll(struct publisher *p, struct err *err) MUST_CHECK;
 
 /* ---- topology.c ------------------------------------------------------------------------------ */
 
-/* Declares on a new connection, from time to time, and after topology_doubt.  The connection must
- * be open, and may be lost. */
+/* Declares on a new connection, from time to time, and after topology_doubt.  The connection may
+ * be lost. */
 void topology_declare_if_due(struct publisher *p);
+/* Precedes messages that are sent without a pause.  It may wait for the broker, and lose it. */
+void topology_begin_run(struct publisher *p);
+/* Repeats the bindings of an exchange in front of its first message of such a run. */
+enum rc topology_bind_ahead(struct publisher *p, struct bytes exchange, struct err *err) MUST_CHECK;
 /* Notes that a message has failed, perhaps because the broker has forgotten something. */
 void topology_doubt(struct publisher *p);
-/* Returns whether a consumer would miss the messages of this exchange. */
-bool topology_is_unbound(const struct publisher *p, struct bytes exchange);
 
 /* ---- schedules.c ----------------------------------------------------------------------------- */
 

@@ -97,7 +97,7 @@ int publisher_main(const struct config *config, int wake_fd, struct spans spans,
 	run(&p);
 	finish(&p);
 	free(p.schedules);
-	buf_done(&p.unbound);
+	buf_done(&p.bound);
 	db_conn_close(p.outbox.db);
 	lineage_done(&p.outbox.lineage);
 	confirms_done(&p.confirms);

@@ -93,6 +93,8 @@ static bool publish(struct publisher *p, const struct outbox_message *m)
 	FAULT("before-publish");
 	enum rc rc = encode_properties(m, &properties, &err);
 	struct open_span *span = rc == RC_OK ? begin_span(p, m, &properties) : NULL;
+	if (rc == RC_OK)
+		rc = topology_bind_ahead(p, m->exchange, &err);
 	if (rc == RC_OK && m->is_answer)
 		rc = mq_answer(p->mq, m->routing_key, buf_bytes(&properties), m->body, &err);
 	else if (rc == RC_OK)
@@ -115,11 +117,13 @@ static bool publish_alone(struct publisher *p, const struct outbox_message *m)
 {
 	const uint32_t channel = p->channels;
 	broker_await_answers(p);
+	topology_begin_run(p);
 	if (channel != p->channels || !broker_may_publish(p))
 		return false;
 	if (!publish(p, m))
 		return true;
 	broker_await_answers(p);
+	topology_begin_run(p);
 	if (channel == p->channels && broker_may_publish(p))
 		destinations_note_taken(&p->destinations, destination_of(m));
 	return true;
@@ -128,6 +132,7 @@ static bool publish_alone(struct publisher *p, const struct outbox_message *m)
 void send_taken(struct publisher *p, const struct outbox_taken *taken, uint64_t until_ms)
 {
 	uint32_t channel = p->channels, n_alone = 0;
+	topology_begin_run(p);
 	topology_declare_if_due(p);
 	if (p->mq == NULL)
 		return;
@@ -146,11 +151,7 @@ void send_taken(struct publisher *p, const struct outbox_taken *taken, uint64_t 
 		outbox_read(taken->rows, i, &m);
 		const enum sending sending = destinations_choose(&p->destinations,
 			destination_of(&m), errors_cause(m.error), now_ms, &error);
-		if (topology_is_unbound(p, m.exchange)) {
-			(void)add_confirm(p, &m, 0,
-				"not sent: the exchange is missing, or a consumer's queue "
-				"cannot be bound to it");
-		} else if (sending == SEND_TOGETHER) {
+		if (sending == SEND_TOGETHER) {
 			(void)publish(p, &m);
 		} else if (sending == SEND_NOT) {
 			(void)add_confirm(p, &m, 0, error);

@@ -4,7 +4,6 @@ import json
 import os
 import re
 import shlex
-import time
 import unittest
 from unittest import mock
 
@@ -80,16 +79,29 @@ class Topology(unittest.TestCase):
         bank.publish("paid", "x", exchange="events", message_id="x")
         self.assert_each_has(2)
 
-    def test_events_reach_all_soon_after_an_exchange_was_replaced(self):
+    def test_events_reach_all_right_after_an_exchange_was_replaced(self):
         bank = self.bank
-        for count in range(2, 5):
-            bank.bind("another_service", "other")
+        bank.bind("another_service", "other")
+        for _ in range(10):
             bank.channel.exchange_delete("events")
             bank.channel.exchange_declare("events", "topic", durable=True)
             bank.channel.queue_bind("another_service", "events", "#")
-            time.sleep(1.5)
             self.write_events(1)
-            self.assert_each_has(count)
+            bank.wait_for(lambda: bank.count("messaging.outbox") == 0, "an empty outbox")
+        self.assert_each_has(11)
+
+    def test_events_wait_while_a_queue_cannot_be_bound(self):
+        bank = self.bank
+
+        def permit(writing):
+            console(f'rabbit_auth_backend_internal:set_permissions(<<"inboxd">>, <<"{bank.name}">>, '
+                    f'<<".*">>, <<"{writing}">>, <<".*">>, <<"test">>)')
+        permit("^(events|s[012])$")
+        bank.to_broker.cut()  # An open channel remembers its permissions.
+        self.write_events(EVENTS)
+        bank.wait_for(lambda: bank.count("messaging.outbox WHERE error ~ '^403 .*s3'") == EVENTS, "refusals")
+        permit(".*")
+        self.assert_each_has(1 + EVENTS)
 
     def test_the_queue_of_a_paused_consumer_comes_back(self):
         bank = self.bank
