@@ -91,10 +91,10 @@ static void apply(struct ctl *ctl, const struct migrate_order *order)
 {
 	AUTO(buf) struct buf schema = {0};
 	struct err err;
-	size_t applied = 0;
-	if (migrate_run(ctl->db, order, &applied, &err) != RC_OK)
+	struct migrate_result done = {0};
+	if (migrate_run(ctl->db, order, &done, &err) != RC_OK)
 		fail_order(ctl, order, &err);
-	if (applied == migrations_newest() && order->n_grants == 0)
+	if (done.applied == migrations_newest() && order->n_grants == 0)
 		(void)fprintf(stderr,
 			"if other roles than its owner use the schema, give them their rights by "
 			"the --grant options\n");
@@ -102,9 +102,9 @@ static void apply(struct ctl *ctl, const struct migrate_order *order)
 		json_add_string(&schema, bytes_str(order->schema));
 	else
 		buf_add_str(&schema, order->schema);
-	(void)printf(ctl->json ? "{\"schema\": %s, \"version\": %u, \"applied\": %zu}\n"
-			       : "schema %s is at version %u (%zu applied now)\n",
-		buf_str(&schema), migrations_newest(), applied);
+	(void)printf(ctl->json ? "{\"schema\": %s, \"version\": %u, \"applied\": %u}\n"
+			       : "schema %s is at version %u (%u applied now)\n",
+		buf_str(&schema), done.version, done.applied);
 }
 
 static int run(struct ctl *ctl)

@@ -213,7 +213,7 @@ void try_database_migrate(const struct ctl *ctl, const struct config_database *d
 	struct db_conn *db = log_in(ctl, database);
 	struct db_schema_choice schema;
 	struct err err;
-	size_t applied;
+	struct migrate_result applied;
 	if (db_schema_choose(db, database->schema, &schema, &err) != RC_OK ||
 		migrate_run(db,
 			&(struct migrate_order){.schema = schema.name, .script = schema.script},

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "base/fd.h"
@@ -28,7 +29,7 @@ enum { CONVERTED_VERSION = 2 };
 /* The tables that migrations alter, in the order in which the claims of daemons lock them. */
 #define ALTERED                                                                              \
 	"stream in_progress commit_mark parked consumer outbox outbox_delayed action rules " \
-	"replay history group_turn due_batch"
+	"replay history group_turn due_batch migration"
 #define CONVERTED "inbox parked consumer consumer_entry outgoing guard"
 
 static bool is_first_schema(const struct migrate_row *row)
@@ -91,10 +92,12 @@ struct target {
 	struct buf *script; /* NULL: the parts are executed */
 	struct script_progress *progress;
 	const char *schema;
-	bool has_table;            /* the table migration */
-	bool needs_conversion;     /* it is the first release's */
-	uint32_t applied;          /* the newest migration */
-	bool has_definitions;      /* the functions and views of this program */
+	bool has_table;        /* the table migration */
+	bool needs_conversion; /* it is the first release's */
+	uint32_t applied;      /* the newest migration */
+	bool has_definitions;  /* the functions and views of this program */
+	bool has_grants;       /* the last migration had the same options, and they still hold */
+	bool is_newer;         /* a later release has migrated it, and it serves this one */
 	struct db_result *granted; /* owned; see grants_find; NULL: the schema is new */
 };
 
@@ -147,7 +150,79 @@ static struct migrate_row row_of(const struct db_result *res, size_t i)
 	return row;
 }
 
-static enum rc read_state(struct target *to, struct err *err)
+/* Returns SQL for what migration.privileges has if the schema has these privileges. */
+static char *privileges_sql(const struct migrate_order *order)
+{
+	AUTO(buf) struct buf options = {0};
+	char sha256[SQL_SHA256_SIZE];
+	for (size_t i = 0; i < order->n_grants; i++)
+		buf_addf(&options, "%d %s\n", (int)order->grants[i].part, order->grants[i].role);
+	sql_sha256(buf_str(&options), sha256);
+	return xasprintf("concat(s.privileges, ' %s')", sha256);
+}
+
+/* Finds out whether anybody has changed functions, views or privileges since the last migration. */
+static enum rc compare_catalog(
+	struct target *to, const struct migrate_order *order, struct err *err)
+{
+	AUTO(free) char *privileges = privileges_sql(order);
+	AUTO(free) char *text = xasprintf("SELECT m.definitions = s.definitions, m.privileges = %s "
+					  "FROM @schema@.migration m, (%s) s WHERE m.version = 0",
+		privileges, migrations_template("migrate/state"));
+	AUTO(buf) struct buf sql = {0};
+	AUTO(result) struct db_result *res = NULL;
+	sql_add_filled(&sql, text, to->schema, NULL);
+	db_queue(to->db, "SET LOCAL search_path = pg_catalog, pg_temp", 0, NULL, false, NULL);
+	if (db_exec(to->db, buf_str(&sql), 0, NULL, true, &res, err) != RC_OK)
+		return err->rc;
+	to->has_definitions = db_result_int(res, 0, 0) != 0;
+	to->has_grants = db_result_int(res, 0, 1) != 0;
+	return RC_OK;
+}
+
+static enum rc record_catalog(
+	const struct target *to, const struct migrate_order *order, struct err *err)
+{
+	AUTO(free) char *privileges = privileges_sql(order);
+	AUTO(free) char *text = xasprintf(
+		"UPDATE @schema@.migration m SET definitions = s.definitions, privileges = %s\n"
+		"FROM (\n%s) s WHERE m.version = 0;\n",
+		privileges, migrations_template("migrate/state"));
+	return run_part(to, "the state of the schema", text, NULL, err);
+}
+
+static bool is_granted(const struct target *to, struct migrate_grant g)
+{
+	for (size_t i = 0; i < db_result_rows(to->granted); i++) {
+		const struct migrate_grant held = grants_at(to->granted, i);
+		const bool includes = held.part == g.part ||
+			(g.part == MIGRATE_READ && held.part <= MIGRATE_OPERATOR) ||
+			(g.part == MIGRATE_CLIENT && held.part == MIGRATE_RUN);
+		if (includes && strcmp(held.role, g.role) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* After a rollback, the older release must start, also if its start includes migrate.  It changes
+ * nothing, because it does not know the newer objects.  Otherwise err keeps its refusal. */
+static enum rc accept_newer(struct target *to, const struct migrate_order *order, struct err *err)
+{
+	AUTO(free) char *sql =
+		xasprintf("SELECT \"%s\".schema_serves(%u)", to->schema, migrations_newest());
+	AUTO(result) struct db_result *res = NULL;
+	struct err ignored;
+	if (db_exec(to->db, sql, 0, NULL, true, &res, &ignored) != RC_OK ||
+		db_result_int(res, 0, 0) == 0)
+		return err->rc;
+	for (size_t i = 0; i < order->n_grants; i++)
+		if (!is_granted(to, order->grants[i]))
+			return err_ctx(err, "role %s", order->grants[i].role);
+	to->is_newer = true;
+	return RC_OK;
+}
+
+static enum rc read_state(struct target *to, const struct migrate_order *order, struct err *err)
 {
 	/* Other programs may have a table of that name, too. */
 	AUTO(free) char *find =
@@ -171,21 +246,33 @@ static enum rc read_state(struct target *to, struct err *err)
 		rows[i] = row_of(res, i);
 	size_t n_definitions = n != 0 && rows[0].version == 0;
 	to->applied = (uint32_t)(n - n_definitions);
-	enum rc rc = migrate_plan(
-		migrations(), migrations_newest(), rows + n_definitions, to->applied, err);
-	to->needs_conversion = to->applied == 1 && is_first_schema(&rows[n_definitions]);
-	if (rc == RC_OK)
-		rc = grants_find(to->db, to->schema, &to->granted, err);
-	if (rc != RC_OK || n_definitions == 0)
-		return rc;
-	enum migrate_fit fit = migrate_definitions_fit(&rows[0]);
-	to->has_definitions = fit == MIGRATE_SAME;
-	if (fit == MIGRATE_NEWER)
-		return err_set(err, RC_FATAL,
+	const struct migrate_row *applied = rows + n_definitions;
+	to->needs_conversion = to->applied == 1 && is_first_schema(applied);
+	if (migrate_plan(migrations(), migrations_newest(), applied,
+		    MIN(to->applied, migrations_newest()), err) != RC_OK ||
+		grants_find(to->db, to->schema, &to->granted, err) != RC_OK)
+		return err->rc;
+	const enum migrate_fit fit =
+		n_definitions != 0 ? migrate_definitions_fit(&rows[0]) : MIGRATE_OLDER;
+	if (migrate_plan(migrations(), migrations_newest(), applied, to->applied, err) != RC_OK)
+		return fit != MIGRATE_OLDER ? accept_newer(to, order, err) : err->rc;
+	if (fit == MIGRATE_NEWER) {
+		(void)err_set(err, RC_FATAL,
 			"the database has the functions and views of inboxctl %s, this "
 			"is " INBOXD_VERSION ": use that one or a later one",
 			rows[0].program);
-	return RC_OK;
+		return to->applied == migrations_newest() ? accept_newer(to, order, err) : err->rc;
+	}
+	return fit == MIGRATE_SAME && to->applied == migrations_newest()
+		? compare_catalog(to, order, err)
+		: RC_OK;
+}
+
+static bool is_current(const struct target *to, const struct migrate_order *order)
+{
+	return to->is_newer ||
+		(to->has_definitions && order->script == NULL &&
+			(order->n_grants == 0 || to->has_grants));
 }
 
 /* ---- applying and printing ------------------------------------------------------------------ */
@@ -250,7 +337,7 @@ static enum rc run_grant(
 static enum rc run_grants(const struct target *to, const struct migrate_order *order,
 	struct buf *done, struct err *err)
 {
-	bool is_changed = to->applied < migrations_newest() || !to->has_definitions;
+	bool is_changed = !to->has_definitions;
 	for (size_t i = 0; i < order->n_grants; i++)
 		if (run_grant(to, order->grants[i], done, err) != RC_OK ||
 			(to->script == NULL &&
@@ -270,12 +357,11 @@ static enum rc run_grants(const struct target *to, const struct migrate_order *o
 	return RC_OK;
 }
 
-/* Runs everything that is missing; `done` gets a line for each part. */
-static enum rc run_parts(const struct target *to, const struct migrate_order *order,
-	struct buf *done, struct err *err)
+static enum rc run_definitions(const struct target *to, struct buf *done, struct err *err)
 {
 	const struct sql_file *f;
-	if (prepare_schema(to, err) != RC_OK || run_migrations(to, done, err) != RC_OK)
+	if (run_part(to, "migrate/triggers", NULL, NULL, err) != RC_OK ||
+		prepare_schema(to, err) != RC_OK || run_migrations(to, done, err) != RC_OK)
 		return err->rc;
 	for (size_t i = 0; (f = migrations_definition(i)) != NULL; i++)
 		if (run_part(to, f->name, f->text, NULL, err) != RC_OK)
@@ -283,25 +369,40 @@ static enum rc run_parts(const struct target *to, const struct migrate_order *or
 	if (run_recorded(to, 0, DEFINITIONS, "", err) != RC_OK)
 		return err->rc;
 	buf_add_str(done, "created " DEFINITIONS);
+	return to->has_table ? run_part(to, "migrate/owner", NULL, NULL, err) : RC_OK;
+}
+
+/* Runs everything that is missing; `done` gets a line for each part. */
+static enum rc run_parts(const struct target *to, const struct migrate_order *order,
+	struct buf *done, struct err *err)
+{
+	if (to->has_definitions)
+		buf_add_str(done, "the " DEFINITIONS " are up to date");
+	else if (run_definitions(to, done, err) != RC_OK)
+		return err->rc;
+	if (is_current(to, order))
+		return RC_OK;
 	if (order->script != NULL &&
 		run_part(to, "the default schema", order->script, NULL, err) != RC_OK)
 		return err->rc;
-	if (to->has_table && run_part(to, "migrate/owner", NULL, NULL, err) != RC_OK)
-		return err->rc;
-	return run_grants(to, order, done, err);
+	return run_grants(to, order, done, err) == RC_OK ? record_catalog(to, order, err) : err->rc;
 }
 
-enum rc migrate_run(
-	struct db_conn *c, const struct migrate_order *order, size_t *ret_applied, struct err *err)
+enum rc migrate_run(struct db_conn *c, const struct migrate_order *order,
+	struct migrate_result *ret, struct err *err)
 {
 	AUTO(buf) struct buf done = {0};
 	struct script_progress progress = {.out = order->progress, .since_ms = clock_ms()};
 	AUTO(target) struct target to = {.db = c, .progress = &progress, .schema = order->schema};
 	if (check_schema_name(order->schema, err) != RC_OK ||
 		script_run(c, begin_text, "BEGIN", &progress, err) != RC_OK ||
-		take_lock(&to, err) != RC_OK || read_state(&to, err) != RC_OK)
+		take_lock(&to, err) != RC_OK || read_state(&to, order, err) != RC_OK)
 		return err->rc;
-	if (run_parts(&to, order, &done, err) != RC_OK)
+	if (to.is_newer)
+		buf_add_str(&done,
+			"a later release has migrated the schema; this one works with it, and "
+			"changes nothing");
+	else if (run_parts(&to, order, &done, err) != RC_OK)
 		return err_ctx(err, "schema %s", order->schema);
 	enum rc rc = script_run(c, "COMMIT", "COMMIT", &progress, err);
 	if (rc == RC_UNAVAILABLE)
@@ -312,7 +413,8 @@ enum rc migrate_run(
 		return rc;
 	if (order->progress != NULL)
 		(void)fprintf(order->progress, "%s\n", buf_str(&done));
-	*ret_applied = migrations_newest() - to.applied;
+	const uint32_t version = MAX(to.applied, migrations_newest());
+	*ret = (struct migrate_result){version, version - to.applied};
 	return RC_OK;
 }
 
@@ -323,13 +425,12 @@ enum rc migrate_print(
 	AUTO(target) struct target to = {.db = c, .script = out, .schema = order->schema};
 	enum rc rc = check_schema_name(order->schema, err);
 	if (rc == RC_OK && c != NULL)
-		rc = read_state(&to, err);
+		rc = read_state(&to, order, err);
 	if (rc != RC_OK)
 		return rc;
-	if (to.applied == migrations_newest() && to.has_definitions && order->n_grants == 0 &&
-		order->script == NULL) {
+	if (is_current(&to, order)) {
 		buf_addf(out, "-- Nothing to do: schema %s is at version %u.\n", order->schema,
-			migrations_newest());
+			to.applied);
 		return RC_OK;
 	}
 	buf_addf(out,

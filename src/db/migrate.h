@@ -37,13 +37,18 @@ struct migrate_order {
 	FILE *progress; /* gets what is waited for, and each part that is committed; may be NULL */
 };
 
-/* Applies what is missing, creates functions and views anew, then grants, also what earlier
- * migrations have granted.  One program at a time for each schema: a second one waits.
- * *ret_applied counts numbered migrations. RC_FATAL also when the server refuses a statement;
+struct migrate_result {
+	uint32_t version; /* of the schema, which may be newer than this program */
+	uint32_t applied; /* Counts numbered migrations. */
+};
+
+/* Applies what is missing, creates functions and views again if any differs, then grants, also what
+ * earlier migrations have granted.  One program at a time for each schema: a second one waits.  A
+ * newer schema that serves this program stays.  RC_FATAL also when the server refuses a statement;
  * RC_UNKNOWN when the session was lost during a COMMIT: running it again tells, and is always safe.
  * After an error the caller closes the session. */
-enum rc migrate_run(struct db_conn *c, const struct migrate_order *order, size_t *ret_applied,
-	struct err *err) MUST_CHECK;
+enum rc migrate_run(struct db_conn *c, const struct migrate_order *order,
+	struct migrate_result *ret, struct err *err) MUST_CHECK;
 
 /* Appends what is missing as a script for psql; c == NULL: for an empty database. */
 enum rc migrate_print(struct db_conn *c, const struct migrate_order *order, struct buf *out,

@@ -15,7 +15,7 @@
 static enum rc migrate(struct db_conn *db, const struct config_database *database, struct err *err)
 {
 	struct db_schema_choice schema;
-	size_t applied;
+	struct migrate_result applied;
 	if (db_schema_choose(db, database->schema, &schema, err) != RC_OK)
 		return err->rc;
 	const struct migrate_order order = {.schema = schema.name, .script = schema.script};

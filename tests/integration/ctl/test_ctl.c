@@ -163,13 +163,19 @@ START_TEST(printing_everything_needs_neither_configuration_nor_database)
 }
 END_TEST
 
-START_TEST(refuses_a_schema_that_is_newer_or_was_made_otherwise)
+START_TEST(refuses_a_schema_that_does_not_serve_it_or_was_made_otherwise)
 {
 	struct world w;
 	world_begin(&w, "newer");
 	sql(&w,
 		"INSERT INTO migration (version, name, sha256, program) VALUES (%u, 'x', '', "
 		"'9.8.7')", migrations_newest() + 1);
+	EXPECT(0, "changes nothing", ctl(&w, ARGS("migrate")));
+	EXPECT(0, "Nothing to do", ctl(&w, ARGS("migrate", "--print")));
+	EXPECT(EX_CONFIG, "use inboxctl 9.8.7", ctl(&w, ARGS("migrate", "--grant-read", "nobody")));
+	sql(&w,
+		"CREATE OR REPLACE FUNCTION schema_serves(p_version integer) RETURNS boolean "
+		"RETURN false");
 	EXPECT(EX_CONFIG, "use inboxctl 9.8.7", ctl(&w, ARGS("migrate")));
 	sql(&w, "DELETE FROM migration WHERE name = 'x'");
 	sql(&w, "UPDATE migration SET sha256 = sha256('x')");
@@ -199,7 +205,8 @@ START_TEST(functions_are_created_anew_but_never_over_those_of_a_newer_program)
 
 	/* Those of a newer one serve older daemons too, unless they say otherwise. */
 	sql(&w, "UPDATE migration SET sha256 = '', program = '9.8.7' WHERE version = 0");
-	EXPECT(EX_CONFIG, "functions and views of inboxctl 9.8.7", ctl(&w, ARGS("migrate")));
+	EXPECT(0, "changes nothing", ctl(&w, ARGS("migrate")));
+	ck_assert_str_eq(sql_text(&w, "SELECT program FROM migration WHERE version = 0"), "9.8.7");
 	EXPECT(0, "done", ctl(&w, try));
 	world_end(&w);
 }
@@ -260,8 +267,10 @@ START_TEST(a_schema_that_does_not_fit_is_refused_with_the_remedy)
 		"'9.8.7')", migrations_newest() + 1);
 	EXPECT(EX_CONFIG, "install inboxd 9.8.7 or a later one", ctl(&w, try));
 	sql(&w, "DELETE FROM migration WHERE version > 1");
-	EXPECT(EX_CONFIG, "is at version 1, this program needs 17: run inboxctl migrate",
-		ctl(&w, try));
+	char needs[80];
+	(void)snprintf(needs, sizeof needs,
+		"is at version 1, this program needs %u: run inboxctl migrate", migrations_newest());
+	EXPECT(EX_CONFIG, needs, ctl(&w, try));
 	sql(&w, "DELETE FROM migration");
 	EXPECT(EX_CONFIG, "wait until the restore has ended", ctl(&w, try));
 	sql(&w, "DROP TABLE migration");
@@ -956,7 +965,7 @@ UNIT_SUITE_TIMEOUT(120, "integration/ctl", migrating_twice_changes_nothing,
 	several_migrations_at_once_wait_for_each_other,
 	what_is_printed_makes_the_same_schema_through_psql,
 	printing_everything_needs_neither_configuration_nor_database,
-	refuses_a_schema_that_is_newer_or_was_made_otherwise,
+	refuses_a_schema_that_does_not_serve_it_or_was_made_otherwise,
 	a_schema_that_holds_tables_of_others_is_refused,
 	a_migration_that_fails_leaves_nothing_and_says_where,
 	functions_are_created_anew_but_never_over_those_of_a_newer_program,

@@ -40,11 +40,11 @@ static _Noreturn void give_up(const struct err *err)
 	exit(1);
 }
 
-#define MUST(call)                                                                                   \
-	do {                                                                                         \
-		struct err err;                                                                      \
-		if ((call) != RC_OK)                                                                 \
-			give_up(&err);                                                               \
+#define MUST(call)                     \
+	do {                           \
+		struct err err;        \
+		if ((call) != RC_OK)   \
+			give_up(&err); \
 	} while (0)
 
 /* A statement by itself; the number that it says, if any. */
@@ -64,7 +64,8 @@ static double server_us(int pid)
 	if (f == NULL)
 		return 0;
 	/* The name in brackets has no blank, as "postgres" has none. */
-	if (fscanf(f, "%*d %*s %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %lu %lu", &user, &system) != 2)
+	if (fscanf(f, "%*d %*s %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %lu %lu", &user,
+		    &system) != 2)
 		user = system = 0;
 	(void)fclose(f);
 	return (double)(user + system) * 1e6 / (double)sysconf(_SC_CLK_TCK);
@@ -88,7 +89,8 @@ static void new_keys(struct bench *b, bool is_by_time)
 	qsort(b->keys, BATCH, KEY_SIZE, by_bytes);
 }
 
-/* ---- the contestants -------------------------------------------------------------------------- */
+/* ---- the contestants --------------------------------------------------------------------------
+ */
 
 static void claim_inboxd(struct bench *b)
 {
@@ -124,15 +126,18 @@ static void claim_bytes(struct bench *b, const char *sql)
 static void claim_narrow(struct bench *b)
 {
 	claim_bytes(b,
-		"INSERT INTO " SCHEMA ".narrow SELECT 1, k FROM unnest($1::bytea[]) k ON CONFLICT DO "
+		"INSERT INTO " SCHEMA
+		".narrow SELECT 1, k FROM unnest($1::bytea[]) k ON CONFLICT DO "
 		"NOTHING RETURNING key");
 }
 
 static void claim_in_two(struct bench *b)
 {
 	claim_bytes(b,
-		"INSERT INTO " SCHEMA ".generation SELECT 1, k FROM unnest($1::bytea[]) k WHERE (SELECT true FROM "
-		SCHEMA ".narrow WHERE consumer = 1 AND key = k) IS NULL ON CONFLICT DO NOTHING RETURNING key");
+		"INSERT INTO " SCHEMA
+		".generation SELECT 1, k FROM unnest($1::bytea[]) k WHERE (SELECT true FROM " SCHEMA
+		".narrow WHERE consumer = 1 AND key = k) IS NULL ON CONFLICT DO NOTHING RETURNING "
+		"key");
 }
 
 static void claim_text(struct bench *b)
@@ -154,8 +159,11 @@ static void claim_text(struct bench *b)
 		&keys);
 }
 
-/* Key number i of n.  These keys are spread as evenly as random ones, but in order, which fills an index quickly. */
-#define KEY "(substr(int8send(i * ((1::bigint << 56) / n)), 2) || int8send(hashint8extended(i, 0)) || '\\x00')"
+/* Key number i of n.  These keys are spread as evenly as random ones, but in order, which fills an
+ * index quickly. */
+#define KEY                                                                                      \
+	"(substr(int8send(i * ((1::bigint << 56) / n)), 2) || int8send(hashint8extended(i, 0)) " \
+	"|| '\\x00')"
 #define INBOX_ROW "now(), 1, '\\x02' || " KEY ", '\\x01' || " KEY
 
 static const struct contestant {
@@ -199,8 +207,12 @@ static struct cost measure(
 	uint64_t took = clock_us() - begin;
 	cpu_us = server_us(pid) - cpu_us;
 	wal = ask(b, "SELECT (pg_current_wal_insert_lsn() - '0/0'::pg_lsn)::bigint") - wal;
-	AUTO(free) char *heap = xasprintf("SELECT pg_relation_size('%s') + pg_relation_size('" SCHEMA ".generation')", c->table);
-	AUTO(free) char *index = xasprintf("SELECT pg_indexes_size('%s') + pg_indexes_size('" SCHEMA ".generation')", c->table);
+	AUTO(free) char *heap = xasprintf(
+		"SELECT pg_relation_size('%s') + pg_relation_size('" SCHEMA ".generation')",
+		c->table);
+	AUTO(free) char *index =
+		xasprintf("SELECT pg_indexes_size('%s') + pg_indexes_size('" SCHEMA ".generation')",
+			c->table);
 	int64_t all = rows + (int64_t)WARM * BATCH + (int64_t)n;
 	const struct cost cost = {(double)n * 1e6 / (double)took, (double)wal / (double)n};
 	(void)printf("%-8s %9" PRId64 " rows %8.0f/s  %5.1f us  WAL %4.0f  row %3" PRId64
@@ -210,16 +222,17 @@ static struct cost measure(
 	return cost;
 }
 
-/* Random keys leave the pages of an index 70 % full on average.  Here all are, so fewer split than in real life. */
+/* Random keys leave the pages of an index 70 % full on average.  Here all are, so fewer split than
+ * in real life. */
 static void fill(struct bench *b, const struct contestant *c, int64_t rows)
 {
-	AUTO(free) char *sql = xasprintf(
-		"DO $$ BEGIN TRUNCATE %s, " SCHEMA ".generation CASCADE; "
-		"ALTER INDEX %s_pkey SET (fillfactor = 70); "
-		"INSERT INTO %s SELECT %s FROM (SELECT generate_series(0, n - 1), n FROM "
-		"(SELECT %" PRId64 "::bigint) r (n) OFFSET 0) s (i, n); "
-		"ALTER INDEX %s_pkey RESET (fillfactor); END $$",
-		c->table, c->table, c->table, c->row, rows, c->table);
+	AUTO(free) char *sql =
+		xasprintf("DO $$ BEGIN TRUNCATE %s, " SCHEMA ".generation CASCADE; "
+			  "ALTER INDEX %s_pkey SET (fillfactor = 70); "
+			  "INSERT INTO %s SELECT %s FROM (SELECT generate_series(0, n - 1), n FROM "
+			  "(SELECT %" PRId64 "::bigint) r (n) OFFSET 0) s (i, n); "
+			  "ALTER INDEX %s_pkey RESET (fillfactor); END $$",
+			c->table, c->table, c->table, c->row, rows, c->table);
 	AUTO(free) char *vacuum = xasprintf("VACUUM ANALYZE %s", c->table);
 	db_conn_patience(b->db, 0); /* the inbox has set a limit */
 	(void)ask(b, "SET default_transaction_read_only = off");
@@ -231,10 +244,11 @@ static void begin(struct bench *b, const char *conninfo)
 {
 	AUTO(buf) struct buf text = {0};
 	AUTO(buf) struct buf errors = {0};
-	size_t applied;
+	struct migrate_result applied;
 	const struct migrate_order order = {.schema = SCHEMA};
 	buf_addf(&text,
-		"database: {conninfo: \"%s options=-cdefault_transaction_read_only=off\", schema: " SCHEMA
+		"database: {conninfo: \"%s options=-cdefault_transaction_read_only=off\", "
+		"schema: " SCHEMA
 		"}\nbroker: {uri: amqp://localhost}\nconsumers: {bench: {queue: q, handler: sql, "
 		"options: {statement: SELECT 1}}}\n",
 		conninfo);
@@ -247,8 +261,12 @@ static void begin(struct bench *b, const char *conninfo)
 	MUST(db_conn_open(consumer->database, "bench", (struct db_limits){0}, &b->db, &err));
 	MUST(migrate_run(b->db, &order, &applied, &err));
 	(void)ask(b, "SET default_transaction_read_only = off");
-	(void)ask(b, "CREATE TABLE " SCHEMA ".text (consumer text, key text, PRIMARY KEY (consumer, key))");
-	(void)ask(b, "CREATE TABLE " SCHEMA ".narrow (consumer smallint, key bytea, PRIMARY KEY (consumer, key))");
+	(void)ask(b,
+		"CREATE TABLE " SCHEMA
+		".text (consumer text, key text, PRIMARY KEY (consumer, key))");
+	(void)ask(b,
+		"CREATE TABLE " SCHEMA
+		".narrow (consumer smallint, key bytea, PRIMARY KEY (consumer, key))");
 	(void)ask(b, "CREATE TABLE " SCHEMA ".generation (LIKE " SCHEMA ".narrow INCLUDING ALL)");
 	inbox_init(&b->x, b->db, consumer);
 	inbox_choose_parts(&b->x, &(struct handler_traits){0});
@@ -264,7 +282,8 @@ static void compare(struct bench *b, const struct contestant *c, uint64_t second
 		(void)printf("\n");
 		fill(b, c, rows);
 		const struct cost large = measure(b, c, rows, seconds);
-		(void)printf("  rate x %.2f, WAL x %.1f", large.rate / empty.rate, large.wal / empty.wal);
+		(void)printf("  rate x %.2f, WAL x %.1f", large.rate / empty.rate,
+			large.wal / empty.wal);
 		fill(b, c, 0);
 	}
 	(void)printf("\n");
