@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/pg_port.h"
 #include "config/service.h"
 #include "db/migrations.h"
 
@@ -205,11 +206,12 @@ void db_forget_password(struct db_conn *c)
 }
 
 /* tcp_user_timeout also ends a session whose server reads nothing because it waits for a lock.  So
- * a program has it only if the user has set it. */
+ * a program has it only if the user has set it.  An empty value would not replace a list. */
 static bool is_for_inboxd_only(const char *keyword, const char *conninfo)
 {
 	return strcmp(keyword, "options") == 0 || strcmp(keyword, "client_encoding") == 0 ||
-		strcmp(keyword, "application_name") == 0 ||
+		strcmp(keyword, "application_name") == 0 || strcmp(keyword, "host") == 0 ||
+		strcmp(keyword, "hostaddr") == 0 ||
 		(strcmp(keyword, "tcp_user_timeout") == 0 && strstr(conninfo, keyword) == NULL);
 }
 
@@ -227,7 +229,7 @@ PGconn *db_open_for_program(
 	/* Among several hosts, the marks must go to the one that has the attempt. */
 	add_parameter(&p, "host", PQhost(c->pg));
 	add_parameter(&p, "hostaddr", PQhostaddr(c->pg));
-	add_parameter(&p, "port", PQport(c->pg));
+	add_parameter(&p, "port", pg_port_of(PQport(c->pg)));
 	add_parameter(&p, "target_session_attrs", "any");
 	buf_add_str(&options, c->given_options);
 	for (; *parameters != NULL; parameters += 2)

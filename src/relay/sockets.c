@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/pg_port.h"
 #include "relay/wire/socket.h"
 #include "relay/wire/wire.h"
 
@@ -205,7 +206,7 @@ char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd)
 	if (!open_directory(s))
 		return xasprintf(
 			"no private socket below %s: %s", base_directory(), strerror(errno));
-	listen_on_port(s, PQport(conn));
+	listen_on_port(s, pg_port_of(PQport(conn)));
 	s->relay = relay_new(PQuser(conn), PQdb(conn), isolation);
 	add_escaped(&s->user, PQuser(conn));
 	add_escaped(&s->database, PQdb(conn));

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/pg_port.h"
 
 #include <stdlib.h>
 
@@ -69,7 +70,7 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 		return host->retry(call, PQerrorMessage(conn), 0);
 	if (!x->is_outside)
 		relay_set_remedy(x->sockets.relay, RELAY_REMEDY("commit: real"));
-	bypass_init(&x->bypass, PQsocket(conn), PQport(conn));
+	bypass_init(&x->bypass, PQsocket(conn), pg_port_of(PQport(conn)));
 	x->is_watching = !x->is_outside && host->consumer_option(call, "unprotected") != ALLOWED;
 	x->is_sampling = x->is_long_running && host->consumer_option(call, "unprotected") == WARNED;
 	if (host->option_number(call, "tcp") == 1)

@@ -90,6 +90,7 @@ struct exec {
 	bool relies_on_commit; /* it has answered or committed in the transaction of the loan */
 	bool greets; /* at any start so far: a message may be sent before the next greeting */
 	bool has_written_early; /* without a message, which has failed */
+	bool is_slow_to_start;  /* so no message is sent before it is ready */
 	uint64_t started_ms;
 	/* So many messages are sent in a slower way that shows answers to an earlier message. */
 	uint32_t careful;

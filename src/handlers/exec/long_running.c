@@ -20,6 +20,10 @@ enum {
 	SERVE_MS = 50,    /* between messages, in one call of idle */
 	CHECK_MS = 5000,  /* for one that does not greet, to read its input in a check */
 	READY_EVERY_MS = 20,
+	/* A start is slow if it takes longer than both this time and this part of handler_timeout.
+	 */
+	SLOW_START_MS = 2000,
+	SLOW_START_PART = 4,
 };
 
 /* ---- lines ----------------------------------------------------------------------------------- */
@@ -284,18 +288,10 @@ static int32_t say_not_started(struct exec *x, const char *reason)
 }
 
 /* So a program that cannot run is noticed before it gets a message. */
-int32_t long_running_open(struct exec *x)
+static int32_t await_start(struct exec *x)
 {
 	char reason[EXPLAIN_MAX];
-	const uint64_t begun_ms = clock_ms();
-	x->host->keep_session(x->call);
-	if (!start(x, reason))
-		return say_not_started(x, reason);
-	sockets_watch(&x->sockets, x->program.errors_fd);
-	sockets_watch(&x->sockets, x->program.output_fd);
-	if (x->is_checking)
-		buf_add_str(&x->program.input, "{");
-	while (!x->has_ended && !has_started(x, clock_ms() - begun_ms)) {
+	while (!x->has_ended && !has_started(x, clock_ms() - x->started_ms)) {
 		if (has_greeted(x) && clock_ms() >= x->until_ms)
 			return say_not_started(x,
 				"the program has greeted, but was not ready within "
@@ -306,9 +302,25 @@ int32_t long_running_open(struct exec *x)
 		drop_answers(x);
 	}
 	if (!x->has_ended)
-		return x->host->watch(x->call, x->sockets.all_fd, 1);
+		return INBOXD_DONE;
 	(void)exec_reap(x, reason);
 	return say_not_started(x, reason);
+}
+
+int32_t long_running_open(struct exec *x)
+{
+	char reason[EXPLAIN_MAX];
+	x->host->keep_session(x->call);
+	if (!start(x, reason))
+		return say_not_started(x, reason);
+	sockets_watch(&x->sockets, x->program.errors_fd);
+	sockets_watch(&x->sockets, x->program.output_fd);
+	if (x->is_checking)
+		buf_add_str(&x->program.input, "{");
+	const int32_t result = await_start(x);
+	x->is_slow_to_start = has_greeted(x) &&
+		clock_ms() - x->started_ms > MAX(SLOW_START_MS, x->limit_ms / SLOW_START_PART);
+	return result == INBOXD_DONE ? x->host->watch(x->call, x->sockets.all_fd, 1) : result;
 }
 
 /* A program remembers what it has committed and answered, and does not know that a rollback has
@@ -502,6 +514,14 @@ static bool must_restart(const struct exec *x)
 	return x->life != LIFE_RUNNING;
 }
 
+/* A slow start would take the message's time, so it is left to the next open, which has its own.
+ * But open would forget why the relay has stopped a first message, and that would happen again. */
+static bool must_reopen(const struct exec *x)
+{
+	return must_restart(x) && x->is_slow_to_start &&
+		!(x->life == LIFE_ROLLED_BACK && x->careful == FIRST_CAREFUL);
+}
+
 static int32_t offer(struct exec *x)
 {
 	char reason[EXPLAIN_MAX];
@@ -518,11 +538,14 @@ static int32_t offer(struct exec *x)
 
 int32_t long_running_handle(struct exec *x)
 {
-	int32_t result = offer(x);
-	if (x->life == LIFE_RETIRED)
-		result = offer(x);
-	return x->life == LIFE_RETIRED ? start_anew(x, "the program ends without reading a message")
-				       : result;
+	for (int i = 0; i < 2; i++) {
+		if (must_reopen(x))
+			return start_anew(x, "the program is restarted, which takes long");
+		const int32_t result = offer(x);
+		if (x->life != LIFE_RETIRED)
+			return result;
+	}
+	return start_anew(x, "the program ends without reading a message");
 }
 
 int32_t long_running_resume(struct exec *x)
@@ -539,12 +562,20 @@ int32_t long_running_resume(struct exec *x)
 
 /* ---- between messages ------------------------------------------------------------------------ */
 
+static int32_t restart_between_messages(struct exec *x)
+{
+	char reason[EXPLAIN_MAX];
+	if (!restart(x, reason))
+		return x->host->retry(x->call, reason, 0);
+	return x->is_slow_to_start ? await_start(x) : INBOXD_DONE;
+}
+
 int32_t long_running_idle(struct exec *x)
 {
 	char reason[EXPLAIN_MAX];
 	uint64_t until_ms = clock_ms() + SERVE_MS;
-	if (must_restart(x) && !restart(x, reason))
-		return x->host->retry(x->call, reason, 0);
+	if (must_restart(x) && restart_between_messages(x) != INBOXD_DONE)
+		return INBOXD_RETRY;
 	while (clock_ms() < until_ms && exec_move(x, 0))
 		;
 	drop_answers(x);
@@ -556,5 +587,5 @@ int32_t long_running_idle(struct exec *x)
 	if (!is_retirement(x, status))
 		return x->host->retry(x->call, without_output(x, status, reason), 0);
 	x->life = LIFE_RETIRED;
-	return restart(x, reason) ? INBOXD_DONE : x->host->retry(x->call, reason, 0);
+	return restart_between_messages(x);
 }
