@@ -188,6 +188,15 @@ static enum rc parse_field(int field, char *list, struct cron *c, struct err *er
 	return RC_OK;
 }
 
+/* A number after / or # is no weekday. */
+static bool has_numbered_day(const char *list)
+{
+	for (const char *at = list; *at != '\0'; at++)
+		if (isdigit((unsigned char)*at) && (at == list || at[-1] == ',' || at[-1] == '-'))
+			return true;
+	return false;
+}
+
 enum rc cron_parse(const char *text, struct cron *ret, struct err *err)
 {
 	static const char *const names[][2] = {{"@yearly", "0 0 1 1 *"}, {"@annually", "0 0 1 1 *"},
@@ -207,6 +216,7 @@ enum rc cron_parse(const char *text, struct cron *ret, struct err *err)
 			"it needs five fields, six with the second in front, or @hourly, @daily, "
 			"@weekly, @monthly or @yearly");
 	struct cron c = {.allowed[CRON_SECOND] = n < CRON_FIELDS, .takes_either_day = true};
+	c.may_be_quartz = strpbrk(text, "?#") != NULL && has_numbered_day(words[n - 1]);
 	for (int i = 0; i < n; i++)
 		if (parse_field(CRON_FIELDS - n + i, words[i], &c, err) != RC_OK)
 			return n < CRON_FIELDS ? err->rc

@@ -140,6 +140,9 @@ void check_schedules(struct findings *f, const struct config *config, bool with_
 	for (size_t i = 0; i < config->n_schedules; i++) {
 		const struct config_schedule *s = config->schedules[i];
 		findings_about(f, "schedule", s->name);
+		if (s->cron.may_be_quartz)
+			findings_add(f, FINDING_WARNING, "schedule",
+				CRON_QUARTZ_WARNING FINDING_NEXT CRON_QUARTZ_NEXT);
 		check_placeholders(f, s->body);
 		for (size_t j = 0; j < s->n_headers; j++)
 			if (s->headers[j].kind == ARGUMENT_STRING)

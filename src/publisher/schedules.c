@@ -160,6 +160,9 @@ static enum rc advance(struct publisher *p, struct schedule *s, struct err *err)
 			LS("next",
 				"it may catch up on ticks that went to another destination under "
 				"its name; check for repeated work"));
+	if (!s->was_read && s->config->cron.may_be_quartz)
+		log_event(L_WARNING, "schedule_ambiguous", LS("schedule", s->config->name),
+			LS("reason", CRON_QUARTZ_WARNING), LS("next", CRON_QUARTZ_NEXT));
 	s->was_read = true;
 	if (s->shown != NULL)
 		s->shown->next_s = (uint64_t)next_s;

@@ -142,6 +142,15 @@ class Recurring(unittest.TestCase):
                 errors = run([self.site.build.inboxd, "--check", "-c", config]).stderr
                 self.assertEqual(re.findall(r"{datetime}|{ID}|same key", errors), said)
 
+    def test_weekdays_that_quartz_would_count_otherwise_get_a_warning(self):
+        for cron, warns in [("0 0 9 ? * mon-fri", False), ("0 9 * * 2-6", False), ("0 0 9 ? * fri#3", False),
+                            ("0 0 9 1 * ?", False), ("0 0 9 ? * */2", False), ("0 9 * * 6#3", True),
+                            ("0 9 ? * sun,7", True), ("0 0 9 ? * 2-6", True)]:
+            config = self.configure(s=EACH_SECOND | {"cron": cron})
+            self.assertEqual("Quartz" in run([self.site.build.inboxd, "--check", "-c", config]).stderr, warns, cron)
+        daemon = self.site.start(config=config)
+        daemon.wait_for(lambda: "event=schedule_ambiguous" in daemon.log())
+
     def test_a_schedule_that_fails_holds_back_no_other_one_and_loses_no_tick(self):
         site = self.site
         site.sql("ALTER TABLE messaging.outbox ADD CONSTRAINT bad CHECK (routing_key <> 'out')")
