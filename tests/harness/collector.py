@@ -4,6 +4,7 @@
     collector.py FD CONNINFO
 
 A row in the table go says how to answer instead: with a status, with "partial", or not before the row is gone ("hold").
+"stall" waits likewise, and then answers 503, because the tracer may have given up and sent the request again.
 "limit N" refuses a request of more than N bytes.  A refusal quotes the request's token.
 """
 import json
@@ -20,7 +21,7 @@ from http_server import Answer, HttpServer
 db = psycopg2.connect(sys.argv[2])
 db.autocommit = True
 cursor = db.cursor()
-one_at_a_time = threading.Lock()
+one_at_a_time, stalled_until = threading.Lock(), 0
 
 
 def attributes(thing):
@@ -41,12 +42,16 @@ def how():
 
 
 def respond(request):
+    global stalled_until
+    arrived = time.monotonic()
     assert request.path == "/v1/traces" and request.headers["Content-Type"] == "application/json"
     (spans,) = json.loads(request.body)["resourceSpans"]
     token = request.headers["Authorization"]
     with one_at_a_time:
-        while (word := how()) == "hold":
+        while (word := how()) in ("hold", "stall"):
             time.sleep(0.02)
+            stalled_until = time.monotonic() if word == "stall" else 0
+        word = "503" if arrived < stalled_until else word
         if word and word.startswith("limit "):
             word = "413" if len(request.body) > int(word[6:]) else None
         if word is None:

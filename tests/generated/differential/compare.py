@@ -16,6 +16,7 @@ from wire import LOST, errors_in
 # These are the errors, and classes of errors, that generated statements get from PostgreSQL.
 OWN_ERRORS = ("22", "23", "25", "26", "34", "3B", "3F", "40001", "42", "55000", "55006", "55P03")
 NO_REFUSALS = ("crashed", "timed_out", "broken", "daemon_crashed")
+FOR_SESSION = re.compile(r"(?:SET |set_config\(')(timezone|datestyle)(?: = |', )'?([\w/]+)(?![^;]*, true\))")
 PLAIN_INSERT = re.compile(r"INSERT INTO [\w (),]+ VALUES \([$\d, ]+\)( ON CONFLICT.* DO NOTHING)?")
 
 
@@ -161,16 +162,28 @@ def compare_tables(got, expected):
     raise Difference("tables differ", " ".join(tables), "\n".join(["rows", *lines]))
 
 
-def without_last_settings(answers):
-    return [*answers[:-1], [part for part in answers[-1] if part[0] != "setting"]]
+def settings_in_doubt(work):
+    """Returns the names that a function sets for the session, to the value that an earlier step has set locally."""
+    steps, names = steps_of(work), set()
+    for position, step in enumerate(steps):
+        found = "stays" in step.tags and FOR_SESSION.search(step.sql)
+        if found and any(found[1] in each.sql.lower() and found[2] in f"{each.sql} {each.values}"
+                         for each in steps[:position]):
+            names.add(found[1])
+    return names
+
+
+def without_last_reports(answers, names):
+    return [*answers[:-1], [(kind, value) for kind, value in answers[-1]
+                            if kind != "setting" or value.partition("=")[0].lower() not in names]]
 
 
 def compare_answers(case, run, answers):
     work, given = case.messages[run.index].work, run.answers
     # A function may set for the session what is set locally already.  inboxd cannot see that, so the report of the
     # commit may be wrong.  It refuses any further statement.
-    if any("stays" in step.tags for step in steps_of(work)[1:]):
-        given, answers = without_last_settings(given), without_last_settings(answers)
+    if (names := settings_in_doubt(work)) and ("tag", "COMMIT") in answers[-1]:
+        given, answers = without_last_reports(given, names), without_last_reports(answers, names)
     for operation, got, expected in zip(operations_of(work), given, answers):
         if got != expected:
             lines = lines_of(operation)

@@ -19,6 +19,7 @@ static struct daemon janitor;
 static struct stats *stats;
 static struct stats_slot *slot;
 static int control_fd; /* See preload_sweeps.c. */
+static int64_t jump_s; /* The same. */
 
 _Noreturn static void become_janitor(int config_fd, int stats_fd, int test_fd)
 {
@@ -66,7 +67,7 @@ static void start_janitor(void)
 
 static void run_sweep(int64_t host_ahead_s, int64_t passed_s)
 {
-	const int64_t numbers[] = {host_ahead_s, passed_s};
+	const int64_t numbers[] = {host_ahead_s, passed_s, jump_s};
 	char byte;
 	ck_assert(fd_write_all(control_fd, numbers, sizeof numbers) &&
 		read(control_fd, &byte, 1) == 1);
@@ -171,6 +172,19 @@ START_TEST(nothing_goes_while_the_clocks_differ_or_for_an_hour_after_a_jump_ahea
 }
 END_TEST
 
+START_TEST(nothing_goes_after_a_jump_of_the_servers_clock_in_the_middle_of_a_sweep)
+{
+	begin();
+	jump_s = 600;
+	ck_assert_str_eq(sweep(0, 0), "");
+	jump_s = 0;
+	ck_assert_str_eq(sweep(0, 0), "own claimed");
+	ck_assert_int_eq(log_lines(&janitor, "the server's clock has jumped ahead"), 1);
+	end();
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(120, "integration/janitor",
 	only_old_rows_of_its_own_consumers_go_and_none_after_an_error,
-	nothing_goes_while_the_clocks_differ_or_for_an_hour_after_a_jump_ahead)
+	nothing_goes_while_the_clocks_differ_or_for_an_hour_after_a_jump_ahead,
+	nothing_goes_after_a_jump_of_the_servers_clock_in_the_middle_of_a_sweep)

@@ -195,14 +195,13 @@ static void send_long_spans(const char *limit, char first, int n)
 	prefix[0] = first;
 	prefix[sizeof prefix - 1] = '\0';
 	const int before = (int)effects(&w);
-	sql(&w, "DELETE FROM go; INSERT INTO go VALUES ('hold')");
+	sql(&w, "DELETE FROM go; INSERT INTO go VALUES ('stall')");
 	publish_many(&w, w.queue, prefix, n);
 	WAIT_FOR(effects(&w) == before + n, 60);
 	sql(&w, "UPDATE go SET how = 'limit %s'", limit);
 	WAIT_FOR(counted("exported") + counted("dropped") == before + n, 60);
 	ck_assert_int_eq(counted("dropped"), 0);
-	/* A request that was held beyond its time limit is sent again. */
-	ck_assert_int_eq(sql_int(&w, "SELECT count(DISTINCT s) FROM span"), before + n);
+	ck_assert_int_eq(spans(), before + n);
 }
 
 START_TEST(requests_fit_the_limit_of_a_gateway)
