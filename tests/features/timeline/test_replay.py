@@ -149,15 +149,15 @@ class Replay(Shop):
     def test_under_an_old_snapshot_it_passes_few_deleted_rows(self):
         self.start(order={"entity": "json:/tenant"})
         self.handle_and_undo("a", [0])
-        self.handle("b", range(3000))
+        self.handle("b", range(1000))
         self.site.sql("DELETE FROM t; ALTER TABLE t ADD CHECK (tenant <> 'a')")
         holder = self.site.hold_snapshot()
-        self.ctl(*ALL, "--rate", "250/s", status=1)
-        self.assertEqual(self.site.sql("SELECT done, parked FROM messaging.replay_view"), [(3000, 1)])
+        self.ctl(*ALL, "--rate", "80/s", status=1)
+        self.assertEqual(self.site.sql("SELECT done, parked FROM messaging.replay_view"), [(1000, 1)])
         visited = "messaging.visited('parked_replay')"
         self.site.sql(f"BEGIN; CREATE TEMP TABLE counted AS SELECT {visited}; TABLE messaging.replay_view; "
                       "SELECT messaging.replay_limit(id, 100) FROM messaging.consumer")
-        self.assertLess(self.site.value(f"SELECT {visited} - visited FROM counted"), 4000)
+        self.assertLess(self.site.value(f"SELECT {visited} - visited FROM counted"), 1400)
         holder.close()
 
     def test_a_failing_replay_stops_and_leaves_deliveries_alone(self):

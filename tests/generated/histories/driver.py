@@ -594,7 +594,11 @@ class Driver(contextlib.ExitStack):
             self.do(step("wait"))
         for _ in range(2 * len(self.record.contents) + 4):
             self.finish_replay()
-            if not self.settle(DEADLINE_S, LONGEST_LEASE_S) or not (steps := self.repairs()):
+            if not self.settle(DEADLINE_S, LONGEST_LEASE_S):
+                break
+            # Snapshots lack the rows of a replay, so messages behind one of those seem to be at rest.
+            if not (steps := self.repairs()) and not (
+                    self.replaying and any(row.is_behind for row in self.record.snapshots[-1].rows)):
                 break
             for each in steps:
                 self.do(each)

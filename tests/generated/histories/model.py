@@ -665,6 +665,12 @@ def late_selects_the_late(record: Record) -> Iterator[Violation]:
     for command in (each for each in record.commands if each.target == "late"):
         name = f"{command.verb} --state late"
         late = {row.content.message for row in command.before.rows if is_late(row, command.before)}
+        # What a message has replaced by debounce is discarded with it, if it may have had its effect.
+        acted = {row.content.account for row in command.before.rows
+                 if is_late(row, command.before) and row.effect != "none" and command.verb == "discard"}
+        late |= {row.content.message for row in command.after.rows if row.content.account in acted and
+                 (row.state, row.reason) == ("discarded", "superseded") and
+                 any(each.is_debounced for each in record.settings())}
         for content in command.contents:
             if command.verb not in ("retry", "discard") or content.message not in late:
                 yield Violation(f"{name} acts on {{}}", content)
