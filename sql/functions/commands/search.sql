@@ -225,7 +225,12 @@ DECLARE
   c_edited CONSTANT bigint[] := ARRAY( -- These still have the terms of their originals.
     SELECT p.id FROM @schema@.parked p WHERE p.is_unread AND s.terms IS NOT NULL AND cardinality(s.terms) = (
       SELECT count(DISTINCT x.name) FROM @schema@.search_view x
-      WHERE @schema@.has_value(x.source, p_selection -> 'values' ->> x.name, encode(p.routing_key, 'escape'), '{}', p.body)));
+      WHERE @schema@.has_value(x.source, p_selection -> 'values' ->> x.name, encode(p.routing_key, 'escape'), '{}', p.body) OR
+        EXISTS (
+          SELECT FROM @schema@.read_properties(p.properties) h
+          WHERE h.value = convert_to(p_selection -> 'values' ->> x.name, 'UTF8') AND h.name = CASE
+            WHEN x.source LIKE 'header:%' THEN substr(x.source, length('header:') + 1)
+            ELSE 'inboxd-' || replace(regexp_replace(x.source, '^property:', ''), '_', '-') END)));
 BEGIN
   RETURN QUERY SELECT p.id, p.parked_at FROM (
     SELECT * FROM (
