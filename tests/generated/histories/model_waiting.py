@@ -61,8 +61,12 @@ def turns_are_kept(record: Record) -> Iterator[Violation]:
             record.has_step("restart age rename strand leave standby move retry")):
         return
 
+    # The failed attempts of the handler sql are rolled back, so they are not among the calls.
+    failed = {row.content.message for each in record.snapshots for row in each.rows if row.reason == "sql_error"}
+
     def has_a_turn(content: Content) -> bool:
-        return (all(model.is_usable(each, settings) and not record.due_at[each] and not each.generation and
+        return (content.message not in failed and
+                all(model.is_usable(each, settings) and not record.due_at[each] and not each.generation and
                     model.share_key(each, content, settings) for each in contents_of(record, content)) and
                 not record.commands_on(content, "discard edit mark forget erase") and
                 [call.answer for call in record.calls if call.content.message == content.message] == [200])
