@@ -419,6 +419,8 @@ struct json_each json_each_of(const struct json *container)
 bool json_each_next(struct json_each *e)
 {
 	struct scan s = scan_of(e->rest);
+	bool has_flaws;
+	s.has_flaws = e->passes_flaws ? &has_flaws : NULL;
 	skip_space(&s);
 	(void)skip_one(&s, ',', ',');
 	skip_space(&s);

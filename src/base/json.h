@@ -68,6 +68,7 @@ struct json_each {
 	struct json value;
 	struct bytes rest; /* of the container's text */
 	bool is_object;
+	bool passes_flaws; /* The caller sets it for a value from json_find_by. */
 };
 /* Of a value from json_find or json_each_next; if it is no array or object, it has no members. */
 struct json_each json_each_of(const struct json *container);

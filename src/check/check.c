@@ -588,6 +588,36 @@ static void check_secrets(struct findings *f, const struct config *config)
 		findings_add(f, FINDING_WARNING, "secrets", "%s", strsep(&rest, "\n"));
 }
 
+static void check_zero(struct findings *f, const char *option, const struct source *s)
+{
+	if (source_assumes_zero(s))
+		findings_add(f, FINDING_WARNING, "configuration",
+			"%s: %s reads an absent field as zero, so all messages without it have the "
+			"same value" FINDING_NEXT
+			"write required: in front; or, if the publisher leaves out a real zero, "
+			"write implicit_ before the type",
+			option, s->text);
+}
+
+/* A wrong value of these sources makes a message pass for a duplicate, or for a stale one. */
+static void check_deciding_sources(struct findings *f, const struct config *config)
+{
+	for (size_t i = 0; i < config->n_consumers; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		findings_about(f, "consumer", c->name);
+		for (size_t k = 0; k < c->n_routes; k++) {
+			const struct key_rule *key = &c->routes[k]->key;
+			for (size_t n = 0; key->scope != NULL && n < key->n; n++)
+				check_zero(f, "key", &key->sources[n]);
+		}
+		for (size_t n = 0; n < c->defaults.key.n; n++)
+			check_zero(f, "key", &c->defaults.key.sources[n]);
+		check_zero(f, "order.entity", &c->order.entity);
+		check_zero(f, "order.version", &c->order.version);
+	}
+	findings_about(f, NULL, NULL);
+}
+
 static void check_variables(struct findings *f, const struct config *config)
 {
 	AUTO(buf) struct buf names = {0};
@@ -641,6 +671,7 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 	}
 	check_addresses(f, config);
 	check_variables(f, config);
+	check_deciding_sources(f, config);
 	check_memory(f, config);
 	check_consumers(f, config, with_connect);
 	check_schedules(f, config, with_connect);

@@ -18,6 +18,18 @@ static struct inboxd_value copy_scratch(struct inboxd_call *call)
 	return call_copy(call, bytes_or_empty(buf_bytes(&call->host->entry.scratch)));
 }
 
+/* An index costs time and memory, which only many reads of a large message pay back. */
+static const struct source_message *message_to_read(struct inboxd_call *call)
+{
+	enum { READS_WITHOUT_INDEX = 16, SMALL_BYTES = 512 };
+	const struct source_message *sm = call->item->message;
+	if (call->reads++ == READS_WITHOUT_INDEX &&
+		(sm->body.state != BODY_AS_SENT ||
+			sm->message->body.size + sm->message->properties.size > SMALL_BYTES))
+		call->indexed = source_message_indexed(sm, &call->host->calls.results);
+	return call->indexed != NULL ? call->indexed : sm;
+}
+
 /* ---- sources ------------------------------------------------------------------------- */
 
 /* A broken value must not look like a missing one: the message fails even if the handler does not
@@ -48,7 +60,7 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 		sm->body.state == BODY_AS_SENT)
 		return lend_body(call);
 	enum source_result result =
-		source_get(&s->source, sm, SOURCE_AS_VALUE, scratch(call), &err);
+		source_get(&s->source, message_to_read(call), SOURCE_AS_VALUE, scratch(call), &err);
 	if (result != SOURCE_UNUSABLE)
 		return result == SOURCE_PRESENT ? copy_scratch(call) : inboxd_null();
 	call->item->is_too_large =
@@ -76,10 +88,10 @@ struct inboxd_value lend_body(struct inboxd_call *call)
 
 /* ---- headers and properties ---------------------------------------------------------- */
 
-static struct field find_header(const struct inboxd_call *call, const char *name)
+static struct field find_header(struct inboxd_call *call, const char *name)
 {
 	struct field f = {.kind = FIELD_ABSENT};
-	(void)props_header(&call->item->message->props, bytes_str(name), &f);
+	(void)source_header(message_to_read(call), bytes_str(name), &f);
 	return f;
 }
 
@@ -117,33 +129,20 @@ int32_t lend_header_float(struct inboxd_call *call, const char *name, double *re
 	return 1;
 }
 
-/* The i-th header, or NULL. */
-static const struct field *header_at(struct inboxd_call *call, uint32_t i)
-{
-	if (call->headers.read == 0 || i < call->headers.read - 1) {
-		call->headers.rest = reader_of(call->item->message->props.value[PROP_HEADERS]);
-		call->headers.read = 0;
-	}
-	while (call->headers.read <= i) {
-		if (!field_next(&call->headers.rest, false, &call->headers.last)) {
-			call->headers.read = 0;
-			return NULL;
-		}
-		call->headers.read++;
-	}
-	return &call->headers.last;
-}
-
 struct inboxd_value lend_header_name(struct inboxd_call *call, uint32_t i)
 {
-	const struct field *f = header_at(call, i);
-	return f != NULL ? call_copy(call, bytes_or_empty(f->name)) : inboxd_null();
+	struct field f;
+	return source_header_at(message_to_read(call), i, &f)
+		? call_copy(call, bytes_or_empty(f.name))
+		: inboxd_null();
 }
 
 struct inboxd_value lend_header_text(struct inboxd_call *call, uint32_t i)
 {
-	const struct field *f = header_at(call, i);
-	return f != NULL && field_text(f, scratch(call)) ? copy_scratch(call) : inboxd_null();
+	struct field f;
+	return source_header_at(message_to_read(call), i, &f) && field_text(&f, scratch(call))
+		? copy_scratch(call)
+		: inboxd_null();
 }
 
 int32_t lend_property_int(struct inboxd_call *call, const char *name, uint64_t *ret)

@@ -23,11 +23,8 @@ struct inboxd_call {
 	size_t index;                   /* among the items; their number for all but one message */
 	struct inboxd_value body;       /* in the arena, after the first use */
 	const struct inboxd_tree *tree; /* of the body, likewise */
-	struct {                        /* position in the headers: they are mostly read in order */
-		struct reader rest;
-		uint32_t read;
-		struct field last;
-	} headers;
+	uint32_t reads;                 /* of sources and headers */
+	const struct source_message *indexed; /* in calls.results, after many reads */
 
 	enum host_outcome mark; /* not HOST_DONE: the message fails, whatever the entry returns */
 	bool is_own_mark;       /* the handler knows: it called retry or reject */

@@ -66,6 +66,16 @@ static enum rc parse_sources(const char *const *texts, size_t n, bool needs_labe
 	return RC_OK;
 }
 
+/* What these sources make now must not pass for what 0.4.0 has stored. */
+static void mark_difference(const struct key_rule *rule, enum source_use use, struct buf *text)
+{
+	size_t i = 0;
+	while (i < rule->n && !source_differs_from_0_4(&rule->sources[i], use))
+		i++;
+	if (i < rule->n)
+		buf_add_str(text, "|absent=next");
+}
+
 /* Many messages have the same sender or format, so these properties make no key alone. */
 static bool is_shared(const struct source *s)
 {
@@ -95,6 +105,7 @@ enum rc key_rule_parse(const char *const *sources, size_t n, enum on_missing_key
 	}
 	if (on_missing == ON_MISSING_KEY_BODY)
 		buf_add_str(&text, "|missing=body");
+	mark_difference(&rule, SOURCE_AS_KEY, &text);
 	rule.text = xstrdup(buf_str(&text));
 	*ret = rule;
 	return RC_OK;
@@ -116,6 +127,7 @@ enum rc fingerprint_rule_parse(const char *const *sources, size_t n, struct key_
 	else if (parse_sources(sources, n, true, &rule, &text, ret_bad, err) != RC_OK)
 		return RC_FATAL;
 	rule.text = xstrdup(buf_str(&text));
+	mark_difference(&rule, SOURCE_AS_FINGERPRINT, &text);
 	hash_sha256(buf_bytes(&text), hash);
 	memcpy(rule.hash, hash, sizeof rule.hash);
 	*ret = rule;

@@ -56,8 +56,10 @@ enum on_missing_key { ON_MISSING_KEY_PARK, ON_MISSING_KEY_BODY, ON_MISSING_KEY_P
  * The text of a rule is its sources in order, joined by commas; a comma, a bar or a backslash
  * inside a name has a backslash in front; "|missing=body" follows where messages without a key get
  * one from their body (park and process make no keys, so changing between them needs nobody's
- * consent): "message_id", "header:merchant,message_id", "json:/id|missing=body".  Of a fingerprint
- * also "body" and "none".  Two rules make the same keys exactly if their texts are the same. */
+ * consent): "message_id", "header:merchant,message_id", "json:/id|missing=body".  Keys for
+ * which source_differs_from_0_4 add "|absent=next"; fingerprints add it only to their hash.  Of a
+ * fingerprint also "body" and "none".  Two rules make the same keys exactly if their texts are the
+ * same. */
 struct key_rule {
 	struct source *sources; /* owned; none for the fingerprints of the body */
 	size_t n;

@@ -107,11 +107,24 @@ static enum rc parse_first(struct source s, const char *list, struct source *ret
 		source_done(&s);
 		return rc;
 	}
-	for (size_t i = 0; i < s.n_choices; i++)
+	for (size_t i = 0; i < s.n_choices; i++) {
 		buf_addf(&text, "%s%s", i == 0 ? s.type.name : "|", s.choices[i].text);
+		s.choices[i].needs_presence = i + 1 < s.n_choices;
+	}
 	s.argument = s.text = xstrdup(buf_str(&text));
 	*ret = s;
 	return RC_OK;
+}
+
+/* The word only ends a warning, so the text of a key's rule must not change with it. */
+static bool drop_implicit(char *text)
+{
+	static const char word[] = "implicit_";
+	char *type = strrchr(text, ':');
+	if (!bytes_match(bytes_str(text), "protobuf:*") || strncmp(++type, word, strlen(word)) != 0)
+		return false;
+	memmove(type, type + strlen(word), strlen(type) - strlen(word) + 1);
+	return true;
 }
 
 static enum rc parse_plain(const char *text, struct source *ret, struct err *err)
@@ -146,6 +159,7 @@ static enum rc parse_plain(const char *text, struct source *ret, struct err *err
 	if (s.type.takes == TAKES_PROPERTY && s.property == PROP_COUNT)
 		return unknown_property(argument, err);
 	s.text = xstrdup(text);
+	s.means_zero = drop_implicit(s.text);
 	s.argument = s.text + word.size;
 	s.is_nested = s.type.takes == TAKES_POINTER && source_json_is_nested(argument);
 	*ret = s;
@@ -178,7 +192,9 @@ enum rc source_parse(const char *text, struct source *ret, struct err *err)
 	if (parse_plain(text, ret, err) != RC_OK)
 		return RC_FATAL;
 	ret->is_unique = unique != NULL;
-	ret->is_required = required != NULL;
+	ret->is_required = ret->needs_presence = required != NULL;
+	if (ret->n_choices != 0)
+		ret->choices[ret->n_choices - 1].needs_presence = ret->is_required;
 	if (ret->is_unique)
 		put_in_front(ret, "unique:");
 	if (ret->is_required)
@@ -195,6 +211,26 @@ void source_done(struct source *s)
 	free(s->choices);
 	free(s->text);
 	*s = (struct source){.property = PROP_COUNT};
+}
+
+/* ---- absent fields of Protobuf --------------------------------------------------- */
+
+bool source_assumes_zero(const struct source *s)
+{
+	if (s->n_choices != 0)
+		s = &s->choices[s->n_choices - 1];
+	const char *value = source_protobuf_default(s);
+	return value != NULL && *value != '\0' && !s->needs_presence && !s->means_zero;
+}
+
+bool source_differs_from_0_4(const struct source *s, enum source_use use)
+{
+	for (size_t i = 0; i + 1 < s->n_choices; i++) {
+		const char *value = source_protobuf_default(&s->choices[i]);
+		if (value != NULL && (*value != '\0' || use != SOURCE_AS_KEY))
+			return true;
+	}
+	return false;
 }
 
 /* ---- fit for a key? -------------------------------------------------------------- */

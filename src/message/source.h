@@ -11,6 +11,7 @@
 #include "base/err.h"
 #include "base/json.h"
 #include "message/body.h"
+#include "message/items.h"
 #include "message/message.h"
 #include "message/props.h"
 
@@ -71,6 +72,9 @@ struct source {
 	const char *argument; /* within text: the header's name, the pointer */
 	bool is_required;     /* required:SOURCE: a missing value is unusable */
 	bool is_unique;       /* unique:correlation_id: the user says that it is fit for a key */
+	/* A Protobuf field that is absent is missing, and not zero: see source_assumes_zero. */
+	bool needs_presence;
+	bool means_zero;      /* protobuf:1:implicit_int64; its text has the plain type. */
 	bool is_nested;       /* its pointer leads into a string */
 	/* Of cloudevents: specversion alone is not enough.  Stored keys and fingerprints were made
 	 * of such messages as of those that are no events. */
@@ -92,6 +96,13 @@ void source_done(struct source *s);
  * a sentence after the source's name: "header:x-death " "is …". */
 const char *source_unfit_for_key(const struct source *s);
 
+/* Returns whether an absent Protobuf field gives 0 or false, although the user has not said so. */
+bool source_assumes_zero(const struct source *s);
+
+/* Returns whether `first:` may go on after an absent Protobuf field, where 0.4.0 stopped with a
+ * zero or, unless it made a key, with an empty string. */
+bool source_differs_from_0_4(const struct source *s, enum source_use use);
+
 static inline bool source_has(const struct source *s, enum source_flag flag)
 {
 	return (s->type.flags & flag) != 0;
@@ -102,6 +113,14 @@ static inline bool source_reads_routing_key(const struct source *s)
 	return source_has(s, SOURCE_NEEDS_ROUTING_KEY);
 }
 
+/* What sources have found in a message so far.  The value of each item is absent until it is
+ * needed, and stays so if the message has none that is well-formed. */
+struct source_index {
+	struct arena *memory;
+	struct message_item json, msgpack, headers_by_name, headers_in_order;
+	struct bytes binary; /* the body without a conversion of its character set */
+};
+
 /* A message with its properties and its body decoded once, and its JSON scanned once. */
 struct source_message {
 	const struct message *message;
@@ -111,10 +130,21 @@ struct source_message {
 	struct body_rule rule;  /* by which the body was decoded */
 	const struct source_message *original; /* of a decoded copy, or NULL */
 	struct json_index json; /* a cache, which the first json: source fills */
+	struct source_index *index; /* NULL, unless source_message_indexed has made this copy */
 };
 void source_message_init(struct source_message *sm, const struct message *m);
 /* Before any source; without it, the body counts as decoded.  Then body_done is due. */
 void source_message_decode(struct source_message *sm, const struct body_rule *rule);
+
+/* Returns a copy from which many values can be read: the time for one does not depend on the size
+ * of the message.  The copy borrows from sm, and grows in `memory`. */
+const struct source_message *source_message_indexed(
+	const struct source_message *sm, struct arena *memory);
+
+/* Like props_header. */
+bool source_header(const struct source_message *sm, struct bytes name, struct field *ret);
+/* Returns false if there are not so many headers. */
+bool source_header_at(const struct source_message *sm, size_t i, struct field *ret);
 
 /* Holds a message as if its publisher had sent the decoded body. */
 struct decoded {
@@ -143,17 +173,21 @@ enum source_result source_body(const struct source *s, const struct source_messa
 /* Returns what is wrong with the pointer of a `json:` source, or NULL. */
 const char *source_json_error(const char *pointer);
 bool source_json_is_nested(const char *pointer);
+/* Puts the first token of a pointer into *ret, and returns the rest of the pointer. */
+const char *source_pointer_token(const char *pointer, struct buf *ret);
 /* Returns a hint for invalid JSON that may be in an encoding which the message does not name. */
 const char *source_json_hint(struct bytes text);
-/* Reads a `json:` source from a text with its index.  err also explains SOURCE_MISSHAPEN. */
-enum source_result source_json_get(const struct source *s, struct json_index *index,
+/* Reads a `json:` source from the decoded body.  err also explains SOURCE_MISSHAPEN. */
+enum source_result source_json_get(const struct source *s, const struct source_message *sm,
 	struct bytes text, enum source_use use, struct buf *out, struct err *err);
 
 /* These do the same for `msgpack:` and `protobuf:`. */
-enum source_result source_msgpack_get(const struct source *s, struct bytes body,
-	enum source_use use, struct buf *out, struct err *err);
+enum source_result source_msgpack_get(const struct source *s, const struct source_message *sm,
+	struct bytes body, enum source_use use, struct buf *out, struct err *err);
 const char *source_protobuf_error(const char *argument);
-enum source_result source_protobuf_get(
-	const struct source *s, struct bytes body, struct buf *out, struct err *err);
+/* Returns the text of an absent field, or NULL if it is missing or the source is another one. */
+const char *source_protobuf_default(const struct source *s);
+enum source_result source_protobuf_get(const struct source *s, struct bytes body,
+	enum source_use use, struct buf *out, struct err *err);
 
 #endif

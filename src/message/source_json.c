@@ -134,8 +134,88 @@ static enum source_result follow(
 			     : add_found(l, &v, index->has_flaws);
 }
 
-enum source_result source_json_get(const struct source *s, struct json_index *index,
+/* ---- with the index of a message ------------------------------------------------------------- */
+
+/* The only item of a string is the JSON that it contains. */
+static void list_embedded(struct bytes string, struct arena *memory, struct buf *out)
+{
+	AUTO(buf) struct buf text = {0};
+	struct json v;
+	json_unescape(string, &text);
+	if (json_find_by(&(struct json_index){0}, arena_copy(memory, buf_bytes(&text)), "", &v))
+		buf_add(out, &(struct message_item){.value = v.raw}, sizeof(struct message_item));
+}
+
+static void list_items(struct bytes container, struct arena *memory, struct buf *out)
+{
+	AUTO(buf) struct buf name = {0};
+	struct json_each e = json_each_of(&(struct json){.kind = JSON_ARRAY, .raw = container});
+	for (e.passes_flaws = true; json_each_next(&e); buf_clear(&name)) {
+		struct message_item item = {.value = e.value.raw};
+		if (e.is_object)
+			item.name = bytes_of(e.name.data + 1, e.name.size - 2);
+		if (e.is_object && memchr(e.name.data, '\\', e.name.size) != NULL) {
+			json_unescape(e.name, &name);
+			item.name = arena_copy(memory, buf_bytes(&name));
+		}
+		buf_add(out, &item, sizeof item);
+	}
+}
+
+const char *source_pointer_token(const char *pointer, struct buf *ret)
+{
+	buf_clear(ret);
+	for (pointer++; *pointer != '\0' && *pointer != '/'; pointer++) {
+		if (*pointer != '~')
+			buf_add_byte(ret, (uint8_t)*pointer);
+		else if (pointer[1] == '0' || pointer[1] == '1')
+			buf_add_byte(ret, *++pointer == '0' ? '~' : '/');
+		else
+			break;
+	}
+	return pointer;
+}
+
+/* Leads the pointer as far as the index goes.  The rest, and each error, is left to `follow`. */
+static enum source_result follow_items(
+	const struct lookup *l, struct message_item *at, struct arena *memory)
+{
+	AUTO(buf) struct buf token = {0};
+	const char *whole = l->source->argument, *rest = whole;
+	while (*rest != '\0') {
+		const uint8_t first = at->value.data[0];
+		if (*rest == '~') {
+			struct message_item *embedded =
+				first == '"' ? items_at(at, list_embedded, memory, 0) : at;
+			if (embedded == NULL)
+				break;
+			at = embedded;
+			rest++;
+			continue;
+		}
+		const char *next = source_pointer_token(rest, &token);
+		const bool is_number =
+			token.size != 0 && strspn(buf_str(&token), "0123456789") == token.size;
+		if (first != '{' && (first != '[' || !is_number))
+			break;
+		at = items_find(at, list_items, memory, buf_bytes(&token));
+		if (at == NULL)
+			return SOURCE_MISSING;
+		rest = next;
+	}
+	return follow(l, &(struct json_index){0}, at->value, (size_t)(rest - whole));
+}
+
+enum source_result source_json_get(const struct source *s, const struct source_message *sm,
 	struct bytes text, enum source_use use, struct buf *out, struct err *err)
 {
-	return follow(&(struct lookup){s, use, out, err}, index, text, 0);
+	const struct lookup l = {s, use, out, err};
+	struct source_index *index = sm->index;
+	struct json whole;
+	if (index != NULL && index->json.value.data == NULL &&
+		json_find_by(UNCONST(&sm->json), text, "", &whole))
+		index->json.value = whole.raw;
+	return index != NULL && index->json.value.data != NULL
+		? follow_items(&l, &index->json, index->memory)
+		: follow(&l, UNCONST(&sm->json), text, 0);
 }

@@ -161,22 +161,52 @@ static bool enter(struct reader *r, struct head container, struct bytes token)
 	return is_found;
 }
 
-static enum source_result follow(struct reader *r, const char *pointer)
+/* A key without a text, such as an array, cannot be named, and is left out. */
+static void list_items(struct bytes value, struct arena *memory, struct buf *out)
+{
+	AUTO(buf) struct buf name = {0};
+	struct reader r = reader_of(value);
+	const struct head container = read_head(&r);
+	for (uint64_t i = 0; i < container.number; i++, buf_clear(&name)) {
+		struct reader key = r;
+		struct message_item item = {0};
+		if (container.kind == MAP) {
+			skip(&r);
+			if (add_scalar(read_head(&key), &name))
+				item.name = arena_copy(memory, bytes_or_empty(buf_bytes(&name)));
+		}
+		item.value.data = r.p;
+		skip(&r);
+		item.value.size = (size_t)(r.p - item.value.data);
+		if (container.kind == ARRAY || item.name.data != NULL)
+			buf_add(out, &item, sizeof item);
+	}
+}
+
+/* Does the same as `enter`, by the index, and also moves *at. */
+static bool enter_item(
+	struct reader *r, struct message_item **at, struct arena *memory, struct bytes token)
+{
+	*at = items_find(*at, list_items, memory, token);
+	if (*at != NULL)
+		*r = reader_of((*at)->value);
+	return *at != NULL;
+}
+
+static enum source_result follow(struct reader *r, const char *pointer, struct source_index *index)
 {
 	AUTO(buf) struct buf token = {0};
-	while (*pointer++ == '/') {
-		for (buf_clear(&token); *pointer != '\0' && *pointer != '/'; pointer++)
-			buf_add_byte(&token,
-				(uint8_t)(*pointer != '~'           ? *pointer
-						: *++pointer == '0' ? '~'
-								    : '/'));
+	struct message_item *at = index != NULL ? &index->msgpack : NULL;
+	while (*pointer == '/') {
+		pointer = source_pointer_token(pointer, &token);
 		const struct head h = read_head(r);
 		if (h.kind == NIL || (h.kind == ARRAY && h.number == 0))
 			return SOURCE_MISSING;
 		if (h.kind < ARRAY ||
 			(h.kind == ARRAY && strspn(buf_str(&token), "0123456789") != token.size))
 			return SOURCE_MISSHAPEN;
-		if (!enter(r, h, buf_bytes(&token)))
+		if (index != NULL ? !enter_item(r, &at, index->memory, buf_bytes(&token))
+				  : !enter(r, h, buf_bytes(&token)))
 			return SOURCE_MISSING;
 	}
 	return SOURCE_PRESENT;
@@ -209,15 +239,27 @@ static enum source_result add_structure(const struct source *s, struct reader r,
 	return SOURCE_STRUCTURE;
 }
 
-enum source_result source_msgpack_get(const struct source *s, struct bytes body,
-	enum source_use use, struct buf *out, struct err *err)
+static bool is_complete(struct bytes body, struct source_index *index)
 {
-	struct reader r = reader_of(body), whole = r;
-	skip(&whole);
-	if (whole.bad || reader_left(&whole) != 0)
+	struct reader r = reader_of(body);
+	if (index != NULL && index->msgpack.value.data != NULL)
+		return true;
+	skip(&r);
+	if (r.bad || reader_left(&r) != 0)
+		return false;
+	if (index != NULL)
+		index->msgpack.value = body;
+	return true;
+}
+
+enum source_result source_msgpack_get(const struct source *s, const struct source_message *sm,
+	struct bytes body, enum source_use use, struct buf *out, struct err *err)
+{
+	struct reader r = reader_of(body);
+	if (!is_complete(body, sm->index))
 		return refuse(
 			s, SOURCE_UNUSABLE, "the body is not one complete MessagePack value", err);
-	const enum source_result result = follow(&r, s->argument);
+	const enum source_result result = follow(&r, s->argument, sm->index);
 	if (result == SOURCE_MISSHAPEN)
 		return refuse(s, result, "a value on the path is not a map", err);
 	const struct reader value = r;

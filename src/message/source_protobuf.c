@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Reads `protobuf:` sources, such as "2.1:int64": the numbers of the fields that lead to a value,
  * and its type.  The wire format has neither names nor types. */
+#include "base/fd.h"
 #include "message/binary_text.h"
 #include "message/source.h"
 
@@ -11,6 +12,7 @@ enum wire_type { VARINT, FIXED64, SIZED, GROUP_BEGIN, GROUP_END, FIXED32 };
 enum { NUMBER_MAX = (1 << 29) - 1, PATH_MAX_SIZE = 16 };
 
 #define OPTIONAL "optional_"
+#define IMPLICIT "implicit_"
 
 static const struct type {
 	const char *name;
@@ -30,6 +32,7 @@ struct path {
 	size_t n;
 	const struct type *type;
 	bool is_optional;
+	bool merges_lists;
 };
 
 static const char *read_path(const char *text, struct path *p)
@@ -48,17 +51,27 @@ static const char *read_path(const char *text, struct path *p)
 		text = end + 1;
 	} while (*end == '.');
 	p->is_optional = strncmp(text, OPTIONAL, strlen(OPTIONAL)) == 0;
-	text += p->is_optional ? strlen(OPTIONAL) : 0;
+	if (p->is_optional || strncmp(text, IMPLICIT, strlen(IMPLICIT)) == 0)
+		text = strchr(text, '_') + 1;
 	for (p->type = types; p->type < types + sizeof types / sizeof types[0]; p->type++)
 		if (strcmp(p->type->name, text) == 0)
 			return NULL;
 	return "the type is a scalar type such as string or int64, or enum, or timestamp, and may "
-	       "begin with " OPTIONAL;
+	       "begin with " OPTIONAL " or " IMPLICIT;
 }
 
 const char *source_protobuf_error(const char *argument)
 {
 	return read_path(argument, &(struct path){0});
+}
+
+const char *source_protobuf_default(const struct source *s)
+{
+	struct path p = {0};
+	if (!bytes_equal(bytes_str(s->type.name), bytes_str("protobuf:")) ||
+		read_path(s->argument, &p) != NULL || p.is_optional || p.type->form == TIME)
+		return NULL;
+	return p.type->form == BYTES ? "" : p.type->form == BOOLEAN ? "false" : "0";
 }
 
 /* ---- the wire format ------------------------------------------------------------------------- */
@@ -101,19 +114,27 @@ static struct record read_record(struct reader *r)
 struct found {
 	struct record last; /* Its number is 0 if the field is absent. */
 	bool has_parent;
+	bool has_list; /* A message on the path is repeated. */
 	const char *error;
 };
 
-/* As in every parser, the last value of a field wins, and inner messages are merged. */
+/* As in every parser, the last value of a field wins, and the parts of an inner message are merged.
+ * The items of a list look like such parts, except that they directly follow each other.  Only the
+ * last item counts, unless p->merges_lists. */
 static void find(const struct path *p, size_t depth, struct bytes message, struct found *ret)
 {
 	struct reader r = reader_of(message);
 	const bool is_last = depth + 1 == p->n;
+	bool was_wanted = false, is_list = false;
 	size_t groups = 0;
 	ret->has_parent |= is_last;
 	while (!r.bad && reader_left(&r) != 0) {
 		const struct record f = read_record(&r);
 		const bool is_wanted = !r.bad && groups == 0 && f.number == p->numbers[depth];
+		is_list |= is_wanted && was_wanted && !is_last;
+		was_wanted = is_wanted;
+		if (is_wanted && is_list && !p->merges_lists)
+			*ret = (struct found){.has_list = true, .error = ret->error};
 		if (is_wanted && f.wire != (is_last ? p->type->wire : SIZED))
 			ret->error = "a field has another type in this message, or is repeated";
 		else if (is_wanted && is_last)
@@ -163,19 +184,43 @@ static void add_timestamp(struct path p, struct bytes body, struct found *second
 }
 
 /* Publishers leave out a field that is zero or empty, unless it is optional. */
-enum source_result source_protobuf_get(
-	const struct source *s, struct bytes body, struct buf *out, struct err *err)
+static struct found add_value(const struct path *p, struct bytes body, struct buf *out)
 {
-	struct path p = {0};
-	struct found f = {.error = read_path(s->argument, &p)};
-	if (f.error == NULL && p.type->form == TIME) {
-		add_timestamp(p, body, &f, out);
-	} else if (f.error == NULL) {
-		find(&p, 0, body, &f);
-		f.has_parent &= f.last.number != 0 || !(p.is_optional || s->is_required);
-		if (f.has_parent)
-			add_scalar(p.type, f.last, out);
+	struct found f = {0};
+	if (p->type->form == TIME) {
+		add_timestamp(*p, body, &f, out);
+		return f;
 	}
+	find(p, 0, body, &f);
+	f.has_parent &= f.last.number != 0 || !p->is_optional;
+	if (f.has_parent)
+		add_scalar(p->type, f.last, out);
+	return f;
+}
+
+static bool is_same_if_merged(struct path p, struct bytes body, bool is_present, struct bytes value)
+{
+	AUTO(buf) struct buf merged = {0};
+	p.merges_lists = true;
+	return add_value(&p, body, &merged).has_parent == is_present &&
+		bytes_equal(buf_bytes(&merged), value);
+}
+
+/* 0.4.0 has merged the items of a list for the keys and fingerprints that it stored.  A copy of
+ * such a message must neither get another key nor become a mismatch. */
+enum source_result source_protobuf_get(const struct source *s, struct bytes body,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	const size_t start = out->size;
+	struct path p = {.merges_lists = use == SOURCE_AS_FINGERPRINT};
+	struct found f = {.error = read_path(s->argument, &p)};
+	p.is_optional |= s->needs_presence;
+	if (f.error == NULL)
+		f = add_value(&p, body, out);
+	if (f.error == NULL && f.has_list && use == SOURCE_AS_KEY &&
+		!is_same_if_merged(p, body, f.has_parent,
+			bytes_of((const uint8_t *)buf_str(out) + start, out->size - start)))
+		f.error = "the field is in an earlier item of a list, but not in the last one";
 	if (f.error == NULL)
 		return f.has_parent ? SOURCE_PRESENT : SOURCE_MISSING;
 	(void)err_set(err, RC_REJECT, "protobuf:%s: %s", s->argument, f.error);

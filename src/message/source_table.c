@@ -17,6 +17,7 @@ void source_message_init(struct source_message *sm, const struct message *m)
 	sm->body = (struct body){.state = BODY_AS_SENT};
 	sm->original = NULL;
 	sm->json.is_made = false;
+	sm->index = NULL;
 	sm->has_props = props_decode(m->properties, &sm->props);
 }
 
@@ -24,6 +25,15 @@ void source_message_decode(struct source_message *sm, const struct body_rule *ru
 {
 	sm->rule = *rule;
 	body_decode(&sm->body, &sm->props, sm->message->body, rule);
+}
+
+const struct source_message *source_message_indexed(
+	const struct source_message *sm, struct arena *memory)
+{
+	struct source_message *copy = memcpy(arena_alloc(memory, sizeof *copy), sm, sizeof *copy);
+	copy->index = arena_alloc(memory, sizeof *copy->index);
+	*copy->index = (struct source_index){.memory = memory};
+	return copy;
 }
 
 const struct source_message *decoded_of(const struct source_message *sm, struct decoded **ret)
@@ -51,6 +61,70 @@ void decoded_free(struct decoded *d)
 		return;
 	buf_done(&d->properties);
 	free(d);
+}
+
+/* ---- headers --------------------------------------------------------------------------------- */
+
+static void list_headers(struct bytes table, bool has_names, struct buf *out)
+{
+	struct reader r = reader_of(table);
+	struct field f;
+	for (const uint8_t *begin = r.p; field_next(&r, false, &f); begin = r.p) {
+		const struct message_item item = {
+			has_names ? bytes_or_empty(f.name) : bytes_of(NULL, 0),
+			bytes_of(begin, (size_t)(r.p - begin))};
+		buf_add(out, &item, sizeof item);
+	}
+}
+
+static void list_headers_by_name(struct bytes table, struct arena *memory, struct buf *out)
+{
+	(void)memory;
+	list_headers(table, true, out);
+}
+
+static void list_headers_in_order(struct bytes table, struct arena *memory, struct buf *out)
+{
+	(void)memory;
+	list_headers(table, false, out);
+}
+
+static bool decode_header(const struct message_item *item, struct field *ret)
+{
+	struct reader r = reader_of(item != NULL ? item->value : bytes_of(NULL, 0));
+	*ret = (struct field){.kind = FIELD_ABSENT};
+	return field_next(&r, false, ret);
+}
+
+bool source_header(const struct source_message *sm, struct bytes name, struct field *ret)
+{
+	struct source_index *index = sm->index;
+	if (index != NULL && index->headers_by_name.value.data != NULL) {
+		(void)decode_header(items_find(&index->headers_by_name, list_headers_by_name,
+					    index->memory, name),
+			ret);
+		return true;
+	}
+	const bool is_well_formed = props_header(&sm->props, name, ret);
+	if (index != NULL && is_well_formed)
+		index->headers_by_name.value = sm->props.value[PROP_HEADERS];
+	return is_well_formed;
+}
+
+bool source_header_at(const struct source_message *sm, size_t i, struct field *ret)
+{
+	struct source_index *index = sm->index;
+	if (index != NULL) {
+		index->headers_in_order.value = sm->props.value[PROP_HEADERS];
+		return decode_header(
+			items_at(&index->headers_in_order, list_headers_in_order, index->memory, i),
+			ret);
+	}
+	struct reader r = reader_of(sm->props.value[PROP_HEADERS]);
+	while (field_next(&r, false, ret))
+		if (i-- == 0)
+			return true;
+	return false;
 }
 
 /* ---- readers --------------------------------------------------------------------------------- */
@@ -95,7 +169,7 @@ static enum source_result read_json(const struct source *s, const struct source_
 	struct bytes body;
 	if (source_body(&source_of_decoded_body, sm, &body, err) != SOURCE_PRESENT)
 		return SOURCE_UNUSABLE;
-	return source_json_get(s, UNCONST(&sm->json), body, use, out, err);
+	return source_json_get(s, sm, body, use, out, err);
 }
 
 static void auto_body(struct body *b)
@@ -108,12 +182,21 @@ static void auto_body(struct body *b)
 static bool find_binary(
 	const struct source_message *sm, struct body *room, struct bytes *ret, struct err *err)
 {
+	struct source_index *index = sm->index;
 	sm = as_sent(sm);
 	if (sm->body.charset.size == 0 && sm->body.state <= BODY_DECODED)
 		return source_body(&source_of_decoded_body, sm, ret, err) == SOURCE_PRESENT;
+	if (index != NULL && index->binary.data != NULL) {
+		*ret = index->binary;
+		return true;
+	}
 	body_unpack(room, &sm->props, sm->message->body, &sm->rule);
+	if (body_check(room, err) != RC_OK)
+		return false;
 	*ret = room->content;
-	return body_check(room, err) == RC_OK;
+	if (index != NULL)
+		*ret = index->binary = arena_copy(index->memory, room->content);
+	return true;
 }
 
 static enum source_result read_msgpack(const struct source *s, const struct source_message *sm,
@@ -121,7 +204,7 @@ static enum source_result read_msgpack(const struct source *s, const struct sour
 {
 	AUTO(body) struct body room = {0};
 	struct bytes body;
-	return find_binary(sm, &room, &body, err) ? source_msgpack_get(s, body, use, out, err)
+	return find_binary(sm, &room, &body, err) ? source_msgpack_get(s, sm, body, use, out, err)
 						  : SOURCE_UNUSABLE;
 }
 
@@ -130,8 +213,7 @@ static enum source_result read_protobuf(const struct source *s, const struct sou
 {
 	AUTO(body) struct body room = {0};
 	struct bytes body;
-	(void)use;
-	return find_binary(sm, &room, &body, err) ? source_protobuf_get(s, body, out, err)
+	return find_binary(sm, &room, &body, err) ? source_protobuf_get(s, body, use, out, err)
 						  : SOURCE_UNUSABLE;
 }
 
@@ -150,7 +232,7 @@ static enum source_result read_header(const struct source *s, const struct sourc
 {
 	struct field header;
 	(void)use;
-	if (!props_header(&sm->props, bytes_str(s->argument), &header))
+	if (!source_header(sm, bytes_str(s->argument), &header))
 		return UNUSABLE(err, "the message's headers are malformed");
 	return field_value(&header, out, err);
 }

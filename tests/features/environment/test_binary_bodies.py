@@ -9,7 +9,7 @@ import unittest
 import msgpack
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory, timestamp_pb2
 
-from harness import Site
+from harness import Site, run
 
 Field = descriptor_pb2.FieldDescriptorProto
 TYPES = "string bool double float int32 int64 sint32 sint64 sfixed32 sfixed64 uint32 uint64 fixed32 fixed64".split()
@@ -103,6 +103,30 @@ class Bodies(unittest.TestCase):
                                    key=key, route=route, routes={"0": "ignore", "1": {"batch": {"max": 5}}},
                                    order={"entity": route, "version": version})
                 self.assertEqual((rows, self.site.count("messaging.parked")), ([("a",), ("b",)], 0))
+
+    def test_each_member_of_a_oneof_is_a_key_and_a_value(self):
+        source = "required:first:protobuf:5:int32|protobuf:6:int64"
+        bodies = [Message(**fields).SerializeToString() for fields in ({"int32": 7}, {"int64": 8}, {"int64": 9}, {})]
+        self.assertEqual(self.handle(bodies, {source: "bigint"}, key=source), [(7,), (8,), (9,)])
+        self.assertEqual(self.site.count("messaging.parked"), 1)
+        # 0.4.0 has stored the key 0 for the second message, so its copy would run again.
+        self.site.sql("UPDATE messaging.consumer SET key_rule = %s", source.replace("|", "\\|"))
+        self.assertIn("inboxctl consumers accept c", self.site.ctl("doctor", status=1).stdout)
+
+    def test_a_deciding_number_that_may_be_absent_draws_a_warning(self):
+        site = self.site = self.enterContext(Site("bodies"))
+        for source, warns in [("protobuf:1:int64", True), ("first:header:id|protobuf:1:bool", True),
+                              ("required:protobuf:1:int64", False), ("protobuf:1:implicit_int64", False),
+                              ("protobuf:1:optional_int64", False), ("protobuf:1:string", False)]:
+            for name, options in [("key", {"key": ["message_id", source]}),
+                                  ("key", {"route": "routing_key", "routes": {"a": {"key": source}}}),
+                                  ("order.entity", {"order": {"entity": source}}),
+                                  ("order.version", {"order": {"entity": "routing_key", "version": source}})]:
+                with self.subTest(source, options=options):
+                    site.configure({"consumers": {"c": {
+                        "queue": "q", "handler": "sql", "options": {"statement": "SELECT"}, **options}}})
+                    said = run([site.build.inboxd, "-c", site.config, "--check"], env=site.environment).stderr
+                    self.assertEqual(said.count(f"{name}: {source} reads an absent field as zero"), warns, said)
 
     def test_a_character_set_changes_no_value_in_a_run_or_a_replay(self):
         label = {"content_type": "application/x; charset=latin1", "headers": {"secret": "s"}}
