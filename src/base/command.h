@@ -12,4 +12,8 @@
 enum rc command_output(const char *const *argv, uint32_t timeout_ms, size_t max_bytes,
 	struct buf *out, struct err *err) MUST_CHECK;
 
+/* Does the same, but processes with the same parent that ask at the same time share one run. */
+enum rc command_output_shared(const char *const *argv, uint32_t timeout_ms, size_t max_bytes,
+	struct buf *out, struct err *err) MUST_CHECK;
+
 #endif

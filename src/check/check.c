@@ -158,7 +158,7 @@ static bool has_secret(struct findings *f, const char *path, const struct string
 {
 	AUTO(buf) struct buf secret = {0};
 	struct err err;
-	if (config_read_password(path, command, timeout_ms, &secret, &err) != RC_OK) {
+	if (config_read_password(path, command, false, timeout_ms, &secret, &err) != RC_OK) {
 		findings_fail(f, "secrets", RC_FATAL, err.text);
 		return false;
 	}
@@ -372,15 +372,25 @@ static bool lacks_file(const struct yaml_node *node, bool is_file)
 	return false;
 }
 
+static void report_secrets(struct findings *f, struct buf *warnings)
+{
+	char *rest = UNCONST(buf_str(warnings));
+	while (*rest != '\0')
+		findings_add(f, FINDING_WARNING, "secrets", "%s", strsep(&rest, "\n"));
+}
+
 static bool check_route(struct findings *f, const struct config_route *route, struct host *host)
 {
-	AUTO(buf) struct buf errors = {0};
+	AUTO(buf) struct buf errors = {0}, warnings = {0};
 	if (f->lacks_secrets && host_has_secrets(host))
 		return false;
 	check_program_url(f, route);
 	if (strcmp(route->handler, "sql") == 0)
 		check_parameters(route, route->options, "", &errors);
-	if (host_check(host, &errors) == RC_OK && errors.size == 0)
+	const enum rc rc = host_check(host, &errors);
+	config_warn_of_options(route->options, &warnings);
+	report_secrets(f, &warnings);
+	if (rc == RC_OK && errors.size == 0)
 		return true;
 	if (errors.size == 0)
 		findings_fail(
@@ -583,9 +593,7 @@ static void check_secrets(struct findings *f, const struct config *config)
 {
 	AUTO(buf) struct buf warnings = {0};
 	config_warn_of_secrets(config, &warnings);
-	char *rest = UNCONST(buf_str(&warnings));
-	while (*rest != '\0')
-		findings_add(f, FINDING_WARNING, "secrets", "%s", strsep(&rest, "\n"));
+	report_secrets(f, &warnings);
 }
 
 static void check_zero(struct findings *f, const char *option, const struct source *s)

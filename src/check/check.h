@@ -35,7 +35,8 @@ void check_shared_queues(const struct config *config, struct buf *errors);
 void check_schedules(struct findings *f, const struct config *config, bool with_connect);
 
 /* Runs the probe before a reload or a restart.  It opens and closes the handlers of a consumer,
- * which starts their long-running programs.  Takes the copies, and writes one line to reason_fd.
+ * which starts their long-running programs.  Takes the copies, and writes the number of
+ * service_secrets_stamp and one line to reason_fd.
  * Returns EX_CONFIG if a handler does not open, and EX_UNAVAILABLE if the database is
  * unavailable. */
 int check_programs(const struct config_consumer *c, struct handler_copies *copies, int reason_fd);

@@ -36,6 +36,7 @@ struct config_broker {
 	char *password;      /* secret; NULL: the URI's */
 	char *password_file; /* absolute path; read at each connect; NULL: none */
 	struct string_list password_command;
+	bool is_of_daemon;   /* see config_read_password */
 	char *vhost;         /* overrides the URI's; NULL: the URI's */
 	uint32_t heartbeat_s;
 	uint32_t consumer_timeout_ms; /* the broker's own setting */
@@ -56,6 +57,7 @@ struct config_database {
 	char *conninfo;           /* secret as far as it holds a password */
 	char *password_file;      /* absolute path; read at each connect; NULL: none */
 	struct string_list password_command;
+	bool is_of_daemon;        /* see config_read_password */
 	char *schema;             /* NULL: the database decides, see db/default_schema.h */
 	char *synchronous_commit; /* on, remote_apply, remote_write, local */
 	bool prepared_statements; /* false behind a pooler in transaction mode */
@@ -384,8 +386,9 @@ bool config_is_loopback(const char *address);
 #define CONFIG_SECRET_MAX 65536
 enum rc config_read_secret(const char *path, struct buf *ret, struct err *err) MUST_CHECK;
 
-/* The same for the options password_file and password_command.  Without both, *ret stays empty. */
-enum rc config_read_password(const char *path, const struct string_list *command,
+/* The same for the options password_file and password_command.  Without both, *ret stays empty.
+ * The processes of a daemon that log in at the same time share one run of the command. */
+enum rc config_read_password(const char *path, const struct string_list *command, bool is_of_daemon,
 	uint32_t timeout_ms, struct buf *ret, struct err *err) MUST_CHECK;
 
 /* The same for a file of several lines, of at most CONFIG_SECRETS_MAX bytes. */
@@ -393,8 +396,11 @@ enum rc config_read_password(const char *path, const struct string_list *command
 enum rc config_read_secrets(const char *path, struct buf *ret, struct err *err) MUST_CHECK;
 
 /* Adds a line for each file that holds a secret - a password file, a private key, a file of the
- * configuration with a password in it - and that every user of this host may read. */
+ * configuration with a password in it - and that every user of this host may read.  Also adds one
+ * for each credential of which the running service has no current copy. */
 void config_warn_of_secrets(const struct config *c, struct buf *warnings);
+/* Does the first for the secrets of a handler's options, after host_check has read them. */
+void config_warn_of_options(const struct yaml_node *options, struct buf *warnings);
 
 /* Adds to errors, in the form of config_load, an error at an option of a consumer's `options:`
  * (path: as for yaml_at, with '/'). */

@@ -43,37 +43,115 @@ static const char *expand_variable(
 	return NULL;
 }
 
-static void expand_scalar(
-	struct yaml_pool *pool, struct yaml_node *node, struct string_list *used, struct diags *d)
+/* ---- command lines of the shell -------------------------------------------------------------- */
+
+/* Returns whether a command line ends between single quotes. */
+static bool ends_in_single_quotes(const char *line)
 {
-	AUTO(buf) struct buf out = {0};
-	for (const char *p = node->text, *at = p; *p != '\0'; at = p) {
+	AUTO(buf) struct buf closers = {0};
+	for (const char *p = line; *p != '\0'; p++) {
+		const char closer = closers.size != 0 ? (char)closers.data[closers.size - 1] : ')';
+		const bool is_code = closer == ')' || closer == '`';
+		if (*p == closer)
+			closers.size -= closers.size != 0;
+		else if (closer == '\'' || closer == '\n')
+			continue;
+		else if (*p == '\\')
+			p += p[1] != '\0';
+		else if (*p == '`' || (is_code && (*p == '"' || *p == '\'')))
+			buf_add_byte(&closers, (uint8_t)*p);
+		else if (*p == '(' && (is_code || p[-1] == '$'))
+			buf_add_byte(&closers, ')');
+		else if (*p == '#' && is_code && (p == line || strchr(" \t\n;", p[-1]) != NULL))
+			buf_add_byte(&closers, '\n');
+	}
+	return closers.size != 0 && closers.data[closers.size - 1] == '\'';
+}
+
+/* Appends a value to a command line.  If the shell would parse it, it is assigned to a variable of
+ * the shell instead.  Outside of quotes it is still split at spaces, as any such variable. */
+static void add_as_text(const char *value, struct buf *assignments, struct buf *line)
+{
+	const char *rest = value + (strncmp(value, "~/", 2) == 0);
+	if (rest[strspn(rest, SCALAR_LETTERS "0123456789_-+./:=@%, ")] == '\0') {
+		buf_add_str(line, value);
+		return;
+	}
+	AUTO(free) char *name = xasprintf("inboxd_%zu", assignments->size);
+	buf_addf(assignments, "%s='", name);
+	for (const char *p = value; *p != '\0'; p++)
+		buf_addf(assignments, "%c%s", *p, *p == '\'' ? "\\''" : "");
+	buf_add_str(assignments, "'; ");
+	if (ends_in_single_quotes(buf_str(line)))
+		buf_addf(line, "'\"$%s\"'", name);
+	else if (strchr(value, ' ') != NULL)
+		buf_addf(line, "${%s}", name);
+	else /* This form matches no file names, whether it stands in double quotes or not. */
+		buf_addf(line, "${%s+\"$%s\"}", name, name);
+}
+
+/* ---- the tree -------------------------------------------------------------------------------- */
+
+struct expansion {
+	struct yaml_pool *pool;
+	struct string_list *used;
+	struct diags *diags;
+};
+
+/* A variable at the beginning of a command line is the command itself, and a default is written by
+ * the author of the line.  So the shell gets both as they are. */
+static void expand_scalar(const struct expansion *e, struct yaml_node *node, bool is_command)
+{
+	AUTO(buf) struct buf out = {0}, assignments = {0}, value = {0};
+	for (const char *p = node->text, *at = p; *p != '\0'; at = p, buf_clear(&value)) {
+		const size_t n_used = e->used->n;
 		const char *error = NULL;
 		if (strncmp(p, "$${", 3) == 0) {
-			buf_add_str(&out, "${");
+			buf_add_str(&value, "${");
 			p += 3;
 		} else if (strncmp(p, "${", 2) == 0) {
-			error = expand_variable(pool, &p, used, &out);
+			error = expand_variable(e->pool, &p, e->used, &value);
 		} else {
-			buf_add_byte(&out, (uint8_t)*p++);
+			buf_add_byte(&value, (uint8_t)*p++);
 		}
 		if (error != NULL) {
-			diag_add(d, yaml_place_in(node, (size_t)(at - node->text)), "%s", error);
+			diag_add(e->diags, yaml_place_in(node, (size_t)(at - node->text)), "%s",
+				error);
 			node->is_broken = true;
 			return;
 		}
+		if (is_command && e->used->n != n_used && at != node->text)
+			add_as_text(buf_str(&value), &assignments, &out);
+		else
+			buf_add_str(&out, buf_str(&value));
 	}
 	node->written = node->text;
-	node->text = arena_printf(&pool->memory, "%s", buf_str(&out));
+	node->text = arena_printf(&e->pool->memory, "%s%s", buf_str(&assignments), buf_str(&out));
+}
+
+/* The shell runs the password_command of a broker or database if that is a single string. */
+static void expand(
+	const struct expansion *e, struct yaml_node *node, bool is_in_login, bool is_command)
+{
+	if (node->kind == NODE_SCALAR && !node->is_broken && strstr(node->text, "${") != NULL)
+		expand_scalar(e, node, is_command);
+	for (size_t i = 0; i < node->n; i++)
+		expand(e, node->items[i], is_in_login,
+			node->kind == NODE_MAP ? is_in_login &&
+					strcmp(node->keys[i]->text, "password_command") == 0
+					       : is_command && node->n == 1);
 }
 
 void env_expand(
-	struct yaml_pool *pool, struct yaml_node *node, struct string_list *used, struct diags *d)
+	struct yaml_pool *pool, struct yaml_node *root, struct string_list *used, struct diags *d)
 {
-	if (node->kind == NODE_SCALAR && !node->is_broken && strstr(node->text, "${") != NULL)
-		expand_scalar(pool, node, used, d);
-	for (size_t i = 0; i < node->n; i++)
-		env_expand(pool, node->items[i], used, d);
+	const struct expansion e = {pool, used, d};
+	for (size_t i = 0; i < root->n; i++) {
+		const struct bytes name =
+			bytes_str(root->kind == NODE_MAP ? root->keys[i]->text : "");
+		expand(&e, root->items[i],
+			bytes_match(name, "broker*") || bytes_match(name, "database*"), false);
+	}
 }
 
 void env_escape(const char *text, struct buf *out)

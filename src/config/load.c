@@ -223,6 +223,10 @@ static struct config *finish(
 		note_values(c->source, root);
 		build_config(&r, root);
 	}
+	for (size_t i = 0; i < c->n_brokers; i++)
+		c->brokers[i]->is_of_daemon = is_role;
+	for (size_t i = 0; i < c->n_databases; i++)
+		c->databases[i]->is_of_daemon = is_role;
 	if (read_end(&r, errors) && root != NULL)
 		return c;
 	config_free(c);

@@ -3,8 +3,10 @@
 #include "base/command.h"
 #include "base/fd.h"
 #include "config/config.h"
+#include "config/credentials.h"
 #include "config/diag.h"
 #include "config/mask.h"
+#include "config/service.h"
 #include "config/text.h"
 #include "config/yaml.h"
 
@@ -82,24 +84,24 @@ static enum rc read_file(const char *path, bool is_line, struct buf *ret, struct
 }
 
 /* A single string is a command line of the shell. */
-static enum rc run_command(
-	const struct string_list *command, uint32_t timeout_ms, struct buf *ret, struct err *err)
+static enum rc run_command(const struct string_list *command, bool is_shared, uint32_t timeout_ms,
+	struct buf *ret, struct err *err)
 {
 	const char *const shell[] = {"/bin/sh", "-c", command->items[0], NULL};
 	AUTO(free) const char **argv = xcalloc(command->n + 1, sizeof *argv);
 	memcpy(argv, command->items, command->n * sizeof *argv);
 	begin_secret(ret);
-	if (command_output(command->n == 1 ? shell : argv, timeout_ms, LINE_MAX_BYTES, ret, err) !=
-		RC_OK)
+	if ((is_shared ? command_output_shared : command_output)(
+		    command->n == 1 ? shell : argv, timeout_ms, LINE_MAX_BYTES, ret, err) != RC_OK)
 		return err_ctx(err, "password_command");
 	return end_secret(check_text("the output of password_command", true, ret, err), ret);
 }
 
-enum rc config_read_password(const char *path, const struct string_list *command,
+enum rc config_read_password(const char *path, const struct string_list *command, bool is_of_daemon,
 	uint32_t timeout_ms, struct buf *ret, struct err *err)
 {
 	if (command->n != 0)
-		return run_command(command, timeout_ms, ret, err);
+		return run_command(command, is_of_daemon, timeout_ms, ret, err);
 	return path != NULL ? read_file(path, true, ret, err) : RC_OK;
 }
 
@@ -138,24 +140,35 @@ static void warn_of_file(const char *path, struct buf *warnings)
 			path);
 }
 
+void config_warn_of_options(const struct yaml_node *options, struct buf *warnings)
+{
+	if (options != NULL && options->secret != NULL)
+		warn_of_file(options->secret_file, warnings);
+	for (size_t i = 0; options != NULL && i < options->n; i++)
+		config_warn_of_options(options->items[i], warnings);
+}
+
 /* The value of a plugin's secret option is the name of a file or a credential. */
-static bool names_file(const struct diag_file *file, const char *value)
+static bool names_file(
+	const struct diag_file *file, struct credential *credentials, const char *value)
 {
 	const char *places[] = {file->directory, getenv("CREDENTIALS_DIRECTORY")};
 	value += strspn(value, "\"'");
+	AUTO(free) char *name = xstrndup(value, strcspn(value, " ,]}\"'\r\n"));
 	for (size_t i = 0; i < 2 && places[i] != NULL; i++) {
-		AUTO(free) char *path = xasprintf("%s/%.*s", *value == '/' ? "" : places[i],
-			(int)strcspn(value, " ,}\"'\r\n"), value);
+		AUTO(free) char *path = xasprintf("%s/%s", *name == '/' ? "" : places[i], name);
 		struct stat st;
-		if (stat(path, &st) == 0 && S_ISREG(st.st_mode))
+		if (stat(path, &st) == 0 ? S_ISREG(st.st_mode) : errno == EACCES && *name == '/')
 			return true;
 	}
-	return false;
+	AUTO(free) char *stored = service_credential_file(file->directory, name);
+	return credentials_find(credentials, name) != NULL ||
+		(stored != NULL && access(stored, F_OK) == 0);
 }
 
 /* The line of the first secret in a file of the configuration; 0: there is none.  Names of
  * variables and comments do not count. */
-static uint32_t find_secret(const struct diag_file *file)
+static uint32_t find_secret(const struct diag_file *file, struct credential *credentials)
 {
 	static const char mask[] = {MASK_BYTE, '\0'};
 	AUTO(free) char *masked = xstrndup(file->text, file->size);
@@ -168,15 +181,44 @@ static uint32_t find_secret(const struct diag_file *file)
 			p += strspn(p, mask)) {
 			const char *secret = file->text + (p - masked);
 			if (strncmp(secret + strspn(secret, "\"'"), "${", 2) != 0 &&
-				!names_file(file, secret))
+				!names_file(file, credentials, secret))
 				return line;
 		}
 	}
 	return 0;
 }
 
+static bool have_other_content(const char *a, const char *b)
+{
+	AUTO(buf) struct buf first = {0}, second = {0};
+	struct err ignored;
+	begin_secret(&second);
+	const bool do_differ = config_read_secrets(a, &first, &ignored) == RC_OK &&
+		config_read_secrets(b, &second, &ignored) == RC_OK &&
+		!bytes_equal(buf_bytes(&first), buf_bytes(&second));
+	explicit_bzero(first.data, first.cap);
+	explicit_bzero(second.data, second.cap);
+	return do_differ;
+}
+
+/* systemd copies credentials only when it starts the service. */
+static void warn_of_old_copies(const struct credential *c, struct buf *warnings)
+{
+	for (; c != NULL; c = c->next)
+		if (c->source != NULL &&
+			(c->is_late ||
+				(c->given != NULL && have_other_content(c->source, c->given))))
+			buf_addf(warnings,
+				"%s: the running service has %s copy of this credential, and a "
+				"reload "
+				"makes no new one: restart the service\n",
+				c->source, c->is_late ? "no" : "an older");
+}
+
 void config_warn_of_secrets(const struct config *c, struct buf *warnings)
 {
+	struct credential *credentials = service_credentials(c);
+	warn_of_old_copies(credentials, warnings);
 	for (size_t i = 0; i < c->n_brokers; i++) {
 		warn_of_file(c->brokers[i]->password_file, warnings);
 		warn_of_file(c->brokers[i]->tls.key, warnings);
@@ -186,7 +228,7 @@ void config_warn_of_secrets(const struct config *c, struct buf *warnings)
 	warn_of_file(c->web.token_file, warnings);
 	warn_of_file(c->traces.headers_file, warnings);
 	for (const struct diag_file *f = c->source->files; f != NULL; f = f->next) {
-		uint32_t line = may_all_read(f->name) ? find_secret(f) : 0;
+		uint32_t line = may_all_read(f->name) ? find_secret(f, credentials) : 0;
 		if (line != 0)
 			buf_addf(warnings,
 				"%s:%u: every user of this host may read this secret: "

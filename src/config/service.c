@@ -3,6 +3,8 @@
 #include "config/service.h"
 
 #include "base/fd.h"
+#include "config/credentials.h"
+#include "config/read.h"
 #include "config/yaml.h"
 
 #include <dirent.h>
@@ -14,8 +16,6 @@
 #include <sys/stat.h>
 
 #define CONFIGURATIONS INBOXD_SYSCONFDIR "/inboxd"
-#define CREDENTIALS "/etc/credstore/" /* where systemd finds credentials */
-#define GIVEN "/run/credentials/"     /* where it puts copies for a service that runs */
 #define OPEN_FILES "/proc/self/fd/"
 
 static const char *const credentials[] = {
@@ -52,12 +52,17 @@ char *service_state_directory(const char *runtime_directory)
 						: xstrdup(runtime_directory);
 }
 
-char *service_secret(const char *directory, const char *credential)
+char *service_credential_file(const char *directory, const char *credential)
 {
 	AUTO(free) char *name = service_name(directory);
-	for (size_t i = 0; name != NULL && i < sizeof credentials / sizeof credentials[0]; i++)
+	return name != NULL ? xasprintf(CREDENTIALS_STORE "%s.%s", name, credential) : NULL;
+}
+
+char *service_secret(const char *directory, const char *credential)
+{
+	for (size_t i = 0; i < sizeof credentials / sizeof credentials[0]; i++)
 		if (strcmp(credential, credentials[i]) == 0)
-			return xasprintf(CREDENTIALS "%s.%s", name, credential);
+			return service_credential_file(directory, credential);
 	return NULL;
 }
 
@@ -66,21 +71,17 @@ void service_advise(const char *path, struct err *err)
 	if (path == NULL || strncmp(path, OPEN_FILES, strlen(OPEN_FILES)) == 0)
 		return;
 	(void)err_set(err, err->rc, "%s; the password is that of %s%s", err->text, path,
-		strncmp(path, GIVEN, strlen(GIVEN)) == 0
+		strncmp(path, CREDENTIALS_GIVEN, strlen(CREDENTIALS_GIVEN)) == 0
 			? ", a copy that systemd makes when the service starts: restart it after a "
 			  "change"
 			: "");
 }
 
 /* A copy that can be read after root's rights are gone; it lasts as long as the process. */
-static enum rc keep_secret(struct arena *memory, char **path, struct err *err)
+static enum rc keep_file(struct arena *memory, char **path, struct err *err)
 {
 	AUTO(buf) struct buf secret = {0};
 	int fd;
-	if (*path == NULL ||
-		(strncmp(*path, CREDENTIALS, strlen(CREDENTIALS)) != 0 &&
-			strncmp(*path, GIVEN, strlen(GIVEN)) != 0))
-		return RC_OK;
 	enum rc rc = config_read_secrets(*path, &secret, err);
 	if (rc != RC_OK)
 		return rc;
@@ -92,32 +93,52 @@ static enum rc keep_secret(struct arena *memory, char **path, struct err *err)
 	return RC_OK;
 }
 
-/* Only a handler knows which of its options are secrets, and it must not run as root.  So each
- * credential of the service is kept whose name is the value of an option. */
-static void keep_credentials(struct arena *memory, const char *service, struct yaml_node *node)
+static enum rc keep_secret(struct arena *memory, char **path, struct err *err)
 {
+	const bool is_credential = bytes_match(bytes_str(*path), CREDENTIALS_STORE "*") ||
+		bytes_match(bytes_str(*path), CREDENTIALS_GIVEN "*");
+	return *path != NULL && is_credential ? keep_file(memory, path, err) : RC_OK;
+}
+
+struct credential *service_credentials(const struct config *c)
+{
+	const char *slash = strrchr(c->path, '/');
+	AUTO(free) char *directory =
+		xstrndup(c->path, slash != NULL ? (size_t)(slash - c->path) : 0);
+	AUTO(free) char *name = service_name(directory);
+	return name != NULL ? credentials_of_service(&c->source->memory, name) : NULL;
+}
+
+/* Only a handler knows which credentials it needs, and it must not run as root, so all are kept.  A
+ * check that systemd runs for a reload gets those that the service has, and any other check those
+ * of its next start. */
+static void keep_credentials(const struct config *config)
+{
+	const bool is_reload =
+		getenv("CREDENTIALS_DIRECTORY") != NULL && !service_hides_credentials();
 	struct err ignored;
-	for (size_t i = 0; node != NULL && i < node->n; i++)
-		keep_credentials(memory, service, node->items[i]);
-	if (node == NULL || node->kind != NODE_SCALAR || node->credential != NULL ||
-		strchr(node->text, '/') != NULL)
-		return;
-	char *path = arena_printf(memory, CREDENTIALS "%s.%s", service, node->text);
-	if (access(path, F_OK) == 0 && keep_secret(memory, &path, &ignored) == RC_OK)
-		node->credential = path;
+	config->source->credentials = service_credentials(config);
+	for (struct credential *c = config->source->credentials; c != NULL; c = c->next) {
+		if (is_reload || c->source == NULL)
+			c->source = c->given;
+		if (c->source != NULL)
+			(void)keep_file(&config->source->memory, &c->source, &ignored);
+	}
 }
 
 void service_print_directory(const struct config_consumer *c, struct buf *out)
 {
+	const struct diag_file *file =
+		c->origin->level.place.file; /* The defaults may name files. */
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct yaml_node *options = c->routes[i]->options;
-		const struct diag_file *file =
-			options != NULL && options->n != 0 ? options->items[0]->place.file : NULL;
-		if (file != NULL && strpbrk(file->directory, "\r\n") == NULL) {
-			buf_addf(out, "#%s\n", file->directory);
-			return;
+		if (options != NULL && options->n != 0 && options->items[0]->place.file != NULL) {
+			file = options->items[0]->place.file;
+			break;
 		}
 	}
+	if (file != NULL && strpbrk(file->directory, "\r\n") == NULL)
+		buf_addf(out, "#%s\n", file->directory);
 }
 
 void service_read_directory(struct config *c)
@@ -140,25 +161,60 @@ bool service_hides_credentials(void)
 	return directory != NULL && n <= 2; /* "." and ".." */
 }
 
-enum rc service_read_secret(const struct yaml_node *option, struct buf *ret, struct err *err)
+/* Returns NULL if there is no such credential or file. */
+static char *find_secret(struct yaml_pool *pool, const struct yaml_node *option)
 {
-	const char *directory = getenv("CREDENTIALS_DIRECTORY");
-	AUTO(free) char *given = directory != NULL && strchr(option->text, '/') == NULL
-		? xasprintf("%s/%s", directory, option->text)
-		: NULL;
+	const char *directory = getenv("CREDENTIALS_DIRECTORY"), *name = option->text;
+	const struct credential *kept = credentials_find(pool->credentials, name);
+	if (name[0] == '/')
+		return option->text;
+	if (directory != NULL && strchr(name, '/') == NULL) {
+		char *given = arena_printf(&pool->memory, "%s/%s", directory, name);
+		if (access(given, F_OK) == 0)
+			return given;
+	}
+	if (kept != NULL && kept->source != NULL)
+		return kept->source;
 	const char *home = option->place.file != NULL ? option->place.file->directory : "";
-	AUTO(free) char *beside = xasprintf("%s/%s", home[0] != '\0' ? home : ".", option->text);
-	const char *path = option->text[0] == '/'           ? option->text
-		: option->credential != NULL                ? option->credential
-		: given != NULL && access(given, F_OK) == 0 ? given
-							    : beside;
-	if (path == beside && access(path, F_OK) != 0)
+	char *beside = arena_printf(&pool->memory, "%s/%s", home[0] != '\0' ? home : ".", name);
+	return access(beside, F_OK) == 0 ? beside : NULL;
+}
+
+static uint64_t add_stamp(uint64_t stamp, const char *path)
+{
+	struct stat st = {0};
+	if (path != NULL)
+		(void)stat(path, &st);
+	const uint64_t facts[] = {1, st.st_ino, (uint64_t)st.st_size, (uint64_t)st.st_ctim.tv_sec,
+		(uint64_t)st.st_ctim.tv_nsec};
+	for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++)
+		stamp = (stamp ^ facts[i]) * UINT64_C(0x100000001b3);
+	return stamp;
+}
+
+uint64_t service_secrets_stamp(const struct config_consumer *c)
+{
+	return c->origin->pool->secrets_stamp;
+}
+
+enum rc service_read_secret(
+	struct yaml_pool *pool, struct yaml_node *option, struct buf *ret, struct err *err)
+{
+	char *path = find_secret(pool, option);
+	pool->secrets_stamp = add_stamp(pool->secrets_stamp, path);
+	if (path == NULL && credentials_find(pool->credentials, option->text) != NULL)
+		return err_set(err, RC_FATAL,
+			"is a credential of the unit, but the service has not got it\n"
+			"write the file that its LoadCredential= names, and restart the service");
+	if (path == NULL)
 		return err_set(err, RC_FATAL,
 			"is neither a file nor a credential of the service\n"
 			"for a credential NAME, write /etc/credstore/inboxd.NAME, add "
 			"LoadCredential=NAME:inboxd.NAME by `systemctl edit inboxd`, and restart");
 	if (config_read_secrets(path, ret, err) != RC_OK)
 		return err_set(err, RC_FATAL, "cannot be read: %s", err->text);
+	if (strncmp(path, OPEN_FILES, strlen(OPEN_FILES)) != 0)
+		option->secret_file = path;
 	return RC_OK;
 }
 
@@ -190,10 +246,7 @@ enum rc config_become_service(struct config *c, struct err *err)
 	/* Commands that do not need these files must work without them. */
 	(void)keep_secret(&c->source->memory, &c->traces.headers_file, err);
 	(void)keep_secret(&c->source->memory, &c->web.token_file, err);
-	for (size_t i = 0; i < c->n_consumers; i++)
-		for (size_t k = 0; k < c->consumers[i]->n_routes; k++)
-			keep_credentials(
-				&c->source->memory, name, c->consumers[i]->routes[k]->options);
+	keep_credentials(c);
 	if (initgroups(user->pw_name, user->pw_gid) != 0 ||
 		setresgid(user->pw_gid, user->pw_gid, user->pw_gid) != 0 ||
 		setresuid(user->pw_uid, user->pw_uid, user->pw_uid) != 0)

@@ -19,15 +19,24 @@ char *service_state_directory(const char *runtime_directory);
  * has none of that name, or there is no service. */
 char *service_secret(const char *directory, const char *credential);
 
+/* The same for a credential of any name. */
+char *service_credential_file(const char *directory, const char *credential);
+
+/* Returns the credentials of the configuration's service, in the memory of the configuration. */
+struct credential *service_credentials(const struct config *c);
+
 /* Whether systemd names a directory of credentials in which this process sees nothing.  Older
  * versions hide the content from a sandboxed ExecReload=. */
 bool service_hides_credentials(void);
 
 /* Reads the secret that a handler's option names, by an absolute path or as a credential.  err has
  * an explanation and a hint, in two lines, and does not quote the option. */
-struct yaml_node;
-enum rc service_read_secret(
-	const struct yaml_node *option, struct buf *ret, struct err *err) MUST_CHECK;
+struct yaml_pool;
+enum rc service_read_secret(struct yaml_pool *pool, struct yaml_node *option, struct buf *ret,
+	struct err *err) MUST_CHECK;
+/* Sums up the sizes and times of the files that it was asked to read for the consumer's process; 0:
+ * there were none.  The number says nothing about their content, so others may see it. */
+uint64_t service_secrets_stamp(const struct config_consumer *c);
 
 /* After a server refused a password: adds to the error which file it came from (NULL: none), and
  * what to do after a change of that file. */

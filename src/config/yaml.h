@@ -24,9 +24,8 @@ struct yaml_node {
 	char *text;       /* scalar (and null: as written): UTF-8 without NUL; else empty */
 	char *written;    /* the text before environment variables were replaced; NULL: the same */
 	int64_t number;   /* what the option's type makes of a scalar's text */
-	char *credential; /* the file of the credential that the scalar names; see config/service.h
-			   */
 	char *secret;     /* the content of the file that an option INBOXD_SECRET names */
+	char *secret_file;
 	struct yaml_node **keys;  /* map: n scalars, in order of the file */
 	struct yaml_node **items; /* map, list: n nodes */
 	size_t n;
@@ -40,6 +39,8 @@ struct yaml_node {
 struct yaml_pool {
 	struct arena memory;
 	struct diag_file *files; /* the last one first */
+	struct credential *credentials; /* as config_become_service has kept them */
+	uint64_t secrets_stamp;         /* see service_secrets_stamp */
 };
 
 void yaml_pool_done(struct yaml_pool *pool);

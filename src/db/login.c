@@ -108,7 +108,7 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 	db_add_options(&options, c->limits);
 	/* An unreadable password file is a temporary error: an operator may be replacing it. */
 	if (config_read_password(database->password_file, &database->password_command,
-		    database->connect_timeout_ms, &password, err) != RC_OK)
+		    database->is_of_daemon, database->connect_timeout_ms, &password, err) != RC_OK)
 		return err->rc = RC_UNAVAILABLE;
 	(void)snprintf(timeout, sizeof timeout, "%u", (database->connect_timeout_ms + 999) / 1000);
 	const char *const parameters[][2] = {
@@ -186,7 +186,8 @@ static void renew_password(
 	if (begun_ms < c->password_until_ms && !is_refused)
 		return;
 	if (config_read_password(database->password_file, &database->password_command,
-		    MIN(database->connect_timeout_ms, part_ms), &password, &err) != RC_OK) {
+		    database->is_of_daemon, MIN(database->connect_timeout_ms, part_ms), &password,
+		    &err) != RC_OK) {
 		log_event(L_WARNING, "password_unavailable", LS("database", database->name),
 			LS("error", err.text), LS("next", "the program gets the last password"));
 	} else if (password.size != 0) {

@@ -63,7 +63,7 @@ static void read_secret(struct reading *r, struct yaml_node *node)
 {
 	AUTO(buf) struct buf secret = {0};
 	struct err err;
-	if (service_read_secret(node, &secret, &err) != RC_OK) {
+	if (service_read_secret(r->pool, node, &secret, &err) != RC_OK) {
 		read_error(r, node->place, "%s", err.text);
 		return;
 	}

@@ -67,7 +67,8 @@ void probe_process_ended(struct probe *p, const siginfo_t *si)
 {
 	char reason[sizeof p->reason] = "";
 	const bool has_exited = si->si_code == CLD_EXITED;
-	if (pread(p->reason_fd, reason, sizeof reason - 1, 0) <= 0 || !has_exited) {
+	(void)!pread(p->reason_fd, &p->secrets, sizeof p->secrets, 0);
+	if (pread(p->reason_fd, reason, sizeof reason - 1, sizeof p->secrets) <= 0 || !has_exited) {
 		(void)snprintf(reason, sizeof reason, "the check has ended with %s %d",
 			has_exited ? "exit code" : "signal", si->si_status);
 		conclude(p, PROBE_FAILS, reason);

@@ -520,7 +520,8 @@ static void end_reload(struct supervisor *s, bool is_good)
 }
 
 /* Programs may take long to start, so the loop goes on while probes try those of new and changed
- * consumers.  A further reload takes the place of this one. */
+ * consumers.  Only a plugin knows its secrets, so a probe also finds out whether these have
+ * changed. A further reload takes the place of this one. */
 static void begin_reload(struct supervisor *s)
 {
 	struct unit *u;
@@ -538,9 +539,20 @@ static void begin_reload(struct supervisor *s)
 	DL_FOREACH (s->change.units, u) {
 		const struct unit *old = unit_find_consumer(s->units, u->name);
 		if ((u->has_programs || u->builds.has_plugins) &&
-			(old == NULL || !unit_equals(old, u)))
+			(old == NULL || !unit_equals(old, u) || unit_has_other_secrets(old, 0)))
 			u->probe = probe_begin(&s->probes, u);
 	}
+}
+
+/* Returns the result of a unit's probe.  A consumer that does not change refuses no reload. */
+static enum probe_result poll_probe(const struct supervisor *s, struct unit *u, uint64_t now_ms)
+{
+	const enum probe_result result = probe_poll(u->probe, now_ms);
+	const struct unit *old = unit_find_consumer(s->units, u->name);
+	if (result == PROBE_RUNNING || old == NULL || s->change.config == NULL)
+		return result;
+	u->has_new_secrets = unit_has_other_secrets(old, u->probe->secrets);
+	return unit_equals(old, u) ? PROBE_STARTS : result;
 }
 
 /* Ends the reload when a probe has failed, or when all have ended. */
@@ -554,7 +566,7 @@ static void finish_reload(struct supervisor *s, uint64_t now_ms)
 	DL_FOREACH (s->change.units, u) {
 		if (u->probe == NULL)
 			continue;
-		const enum probe_result result = probe_poll(u->probe, now_ms);
+		const enum probe_result result = poll_probe(s, u, now_ms);
 		is_running = is_running || result == PROBE_RUNNING;
 		has_failed = has_failed || result == PROBE_FAILS;
 		if (result == PROBE_RUNNING)

@@ -260,7 +260,19 @@ bool unit_equals(const struct unit *a, const struct unit *b)
 {
 	return bytes_equal(buf_bytes(&a->config), buf_bytes(&b->config)) &&
 		handler_copies_equal(&a->builds.copies, &b->builds.copies) &&
-		a->has_handlers == b->has_handlers && a->builds.stands_in == b->builds.stands_in;
+		a->has_handlers == b->has_handlers && a->builds.stands_in == b->builds.stands_in &&
+		!b->has_new_secrets;
+}
+
+bool unit_has_other_secrets(const struct unit *u, uint64_t stamp)
+{
+	for (uint32_t i = 0; i < u->n_workers; i++) {
+		const struct stats_slot *slot = u->workers[i].slot;
+		const uint64_t own = slot != NULL ? stats_get(slot, STATS_secrets) : 0;
+		if (own != 0 && own != stamp)
+			return true;
+	}
+	return false;
 }
 
 struct unit *unit_find_consumer(struct unit *units, const char *name)

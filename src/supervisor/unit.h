@@ -71,6 +71,7 @@ struct unit {
 	uint64_t overtime_ms;    /* Holds the result of consumer_overtime_ms. */
 	bool has_programs;       /* long-running ones */
 	struct probe *probe;     /* borrowed; of a reload, before the unit is started */
+	bool has_new_secrets;    /* Its probe has read other ones than the running unit. */
 	int witness_fd;          /* borrowed; of the database that it works in; -1: none */
 	int control_fd;          /* our end of the channel to the leader; -1: none */
 	enum unit_state state;
@@ -101,6 +102,8 @@ void unit_leave_counters(struct unit *from, struct unit *to);
 
 /* Whether the processes of both would be started with the same configuration and handler. */
 bool unit_equals(const struct unit *a, const struct unit *b);
+/* Returns whether a worker has read secrets of a plugin that do not have this stamp. */
+bool unit_has_other_secrets(const struct unit *u, uint64_t stamp);
 
 /* Whether a consumer leads the unit. */
 static inline bool unit_consumes(const struct unit *u)

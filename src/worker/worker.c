@@ -4,6 +4,7 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "config/service.h"
 #include "worker/setup.h"
 
 #include <assert.h>
@@ -191,7 +192,9 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 	if (consumer->unprotected == UNPROTECTED_ALLOW) /* counters go on over a reload */
 		stats_set(slot, STATS_unprotected, 0);
 	memory_keep();
-	if (worker_begin(&w, consumer, copies, channel_fd, slot, &errors, &err) == RC_OK) {
+	const enum rc rc = worker_begin(&w, consumer, copies, channel_fd, slot, &errors, &err);
+	stats_set(slot, STATS_secrets, service_secrets_stamp(consumer));
+	if (rc == RC_OK) {
 		process_state_set_wake(&w.process.state, wake_fd);
 		w.stats = stats;
 		plugins_begin(&w, output);

@@ -3,7 +3,9 @@
 import gzip
 import os
 import secrets
+import signal
 import unittest
+from pathlib import Path
 
 from harness import Site, console, run
 from harness.consumers import PROGRAM, SCHEMA, SQL
@@ -121,6 +123,24 @@ class Tokens(Case):
         self.site.sql(f"SELECT pg_terminate_backend(pid, 60000) FROM {publisher}")
         self.site.wait_for(lambda: self.site.count(publisher))
         self.assertEqual(set(seen.read_text().splitlines()), {run(["sh", "-c", "ulimit -Hd"]).stdout.strip() + " UTC"})
+
+    def test_processes_that_log_in_together_share_one_run(self):
+        site, password = self.site, os.environ["INBOXD_TEST_PGPASSWORD"]
+        command = f"cd {site.directory}; echo $PPID >>runs; until [ -e go ]; do sleep 0.05; done; echo {password}"
+        self.configure({"workers": 6}, database={"password_command": command, "connect_timeout": "80s"})
+        daemon, runs = site.start(), site.directory / "runs"
+
+        def are_waiting(n):
+            """The listener and each connection to it have a line."""
+            return Path("/proc/net/unix").read_text().count(f"@inboxd-command-{daemon.pid}-") == n
+
+        daemon.wait_for(lambda: are_waiting(7) and runs.exists() and runs.read_text())
+        [first] = runs.read_text().split()
+        os.kill(int(first), signal.SIGKILL)
+        daemon.wait_for(lambda: len(runs.read_text().split()) > 1 and are_waiting(7))
+        (site.directory / "go").touch()
+        daemon.wait_for(lambda: site.count("pg_stat_activity WHERE usename = user AND pid <> pg_backend_pid()") == 7)
+        self.assertEqual(len(runs.read_text().split()), 2)
 
     def test_a_token_may_have_64_kib(self):
         administer(f"ALTER ROLE {self.site.name} PASSWORD %s", "0" * 65536)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "config/env.h"
 
+#include "base/fd.h"
+#include "base/json.h"
 #include "fixture.h"
 #include "unit.h"
 
@@ -140,9 +142,69 @@ START_TEST(escapes_so_that_reading_gives_the_text_back)
 }
 END_TEST
 
+/* Returns what the command prints, as a daemon's process runs it. */
+static char *run_command(const char *line)
+{
+	AUTO(buf) struct buf text = {0}, printed = {0}, errors = {0}, password = {0};
+	struct err err;
+	buf_add_str(&text,
+		"consumers: {c: {queue: q, handler: sql}}\nbroker: {uri: \"amqp://h\"}\n"
+		"database: {conninfo: dbname=d, password_command: ");
+	json_add_string(&text, bytes_str(line));
+	buf_add_str(&text, "}\n");
+	struct config *c = config_parse("file", buf_bytes(&text), &errors);
+	ck_assert_msg(c != NULL, "%s", buf_str(&errors));
+	config_print(c, CONFIG_FOR_WORKER, "c", &printed);
+	config_free(c);
+	c = config_parse("inherited", buf_bytes(&printed), &errors);
+	ck_assert_msg(config_read_password(NULL, &c->databases[0]->password_command, true, 10000,
+			      &password, &err) == RC_OK,
+		"%s: %s", line, err.text);
+	config_free(c);
+	return xstrdup(buf_str(&password));
+}
+
+START_TEST(the_shell_does_not_parse_a_variable_of_a_password_command)
+{
+	static const char *const values[] = {"k3$Tq9-x", "plain", "it's", "\"", "\\", "a\\\"b",
+		"$(false)", "`false`", "a;b|c&d>e", "*", "#", "${HOME}", "~root", "(é)",
+		"two  $words"};
+	static const char *const lines[] = {"printf %s \"${T_V}\"", "printf %s '${T_V}'",
+		"printf %s \"$(printf %s '${T_V}')\"", "printf %s \"$(printf %s \"${T_V}\")\"",
+		": \"it's\" \\' '\"'; printf %s \"${T_V}\" # '${T_V}'",
+		"# don't\nprintf %s '${T_V}'", "cat <<END\n${T_V}\nEND", "printf %s ${T_V}"};
+	for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
+		ck_assert_int_eq(setenv("T_V", values[i], 1), 0);
+		const bool has_spaces = strchr(values[i], ' ') != NULL;
+		for (size_t k = 0; k < sizeof lines / sizeof lines[0] - has_spaces; k++) {
+			AUTO(free) char *printed = run_command(lines[k]);
+			ck_assert_msg(strcmp(printed, values[i]) == 0, "%s gives %s for %s",
+				lines[k], printed, values[i]);
+		}
+	}
+}
+END_TEST
+
+START_TEST(a_variable_may_hold_a_command_or_its_arguments)
+{
+	static const char *const cases[][3] = {{"${T_V}", "echo 'a  b' | tr a c", "c  b"},
+		{"${T_V} | tr b d", "echo \"a  b\"", "a  d"}, {"printf %s- ${T_V}", "a b", "a-b-"},
+		{"printf %s- ${T_V}", "$a b", "$a-b-"}, {"printf %s- a ${T_V}", "", "a-"},
+		{"echo ${T_V:-$((1 + 2))}", "", "3"},
+		{"HOME=/h; echo ${T_V}", "~/token", "/h/token"}};
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		ck_assert_int_eq(setenv("T_V", cases[i][1], 1), 0);
+		AUTO(free) char *printed = run_command(cases[i][0]);
+		ck_assert_str_eq(printed, cases[i][2]);
+	}
+}
+END_TEST
+
 UNIT_SUITE("config/env", puts_variables_into_values_in_every_style,
 	leaves_everything_else_with_a_dollar_alone,
 	never_reads_what_it_put_in_as_yaml_or_as_a_variable,
 	refuses_what_is_not_set_or_not_well_formed_at_its_very_place, puts_nothing_into_names,
 	remembers_the_variables_that_were_put_in, shows_the_variable_and_not_its_value_in_errors,
-	escapes_so_that_reading_gives_the_text_back)
+	escapes_so_that_reading_gives_the_text_back,
+	the_shell_does_not_parse_a_variable_of_a_password_command,
+	a_variable_may_hold_a_command_or_its_arguments)
