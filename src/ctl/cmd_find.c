@@ -102,9 +102,11 @@ static int find(struct ctl *ctl)
 	(void)fflush(stdout);
 	if (n_matches >= limit || n_rows - n_matches >= 10 * limit)
 		(void)fputs("there may be more: see --limit, --until\n", stderr);
+	const bool is_partial = selection_lacks_history(&f->selection);
 	for (size_t i = 0; i < n_cursors; i++)
 		db_result_free(cursors[i].rows);
-	return n_rows != 0 ? EX_OK : CTL_NO;
+	/* Its parked messages are no answer to the question what a build has done. */
+	return n_rows == 0 || (is_partial && f->selection.build != NULL) ? CTL_NO : EX_OK;
 }
 
 static const struct ctl_option find_options[] = {

@@ -200,6 +200,7 @@ static uint64_t find_or_start(struct replay *r)
 			"select messages by NAME=VALUE, --consumer or another option%s",
 			r->again != 0 ? ": --again needs the same selection as that replay" : "");
 	selection_check(&r->selection);
+	(void)selection_lacks_history(&r->selection);
 	AUTO(free) char *request = selection_json(&r->selection, true);
 	AUTO(result) struct db_result *last = run(r,
 		VIEW_SQL

@@ -164,13 +164,20 @@ static void trace_result(void *arg, const struct db_result *res, const struct er
 struct telling {
 	struct transcript script;
 	struct buf reason, counts;
+	const char *expected; /* Holds the outcome that the test names, or NULL. */
+	bool is_as_expected;
 };
 
 static void tell(void *telling, const char *name, struct bytes value)
 {
 	struct telling *t = telling;
-	if (strcmp(name, "outcome") == 0)
+	if (strcmp(name, "outcome") == 0) {
 		transcript_skip_rest(&t->script);
+		t->is_as_expected =
+			t->expected != NULL && bytes_equal(value, bytes_str(t->expected));
+	}
+	if (strcmp(name, "backtrace") == 0 && t->is_as_expected && !t->script.json)
+		return; /* It would make a test that passes look like one that fails. */
 	if (strcmp(name, "reason") == 0 || strcmp(name, "error") == 0)
 		buf_addf(&t->reason, "%s%.*s", t->reason.size != 0 && value.size != 0 ? ": " : "",
 			(int)value.size, value.size != 0 ? (const char *)value.data : "");
@@ -221,6 +228,7 @@ static void run_message(const struct trying *t, struct run *r, struct try_test *
 	AUTO(free) char *expected = expected_of(t, test);
 	const struct message m = message_of(t, test);
 	const uint64_t begun_us = clock_us();
+	telling->expected = test->expect.kind != JSON_ABSENT ? expected : NULL;
 	const enum trial_outcome outcome = t->parked_id != 0
 		? run_parked(&t->parked, r->trial, telling)
 		: trial_run(r->trial, &m, tell, telling);
@@ -232,7 +240,8 @@ static void run_message(const struct trying *t, struct run *r, struct try_test *
 		transcript_fact(script, "counted", buf_bytes(&telling->counts));
 	try_compat_add_members(&r->old, script, &m, outcome);
 	bool is_unprotected = outcome == TRIAL_UNPROTECTED; /* but done, so it may be expected */
-	if (trial_was_unprotected(r->trial) || (outcome == TRIAL_DONE && script->n == 0)) {
+	if (trial_was_unprotected(r->trial) ||
+		(outcome == TRIAL_DONE && trial_may_have_bypassed(r->trial, script->n != 0))) {
 		r->is_apart = true;
 		transcript_fact(script, "warning",
 			bytes_str("the handler did not use inboxd's session: what it did "
@@ -240,12 +249,14 @@ static void run_message(const struct trying *t, struct run *r, struct try_test *
 	}
 	if (strcmp(found, expected) != 0 && !(is_unprotected && strcmp(expected, "done") == 0))
 		try_fail(failed, "outcome: found %s, expected %s", found, expected);
+	for (const char *doubt; (doubt = trial_take_doubt(r->trial)) != NULL;)
+		try_fail(failed, "%s", doubt);
 	try_test_check_reason(test, buf_str(&telling->reason), failed);
 	if (t->consumer->outbox || test->sent.kind != JSON_ABSENT)
 		try_test_check_sent(test, r->trial, &r->seen, script, failed);
 	try_test_ask(test, r->trial, script, failed);
 	for (size_t i = 0; test == &t->tests[t->n - 1] && i < t->queries.n; i++)
-		try_ask(r->trial, script, t->queries.items[i].sql, t->queries.items[i].value,
+		try_ask(r->trial, script, t->queries.items[i].sql, t->queries.items[i].value, false,
 			failed);
 }
 
@@ -297,11 +308,12 @@ static void say_end(const struct trying *t, const struct run *r, size_t n_failed
 			t->is_outside         ? "only the database"
 				: r->is_apart ? "all else"
 					      : "all of it");
-	AUTO(free) char *sum = xasprintf("%zu of %zu tests failed\n", n_failed, t->n);
+	AUTO(free) char *sum = xasprintf("%zu of %zu tests %s\n", n_failed != 0 ? n_failed : t->n,
+		t->n, n_failed != 0 ? "failed" : "passed");
 	if (t->ctl.json)
 		return;
 	ctl_write(bytes_str(text));
-	if (n_failed != 0 && t->n > 1)
+	if (t->n > 1 || try_test_has_expectations(&t->tests[0]))
 		ctl_write(bytes_str(sum));
 }
 
@@ -358,7 +370,11 @@ static int report_loss(const struct trying *t, const struct try_end *end)
 		t->n == 1 && *t->running == 0 && strcmp(expected, end->outcome) == 0;
 	if (is_expected && failed.size != 0)
 		transcript_fact(&script, "failed", buf_bytes(&failed));
+	AUTO(free) char *sum = xasprintf(
+		"test %zu of %zu failed, and no later one has run\n", *t->running + 1, t->n);
 	transcript_end(&script);
+	if (!t->ctl.json && t->n > 1 && *t->running < t->n)
+		ctl_write(bytes_str(sum));
 	return is_expected && failed.size == 0 ? EX_OK : CTL_NO;
 }
 
@@ -389,9 +405,9 @@ static void use_private_database(struct trying *t)
 {
 	struct config_database *database = UNCONST(t->consumer->database);
 	config_replace_login(database, try_database_start(&t->ctl));
-	try_database_migrate(&t->ctl, database);
+	AUTO(free) char *schema = try_database_migrate(&t->ctl, database);
 	for (size_t i = 0; i < t->scripts.n; i++)
-		try_database_run(&t->ctl, database, t->scripts.items[i].path,
+		try_database_run(&t->ctl, database, schema, t->scripts.items[i].path,
 			buf_bytes(&t->scripts.items[i].content));
 }
 

@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "base/utf8.h"
+#include "config/route.h"
 #include "config/scalar.h"
 
 #include <inttypes.h>
@@ -191,6 +192,71 @@ void selection_check(struct selection *s)
 		AUTO(free) char *name = name_of(ctl->operands[i]);
 		check_name(ctl, "a history.search for", name, &names);
 	}
+}
+
+/* ---- what the history lacks ------------------------------------------------------------------ */
+
+/* Lists the consumers whose newest rules keep no history for a selected route.  A time says that
+ * only earlier rules did not, which ended so recently that the history would still have their
+ * messages. */
+/* clang-format off */
+static const char without_history_sql[] =
+	"WITH r AS (SELECT u.entry, u.since, lead(u.since) OVER w AS until, k.least, "
+	"last_value(k.most) OVER (w ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING) AS keep_s "
+	"FROM @.rules u JOIN @.consumer c ON c.id = u.consumer, LATERAL ("
+	"SELECT min((t.value ->> 'keep')::bigint) AS least, max((t.value ->> 'keep')::bigint) AS most "
+	"FROM jsonb_each(u.traits) t WHERE t.key = coalesce($2::text, t.key)) k "
+	"WHERE coalesce($1::text IN (c.name, u.entry), true) AND "
+	"($3::text IS NULL OR EXISTS (SELECT FROM @.search_view v WHERE v.consumer = c.name AND v.name = $3)) "
+	"WINDOW w AS (PARTITION BY u.consumer, u.entry ORDER BY u.since)) "
+	"SELECT entry, " CTL_UTC("nullif(max(coalesce(until, 'infinity')), 'infinity')") " FROM r "
+	"WHERE least = 0 AND (until IS NULL OR until > now() - keep_s * interval '1 s') "
+	"GROUP BY entry ORDER BY entry";
+/* clang-format on */
+
+static bool selects_handled(const struct selection *s)
+{
+	static const char handled[] = " done stale superseded sent unconfirmed cancelled withheld ";
+	AUTO(free) char *word = xasprintf(" %s ", s->outcome != NULL ? s->outcome : "done");
+	return s->id == 0 && (s->key == NULL || s->build != NULL) && strstr(handled, word) != NULL;
+}
+
+/* Only a plugin has builds. */
+static bool may_match(const struct selection *s, const char *consumer)
+{
+	if (s->build == NULL || s->consumer != NULL || s->ctl.config == NULL)
+		return true;
+	const struct config_consumer *c = config_find_consumer(s->ctl.config, consumer);
+	return c != NULL && config_has_plugins(c);
+}
+
+bool selection_lacks_history(struct selection *s)
+{
+	AUTO(buf) struct buf names = {0};
+	AUTO(free) char *value = s->ctl.n_operands != 0 ? name_of(s->ctl.operands[0]) : NULL;
+	while (selects_handled(s) && selection_next_database(s)) {
+		AUTO(result) struct db_result *res = ctl_query(&s->ctl, without_history_sql,
+			VALUES(value_text(s->consumer), value_text(s->route), value_text(value)),
+			false);
+		for (size_t i = 0; i < db_result_rows(res); i++) {
+			const char *name = ctl_text(res, i, 0), *since = ctl_text(res, i, 1);
+			if (since == NULL && may_match(s, name))
+				buf_addf(&names, "%s%s", names.size != 0 ? ", " : "", name);
+			else if (since != NULL && s->build != NULL && may_match(s, name))
+				(void)fprintf(stderr,
+					"the history of %s begins at %s: messages that were "
+					"handled "
+					"before are missing\n",
+					name, since);
+		}
+	}
+	if (names.size != 0)
+		(void)fprintf(stderr,
+			"there is no history to search for %s: handled messages are missing, and "
+			"only "
+			"--key finds them.  To keep future ones, set history.keep.\n",
+			buf_str(&names));
+	return names.size != 0;
 }
 
 /* ---- queries --------------------------------------------------------------------------------- */

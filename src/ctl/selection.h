@@ -48,6 +48,10 @@ bool selection_is_empty(const struct selection *s);
 /* Ends the command if the selection is malformed, or has a name that no database knows. */
 void selection_check(struct selection *s);
 
+/* Says on standard error which of the selected consumers keep no history, so that their handled
+ * messages cannot be found.  Returns whether there are any.  It is due after selection_check. */
+bool selection_lacks_history(struct selection *s);
+
 /* Connects to the next database that consumers use, or to the one that the options name.  After the
  * last one it returns false, and may begin again. */
 bool selection_next_database(struct selection *s);

@@ -56,7 +56,9 @@ void transcript_list(struct transcript *t, const char *name, struct bytes array)
 {
 	struct json list;
 	(void)json_find(array, "", &list);
-	buf_addf(&t->facts, "  \"%s\": %.*s,\n", name, (int)array.size, (const char *)array.data);
+	buf_addf(&t->facts, "  \"%s\": ", name);
+	json_add_visible(&t->facts, array);
+	buf_add_str(&t->facts, ",\n");
 	for (struct json_each e = json_each_of(&list); json_each_next(&e);) {
 		AUTO(buf) struct buf line = {0};
 		buf_addf(&line, "%-12s ", name);

@@ -40,6 +40,8 @@ struct try_outbox {
 
 enum rc try_test_read(struct try_test *test, struct bytes text, struct err *err) MUST_CHECK;
 
+bool try_test_has_expectations(const struct try_test *test);
+
 /* These functions append to `failed` what is not as expected. */
 void try_fail(struct buf *failed, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 bool try_test_set_up(const struct try_test *test, struct trial *trial, struct buf *failed);
@@ -49,9 +51,9 @@ void try_test_check_sent(const struct try_test *test, struct trial *trial, struc
 	struct transcript *t, struct buf *failed);
 void try_test_ask(
 	const struct try_test *test, struct trial *trial, struct transcript *t, struct buf *failed);
-/* Runs a query.  If `value` is NULL, any result is right. */
+/* Runs a query.  If `value` is NULL, any result is right.  A number may be written in any way. */
 void try_ask(struct trial *trial, struct transcript *t, const char *sql, const char *value,
-	struct buf *failed);
+	bool is_number, struct buf *failed);
 
 /* ---- try_plugin.c ---------------------------------------------------------------------------- */
 
@@ -85,10 +87,12 @@ void try_make_config(struct ctl *ctl, const char *file, const char *options);
 
 /* Starts an empty PostgreSQL that ends with this command, and returns its conninfo. */
 char *try_database_start(struct ctl *ctl);
-void try_database_migrate(const struct ctl *ctl, const struct config_database *database);
-/* Runs and commits the statements of a file. */
+/* Returns the name of inboxd's schema, which the caller frees. */
+char *try_database_migrate(const struct ctl *ctl, const struct config_database *database);
+/* Runs and commits the statements of a file, but not those that pg_dump has written for `schema`.
+ */
 void try_database_run(const struct ctl *ctl, const struct config_database *database,
-	const char *path, struct bytes content);
+	const char *schema, const char *path, struct bytes content);
 
 /* ---- try_parked.c ---------------------------------------------------------------------------- */
 

@@ -199,6 +199,22 @@ static void drop_psql_lines(struct buf *script)
 	}
 }
 
+/* In front of each object, pg_dump writes "-- Name: NAME; Type: TYPE; Schema: SCHEMA; Owner: …".
+ * inboxd's schema exists already, and perhaps in a newer version than that of the dump. */
+static void drop_dumped_schema(struct buf *script, const char *schema)
+{
+	static const char heading[] = "\n--\n-- Name: ";
+	AUTO(free) char *inside = xasprintf("; Schema: %s; ", schema);
+	AUTO(free) char *itself = xasprintf("%s; Type: SCHEMA; ", schema);
+	for (char *at = strstr(buf_str(script), heading), *next; at != NULL; at = next) {
+		const char *line = at + strlen(heading);
+		next = strstr(line, heading);
+		if (memmem(line, strcspn(line, "\n"), inside, strlen(inside)) != NULL ||
+			strncmp(line, itself, strlen(itself)) == 0)
+			memset(at, ' ', next != NULL ? (size_t)(next - at) : strlen(at));
+	}
+}
+
 static struct db_conn *log_in(const struct ctl *ctl, const struct config_database *database)
 {
 	struct db_conn *db = NULL;
@@ -208,7 +224,7 @@ static struct db_conn *log_in(const struct ctl *ctl, const struct config_databas
 	return db;
 }
 
-void try_database_migrate(const struct ctl *ctl, const struct config_database *database)
+char *try_database_migrate(const struct ctl *ctl, const struct config_database *database)
 {
 	struct db_conn *db = log_in(ctl, database);
 	struct db_schema_choice schema;
@@ -220,10 +236,11 @@ void try_database_migrate(const struct ctl *ctl, const struct config_database *d
 			&applied, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
 	db_conn_close(db);
+	return xstrdup(schema.name);
 }
 
 void try_database_run(const struct ctl *ctl, const struct config_database *database,
-	const char *path, struct bytes content)
+	const char *schema, const char *path, struct bytes content)
 {
 	AUTO(buf) struct buf script = {0};
 	struct script_progress quiet = {.since_ms = clock_ms()};
@@ -232,6 +249,7 @@ void try_database_run(const struct ctl *ctl, const struct config_database *datab
 	if (!text_decode(content, &script) || memchr(script.data, '\0', script.size) != NULL)
 		ctl_fail(ctl, EX_DATAERR, "%s is not a text", path);
 	drop_psql_lines(&script);
+	drop_dumped_schema(&script, schema);
 	if (script_run(db, "RESET search_path; SET default_transaction_read_only = off", "", &quiet,
 		    &err) != RC_OK ||
 		script_run(db, buf_str(&script), "", &quiet, &err) != RC_OK)

@@ -111,6 +111,73 @@ enum rc try_test_read(struct try_test *test, struct bytes text, struct err *err)
 	return check_lists(test, err);
 }
 
+bool try_test_has_expectations(const struct try_test *test)
+{
+	return test->expect.kind != JSON_ABSENT || test->reason.kind != JSON_ABSENT ||
+		test->sent.kind != JSON_ABSENT || test->queries.kind != JSON_ABSENT;
+}
+
+/* ---- comparing ------------------------------------------------------------------------------- */
+
+/* Writes 1200, 1200.0 and 1.2E3 as 12e2.  No digit is lost, as it would be in a double. */
+static void add_number(struct buf *out, const struct json *number)
+{
+	AUTO(free) char *text = json_new_text(number);
+	AUTO(buf) struct buf digits = {0};
+	const size_t n = strcspn(text, "eE"), point = strcspn(text, ".");
+	long long exponent = text[n] != '\0' ? strtoll(text + n + 1, NULL, 10) : 0;
+	if (exponent > INT32_MAX || exponent < INT32_MIN) {
+		buf_add_str(out, text);
+		return;
+	}
+	exponent -= point < n ? (long long)(n - point - 1) : 0;
+	for (size_t i = strspn(text, "-0."); i < n; i++)
+		buf_add(&digits, text + i, i != point);
+	for (; digits.size != 0 && digits.data[digits.size - 1] == '0'; digits.size--)
+		exponent++;
+	if (digits.size == 0)
+		buf_add_byte(out, '0');
+	else
+		buf_addf(out, "%s%se%lld", text[0] == '-' ? "-" : "", buf_str(&digits), exponent);
+}
+
+static void add_with_plain_numbers(struct buf *out, const struct json *v)
+{
+	const uint8_t *copied = v->raw.data;
+	if (v->kind == JSON_NUMBER) {
+		add_number(out, v);
+		return;
+	}
+	for (struct json_each e = json_each_of(v); json_each_next(&e);) {
+		buf_add(out, copied, (size_t)(e.value.raw.data - copied));
+		add_with_plain_numbers(out, &e.value);
+		copied = e.value.raw.data + e.value.raw.size;
+	}
+	buf_add(out, copied, (size_t)(v->raw.data + v->raw.size - copied));
+}
+
+static void add_content(struct buf *out, const struct json *v)
+{
+	AUTO(buf) struct buf text = {0};
+	add_with_plain_numbers(&text, v);
+	canonical_json_add(out, &(struct json){v->kind, buf_bytes(&text)});
+}
+
+static bool is_same(const struct json *a, const struct json *b)
+{
+	AUTO(buf) struct buf first = {0}, second = {0};
+	add_content(&first, a);
+	add_content(&second, b);
+	return bytes_equal(buf_bytes(&first), buf_bytes(&second));
+}
+
+static bool is_same_number(const char *found, const char *expected)
+{
+	struct json number;
+	return json_find(bytes_str(found), "", &number) &&
+		is_same(&number, &(struct json){JSON_NUMBER, bytes_str(expected)});
+}
+
 /* ---- fixtures and queries -------------------------------------------------------------------- */
 
 void try_fail(struct buf *failed, const char *fmt, ...)
@@ -145,7 +212,7 @@ bool try_test_set_up(const struct try_test *test, struct trial *trial, struct bu
 }
 
 void try_ask(struct trial *trial, struct transcript *t, const char *sql, const char *value,
-	struct buf *failed)
+	bool is_number, struct buf *failed)
 {
 	AUTO(buf) struct buf found = {0};
 	struct err err;
@@ -153,12 +220,14 @@ void try_ask(struct trial *trial, struct transcript *t, const char *sql, const c
 	bool is_fine = trial_query(trial, sql, &found, &err) == RC_OK;
 	const char *text = is_fine ? buf_str(&found) : err_words(&err);
 	transcript_result(t, text);
-	if (!is_fine || (value != NULL && strcmp(value, text) != 0))
+	if (!is_fine ||
+		(value != NULL &&
+			(is_number ? !is_same_number(text, value) : strcmp(value, text) != 0)))
 		try_fail(failed, "%s: found %s%s%s", sql, text, value != NULL ? ", expected " : "",
 			value != NULL ? value : "");
 }
 
-/* Values are as PostgreSQL writes them: a number is its literal, true is t. */
+/* Values are as PostgreSQL writes them, so true is t. */
 void try_test_ask(
 	const struct try_test *test, struct trial *trial, struct transcript *t, struct buf *failed)
 {
@@ -171,7 +240,8 @@ void try_test_ask(
 			buf_add_byte(&value, e.value.raw.data[0]);
 		else
 			json_text(&e.value, &value);
-		try_ask(trial, t, buf_str(&sql), buf_str(&value), failed);
+		try_ask(trial, t, buf_str(&sql), buf_str(&value), e.value.kind == JSON_NUMBER,
+			failed);
 	}
 }
 
@@ -224,14 +294,6 @@ static void add_sent(struct buf *out, const struct db_result *rows, size_t i)
 	}
 	buf_addf(out, ", \"properties\": %s, \"headers\": %s}",
 		ctl_text(rows, i, COLUMN_PROPERTIES), ctl_text(rows, i, COLUMN_HEADERS));
-}
-
-static bool is_same(const struct json *a, const struct json *b)
-{
-	AUTO(buf) struct buf first = {0}, second = {0};
-	canonical_json_add(&first, a);
-	canonical_json_add(&second, b);
-	return bytes_equal(buf_bytes(&first), buf_bytes(&second));
 }
 
 /* Of properties and headers, only the expected ones count. */

@@ -71,12 +71,21 @@ void call_doubt(struct inboxd_call *call, bool is_misuse, const char *fmt, ...)
 		return;
 	}
 	utf8_clean(bytes_str(text), clean, sizeof clean);
+	memcpy(h->doubt.text, clean, sizeof h->doubt.text);
+	h->doubt.is_new = true;
 	if (call_has_message(call))
 		call->item->warning = arena_printf(&h->calls.results, "%s", clean);
 	else if (!h->plugin->has_doubt)
 		log_event(L_WARNING, "handler_misuse", LS("handler", h->route->handler),
 			LS("error", clean), LS("next", "the handler gets no value"));
 	h->plugin->has_doubt |= !call_has_message(call);
+}
+
+const char *host_take_doubt(struct host *h)
+{
+	const bool is_new = h->doubt.is_new;
+	h->doubt.is_new = false;
+	return is_new ? h->doubt.text : NULL;
 }
 
 struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b)

@@ -214,11 +214,14 @@ void lend_warn(struct inboxd_call *call, const char *reason)
 	call->item->warning = copy_reason(call, reason);
 }
 
-/* A message with a result is protected by storing that result, and a duplicate has no work. */
+/* A message with a result is protected by storing that result, and a duplicate has no work.  A
+ * plugin without a statement has usually ignored its message on purpose. */
 void host_check_protection(struct inboxd_call *call)
 {
 	const struct host *h = call->host;
 	const struct host_item *item = call->item;
+	if (!h->plugin->traits.may_bypass && h->consumer->unprotected != UNPROTECTED_FAIL)
+		return;
 	if (call->statements == 0 && h->calls.whole.statements == 0 && call->mark == HOST_DONE &&
 		!h->plugin->traits.has_perform && item->result.data == NULL && !item->is_duplicate)
 		(void)lend_unprotected(call,

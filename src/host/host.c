@@ -2,6 +2,7 @@
 /* Makes a handler's host, and runs its entries for setup and for messages. */
 #include "host/internal.h"
 
+#include "plugin/symbols.h"
 #include "plugin/tools.h"
 
 #include <assert.h>
@@ -37,6 +38,9 @@ static struct handler_traits traits_of(
 		.has_after_commit = handler->after_commit != NULL,
 		.uses_conn = (handler->flags & (INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION)) != 0,
 		.holds_transaction = (handler->flags & INBOXD_HOLDS_TRANSACTION) != 0,
+		.may_bypass = (handler->flags & INBOXD_HOLDS_TRANSACTION) != 0 ||
+			((handler->flags & INBOXD_USES_CONN) == 0 &&
+				symbols_are_linked((uintptr_t)handler->handle, "PQconnectdb")),
 	};
 }
 

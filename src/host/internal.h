@@ -273,6 +273,10 @@ struct real_attempt {
 
 struct host {
 	struct real_attempt real;
+	struct {
+		bool is_new;
+		char text[256];
+	} doubt; /* see host_take_doubt */
 	const struct config_consumer *consumer;
 	struct plugin **plugins; /* owned; by their number, NULL for those of other hosts */
 	size_t n_plugins;

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/log.h"
+#include "base/table.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -58,6 +59,21 @@ static void log_line(struct capture_memory *m, struct bytes line, capture_log_fn
 			"out");
 }
 
+/* A plugin may print parts of a message, whose control characters a terminal would obey. */
+static void pass_on(int fd, struct bytes text)
+{
+	AUTO(buf) struct buf visible = {0};
+	for (size_t at = 0, n; at < text.size; at += n) {
+		for (n = 0; at + n < text.size && text.data[at + n] != '\n' &&
+			text.data[at + n] != '\t';)
+			n++;
+		table_add_visible(&visible, bytes_of(text.data + at, n));
+		if (at + n < text.size)
+			buf_add_byte(&visible, text.data[at + n++]);
+	}
+	(void)!fd_write_all(fd, visible.data, visible.size);
+}
+
 /* One read empties the pipe.  Returns whether there was output. */
 static bool read_lines(struct capture *c, capture_log_fn *log, void *arg)
 {
@@ -67,7 +83,7 @@ static bool read_lines(struct capture *c, capture_log_fn *log, void *arg)
 		return false;
 	add_to_tail(c->shared, bytes_of(room, (size_t)n));
 	if (c->raw_fd != 0)
-		(void)!fd_write_all(c->raw_fd, room, (size_t)n);
+		pass_on(c->raw_fd, bytes_of(room, (size_t)n));
 	for (const uint8_t *p = room, *end = room + n; c->raw_fd == 0 && p < end;) {
 		const uint8_t *feed = memchr(p, '\n', (size_t)(end - p));
 		const size_t size = (size_t)((feed != NULL ? feed : end) - p);

@@ -63,6 +63,18 @@ const struct link_map *symbols_mark(void)
 	return map;
 }
 
+bool symbols_are_linked(uintptr_t code, const char *name)
+{
+	const struct link_map *map = object_at(code);
+	void *handle = map != NULL && map->l_name[0] != '\0'
+		? dlopen(map->l_name, RTLD_LAZY | RTLD_NOLOAD)
+		: NULL;
+	const bool is_there = handle != NULL && dlsym(handle, name) != NULL;
+	if (handle != NULL)
+		(void)dlclose(handle);
+	return is_there;
+}
+
 static bool is_new(const struct link_map *mark, const struct link_map *map)
 {
 	while (mark != NULL && mark->l_next != map)

@@ -16,4 +16,8 @@ const struct link_map *symbols_mark(void);
  * It appends each one that stays wrong, as in "crc32 (libz.so.1)", with commas between them. */
 void symbols_bind(const struct link_map *mark, void *handle, bool corrects, struct buf *ret_wrong);
 
+/* Returns whether the shared object with this code, or a library that it needs, defines a symbol.
+ */
+bool symbols_are_linked(uintptr_t code, const char *name);
+
 #endif

@@ -5,7 +5,9 @@ handlers: {directory: .}
 consumers:
   orders:
     queue: orders
+    topology: {}               # declare the queue; leave this out if it exists
     handler: orders
     key: json:/id              # deliveries with the same id are one message
     outbox: true               # the plugin publishes
+    history: {keep: 7d}        # to find and replay what a bad build has handled
     options: {max_lines: 100}

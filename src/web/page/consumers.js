@@ -39,6 +39,12 @@ function consumerBadge(c, row) {
   return parkedOf(c, row) ? badge('consuming, messages parked', 'warn') : badge(c.state);
 }
 
+const buildsOf = ({ consumer }) => daemon.status.builds.filter((b) => b.consumer === consumer);
+const buildText = (b) => `${b.build}${b.version ? ` (${b.version})` : ''}${b.state === 'current' ? '' : `, ${b.state}`}`;
+
+const buildLine = (b) => h('p', { class: b.warning ? 'warn' : 'quiet' }, `Plugin ${b.handler}, build ${buildText(b)}`,
+  b.warning && `: ${[b.warning, b.reason, b.next].filter(Boolean).join('; ')}`);
+
 function consumersTable(consumers, rowOf) {
   const trend = (tone, unit, values) =>
     h('span', { class: `trend ${tone}` }, line(unit, values), h('span', {}, number(values.at(-1))));
@@ -50,6 +56,7 @@ function consumersTable(consumers, rowOf) {
     'Backlog': (c) => trend('warn', 'messages', seriesOf(c, BACKLOG)),
     'Parked': (c) => parkedLink(c, rowOf(c)),
     'Workers': (c) => `${c.workers_running} of ${c.workers}`,
+    ...(daemon.status.builds.length > 0 && { 'Build': (c) => buildsOf(c).map(buildText).join('; ') }),
   }));
 }
 
@@ -60,6 +67,7 @@ function consumerCard(c, row) {
       row && pauseButton(row)),
     h('div', {}, c.reason && h('p', { class: 'warn' }, c.reason)),
     h('div', {}, c.waiting_groups && h('p', {}, `Longest-waiting groups: ${c.waiting_groups}`)),
+    h('div', {}, buildsOf(c).map(buildLine)),
     facts({
       'Processed': number(c.processed),
       'Duplicates': number(c.duplicates),

@@ -75,6 +75,7 @@ export const destinationOf = (m) => m.attempts === null && m.kind !== 'inbox'
 
 export const remarksOn = (m) => [
   m.detail && code(m.detail),
+  m.build && `build ${m.build}${m.version ? ` (${m.version})` : ''}`,
   m.attempts > 1 && `${m.attempts} attempts`,
   m.next_at && ['due ', time(m.next_at)],
   m.replay && `replay #${m.replay}`,
@@ -91,6 +92,7 @@ function searchForm({ names, consumers }, input) {
     field('Key', 'key'), choice('Consumer', 'consumer', 'all', consumers, input.consumer), field('Route', 'route'),
     choice('Outcome', 'outcome', 'all', OUTCOMES, input.outcome), field('Text in the body', 'text', 'needs a time range', 'wide'),
     field('Since (UTC)', 'since', '2h, or a date'), field('Until (UTC)', 'until', 'now'),
+    field('Build', 'build', 'id or version of a plugin'),
     h('button', { class: 'primary' }, 'Find'));
 }
 

@@ -85,6 +85,25 @@ class Known(Builds):
                          [(f"m{n}",) for n in range(1, 7)])
         self.assertEqual(keys(bad), ["m3", "m3", "m4", "m4"])  # Each is shown with its replay.
 
+    def test_find_and_replay_say_what_the_history_lacks(self):
+        self.compile(booking("inboxd_get(in, \"json:/crash\").data ? (abort(), 0) : 1", "1"))
+        self.configure({"other": {"queue": "other", "handler": "sql", "options": {"statement": "SELECT"}}},
+                       history={"keep": "off"})
+        self.start()
+        self.send()
+        self.parked(self.send({"crash": 1}))
+        for command, status, names in [("find --build 1", 1, "c"), ("find --consumer c --build 1", 1, "c"),
+                                       ("replay --consumer c --build 1 --yes", 1, "c"), ("find --since 1h", 0, "c, other"),
+                                       ("find --build 1 --outcome failed", 0, None), ("find --key m1", 0, None)]:
+            with self.subTest(command):
+                said = self.site.ctl(*command.split(), status=status).stderr
+                self.assertEqual(re.findall("no history to search for (.*?):", said), [names] if names else [])
+        self.configure()
+        self.assertTrue(self.daemon.reload())
+        self.daemon.wait_for(lambda: self.site.count("messaging.rules") == 3)
+        self.send()
+        self.assertRegex(self.site.ctl("find", "--build", "1").stderr, r"\Athe history of c begins at 2.*\n\Z")
+
     def test_a_rollback_holds_until_another_file_is_installed(self):
         first = self.ship(booking(1, "1"))
         self.start()

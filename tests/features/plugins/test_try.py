@@ -17,6 +17,12 @@ TESTS = [
     (HOLDS, {"setup": ["INSERT INTO seen VALUES (5); INSERT INTO seen VALUES (6)"],
              "queries": {"SELECT sum(n) FROM seen": 12}}),
     (HOLDS, {"message": REJECT, "expect": "reject", "reason": "no 1", "sent": [], "name": "n", "comment": "c"}),
+    *((HOLDS, {"message": {"properties": {"message_id": "m"}, "body": {"do": "publish", "v": 1200}},
+               "sent": [{"body": {"v": 1200.0}}], "queries": {f"SELECT '{number}'": 1200}})
+      for number in ("1200.00", "1.2E3", "120000e-2", "0.12e+4")),
+    *((FAILS, {"queries": {f"SELECT '{number}'": expected}}) for number, expected in (
+        ("12", 1200), ("-1", 1), ("0.01", 0.1), ("9007199254740993", 2**53), ("1x", 1), ('"1"', 1), ("1.0", "1"))),
+    (HOLDS, {"queries": {"SELECT -0.0::float8": 0, "SELECT 0.050": 0.05}}),
     (FAILS, {"sent": []}), (FAILS, {"sent": [OUT, OUT]}), (FAILS, {"sent": [{"body": {"v": 2}}]}),
     (FAILS, {"sent": [{"body": {}}]}), (FAILS, {"sent": [{"routing_key": "in"}]}),
     (FAILS, {"sent": [{"headers": {"h": 1}}]}), (FAILS, {"reason": "no"}),

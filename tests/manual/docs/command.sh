@@ -60,7 +60,7 @@ stop_service() {
 case "${0##*/} $*" in
 "make demo") INBOXD_DEMO_COUNT=200 run_make demo ;;
 "make check") run_make help | grep '^  check ' ;; # the real target would run this test again
-"make -C "*" test") unset PGUSER && PATH=$host/usr/local/bin:$PATH run_make "$@" ;;
+"make -C "*" test" | "make -C "*" install") unset PGUSER && PATH=$host/usr/local/bin:$PATH run_make "$@" ;;
 "make deb") run_make install DESTDIR="$host/package" ;;
 "apt-get install -y ./build/deb/inboxd_"*.deb)
 	cp -R "$host/package/." "$host"

@@ -47,6 +47,7 @@ psql -q -U postgres -c 'DROP DATABASE inboxd_test' -c 'DROP ROLE inboxd'
 "$INBOXD_TEST_RABBITMQCTL" -q delete_user inboxd
 
 PATH=$host/bin:$PATH python3 -m unittest test_commands -k tutorial
+PATH=$host/bin:$PATH python3 -m unittest test_commands -k plugin
 PATH=$host/bin:$PATH /usr/bin/python3 -m unittest test_examples
 wait "$demo"
 echo "check-docs: ok"

@@ -11,12 +11,14 @@ Each block of code is one of these:
 Without INBOXD_TEST_HOST the commands change this host, as they are written; `make check-deb` does that in a
 container.
 """
+import json
 import os
 import re
 import subprocess
 import time
 import unittest
 from pathlib import Path
+from types import SimpleNamespace
 
 from pages import ROOT, blocks
 
@@ -41,8 +43,8 @@ def words(output):
 
 
 class Commands(unittest.TestCase):
-    def execute(self, block, codes=(0,)):
-        done = subprocess.run(["bash", "-euo", "pipefail", "-c", placed(block.text)], cwd=ROOT, text=True,
+    def execute(self, block, codes=(0,), directory=ROOT):
+        done = subprocess.run(["bash", "-euo", "pipefail", "-c", placed(block.text)], cwd=directory, text=True,
                               stdin=subprocess.DEVNULL, capture_output=True)
         self.assertIn(done.returncode, codes, f"{block.place}\n{done.stdout}{done.stderr}")
         return done.stdout
@@ -71,6 +73,50 @@ class Commands(unittest.TestCase):
         self.follow([block for block in blocks(ROOT / "README.md") if not block.text.startswith("make ")])
         for page in SEQUELS:
             self.follow([block for block in blocks(ROOT / "docs" / page) if block.language != "sql"])
+
+    def test_a_new_plugin_is_tested_deployed_and_rolled_back(self):
+        """It needs the host that the tutorial has left.  Version 2 books a cent too much, and crashes for bob."""
+        home = Path(placed("/srv/shop"))
+        start, deploy, dump, roll_back = (block for block in blocks(ROOT / "docs/plugins.md") if block.language == "sh")
+
+        def shell(text):
+            return self.execute(SimpleNamespace(text=text, place=text), directory=home)
+
+        def sql(statement):
+            return shell(f'runuser -u postgres -- psql -At -d shop -c "{statement}"').strip()
+
+        def await_value(statement, value):
+            deadline = time.monotonic() + DEADLINE_S
+            while (found := sql(statement)) != value:
+                self.assertLess(time.monotonic(), deadline, f"{statement}: {found}")
+                time.sleep(0.1)
+
+        def order(name, customer):
+            body = {"id": name, "customer": customer, "lines": [{"article": name, "cents": 100}]}
+            shell(f"inboxctl publish purchases -m '{json.dumps(body)}'")
+
+        tested = shell(start.text)
+        self.assertRegex(tested, r"(\d+) of \1 tests passed\n\Z")
+        self.assertNotIn("backtrace", tested)
+        shell(deploy.text)
+        self.assertRegex(shell(dump.text + "make -C purchases test"), r"tests passed\n\Z")
+        self.assertIn("CREATE SCHEMA messaging", (home / "purchases/schema.sql").read_text())
+        sql("INSERT INTO customer VALUES ('ann', 1000), ('bob', 1000)")
+        order("good", "ann")
+        await_value("SELECT count(*) FROM purchase", "1")
+
+        source = home / "purchases/purchases.c"
+        bad = source.read_text().replace('.version = "1"', '.version = "2"').replace('"cents");', '"cents") + 1;')
+        source.write_text(bad.replace("inboxd_count(", "if (name[0] == 'b') __builtin_trap(); inboxd_count("))
+        shell("make -C purchases install; systemctl reload inboxd")
+        order("wrong", "ann")
+        order("crashes", "bob")
+        await_value("SELECT count(*) FROM messaging.parked_view WHERE key = 'crashes' AND state = 'failed'", "1")
+        await_value("SELECT cents FROM purchase_line WHERE article = 'wrong'", "101")
+        sql("DELETE FROM purchase_line WHERE article = 'wrong'; DELETE FROM purchase WHERE id = 'wrong'")
+        self.assertRegex(shell(roll_back.text), r"purchases +done +history \d+ +wrong")
+        await_value("SELECT count(*), sum(cents) FROM purchase_line", "3|300")
+        shell("inboxctl status; rm /etc/inboxd/conf.d/purchases.yaml")
 
     def test_the_two_commands_of_the_readme(self):
         [block] = [block for block in blocks(ROOT / "README.md") if block.text.startswith("make ")]

@@ -32,6 +32,7 @@ ELSEWHERE = [
     ("README.md", "", "test_commands.py"),
     ("tutorial.md", "", "test_commands.py"),
     *((page, "(?!SELECT)", "test_commands.py") for page in SEQUELS),
+    ("plugins.md", "", "test_commands.py"),
     ("recipes.md", "", "test_recipes.py"),
     ("install.md", "apiVersion", "test_recipes.py"),
     ("shards.md", "", "make check-cluster"),
