@@ -87,6 +87,8 @@ ca-certificates                -
 PLUGINS="
 g++             command -v c++
 clang           -
+libc++-dev      -
+libc++abi-dev   -
 rustc           command -v rustc
 cargo           command -v cargo
 rust-clippy     cargo clippy --version

@@ -279,15 +279,20 @@ static void lower_default(struct reading *r, struct config_consumer *c, const ch
 	read_computed(r, SECTION_CONSUMER, c, option, text);
 }
 
-/* A worker has several copies of its batch.  Most of the memory is left to the handlers. */
+/* A worker has several copies of its batch.  Most of the memory is left to the handlers, and all
+ * workers share that. */
 void fit_to_memory(struct reading *r, struct config_consumer *c, uint64_t limit)
 {
 	const uint64_t share = limit / r->config->n_consumers;
+	uint64_t workers = 0;
+	for (size_t i = 0; i < r->config->n_consumers; i++)
+		workers += r->config->consumers[i]->workers;
 	lower_default(r, c, "prefetch_bytes", c->prefetch_bytes, share / 8);
 	lower_default(
 		r, c, "batch.bytes", c->batch_bytes, share / 32 / (c->workers + (c->workers == 0)));
 	if (!config_is_concurrent(c)) /* Its handler would refuse the size of its results. */
-		lower_default(r, c, "worker.memory_max", c->memory_max, limit / 4 * 3);
+		lower_default(r, c, "worker.memory_max", c->memory_max,
+			limit / 4 * 3 / (workers + (workers == 0)));
 }
 
 /* The handler sql takes an empty `parameters` as if it were left out.  The table of a handler's

@@ -228,7 +228,7 @@ static enum rc copy_build(
 	if (copy_to_store(b, source->store, true, ret_fd))
 		return RC_OK;
 	AUTO(free) char *temporary =
-		build_has_libraries(b) || source->is_for_tools ? build_temporary_store() : NULL;
+		b->n_files > 1 || source->is_for_tools ? build_temporary_store() : NULL;
 	if (copy_to_store(b, temporary, false, ret_fd))
 		return RC_OK;
 	if (build_has_libraries(b))

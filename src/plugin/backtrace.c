@@ -3,6 +3,8 @@
 #include "plugin/backtrace.h"
 
 #include "base/fd.h"
+#include "plugin/debuglink.h"
+#include "plugin/objects.h"
 
 #include <dlfcn.h>
 #include <dwarf.h>
@@ -24,24 +26,19 @@ struct walk {
 	bool is_in_handler; /* The walk has not reached the interrupted function yet. */
 };
 
-static bool find_object(uintptr_t address, struct dl_find_object *ret)
-{
-	return _dl_find_object((void *)address, ret) == 0; /* NOLINT(performance-no-int-to-ptr) */
-}
-
 static void add_frame(struct stack *s, uintptr_t address)
 {
 	struct stack_frame frame = {address, STACK_FILES};
-	struct dl_find_object found;
-	if (find_object(address, &found)) {
-		const char *path = found.dlfo_link_map->l_name;
+	const struct link_map *object = object_at(address);
+	if (object != NULL) {
+		const char *path = object->l_name;
 		uint32_t i = 0;
 		while (i < s->n_files && strcmp(s->files[i], path) != 0)
 			i++;
 		if (i == s->n_files && i < STACK_FILES && strlen(path) < STACK_PATH_MAX)
 			memcpy(s->files[s->n_files++], path, strlen(path) + 1);
 		if (i < s->n_files)
-			frame = (struct stack_frame){address - found.dlfo_link_map->l_addr, i};
+			frame = (struct stack_frame){address - object->l_addr, i};
 	}
 	s->frames[s->n_frames] = frame;
 	s->n_frames++; /* The frames so far remain if a damaged stack ends the process now. */
@@ -61,17 +58,16 @@ static _Unwind_Reason_Code visit(struct _Unwind_Context *context, void *arg)
 /* The unwinder cannot begin at the target of a wrong function pointer, so it begins at the call. */
 static void leave_wild_call(mcontext_t *m)
 {
-	struct dl_find_object found;
 #if defined(__x86_64__)
-	if (!find_object((uintptr_t)m->gregs[REG_RIP], &found)) {
+	if (object_at((uintptr_t)m->gregs[REG_RIP]) == NULL) {
 		m->gregs[REG_RIP] = *(greg_t *)m->gregs[REG_RSP] - 1; /* NOLINT(*-int-to-ptr) */
 		m->gregs[REG_RSP] += 8;
 	}
 #elif defined(__aarch64__)
-	if (!find_object(m->pc, &found))
+	if (object_at(m->pc) == NULL)
 		m->pc = m->regs[30] - 4;
 #else
-	(void)m, (void)found;
+	(void)m;
 #endif
 }
 
@@ -120,20 +116,23 @@ static bool is_runtime(const char *name)
 	return false;
 }
 
-/* Opens the separate debugging information of a package.  libdw's own search may ask a server. */
+/* Opens separate debugging information.  libdw's own search may ask a server. */
 static int find_debuginfo(Dwfl_Module *module, void **data, const char *name, Dwarf_Addr base,
 	const char *file, const char *link, GElf_Word crc, char **ret_path)
 {
-	AUTO(buf) struct buf path = {0};
+	AUTO(buf) struct buf path = {0}, content = {0};
+	AUTO(free) char *linked = file != NULL && !is_runtime(name)
+		? debuglink_find(file, link, crc, &content)
+		: NULL;
 	const unsigned char *id = NULL;
 	GElf_Addr address;
 	const int n = is_runtime(name) ? 0 : dwfl_module_build_id(module, &id, &address);
-	(void)data, (void)base, (void)file, (void)link, (void)crc, (void)ret_path;
+	(void)data, (void)base, (void)ret_path;
 	buf_add_str(&path, "/usr/lib/debug/.build-id/");
 	for (int i = 0; i < n; i++)
 		buf_addf(&path, "%s%02x", i == 1 ? "/" : "", id[i]);
 	buf_add_str(&path, ".debug");
-	return open(buf_str(&path), O_RDONLY | O_CLOEXEC);
+	return open(linked != NULL ? linked : buf_str(&path), O_RDONLY | O_CLOEXEC);
 }
 
 static void file_open(struct file *f, const char *recorded)

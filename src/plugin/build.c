@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 #include "base/hash.h"
+#include "plugin/debuglink.h"
 #include "plugin/libraries.h"
 #include "plugin/tools.h"
 
@@ -44,6 +45,15 @@ static void add_file(struct build *b, const char *name, struct buf *take_content
 	b->files = xrealloc(b->files, (b->n_files + 1) * sizeof *b->files);
 	b->files[b->n_files++] = (struct build_file){xstrdup(name), *take_content};
 	*take_content = (struct buf){0};
+}
+
+/* A backtrace needs it after a rollback, too, when the installed one is that of another build. */
+static void add_debug_file(struct build *b, const char *path)
+{
+	AUTO(buf) struct buf content = {0};
+	AUTO(free) char *name = debuglink_read(path, &b->files[b->n_files - 1].content, &content);
+	if (name != NULL)
+		add_file(b, name, &content);
 }
 
 static void add_hash(struct buf *hashes, struct bytes content)
@@ -88,10 +98,12 @@ static void add_library(void *arg, const char *asked, const char *path)
 	add_hash(&r->hashes, buf_bytes(&content));
 	add_name(&b->sources, path);
 	add_name(&b->needed, name);
-	if (is_large || library_knows_its_place(&content))
+	if (is_large || library_knows_its_place(&content)) {
 		buf_addf(&b->directories, ":%.*s", (int)(strrchr(path, '/') - path), path);
-	else
+	} else {
 		add_file(b, name, &content);
+		add_debug_file(b, path);
+	}
 }
 
 static void add_list(struct build *b)
@@ -99,7 +111,8 @@ static void add_list(struct build *b)
 	AUTO(free) char *directories = xasprintf("$ORIGIN%s", buf_str(&b->directories));
 	struct buf list = {0};
 	for (size_t i = 0; i < b->n_files; i++)
-		library_drop_paths(&b->files[i].content);
+		if (fnmatch("*.debug", b->files[i].name, 0) != 0)
+			library_drop_paths(&b->files[i].content);
 	library_make_list(buf_bytes(&b->needed), directories, &list);
 	add_file(b, LIST_FILE, &list);
 }
@@ -118,6 +131,7 @@ enum rc build_read(struct build *b, const char *name, const char *path, struct b
 	uint8_t hash[HASH_SIZE];
 	add_hash(&r.hashes, buf_bytes(take_content));
 	build_of_file(b, name, take_content);
+	add_debug_file(b, path);
 	struct buf plugin = b->files[0].content; /* The array of files may move. */
 	libraries_each(path, &plugin, add_library, &r);
 	memcpy(hash, r.hashes.data, sizeof hash);
@@ -161,6 +175,14 @@ enum rc build_read_kept(
 	}
 	free(entries);
 	return rc;
+}
+
+bool build_has_libraries(const struct build *b)
+{
+	for (size_t i = 0; i < b->n_files; i++)
+		if (strcmp(b->files[i].name, LIST_FILE) == 0)
+			return true;
+	return false;
 }
 
 void build_done(struct build *b)

@@ -23,7 +23,7 @@ struct build {
 	struct build_file {
 		char *name;
 		struct buf content;
-	} * files; /* The plugin comes first, and then the libraries that are copied. */
+	} * files; /* The plugin comes first, then copied libraries and debugging information. */
 	size_t n_files;
 	struct buf needed; /* Lists the names of the plugin and its libraries, each with a NUL. */
 	struct buf directories; /* Lists where the other libraries are, each behind a colon. */
@@ -50,10 +50,7 @@ static inline void auto_build(struct build *b)
 /* Appends the sanitizers that a plugin's file needs, as the member `sanitizers` has them. */
 void build_add_sanitizers(const char *path, struct buf *out);
 
-static inline bool build_has_libraries(const struct build *b)
-{
-	return b->n_files > 1;
-}
+bool build_has_libraries(const struct build *b);
 
 /* Writes a build into a store, which is made if it is missing.  *ret_fd is its directory, which is
  * not removed while that is open. */

@@ -5,6 +5,7 @@
 
 #include "base/fd.h"
 #include "plugin/libraries.h"
+#include "plugin/objects.h"
 #include "plugin/tools.h"
 
 #include <dlfcn.h>
@@ -49,12 +50,6 @@ static const void *dynamic_table(const struct link_map *map, ElfW(Sxword) tag)
 	return pointer_to(value == 0 || value >= map->l_addr ? value : map->l_addr + value);
 }
 
-static const struct link_map *object_at(uintptr_t address)
-{
-	struct dl_find_object found;
-	return _dl_find_object(pointer_to(address), &found) == 0 ? found.dlfo_link_map : NULL;
-}
-
 const struct link_map *symbols_mark(void)
 {
 	const struct link_map *map = object_at((uintptr_t)symbols_mark);
@@ -88,6 +83,14 @@ static bool is_allocator(const char *name)
 	return fnmatch("@(?(p)[mcv]alloc|realloc?(array)|?(c)free|?(posix_)memalign|aligned_alloc|"
 		       "malloc_*|str?(n)dup|_Zn[wa]*|_Zd[la]*)",
 		       name, FNM_EXTMATCH) == 0;
+}
+
+/* An exception must be thrown and resumed by the same unwinder.  LLVM's, which libc++ brings along,
+ * has the interface of GCC's, which the process has already. */
+static bool is_unwinder(const char *name)
+{
+	return fnmatch("@(_Unwind_*|__?(de)register_frame*|__gcc_personality_*)", name,
+		       FNM_EXTMATCH) == 0;
 }
 
 /* Returns the plugin's own definition of a symbol, or 0.  A weak definition asks to be replaced, a
@@ -160,7 +163,7 @@ static void bind_table(
 		if (taken == NULL || is_new(b->mark, taken))
 			continue;
 		const uintptr_t own = find_own(b, o, index, taken);
-		if (own != 0 && !is_allocator(name) &&
+		if (own != 0 && !is_allocator(name) && !is_unwinder(name) &&
 			(!b->corrects || o->has_constructors ||
 				!overwrite(slot, own + (uintptr_t)all[i].r_addend)))
 			report(b->wrong, name, taken);

@@ -137,8 +137,8 @@ static void restore_file_limit(void)
 }
 
 /* The supervisor watches resident memory, but only now and then.  This limit refuses a large
- * allocation at once.  It also counts untouched stacks of threads, hence the margin.  A sanitizer
- * reserves far more. */
+ * allocation at once.  It also counts untouched memory, hence the margin, and plugin/threads.h.  A
+ * sanitizer reserves far more. */
 static void limit_memory(uint64_t bytes)
 {
 	const rlim_t margin = (rlim_t)256 << 20;

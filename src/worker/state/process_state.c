@@ -2,6 +2,7 @@
 /* Needs only a few system calls, because this happens after every batch. */
 #include "worker/state/state.h"
 
+#include "plugin/threads.h"
 #include "base/fd.h"
 
 #include <fcntl.h>
@@ -64,6 +65,7 @@ void process_state_begin(struct process_state *s, int channel_fd)
 	(void)sigprocmask(SIG_SETMASK, NULL, &s->mask);
 	for (int i = 0; i < PROCESS_STATE_LIMITS; i++)
 		(void)getrlimit((__rlimit_resource_t)limits[i], &s->limits[i]);
+	s->stack_bytes = threads_stack_bytes();
 	guarded = s;
 	(void)pthread_atfork(NULL, NULL, in_child);
 }
@@ -114,13 +116,14 @@ static bool restore_limits(const struct process_state *s)
 {
 	bool is_good = true;
 	for (int i = 0; i < PROCESS_STATE_LIMITS; i++) {
-		struct rlimit now;
+		struct rlimit now, wanted = s->limits[i];
 		__rlimit_resource_t which = (__rlimit_resource_t)limits[i];
+		if (which == RLIMIT_DATA && wanted.rlim_cur < wanted.rlim_max)
+			wanted.rlim_cur += threads_stack_bytes() - s->stack_bytes;
 		if (getrlimit(which, &now) != 0 ||
-			(now.rlim_cur == s->limits[i].rlim_cur &&
-				now.rlim_max == s->limits[i].rlim_max))
+			(now.rlim_cur == wanted.rlim_cur && now.rlim_max == wanted.rlim_max))
 			continue;
-		is_good = setrlimit(which, &s->limits[i]) == 0 && is_good;
+		is_good = setrlimit(which, &wanted) == 0 && is_good;
 	}
 	return is_good;
 }

@@ -6,17 +6,27 @@
 
 #include "base/fault.h"
 #include "base/proc.h"
+#include "plugin/threads.h"
 
 enum { MEMORY_EVERY_MS = 10 };
 
-/* Memory that was allocated and never used is not resident, but counts against RLIMIT_DATA. */
-static bool is_large(const struct worker *w)
+/* Memory that was allocated and never used is not resident, but counts against RLIMIT_DATA.  A new
+ * worker would have as much of it as this one had after its first messages, so only the growth
+ * since then is a reason to leave. */
+static bool is_large(struct worker *w)
 {
 	struct rlimit limit = {.rlim_cur = RLIM_INFINITY};
 	const struct proc_memory memory = proc_memory(w->process.state.pid);
 	(void)getrlimit(RLIMIT_DATA, &limit);
-	return memory.resident > w->consumer->memory_max / 5 * 4 ||
-		(limit.rlim_cur != RLIM_INFINITY && memory.data > limit.rlim_cur / 5 * 4);
+	if (memory.resident > w->consumer->memory_max / 5 * 4)
+		return true;
+	const uint64_t stacks = threads_stack_bytes();
+	const uint64_t data = memory.data > stacks ? memory.data - stacks : 1;
+	if (w->leaving.first_data == 0)
+		w->leaving.first_data = data;
+	const uint64_t most = limit.rlim_cur - stacks, first = w->leaving.first_data;
+	return limit.rlim_cur != RLIM_INFINITY && data > first && data > most / 5 * 4 &&
+		data - first > (most - first) / 5;
 }
 
 /* Memory grows only while handlers run, so an idle worker is not checked. */

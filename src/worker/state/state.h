@@ -328,6 +328,7 @@ struct process_state {
 	mode_t umask;
 	sigset_t mask;
 	struct rlimit limits[PROCESS_STATE_LIMITS];
+	uint64_t stack_bytes; /* Holds the part of RLIMIT_DATA that is for the stacks of threads. */
 };
 
 /* Notes the state once, before a handler's code runs.  s must live as long as the process.  In a
@@ -506,6 +507,7 @@ struct worker {
 		uint64_t handled;         /* Counts the messages that were passed to a handler. */
 		uint64_t handled_checked; /* Holds `handled` as of the last memory check. */
 		uint64_t memory_at_ms;    /* Holds the earliest time of the next memory check. */
+		uint64_t first_data;      /* Holds the allocated memory of the first check, or 0. */
 		bool is_announced;        /* FROM_LEAVING was sent: the next answer is the last. */
 	} leaving;
 	/* `inboxctl try` commits nothing, and keeps the last message's key and warnings here. */

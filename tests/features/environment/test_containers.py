@@ -32,6 +32,13 @@ class Memory(Case):
         self.configure(prefetch_bytes="200MiB")
         self.assertIn("a backlog may take 200 MiB", run(self.inboxd(256 << 20, "--check")).stderr)
 
+    def test_all_workers_share_one_budget(self):
+        consumer = {"handler": "sql", "options": {"statement": "SELECT"}}
+        for workers, size in ([1], "192MiB"), ([3], "64MiB"), ([1, 3], "48MiB"), ([20], "32MiB"):
+            self.site.configure({"consumers": {f"c{n}": consumer | {"queue": f"q{n}", "workers": n} for n in workers}})
+            printed = run(self.inboxd(256 << 20, "--print-config")).stdout
+            self.assertEqual(printed.count(f"memory_max: {size}"), len(workers), printed)
+
     def test_the_check_warns_of_large_messages_and_refuses_nothing_more(self):
         for workers in 2, 4:
             self.configure(workers=workers)

@@ -73,6 +73,20 @@ class Reports(Author):
         self.compile(SOURCE, "-s")
         self.assertRegex(self.attempt({"do": "write"}, status=1)["backtrace"], r"^#0 +\?\? \(p\.so\+0x[0-9a-f]+\)")
 
+    def test_of_a_file_whose_debugging_information_is_apart(self):
+        self.start()
+        for n, place in enumerate(["p.debug", ".debug/p.so"]):
+            with self.subTest(place):
+                stripped, apart = self.compile(SOURCE, "-fno-optimize-sibling-calls", f"-DBUILD={n}", "-g3"), self.handlers / place
+                apart.parent.mkdir(exist_ok=True)
+                run(["objcopy", "--only-keep-debug", stripped, apart])
+                run(["objcopy", "--strip-all", f"--add-gnu-debuglink={apart}", stripped])
+                self.assert_place("write", self.attempt({"do": "write"}, status=1)["backtrace"])
+                self.assertTrue(self.daemon.reload())
+                self.daemon.wait_for(lambda: len(self.events("handler_loaded")) == n + 2)
+                apart.write_bytes(apart.read_bytes() + b"of another build")
+                self.assert_place("write", self.parked(self.send({"do": "write"}))["last_attempts"][0]["backtrace"])
+
     def test_of_the_check(self):
         source = plugin("", "static int check(inboxd_context *in)\n{\n"
                             "return *(int *)inboxd_state(in); // at: check\n}", ".check = check")

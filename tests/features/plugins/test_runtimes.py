@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: MIT
+"""A plugin may bring another C++ library, many threads, and memory that it never touches."""
+from author import Author, booking, plugin
+
+THROWS = """#include <inboxd/handler.h>
+#include <stdexcept>
+#include <string>
+static const std::string name(100, 'x');
+static int32_t handle(const inboxd_host *host, inboxd_call *call)
+{
+    try {
+        const std::string copy = name;
+        return std::stoi(copy);
+    } catch (const std::invalid_argument &e) {
+        return host->reject(call, e.what());
+    }
+}
+INBOXD_HANDLER(.handle = handle)
+"""
+HOARDS = """#include <pthread.h>
+static void *rest(void *unused) { for (;;) pause(); }
+static void *volatile kept;
+static int hoard(inboxd_context *in)
+{
+    pthread_t thread;
+    for (int i = 0; !kept && i < THREADS; i++)
+        if (pthread_create(&thread, NULL, rest, NULL) != 0) abort();
+    if (!kept && !(kept = malloc(MIB << 20))) abort();
+    return INBOXD_DONE;
+}"""
+
+
+class Runtimes(Author):
+    def test_an_exception_of_llvms_library_is_caught(self):
+        self.compile(THROWS, "-std=c++20", "-stdlib=libc++", "-Wno-deprecated", compiler="clang++")
+        self.assertIn("stoi", self.attempt({}, "--expect", "reject")["reason"])
+
+    def test_untouched_memory_replaces_no_worker(self):
+        for threads, mib, more in (96, 1, ""), (300, 1, ""), (300, 1, ".open = hoard"), (0, 700, ""):
+            with self.subTest(threads=threads, mib=mib, more=more):
+                self.compile(booking("hoard(in) + getpid()", "1", HOARDS, more), f"-DTHREADS={threads}", f"-DMIB={mib}")
+                self.start()
+                self.assertEqual(len({self.booked() for _ in range(4)} - {None}), 1)
+                self.assertEqual((self.events("worker_recycled"), self.site.count("messaging.parked")), ([], 0))
+                self.daemon.stop()
+
+    def test_threads_do_not_hide_a_leak_or_allow_a_huge_allocation(self):
+        self.compile(plugin("hoard(in); if (!(kept = malloc(50 << 20)) || (kept = malloc(1L << 30))) abort(); kept = in;",
+                            HOARDS), "-DTHREADS=200", "-DMIB=1")
+        self.start()
+        self.daemon.wait_for(lambda: self.send() and self.events("worker_recycled"))
+        self.assertEqual(self.site.count("messaging.parked"), 0)
