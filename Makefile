@@ -79,7 +79,11 @@ ifeq ($(MODE),)
 $(error VARIANT is one of release debug asan tsan cov kernel faults fuzz, not "$(VARIANT)")
 endif
 
-PKGS := librabbitmq libpq yaml-0.1 libsystemd libssl libcrypto libmicrohttpd libcurl zlib libdw
+# The libraries with their least versions, which docs/install.md lists, too.
+LEAST := librabbitmq=0.11 libpq=14 yaml-0.1=0.2.5 libsystemd=249 libssl=3.0 libcrypto=3.0 libmicrohttpd=0.9.72 \
+  libcurl=7.76 zlib=1.2.11 libdw=0.186
+LEAST_GLIBC := 34
+PKGS := $(foreach each,$(LEAST),$(firstword $(subst =, ,$(each))))
 $(call once,PKG_CFLAGS,$(PKG_CONFIG) --cflags $(PKGS))
 $(call once,PKG_LIBS,$(PKG_CONFIG) --libs $(PKGS))
 $(call once,PQ_CFLAGS,$(PKG_CONFIG) --cflags libpq)
@@ -216,11 +220,20 @@ $(call obj,src/ctl/init_plugin.c): $(wildcard src/bindings/*/* src/bindings/*/*/
 $(B)/flags $(B)/places $(B)/sources: Makefile
 	@touch $@
 
-# Looked for once: one plain line instead of a hundred lines about missing headers.
+# Looked for once: a plain line for each library instead of a hundred lines about missing headers.
 $(B)/.libraries:
 	@mkdir -p $(@D)
-	@command -v $(PKG_CONFIG) >/dev/null && $(PKG_CONFIG) --exists $(PKGS) || { \
-	  echo "inboxd needs $(PKGS); on Debian: apt-get install $$(tests/deps.sh list build)" >&2; exit 1; }
+	@wrong=$$(for each in $(LEAST); do name=$${each%=*} least=$${each#*=}; \
+	    $(PKG_CONFIG) --atleast-version=$$least $$name 2>/dev/null && continue; \
+	    found=$$($(PKG_CONFIG) --modversion $$name 2>/dev/null) && found="$$found is too old"; \
+	    echo "$$name $${found:-is missing}: inboxd needs $$least or newer"; \
+	  done; \
+	  minor=$$(echo __GLIBC_MINOR__ | $(CC) $(CPPFLAGS) $(CFLAGS) -include features.h -E -P - | tail -n 1); \
+	  case $$minor in \
+	  [0-9]*) [ $$minor -ge $(LEAST_GLIBC) ] || echo "glibc 2.$$minor is too old: inboxd needs 2.$(LEAST_GLIBC) or newer";; \
+	  *) echo "glibc is missing: inboxd needs 2.$(LEAST_GLIBC) or newer, and a compiler for it";; \
+	  esac); \
+	[ -z "$$wrong" ] || { printf '%s\n' "$$wrong" "on Debian: apt-get install $$(tests/deps.sh list build)" >&2; exit 1; }
 	@touch $@
 
 # ---- install ---------------------------------------------------------------------------------

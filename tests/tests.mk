@@ -141,7 +141,7 @@ check-crashes: check-faults check-kills check-program-kills check-cluster check-
 check-generated: check-differential check-histories check-model fuzz
 check-clients: check-applications check-frameworks check-drivers check-publishers check-suites
 check-manual: check-docs check-schema check-examples demo
-check-packaging: check-install check-completion check-systemd check-packages
+check-packaging: check-install check-completion check-systemd check-oldest check-packages
 check-packages: check-deb check-image
 check-speed: check-instructions check-footprint
 check-harness: check-runners
@@ -251,6 +251,15 @@ release-record:
 check-completion:
 	$(call prepare,completion,all)
 	$(Q)tests/packaging/completion/run.py $(B)
+
+# Builds with the libraries of RHEL 9, and runs the tests of the code that differs there.  It needs micromamba.
+OLDEST := build/oldest
+.PHONY: check-oldest
+check-oldest:
+	$(call prepare,build plugins)
+	$(Q)tests/packaging/oldest/build.sh "$(MAKE_COMMAND)" $(OLDEST)
+	$(PYTHON_RUN) $(NO_DISK) $(OLDEST) tests/packaging/oldest
+	$(PYTHON_RUN) $(NO_DISK) $(OLDEST) tests/features/plugins test_crashes test_linking test_runtimes
 
 check-systemd:
 	$(call prepare,systemd,all)
@@ -534,6 +543,7 @@ Parts of check-packaging
   check-install       what install and uninstall put, leave and remove
   check-completion    the tab key in a real bash and a real zsh
   check-systemd       the units are valid and locked down
+  check-oldest        a build with gcc 11, glibc 2.34 and the libraries of RHEL 9, which micromamba installs
   check-packages      check-deb and check-image; they need root and a mirror of Debian
   check-deb           the packages, the service, the tutorial and plugins, under a real systemd on each of RELEASES
   check-image         the container image, run by podman

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/backoff.h"
 
+#include <errno.h>
 #include <stdlib.h>
+#include <sys/random.h>
 
 uint64_t jitter(uint64_t value, uint32_t percent, uint32_t random)
 {
@@ -24,14 +26,22 @@ void backoff_reset(struct backoff *b)
 	b->next_ms = 0;
 }
 
+/* So few bytes come whole.  A signal interrupts the call only while the kernel is starting. */
+void random_fill(void *ret, size_t size)
+{
+	while (getrandom(ret, size, 0) < 0)
+		if (errno != EINTR)
+			abort();
+}
+
 uint64_t random_u64(void)
 {
 	uint64_t v;
-	arc4random_buf(&v, sizeof v);
+	random_fill(&v, sizeof v);
 	return v;
 }
 
 uint32_t random_u32(void)
 {
-	return arc4random();
+	return (uint32_t)random_u64();
 }

@@ -3,6 +3,7 @@
 #ifndef INBOXD_BASE_BACKOFF_H
 #define INBOXD_BASE_BACKOFF_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 struct backoff {
@@ -17,6 +18,7 @@ void backoff_reset(struct backoff *b);
 /* Spreads value by +- percent. */
 uint64_t jitter(uint64_t value, uint32_t percent, uint32_t random);
 
+void random_fill(void *ret, size_t size); /* at most 256 bytes */
 uint32_t random_u32(void); /* from the kernel; for jitter and tokens */
 uint64_t random_u64(void);
 

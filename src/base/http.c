@@ -27,7 +27,9 @@ void http_init(struct http *h, const char *ca, uint32_t timeout_ms)
 	(void)curl_easy_setopt(c, CURLOPT_WRITEDATA, &h->answer);
 	(void)curl_easy_setopt(c, CURLOPT_ERRORBUFFER, h->error);
 	(void)curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
 	(void)curl_easy_setopt(c, CURLOPT_QUICK_EXIT, 1L); /* no wait for a lookup that hangs */
+#endif
 	(void)curl_easy_setopt(c, CURLOPT_USERAGENT, "inboxd/" INBOXD_VERSION);
 	(void)curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)timeout_ms);
 	(void)curl_easy_setopt(c, CURLOPT_PROXY, "");

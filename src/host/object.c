@@ -6,6 +6,10 @@
 #include <inttypes.h>
 #include <link.h>
 
+#ifndef EM_LOONGARCH /* glibc 2.36 has it. */
+#define EM_LOONGARCH 258
+#endif
+
 /* This machine's own class; files of the other one are refused before their headers are read. */
 typedef ElfW(Ehdr) ehdr;
 typedef ElfW(Phdr) phdr;

@@ -2,6 +2,7 @@
 /* Sampling, and the form of a span in a datagram. */
 #include "ipc/span.h"
 
+#include "base/backoff.h"
 #include "base/clock.h"
 #include "base/fd.h"
 #include "ipc/protocol.h"
@@ -79,7 +80,7 @@ void spans_send(struct spans *s)
 static bool sample(const struct spans *s, const struct props *props, struct span *span)
 {
 	uint64_t random[3];
-	arc4random_buf(random, sizeof random);
+	random_fill(random, sizeof random);
 	if (trace_read(props, &span->context)) {
 		span->parent_id = span->context.span_id;
 		span->text[SPAN_TRACE_STATE] = trace_header(props, "tracestate");

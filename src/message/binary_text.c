@@ -10,7 +10,7 @@
 
 bool binary_add_real(struct buf *out, uint64_t pattern, unsigned bits)
 {
-	char text[32] = "";
+	char text[40] = "";
 	float single;
 	double value;
 	memcpy(&single, &(uint32_t){(uint32_t)pattern}, sizeof single);

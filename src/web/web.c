@@ -23,6 +23,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+enum { HTTP_CONTENT_TOO_LARGE = 413 }; /* Its name in libmicrohttpd depends on the version. */
 enum {
 	AFTER_ERROR_MS = 1000,
 	LISTEN_AGAIN_MS = 5000,
@@ -256,7 +257,7 @@ static enum MHD_Result answer(
 		return get_running(web, connection);
 	case REQUEST_CALL:
 		if (r->job.input.size > API_INPUT_MAX)
-			return refuse(connection, MHD_HTTP_CONTENT_TOO_LARGE,
+			return refuse(connection, HTTP_CONTENT_TOO_LARGE,
 				"the request is too large for the web UI: use inboxctl");
 		if (session_is_full(web->session))
 			return refuse(connection, MHD_HTTP_SERVICE_UNAVAILABLE,

@@ -7,8 +7,7 @@
 #
 # With --broker, any command runs with the newest RabbitMQ.
 # With --core, only the core tests run, and only on the newest servers.
-# micromamba installs the servers from conda-forge, once, into INBOXD_TEST_CACHE.  Servers that root starts run as other
-# users, who must be able to read that directory.
+# The servers come from conda-forge.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 is_core=
@@ -21,32 +20,12 @@ NEWEST_POSTGRES="postgresql=18"
 OLDEST_POSTGRES="postgresql=14"
 CORE=(claim commits copies failures functions isolation messages modes order outbox outside retention sql template)
 
-if [ "$(id -u)" -eq 0 ]; then
-	cache=${INBOXD_TEST_CACHE:-/var/cache/inboxd-test}
-else
-	cache=${INBOXD_TEST_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/inboxd-test}
-fi
+# shellcheck source=tests/harness/conda.sh
+. "$here/conda.sh"
 
-# Prints the directory with the programs of a package.
-programs_of() {
-	local prefix=$cache/${1/=/-}
-	if [ ! -e "$prefix/.whole" ]; then
-		if ! command -v micromamba >/dev/null; then
-			echo "this target needs micromamba to install $1: put it into PATH" >&2
-			return 1
-		fi
-		echo "installing $1 into $prefix" >&2
-		rm -rf "$prefix"
-		(umask 022 && mkdir -p "$cache" &&
-			micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "$1" >&2 &&
-			touch "$prefix/.whole") || return 1
-	fi
-	echo "$prefix/bin"
-}
-
-rabbitmq=$(programs_of "$RABBITMQ") || exit 1
+rabbitmq=$(prefix_of "$RABBITMQ")/bin || exit 1
 [ "$program" != --broker ] || INBOXD_TEST_RABBITBIN=$rabbitmq exec "$@"
-newest=$(programs_of "$NEWEST_POSTGRES") || exit 1
+newest=$(prefix_of "$NEWEST_POSTGRES")/bin || exit 1
 unset INBOXD_TEST_ENV
 all=("$@")
 [ $# -gt 0 ] || set -- inbox/ "${CORE[@]/#/integration/}"
@@ -56,7 +35,7 @@ INBOXD_TEST_RABBITBIN=$rabbitmq INBOXD_TEST_PGBIN=$newest "$here/../run.sh" "$pr
 failed=$?
 [ -z "$is_core" ] || exit $failed
 
-oldest=$(programs_of "$OLDEST_POSTGRES") || exit 1
+oldest=$(prefix_of "$OLDEST_POSTGRES")/bin || exit 1
 echo "=== Debian's RabbitMQ, $OLDEST_POSTGRES"
 INBOXD_TEST_PGBIN=$oldest "$here/../run.sh" "$program" -- "$@" || failed=1
 exit $failed

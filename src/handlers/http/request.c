@@ -208,6 +208,8 @@ static int on_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
 	return CURL_SOCKOPT_OK;
 }
 
+#if CURL_AT_LEAST_VERSION(7, 80, 0)
+
 /* -1: it is not known.  libcurl tells it only after the transfer. */
 static int socket_of(const struct request *r, int own_port)
 {
@@ -254,6 +256,34 @@ static int before_send(void *arg, char *ip, char *own_ip, int port, int own_port
 	r->is_sent = true;
 	return CURL_PREREQFUNC_OK;
 }
+
+static bool prevent_repeats(struct request *r)
+{
+	return curl_easy_setopt(r->curl, CURLOPT_PREREQFUNCTION, before_send) == CURLE_OK &&
+		curl_easy_setopt(r->curl, CURLOPT_PREREQDATA, r) == CURLE_OK;
+}
+
+static bool was_sent(const struct request *r)
+{
+	return r->is_sent;
+}
+
+#else
+
+/* This libcurl has no callback before it sends.  But it repeats no request on a new connection. */
+static bool prevent_repeats(struct request *r)
+{
+	return curl_easy_setopt(r->curl, CURLOPT_FORBID_REUSE, 1L) == CURLE_OK;
+}
+
+static bool was_sent(const struct request *r)
+{
+	curl_off_t begun_us = 1;
+	(void)curl_easy_getinfo(r->curl, CURLINFO_PRETRANSFER_TIME_T, &begun_us);
+	return begun_us != 0;
+}
+
+#endif
 
 enum { BEGINNING_MAX = 4096 };
 
@@ -312,7 +342,9 @@ static void prepare_for_pool(CURL *c)
 	const curl_version_info_data *version = curl_version_info(CURLVERSION_NOW);
 	(void)curl_easy_setopt(c, CURLOPT_MAXAGE_CONN,
 		(long)(IDLE_MS / 1000 - (version->version_num < EXACT_AGE_SINCE)));
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
 	(void)curl_easy_setopt(c, CURLOPT_CA_CACHE_TIMEOUT, (long)CA_CACHE_S);
+#endif
 	if (version->cainfo != NULL)
 		(void)curl_easy_setopt(c, CURLOPT_CAPATH, NULL);
 }
@@ -323,12 +355,11 @@ int32_t request_open(struct request *r, struct request_peers *peers, const struc
 	struct inboxd_value proxy = host->option(call, "proxy"), ca = host->option(call, "tls/ca");
 	CURL *c = r->curl = curl_easy_init();
 	r->peers = peers;
-	if (c == NULL || curl_easy_setopt(c, CURLOPT_PREREQFUNCTION, before_send) != CURLE_OK)
-		return host->reject(call, "libcurl cannot start, or is older than 7.80");
+	if (c == NULL || !prevent_repeats(r))
+		return host->reject(call, "libcurl cannot start, or is older than at the build");
 	if (host->option_number(call, "result") == 1)
 		r->body_max = (size_t)host->consumer_option(call, "max_result_bytes");
 	(void)curl_easy_setopt(c, CURLOPT_PRIVATE, r);
-	(void)curl_easy_setopt(c, CURLOPT_PREREQDATA, r);
 	(void)curl_easy_setopt(c, CURLOPT_RESOLVER_START_FUNCTION, on_lookup);
 	(void)curl_easy_setopt(c, CURLOPT_RESOLVER_START_DATA, r);
 	(void)curl_easy_setopt(c, CURLOPT_SOCKOPTFUNCTION, on_socket);
@@ -339,7 +370,9 @@ int32_t request_open(struct request *r, struct request_peers *peers, const struc
 	(void)curl_easy_setopt(c, CURLOPT_HEADERDATA, r);
 	(void)curl_easy_setopt(c, CURLOPT_ERRORBUFFER, r->detail);
 	(void)curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
 	(void)curl_easy_setopt(c, CURLOPT_QUICK_EXIT, 1L); /* no wait for a lookup that hangs */
+#endif
 	(void)curl_easy_setopt(c, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	(void)curl_easy_setopt(c, CURLOPT_USERAGENT, "inboxd/" INBOXD_VERSION);
 	(void)curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
@@ -402,6 +435,7 @@ void request_begin(struct request *r)
 void request_end(struct request *r, CURLcode code)
 {
 	set_resolving(r, false);
+	r->is_sent = was_sent(r);
 	if (code == CURLE_ABORTED_BY_CALLBACK)
 		code = CURLE_GOT_NOTHING;
 	r->error = code != CURLE_OK ? curl_easy_strerror(code) : NULL;

@@ -55,7 +55,11 @@ static const char *url_error(const char *text, const char *example)
 	CURLU *url = curl_url();
 	CURLUcode code = curl_url_set(url, CURLUPART_URL, example, 0);
 	curl_url_cleanup(url);
+#if CURL_AT_LEAST_VERSION(7, 80, 0)
 	return code != CURLUE_OK ? curl_url_strerror(code) : NULL;
+#else
+	return code != CURLUE_OK ? "the URL is malformed" : NULL;
+#endif
 }
 
 void template_check(const struct inboxd_host *host, struct inboxd_call *call, const char *option,

@@ -93,7 +93,8 @@ class Known(Builds):
         self.send()
         self.parked(self.send({"crash": 1}))
         for command, status, names in [("find --build 1", 1, "c"), ("find --consumer c --build 1", 1, "c"),
-                                       ("replay --consumer c --build 1 --yes", 1, "c"), ("find --since 1h", 0, "c, other"),
+                                       ("replay --consumer c --build 1 --yes", 1, "c"),
+                                       ("find --since 1h", 0, "c, other"),
                                        ("find --build 1 --outcome failed", 0, None), ("find --key m1", 0, None)]:
             with self.subTest(command):
                 said = self.site.ctl(*command.split(), status=status).stderr

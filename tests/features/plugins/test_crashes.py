@@ -77,7 +77,8 @@ class Reports(Author):
         self.start()
         for n, place in enumerate(["p.debug", ".debug/p.so"]):
             with self.subTest(place):
-                stripped, apart = self.compile(SOURCE, "-fno-optimize-sibling-calls", f"-DBUILD={n}", "-g3"), self.handlers / place
+                stripped = self.compile(SOURCE, "-fno-optimize-sibling-calls", f"-DBUILD={n}", "-g3")
+                apart = self.handlers / place
                 apart.parent.mkdir(exist_ok=True)
                 run(["objcopy", "--only-keep-debug", stripped, apart])
                 run(["objcopy", "--strip-all", f"--add-gnu-debuglink={apart}", stripped])

@@ -45,8 +45,8 @@ class Runtimes(Author):
                 self.daemon.stop()
 
     def test_threads_do_not_hide_a_leak_or_allow_a_huge_allocation(self):
-        self.compile(plugin("hoard(in); if (!(kept = malloc(50 << 20)) || (kept = malloc(1L << 30))) abort(); kept = in;",
-                            HOARDS), "-DTHREADS=200", "-DMIB=1")
+        leak = "hoard(in); if (!(kept = malloc(50 << 20)) || (kept = malloc(1L << 30))) abort(); kept = in;"
+        self.compile(plugin(leak, HOARDS), "-DTHREADS=200", "-DMIB=1")
         self.start()
         self.daemon.wait_for(lambda: self.send() and self.events("worker_recycled"))
         self.assertEqual(self.site.count("messaging.parked"), 0)

@@ -69,7 +69,8 @@ class Service(Author):
         path.chmod(mode)
 
     def check(self, status=0, options="token: partner", place="etc/inboxd", **variables):
-        self.write(f"{place}/inboxd.yaml", 'broker: {uri: "amqp://localhost"}\ndatabase: {}\nhandlers: {directory: /etc}\n'
+        self.write(f"{place}/inboxd.yaml",
+                   'broker: {uri: "amqp://localhost"}\ndatabase: {}\nhandlers: {directory: /etc}\n'
                    f"consumers: {{c: {{queue: c, handler: p, options: {{{options}}}}}}}\n")
         return run([*ON_HOST, self.host, self.site.build.inboxd, "-c", f"/{place}/inboxd.yaml", "--check"], status,
                    env=os.environ | variables).stderr
@@ -80,7 +81,8 @@ class Service(Author):
     def test_the_check_has_the_credentials_of_the_unit_and_no_others(self):
         for name in "credstore/inboxd.partner", "credstore/partner", "elsewhere/file":
             self.write(f"etc/{name}", "sesame", 0o600)
-        for line, error in [("", "add LoadCredential="), ("#LoadCredential=partner:inboxd.partner", "add LoadCredential="),
+        for line, error in [("", "add LoadCredential="),
+                            ("#LoadCredential=partner:inboxd.partner", "add LoadCredential="),
                             ("LoadCredential=other:inboxd.partner", "add LoadCredential="),
                             ("LoadCredential=partner:inboxd.partner\nLoadCredential=", "add LoadCredential="),
                             ("LoadCredential=partner:inboxd.misspelt", "the service has not got it"),
