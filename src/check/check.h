@@ -36,7 +36,7 @@ void check_schedules(struct findings *f, const struct config *config, bool with_
 
 /* Runs the probe before a reload or a restart.  It opens and closes the handlers of a consumer,
  * which starts their long-running programs.  Takes the copies, and writes the number of
- * service_secrets_stamp and one line to reason_fd.
+ * config_secrets_stamp and one line to reason_fd.
  * Returns EX_CONFIG if a handler does not open, and EX_UNAVAILABLE if the database is
  * unavailable. */
 int check_programs(const struct config_consumer *c, struct handler_copies *copies, int reason_fd);

@@ -3,7 +3,6 @@
 #include "check/check.h"
 
 #include "base/fd.h"
-#include "config/service.h"
 #include "inbox/inbox.h"
 
 #include <fcntl.h>
@@ -67,7 +66,7 @@ int check_programs(const struct config_consumer *c, struct handler_copies *copie
 		? open_all(c, &handlers, &err)
 		: EX_CONFIG;
 	const char *reason = code == EX_OK ? "ready" : err.text;
-	const uint64_t stamp = service_secrets_stamp(c);
+	const uint64_t stamp = config_secrets_stamp(c);
 	handlers_done(&handlers);
 	handler_copies_done(copies);
 	return fd_write_all(reason_fd, &stamp, sizeof stamp) &&

@@ -395,6 +395,10 @@ enum rc config_read_password(const char *path, const struct string_list *command
 #define CONFIG_SECRETS_MAX 16384
 enum rc config_read_secrets(const char *path, struct buf *ret, struct err *err) MUST_CHECK;
 
+/* Sums up the sizes and times of the files that this process has read for the secret options of
+ * handlers; 0: there were none.  The number says nothing about their content. */
+uint64_t config_secrets_stamp(const struct config_consumer *c);
+
 /* Adds a line for each file that holds a secret - a password file, a private key, a file of the
  * configuration with a password in it - and that every user of this host may read.  Also adds one
  * for each credential of which the running service has no current copy. */

@@ -4,7 +4,6 @@
 
 #include "base/fd.h"
 #include "config/credentials.h"
-#include "config/read.h"
 #include "config/yaml.h"
 
 #include <dirent.h>
@@ -126,16 +125,17 @@ static void keep_credentials(const struct config *config)
 	}
 }
 
+/* Without any option, the defaults of a plugin may still name files. */
 void service_print_directory(const struct config_consumer *c, struct buf *out)
 {
-	const struct diag_file *file =
-		c->origin->level.place.file; /* The defaults may name files. */
+	const struct diag_file *file = NULL;
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct yaml_node *options = c->routes[i]->options;
 		if (options != NULL && options->n != 0 && options->items[0]->place.file != NULL) {
 			file = options->items[0]->place.file;
 			break;
 		}
+		file = file == NULL && options != NULL ? options->place.file : file;
 	}
 	if (file != NULL && strpbrk(file->directory, "\r\n") == NULL)
 		buf_addf(out, "#%s\n", file->directory);
@@ -190,11 +190,6 @@ static uint64_t add_stamp(uint64_t stamp, const char *path)
 	for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++)
 		stamp = (stamp ^ facts[i]) * UINT64_C(0x100000001b3);
 	return stamp;
-}
-
-uint64_t service_secrets_stamp(const struct config_consumer *c)
-{
-	return c->origin->pool->secrets_stamp;
 }
 
 enum rc service_read_secret(

@@ -34,9 +34,6 @@ bool service_hides_credentials(void);
 struct yaml_pool;
 enum rc service_read_secret(struct yaml_pool *pool, struct yaml_node *option, struct buf *ret,
 	struct err *err) MUST_CHECK;
-/* Sums up the sizes and times of the files that it was asked to read for the consumer's process; 0:
- * there were none.  The number says nothing about their content, so others may see it. */
-uint64_t service_secrets_stamp(const struct config_consumer *c);
 
 /* After a server refused a password: adds to the error which file it came from (NULL: none), and
  * what to do after a change of that file. */

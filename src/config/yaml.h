@@ -40,7 +40,7 @@ struct yaml_pool {
 	struct arena memory;
 	struct diag_file *files; /* the last one first */
 	struct credential *credentials; /* as config_become_service has kept them */
-	uint64_t secrets_stamp;         /* see service_secrets_stamp */
+	uint64_t secrets_stamp;         /* see config_secrets_stamp */
 };
 
 void yaml_pool_done(struct yaml_pool *pool);

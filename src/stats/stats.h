@@ -126,7 +126,7 @@ enum stats_counter {
 			      */
 	STATS_withheld,      /* entries by which a stream has grown without a delivery */
 	STATS_opening,       /* enum handler_opening */
-	STATS_secrets,       /* a worker's result of service_secrets_stamp */
+	STATS_secrets,       /* a worker's result of config_secrets_stamp */
 	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
 	STATS_could_batch,   /* 1: batch.max would let a worker's last messages share a commit */
 	STATS_backlog_grows, /* 1: the queue grows, although nothing holds the consumer back */

@@ -137,7 +137,7 @@ static void restore_file_limit(void)
 }
 
 /* The supervisor watches resident memory, but only now and then.  This limit refuses a large
- * allocation at once.  It also counts untouched memory, hence the margin, and plugin/threads.h.  A
+ * allocation at once.  It also counts untouched memory, hence the margin, and base/threads.h.  A
  * sanitizer reserves far more. */
 static void limit_memory(uint64_t bytes)
 {

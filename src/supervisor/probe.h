@@ -19,7 +19,7 @@ struct probe {
 	struct probe *next;
 	pid_t pid;        /* The pid is 0 after the process has ended. */
 	int reason_fd;    /* The probe writes `secrets` and its reason to a memfd. */
-	uint64_t secrets; /* Holds its result of service_secrets_stamp, or 0. */
+	uint64_t secrets; /* Holds its result of config_secrets_stamp, or 0. */
 	uint64_t until_ms;
 	enum probe_result result;
 	char reason[1024]; /* The reason explains PROBE_FAILS and PROBE_UNKNOWN. */

@@ -4,7 +4,6 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
-#include "config/service.h"
 #include "worker/setup.h"
 
 #include <assert.h>
@@ -193,7 +192,7 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 		stats_set(slot, STATS_unprotected, 0);
 	memory_keep();
 	const enum rc rc = worker_begin(&w, consumer, copies, channel_fd, slot, &errors, &err);
-	stats_set(slot, STATS_secrets, service_secrets_stamp(consumer));
+	stats_set(slot, STATS_secrets, config_secrets_stamp(consumer));
 	if (rc == RC_OK) {
 		process_state_set_wake(&w.process.state, wake_fd);
 		w.stats = stats;

@@ -2,7 +2,7 @@
 /* Needs only a few system calls, because this happens after every batch. */
 #include "worker/state/state.h"
 
-#include "plugin/threads.h"
+#include "base/threads.h"
 #include "base/fd.h"
 
 #include <fcntl.h>

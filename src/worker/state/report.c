@@ -6,7 +6,7 @@
 
 #include "base/fault.h"
 #include "base/proc.h"
-#include "plugin/threads.h"
+#include "base/threads.h"
 
 enum { MEMORY_EVERY_MS = 10 };
 

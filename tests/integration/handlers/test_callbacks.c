@@ -24,9 +24,11 @@
 
 static void results_and_marks_decide(void)
 {
+	START("unprotected: warn", .flags = INBOXD_HOLDS_TRANSACTION);
+	EXPECT(HANDLE("done"), "ok done" UNPROTECTED);
 	START("unprotected: warn");
 	EXPECT(HANDLE("write"), "ok done +a");
-	EXPECT(HANDLE("done"), "ok done" UNPROTECTED);
+	EXPECT(HANDLE("done"), "ok done");
 	EXPECT(HANDLE("write; return 1"), "retry@0 retry" NO_REASON);
 	EXPECT(HANDLE("write; return 2"), "retry@0 reject" NO_REASON);
 	EXPECT(HANDLE("write; return 3"), "retry@0 broken(the handler returned 3, *)");
@@ -169,10 +171,13 @@ static void handle_batch_leaves_out_only_messages_without_work(void)
 	START("unprotected: warn", .handle_batch = take_steps);
 	EXPECT(BATCH("write | reject no | write", ""), "ok done reject(no) done +ac");
 	EXPECT(BATCH("retry | done", "SELECT"), "ok retry" NO_REASON " done");
-	EXPECT(BATCH("write | done", ""), "ok done done" UNPROTECTED " +a");
+	EXPECT(BATCH("write | done", ""), "ok done done +a");
 	EXPECT(BATCH("write | write; reject no | write", ""), "retry@1 done reject(no) not_run");
 	EXPECT(BATCH("write | refused", ""), "retry@1 done reject(omit_entry*)");
 	EXPECT(BATCH("write | done", "SELECT; 1 reject no; done"), "retry@1 done reject(no)");
+	START("unprotected: fail", .handle_batch = take_steps);
+	EXPECT(BATCH("write | done", ""),
+		"ok done *(the handler was done without a statement*)* +a");
 	START(ORDERED, .handle_batch = take_steps, .flags = INBOXD_BATCH_IN_ORDER);
 	EXPECT(BATCH("retry no | write", "say batch"), "batch retry@0 retry(no) not_run");
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* The program defines pthread_create, so the dynamic linker gives that to each library. */
-#include "plugin/threads.h"
+#include "base/threads.h"
 
 #include <dlfcn.h>
 #include <pthread.h>
