@@ -191,7 +191,7 @@ static void read_statement(const struct inboxd_host *host, struct inboxd_call *c
 		st->parameters[i].source = host->option(call, path).data;
 	}
 	(void)snprintf(path, sizeof path, "%son_no_rows", prefix);
-	st->on_no_rows = host->option_number(call, path);
+	st->on_no_rows = strcmp(prefix, "compare/") != 0 ? host->option_number(call, path) : -1;
 	if (st->on_no_rows < 0)
 		st->on_no_rows = host->option_number(call, "on_no_rows");
 }

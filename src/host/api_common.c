@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "base/utf8.h"
+#include "config/route.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -72,7 +73,7 @@ void call_doubt(struct inboxd_call *call, bool is_misuse, const char *fmt, ...)
 	}
 	utf8_clean(bytes_str(text), clean, sizeof clean);
 	memcpy(h->doubt.text, clean, sizeof h->doubt.text);
-	h->doubt.is_new = true;
+	h->doubt.is_new |= !config_is_shipped(h->route->handler);
 	if (call_has_message(call))
 		call->item->warning = arena_printf(&h->calls.results, "%s", clean);
 	else if (!h->plugin->has_doubt)
