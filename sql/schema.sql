@@ -23,6 +23,8 @@ CREATE TABLE action (
 );
 -- For the function renamed_to.  Nearly all other actions are about single messages.
 CREATE INDEX action_names ON action (id) WHERE action IN ('rename', 'accept');
+-- For the function find_lacking.
+CREATE INDEX action_withdrawn ON action (key) WHERE action IN ('forget', 'erase', 'lost');
 
 -- what the attempt with this token of in_progress has committed
 -- Programs only insert here, so their transactions never conflict because of this table.
@@ -79,6 +81,8 @@ CREATE TABLE consumer (
   salt                    uuid DEFAULT gen_random_uuid(),
   -- a change lets each open circuit breaker try a message at once
   resumed_at              timestamptz,
+  -- the longest time for which a daemon has kept a journal; NULL: none has
+  journal_s               bigint,
   PRIMARY KEY (id),
   UNIQUE (name)
 );
@@ -101,15 +105,23 @@ CREATE TABLE consumer_entry (
 
 -- the daemons that have worked here, by the id in the file of their state_directory
 CREATE TABLE daemon (
-  id          bigint NOT NULL,
-  host        text NOT NULL,
+  id             bigint NOT NULL,
+  host           text NOT NULL,
   -- the last start or restore of the server after which the daemon has looked for lost commits
-  incarnation bigint NOT NULL,
+  incarnation    bigint NOT NULL,
   -- a daemon numbers its commits by ticks; those below this one are checked
-  tick        bigint NOT NULL,
+  tick           bigint NOT NULL,
   -- its rows in "witness" below this tick were deleted
-  pruned      bigint NOT NULL,
-  seen_at     timestamptz NOT NULL,
+  pruned         bigint NOT NULL,
+  seen_at        timestamptz NOT NULL,
+  -- it has signed off, or has not answered; so the database has all its commits
+  left_at        timestamptz,
+  -- another daemon wants to know whether it still runs; each record of a login answers
+  asked_at       timestamptz,
+  -- the last seen_at before this incarnation
+  former_seen_at timestamptz,
+  -- at seen_at the server had one standby, for which the daemon waited
+  is_synchronous boolean NOT NULL DEFAULT false,
   PRIMARY KEY (id)
 );
 
@@ -167,6 +179,12 @@ CREATE TABLE gap (
   -- how many of them are used
   places        bigint NOT NULL DEFAULT 0,
   resolved_at   timestamptz,
+  -- a daemon has vanished, and nobody has found a lost commit
+  is_presumed   boolean NOT NULL DEFAULT false,
+  -- the consumers with a waiting message of which a later copy is lost
+  corrected     text[] NOT NULL DEFAULT '{}'::text[],
+  -- the consumers whose lost messages inboxctl recover has parked, all of them
+  recovered     text[] NOT NULL DEFAULT '{}'::text[],
   PRIMARY KEY (id)
 );
 
@@ -177,9 +195,12 @@ CREATE TABLE gap_key (
   consumer        text NOT NULL,
   key             bytea NOT NULL,
   at              timestamptz NOT NULL,
+  -- a message is lost; false again if inboxctl recover has accounted for it
   is_acknowledged boolean NOT NULL,
   -- what has run for the key, and may have had an effect outside the database
   outside         text,
+  -- a lost commit has parked a delivery, or has handled it without the inbox
+  is_stored       boolean NOT NULL DEFAULT false,
   PRIMARY KEY (gap, consumer, key),
   CHECK (outside IN ('call', 'program'))
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
@@ -365,6 +386,10 @@ CREATE TABLE lineage (
   -- a partition is dropped when the snapshots of all standbys are younger
   drop_after    xid,
   drop_asked_at timestamptz,
+  -- host and port of the servers that daemons have in their configurations
+  addresses     text[],
+  -- the time of a failover, until each daemon has reported or has a gap
+  awaited_since timestamptz,
   PRIMARY KEY (is_only),
   CHECK (is_only)
 );

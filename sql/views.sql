@@ -128,13 +128,16 @@ CREATE OR REPLACE VIEW @schema@.gap_view AS
            WHERE a.action = 'lost' AND a.at BETWEEN g.found_at AND coalesce(g.resolved_at, 'infinity')) AS actions
   FROM @schema@.gap g;
 
--- Lists the acknowledged messages of unresolved gaps that have been neither done nor parked since.
+-- Lists the acknowledged messages of unresolved gaps that have been neither done nor parked since.  It leaves out those that
+-- come back by themselves and that no key would show: from a stream, or from a parked row that waits again.
 CREATE OR REPLACE VIEW @schema@.lost_view AS
   SELECT k.gap, k.consumer, @schema@.key_text(k.key) AS key, k.at, k.outside
   FROM @schema@.gap g JOIN @schema@.gap_key k ON k.gap = g.id LEFT JOIN @schema@.consumer c ON c.name = k.consumer
   WHERE g.resolved_at IS NULL AND k.is_acknowledged AND
     (SELECT true FROM @schema@.inbox i WHERE i.consumer = c.id AND i.key = k.key) IS NULL AND
-    (SELECT true FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key AND p.changed_at >= k.at
+    NOT (k.is_stored AND EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = c.id)) AND (
+      SELECT true FROM @schema@.parked p
+      WHERE p.consumer = c.id AND p.key = k.key AND (p.changed_at >= k.at OR p.state = 'waiting' AND NOT k.is_stored)
       LIMIT 1) IS NULL;
 
 -- Lists handled messages without their content.  Operators also have timeline_view, and the table history.

@@ -178,6 +178,26 @@ static enum rc check_journal(const struct config_consumer *c, size_t which, stru
 	return rc;
 }
 
+/* The broker deletes whole segments, so the oldest entry says only roughly how long they stay. */
+static void check_journal_age(struct findings *f, const struct config_consumer *c, size_t which)
+{
+	struct mq_conn *mq = NULL;
+	struct mq_place at;
+	struct err err;
+	const uint64_t cut_s =
+		mq_conn_open(c->broker, which, "inboxd --check", -1, &mq, &at, &err) == RC_OK
+		? mq_journal_cut_at_s(mq, c)
+		: 0;
+	mq_conn_close(mq, true);
+	if (cut_s + c->journal_s / 2 > clock_unix_us() / 1000000 && cut_s != 0)
+		findings_add(f, FINDING_WARNING, "journal",
+			"the broker has deleted the entries from before %s, although they should "
+			"stay for %u s" FINDING_NEXT
+			"look for a policy with max-length-bytes or max-age that matches "
+			"\"%s" CONFIG_JOURNAL_SUFFIX "\"",
+			clock_text(cut_s).s, c->journal_s, c->queue);
+}
+
 static void check_limit(struct findings *f, const struct config_consumer *c, struct mq_conn *mq,
 	const struct mq_place *at)
 {
@@ -214,6 +234,8 @@ static void check_broker(struct findings *f, const struct config_consumer *c, st
 		mq_conn_close(mq, rc == RC_OK);
 		if (rc == RC_OK && c->journal_s != 0)
 			rc = check_journal(c, i, &err);
+		if (rc == RC_OK && c->journal_s != 0 && i == 0)
+			check_journal_age(f, c, i);
 		AUTO(free) char *text = xasprintf("broker %s, vhost \"%s\", user \"%s\": %s",
 			at.address, at.vhost, at.user, rc == RC_OK ? "ready" : err.text);
 		if (rc == RC_REJECT)
@@ -262,6 +284,8 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	} else if (rc == RC_UNAVAILABLE) {
 		findings_note_away(f, c->database);
 	}
+	if (rc == RC_OK)
+		rc = lineage_check_rights(db, &err);
 	if (rc == RC_OK)
 		rc = host_open(host, db, &errors, &err);
 	if (rc == RC_OK) {

@@ -213,7 +213,7 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
 	return 0;
 }
 
-static void begin(struct consumer *c)
+static void begin(struct consumer *c, struct witness *witness)
 {
 	const struct config_consumer *config = c->config;
 	sigset_t signals;
@@ -238,7 +238,7 @@ static void begin(struct consumer *c)
 		log_lack_and_exit("waiting for events", errno);
 	watch_begin(&c->control, c->event, c->control_fd);
 	connection_init(&c->connection, config, c->slot, c->event);
-	c->journal = journal_begin(config, c->event);
+	c->journal = journal_begin(config, witness, c->event);
 }
 
 static void end(struct consumer *c)
@@ -252,7 +252,8 @@ static void end(struct consumer *c)
 	(void)close(c->control_fd);
 }
 
-int consumer_main(const struct config_consumer *config, int control_fd, struct stats_slot *slot)
+int consumer_main(const struct config_consumer *config, int control_fd, struct stats_slot *slot,
+	struct witness *witness)
 {
 	struct consumer c = {
 		.config = config,
@@ -268,7 +269,7 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.stream = {.queue = config->queue, .slot = slot},
 		.status = {.config = config, .slot = slot},
 	};
-	begin(&c);
+	begin(&c, witness);
 	const int code = run(&c);
 	deliveries_give_back(&c, clock_ms());
 	deliveries_forget_if_lost(&c);

@@ -21,9 +21,20 @@ static void give_back_large(struct consumer *c, struct delivery *d)
 		LU("held_for_ms", wait_ms), LS("next", "the message is requeued after this delay"));
 }
 
+static enum journal_outcome journal_outcome_of(enum outcome v, enum parked_as as)
+{
+	if (outcome_traits[v].is_duplicate)
+		return v == OUTCOME_DUPLICATE ? JOURNAL_WAS_DUPLICATE : JOURNAL_WAS_PRESENT;
+	if (outcome_traits[v].is_key_done)
+		return JOURNAL_WAS_DONE;
+	if (as != PARKED_AS_OTHER)
+		return as == PARKED_AS_FAILED ? JOURNAL_WAS_FAILED : JOURNAL_WAS_MISMATCH;
+	return v == OUTCOME_PARKED_DUE ? JOURNAL_WAS_REVIVED : JOURNAL_WAS_PARKED;
+}
+
 /* `cause` says why the worker has lost its session, and may be NULL. */
 static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enum outcome v,
-	const char *cause, uint64_t now_ms)
+	enum parked_as as, const char *cause, uint64_t now_ms)
 {
 	struct delivery *d = window_find(&c->window, ref);
 	if (v == OUTCOME_PARKED_DUE)
@@ -39,11 +50,8 @@ static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enu
 		slow_start_note_settled(&c->limits.slow_start, now_ms);
 		if (c->journal != NULL && v != OUTCOME_IGNORED)
 			c->window.entry = journal_add_message(c->journal, ref,
-				d->must_park && d->park_reason == PARK_UNDECODABLE
-					? JOURNAL_UNDECODABLE
-					: v == OUTCOME_DUPLICATE ? JOURNAL_DUPLICATE
-								 : JOURNAL_MESSAGE,
-				buf_bytes(&d->item));
+				d->must_park && d->park_reason == PARK_UNDECODABLE,
+				journal_outcome_of(v, as), buf_bytes(&d->item));
 		if (d->offsets.to > c->stream.settled)
 			c->stream.settled = d->offsets.to;
 		if (d->is_large)
@@ -86,7 +94,8 @@ static void note_outcomes(
 	schedule_retry_in(&c->schedule, m->outcomes.next_due_ms, now_ms);
 	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0;) {
 		struct delivery_ref ref;
-		const enum outcome v = outcome_entry_decode(&r, &ref);
+		enum parked_as as;
+		const enum outcome v = outcome_entry_decode(&r, &ref, &as);
 		const struct outcome_traits *traits = &outcome_traits[v];
 		const uint64_t since_us =
 			is_calls ? in_flight_remove(&p->calls, &ref) : p->since_us;
@@ -105,7 +114,7 @@ static void note_outcomes(
 		if (traits->skips_handler ||
 			(traits->is_duplicate && c->config->dedup == DEDUP_INBOX))
 			n_unhandled += is_of_task;
-		note_outcome(c, &ref, v, cause, now_ms);
+		note_outcome(c, &ref, v, as, cause, now_ms);
 	}
 	if (!is_calls || n_unhandled != 0)
 		rate_limit_give_back(&c->limits.rate_limit, p, n_unhandled);
@@ -128,6 +137,7 @@ static void note_summary(struct consumer *c, const struct summary *s, uint64_t n
 	status_note_summary(&c->status, s->flags, s->late_s, now_ms);
 	limits_check_parked(&c->limits, s->parked);
 	pause_note_operator(&c->limits.pause, s->pause, now_ms);
+	c->limits.pause.flags = s->flags;
 	if (s->resumed_at != c->limits.resumed_at)
 		limits_try_now(&c->limits);
 	c->limits.resumed_at = s->resumed_at;

@@ -20,7 +20,7 @@ static const char describe_sql[] =
 	"ELSE 'original' END, coalesce(refused, CASE kinship "
 	"WHEN 'physical' THEN 'it has the files of the original, on another timeline or port' "
 	"WHEN 'logical' THEN 'it has the rows of the original, in another cluster, database or table' "
-	"END, CASE WHEN NOT has_identity THEN 'the server hides its identity, so a copy is not noticed' "
+	"END, CASE WHEN NOT has_identity THEN 'the server hides its identity, or a part of it' "
 	"END), " CTL_UTC("since") ", " CTL_UTC("last_work_at") ", " CTL_UTC("g.first") ", "
 	CTL_UTC("g.last") ", CASE WHEN g.first IS NOT NULL THEN CASE WHEN g.is_named THEN 'yes' "
 	"ELSE 'no' END END, (SELECT pg_catalog.count(*) FROM @.lost_view), "
@@ -76,7 +76,9 @@ static void advise(const struct db_result *res)
 			stderr);
 	if (ctl_text(res, 0, GAP) == NULL)
 		return;
-	(void)fputs("\nThe database has lost commits.  Deliveries go on.\n", stderr);
+	(void)fputs("\nThe database has lost commits, or may have.  Deliveries go on,\n"
+		    "unless inboxctl status says that they depend on lost ones.\n",
+		stderr);
 	if (has_some(res, ACTIONS))
 		(void)fputs("  inboxctl actions           lists commands of operators as `lost`;\n"
 			    "                             repeat those that still matter\n",

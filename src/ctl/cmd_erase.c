@@ -123,6 +123,18 @@ static void subtract_repeated(struct erased *e)
 	buf_done(&e->counted);
 }
 
+static void warn_of_gap(struct erase *e)
+{
+	static const char sql[] = "SELECT FROM @.gap_view WHERE resolved_at IS NULL";
+	while (selection_next_database(&e->selection)) {
+		AUTO(result) struct db_result *res = selection_run(&e->selection, sql, 0, NULL);
+		if (db_result_rows(res) != 0)
+			(void)fputs("the database has lost messages, which this command cannot "
+				    "find: repeat it after inboxctl recover\n",
+				stderr);
+	}
+}
+
 /* Returns whether a message was refused. */
 static bool run_pass(struct erase *e, bool is_dry, struct erased *ret)
 {
@@ -260,6 +272,7 @@ static int erase(struct ctl *ctl)
 	report(ctl, &done, false);
 	if (ctl->n_operands != 0 && !e->only_history)
 		warn_of_unsearchable(e);
+	warn_of_gap(e);
 	return is_complete ? EX_OK : CTL_NO;
 }
 

@@ -8,28 +8,29 @@
 #include "base/fd.h"
 #include "config/route_keys.h"
 #include "ctl/progress.h"
+#include "ctl/recover_plan.h"
 #include "inbox/lineage.h"
 #include "inbox/registration.h"
+#include "message/resend.h"
+#include "message/terms.h"
 #include "worker/identify.h"
 
 #include <inttypes.h>
 #include <poll.h>
 #include <sys/param.h>
-#include <uthash.h>
 
 enum {
 	STEP_MESSAGES = 100, /* Each takes a lock. */
 	STEP_BYTES = 16 << 20,
 	WAITING_MAX = 1000,
 	WAIT_MS = 200,
+	REPORTS_MS = 30000, /* Daemons try again every 5 s, and then wait 15 s for each other. */
+	QUIET_MS = 6000,    /* A consumer notices within this time that it may go on. */
+	START_S = 1,        /* A daemon may log in so long before it begins its journal. */
 	/* The clocks of server, broker and daemons may differ by so much. */
 	MARGIN_S = CLOCK_TOLERANCE_US / 1000000,
 };
 #define US INT64_C(1000000)
-
-/* These are the verdicts of find_lacking. */
-enum verdict { RUN, UNRESOLVED, FAILED, VERDICTS };
-static const char *const verdict_names[VERDICTS] = {"run", "unresolved", "failed"};
 
 /* Describes the recovery of one consumer.  Times are Unix times. */
 struct part {
@@ -38,8 +39,11 @@ struct part {
 	int64_t from_s;           /* Reading begins here, somewhat before since_s. */
 	int64_t since_s, until_s; /* A message without a key counts only between these times. */
 	int64_t known_s;          /* Keys from before this time may be missing on purpose. */
-	bool is_rekeyed;
-	uint64_t n_read, n_damaged, lacking[VERDICTS];
+	int64_t needed_s;         /* The journal must reach back to this time. */
+	bool is_rekeyed, has_gap;
+	bool is_chosen; /* Other journals are read only for the causes of messages. */
+	bool is_read, is_covered;
+	uint64_t n_read, n_damaged, lacking[VERDICT_NONE];
 };
 
 struct recover {
@@ -49,7 +53,7 @@ struct recover {
 
 	struct part *parts;
 	size_t n_parts;
-	struct table listed;
+	struct plan plan;
 	struct progress progress;
 	uint64_t n_parked;
 };
@@ -106,42 +110,71 @@ static void refuse_range(struct ctl *ctl, const struct part *p)
 			      : "have expired (retention.keep)");
 }
 
-static struct part part_of(struct recover *r, const struct config_consumer *c)
+enum { FIRST, WHOLE, HAS_REPORTS };
+
+static struct db_result *read_range(struct ctl *ctl, const struct config_consumer *c)
+{
+	return ctl_query(
+		ctl, "SELECT * FROM @.recovery_range($1)", VALUES(value_text(c->identity)), false);
+}
+
+/* Only the notes of the daemons can tell which calls were made.  Without them, more is unresolved.
+ */
+static void await_reports(struct ctl *ctl, const struct config_consumer *c)
+{
+	for (int waited_ms = 0; waited_ms < REPORTS_MS; waited_ms += WAIT_MS) {
+		AUTO(result) struct db_result *range = read_range(ctl, c);
+		if (ctl_text(range, 0, HAS_REPORTS)[0] == 't')
+			return;
+		if (waited_ms == 0)
+			(void)fputs("waiting up to 30 s for the daemons to check the database\n",
+				stderr);
+		(void)poll(NULL, 0, WAIT_MS);
+	}
+}
+
+/* Without a gap, the whole journal is read, because no daemon may be left that knows of a loss. */
+static void find_range(struct recover *r, struct part *p)
 {
 	struct ctl *ctl = &r->ctl;
+	const struct config_consumer *c = p->consumer;
 	AUTO(result) struct db_result *facts = read_facts(ctl, c);
+	AUTO(result) struct db_result *range = read_range(ctl, c);
 	check_rules(ctl, c, facts);
-	struct part p = {.consumer = c,
-		.key_form = (enum key_form)number(facts, 0, KEY_FORM),
-		.since_s = number(facts, 0, GAP),
-		.until_s = number(facts, 0, GAP) != 0 ? number(facts, 0, FOUND) : INT64_MAX / US,
-		.known_s = MAX(number(facts, 0, KEPT), number(facts, 0, REKEYED)),
-		.is_rekeyed = number(facts, 0, REKEYED) > number(facts, 0, KEPT)};
-	if (r->since == NULL && p.since_s == 0) {
-		(void)fputs("nothing to recover: the database has no unresolved gap; to look for a "
-			    "loss that no daemon has noticed, give --since\n",
-			stderr);
-		ctl_exit(ctl, EX_OK);
+	p->key_form = (enum key_form)number(facts, 0, KEY_FORM);
+	p->has_gap = number(facts, 0, GAP) != 0;
+	p->known_s = MAX(number(facts, 0, KEPT), number(facts, 0, REKEYED));
+	p->is_rekeyed = number(facts, 0, REKEYED) > number(facts, 0, KEPT);
+	if (p->has_gap) {
+		p->needed_s = p->since_s = number(facts, 0, GAP);
+		p->until_s = number(facts, 0, FOUND);
+		p->from_s = MIN(p->since_s, MAX(p->since_s - MARGIN_S, p->known_s));
+	} else {
+		const int64_t oldest_s = MAX(time(NULL) - (int64_t)c->journal_s, p->known_s);
+		p->from_s = p->since_s = MAX(oldest_s, number(range, 0, FIRST));
+		p->until_s = INT64_MAX / US;
 	}
-	p.from_s = MIN(p.since_s, MAX(p.since_s - MARGIN_S, p.known_s));
 	if (r->since != NULL) {
 		AUTO(result) struct db_result *res = ctl_query(ctl,
-			"SELECT extract(epoch FROM least($1::timestamptz, "
-			"pg_catalog.now()))::bigint",
+			"SELECT pg_catalog.floor(extract(epoch FROM least($1::timestamptz, "
+			"pg_catalog.now())))::bigint",
 			VALUES(value_text(ctl_period(ctl, r->since, NULL).since)), false);
-		p.from_s = p.since_s = number(res, 0, 0);
-		if (p.from_s < p.known_s)
-			refuse_range(ctl, &p);
+		p->from_s = p->since_s = number(res, 0, 0);
+		if (p->from_s < p->known_s)
+			refuse_range(ctl, p);
 	}
-	return p;
+	if (!p->has_gap)
+		p->needed_s = MAX(p->since_s, number(range, 0, WHOLE));
 }
 
 static void choose_parts(struct recover *r)
 {
 	struct ctl *ctl = &r->ctl;
 	const struct config *config = ctl_config(ctl);
-	const struct config_consumer *named =
-		ctl->n_operands != 0 ? ctl_find_consumer(ctl, ctl->operands[0]) : NULL;
+	const struct config_consumer *chosen = NULL,
+				     *named = ctl->n_operands != 0
+		? ctl_find_consumer(ctl, ctl->operands[0])
+		: NULL;
 	(void)ctl_use_database_of(ctl, named != NULL ? named->name : NULL);
 	const struct config_database *database = ctl_find_database(ctl, ctl->database);
 	if (ctl->schema == NULL) /* In any other inbox, all messages would look lost. */
@@ -149,14 +182,17 @@ static void choose_parts(struct recover *r)
 	r->parts = xcalloc(config->n_consumers + 1, sizeof *r->parts);
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		const struct config_consumer *c = config->consumers[i];
-		if (c->database == database && c->journal_s != 0 && (named == NULL || c == named))
-			r->parts[r->n_parts++] = part_of(r, c);
+		if (c->database != database || c->journal_s == 0)
+			continue;
+		chosen = named == NULL || c == named ? c : chosen;
+		r->parts[r->n_parts++] = (struct part){.consumer = c, .is_chosen = c == chosen};
 	}
-	if (r->n_parts == 0)
+	if (chosen == NULL)
 		ctl_fail(ctl, CTL_NO,
 			"%s of database \"%s\" has the option journal, so only publishers can "
 			"bring messages back: see inboxctl database lost",
 			named != NULL ? "no such consumer" : "no consumer", database->name);
+	await_reports(ctl, r->parts[0].consumer);
 }
 
 /* ---- one step -------------------------------------------------------------------------------- */
@@ -164,9 +200,10 @@ static void choose_parts(struct recover *r)
 struct candidate {
 	struct buf bytes; /* The identity points into these bytes. */
 	struct identity id;
-	bool is_duplicate;
-	uint64_t at_us;
-	const char *verdict; /* `verdict` is NULL if the database has the message. */
+	enum journal_outcome outcome;
+	uint64_t entry, at_us;
+	enum verdict verdict;
+	bool may_follow; /* Its cause may be lost. */
 };
 
 struct step {
@@ -184,7 +221,8 @@ static void step_clear(struct step *s)
 
 static struct candidate candidate_of(const struct part *p, const struct journaled *j)
 {
-	struct candidate c = {.is_duplicate = j->kind == JOURNAL_DUPLICATE, .at_us = j->at_us};
+	struct candidate c = {
+		.outcome = j->outcome, .entry = j->id, .at_us = j->at_us, .verdict = VERDICT_NONE};
 	message_encode_head(&c.bytes, &j->message);
 	buf_add(&c.bytes, j->message.body.data, j->message.body.size);
 	struct reader r = reader_of(buf_bytes(&c.bytes));
@@ -200,25 +238,35 @@ static struct candidate candidate_of(const struct part *p, const struct journale
 	return c;
 }
 
-/* Returns false at the end of the journal. */
-static bool step_read(struct step *s, struct part *p, struct journal_reader *reader)
+/* Only in a gap, or in a range that the operator has named, is the absence of any message a loss.
+ */
+static bool is_in_range(const struct recover *r, const struct part *p, uint64_t at_us)
+{
+	const int64_t at_s = (int64_t)(at_us / US);
+	return (p->has_gap || r->since != NULL) && at_s >= p->since_s && at_s <= p->until_s;
+}
+
+/* Returns false at the end of the journal.  A part that was read before yields only what is
+ * planned. */
+static bool step_read(
+	const struct recover *r, struct step *s, struct part *p, struct journal_reader *reader)
 {
 	struct journaled j;
 	for (size_t bytes = 0; s->n < STEP_MESSAGES && bytes < STEP_BYTES;) {
 		if (!journal_reader_next(reader, &j))
 			return false;
 		const int64_t at_s = (int64_t)(j.at_us / US);
-		if (at_s < p->from_s)
+		if (at_s < p->from_s ||
+			(p->is_read && plan_verdict(&r->plan, j.id, j.at_us) == VERDICT_NONE))
 			continue;
 		p->n_read++;
 		if (j.message.body.size != j.message.body_size) {
-			p->n_damaged++;
+			p->n_damaged += at_s >= p->since_s;
 			continue;
 		}
 		struct candidate *c = &s->all[s->n];
 		*c = candidate_of(p, &j);
-		if (c->id.is_ignored ||
-			(c->id.key.size == 0 && (at_s < p->since_s || at_s > p->until_s))) {
+		if (c->id.is_ignored || (c->id.key.size == 0 && !is_in_range(r, p, j.at_us))) {
 			identity_done(&c->id);
 			buf_done(&c->bytes);
 			continue;
@@ -281,7 +329,7 @@ static void step_judge(struct ctl *ctl, struct step *s, const struct part *p)
 	for (const struct candidate *c = s->all; c < s->all + s->n; c++) {
 		add_common(&a, c);
 		const struct message *m = &c->id.message;
-		add_number(&a, 6, c->is_duplicate);
+		add_number(&a, 6, c->outcome);
 		add_bytes(&a, 7, (const struct bytes[]){m->exchange, m->routing_key, m->body}, 3);
 	}
 	add_values(&a, 10);
@@ -290,116 +338,193 @@ static void step_judge(struct ctl *ctl, struct step *s, const struct part *p)
 		a.n_values, a.values, false);
 	for (size_t row = 0; row < db_result_rows(res); row++) {
 		struct candidate *c = &s->all[number(res, row, 0) - 1];
-		for (size_t v = 0; v < VERDICTS; v++)
+		for (enum verdict v = 0; v < VERDICT_NONE; v++)
 			if (strcmp(ctl_text(res, row, 1), verdict_names[v]) == 0)
-				c->verdict = verdict_names[v];
+				c->verdict = v;
 		if ((int64_t)(c->at_us / US) < p->known_s)
 			refuse_range(ctl, p);
 	}
 }
 
-/* ---- the plan -------------------------------------------------------------------------------- */
-
-/* A message is in the journal once for each of its deliveries. */
-struct seen {
-	UT_hash_handle hh;
-	uint8_t name[];
-};
-
-static bool is_first(struct seen **set, const struct candidate *c)
+static void step_find_causes(struct ctl *ctl, struct step *s, const struct part *p)
 {
-	AUTO(buf) struct buf name = {0};
-	struct seen *found = NULL;
-	buf_add(&name, c->id.key.data, c->id.key.size);
-	buf_add(&name, c->id.fingerprint.data, c->id.fingerprint.size);
-	buf_add_u64(&name, c->id.key.size != 0 ? c->id.key.size : c->at_us);
-	HASH_FIND(hh, *set, name.data, name.size, found);
-	if (found != NULL)
-		return false;
-	found = xcalloc(1, sizeof *found + name.size);
-	memcpy(found->name, name.data, name.size);
-	HASH_ADD_KEYPTR(hh, *set, found->name, name.size, found);
-	return true;
+	AUTO(arrays) struct arrays a = {
+		.values = {value_text(p->consumer->identity)}, .n_values = 1};
+	size_t list[STEP_MESSAGES] = {0}, n = 0;
+	for (struct candidate *c = s->all; c < s->all + s->n; c++) {
+		struct bytes cause[2];
+		if (c->verdict >= VERDICT_ERASED ||
+			!terms_find_cause(c->id.message.properties, &cause[0], &cause[1]))
+			continue;
+		add_bytes(&a, 0, (const struct bytes[]){buf_bytes(&c->id.key)}, 1);
+		add_number(&a, 1, (int64_t)c->at_us);
+		add_bytes(&a, 2, cause, 2);
+		list[n++] = (size_t)(c - s->all);
+	}
+	if (n == 0)
+		return;
+	add_values(&a, 4);
+	AUTO(result) struct db_result *res =
+		ctl_query(ctl, "SELECT * FROM @.find_lost_causes($1, $2, $3, $4, $5)", a.n_values,
+			a.values, false);
+	for (size_t row = 0; row < db_result_rows(res); row++) {
+		struct candidate *c = &s->all[list[number(res, row, 0) - 1]];
+		if (ctl_text(res, row, 1)[0] == 't')
+			c->verdict = VERDICT_FOLLOWS;
+		else
+			c->may_follow = true;
+	}
 }
 
-static void count(struct recover *r, struct part *p, const struct candidate *c)
+/* ---- the plan -------------------------------------------------------------------------------- */
+
+static void add_to_plan(struct recover *r, const struct part *p, const struct candidate *c)
 {
-	AUTO(buf) struct buf key = {0};
-	for (size_t v = 0; v < VERDICTS; v++)
-		p->lacking[v] += c->verdict == verdict_names[v];
-	if (!r->dry_run)
+	AUTO(buf) struct buf key = {0}, cause_consumer = {0}, cause_key = {0};
+	struct bytes cause[2];
+	if (c->verdict == VERDICT_NONE ||
+		(c->verdict == VERDICT_MISMATCH && !is_in_range(r, p, c->at_us)))
 		return;
 	if (c->id.key.size != 0)
 		key_text(buf_bytes(&c->id.key), &key);
-	table_add(&r->listed, bytes_str(p->consumer->name));
-	table_add(&r->listed, bytes_str(clock_text(c->at_us / US).s));
-	table_add(&r->listed, buf_bytes(&key));
-	table_add(&r->listed, bytes_str(c->verdict));
+	if (c->may_follow && terms_find_cause(c->id.message.properties, &cause[0], &cause[1])) {
+		buf_add(&cause_consumer, cause[0].data, cause[0].size);
+		buf_add(&cause_key, cause[1].data, cause[1].size);
+	}
+	plan_add(&r->plan,
+		&(struct lacking){.id = c->entry,
+			.at_us = c->at_us,
+			.consumer = p->consumer->identity,
+			.key = buf_str(&key),
+			.fingerprint = buf_bytes(&c->id.fingerprint),
+			.outcome = c->outcome,
+			.verdict = c->verdict,
+			.is_ordered = c->id.entity.size != 0,
+			.cause_consumer = buf_str(&cause_consumer),
+			.cause_key = buf_str(&cause_key),
+			.part = p});
 }
 
-static void plan(struct recover *r, struct part *p, struct step *s)
+/* Returns whether the journal has all deliveries that may be lost, and otherwise says why not. */
+static bool covers_gap(const struct part *p, int64_t begins_s, uint64_t hole_s)
 {
-	struct seen *set = NULL;
-	const uint64_t cut_s = journal_cut_at_s(&r->ctl, p->consumer);
-	if ((int64_t)cut_s > p->since_s)
-		(void)fprintf(stderr, "%s: the journal reaches back only to %s\n",
-			p->consumer->name, clock_text(cut_s).s);
+	const char *name = p->consumer->name;
+	if (begins_s > p->needed_s + START_S || p->since_s > p->needed_s)
+		(void)fprintf(stderr,
+			"%s: %s reaches back only to %s, and commits may be lost from %s on\n",
+			name, p->since_s > p->needed_s ? "--since" : "the journal",
+			clock_text((uint64_t)MAX(begins_s, p->since_s)).s,
+			clock_text((uint64_t)p->needed_s).s);
+	else if (hole_s != 0)
+		(void)fprintf(stderr,
+			"%s: the journal lacks messages from an alarm of the broker at %s\n", name,
+			clock_text(hole_s).s);
+	else if (p->n_damaged != 0)
+		(void)fprintf(stderr, "%s: %" PRIu64 " long bodies are not whole in the journal\n",
+			name, p->n_damaged);
+	else
+		return true;
+	return false;
+}
+
+static void read_part(struct recover *r, struct part *p, struct step *s)
+{
+	find_range(r, p);
+	const int64_t begins_s = (int64_t)journal_begins_s(&r->ctl, p->consumer);
 	struct journal_reader *reader =
 		journal_reader_open(&r->ctl, p->consumer, (uint64_t)p->from_s - MARGIN_S);
 	for (bool has_more = true; has_more; step_clear(s)) {
-		has_more = step_read(s, p, reader);
+		has_more = step_read(r, s, p, reader);
 		step_judge(&r->ctl, s, p);
+		step_find_causes(&r->ctl, s, p);
 		for (const struct candidate *c = s->all; c < s->all + s->n; c++)
-			if (c->verdict != NULL && is_first(&set, c))
-				count(r, p, c);
+			add_to_plan(r, p, c);
 	}
+	p->is_covered = covers_gap(p, begins_s,
+		journal_reader_hole_s(reader, (uint64_t)p->needed_s, (uint64_t)p->until_s));
+	p->is_read = true;
 	journal_reader_close(reader);
-	struct seen *next, *each = set;
-	HASH_CLEAR(hh, set);
-	for (; each != NULL; each = next) {
-		next = each->hh.next;
-		free(each);
-	}
 }
 
-/* Returns the number of messages that the database lacks. */
-static uint64_t show_plan(const struct recover *r)
+/* The list of deliveries grows while the journals of their causes are read. */
+static void make_plan(struct recover *r, struct step *s)
+{
+	struct part *const end = r->parts + r->n_parts;
+	for (struct part *p = r->parts; p < end; p++)
+		if (p->is_chosen)
+			read_part(r, p, s);
+	for (const struct lacking *d = r->plan.first; d != NULL; d = d->next)
+		for (struct part *p = r->parts; p < end; p++)
+			if (!p->is_read && strcmp(p->consumer->identity, d->cause_consumer) == 0)
+				read_part(r, p, s);
+	plan_decide(&r->plan);
+	for (const struct lacking *d = r->plan.first; d != NULL; d = d->next)
+		if (d->verdict != VERDICT_NONE)
+			r->parts[(const struct part *)d->part - r->parts].lacking[d->verdict]++;
+}
+
+static void list_plan(const struct recover *r)
 {
 	AUTO(table) struct table t = {0};
-	uint64_t n[VERDICTS] = {0};
-	bool is_ordered = false;
-	table_init(&t, r->ctl.json, "consumer since #read #lacking #run #unresolved #failed");
+	table_init(&t, r->ctl.json, "consumer at key verdict");
+	for (const struct lacking *d = r->plan.first; d != NULL; d = d->next) {
+		const struct part *p = d->part;
+		if (d->verdict == VERDICT_NONE || !p->is_chosen)
+			continue;
+		table_add(&t, bytes_str(p->consumer->name));
+		table_add(&t, bytes_str(clock_text(d->at_us / US).s));
+		table_add(&t, bytes_str(d->key));
+		table_add(&t, bytes_str(verdict_names[d->verdict]));
+	}
+	if (r->ctl.json || t.n_cells > t.n_columns)
+		ctl_write_table(&t);
+}
+
+/* A follow-up that is left to its cause does not count, because it may be missing for ever. */
+static uint64_t count_lacking(const uint64_t *by_verdict)
+{
+	uint64_t n = 0;
+	for (enum verdict v = 0; v < VERDICT_FOLLOWS; v++)
+		n += by_verdict[v];
+	return n;
+}
+
+/* Adds the verdicts of all chosen consumers to `sums`. */
+static void show_plan(const struct recover *r, uint64_t *sums)
+{
+	static const char *const notes[VERDICT_NONE] = {
+		[VERDICT_UNRESOLVED] = "Unresolved messages may have had their effect, so they are "
+				       "parked for you.",
+		[VERDICT_FAILED] = "Failed messages may have had their effect, or other content "
+				   "has their key, so they are parked for you.",
+		[VERDICT_ERASED] = "Erased messages do not come back, nor does their work; "
+				   "--dry-run lists their keys.",
+		[VERDICT_FOLLOWS] =
+			"Follow-ups are left to their lost causes, which send them again."};
+	AUTO(table) struct table t = {0};
+	table_init(&t, r->ctl.json,
+		"consumer since #read #lacking #run #unresolved #failed #refused #mismatch #erased "
+		"#follows");
 	for (const struct part *p = r->parts; p < r->parts + r->n_parts; p++) {
+		if (!p->is_chosen)
+			continue;
 		table_add(&t, bytes_str(p->consumer->name));
 		table_add(&t, bytes_str(clock_text((uint64_t)p->since_s).s));
 		table_add_number(&t, p->n_read);
-		table_add_number(&t, p->lacking[RUN] + p->lacking[UNRESOLVED] + p->lacking[FAILED]);
-		for (size_t v = 0; v < VERDICTS; v++) {
+		table_add_number(&t, count_lacking(p->lacking));
+		for (enum verdict v = 0; v < VERDICT_NONE; v++) {
 			table_add_number(&t, p->lacking[v]);
-			n[v] += p->lacking[v];
+			sums[v] += p->lacking[v];
 		}
-		is_ordered |= p->lacking[RUN] != 0 && config_is_ordered(p->consumer) &&
-			p->consumer->order.version.text == NULL;
-		if (p->n_damaged != 0)
-			(void)fprintf(stderr,
-				"%s: %" PRIu64 " long bodies are not whole in the journal\n",
-				p->consumer->name, p->n_damaged);
 	}
-	if (r->dry_run && (r->ctl.json || r->listed.n_cells > r->listed.n_columns))
-		ctl_write_table(&r->listed);
+	if (r->dry_run)
+		list_plan(r);
 	if (!r->dry_run || !r->ctl.json)
 		ctl_write_table(&t);
 	(void)fflush(stdout);
-	if (is_ordered)
-		(void)fputs(
-			"These messages run in their order, but after newer ones of their entities "
-			"that have run since.\n",
-			stderr);
-	if (n[UNRESOLVED] + n[FAILED] != 0)
-		(void)fputs("Unresolved and failed messages may have had their effect, so they are "
-			    "parked for you.\n",
-			stderr);
-	return n[RUN] + n[UNRESOLVED] + n[FAILED];
+	for (enum verdict v = 0; v < VERDICT_NONE; v++)
+		if (sums[v] != 0 && notes[v] != NULL)
+			(void)fprintf(stderr, "%s\n", notes[v]);
 }
 
 /* ---- the run --------------------------------------------------------------------------------- */
@@ -408,7 +533,8 @@ static uint64_t show_plan(const struct recover *r)
 static void await_daemons(
 	struct recover *r, const struct part *p, uint64_t most, struct journal_reader *reader)
 {
-	for (;; (void)poll(NULL, 0, WAIT_MS)) {
+	for (;;) {
+		const uint64_t begun_ms = clock_ms();
 		AUTO(result) struct db_result *facts = read_facts(&r->ctl, p->consumer);
 		const uint64_t waiting = (uint64_t)number(facts, 0, WAITING);
 		progress_show(&r->progress, r->n_parked - MIN(r->n_parked, waiting), false);
@@ -416,7 +542,25 @@ static void await_daemons(
 			return;
 		if (reader != NULL)
 			journal_reader_wait(reader);
+		/* Counting a long backlog must leave most of the time to the daemons. */
+		(void)poll(NULL, 0, WAIT_MS + 10 * (int)(clock_ms() - begun_ms));
 	}
+}
+
+/* With versions, a parked message usually holds nobody back.  But one that was done must not be
+ * passed, or it would be stale.  A timeout is sent again too late to keep its place. */
+static struct bytes entity_to_hold(
+	const struct config_consumer *consumer, const struct candidate *c)
+{
+	struct props props;
+	const bool follows = c->verdict == VERDICT_FOLLOWS;
+	const bool may_have_run =
+		c->outcome <= JOURNAL_WAS_DONE && (c->verdict == VERDICT_RUN || follows);
+	const bool is_late = follows && props_decode(c->id.message.properties, &props) &&
+		resend_is_timeout(&props);
+	return (consumer->order.version.text == NULL || may_have_run) && !is_late
+		? buf_bytes(&c->id.entity)
+		: bytes_of(NULL, 0);
 }
 
 /* Returns how many of the candidates are dealt with. */
@@ -431,10 +575,11 @@ static size_t park_some(struct ctl *ctl, const struct config_consumer *consumer,
 	for (size_t i = 0; i < n; i++) {
 		const struct identity *id = &list[i]->id;
 		const bool is_refused = id->refusal != PARK_NO_REASON;
-		const struct bytes values[] = {bytes_str(list[i]->verdict),
+		const struct bytes values[] = {bytes_str(verdict_names[list[i]->verdict]),
 			bytes_str(is_refused ? park_reason_name(id->refusal) : ""),
-			bytes_str(is_refused ? id->why.text : ""), buf_bytes(&id->entity),
-			id->message.exchange, id->message.routing_key, id->message.body};
+			bytes_str(is_refused ? id->why.text : ""),
+			entity_to_hold(consumer, list[i]), id->message.exchange,
+			id->message.routing_key, id->message.body};
 		add_common(&a, list[i]);
 		add_bytes(&a, 6, values, N_ARRAYS - 6);
 	}
@@ -447,7 +592,15 @@ static size_t park_some(struct ctl *ctl, const struct config_consumer *consumer,
 	return (size_t)number(res, 0, 0);
 }
 
-/* So few messages wait at a time that parked.max does not pause the deliveries. */
+/* Returns the planned verdict, unless the database has the message by now, or forbids it to run. */
+static enum verdict last_verdict(const struct recover *r, const struct candidate *c)
+{
+	const enum verdict planned = plan_verdict(&r->plan, c->entry, c->at_us);
+	return planned == VERDICT_RUN || c->verdict >= VERDICT_ERASED ? c->verdict : planned;
+}
+
+/* So few messages wait at a time that parked.max does not pause the deliveries.  A consumer that
+ * waits for the recovery gets all at once. */
 static void recover_part(struct recover *r, struct part *p, struct step *s)
 {
 	const struct config_consumer *c = p->consumer;
@@ -457,11 +610,13 @@ static void recover_part(struct recover *r, struct part *p, struct step *s)
 	for (bool has_more = true; has_more; step_clear(s)) {
 		const struct candidate *list[STEP_MESSAGES];
 		size_t n = 0;
-		has_more = step_read(s, p, reader);
+		has_more = step_read(r, s, p, reader);
 		step_judge(&r->ctl, s, p);
-		for (size_t i = 0; i < s->n; i++)
-			if (s->all[i].verdict != NULL)
-				list[n++] = &s->all[i];
+		for (struct candidate *each = s->all; each < s->all + s->n; each++) {
+			each->verdict = last_verdict(r, each);
+			if (each->verdict != VERDICT_NONE)
+				list[n++] = each;
+		}
 		for (size_t at = 0; at < n;) {
 			await_daemons(r, p, room, reader);
 			const size_t n_done = park_some(&r->ctl, c, list + at, MIN(n - at, room));
@@ -476,59 +631,143 @@ static void recover_part(struct recover *r, struct part *p, struct step *s)
 	journal_reader_close(reader);
 }
 
-/* The gap closes by itself only if nothing of it is left to decide. */
-static int conclude(struct ctl *ctl)
+static struct db_result *change(
+	struct ctl *ctl, const char *sql, size_t n, const struct db_value *args)
+{
+	struct db_result *res = NULL;
+	struct err err;
+	if (ctl_change(ctl, sql, n, args, &res, &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+	return res;
+}
+
+/* A loss that no daemon has noticed gets its gap now, which holds back what depends on it. */
+static void begin_recovery(struct recover *r)
+{
+	uint64_t first_us = UINT64_MAX;
+	for (const struct lacking *d = r->plan.first; d != NULL; d = d->next)
+		if (d->verdict <= VERDICT_REFUSED && d->key[0] != '\0')
+			first_us = MIN(first_us, d->at_us);
+	if (first_us != UINT64_MAX)
+		db_result_free(change(
+			&r->ctl, "SELECT @.begin_recovery($1)", VALUES(VALUE_INT(first_us))));
+}
+
+/* Lets the consumer's work go on.  Returns false if lost messages may remain.  Consumers that share
+ * an identity end together. */
+static bool end_recovery(struct recover *r, const struct part *p)
+{
+	bool is_covered = true;
+	for (const struct part *q = r->parts; q < r->parts + r->n_parts; q++) {
+		if (strcmp(q->consumer->identity, p->consumer->identity) != 0)
+			continue;
+		if (q > p && q->is_chosen)
+			return true;
+		is_covered &= q->is_chosen && q->is_covered;
+	}
+	AUTO(result) struct db_result *res = change(&r->ctl, "SELECT @.end_recovery($1, $2)",
+		VALUES(value_text(p->consumer->identity), VALUE_INT(is_covered)));
+	return ctl_text(res, 0, 0)[0] == 't';
+}
+
+enum { GAPS, LOST, UNKNOWN, HELD, ACTIONS };
+
+/* A message that was lost before its acknowledgement is in no journal, but comes from its queue. */
+static struct db_result *await_state(struct ctl *ctl)
 {
 	static const char sql[] =
-		"SELECT pg_catalog.count(*), pg_catalog.bool_and(has_all_keys), "
-		"(SELECT pg_catalog.count(*) FROM @.lost_view), "
-		"(SELECT pg_catalog.count(*) FROM @.timeout_view WHERE is_held), "
+		"SELECT pg_catalog.count(*), (SELECT pg_catalog.count(*) FROM @.lost_view), "
+		"@.unrecovered_consumers(), (SELECT pg_catalog.count(*) FROM @.timeout_view WHERE "
+		"is_held), "
 		"pg_catalog.sum(actions) FROM @.gap_view WHERE resolved_at IS NULL";
-	AUTO(result) struct db_result *res = ctl_query(ctl, sql, 0, NULL, false);
-	struct err err;
-	if (number(res, 0, 0) == 0)
-		return EX_OK;
-	if (number(res, 0, 2) != 0) {
-		(void)fprintf(stderr,
-			"%s lost messages have not come back: see inboxctl database lost\n",
-			ctl_text(res, 0, 2));
-		return CTL_NO;
+	int64_t fewest = INT64_MAX;
+	for (uint64_t until_ms = 0;; (void)poll(NULL, 0, WAIT_MS)) {
+		struct db_result *res = ctl_query(ctl, sql, 0, NULL, false);
+		if (number(res, 0, LOST) < fewest) {
+			fewest = number(res, 0, LOST);
+			until_ms = clock_ms() + QUIET_MS;
+		}
+		if (fewest == 0 || clock_ms() >= until_ms)
+			return res;
+		db_result_free(res);
 	}
-	if (ctl_text(res, 0, 1)[0] != 't' || number(res, 0, 3) + number(res, 0, 4) != 0) {
+}
+
+/* The gap closes by itself only if nothing of it is left to decide. */
+static int conclude(struct ctl *ctl, bool is_whole, const uint64_t *sums)
+{
+	AUTO(result) struct db_result *res = await_state(ctl);
+	const uint64_t n_stopped = sums[VERDICT_UNRESOLVED] + sums[VERDICT_FAILED];
+	if (number(res, 0, LOST) != 0)
+		ctl_fail(ctl, CTL_NO,
+			"%s lost messages have not come back: see inboxctl database lost, and give "
+			"them up by inboxctl database resolve",
+			ctl_text(res, 0, LOST));
+	if (ctl_text(res, 0, UNKNOWN) != NULL)
+		ctl_fail(ctl, CTL_NO,
+			"more messages may be lost, because no journal that was read covers the "
+			"gap for %s: have them published again, and run inboxctl database resolve",
+			ctl_text(res, 0, UNKNOWN));
+	if (!is_whole)
+		ctl_fail(ctl, CTL_NO, "the journals cannot show that no other message is lost");
+	if (number(res, 0, GAPS) == 0) {
+		if (count_lacking(sums) == 0)
+			(void)fputs("nothing to recover: the database has all messages of the "
+				    "journals\n",
+				stderr);
+		return EX_OK;
+	}
+	if (number(res, 0, HELD) + number(res, 0, ACTIONS) != 0) {
 		(void)fprintf(stderr, "the gap stays open, because %s: see inboxctl database\n",
-			number(res, 0, 3) != 0 ? "timeouts are held"
-				: number(res, 0, 4) != 0
-				? "commands of operators are lost"
-				: "not every lost message is known by its key");
+			number(res, 0, HELD) != 0 ? "timeouts are held"
+						  : "commands of operators are lost");
 		return EX_OK;
 	}
-	if (ctl_change(ctl, "SELECT @.resolve_gaps(NULL)", 0, NULL, NULL, &err) != RC_OK)
-		ctl_fail_err(ctl, &err);
-	(void)fputs("all lost messages are back, and the gap is resolved\n", stderr);
+	db_result_free(change(ctl, "SELECT @.resolve_gaps(NULL)", 0, NULL));
+	if (n_stopped + sums[VERDICT_ERASED] != 0)
+		(void)fprintf(stderr,
+			"the gap is resolved, but %" PRIu64
+			" messages wait for you in inboxctl parked, and %" PRIu64 " were erased\n",
+			n_stopped, sums[VERDICT_ERASED]);
+	else
+		(void)fputs("all lost messages are back, and the gap is resolved\n", stderr);
 	return EX_OK;
+}
+
+static int run_plan(struct recover *r, struct step *s, const uint64_t *sums)
+{
+	bool is_whole = true;
+	r->progress = progress_begin("recover", count_lacking(sums) + sums[VERDICT_FOLLOWS]);
+	begin_recovery(r);
+	for (struct part *p = r->parts; p < r->parts + r->n_parts; p++) {
+		const bool has_work = count_lacking(p->lacking) + p->lacking[VERDICT_FOLLOWS] != 0;
+		if (!p->is_chosen)
+			continue;
+		if (has_work)
+			recover_part(r, p, s);
+		is_whole &= end_recovery(r, p);
+		if (has_work)
+			await_daemons(r, p, 0, NULL);
+	}
+	progress_show(&r->progress, r->progress.all, true);
+	return conclude(&r->ctl, is_whole, sums);
 }
 
 static int recover(struct ctl *ctl)
 {
 	struct recover *r = (struct recover *)ctl;
 	AUTO(free) struct step *s = xcalloc(1, sizeof *s);
+	uint64_t sums[VERDICT_NONE] = {0};
 	if (ctl->n_operands > 1)
 		ctl_fail(ctl, EX_USAGE, "recover takes at most one consumer");
 	choose_parts(r);
-	table_init(&r->listed, ctl->json, "consumer at key verdict");
-	for (struct part *p = r->parts; p < r->parts + r->n_parts; p++)
-		plan(r, p, s);
-	r->progress = progress_begin("recover", show_plan(r));
-	if (r->dry_run)
-		return EX_OK;
-	if (r->progress.all != 0 && !r->yes && !ctl_says_yes(""))
+	make_plan(r, s);
+	show_plan(r, sums);
+	if (!r->dry_run && count_lacking(sums) != 0 && !r->yes && !ctl_says_yes(""))
 		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
-	for (struct part *p = r->parts; r->progress.all != 0 && p < r->parts + r->n_parts; p++) {
-		recover_part(r, p, s);
-		await_daemons(r, p, 0, NULL);
-	}
-	progress_show(&r->progress, r->progress.all, true);
-	return conclude(ctl);
+	const int code = r->dry_run ? EX_OK : run_plan(r, s, sums);
+	plan_done(&r->plan);
+	return code;
 }
 
 #define TO(member) offsetof(struct recover, member)

@@ -30,6 +30,7 @@ struct journal_reader {
 	struct reader entries;
 	struct long_body *bodies; /* Lists the bodies whose message is still to come. */
 	struct buf body;          /* Holds the body of the last message, if it came in pieces. */
+	struct buf holes;         /* Holds two times for each hole that was read. */
 };
 
 static void check(const struct journal_reader *r, enum rc rc, struct err *err)
@@ -91,6 +92,7 @@ void journal_reader_close(struct journal_reader *r)
 	mq_conn_close(r->mq, true);
 	buf_done(&r->page);
 	buf_done(&r->body);
+	buf_done(&r->holes);
 	free(r->name);
 	free(r);
 }
@@ -168,30 +170,44 @@ bool journal_reader_next(struct journal_reader *r, struct journaled *ret)
 {
 	for (;;) {
 		const struct journal_entry entry = read_entry(r);
-		struct reader data = reader_of(entry.data);
 		if (entry.kind == JOURNAL_MARK && entry.id == r->mark)
 			return false;
+		if (entry.kind == JOURNAL_MARK && entry.data.size == sizeof(uint64_t)) {
+			buf_add_u64(&r->holes, entry.value);
+			buf_add(&r->holes, entry.data.data, entry.data.size);
+		}
 		if (entry.kind == JOURNAL_PIECE)
 			add_piece(r, &entry);
-		if (entry.kind >= JOURNAL_PIECE || !message_decode(&data, &ret->message))
+		if (!journal_read_message(&entry, &ret->message, &ret->outcome))
 			continue;
 		if (ret->message.body.size != ret->message.body_size)
 			ret->message.body = take_body(r, entry.id);
 		ret->kind = entry.kind;
+		ret->id = entry.id;
 		ret->at_us = entry.value;
 		return true;
 	}
 }
 
-uint64_t journal_cut_at_s(struct ctl *ctl, const struct config_consumer *c)
+uint64_t journal_reader_hole_s(const struct journal_reader *r, uint64_t since_s, uint64_t until_s)
+{
+	for (struct reader holes = reader_of(buf_bytes(&r->holes)); reader_left(&holes) != 0;) {
+		const uint64_t first_s = reader_u64(&holes) / 1000000;
+		const uint64_t last_s = reader_u64(&holes) / 1000000;
+		if (first_s <= until_s && last_s >= since_s)
+			return first_s;
+	}
+	return 0;
+}
+
+uint64_t journal_begins_s(struct ctl *ctl, const struct config_consumer *c)
 {
 	struct err err;
 	struct journal_reader *r = open_with_mark(ctl, c);
 	check(r, mq_consume_stream(r->mq, r->name, 1, 0, &err), &err);
 	struct journal_entry entry = read_entry(r);
-	const bool is_cut = r->offset != 0;
 	while (entry.kind == JOURNAL_PIECE)
 		entry = read_entry(r);
 	journal_reader_close(r);
-	return is_cut ? entry.value / 1000000 : 0;
+	return entry.value / 1000000;
 }

@@ -11,7 +11,8 @@ struct journal_reader;
 /* Describes a message, which is valid until the next call. */
 struct journaled {
 	enum journal_kind kind;
-	uint64_t at_us;
+	enum journal_outcome outcome;
+	uint64_t id, at_us;
 	struct message message; /* The body is shorter than body_size if pieces are missing. */
 };
 
@@ -22,11 +23,12 @@ void journal_reader_close(struct journal_reader *r);
 
 /* Returns false at the end. */
 bool journal_reader_next(struct journal_reader *r, struct journaled *ret);
+/* Returns the beginning of a hole that was read and lies between these Unix times, or 0. */
+uint64_t journal_reader_hole_s(const struct journal_reader *r, uint64_t since_s, uint64_t until_s);
 /* Keeps the connection alive while nothing is read.  Call it every few seconds. */
 void journal_reader_wait(struct journal_reader *r);
 
-/* Returns the Unix time of the oldest page if the broker has deleted older ones, and otherwise 0.
- */
-uint64_t journal_cut_at_s(struct ctl *ctl, const struct config_consumer *c);
+/* Returns the Unix time from which on the journal has entries. */
+uint64_t journal_begins_s(struct ctl *ctl, const struct config_consumer *c);
 
 #endif

@@ -47,6 +47,7 @@ struct db_limits {
 	bool is_check;
 	bool is_for_trial;        /* db_conn_try will follow */
 	bool has_no_client_check; /* db_conn_open finds that out: the server refuses the setting */
+	uint32_t first_host;      /* so many hosts of the conninfo are tried last */
 	const char *broker; /* the default of the SQL function publish; may be NULL */
 };
 
@@ -181,6 +182,9 @@ const char *db_conn_schema_name(const struct db_conn *c);
 const char *db_sql(struct db_conn *c, const char *text);
 /* The server's process; 0 behind a pooler, where each transaction may have another one. */
 int db_conn_backend(const struct db_conn *c);
+/* Appends HOST:PORT of the session's server, and of all configured ones with commas between them.
+ */
+void db_conn_add_addresses(const struct db_conn *c, struct buf *own, struct buf *all);
 /* Begins another session with the same server and login, but with none of our settings.  parameters
  * has names and values for libpq in turn, and ends with NULL; `options` follow the configured ones.
  * If the first is `password` with NULL, the last password was refused.  PQconnectPoll completes the

@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "base/pg_port.h"
 #include "config/service.h"
+#include "db/hosts.h"
 #include "db/migrations.h"
 
 #include <stdio.h>
@@ -111,6 +112,10 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 		    database->is_of_daemon, database->connect_timeout_ms, &password, err) != RC_OK)
 		return err->rc = RC_UNAVAILABLE;
 	(void)snprintf(timeout, sizeof timeout, "%u", (database->connect_timeout_ms + 999) / 1000);
+	AUTO(free) char *hosts = db_rotate_list(database->conninfo, "host", c->limits.first_host);
+	AUTO(free) char *numbers =
+		db_rotate_list(database->conninfo, "hostaddr", c->limits.first_host);
+	AUTO(free) char *ports = db_rotate_list(database->conninfo, "port", c->limits.first_host);
 	const char *const parameters[][2] = {
 		{"connect_timeout", timeout},
 		{"keepalives_idle", "10"},
@@ -124,6 +129,9 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 		{"dbname", database->conninfo},
 		{"target_session_attrs",
 			asks_for_read_write(database->conninfo) ? "primary" : NULL},
+		{"host", hosts},
+		{"hostaddr", numbers},
+		{"port", ports},
 		{"client_encoding", "UTF8"},
 		/* A pooler accepts no options, so db_queue_begin sends the settings. */
 		{"options", database->prepared_statements ? buf_str(&options) : NULL},

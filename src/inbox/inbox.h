@@ -301,6 +301,9 @@ struct due due_of_row(struct db_result *res, size_t row);
 /* The database's time, in ms since 1970. */
 enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err) MUST_CHECK;
 
+/* Says which work waits for the recovery of lost commits, as the SQL function held_by_gap does. */
+enum gap_hold { GAP_HOLDS_NOTHING, GAP_HOLDS_PARKED, GAP_HOLDS_ALL };
+
 struct parked_summary {
 	int64_t resumed_at;     /* changes with each inboxctl resume */
 	uint64_t next_due_ms;   /* until the next retry is due; UINT64_MAX: none waits */
@@ -308,6 +311,7 @@ struct parked_summary {
 	bool has_never_run;     /* one that is due was parked before its first attempt */
 	uint32_t late_s;        /* for how long the oldest message is due */
 	bool is_late_elsewhere; /* that one is left to a daemon with other rules */
+	enum gap_hold gap_hold;
 	enum readmit readmit;
 	int32_t other_rules;      /* whose messages are to be readmitted */
 	struct position position; /* of a stream */

@@ -153,8 +153,11 @@ enum {
 	MESSAGES,
 	TIMEOUTS,
 	IS_NAMED,
+	IS_AWAITED,
 	SIGN
 };
+
+#define WATCH_SQL "SELECT *, @.awaits_reports(), " LINEAGE_SIGN_SQL " FROM @.watch_lineage()"
 
 bool lineage_takes_watch(struct lineage *l)
 {
@@ -234,7 +237,7 @@ enum rc lineage_watch(struct lineage *l, struct db_conn *db, struct err *err)
 		db_queue_own_limits(db);
 	else
 		db_queue_begin(db);
-	queue(db, "SELECT *, " LINEAGE_SIGN_SQL " FROM @.watch_lineage()", 0, NULL, &res);
+	queue(db, WATCH_SQL, 0, NULL, &res);
 	if (l->misdated_us != 0) {
 		queue(db, "SELECT @.note_misdated($1::timestamptz, $2::timestamptz)",
 			VALUES(VALUE_TIME(l->misdated_us),
@@ -256,6 +259,8 @@ enum rc lineage_watch(struct lineage *l, struct db_conn *db, struct err *err)
 	if (take_sign(l, sign_of(res, SIGN), err) != RC_OK || probe_server(l, err) != RC_OK)
 		return err->rc;
 	l->witness->seen.sessions = (uint64_t)db_result_int(res, 0, SESSIONS);
+	l->witness->seen.may_have_gap = db_result_value(res, 0, SINCE).data != NULL ||
+		db_result_int(res, 0, IS_AWAITED) != 0;
 	show_gap(l, res);
 	/* The janitor must not wait for a standby. */
 	const int64_t trace = db_result_int(res, 0, TRACE);
@@ -269,8 +274,10 @@ enum rc lineage_watch(struct lineage *l, struct db_conn *db, struct err *err)
 struct entry {
 	struct lineage *l;
 	struct db_conn *db;
+	int64_t daemon;  /* The notes have their proofs under this id. */
 	int64_t covered; /* The notes from this tick on are unchecked. */
 	bool is_known;   /* The daemon's row needs no change for this incarnation. */
+	bool shares_id;  /* Another copy of the witness file has written that row. */
 	bool must_be_whole;
 	bool has_checked; /* There were notes from another incarnation. */
 	bool has_lost;
@@ -307,7 +314,7 @@ static void chunk_add(struct chunk *c, const struct lineage *l, const struct not
 
 /* Checks the notes of programs and actions, or else the others, from the newest one back.  A
  * database loses only its last commits, so a chunk without a loss ends the search, and sets
- * *ret_is_whole. */
+ * *ret_is_whole.  But duplicates say nothing about the commits between their originals and them. */
 static enum rc check_notes(struct entry *e, const struct notes *notes, bool are_programs,
 	bool *ret_is_whole, struct err *err)
 {
@@ -327,10 +334,13 @@ static enum rc check_notes(struct entry *e, const struct notes *notes, bool are_
 		AUTO(result) struct db_result *res = NULL;
 		AUTO(chunk) struct chunk c = {{ARRAY_INT8}, {ARRAY_INT8}, {ARRAY_BYTEA},
 			{ARRAY_BYTEA}, {ARRAY_INT8}, {ARRAY_INT8}, {ARRAY_INT8}};
-		while (n != 0 && c.kinds.n < CHUNK_KEYS)
+		bool has_own_commit = false;
+		while (n != 0 && c.kinds.n < CHUNK_KEYS) {
 			chunk_add(&c, l, list[--n]);
+			has_own_commit |= list[n]->proof != NOTE_IS_OLD;
+		}
 		queue(e->db, are_programs ? programs_sql : notes_sql,
-			VALUES(VALUE_INT(l->witness->daemon), array_value(&c.kinds),
+			VALUES(VALUE_INT(e->daemon), array_value(&c.kinds),
 				array_value(&c.consumers), array_value(&c.names),
 				array_value(&c.keys), array_value(&c.proofs), array_value(&c.ats),
 				array_value(&c.untils)),
@@ -338,7 +348,7 @@ static enum rc check_notes(struct entry *e, const struct notes *notes, bool are_
 		if (db_run(e->db, err) != RC_OK)
 			return err_ctx(err, "looking for lost commits");
 		e->has_lost |= db_result_int(res, 0, 0) != 0;
-		if (!are_programs && db_result_int(res, 0, 0) == 0) {
+		if (!are_programs && has_own_commit && db_result_int(res, 0, 0) == 0) {
 			*ret_is_whole = true;
 			break;
 		}
@@ -368,7 +378,8 @@ static enum rc check_rings(struct entry *e, struct err *err)
 			err);
 	if (e->has_checked)
 		queue(e->db, "SELECT @.end_report($1, $2, $3)",
-			VALUES(VALUE_INT(has_all_keys), VALUE_INT(has_all_calls),
+			VALUES(VALUE_INT(has_all_keys && !e->shares_id),
+				VALUE_INT(has_all_calls && !e->shares_id),
 				VALUE_INT(l->known != NULL && l->known->early >= e->covered)),
 			NULL);
 	return RC_OK;
@@ -378,9 +389,10 @@ static enum rc check_rings(struct entry *e, struct err *err)
 static enum rc take_turn(struct entry *e, struct db_result **ret, struct err *err)
 {
 	for (const uint64_t until_ms = clock_ms() + TURN_MS; clock_ms() < until_ms;) {
+		e->daemon = e->l->witness->daemon;
 		db_queue_begin(e->db);
 		queue(e->db, "SELECT *, " LINEAGE_SIGN_SQL " FROM @.find_lineage($1)",
-			VALUES(VALUE_INT(e->l->witness->daemon)), ret);
+			VALUES(VALUE_INT(e->daemon)), ret);
 		if (db_run(e->db, err) != RC_OK)
 			return err->rc;
 		if (db_result_value(*ret, 0, 1).data != NULL)
@@ -421,12 +433,26 @@ static enum rc decide(struct entry *e, struct err *err)
 {
 	struct lineage *l = e->l;
 	AUTO(result) struct db_result *res = NULL;
-	queue(e->db, "SELECT * FROM @.enter_lineage($1::timestamptz, $2::timestamptz)",
+	AUTO(buf) struct buf address = {0}, addresses = {0};
+	db_conn_add_addresses(e->db, &address, &addresses);
+	queue(e->db,
+		"SELECT * FROM @.enter_database($1::timestamptz, $2::timestamptz, $3, "
+		"pg_catalog.string_to_array($4, ','))",
 		VALUES(VALUE_TIME(l->known != NULL ? l->known->since : 0),
-			VALUE_TIME(l->known != NULL ? l->known->contact_us : 0)),
+			VALUE_TIME(l->known != NULL ? l->known->contact_us : 0),
+			value_text(buf_str(&address)), value_text(buf_str(&addresses))),
 		&res);
 	if (db_run(e->db, err) != RC_OK)
 		return err_ctx(err, "checking the database");
+	if (db_result_int(res, 0, 4) != 0) {
+		AUTO(free) char *why =
+			xasprintf("%s at %s; any other host of the conninfo is tried next; stop "
+				  "this server, or if it is to replace its successor, run "
+				  "`inboxctl database adopt --moved` there",
+				db_result_text(res, 0, 0), buf_str(&address));
+		l->witness->seen.first_host = l->first_host + 1;
+		return refuse(l, why, err);
+	}
 	if (db_result_text(res, 0, 0) != NULL) {
 		AUTO(free) char *why = xasprintf("%s; " ADOPT_NEXT, db_result_text(res, 0, 0));
 		return refuse(l, why, err);
@@ -465,20 +491,43 @@ static enum rc record(struct entry *e, int64_t tick, bool *ret_must_wait, struct
 	struct lineage *l = e->l;
 	AUTO(result) struct db_result *res = NULL;
 	const bool has_new_notes = l->known != NULL && l->known->noted >= e->covered;
+	if (l->witness->may_lack_notes)
+		queue(e->db, "SELECT @.note_power_failure($1)", VALUES(VALUE_INT(e->daemon)), NULL);
 	const bool writes =
 		!e->is_known || e->has_checked || (l->role == LINEAGE_JANITOR && has_new_notes);
 	queue(e->db, "SELECT * FROM @.end_entry($1, $2, $3)",
 		VALUES(VALUE_INT(l->witness->daemon), inbox_host_name(),
 			writes ? VALUE_INT(tick) : value_text(NULL)),
 		&res);
+	if (writes)
+		queue(e->db, "SELECT @.note_standby($1, $2)",
+			VALUES(VALUE_INT(l->witness->daemon),
+				value_text(l->database->synchronous_commit)),
+			NULL);
 	queue_commit(l, e->db, e->has_changed || e->has_lost);
 	FAULT("before-entry-committed");
 	if (db_run(e->db, err) != RC_OK)
 		return err_ctx(err, "checking the database");
 	meet(l);
+	l->witness->may_lack_notes = false;
+	l->awaits_reports = db_result_int(res, 0, 0) != 0;
 	*ret_must_wait = (l->role == LINEAGE_CALLER && db_result_int(res, 0, 0) != 0) ||
 		(l->role == LINEAGE_PUBLISHER && db_result_int(res, 0, 1) != 0);
 	return RC_OK;
+}
+
+/* The daemon's row is ahead of the file: two hosts have it from one image, or it was restored from
+ * a backup.  The row then says nothing about these notes. */
+static void take_own_id(struct entry *e)
+{
+	e->covered = 1;
+	e->is_known = false;
+	e->shares_id = true;
+	if (witness_change_id(e->l->witness, e->daemon))
+		log_event(L_WARNING, "state_copied", LS("database", e->l->database->name),
+			LS("next",
+				"working on as a new daemon; leave state_directory out of images "
+				"and backups"));
 }
 
 enum rc lineage_enter(struct lineage *l, struct db_conn *db, struct err *err)
@@ -488,8 +537,8 @@ enum rc lineage_enter(struct lineage *l, struct db_conn *db, struct err *err)
 	buf_clear(&l->notes.data);
 	if (find(&e, err) != RC_OK || decide(&e, err) != RC_OK)
 		return err->rc;
-	if (l->witness->tick < e.covered) /* The file was restored from a backup. */
-		l->witness->tick = e.covered;
+	if (l->witness->tick < e.covered)
+		take_own_id(&e);
 	const int64_t tick = witness_tick(l->witness); /* Later notes stay unchecked. */
 	if (check_rings(&e, err) != RC_OK || record(&e, tick, &must_wait, err) != RC_OK ||
 		lineage_watch(l, db, err) != RC_OK)
@@ -499,4 +548,28 @@ enum rc lineage_enter(struct lineage *l, struct db_conn *db, struct err *err)
 				   "up to 15 s for what other daemons know of lost commits",
 				   err)
 			 : RC_OK;
+}
+
+/* The commit does not wait for a standby, which would delay the stop if there is none. */
+enum rc lineage_sign_off(struct lineage *l, struct db_conn *db, struct err *err)
+{
+	db_queue_begin(db);
+	queue(db,
+		"SELECT @.sign_off($1), pg_catalog.set_config('synchronous_commit', 'local', true)",
+		VALUES(VALUE_INT(l->witness->daemon)), NULL);
+	db_queue_commit(db);
+	return db_run(db, err);
+}
+
+enum rc lineage_check_rights(struct db_conn *db, struct err *err)
+{
+	db_queue_begin(db);
+	queue(db, WATCH_SQL, 0, NULL, NULL);
+	queue(db, "SELECT @.find_lineage(0)", 0, NULL, NULL);
+	queue(db, INBOX_WRITE_WAL_SQL " WHERE false", 0, NULL, NULL);
+	db_queue_commit(db);
+	if (db_run(db, err) == RC_OK)
+		return RC_OK;
+	(void)err_ctx(err, "checking the database");
+	return grants_advise_daemon(db, err);
 }

@@ -46,7 +46,9 @@ struct lineage {
 	/* lineage_enter sets these. */
 	struct acquaintance *known;
 	int64_t id, since, incarnation;
-	struct sign sign; /* `now_us` is that of the last transaction. */
+	bool awaits_reports; /* Other daemons may still know of lost commits. */
+	uint32_t first_host; /* lineage_first_host has returned this. */
+	struct sign sign;    /* `now_us` is that of the last transaction. */
 
 	int64_t skew_us;     /* Says how far the server's clock was ahead of ours then. */
 	int64_t misdated_us; /* Holds a wrong time of the server that is still to be reported. */
@@ -55,10 +57,27 @@ struct lineage {
 	struct notes notes; /* The commits of these notes may not be durable yet. */
 };
 
+/* Returns db_limits.first_host for the next session.  That passes over a former primary. */
+static inline uint32_t lineage_first_host(struct lineage *l)
+{
+	return l->first_host = l->witness != NULL ? l->witness->seen.first_host : 0;
+}
+
 /* Checks a new session, outside a transaction.  Returns RC_UNAVAILABLE with the reason and the next
  * step if the process must not work there now. */
 enum rc lineage_enter(struct lineage *l, struct db_conn *db, struct err *err) MUST_CHECK;
+/* Records, after lineage_enter, that the daemon has ended all work. */
+enum rc lineage_sign_off(struct lineage *l, struct db_conn *db, struct err *err) MUST_CHECK;
 void lineage_done(struct lineage *l);
+
+/* Finds out, without any effect, whether the session has the rights that lineage_enter needs. */
+enum rc lineage_check_rights(struct db_conn *db, struct err *err) MUST_CHECK;
+
+/* Returns false if no work can depend on lost commits, as of the last login or lineage_watch. */
+static inline bool lineage_may_have_gap(const struct lineage *l)
+{
+	return l->witness->seen.may_have_gap;
+}
 
 /* Returns RC_UNAVAILABLE if a transaction runs in another database than the one that was entered,
  * or if the server has been set read-only.  The transaction's result must then not be used. */

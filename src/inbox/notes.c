@@ -86,7 +86,9 @@ void notes_add_transaction(struct inbox *x, const struct tx *tx)
 		return;
 	note_some(x, tx, (struct note){.kind = NOTE_DONE, .at_us = tx->sign.now_us}, leaves_key);
 	if (tx->known_at_us != 0)
-		note_some(x, tx, (struct note){.kind = NOTE_DONE, .at_us = tx->known_at_us},
+		note_some(x, tx,
+			(struct note){
+				.kind = NOTE_DONE, .proof = NOTE_IS_OLD, .at_us = tx->known_at_us},
 			has_found_key);
 	if (tx->proof != 0)
 		note_some(x, tx, (struct note){.kind = NOTE_STORED, .proof = tx->proof},

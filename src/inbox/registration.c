@@ -87,7 +87,11 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 			c->name, refused, c->name);
 	x->id = (int32_t)db_result_int(res, 0, 0);
 	x->key_form = (enum key_form)db_result_int(res, 0, 2);
-	return RC_OK;
+	if (c->journal_s == 0)
+		return RC_OK;
+	inbox_send(x, END_QUICK, "SELECT @.note_journal($1, $2)",
+		VALUES(VALUE_INT(x->id), VALUE_INT(c->journal_s)), NULL);
+	return inbox_wait(x, "registering the journal", err);
 }
 
 /* Sharing a queue is harmless for consumers of a stream, which each read all messages, and for

@@ -345,10 +345,10 @@ static const char summarize_sql[] =
 	"s.next, s.mark, p.need, p.readmit, extract(epoch FROM pg_catalog.clock_timestamp() - "
 	"least(p.next_at, p.other_at))::bigint, p.other_at < coalesce(p.next_at, 'infinity'), "
 	"p.visited, (SELECT resumed_at FROM @.consumer WHERE id = $1::integer), " INBOX_RUNNING_SQL
-	", " LINEAGE_SIGN_SQL " "
-	"FROM @.stream_position($1::integer, $3::text) s, "
+	", CASE WHEN $9::boolean THEN @.held_by_gap($5::text, $10::boolean, $11::boolean) "
+	"END, " LINEAGE_SIGN_SQL " FROM @.stream_position($1::integer, $3::text) s, "
 	"@.survey_from($8::text, $1::integer, $6::integer, $7::bigint) p";
-enum { SUMMARY_NEED = 6, SUMMARY_VISITED = 10, SUMMARY_RESUMED, SUMMARY_SIGN = 13 };
+enum { SUMMARY_NEED = 6, SUMMARY_VISITED = 10, SUMMARY_RESUMED, SUMMARY_GAP = 13, SUMMARY_SIGN };
 
 static enum rc ask_summary(
 	struct inbox *x, bool must_count, bool may_write, struct db_result **ret, struct err *err)
@@ -358,7 +358,10 @@ static enum rc ask_summary(
 		value_text(x->consumer->stream ? x->consumer->queue : NULL),
 		value_text(x->consumer->other_entries), value_text(x->consumer->identity),
 		VALUE_INT(x->rules), VALUE_INT(PATIENCE_MS + x->consumer->handler_timeout_ms),
-		VALUE_INT(x->floor.at_ms)};
+		VALUE_INT(x->floor.at_ms),
+		VALUE_INT(x->lineage != NULL && lineage_may_have_gap(x->lineage)),
+		VALUE_INT(x->consumer->journal_s != 0),
+		VALUE_INT(x->consumer->order.entity.text != NULL)};
 	db_result_free(*ret);
 	*ret = NULL;
 	if (may_write)
@@ -391,6 +394,7 @@ enum rc inbox_summarize_parked(
 	ret->position.offset = (uint64_t)db_result_int(res, 0, 4);
 	ret->position.mark = (uint64_t)db_result_int(res, 0, 5);
 	ret->resumed_at = db_result_int(res, 0, SUMMARY_RESUMED);
+	ret->gap_hold = (enum gap_hold)db_result_int(res, 0, SUMMARY_GAP);
 	ret->has_never_run = db_result_int(res, 0, 2) != 0;
 	ret->readmit = (enum readmit)db_result_int(res, 0, SUMMARY_NEED);
 	ret->other_rules = (int32_t)db_result_int(res, 0, 7);

@@ -86,6 +86,9 @@ enum outcome {
 };
 /* clang-format on */
 
+/* Says whether a delivery is parked in a state from which it does not run by itself. */
+enum parked_as { PARKED_AS_OTHER, PARKED_AS_FAILED, PARKED_AS_MISMATCH };
+
 extern const struct outcome_traits outcome_traits[OUTCOME_COUNT];
 
 #endif

@@ -71,6 +71,8 @@ enum summary_flag {
 	SUMMARY_READMIT = 2,        /* messages of other rules are to be read again */
 	SUMMARY_OTHER_RULES = 4,    /* nothing may run while there are messages of other rules */
 	SUMMARY_LATE_ELSEWHERE = 8, /* the oldest due message is left to another daemon */
+	SUMMARY_GAP_HOLDS_PARKED = 16, /* see enum gap_hold */
+	SUMMARY_GAP_HOLDS_ALL = 32,
 };
 
 /* See the function need_to_readmit in sql/. */

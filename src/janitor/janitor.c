@@ -32,7 +32,8 @@ enum {
 	SWEEP_PAGES = 1024,    /* at least; a smaller inbox is read whole in each sweep */
 	STEP_LIMIT_MS = 10000, /* of one statement, enforced by the server */
 	JUMP_MS = 3600000,     /* how long nothing is deleted after this host's clock has jumped */
-	TICK_MS = 5000,        /* the supervisor ends a janitor that makes no progress */
+	REPORTS_EVERY_MS = 1000, /* while other daemons may still report lost commits */
+	TICK_MS = 5000,          /* the supervisor ends a janitor that makes no progress */
 };
 
 struct janitor {
@@ -56,11 +57,51 @@ struct janitor {
 	} clock;
 };
 
+static const struct witness *own_witness; /* The handler of SIGTERM needs it. */
+
+/* Connects, and checks the database. */
+static enum rc log_in(
+	const struct janitor *j, struct lineage *l, struct db_conn **ret, struct err *err)
+{
+	const struct db_limits limits = {.statement_ms = STEP_LIMIT_MS,
+		.idle_ms = STEP_LIMIT_MS,
+		.first_host = lineage_first_host(l)};
+	const enum rc rc = db_conn_open(j->database, "inboxd janitor", limits, ret, err);
+	stats_set(j->slot, STATS_database_up, rc == RC_OK);
+	return rc == RC_OK && migrate_check(*ret, err) == RC_OK ? lineage_enter(l, *ret, err)
+								: err->rc;
+}
+
+/* The transaction in progress is rolled back, or was committed: neither needs us.  But at the end
+ * of the daemon, the janitor gets a moment to sign off. */
+static void leave(int signal_number)
+{
+	if (signal_number == SIGALRM || !own_witness->seen.has_ended)
+		_exit(EX_OK);
+	(void)alarm(JANITOR_SIGN_OFF_MS / 1000);
+}
+
+static void sign_off_if_ended(const struct janitor *j)
+{
+	struct lineage l = {j->lineage.witness, j->stats, j->database, LINEAGE_JANITOR};
+	struct db_conn *db = NULL;
+	struct err err;
+	if (!l.witness->seen.has_ended)
+		return;
+	if (log_in(j, &l, &db, &err) != RC_OK || lineage_sign_off(&l, db, &err) != RC_OK)
+		log_event(L_INFO, "not_signed_off", LS("database", j->database->name),
+			LS("error", err.text),
+			LS("next", "a failover in the next minutes may report a gap"));
+	db_conn_close(db);
+	_exit(EX_OK);
+}
+
 static void rest(const struct janitor *j, uint64_t ms)
 {
 	const uint64_t until_ms = clock_ms() + ms;
 	for (uint64_t now = clock_ms(); now < until_ms; now = clock_ms()) {
 		stats_add(j->slot, STATS_progress, 1);
+		sign_off_if_ended(j);
 		(void)poll(NULL, 0, until_ms - now < TICK_MS ? (int)(until_ms - now) : TICK_MS);
 	}
 	stats_add(j->slot, STATS_progress, 1);
@@ -497,14 +538,8 @@ static enum rc work_by_clock(struct janitor *j, struct db_conn *db, struct err *
 /* Connected only as long as it works. */
 static enum rc sweep(struct janitor *j, struct err *err)
 {
-	const struct db_limits limits = {.statement_ms = STEP_LIMIT_MS, .idle_ms = STEP_LIMIT_MS};
 	struct db_conn *db = NULL;
-	enum rc rc = db_conn_open(j->database, "inboxd janitor", limits, &db, err);
-	stats_set(j->slot, STATS_database_up, rc == RC_OK);
-	if (rc == RC_OK)
-		rc = migrate_check(db, err);
-	if (rc == RC_OK)
-		rc = lineage_enter(&j->lineage, db, err);
+	enum rc rc = log_in(j, &j->lineage, &db, err);
 	if (rc == RC_OK)
 		rc = measure(j, db, err);
 	if (rc == RC_OK)
@@ -519,13 +554,6 @@ static enum rc sweep(struct janitor *j, struct err *err)
 	return rc;
 }
 
-/* The transaction in progress is rolled back, or was committed: neither needs us. */
-static void leave(int signal_number)
-{
-	(void)signal_number;
-	_exit(EX_OK);
-}
-
 _Noreturn void janitor_main(const struct config *config, struct stats *stats,
 	struct stats_slot *slot, struct witness *witness)
 {
@@ -538,6 +566,8 @@ _Noreturn void janitor_main(const struct config *config, struct stats *stats,
 			j.database = config->databases[i];
 	assert(j.database != NULL);
 	j.lineage = (struct lineage){witness, stats, j.database, LINEAGE_JANITOR};
+	own_witness = witness;
+	(void)signal(SIGALRM, leave);
 	(void)signal(SIGTERM, leave);
 	for (;;) {
 		struct err err;
@@ -550,9 +580,11 @@ _Noreturn void janitor_main(const struct config *config, struct stats *stats,
 			log_event(L_INFO, "retention_resumed", LS("database", j.database->name));
 		if (!is_failing)
 			backoff_reset(&backoff);
+		const uint32_t every_ms =
+			j.lineage.awaits_reports ? REPORTS_EVERY_MS : SWEEP_EVERY_MS;
 		rest(&j,
 			is_failing ? backoff_next_ms(&backoff, random_u32())
-				   : jitter(SWEEP_EVERY_MS, 10, random_u32()));
+				   : jitter(every_ms, 10, random_u32()));
 		was_failing = is_failing;
 	}
 }

@@ -6,6 +6,9 @@
 
 #include "stats/stats.h"
 #include "stats/witness.h"
+
+/* When the daemon ends, its janitors take at most so long to sign off in their databases. */
+enum { JANITOR_SIGN_OFF_MS = 3000 };
 #include "config/config.h"
 
 /* Runs until SIGTERM, which ends it at once.  config: one database and its consumers.  slot: its

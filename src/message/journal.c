@@ -11,9 +11,24 @@ void journal_add(struct buf *page, const struct journal_entry *entry, struct byt
 	buf_add_byte(page, (uint8_t)entry->kind);
 	buf_add_u64(page, entry->id);
 	buf_add_u64(page, entry->value);
-	buf_add_u32(page, entry->data.size + more.size);
+	buf_add_u32(page, entry->data.size + more.size + (entry->outcome != JOURNAL_WAS_UNKNOWN));
 	buf_add(page, entry->data.data, entry->data.size);
 	buf_add(page, more.data, more.size);
+	if (entry->outcome != JOURNAL_WAS_UNKNOWN)
+		buf_add_byte(page, (uint8_t)entry->outcome);
+}
+
+bool journal_read_message(
+	const struct journal_entry *entry, struct message *ret, enum journal_outcome *ret_outcome)
+{
+	struct reader r = reader_of(entry->data);
+	if (entry->kind >= JOURNAL_PIECE || !message_decode(&r, ret))
+		return false;
+	const uint8_t stored = reader_u8(&r);
+	*ret_outcome = entry->kind == JOURNAL_DUPLICATE    ? JOURNAL_WAS_DUPLICATE
+		: !r.bad && stored <= JOURNAL_WAS_MISMATCH ? (enum journal_outcome)stored
+							   : JOURNAL_WAS_UNKNOWN;
+	return true;
 }
 
 /* The flags name content_type and delivery_mode. */
@@ -36,6 +51,7 @@ bool journal_next(struct reader *r, struct journal_entry *ret)
 	if (r->bad || reader_left(r) == 0)
 		return false;
 	const uint8_t kind = reader_u8(r);
+	ret->outcome = JOURNAL_WAS_UNKNOWN;
 	ret->id = reader_u64(r);
 	ret->value = reader_u64(r);
 	ret->data = reader_bytes(r, reader_u32(r));

@@ -16,7 +16,23 @@ enum journal_kind {
 	JOURNAL_DUPLICATE,   /* The database had the message before. */
 	JOURNAL_UNDECODABLE, /* Properties and body are missing. */
 	JOURNAL_PIECE,
-	JOURNAL_MARK, /* A reader has written this entry to find the end of the stream. */
+	/* A reader has written this entry to find the end of the stream, or a writer to say since
+	 * when it writes.  With data, it is a hole: entries may be missing from its time up to the
+	 * time in its data. */
+	JOURNAL_MARK,
+};
+
+/* Says what became of a delivery, in one byte behind its message.  The numbers are stored, and
+ * sql/functions/commands/recover.sql knows them. */
+enum journal_outcome {
+	JOURNAL_WAS_UNKNOWN,   /* Release 0.4.0 has written no such byte. */
+	JOURNAL_WAS_DUPLICATE, /* Its key was done, with the same fingerprint. */
+	JOURNAL_WAS_DONE,
+	JOURNAL_WAS_PARKED,  /* It was to run later. */
+	JOURNAL_WAS_REVIVED, /* The same, and it may have started a failed copy again. */
+	JOURNAL_WAS_PRESENT, /* The same content was parked already. */
+	JOURNAL_WAS_FAILED,
+	JOURNAL_WAS_MISMATCH,
 };
 
 struct journal_entry {
@@ -27,10 +43,15 @@ struct journal_entry {
 	/* Holds a piece, or a message for message_decode, whose body is empty if it came in pieces.
 	 */
 	struct bytes data;
+	enum journal_outcome outcome; /* Only journal_add uses this. */
 };
 
-/* Appends an entry, whose data consist of entry->data and `more`.  The page may be empty. */
+/* Appends an entry, whose data consist of entry->data, `more`, and the outcome unless that is
+ * unknown.  The page may be empty. */
 void journal_add(struct buf *page, const struct journal_entry *entry, struct bytes more);
+/* Reads the message of an entry.  Returns false if it has none. */
+bool journal_read_message(
+	const struct journal_entry *entry, struct message *ret, enum journal_outcome *ret_outcome);
 
 /* Returns the AMQP properties of a page, in wire form. */
 struct bytes journal_properties(void);

@@ -74,10 +74,28 @@ static bool read_text(const struct props *props, const char *name, struct field 
 }
 
 /* In a dead letter, inboxd-consumer names the consumer that has failed, and not the sender. */
+static bool read_sender(const struct props *props, struct field *ret)
+{
+	struct field f;
+	return read_text(props, "inboxd-consumer", ret) && !read_text(props, "inboxd-queue", &f);
+}
+
+bool terms_find_cause(struct bytes properties, struct bytes *ret_consumer, struct bytes *ret_key)
+{
+	struct props props;
+	struct field consumer, key;
+	if (!props_decode(properties, &props) || !read_sender(&props, &consumer) ||
+		!read_text(&props, "inboxd-key", &key))
+		return false;
+	*ret_consumer = consumer.content;
+	*ret_key = key.content;
+	return true;
+}
+
 void terms_add_cause(struct buf *out, const struct props *props)
 {
 	struct field f, consumer;
-	if (!read_text(props, "inboxd-consumer", &consumer) || read_text(props, "inboxd-queue", &f))
+	if (!read_sender(props, &consumer))
 		return;
 	if (read_text(props, "inboxd-key", &f))
 		terms_add(out, ":cause", f.content);

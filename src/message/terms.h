@@ -16,5 +16,7 @@ void terms_add(struct buf *out, const char *name, struct bytes value);
 void terms_add_hashed(struct buf *out, const char *name, struct bytes value);
 /* Appends the terms that name the message whose handler has sent this one, if there is one. */
 void terms_add_cause(struct buf *out, const struct props *props);
+/* Finds the consumer and the key of the message whose handler has sent this one, both in UTF-8. */
+bool terms_find_cause(struct bytes properties, struct bytes *ret_consumer, struct bytes *ret_key);
 
 #endif

@@ -4,12 +4,15 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "message/journal.h"
+#include "message/props.h"
 
 #include <poll.h>
 
 enum {
 	SEGMENT_BYTES = 16 << 20, /* The broker deletes only whole segments. */
 	ACCESS_REFUSED = 403,
+	FIRST_PAGE_MS = 2000, /* An empty stream sends nothing. */
 };
 
 char *mq_journal_name(const struct config_consumer *c)
@@ -90,4 +93,34 @@ enum rc mq_journal_check(struct mq_conn *mq, const struct config_consumer *c, st
 				with_topology(mq, c, mq_check_queue, err) == RC_OK)
 		? RC_OK
 		: err_ctx(err, "journal");
+}
+
+uint64_t mq_journal_cut_at_s(struct mq_conn *mq, const struct config_consumer *c)
+{
+	AUTO(free) char *name = mq_journal_name(c);
+	const uint64_t until_ms = clock_ms() + FIRST_PAGE_MS;
+	AUTO(buf) struct buf page = {0};
+	struct mq_event ev;
+	struct props props;
+	struct field offset = {0};
+	struct journal_entry entry;
+	struct err ignored;
+	uint64_t size = UINT64_MAX;
+	if (mq_consume_stream(mq, name, 1, 0, &ignored) != RC_OK)
+		return 0;
+	while (page.size < size) {
+		if (mq_journal_wait(mq, until_ms, -1, &ev, &ignored) != RC_OK || ev.kind == MQ_NONE)
+			return 0;
+		if (ev.kind == MQ_BODY)
+			buf_add(&page, ev.piece.data, ev.piece.size);
+		if (ev.kind == MQ_DELIVERY && props_decode(ev.properties, &props)) {
+			(void)props_header(&props, bytes_str("x-stream-offset"), &offset);
+			size = ev.body_size;
+		}
+	}
+	for (struct reader r = journal_open(buf_bytes(&page));
+		offset.integer != 0 && journal_next(&r, &entry);)
+		if (entry.kind != JOURNAL_PIECE)
+			return entry.value / 1000000;
+	return 0;
 }

@@ -17,6 +17,10 @@ enum rc mq_journal_open(struct mq_conn *mq, const struct config_consumer *c, boo
 enum rc mq_journal_check(
 	struct mq_conn *mq, const struct config_consumer *c, struct err *err) MUST_CHECK;
 
+/* Returns the Unix time of the oldest entry if the broker has deleted older ones, and otherwise or
+ * after an error 0.  Only mq_conn_close may follow. */
+uint64_t mq_journal_cut_at_s(struct mq_conn *mq, const struct config_consumer *c);
+
 /* Waits for the next event until until_ms, or until interrupt_fd (unless -1) is readable; then the
  * event is MQ_NONE.  An event that ends the use of the channel becomes RC_UNAVAILABLE. */
 enum rc mq_journal_wait(struct mq_conn *mq, uint64_t until_ms, int interrupt_fd,

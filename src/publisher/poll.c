@@ -48,7 +48,9 @@ static enum rc refuse_original(struct publisher *p, struct err *err)
 void publisher_open_outbox(struct publisher *p)
 {
 	struct err err;
-	const struct db_limits limits = {.statement_ms = STATEMENT_MS, .idle_ms = STATEMENT_MS};
+	const struct db_limits limits = {.statement_ms = STATEMENT_MS,
+		.idle_ms = STATEMENT_MS,
+		.first_host = lineage_first_host(&p->outbox.lineage)};
 	if (db_conn_open(p->database, "inboxd publisher", limits, &p->outbox.db, &err) != RC_OK ||
 		migrate_check(p->outbox.db, &err) != RC_OK ||
 		lineage_enter(&p->outbox.lineage, p->outbox.db, &err) != RC_OK ||

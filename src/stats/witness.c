@@ -204,6 +204,42 @@ struct acquaintance *witness_meet(struct witness *w, int64_t lineage)
 	return oldest;
 }
 
+/* ---- holes of journals ----------------------------------------------------------------------- */
+
+static uint64_t hash_of(const char *journal)
+{
+	uint8_t hash[HASH_SIZE];
+	uint64_t first;
+	hash_sha256(bytes_str(journal), hash);
+	memcpy(&first, hash, sizeof first);
+	return first | 1;
+}
+
+struct hole *witness_find_hole(struct witness *w, const char *journal)
+{
+	const uint64_t hash = hash_of(journal);
+	for (struct hole *h = w->holes; h < w->holes + WITNESS_HOLES; h++)
+		if (h->journal == hash)
+			return h;
+	return NULL;
+}
+
+struct hole *witness_begin_hole(struct witness *w, const char *journal, uint64_t since_us)
+{
+	const uint64_t hash = hash_of(journal);
+	for (struct hole *h = w->holes; h < w->holes + WITNESS_HOLES; h++)
+		if (atomic_compare_exchange_strong(&h->journal, &(uint64_t){0}, hash)) {
+			h->since_us = since_us;
+			return h;
+		}
+	return NULL;
+}
+
+void witness_end_hole(struct hole *hole)
+{
+	hole->journal = 0;
+}
+
 /* ---- the file -------------------------------------------------------------------------------- */
 
 /* A clone of a virtual machine has its files, but has not worked in the original's database. */
@@ -219,10 +255,16 @@ static uint64_t this_machine(void)
 	return machine;
 }
 
+bool witness_change_id(struct witness *w, int64_t former)
+{
+	return atomic_compare_exchange_strong(
+		&w->daemon, &former, (int64_t)(random_u64() >> 1 | 1));
+}
+
 static void begin_anew(struct witness *w)
 {
 	memset(w, 0, sizeof *w);
-	w->daemon = (int64_t)(random_u64() >> 1 | 1);
+	(void)witness_change_id(w, 0);
 	w->tick = 1;
 	w->first = (random_u64() >> 34 | 1) << 32;
 	for (size_t ring = 0; ring < NOTE_RINGS; ring++)
@@ -247,6 +289,19 @@ static bool is_sound(const struct witness *w)
 		(w->first | w->end[RING_MESSAGES] | w->end[RING_CALLS]) % WORD == 0;
 }
 
+static void note_boot(struct witness *w)
+{
+	AUTO(buf) struct buf id = {0};
+	struct err ignored;
+	if (fd_read_file("/proc/sys/kernel/random/boot_id", 64, &id, &ignored) != RC_OK ||
+		id.size < sizeof w->boot)
+		return;
+	if (w->boot[0] != '\0' && memcmp(w->boot, id.data, sizeof w->boot) != 0 &&
+		!w->seen.has_ended)
+		w->may_lack_notes = true;
+	memcpy(w->boot, id.data, sizeof w->boot);
+}
+
 enum rc witness_open(const char *directory, const char *database, int *ret_fd, struct err *err)
 {
 	AUTO(free) char *path =
@@ -268,6 +323,7 @@ enum rc witness_open(const char *directory, const char *database, int *ret_fd, s
 		begin_anew(w);
 	/* After a power failure, the database may know ticks that the file has lost. */
 	w->tick += (int64_t)(random_u32() | UINT32_C(1) << 31);
+	note_boot(w);
 	memset(&w->seen, 0, sizeof w->seen);
 	witness_unmap(w);
 	*ret_fd = TAKE_FD(fd);

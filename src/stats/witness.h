@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* The witness file is what a daemon remembers of one database, in memory that its processes share.
- * It outlives the daemon, and needs no flush: a note that a power failure takes only makes a loss
- * less well known.  Any process may be killed at any instant, so nothing here takes a lock. */
+ * It outlives the daemon, and needs no flush: after a power failure, the daemon counts as one that
+ * has vanished.  Any process may be killed at any instant, so nothing here takes a lock. */
 #ifndef INBOXD_STATS_WITNESS_H
 #define INBOXD_STATS_WITNESS_H
 
@@ -23,6 +23,8 @@ enum note_kind {
 	NOTE_FINISHED,
 	NOTE_ACTION,
 };
+/* With this proof, the keys of a NOTE_DONE were found in the inbox, so their commits are older. */
+enum { NOTE_IS_OLD = -1 };
 enum note_ring { RING_MESSAGES, RING_CALLS, NOTE_RINGS };
 
 /* A note describes one commit.  The consumer's name and the keys follow it.  Times are those of the
@@ -31,7 +33,7 @@ struct note {
 	uint64_t position; /* Says where the note stands in its ring, once it is complete. */
 	int64_t tick;      /* Orders the notes.  It is taken after the commit. */
 	int64_t lineage, since, incarnation; /* These identify the database. */
-	int64_t proof;                       /* Names a row of the table witness, or is 0. */
+	int64_t proof; /* Names a row of the table witness, or is 0 or NOTE_IS_OLD. */
 	int64_t at_us;
 	uint32_t lease_ms;
 	int32_t consumer;
@@ -71,21 +73,34 @@ struct sightings {
 	_Atomic int64_t action; /* Holds the last id of the table action that was noted. */
 	_Atomic uint64_t watched_ms;
 	_Atomic uint64_t sessions;
-	_Atomic uint64_t alarms; /* Counts the times that a process has had to leave. */
-	_Atomic uint64_t logged; /* Identifies the state of the gap that was logged last. */
+	_Atomic uint64_t alarms;     /* Counts the times that a process has had to leave. */
+	_Atomic uint64_t logged;     /* Identifies the state of the gap that was logged last. */
+	_Atomic uint32_t first_host; /* Logins skip so many hosts of the conninfo at first. */
+	_Atomic bool may_have_gap;   /* The database has a gap, or reports are missing. */
+	_Atomic bool has_ended;      /* The daemon is stopping, and only janitors are left. */
 };
 
-enum { WITNESS_ACQUAINTANCES = 16 };
+/* A consumer has acknowledged messages that its journal may lack. */
+struct hole {
+	_Atomic uint64_t journal;  /* Holds a hash of its name, or 0 if the place is free. */
+	_Atomic uint64_t since_us; /* Holds a Unix time. */
+};
+
+enum { WITNESS_ACQUAINTANCES = 16, WITNESS_HOLES = 192 };
 
 /* The rings follow this header. */
 struct witness {
 	uint64_t format, machine;
-	int64_t daemon; /* This random id stays for as long as the file. */
+	_Atomic int64_t daemon; /* This random id stays, unless a copy of the file has it, too. */
 	_Atomic int64_t tick;
 	uint64_t first; /* Both rings begin at this random position. */
 	_Atomic uint64_t end[NOTE_RINGS];
 	struct acquaintance known[WITNESS_ACQUAINTANCES];
 	struct sightings seen;
+	struct hole holes[WITNESS_HOLES];
+	char boot[8]; /* Holds the beginning of the kernel's boot id at the last start. */
+	_Atomic bool may_lack_notes; /* The host has gone down under the daemon, and no login has
+					said so. */
 };
 
 /* Opens the file `witness.DATABASE` in a directory, or without a directory a memfd.  A file of
@@ -97,6 +112,9 @@ enum rc witness_open(
 struct witness *witness_map(int fd);
 void witness_unmap(struct witness *w);
 
+/* Gives the daemon another id.  Returns false if another process has just done that. */
+bool witness_change_id(struct witness *w, int64_t former);
+
 static inline int64_t witness_tick(struct witness *w)
 {
 	return atomic_fetch_add(&w->tick, 1);
@@ -106,6 +124,11 @@ static inline int64_t witness_tick(struct witness *w)
 struct acquaintance *witness_find(struct witness *w, int64_t lineage);
 /* Returns the same, but replaces the acquaintance with the oldest contact if necessary. */
 struct acquaintance *witness_meet(struct witness *w, int64_t lineage);
+
+/* Both return NULL if there is none, or no room.  Only one process writes a journal. */
+struct hole *witness_find_hole(struct witness *w, const char *journal);
+struct hole *witness_begin_hole(struct witness *w, const char *journal, uint64_t since_us);
+void witness_end_hole(struct hole *hole);
 
 /* Moves the notes into their rings, and returns the tick of the last one. */
 int64_t witness_keep(struct witness *w, struct notes *n);

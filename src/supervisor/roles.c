@@ -21,9 +21,16 @@ enum {
 	JANITOR_AGAIN_MS = 5000,    /* nobody waits for it */
 };
 
+/* It stays mapped until the process ends. */
+static struct witness *take_witness(void)
+{
+	AUTO(fd) int fd = ROLE_WITNESS_FD;
+	return witness_map(fd);
+}
+
 static int run_consumer(const struct role_start *s)
 {
-	return consumer_main(s->consumer, ROLE_CHANNEL_FD, s->slot);
+	return consumer_main(s->consumer, ROLE_CHANNEL_FD, s->slot, take_witness());
 }
 
 static struct spans spans_of(const struct role_start *s)
@@ -48,13 +55,6 @@ struct handler_copies role_handlers(const struct config_consumer *consumer, cons
 		handler_copies_add(&copies, &copy);
 	}
 	return copies;
-}
-
-/* It stays mapped until the process ends. */
-static struct witness *take_witness(void)
-{
-	AUTO(fd) int fd = ROLE_WITNESS_FD;
-	return witness_map(fd);
 }
 
 /* The report stays mapped until the process ends.  Returns NULL if the output is not captured. */
@@ -110,7 +110,8 @@ static const struct role roles[] = {
 	{"worker", STATS_WORKER, CONFIG_FOR_WORKER, run_worker},
 	{"publisher", STATS_PUBLISHER, CONFIG_FOR_PUBLISHER, run_publisher,
 		.stuck_ms = DATABASE_STUCK_MS},
-	{"janitor", STATS_JANITOR, CONFIG_FOR_JANITOR, run_janitor, .stuck_ms = DATABASE_STUCK_MS,
+	{"janitor", STATS_JANITOR, CONFIG_FOR_JANITOR, run_janitor, .stops_last = true,
+		.last_ms = JANITOR_SIGN_OFF_MS, .stuck_ms = DATABASE_STUCK_MS,
 		.again_ms = JANITOR_AGAIN_MS},
 	{"web", STATS_WEB, CONFIG_FOR_WEB, run_web, .stuck_ms = STUCK_MS},
 	{"tracer", STATS_TRACER, CONFIG_FOR_TRACER, run_tracer, .is_plain_environment = true,

@@ -15,7 +15,7 @@ enum role_fd {
 	ROLE_WAKE_FD,    /* an eventfd: workers write when something is to be published */
 	ROLE_HANDLER_FD, /* workers only */
 	ROLE_SPANS_FD,   /* see ipc/span.h; only with traces */
-	ROLE_WITNESS_FD, /* see stats/witness.h; only for roles that work in a database */
+	ROLE_WITNESS_FD, /* see stats/witness.h; only for roles that belong to a database */
 	ROLE_REPORT_FD,  /* see plugin/crash.h; workers only */
 	ROLE_OUTPUT_FD,  /* see plugin/capture.h; the two ends of the pipe, only with plugins */
 	ROLE_OUTPUT_WRITER_FD,
@@ -48,6 +48,7 @@ struct role {
 	bool stops_last;   /* the stop of the service reaches it when all others have ended */
 	uint32_t stuck_ms; /* it is killed if it makes no progress for this time and twice the time
 			      limit for connecting */
+	uint32_t last_ms;  /* with stops_last: it gets so long to end */
 	uint32_t again_ms; /* it is not started again sooner */
 };
 

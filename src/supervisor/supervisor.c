@@ -279,13 +279,15 @@ static void drain_units(struct supervisor *s, uint64_t now_ms)
 	DL_FOREACH (s->units, u) {
 		has_others = has_others || !u->lead->spec.role->stops_last;
 	}
+	if (!has_others && !s->is_dev) /* --dev must end at once. */
+		witnesses_note_end(&s->witnesses);
 	DL_FOREACH (s->units, u) {
 		if (only_consumers && !unit_consumes(u))
 			continue;
 		if (!u->lead->spec.role->stops_last)
 			unit_drain(u, now_ms, s->stop_timeout_ms);
 		else if (!has_others)
-			unit_drain(u, now_ms, 0);
+			unit_drain(u, now_ms, u->lead->spec.role->last_ms);
 	}
 }
 

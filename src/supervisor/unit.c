@@ -137,8 +137,7 @@ static void init_process(struct unit *u, struct process *p, const struct config 
 			.index = is_worker ? (uint32_t)(p - u->workers) : 0,
 			.fds = {-1, u->config_fds[is_worker], u->host->stats_fd, u->host->wake_fd,
 				loads ? copies->each[0].fd : -1,
-				config->traces.enabled ? spans_fd : -1,
-				is_worker || u->n_workers == 0 ? u->witness_fd : -1, -1, -1, -1},
+				config->traces.enabled ? spans_fd : -1, u->witness_fd, -1, -1, -1},
 			.handler = loads ? copies->each[0].file.path : NULL,
 			.preload =
 				loads && u->sanitizers.size != 0 ? buf_str(&u->sanitizers) : NULL,

@@ -36,6 +36,15 @@ int witnesses_fd(struct witnesses *list, const char *database)
 	return w->fd;
 }
 
+void witnesses_note_end(const struct witnesses *list)
+{
+	for (const struct open_witness *w = list->first; w != NULL; w = w->next) {
+		struct witness *mapped = witness_map(w->fd);
+		mapped->seen.has_ended = true;
+		witness_unmap(mapped);
+	}
+}
+
 void witnesses_done(struct witnesses *list)
 {
 	for (struct open_witness *w; (w = list->first) != NULL; free(w)) {

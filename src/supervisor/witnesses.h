@@ -11,6 +11,8 @@ struct witnesses {
 /* Returns the descriptor for a database, which stays with the list.  If the file cannot be written,
  * it logs a warning and uses memory.  Returns -1 if that fails, too. */
 int witnesses_fd(struct witnesses *list, const char *database);
+/* Tells the janitors that all work has ended, so that they sign off when they are stopped. */
+void witnesses_note_end(const struct witnesses *list);
 void witnesses_done(struct witnesses *list);
 
 #endif

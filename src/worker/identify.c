@@ -23,8 +23,7 @@ void identify(const struct config_consumer *c, enum key_form form, const struct 
 		ret->why = refusal.why;
 	buf_add(&ret->key, job.item.key.data, job.item.key.size);
 	buf_add(&ret->fingerprint, job.fingerprint.data, job.fingerprint.size);
-	if (c->order.version.text == NULL)
-		buf_add(&ret->entity, job.own_entity.name.data, job.own_entity.name.size);
+	buf_add(&ret->entity, job.own_entity.name.data, job.own_entity.name.size);
 	job_done(&job);
 	job_context_done(&w.jobs);
 }

@@ -10,7 +10,7 @@ struct identity {
 	struct message message; /* Has the first exchange and routing key, and borrows its bytes. */
 	struct buf key;         /* The key is empty if the message has none. */
 	struct buf fingerprint;
-	struct buf entity; /* Names the entity that the message holds back while it is parked. */
+	struct buf entity; /* The entity is empty without `order`. */
 	const char *route; /* `route` is NULL if the consumer has none for the message. */
 	bool is_ignored;
 	enum park_reason refusal; /* PARK_NO_REASON means that the message can run. */

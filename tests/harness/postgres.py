@@ -81,7 +81,8 @@ class Postgres:
         return False
 
     def conninfo(self, database="postgres", user="postgres"):
-        return f"host=127.0.0.1 port={self.port} dbname={database} user={user}"
+        host = self.settings["listen_addresses"] or self.settings["unix_socket_directories"]
+        return f"host={host} port={self.port} dbname={database} user={user}"
 
     def sql(self, statement, *parameters, database="postgres"):
         with contextlib.closing(connect(self.conninfo(database))) as connection:

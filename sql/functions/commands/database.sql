@@ -6,7 +6,8 @@ CREATE OR REPLACE FUNCTION @schema@.describe_database(OUT kinship text, OUT refu
   OUT since timestamptz, OUT last_work_at timestamptz, OUT original text, OUT is_copy boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  SELECT @schema@.kinship(), s.system IS NOT NULL, l.since, (SELECT max(d.seen_at) FROM @schema@.daemon d),
+  SELECT @schema@.kinship(), s.system IS NOT NULL AND s.timeline IS NOT NULL, l.since,
+    (SELECT max(d.seen_at) FROM @schema@.daemon d),
     @schema@.living_original(), EXISTS (SELECT FROM @schema@.original_queue)
   INTO kinship, has_identity, since, last_work_at, original, is_copy
   FROM @schema@.server_identity() s LEFT JOIN @schema@.lineage l ON true;
@@ -73,6 +74,7 @@ BEGIN
     RETURN d.refused;
   END IF;
   PERFORM @schema@.take_over(NULL);
+  UPDATE @schema@.lineage l SET addresses = NULL, awaited_since = CASE p_how WHEN 'moved' THEN l.awaited_since END;
   IF p_how = 'copy' THEN
     PERFORM @schema@.make_copy();
   ELSIF d.kinship = 'same' THEN -- A copy that was moved or restored is still a copy.
@@ -109,6 +111,8 @@ BEGIN
   WHERE d.held_due_at IS NOT NULL AND p_timeouts = 'send';
   PERFORM @schema@.delete_timeout(d.name) FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL;
   UPDATE @schema@.gap g SET resolved_at = clock_timestamp() WHERE g.resolved_at IS NULL;
+  UPDATE @schema@.daemon d SET left_at = clock_timestamp()
+  WHERE d.left_at IS NULL AND d.incarnation <> (SELECT @schema@.incarnation());
   PERFORM @schema@.record_action('resolve gap', 0,
     p_detail => CASE WHEN v_held > 0 THEN p_timeouts || ' ' || v_held || ' timeouts' END);
   RETURN NULL;

@@ -3,7 +3,8 @@
 -- them like retries.  The keys make that safe to repeat, so a recovery has no state of its own.
 
 -- Returns what the command must know before it reads a journal.  Times are in seconds since 1970.  `waiting` counts the
--- parked messages that have had no attempt yet.  It is 0 if all of them are behind a message that has failed.
+-- parked messages that have had no attempt yet.  It is 0 if all of them are behind a message that has failed, or wait
+-- for the end of the recovery.
 CREATE OR REPLACE FUNCTION @schema@.recovery_facts(p_name text, OUT key_form smallint, OUT key_rule text,
   OUT fingerprint_rule text, OUT gap_s bigint, OUT found_s bigint, OUT kept_s bigint, OUT rekeyed_s bigint, OUT waiting bigint,
   OUT is_ready boolean)
@@ -13,7 +14,9 @@ BEGIN
     ceil(extract(epoch FROM now())) - nullif(c.keep_s, 0), ceil(extract(epoch FROM greatest(c.rekeyed_at,
       CASE WHEN @schema@.former_name(c.vhost, c.queue, c.id) IS NOT NULL THEN c.registered_at END))), (
       SELECT CASE WHEN bool_or(p.next_at IS NOT NULL) THEN count(*) ELSE 0 END FROM @schema@.parked p
-      WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('urgent', 'retry') AND
+      WHERE (SELECT @schema@.held_by_gap(p_name, true, EXISTS (
+          SELECT FROM @schema@.rules r WHERE r.consumer = c.id AND r.daemons <> '{}' AND r.definition ? 'entity'))) = 0 AND
+        p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('urgent', 'retry') AND
         (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token)),
     @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL AND NOT EXISTS (SELECT FROM @schema@.original_queue)
   INTO key_form, key_rule, fingerprint_rule, gap_s, found_s, kept_s, rekeyed_s, waiting, is_ready
@@ -21,13 +24,27 @@ BEGIN
   LEFT JOIN @schema@.consumer c ON c.name = p_name;
 END $$;
 
+-- Says where to look for a loss that no gap describes.  None is from before first_s, and the last failover or restore can only
+-- have lost commits after whole_s.  has_reports: the daemons have checked this database, or have had the time to.
+CREATE OR REPLACE FUNCTION @schema@.recovery_range(p_name text, OUT first_s bigint, OUT whole_s bigint, OUT has_reports boolean)
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+  SELECT floor(extract(epoch FROM (SELECT max(g.resolved_at) FROM @schema@.gap g))),
+    floor(extract(epoch FROM coalesce(
+      @schema@.whole_until(), (SELECT c.registered_at FROM @schema@.consumer c WHERE c.name = p_name)))),
+    (SELECT bool_or(d.incarnation = (SELECT @schema@.incarnation())) FROM @schema@.daemon d) IS NOT FALSE AND
+      NOT @schema@.awaits_reports() AND NOT EXISTS (SELECT FROM @schema@.gap g WHERE NOT g.is_settled)
+$$;
+
 -- Returns the position and the verdict of each message that the database lacks.  An empty key stands for none.  p_ats has
--- the times of the journal, in microseconds since 1970.
+-- the times of the journal, in microseconds since 1970.  p_are_duplicates has more than its name says: an enum journal_outcome
+-- (src/message/journal.h), in which 1 is a duplicate, 2 done, 4 revived, 6 failed and 7 a mismatch.
 --
--- run         it runs again
+-- run         it runs again, unless another delivery of its key does: see src/ctl/recover_plan.h
 -- unresolved  its call or its program may have had an effect
--- failed      an operator must decide: it has no key, was a duplicate of a key that may have expired, or was kept from running by
---             an action that is lost
+-- failed      an operator must decide: it has no key, was a duplicate of a key that may have expired, was kept from running by
+--             an action that is lost, or other content has taken its key since
+-- mismatch    other content had its key, or has corrected it
+-- erased      an operator has erased it
 --
 -- A parked message with the same key stands for this one if it has the same content, or is newer.
 CREATE OR REPLACE FUNCTION @schema@.find_lacking(p_name text, p_keys bytea[], p_fingerprints bytea[], p_routes bytea[],
@@ -42,43 +59,129 @@ DECLARE
     SELECT bool_and(g.is_settled AND g.has_all_calls) FROM @schema@.gap g WHERE g.id = ANY (c_gaps));
 BEGIN
   RETURN QUERY WITH lacking AS MATERIALIZED (
-    SELECT t.o, t.key, t.route, t.is_duplicate, 'epoch'::timestamptz + t.at_us * interval '1 us' AS at
+    SELECT t.o, t.key, t.route, t.outcome, x.at, i.at AS taken_at
     FROM unnest(p_keys, p_fingerprints, p_routes, p_properties, p_sizes, p_ats, p_are_duplicates, p_exchanges, p_routing_keys,
         p_bodies)
-      WITH ORDINALITY t (key, fingerprint, route, properties, size, at_us, is_duplicate, exchange, routing_key, body, o)
+      WITH ORDINALITY t (key, fingerprint, route, properties, size, at_us, outcome, exchange, routing_key, body, o)
+    CROSS JOIN LATERAL (SELECT 'epoch'::timestamptz + t.at_us * interval '1 us') x (at)
+    LEFT JOIN LATERAL (SELECT * FROM @schema@.inbox k WHERE k.consumer = c_consumer AND k.key = t.key OFFSET 0) i ON true
     WHERE CASE WHEN t.key = '' THEN NOT EXISTS (
         SELECT FROM @schema@.parked p
         WHERE p.consumer = c_consumer AND p.rules >= 0 AND p.key IS NULL AND
-          p.properties = t.properties AND p.body_size = t.size AND
-          p.parked_at - ('epoch'::timestamptz + t.at_us * interval '1 us') BETWEEN '-1 second' AND '0')
-      ELSE (SELECT @schema@.fingerprints_differ(i.fingerprint, t.fingerprint) FROM @schema@.inbox i
-          WHERE i.consumer = c_consumer AND i.key = t.key) IS NOT FALSE AND (
+          p.properties = t.properties AND p.body_size = t.size AND p.parked_at - x.at BETWEEN '-1 second' AND '0')
+      ELSE (i.at IS NULL OR @schema@.fingerprints_differ(i.fingerprint, t.fingerprint)) AND (
         SELECT true FROM @schema@.parked p
-        WHERE p.consumer = c_consumer AND p.key = t.key AND NOT @schema@.fingerprints_differ(p.fingerprint, t.fingerprint) AND (
-          p.parked_at > 'epoch'::timestamptz + t.at_us * interval '1 us' OR
+        WHERE p.consumer = c_consumer AND p.key = t.key AND NOT @schema@.fingerprints_differ(p.fingerprint, t.fingerprint) AND
+          NOT (t.outcome = 4 AND p.state IN ('failed', 'discarded') AND p.changed_at < x.at) AND (
+          t.outcome = 1 OR p.parked_at > x.at OR
           @schema@.message_digest(p.exchange, p.routing_key, p.properties, @schema@.parked_body(p.id)) =
             @schema@.message_digest(t.exchange, t.routing_key, t.properties, t.body))
         LIMIT 1) IS NULL END),
-  forgotten AS MATERIALIZED (
-    SELECT a.key, a.at FROM @schema@.action a
-    WHERE a.action = 'forget' AND a.consumer = c_consumer AND a.at > (SELECT min(l.at) FROM lacking l)),
-  prevented AS MATERIALIZED (
-    SELECT a.key FROM @schema@.action a
-    WHERE a.action = 'lost' AND a.consumer = c_consumer AND a.key IS NOT NULL AND a.at > (SELECT min(l.at) FROM lacking l) AND
-      @schema@.is_preventive(split_part(a.detail, ' ', 1)))
+  judged AS MATERIALIZED (
+    SELECT l.*, a.*, (
+      SELECT true FROM @schema@.gap_key k WHERE k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.key = l.key LIMIT 1) AS is_noted
+    FROM lacking l, LATERAL (
+      SELECT bool_or(x.action = 'forget') AS is_forgotten,
+        bool_or(x.action = 'erase' OR x.action = 'lost' AND split_part(x.detail, ' ', 1) = 'erase') AS is_erased,
+        bool_or(x.action = 'lost' AND @schema@.is_preventive(split_part(x.detail, ' ', 1))) AS is_prevented
+      FROM @schema@.action x
+      WHERE x.key = l.key AND x.consumer = c_consumer AND x.action IN ('forget', 'erase', 'lost') AND x.at > l.at) a)
   SELECT l.o, CASE
-    WHEN l.key = '' OR l.key IN (SELECT x.key FROM prevented x) OR l.is_duplicate = 1 AND (
-      SELECT true FROM @schema@.gap_key k WHERE k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.key = l.key LIMIT 1) IS NULL
-      THEN 'failed'
-    WHEN @schema@.outside_of(c_consumer, convert_from(l.route, 'UTF8')) IN ('call', 'program') AND (c_knows_all IS NOT TRUE OR (
+    WHEN l.is_erased THEN 'erased'
+    WHEN l.key = '' THEN 'failed'
+    WHEN l.outcome = 7 OR l.taken_at < l.at OR l.outcome = 6 AND l.taken_at IS NOT NULL OR l.outcome > 2 AND (
+      SELECT true FROM @schema@.parked p
+      WHERE p.consumer = c_consumer AND p.key = l.key AND p.parked_at > l.at AND p.state || '' <> 'mismatch' LIMIT 1) AND
+      NOT EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = c_consumer AND i.key = l.key)
+      THEN 'mismatch'
+    WHEN l.is_prevented OR l.taken_at IS NOT NULL OR l.outcome = 1 AND l.is_noted IS NULL THEN 'failed'
+    WHEN @schema@.outside_of(c_consumer, convert_from(l.route, 'UTF8')) IN ('call', 'program') AND (
+      (c_knows_all AND l.is_noted) IS NOT TRUE OR (
       SELECT i.effect = 'unknown' FROM @schema@.in_progress i WHERE i.consumer = c_consumer AND i.key = l.key))
       THEN 'unresolved'
     ELSE 'run' END
-  FROM lacking l WHERE NOT EXISTS (SELECT FROM forgotten f WHERE f.key = l.key AND f.at > l.at) ORDER BY l.o;
+  FROM judged l WHERE l.is_forgotten IS NOT TRUE AND (l.is_erased AND l.taken_at IS NOT NULL) IS NOT TRUE ORDER BY l.o;
 END $$;
 
+-- Looks at the causes of lacking messages, which their headers name by consumer and key.  Returns the position of each message
+-- whose cause has no commit from before it.  With is_repeated, that commit is lost, and the cause has run again or is known to be
+-- missing.  Otherwise only a journal can tell, because the key may have expired, or belong to another database.
+--
+-- A program with real commits is no such cause: it may have published by a commit that the database still has.
+CREATE OR REPLACE FUNCTION @schema@.find_lost_causes(p_name text, p_keys bytea[], p_ats bigint[], p_consumers bytea[],
+  p_causes bytea[])
+RETURNS TABLE (n bigint, is_repeated boolean)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  c_gaps CONSTANT integer[] := ARRAY(SELECT g.id FROM @schema@.gap g);
+  -- A journal has the times of another clock, so a cause counts as later only if a failover lies in between.
+  c_ends CONSTANT timestamptz[] := ARRAY(SELECT g.found_at FROM @schema@.gap g UNION ALL SELECT l.since FROM @schema@.lineage l);
+BEGIN
+  RETURN QUERY SELECT t.o, i.at IS NOT NULL OR (
+      SELECT true FROM @schema@.gap_key k
+      WHERE k.gap = ANY (c_gaps) AND k.consumer = c.name AND k.key = x.cause AND k.at <= x.lost_at LIMIT 1) IS TRUE OR (
+      SELECT true FROM @schema@.parked p
+      WHERE p.consumer = c.id AND p.key = x.cause AND p.state || '' NOT IN ('mismatch', 'discarded') AND
+        (p.rules = 0 OR @schema@.is_by_inbox(p.rules)) LIMIT 1) IS TRUE
+  FROM unnest(p_keys, p_ats, p_consumers, p_causes) WITH ORDINALITY t (key, at_us, consumer, cause, o)
+  JOIN @schema@.consumer c ON c.name = convert_from(t.consumer, 'UTF8')
+  CROSS JOIN LATERAL (
+    SELECT @schema@.key_in_form(convert_from(t.cause, 'UTF8'), c.key_form) AS cause, coalesce(
+      (SELECT max(k.at) FROM @schema@.gap_key k WHERE k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.key = t.key),
+      (SELECT min(e) FROM unnest(c_ends) e WHERE e > j.at), j.at) AS lost_at
+    FROM (SELECT 'epoch'::timestamptz + t.at_us * interval '1 us') j (at) OFFSET 0) x
+  LEFT JOIN LATERAL (SELECT k.at FROM @schema@.inbox k WHERE k.consumer = c.id AND k.key = x.cause OFFSET 0) i ON true
+  WHERE (c.name, x.cause) <> (p_name, t.key) AND (i.at <= x.lost_at) IS NOT TRUE AND NOT EXISTS (
+    SELECT FROM @schema@.rules r, jsonb_each(r.traits) e WHERE r.consumer = c.id AND e.value ->> 'outside' = 'program');
+END $$;
+
+-- Opens a gap of unknown size for a loss that only the journal shows, whose first message is from p_first_us.
+CREATE OR REPLACE FUNCTION @schema@.begin_recovery(p_first_us bigint) RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  PERFORM @schema@.lock_lineage();
+  IF NOT EXISTS (SELECT FROM @schema@.gap g WHERE g.resolved_at IS NULL) THEN
+    PERFORM @schema@.open_gap('epoch'::timestamptz + p_first_us * interval '1 us', now());
+    PERFORM @schema@.end_report(false, false, false);
+    PERFORM @schema@.settle_gap(@schema@.current_gap());
+  END IF;
+  UPDATE @schema@.gap g SET is_presumed = false WHERE g.resolved_at IS NULL AND g.is_presumed;
+END $$;
+
+-- Lets the held work of a consumer go on if all its lost messages are parked, and returns whether they are.  p_is_covered says
+-- that its journal has the whole gap.  Then a lost delivery that has not been parked again was a mere copy of a parked message.
+CREATE OR REPLACE FUNCTION @schema@.end_recovery(p_name text, p_is_covered boolean) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  c_gaps CONSTANT integer[] := ARRAY(SELECT g.id FROM @schema@.gap g WHERE g.resolved_at IS NULL);
+BEGIN
+  IF NOT p_is_covered AND (
+    (SELECT bool_and(g.is_settled AND g.has_all_keys) FROM @schema@.gap g WHERE g.id = ANY (c_gaps)) IS NOT TRUE OR
+    EXISTS (SELECT FROM @schema@.lost_view v WHERE v.consumer = p_name)) THEN
+    RETURN false;
+  END IF;
+  UPDATE @schema@.gap_key k SET is_acknowledged = false FROM @schema@.consumer c
+  WHERE c.name = p_name AND k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.is_stored AND (
+    SELECT bool_and(p.changed_at < k.at) FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key);
+  UPDATE @schema@.gap g SET recovered = g.recovered || p_name WHERE g.id = ANY (c_gaps) AND p_name <> ALL (g.recovered);
+  RETURN true;
+END $$;
+
+-- Names the consumers that may have lost more messages than lost_view has, or returns NULL.  A stream brings its messages again.
+CREATE OR REPLACE FUNCTION @schema@.unrecovered_consumers() RETURNS text
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+  SELECT string_agg(c.name, ', ' ORDER BY c.name) FROM @schema@.consumer c
+  WHERE c.queue <> '' AND NOT EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = c.id) AND EXISTS (
+    SELECT FROM @schema@.gap g
+    WHERE g.resolved_at IS NULL AND NOT (g.is_settled AND g.has_all_keys) AND c.name <> ALL (g.recovered))
+$$;
+
 -- Parks messages with the verdicts of find_lacking, in their order, and ahead of those that were parked after the gap.
--- They have no rules, so a daemon reads them before they run.  A message that no daemon could run has a p_reasons.
+-- They have no rules, so a daemon reads them before they run.  A message that no daemon could run has a p_reasons.  An erased one
+-- only takes its key, as erase_parked does.  There are two more verdicts:
+--
+-- refused  it had failed, and comes back so
+-- follows  its cause will send it again, so it only ceases to be missed; with an entity, a failed row keeps its place for that
 --
 -- Returns how many of the first messages are dealt with.  That is fewer than all if a worker has locked a key.
 CREATE OR REPLACE FUNCTION @schema@.recover_messages(p_name text, p_entry text, p_queue text, p_keys bytea[],
@@ -104,10 +207,25 @@ BEGIN
         p_exchanges, p_routing_keys, p_bodies)
       t (key, fingerprint, route, properties, size, at_us, verdict, reason, detail, entity, exchange, routing_key, body)
   LOOP
+    IF m.verdict = 'erased' OR m.verdict = 'follows' AND (m.entity IS NULL OR m.key IS NULL OR
+      EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = c_consumer AND i.key = m.key) OR
+      @schema@.newest_of_key(c_consumer, m.key) IS NOT NULL) THEN
+      EXIT WHEN NOT pg_try_advisory_xact_lock(@schema@.key_lock(c_consumer, m.key));
+      v_done := v_done + 1;
+      PERFORM @schema@.insert_key(c_consumer, m.key, m.fingerprint)
+      WHERE m.verdict = 'erased' AND @schema@.newest_of_key(c_consumer, m.key) IS NULL;
+      UPDATE @schema@.gap_key k SET is_acknowledged = false
+      WHERE k.gap = ANY (ARRAY(SELECT x.id FROM @schema@.gap x)) AND k.consumer = p_name AND k.key = m.key;
+      CONTINUE;
+    END IF;
     r := NULL;
     SELECT c_consumer, 0, p_queue, m.exchange, m.routing_key, false, m.properties, m.size, m.key, m.fingerprint, m.route,
-      m.entity, CASE m.verdict WHEN 'failed' THEN 'failed' ELSE 'waiting' END,
+      m.entity, CASE WHEN m.verdict IN ('failed', 'refused', 'follows') THEN 'failed' WHEN m.verdict = 'mismatch' THEN 'mismatch'
+        ELSE 'waiting' END,
       CASE WHEN m.key IS NULL AND m.reason IS NOT NULL THEN m.reason ELSE 'recovered' END, CASE
+        WHEN m.verdict = 'refused' THEN 'it had failed before the database lost it: retry it to see why'
+        WHEN m.verdict = 'follows' THEN 'its lost cause sends it again, and it keeps that place in the order: '
+          'discard it when that is done, or retry it if that does not happen'
         WHEN m.verdict <> 'failed' THEN 'the database had lost it'
         WHEN m.key IS NOT NULL THEN 'it was a duplicate of a key that is not known any more, or an operator had stopped it: '
           'see inboxctl actions, and retry it if its work is missing'
@@ -119,10 +237,17 @@ BEGIN
       0, 0, true, NULL, NULL);
     EXIT WHEN v_parked.outcome = 'busy';
     v_done := v_done + 1;
-    CONTINUE WHEN v_parked.outcome NOT IN ('parked', 'unresolved');
+    IF v_parked.outcome = 'present' AND m.verdict IN ('run', 'unresolved') AND EXISTS (
+      SELECT FROM @schema@.parked p WHERE p.id = v_parked.id AND p.state || '' IN ('failed', 'discarded') AND p.changed_at < m.at)
+    THEN -- This copy had started the message again.
+      PERFORM @schema@.revive(v_parked.id, false);
+      v_parked.outcome := 'parked';
+    END IF;
+    CONTINUE WHEN v_parked.outcome NOT IN ('parked', 'unresolved', 'mismatch');
     SELECT * INTO r FROM @schema@.parked p WHERE p.id = v_parked.id;
     r.place := CASE WHEN r.place > g.first_place + g.places THEN g.first_place + g.places + v_done ELSE r.place END;
     r.parked_at := m.at;
+    DELETE FROM @schema@.outbox o WHERE m.verdict = 'follows' AND o.parked = r.id; -- It needs no dead letter.
     PERFORM @schema@.amend_parked(r);
     INSERT INTO @schema@.parked_chunk (parked, seq, data)
     SELECT v_parked.id, i, substr(m.body, i * c_piece + 1, c_piece) FROM generate_series(0, (length(m.body) - 1) / c_piece) i
@@ -137,4 +262,6 @@ BEGIN
   RETURN v_done;
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.recovery_facts, @schema@.find_lacking, @schema@.recover_messages FROM PUBLIC;
+REVOKE ALL ON FUNCTION
+  @schema@.recovery_facts, @schema@.recovery_range, @schema@.find_lacking, @schema@.find_lost_causes, @schema@.begin_recovery,
+  @schema@.recover_messages, @schema@.end_recovery, @schema@.unrecovered_consumers FROM PUBLIC;

@@ -151,6 +151,9 @@ BEGIN
   END IF;
 
   DELETE FROM @schema@.result s WHERE s.ctid = ANY (v_results);
+  PERFORM @schema@.record_action('erase', h.consumer, h.key, p_detail => 'a journal has a copy') -- find_lacking reads this.
+  FROM @schema@.history h JOIN @schema@.consumer c ON c.id = h.consumer
+  WHERE h.id = ANY (v_history) AND h.attempts IS NOT NULL AND h.at > now() - c.journal_s * interval '1 second';
   PERFORM @schema@.erase_records(v_history);
   PERFORM @schema@.record_action('erase', coalesce(c.id, 0),
     p_detail => concat_ws('; ', 'rows of the timeline: ' || count(*), p_reason))

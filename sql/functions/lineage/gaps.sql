@@ -29,7 +29,22 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.have_all_reported() RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  RETURN NOT EXISTS (SELECT FROM @schema@.daemon d WHERE d.incarnation <> (SELECT @schema@.incarnation()));
+  RETURN NOT EXISTS (SELECT FROM @schema@.daemon d WHERE d.left_at IS NULL AND d.incarnation <> (SELECT @schema@.incarnation()));
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.awaits_reports() RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN EXISTS (SELECT FROM @schema@.lineage l WHERE l.awaited_since IS NOT NULL);
+END $$;
+
+-- Returns the last time before this incarnation up to which the database is known to have all commits, or NULL.
+CREATE OR REPLACE FUNCTION @schema@.whole_until() RETURNS timestamptz
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN (
+    SELECT max(CASE d.incarnation WHEN (SELECT @schema@.incarnation()) THEN d.former_seen_at ELSE d.seen_at END)
+    FROM @schema@.daemon d);
 END $$;
 
 -- Returns the gap that daemons report to now, or NULL.
@@ -132,14 +147,15 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_places CONSTANT bigint := 1000000000000;
   c_since  CONSTANT timestamptz := least(p_first, coalesce(
-    (SELECT max(d.seen_at) FROM @schema@.daemon d WHERE d.seen_at <= p_first),
+    @schema@.whole_until(), (SELECT max(d.seen_at) FROM @schema@.daemon d WHERE d.seen_at <= p_first),
     (SELECT max(m.applied_at) FROM @schema@.migration m)));
   v_gap    integer := @schema@.current_gap();
   v_held   bigint;
 BEGIN
   IF v_gap IS NOT NULL THEN
     UPDATE @schema@.gap g
-    SET since = CASE WHEN p_first < g.since THEN c_since ELSE g.since END, until = greatest(g.until, p_last), is_settled = false
+    SET since = CASE WHEN p_first < g.since THEN c_since ELSE g.since END, until = greatest(g.until, p_last), is_settled = false,
+        is_presumed = false, recovered = '{}'
     WHERE g.id = v_gap;
     RETURN v_gap;
   END IF;
@@ -216,18 +232,25 @@ BEGIN
     SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
     WHERE n.n IN (SELECT unnest(v_lost))),
   named AS (
-    INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, outside)
-    SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind <> 4), min('call') FILTER (WHERE x.kind = 4)
+    INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, is_stored, outside)
+    SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind <> 4), bool_or(x.kind = 2), min('call') FILTER (WHERE x.kind = 4)
     FROM lost x WHERE x.key <> '' GROUP BY x.name, x.key
     ON CONFLICT (gap, consumer, key) DO UPDATE
-    SET is_acknowledged = k.is_acknowledged OR excluded.is_acknowledged, outside = coalesce(k.outside, excluded.outside))
+    SET is_acknowledged = k.is_acknowledged OR excluded.is_acknowledged, is_stored = k.is_stored OR excluded.is_stored,
+        outside = coalesce(k.outside, excluded.outside))
   UPDATE @schema@.gap g
   SET messages = g.messages + (
       SELECT count(DISTINCT (x.name, x.key)) FILTER (WHERE x.key <> '') + count(*) FILTER (WHERE x.key = '') FROM lost x
       WHERE x.kind <= 2 AND (
         SELECT k.is_acknowledged FROM @schema@.gap_key k
         WHERE k.gap = v_gap AND k.consumer = x.name AND k.key = x.key) IS NOT TRUE),
-    has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind <= 2 AND x.key = '')
+    has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind <= 2 AND x.key = ''),
+    corrected = ARRAY(
+      SELECT unnest(g.corrected) UNION
+      SELECT x.name FROM lost x WHERE x.kind = 2 AND (
+        SELECT true FROM @schema@.parked p
+        WHERE p.consumer = x.consumer AND p.key = x.key AND p.state || '' = 'waiting' AND p.parked_at < x.at AND
+          @schema@.is_by_inbox(p.rules) LIMIT 1))
   WHERE g.id = v_gap;
   PERFORM @schema@.doubt_key(n.consumer, n.key, 'call', n.at, n.until, true)
   FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
@@ -353,6 +376,41 @@ BEGIN
       WHERE r.consumer = c.id AND r.daemons <> '{}' AND @schema@.outside_of(c.id, t.key) IN ('call', 'program'));
 END $$;
 
+-- ---- what waits for the recovery
+
+-- A daemon says that a consumer has a journal, whose copies erase must then think of.
+CREATE OR REPLACE FUNCTION @schema@.note_journal(p_consumer integer, p_journal_s bigint) RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+  UPDATE @schema@.consumer c SET journal_s = p_journal_s WHERE c.id = p_consumer AND coalesce(c.journal_s, 0) < p_journal_s
+$$;
+
+-- Returns which work of a consumer depends on messages that are lost, or may be.  Without a journal, only a known loss counts.
+--
+-- 0  none
+-- 1  its parked messages, because the correction of one may be lost
+-- 2  all, because the lost messages come first in its order
+CREATE OR REPLACE FUNCTION @schema@.held_by_gap(p_name text, p_has_journal boolean, p_has_order boolean) RETURNS integer
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+DECLARE
+  g record;
+BEGIN
+  SELECT bool_or(p_name = ANY (x.corrected)) AS is_corrected, bool_or(NOT (x.is_settled AND x.has_all_keys)) AS is_unknown,
+    bool_or((SELECT true FROM @schema@.gap_key k WHERE k.gap = x.id AND k.consumer = p_name ORDER BY k.key LIMIT 1)) AS has_lost,
+    min(x.found_at) AS found_at
+  INTO g FROM @schema@.gap x WHERE x.resolved_at IS NULL AND p_name <> ALL (x.recovered);
+  IF p_has_journal THEN
+    g.is_unknown := g.is_unknown OR @schema@.awaits_reports();
+    IF p_has_order AND (g.is_unknown OR g.has_lost) THEN
+      RETURN 2;
+    ELSIF g.is_unknown AND EXISTS (
+      SELECT FROM @schema@.consumer c JOIN @schema@.parked p ON p.consumer = c.id
+      WHERE c.name = p_name AND p.rules >= 0 AND p.state || '' = 'waiting' AND p.parked_at < coalesce(g.found_at, 'infinity')) THEN
+      RETURN 1;
+    END IF;
+  END IF;
+  RETURN (g.is_corrected IS TRUE)::integer;
+END $$;
+
 REVOKE ALL ON FUNCTION
-  @schema@.leave_trace, @schema@.restore_doubts, @schema@.ran_in_gap, @schema@.check_notes, @schema@.check_programs,
-  @schema@.recent_actions, @schema@.end_report FROM PUBLIC;
+  @schema@.awaits_reports, @schema@.note_journal, @schema@.held_by_gap, @schema@.leave_trace, @schema@.restore_doubts,
+  @schema@.ran_in_gap, @schema@.check_notes, @schema@.check_programs, @schema@.recent_actions, @schema@.end_report FROM PUBLIC;

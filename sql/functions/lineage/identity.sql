@@ -1,8 +1,8 @@
 -- SPDX-License-Identifier: MIT
 -- These functions decide whether a daemon may work in this database: it must be complete, writable, and the original.
 --
--- Each login calls find_lineage, enter_lineage, check_notes (gaps.sql) and end_entry, in one transaction.  See
--- src/inbox/lineage.c, and the model tests/generated/model/lineage.pml.
+-- Each login calls find_lineage, enter_database, check_notes (gaps.sql) and end_entry (roll_call.sql), in one transaction.
+-- See src/inbox/lineage.c, and the model tests/generated/model/lineage.pml.
 
 -- Returns what tells this database from its copies.  A managed server may hide its system identifier or its timeline.
 -- `relation` changes when a dump is restored into the same database.
@@ -14,22 +14,33 @@ BEGIN
   FROM pg_database d WHERE d.datname = current_database();
   BEGIN
     system := (pg_control_system()).system_identifier;
+  EXCEPTION WHEN OTHERS THEN
+  END;
+  BEGIN
     timeline := ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
   EXCEPTION WHEN OTHERS THEN
   END;
 END $$;
 
+-- Returns whether this server was a streaming standby, and has not been started again since its promotion.
+CREATE OR REPLACE FUNCTION @schema@.was_standby() RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN pg_last_wal_receive_lsn() IS NOT NULL;
+EXCEPTION WHEN OTHERS THEN
+  RETURN false;
+END $$;
+
 -- Compares this database with the one that the table lineage describes.
 --
 -- unused    no daemon has worked in the schema
--- same      it is that database, or the server does not say
+-- same      it is that database, as far as the server says
 -- physical  its files come from that database: a promoted standby, or a base backup
 -- logical   its rows come from that database: a dump, logical replication, a template, or pg_upgrade
 CREATE OR REPLACE FUNCTION @schema@.kinship() RETURNS text
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   SELECT CASE WHEN l.id IS NULL THEN 'unused'
-    WHEN s.system IS NULL OR l.system IS NULL THEN 'same'
-    WHEN (s.system, s.database, s.relation) <> (l.system, l.database, l.relation) THEN 'logical'
+    WHEN s.system <> l.system OR (s.database, s.relation) <> (l.database, l.relation) THEN 'logical'
     WHEN s.timeline <> l.timeline OR s.port <> l.port THEN 'physical'
     ELSE 'same' END
   FROM @schema@.server_identity() s LEFT JOIN @schema@.lineage l ON true
@@ -66,11 +77,19 @@ BEGIN
   ) t (name, used) WHERE t.used > coalesce(pg_sequence_last_value(t.name::regclass), 0);
 END $$;
 
+-- After a failover, each daemon that has not signed off must report, unless its commits have waited for this very server.
+CREATE OR REPLACE FUNCTION @schema@.begin_roll_call() RETURNS void
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  UPDATE @schema@.lineage SET awaited_since = clock_timestamp()
+  WHERE EXISTS (SELECT FROM @schema@.daemon d WHERE d.left_at IS NULL AND NOT (d.is_synchronous AND @schema@.was_standby()))
+$$;
+
 -- Makes this database the one in which daemons work.  Its `since` becomes later than p_after, whatever the clock says.
 CREATE OR REPLACE FUNCTION @schema@.take_over(p_after timestamptz) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   PERFORM @schema@.advance_sequences() WHERE @schema@.kinship() = 'logical';
+  PERFORM @schema@.begin_roll_call() WHERE @schema@.kinship() = 'physical';
   INSERT INTO @schema@.lineage AS l (id, since, system, timeline, port, database, database_name, relation)
   SELECT @schema@.lineage_id(), greatest(clock_timestamp(), p_after + interval '1 us'), s.* FROM @schema@.server_identity() s
   ON CONFLICT (is_only) DO UPDATE
@@ -88,7 +107,7 @@ CREATE OR REPLACE FUNCTION @schema@.why_incomplete(p_is_new boolean) RETURNS tex
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
   SELECT coalesce((
     SELECT format('table %s lacks %s', t.name, f.lacks) FROM (VALUES
-      ('inbox', 1, 1, 0, 0), ('parked', 2, 16, 8, 1), ('action', 1, 2, 0, 0), ('commit_mark', 1, 1, 0, 0),
+      ('inbox', 1, 1, 0, 0), ('parked', 2, 16, 8, 1), ('action', 1, 3, 0, 0), ('commit_mark', 1, 1, 0, 0),
       ('consumer', 2, 2, 0, 0), ('consumer_entry', 1, 1, 0, 1), ('daemon', 1, 1, 0, 0), ('due_batch', 1, 2, 0, 0),
       ('entity', 1, 1, 0, 0), ('gap', 1, 1, 0, 0), ('gap_key', 1, 1, 0, 0), ('group_limit', 1, 1, 0, 0),
       ('group_turn', 0, 2, 0, 0), ('history', 1, 3, 0, 0), ('history_count', 1, 2, 0, 0), ('history_cursor', 1, 1, 0, 0),
@@ -139,8 +158,8 @@ $$;
 CREATE OR REPLACE FUNCTION @schema@.living_original() RETURNS text
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   SELECT l.database_name FROM @schema@.lineage l, @schema@.server_identity() s, pg_database d
-  WHERE l.system = s.system AND l.database <> s.database AND d.oid = l.database AND d.datname = l.database_name AND
-    d.datallowconn AND d.datconnlimit <> 0 AND NOT @schema@.is_read_only(d.oid)
+  WHERE l.system IS NOT DISTINCT FROM s.system AND l.database <> s.database AND d.oid = l.database AND
+    d.datname = l.database_name AND d.datallowconn AND d.datconnlimit <> 0 AND NOT @schema@.is_read_only(d.oid)
 $$;
 
 -- ---- a login
@@ -166,63 +185,60 @@ BEGIN
     '; unless a restore is running, see inboxctl doctor', @schema@.why_read_only());
   id := @schema@.lineage_id();
   incarnation := @schema@.incarnation();
-  SELECT d.tick, d.incarnation = find_lineage.incarnation AND d.seen_at > now() - interval '1 day' INTO covered, is_known
+  SELECT d.tick, d.incarnation = find_lineage.incarnation AND d.seen_at > now() - interval '1 day' AND d.left_at IS NULL AND
+    d.asked_at IS NULL INTO covered, is_known
   FROM @schema@.daemon d WHERE d.id = p_daemon;
 END $$;
 
 -- Decides whether this database is the one to work in.  p_since is the last lineage.since that the daemon knows, and
--- p_contact its last login; both are NULL if it has never worked in this lineage.
+-- p_contact its last login; both are NULL if it has never worked in this lineage.  Such a daemon is believed only if it has
+-- reached the server at an address that the original's daemons have.  p_addresses has all that it is configured with.
 --
 -- must_be_whole: the daemon has taken the database over, but must roll back if it finds a lost commit.
-CREATE OR REPLACE FUNCTION @schema@.enter_lineage(p_since timestamptz, p_contact timestamptz,
-  OUT refused text, OUT kinship text, OUT must_be_whole boolean, OUT since timestamptz)
+-- is_outdated: the daemon has worked in a successor of this database.
+CREATE OR REPLACE FUNCTION @schema@.enter_database(p_since timestamptz, p_contact timestamptz, p_address text, p_addresses text[],
+  OUT refused text, OUT kinship text, OUT must_be_whole boolean, OUT since timestamptz, OUT is_outdated boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  l @schema@.lineage;
-  s CONSTANT record := @schema@.server_identity();
+  c_addresses_kept CONSTANT integer := 100;
+  l                @schema@.lineage;
+  s                CONSTANT record := @schema@.server_identity();
+  -- A failover or a copy may look like a restart here, and this is the first login since then.
+  c_is_unclear     CONSTANT boolean := (s.system IS NULL OR s.timeline IS NULL) AND
+    NOT EXISTS (SELECT FROM @schema@.daemon d WHERE d.incarnation = (SELECT @schema@.incarnation()));
 BEGIN
   SELECT * INTO l FROM @schema@.lineage;
   kinship := @schema@.kinship();
   must_be_whole := kinship = 'logical';
+  is_outdated := (kinship IN ('same', 'logical') AND l.since < p_since) IS TRUE;
   refused := CASE
-    WHEN kinship = 'unused' OR s.system IS NULL THEN NULL
-    WHEN kinship <> 'physical' AND l.since < p_since THEN 'another database has taken the place of this one'
+    WHEN kinship = 'unused' THEN NULL
+    WHEN is_outdated THEN 'another database has taken the place of this one'
+    WHEN kinship = 'same' AND c_is_unclear AND p_since IS NULL AND p_address <> ALL (l.addresses)
+      THEN 'the server hides a part of its identity, and no daemon of the original knows its address; a copy here needs --force'
     WHEN kinship = 'same' THEN NULL
+    WHEN kinship = 'physical' AND p_address = ANY (l.addresses) AND @schema@.was_standby() AND
+      (cardinality(l.addresses) > 1 OR p_address !~ '^(/|@|localhost:|127\.|::1:)') THEN NULL -- Any host has these addresses.
     WHEN p_since IS NULL THEN 'the database is a copy, or was moved, and this daemon has not worked in the original'
     WHEN kinship = 'physical' THEN NULL
     WHEN EXISTS (SELECT FROM @schema@.daemon d WHERE d.seen_at > p_contact + interval '1 hour')
       THEN 'the database is a copy, or was moved, and this daemon has not worked in the original recently'
     ELSE 'the database is a copy of "' || @schema@.living_original() || '", which still takes writes' END;
-  IF refused IS NULL AND kinship <> 'same' THEN
+  IF refused IS NOT NULL THEN
+    RETURN;
+  ELSIF kinship <> 'same' THEN
     PERFORM @schema@.take_over(p_since);
-  ELSIF refused IS NULL AND (l.database_name <> s.database_name OR l.system IS NULL AND s.system IS NOT NULL) THEN
-    UPDATE @schema@.lineage x SET (system, timeline, port, database, database_name, relation) =
-      (s.system, s.timeline, s.port, s.database, s.database_name, s.relation);
+  ELSIF c_is_unclear THEN
+    PERFORM @schema@.begin_roll_call();
   END IF;
+  UPDATE @schema@.lineage x
+  SET system = coalesce(x.system, s.system), timeline = coalesce(x.timeline, s.timeline), database_name = s.database_name,
+      addresses = nullif((p_addresses || ARRAY(
+        SELECT a FROM unnest(x.addresses) a WHERE a <> ALL (p_addresses)))[:c_addresses_kept], '{}')
+  WHERE (x.system, x.timeline, x.database_name) IS DISTINCT FROM
+    (coalesce(x.system, s.system), coalesce(x.timeline, s.timeline), s.database_name) OR
+    NOT coalesce(x.addresses, '{}') @> p_addresses;
   since := (SELECT x.since FROM @schema@.lineage x);
-END $$;
-
--- Records that the daemon's notes below p_tick are checked, unless that is NULL.  Rows of `witness` are deleted one such
--- record later, when no transaction can be left that has written a smaller tick.
---
--- Returns whether outside calls and timeouts must still wait, because another daemon may know of lost commits.
-CREATE OR REPLACE FUNCTION @schema@.end_entry(p_daemon bigint, p_host text, p_tick bigint,
-  OUT must_wait boolean, OUT has_timeouts boolean)
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-BEGIN
-  IF p_tick IS NOT NULL THEN
-    INSERT INTO @schema@.daemon AS d (id, host, incarnation, tick, pruned, seen_at)
-    VALUES (p_daemon, p_host, @schema@.incarnation(), p_tick, 0, clock_timestamp())
-    ON CONFLICT (id) DO UPDATE
-    SET host = excluded.host, incarnation = excluded.incarnation, tick = excluded.tick, pruned = d.tick,
-        seen_at = excluded.seen_at;
-    DELETE FROM @schema@.witness w
-    WHERE w.daemon = p_daemon AND w.tick < (SELECT d.pruned FROM @schema@.daemon d WHERE d.id = p_daemon);
-  END IF;
-  must_wait := NOT @schema@.have_all_reported() AND clock_timestamp() - greatest((SELECT l.since FROM @schema@.lineage l),
-    (SELECT max(g.found_at) FROM @schema@.gap g WHERE NOT g.is_settled)) BETWEEN '-1 minute' AND '15 seconds';
-  has_timeouts := must_wait AND EXISTS (SELECT FROM @schema@.outbox_delayed d WHERE d.name IS NOT NULL);
-  PERFORM @schema@.settle_gap(g.id) FROM @schema@.gap g WHERE NOT g.is_settled AND NOT must_wait;
 END $$;
 
 -- Returns what a daemon looks at once a second.  `sessions` counts those of all daemons that may lock keys: behind a pooler,
@@ -242,7 +258,7 @@ BEGIN
   FROM @schema@.gap g WHERE g.resolved_at IS NULL;
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.find_lineage, @schema@.enter_lineage, @schema@.end_entry, @schema@.watch_lineage FROM PUBLIC;
+REVOKE ALL ON FUNCTION @schema@.find_lineage, @schema@.enter_database, @schema@.watch_lineage FROM PUBLIC;
 
 -- Daemons of earlier releases have worked here, so a copy of this database is a copy from now on.
 SELECT @schema@.take_over(NULL)

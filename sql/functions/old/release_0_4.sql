@@ -14,3 +14,12 @@ BEGIN
   END IF;
   RETURN @schema@.finish_job(p_consumer, p_key, p_token, true);
 END $$;
+
+-- Calls enter_database for a daemon that does not say its addresses.
+CREATE OR REPLACE FUNCTION @schema@.enter_lineage(p_since timestamptz, p_contact timestamptz,
+  OUT refused text, OUT kinship text, OUT must_be_whole boolean, OUT since timestamptz)
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+  SELECT e.refused, e.kinship, e.must_be_whole, e.since FROM @schema@.enter_database(p_since, p_contact, NULL, '{}') e
+$$;
+
+REVOKE ALL ON FUNCTION @schema@.enter_lineage FROM PUBLIC;

@@ -54,11 +54,27 @@ BEGIN
   RETURN c_was_waiting;
 END $$;
 
+-- Returns the seed for the id of a timeout, or NULL if the id must be random.  A message that comes back from a journal must set
+-- its timeout under the same id, because the first one may be on its way.  Any other run of the key needs another id: that follows
+-- an operator's `forget`, or comes a whole retention.keep later.  Each attempt of a program with real commits is such a run.
+CREATE OR REPLACE FUNCTION @schema@.timeout_seed(p_cause jsonb) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  RETURN (
+    SELECT concat_ws(' ', p_cause ->> 'seed',
+      (SELECT count(*) FROM @schema@.action a WHERE a.key = k.key AND a.consumer = c.id AND a.action = 'forget'),
+      floor(extract(epoch FROM coalesce(
+        (SELECT max(p.parked_at) FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key AND p.state || '' = 'waiting'),
+        now())) / nullif(c.keep_s, 0)))
+    FROM @schema@.consumer c, @schema@.key_in_form(p_cause #>> '{headers, inboxd-key}', c.key_form) k (key)
+    WHERE c.name = p_cause #>> '{headers, inboxd-consumer}' AND c.journal_s IS NOT NULL);
+END $$;
+
 -- Publishes a message after `delay`, in place of the timeout with this name.  Returns whether one was waiting.  The other
 -- parameters are those of publish.
 --
--- The message id is always random.  An id from the caller or from the cause could be that of an earlier timeout that was
--- sent, and the receiver would then drop this one.
+-- The message id is random, or comes from timeout_seed.  An id from the caller, or from the cause alone, could be that of an
+-- earlier timeout that was sent, and the receiver would then drop this one.
 CREATE OR REPLACE FUNCTION @schema@.set_timeout(
   name text, delay interval, exchange text, routing_key text, body bytea, properties jsonb DEFAULT '{}',
   broker text DEFAULT NULL, order_key text DEFAULT NULL) RETURNS boolean
@@ -90,7 +106,9 @@ BEGIN
   WHERE g.resolved_at IS NULL AND (
     SELECT true FROM @schema@.gap_key k WHERE (k.gap, k.consumer, k.key) = (g.id, '', convert_to(name, 'UTF8'))) FOR KEY SHARE;
   v_is_held := FOUND;
-  properties := @schema@.caused_properties(c_cause - 'seed', '', properties);
+  properties := @schema@.caused_properties(c_cause || jsonb_build_object('seed',
+    CASE WHEN c_cause -> 'resend' ? 'inboxd-resend' AND c_cause ? 'seed' AND NOT c_cause ?| '{token, replay}'
+      THEN @schema@.timeout_seed(c_cause) END), ' ' || name, properties);
   -- Without its route, the header says that this is a timeout and no retry: see src/message/resend.h.
   properties := jsonb_set(properties, '{headers,inboxd-entity}',
     to_jsonb(coalesce(split_part(properties #>> '{headers,inboxd-entity}', ' ', 1), 'timeout-without-entity')));

@@ -14,6 +14,7 @@
 #include <poll.h>
 #include <pthread.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 #include <utlist.h>
 
 enum { CONFIRM_MS = 30000, IDLE_MS = 60000 };
@@ -21,7 +22,8 @@ enum { CONFIRM_MS = 30000, IDLE_MS = 60000 };
 struct page {
 	struct page *prev, *next;
 	struct buf bytes;
-	uint64_t last; /* Holds the number of its last entry. */
+	uint64_t last;  /* Holds the number of its last entry. */
+	uint64_t at_us; /* Says when it was begun. */
 };
 
 struct journal {
@@ -34,18 +36,23 @@ struct journal {
 	/* Only the loop uses these. */
 	struct watch watch;
 	uint64_t n_entries, n_announced;
+	struct witness *witness;
+	struct hole *hole; /* `hole` is NULL unless acknowledgements are ahead of the journal. */
+	uint64_t released; /* The entries up to this number were not waited for. */
+	bool has_dropped;  /* Entries are missing, and no mark says so yet. */
 
-	pthread_mutex_t lock; /* Protects the next three members. */
+	pthread_mutex_t lock; /* Protects the next five members. */
 	struct page *filled;
 	struct journal_state state;
-	bool is_stopping;
+	uint64_t whole_us; /* The broker has all entries from before this time. */
+	bool is_stopping, is_blocked;
 
 	/* Only the thread uses these. */
 	struct page *taken;
 	struct mq_conn *mq;
 	uint64_t tag; /* Counts the pages that were published on the connection. */
 	size_t which_uri;
-	bool is_blocked, has_warned;
+	bool has_warned;
 };
 
 static uint64_t free_pages(struct page **list)
@@ -80,13 +87,31 @@ static void set_trouble(struct journal *j, const char *why)
 		(void)eventfd_write(j->done_fd, 1);
 }
 
+static void set_blocked(struct journal *j, bool is_blocked)
+{
+	if (is_blocked == j->is_blocked)
+		return;
+	(void)pthread_mutex_lock(&j->lock);
+	j->is_blocked = is_blocked;
+	(void)pthread_mutex_unlock(&j->lock);
+	set_trouble(j, NULL);
+	if (is_blocked)
+		log_event(L_WARNING, "journal_blocked", LS("stream", j->name),
+			LS("error", "the broker has an alarm, and blocks publishers"),
+			LS("next",
+				"acknowledgements go on, and entries wait in memory up to "
+				"prefetch_bytes"));
+	else
+		log_event(L_INFO, "journal_resumed", LS("stream", j->name));
+	(void)eventfd_write(j->done_fd, 1);
+}
+
 static enum rc connect_to_broker(struct journal *j, struct err *err)
 {
 	AUTO(free) char *name = xasprintf("inboxd %s journal", j->config->name);
 	struct mq_place place;
 	bool differs;
 	j->tag = 0;
-	j->is_blocked = false;
 	if (mq_conn_open(j->config->broker, j->which_uri++, name, j->stop_fd, &j->mq, &place,
 		    err) != RC_OK ||
 		mq_journal_open(j->mq, j->config, &differs, err) != RC_OK)
@@ -115,16 +140,30 @@ static enum rc await_broker(struct journal *j, size_t n_pages, struct err *err)
 			return RC_OK;
 		if (ev.kind == MQ_NONE && (!j->is_blocked || clock_ms() < until_ms))
 			return err_set(err, RC_UNAVAILABLE, "the broker has not confirmed a page");
-		if (ev.kind == MQ_BLOCKED || ev.kind == MQ_UNBLOCKED) {
-			j->is_blocked = ev.kind == MQ_BLOCKED;
-			set_trouble(j,
-				j->is_blocked ? "the broker has an alarm, and blocks publishers"
-					      : NULL);
-		}
+		if (ev.kind == MQ_BLOCKED || ev.kind == MQ_UNBLOCKED)
+			set_blocked(j, ev.kind == MQ_BLOCKED);
 		/* A stream confirms in order. */
 		if (ev.kind == MQ_CONFIRMED && j->tag - ev.tag < n_pages)
 			n_pages = j->tag - ev.tag;
 	}
+	return RC_OK;
+}
+
+/* A long page could fill the socket before an alarm is noticed, so a connection begins with a short
+ * one.  It also tells a reader that a new stream has all entries from whole_us on. */
+static enum rc write_mark(struct journal *j, struct err *err)
+{
+	AUTO(buf) struct buf page = {0};
+	journal_add(&page,
+		&(struct journal_entry){JOURNAL_MARK, j->writer,
+			j->state.confirmed == 0 ? j->whole_us : clock_unix_us()},
+		bytes_of(NULL, 0));
+	j->tag++;
+	if (mq_publish(j->mq, bytes_str(""), bytes_str(j->name), journal_properties(),
+		    buf_bytes(&page), err) != RC_OK ||
+		await_broker(j, 1, err) != RC_OK)
+		return err->rc;
+	set_blocked(j, false);
 	return RC_OK;
 }
 
@@ -139,9 +178,11 @@ static enum rc write_taken(struct journal *j, struct err *err)
 		return err->rc;
 	if (j->taken == NULL)
 		return RC_OK;
-	const uint64_t last = j->taken->prev->last, size = free_pages(&j->taken);
+	const uint64_t last = j->taken->prev->last, at_us = j->taken->prev->at_us;
+	const uint64_t size = free_pages(&j->taken);
 	(void)pthread_mutex_lock(&j->lock);
 	j->state.confirmed = last;
+	j->whole_us = at_us;
 	j->state.pending_bytes -= size;
 	(void)pthread_mutex_unlock(&j->lock);
 	set_trouble(j, NULL);
@@ -170,6 +211,10 @@ static void *run(void *arg)
 	while (take_pages(j)) {
 		const bool is_new = j->mq == NULL;
 		enum rc rc = is_new ? connect_to_broker(j, &err) : RC_OK;
+		if (rc != RC_OK)
+			set_blocked(j, false);
+		else if (is_new)
+			rc = write_mark(j, &err);
 		if (rc == RC_OK && is_new && j->taken == NULL)
 			set_trouble(j, NULL);
 		if (rc == RC_OK && write_taken(j, &err) == RC_OK) {
@@ -180,7 +225,7 @@ static void *run(void *arg)
 		j->mq = NULL;
 		if (poll(&(struct pollfd){j->stop_fd, POLLIN}, 1, 0) != 0)
 			break;
-		if (is_new) /* One lost connection is no trouble yet. */
+		if (is_new && !j->is_blocked) /* One lost connection is no trouble yet. */
 			set_trouble(j, err.text);
 		(void)poll(&(struct pollfd){j->stop_fd, POLLIN}, 1,
 			is_new ? (int)backoff_next_ms(&backoff, random_u32()) : 0);
@@ -191,7 +236,8 @@ static void *run(void *arg)
 
 /* ---- the loop -------------------------------------------------------------------------------- */
 
-struct journal *journal_begin(const struct config_consumer *config, sd_event *event)
+struct journal *journal_begin(
+	const struct config_consumer *config, struct witness *witness, sd_event *event)
 {
 	if (config->journal_s == 0)
 		return NULL;
@@ -199,11 +245,15 @@ struct journal *journal_begin(const struct config_consumer *config, sd_event *ev
 	*j = (struct journal){.config = config,
 		.name = mq_journal_name(config),
 		.writer = random_u64(),
+		.witness = witness,
+		.whole_us = clock_unix_us(),
 		.work_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
 		.stop_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
 		.done_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
 		.lock = PTHREAD_MUTEX_INITIALIZER,
 		.which_uri = random_u32()};
+	j->hole = witness_find_hole(witness, j->name);
+	j->has_dropped = j->hole != NULL;
 	const int error = j->work_fd < 0 || j->stop_fd < 0 || j->done_fd < 0
 		? errno
 		: pthread_create(&j->thread, NULL, run, j);
@@ -241,14 +291,22 @@ bool journal_end(struct journal *j)
 static void add(struct journal *j, const struct journal_entry *entry, struct bytes more)
 {
 	(void)pthread_mutex_lock(&j->lock);
+	j->n_entries++;
+	if (j->is_blocked && j->hole != NULL && entry->kind != JOURNAL_MARK &&
+		j->state.pending_bytes > j->config->prefetch_bytes) {
+		j->has_dropped = true;
+		(void)pthread_mutex_unlock(&j->lock);
+		return;
+	}
 	if (j->filled == NULL || j->filled->prev->bytes.size >= JOURNAL_PAGE_BYTES) {
 		struct page *empty = xcalloc(1, sizeof *empty);
+		empty->at_us = clock_unix_us();
 		DL_APPEND(j->filled, empty);
 	}
 	struct page *p = j->filled->prev;
 	const size_t before = p->bytes.size;
 	journal_add(&p->bytes, entry, more);
-	p->last = ++j->n_entries;
+	p->last = j->n_entries;
 	j->state.pending_bytes += p->bytes.size - before;
 	(void)pthread_mutex_unlock(&j->lock);
 }
@@ -269,9 +327,12 @@ void journal_add_piece(
 	}
 }
 
-uint64_t journal_add_message(struct journal *j, const struct delivery_ref *ref,
-	enum journal_kind kind, struct bytes item)
+uint64_t journal_add_message(struct journal *j, const struct delivery_ref *ref, bool is_undecodable,
+	enum journal_outcome outcome, struct bytes item)
 {
+	const enum journal_kind kind = is_undecodable ? JOURNAL_UNDECODABLE
+		: outcome == JOURNAL_WAS_DUPLICATE    ? JOURNAL_DUPLICATE
+						      : JOURNAL_MESSAGE;
 	AUTO(buf) struct buf head = {0};
 	struct reader r = reader_of(item);
 	struct message m;
@@ -282,9 +343,48 @@ uint64_t journal_add_message(struct journal *j, const struct delivery_ref *ref,
 		m.body.size = 0;
 	}
 	message_encode_head(&head, &m);
-	add(j, &(struct journal_entry){kind, id_of(j, ref), clock_unix_us(), buf_bytes(&head)},
+	add(j,
+		&(struct journal_entry){
+			kind, id_of(j, ref), clock_unix_us(), buf_bytes(&head), outcome},
 		m.body);
 	return j->n_entries;
+}
+
+static void add_hole(struct journal *j)
+{
+	AUTO(buf) struct buf until = {0};
+	buf_add_u64(&until, clock_unix_us());
+	add(j,
+		&(struct journal_entry){
+			JOURNAL_MARK, j->writer, j->hole->since_us, buf_bytes(&until)},
+		bytes_of(NULL, 0));
+	j->released = j->n_entries;
+	j->has_dropped = false;
+	log_event(L_WARNING, "journal_incomplete", LS("stream", j->name),
+		LS("since", clock_text(j->hole->since_us / 1000000).s),
+		LS("next",
+			"it lacks messages from an alarm of the broker, which inboxctl recover "
+			"cannot bring back"));
+}
+
+/* Lets acknowledgements go on during an alarm.  If the witness file has no room, they wait. */
+static void pass_alarm(
+	struct journal *j, struct journal_state *state, bool is_blocked, uint64_t whole_us)
+{
+	if (is_blocked && j->hole == NULL && j->n_entries > state->confirmed)
+		j->hole = witness_begin_hole(j->witness, j->name, whole_us);
+	if (j->hole == NULL)
+		return;
+	if (is_blocked) {
+		j->released = j->n_entries;
+		state->pending_bytes = 0;
+	} else if (j->has_dropped) {
+		add_hole(j);
+	} else if (state->confirmed >= j->released) {
+		witness_end_hole(j->hole);
+		j->hole = NULL;
+	}
+	state->confirmed = MAX(state->confirmed, j->released);
 }
 
 void journal_step(struct journal *j, struct journal_state *ret)
@@ -292,12 +392,15 @@ void journal_step(struct journal *j, struct journal_state *ret)
 	eventfd_t ignored;
 	if (watch_take(&j->watch) != 0)
 		(void)eventfd_read(j->done_fd, &ignored);
+	(void)pthread_mutex_lock(&j->lock);
+	*ret = j->state;
+	const bool is_blocked = j->is_blocked;
+	const uint64_t whole_us = j->whole_us;
+	(void)pthread_mutex_unlock(&j->lock);
+	pass_alarm(j, ret, is_blocked, whole_us);
 	if (j->n_announced != j->n_entries) {
 		FAULT("before-journal");
 		(void)eventfd_write(j->work_fd, 1);
 	}
 	j->n_announced = j->n_entries;
-	(void)pthread_mutex_lock(&j->lock);
-	*ret = j->state;
-	(void)pthread_mutex_unlock(&j->lock);
 }

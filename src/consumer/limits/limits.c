@@ -102,6 +102,7 @@ struct limit limits_strictest(const struct limits *t, const struct limit_facts *
 	/* The order of the limits matters: the status shows the first one that has a reason. */
 	const struct limit all[] = {
 		limit_of_operator(&t->pause, f),
+		limit_of_gap(&t->pause, f),
 		limit_of_parked_max(t->breaker.is_full, f),
 		limit_of_outage(&t->pause, f),
 		limit_of_breaker(t, f),

@@ -181,6 +181,7 @@ struct pause {
 	uint64_t no_worker_since_ms;      /* Says since when no worker is ready, or is 0. */
 	char by_operator[STATS_TEXT_MAX]; /* Says who paused the consumer and why, or is empty. */
 	uint64_t read_at_ms;              /* Says when a worker last read the operator's pause. */
+	uint8_t flags; /* Holds those of the last summary, which say what a gap holds back. */
 };
 
 enum pause_action {
@@ -195,6 +196,7 @@ enum pause_action pause_update(struct pause *p, bool is_full, const struct limit
 /* Stores by_operator as a worker has read it, and logs a change. */
 void pause_note_operator(struct pause *p, struct bytes text, uint64_t now_ms);
 struct limit limit_of_operator(const struct pause *p, const struct limit_facts *f);
+struct limit limit_of_gap(const struct pause *p, const struct limit_facts *f);
 struct limit limit_of_parked_max(bool is_full, const struct limit_facts *f);
 struct limit limit_of_outage(const struct pause *p, const struct limit_facts *f);
 

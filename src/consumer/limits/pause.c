@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Pauses the consumer when an operator says so, at parked.max, and while no worker can work. */
+/* Pauses the consumer for an operator, for a gap, at parked.max, and while no worker can work. */
 #include "consumer/limits/limits.h"
 
 #include "base/log.h"
@@ -46,6 +46,28 @@ struct limit limit_of_operator(const struct pause *p, const struct limit_facts *
 		workers_working(&f->workers) != 0 ? CONSUMER_PAUSING : CONSUMER_PAUSED_BY_OPERATOR;
 	if (p->no_worker_since_ms == 0 || f->now_ms < p->read_at_ms + BELIEVED_MS)
 		l.reason.text = p->by_operator;
+	return l;
+}
+
+/* ---- for the recovery of lost commits -------------------------------------------------------- */
+
+struct limit limit_of_gap(const struct pause *p, const struct limit_facts *f)
+{
+	struct limit l = NO_LIMIT;
+	if ((p->flags & SUMMARY_GAP_HOLDS_ALL) != 0) {
+		l.deliveries = ALLOW_LARGE;
+		l.reason = (struct limit_reason){CONSUMER_NO_WORKER,
+			"the database may have lost messages that come first in the order: see "
+			"inboxctl database, and run inboxctl recover"};
+	} else if ((p->flags & SUMMARY_GAP_HOLDS_PARKED) != 0) {
+		l.reason = (struct limit_reason){CONSUMER_HELD_BACK,
+			"parked messages wait, because the database may have lost a correction of "
+			"one: run inboxctl recover, or without a journal inboxctl database "
+			"resolve"};
+	}
+	l.holds_retries = l.reason.text != NULL;
+	if (f->workers.ready == 0) /* The outage must not be hidden. */
+		l.reason.text = NULL;
 	return l;
 }
 
@@ -98,7 +120,7 @@ enum pause_action pause_update(struct pause *p, bool is_full, const struct limit
 		p->no_worker_since_ms = 0;
 	else if (p->no_worker_since_ms == 0)
 		p->no_worker_since_ms = f->now_ms;
-	if (is_by_operator(p))
+	if (is_by_operator(p) || (p->flags & SUMMARY_GAP_HOLDS_ALL) != 0)
 		return PAUSE_WAIT;
 	const char *why = reason_to_pause(p, is_full, f);
 	if (why != NULL)

@@ -122,7 +122,7 @@ static void check_missing_indexes(const struct visit *v)
 		"pkey,"
 		"parked_chunk_pkey,parked_discarded,parked_due,parked_entity,parked_"
 		"key,"
-		"action_names,order_lock_pkey,outbox_refused,outbox_untried,"
+		"action_names,action_withdrawn,order_lock_pkey,outbox_refused,outbox_untried,"
 		"outbox_delayed_pkey,parked_counted,parked_delayed,parked_contents,rules_pkey,"
 		"rules_consumer,parked_group,parked_group_running,parked_replaced,due_batch_pkey,"
 		"group_turn_due,group_turn_name,group_limit_pkey,outbox_delayed_name_key,"

@@ -18,9 +18,23 @@ static const char facts_sql[] =
 	"current_setting('synchronous_standby_names') <> '', "
 	"EXISTS (SELECT FROM pg_publication_tables p WHERE p.tablename = 'history' AND "
 	"p.schemaname = $1), current_setting('max_locks_per_transaction')::bigint * "
-	"current_setting('max_connections')::bigint / 2 "
+	"current_setting('max_connections')::bigint / 2, (SELECT min(r.application_name) "
+	"FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid), "
+	"lower(current_setting('synchronous_standby_names')) s (names) "
+	"WHERE (a.datid IS NOT NULL OR r.application_name = 'pg_receivewal') AND "
+	"regexp_split_to_array(s.names, '[\\s,()\"]+') && ARRAY['*', lower(r.application_name)]) "
 	"FROM @.describe_database() d, @.watch_lineage() w";
-enum { REFUSED, IS_FOREIGN, HAS_IDENTITY, GAP, STANDBYS, HAS_SYNCHRONOUS, IS_PUBLISHED, LOCKS };
+enum {
+	REFUSED,
+	IS_FOREIGN,
+	HAS_IDENTITY,
+	GAP,
+	STANDBYS,
+	HAS_SYNCHRONOUS,
+	IS_PUBLISHED,
+	LOCKS,
+	NO_STANDBY
+};
 
 static bool is(const struct db_result *facts, size_t column)
 {
@@ -47,10 +61,11 @@ static void check_state(
 			"a move, start such a daemon, or use --moved");
 	if (!is(facts, HAS_IDENTITY))
 		findings_add(f, FINDING_NOTE, "lineage",
-			"the server hides its identity, so a daemon would work in a copy as in the "
-			"original" FINDING_NEXT
-			"let the schema's owner execute pg_control_system(), or run inboxctl "
-			"database adopt --copy --force in each copy");
+			"the server hides its identity, or a part of it, so a copy may differ only "
+			"by its address" FINDING_NEXT
+			"let the schema's owner execute pg_control_system(), pg_current_wal_lsn() "
+			"and pg_walfile_name(), or run inboxctl database adopt --copy --force in "
+			"each copy");
 	if (db_result_text(facts, 0, GAP) != NULL)
 		findings_add(f, FINDING_WARNING, "lineage",
 			"it has lost commits after %s" FINDING_NEXT "inboxctl database",
@@ -60,6 +75,13 @@ static void check_state(
 static void check_standbys(
 	struct findings *f, const struct config_database *database, const struct db_result *facts)
 {
+	if (db_result_text(facts, 0, NO_STANDBY) != NULL)
+		findings_add(f, FINDING_WARNING, "standby",
+			"\"%s\" confirms commits as a synchronous standby, but cannot be promoted, "
+			"so a failover can lose acknowledged messages" FINDING_NEXT
+			"list only the names of the physical standbys in "
+			"synchronous_standby_names, and not *",
+			db_result_text(facts, 0, NO_STANDBY));
 	if (!is(facts, STANDBYS))
 		return;
 	if (!is(facts, HAS_SYNCHRONOUS))

@@ -264,8 +264,17 @@ static bool ran_in_gap(struct worker *w, struct bytes key)
 	return has_run;
 }
 
-static enum outcome conclude_stored(struct worker *w, const struct job *job,
-	const struct park *park, enum park_outcome outcome, const struct park_rows *rows)
+/* A daemon checks a recovered message again, so a refusal by those checks need not be kept. */
+static enum parked_as parked_as_of(const struct park *park, enum park_outcome outcome)
+{
+	if (outcome == PARK_MISMATCH)
+		return PARKED_AS_MISMATCH;
+	return outcome == PARK_PARKED && counter_of(park) == STATS_failed ? PARKED_AS_FAILED
+									  : PARKED_AS_OTHER;
+}
+
+static enum outcome conclude_stored(struct worker *w, struct job *job, const struct park *park,
+	enum park_outcome outcome, const struct park_rows *rows)
 {
 	struct err err;
 	if (outcome == PARK_DUPLICATE && w->consumer->reply) {
@@ -277,6 +286,7 @@ static enum outcome conclude_stored(struct worker *w, const struct job *job,
 		w->has_outbox_rows = true;
 	}
 	FAULT("parked");
+	job->parked_as = parked_as_of(park, outcome);
 	parking_note_deleted(w, job->route, park->key, park->message, rows->copies);
 	const enum outcome v = conclude_answer(w, job, park, outcome);
 	return outcome == PARK_UNRESOLVED && ran_in_gap(w, park->key) ? OUTCOME_OWN_FAILURE : v;

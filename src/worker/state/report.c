@@ -92,7 +92,8 @@ void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n
 	const size_t at = REPORT(
 		w, type, .outcomes = {(uint32_t)n, w->report.next_due_ms, report_wish_of(w)});
 	JOBS_EACH (job, jobs, n)
-		outcome_entry_encode(&w->report.channel.out, &job->item.ref, job->outcome);
+		outcome_entry_encode(
+			&w->report.channel.out, &job->item.ref, job->outcome, job->parked_as);
 	channel_end(&w->report.channel, at);
 }
 
@@ -113,7 +114,9 @@ struct summary report_summary_of(const struct worker *w, const struct parked_sum
 		.flags = (uint8_t)((s->has_never_run ? SUMMARY_NEVER_RUN : 0) |
 			(readmit_is_due(s->readmit) ? SUMMARY_READMIT : 0) |
 			(s->readmit >= READMIT_FORBIDDEN ? SUMMARY_OTHER_RULES : 0) |
-			(s->is_late_elsewhere ? SUMMARY_LATE_ELSEWHERE : 0)),
+			(s->is_late_elsewhere ? SUMMARY_LATE_ELSEWHERE : 0) |
+			(s->gap_hold == GAP_HOLDS_PARKED ? SUMMARY_GAP_HOLDS_PARKED : 0) |
+			(s->gap_hold == GAP_HOLDS_ALL ? SUMMARY_GAP_HOLDS_ALL : 0)),
 		.late_s = s->late_s,
 		.resumed_at = s->resumed_at,
 		.pause = bytes_str(s->pause)};

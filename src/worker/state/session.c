@@ -179,6 +179,7 @@ static enum rc log_in(struct worker *w, struct err *err)
 	AUTO(free) char *name = xasprintf("inboxd %s", c->name);
 	struct db_limits limits = host_limits(w->host, inbox_statement_limit_ms(c));
 	limits.is_for_trial = w->trial.is_on;
+	limits.first_host = s->lineage.first_host;
 	if (db_conn_open(c->database, name, limits, &s->db, err) != RC_OK)
 		return err->rc;
 	process_state_set_session(&w->process.state, db_conn_fd(s->db));
@@ -191,6 +192,7 @@ static enum rc log_in(struct worker *w, struct err *err)
 static enum rc log_in_all(struct worker *w, struct err *err)
 {
 	struct session *s = &w->session;
+	(void)lineage_first_host(&s->lineage);
 	for (size_t i = 0; i < w->handlers.n_hosts; i++) {
 		use(w, i);
 		if (log_in(w, err) != RC_OK)

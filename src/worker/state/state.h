@@ -149,6 +149,7 @@ struct job {
 	bool is_suspended;      /* The handler's callback `resume` must run after the commit. */
 	/* Only assign_outcomes.c after a commit, parking.c and job.c assign the outcome. */
 	enum outcome outcome;
+	enum parked_as parked_as;
 	struct host_hold *hold; /* Holds a refusal that is still to be stored for the group. */
 	struct open_span *span;
 

@@ -105,6 +105,7 @@ def send(channel, number, exchange="load", routing_key="", **more):
 
 class Shop(Site):
     """A shop has a server of its own.  `server` and `database` say where it works now."""
+    call_s = 0  # The endpoint takes so long to answer.
 
     def __init__(self, test, kinds=KINDS, has_own_disk=False, settings=None, **defaults):
         self.server = Postgres(test, **settings or {}).create().start(has_own_disk)
@@ -162,6 +163,7 @@ class Shop(Site):
     def respond(self, request):
         """The endpoint ignores the idempotency key, so a repeated call is a repeated effect."""
         self.calls[request.path[1:]].append(json.loads(request.body)["id"])
+        time.sleep(self.call_s)
         return 200
 
     # ---- the steps of an operation
@@ -180,10 +182,10 @@ class Shop(Site):
         self.work()
         return self
 
-    def work(self, messages=15):
+    def work(self, messages=15, but=()):
         """Waits until each consumer has finished a message that is yet to be published."""
         number = self.load.count + messages
-        for kind in set(self.consumers) - {"payments"}:
+        for kind in set(self.consumers) - {"payments", *but}:
             self.daemon.wait_for(lambda: max(self.effects(kind), default=0) >= number, f"new work of {kind}")
 
     def pay_and_cancel(self):
@@ -304,16 +306,15 @@ class Shop(Site):
 
     def judge(self, may_lose=False, repair=None):
         """Ends the load, and returns all that is wrong.  `repair` brings lost messages back."""
+        if repair is not None:
+            self.work(but=["order"])  # That consumer waits for its lost messages.
+            repair()
         self.work()
         self.load.finish()
         self.let_an_hour_pass()
         self.come_to_rest()
         findings = [*self.find_lost(may_lose), *self.find_disorder(self.effects("order"))]
         if repair is not None:
-            known = len(self.effects("order"))
-            repair()
-            self.come_to_rest()
-            findings += self.find_disorder(self.effects("order")[known:])
             findings += [f"{kind}: {len(left)} messages are not recovered" for kind in self.consumers
                          if kind != "own_key" and (left := self.missing(kind) - self.unresolved(kind))]
         # Now the publisher sends everything again, which fills a gap, and must change nothing else.

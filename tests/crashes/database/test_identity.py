@@ -5,7 +5,7 @@ import signal
 import time
 import unittest
 
-from harness import wait_for
+from harness import run, wait_for
 from shop import WAITING, Shop, send
 
 # Lists a statement that removes each object which a restore creates after the rows.
@@ -65,13 +65,38 @@ class Identity(unittest.TestCase):
             daemon.stop()
         self.assertEqual(([1, 1], 0), (shop.effects("c"), shop.count("messaging.gap")))
 
-    def test_a_server_that_hides_its_identity_is_worked_in(self):
+    def test_a_server_that_hides_its_identity_is_worked_in_but_not_a_copy_on_it(self):
         shop = Shop(self, ["c"])
         shop.server.sql("REVOKE ALL ON FUNCTION pg_control_system FROM PUBLIC", database=shop.database)
         shop.start().wait_until_ready().stop()
-        config = self.copy(shop, "staging")
-        shop.start(config=config).wait_until_ready()
-        self.assertIn("note: the server hides its identity", self.findings(shop, "lineage", config=config))
+        self.assertIn("note: the server hides its identity", self.findings(shop, "lineage"))
+        staging = shop.start(config=self.copy(shop, "staging"))
+        staging.wait_for(lambda: shop.says("inboxctl database adopt", staging), "the refusal")
+
+    def test_a_copy_that_differs_only_by_its_address_takes_no_message(self):
+        for function in ("pg_current_wal_lsn", "pg_control_system"):
+            shop = Shop(self, ["c"])
+            shop.server.sql(f"REVOKE ALL ON FUNCTION {function} FROM PUBLIC", database=shop.database)
+            shop.start().wait_until_ready().stop()
+            self.assertIn("hides its identity", self.findings(shop, "lineage"))
+            copy = shop.server.back_up(listen_addresses="", unix_socket_directories=shop.server.disk)
+            copy.port = shop.server.port  # Only its socket file tells it from the original.
+            copy.start()
+            config = shop.write_configuration("staging", shop.conninfo(host=shop.server.disk))
+            staging = shop.start(config=config)
+            send(shop.channel, 1)
+            staging.wait_for(lambda: shop.says("hides a part of its identity", staging), "the refusal")
+            self.assertEqual(1, shop.queued("c"))
+            staging.ctl("database", "adopt", "--moved")
+            shop.settle(staging, "c")
+
+    def test_the_check_needs_the_rights_of_a_login(self):
+        shop = Shop(self, ["c"])
+        for function in ("pg_postmaster_start_time", "pg_conf_load_time", "pg_relation_filenode"):
+            shop.server.sql(f"REVOKE ALL ON FUNCTION {function} FROM PUBLIC", database=shop.database)
+            done = run([shop.build.inboxd, "-c", shop.config, "--check", "--connect"], status=None)
+            self.assertTrue(done.returncode and function in done.stderr, function + done.stderr)
+            shop.server.sql(f"GRANT ALL ON FUNCTION {function} TO PUBLIC", database=shop.database)
 
     def test_adopting_a_copy_shows_and_then_discards_what_would_act(self):
         shop = Shop(self, ["payments"]).open()
@@ -126,6 +151,8 @@ class Identity(unittest.TestCase):
         shop.server.stop(signal.SIGQUIT)
         former.start()
         shop.daemon.wait_for(lambda: shop.says("has taken the place of this one"), "the refusal")
+        shop.server.start()  # The former primary stays the first host of the conninfo.
+        shop.work()
 
     def test_doctor_gives_the_recipe_for_asynchronous_standbys(self):
         shop = Shop(self, ["c"], settings={"synchronous_commit": "local"})

@@ -3,14 +3,15 @@
 import contextlib
 import errno
 import os
+import re
 import signal
 import unittest
 
 import psycopg2
 
-from harness import connect, postgres_program, query, run, wait_for
+from harness import ROOT, connect, postgres_program, query, run, wait_for
 from harness.postgres import Postgres, as_server, can_mount
-from shop import KINDS, Shop
+from shop import KINDS, Shop, booking
 
 DAY_S = 24 * 3600
 
@@ -183,6 +184,28 @@ class Failover(Case):
     def test_to_a_standby_for_which_only_inboxd_waits(self):
         self.keep_commits(synchronous_commit="local")
 
+    def test_beside_a_logical_subscriber_by_the_settings_of_the_manual(self):
+        names, = re.findall(r"^synchronous_standby_names = '(.*)'", (ROOT / "docs/backup.md").read_text(), re.M)
+        shop = Shop(self, ["c", "http"], settings={"synchronous_commit": "local"})
+        shop.others = [shop.server.add_standby(cluster_name="pg-2")]
+        subscriber = self.other_cluster(shop)
+        subscriber.sql("CREATE TABLE sales (number integer PRIMARY KEY)", database=shop.database)
+        shop.server.sql("CREATE PUBLICATION sales FOR TABLE sales", database=shop.database)
+        [(sender,)] = shop.server.sql("SELECT pid FROM pg_stat_replication")
+        subscriber.sql("CREATE SUBSCRIPTION sales CONNECTION %s PUBLICATION sales",
+                       shop.server.conninfo(shop.database), database=shop.database)
+        shop.server.set("synchronous_standby_names", "ANY 1 (*)")
+        wait_for(lambda: "cannot be promoted" in shop.ctl("doctor", status=None).stdout, "the warning")
+        shop.server.set("synchronous_standby_names", names)
+        self.assertNotIn("cannot be promoted", shop.ctl("doctor", status=None).stdout)
+        shop.open()
+        os.kill(sender, signal.SIGSTOP)
+        wait_for(lambda: shop.server.sql("SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))
+        sales = shop.count("sales")
+        wait_for(lambda: shop.count("sales") > sales + 25, "commits of the application")
+        shop.fail_over()
+        self.judge(shop)
+
     def test_planned_to_an_asynchronous_standby(self):
         shop = Shop(self)
         shop.others = [shop.server.add_standby()]
@@ -305,6 +328,23 @@ class Move(Case):
         self.restore(shop, self.dump(shop), server=server)
         self.expect(lambda: shop.says("read-only"), "a pause with its reason")
         self.move_to(shop, server)
+
+    def test_with_slow_handlers_by_the_steps_of_the_manual(self):
+        shop = Shop(self, ["c", "calls"])
+        shop.consumers["slow"] = booking("slow", "SELECT pg_sleep(CASE $1::integer WHEN 40 THEN 8 ELSE 0 END)",
+                                         queue="slow", topology={"bindings": [{"exchange": "load"}]})
+        server = self.other_cluster(shop)
+        shop.open()
+        shop.call_s = 0.3
+        wait_for(lambda: shop.load.count > 45)
+        shop.daemon.stop()
+        self.freeze(shop)
+        self.restore(shop, self.dump(shop), server=server)
+        shop.call_s = 0
+        shop.switch_to(server)
+        shop.daemon = shop.start(config=shop.write_configuration())
+        self.judge(shop)
+        self.assertEqual(set(), shop.unresolved("calls"))
 
     def test_by_a_dump_of_a_read_only_server_that_ends_no_session(self):
         shop = Shop(self).open()

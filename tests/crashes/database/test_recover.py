@@ -3,11 +3,14 @@
 import json
 import os
 import random
+import shutil
 import signal
+import tempfile
 import time
 import unittest
+from pathlib import Path
 
-from harness import console, run, wait_for
+from harness import Servers, console, run, wait_for
 from shop import ACCOUNTS, WAITING, Shop, booking, send
 
 
@@ -60,29 +63,45 @@ class Recover(Case):
         shop.load.count, shop.is_open = 5000, False
         shop.load.start()
         chance = random.Random(69)
-        for goal in range(2200, 3700, 300):
-            command = shop.spawn(shop.build.inboxctl, "-c", shop.config, "recover", "--yes")
-            wait_for(lambda: shop.count("effects WHERE number < 5000") >= goal, "progress", command.explain)
-            self.assertIsNone(command.poll())
-            command.kill()
+
+        def kill_at(condition, command):
+            wait_for(condition, "progress", command.explain)
             if chance.random() < 0.5:
                 shop.daemon.kill()
                 shop.daemon = shop.start()
             else:
                 for pid in shop.daemon.pids("worker")[:1]:
                     os.kill(pid, signal.SIGKILL)
-        self.assertIn("the gap is resolved", shop.ctl("recover", "--yes").stderr)
+        for _ in range(2):
+            known = shop.count("messaging.parked")
+            command = shop.spawn(shop.build.inboxctl, "-c", shop.config, "recover", "--yes")
+            wait_for(lambda: shop.count("messaging.parked") > known or command.poll() is not None or shop.sql(
+                "SELECT FROM messaging.gap WHERE recovered <> '{}'"), "progress", command.explain, every_s=0.02)
+            command.kill()
+        command = shop.spawn(shop.build.inboxctl, "-c", shop.config, "recover", "--yes")
+        for goal in range(2200, 3700, 300):
+            kill_at(lambda: shop.count("effects WHERE number < 5000") >= goal, command)
+        shop.daemon.wait_for(lambda: command.poll() is not None, "the end of the command")
+        self.assertIn("the gap is resolved", command.log())
         shop.load.finish()
         shop.settle(shop.daemon, "order")
         shop.daemon.wait_for(lambda: not self.parked(shop), "the last messages")
         effects = shop.effects("order")
         self.assertEqual(list(range(shop.load.count)), sorted(effects))
         for account in range(ACCOUNTS):
-            own = [number for number in effects if number < 5000 and number % ACCOUNTS == account]
+            own = [number for number in effects if number % ACCOUNTS == account]
             self.assertEqual(sorted(own), own)
-        self.assertNotIn("parked.max is reached", shop.log())
         shop.daemon.wait_until_ready()
         self.assertIn("nothing to recover", shop.ctl("recover").stderr)
+
+    def test_without_an_order_few_messages_wait_at_a_time(self):
+        shop = self.begin("c", parked={"max": 200})
+        shop.server.cut_replication()
+        self.deliver(shop, range(600))
+        self.fail_over(shop)
+        self.assertIn("all lost messages are back", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual(list(range(600)), sorted(shop.effects("c")))
+        self.assertNotIn("event=parked_full", shop.log())
 
     def test_each_way_into_the_queue_and_each_kind_of_message(self):
         shop = self.begin("c", max_message_bytes="4MB")
@@ -146,6 +165,40 @@ class Recover(Case):
                              shop.sql("SELECT name, is_held FROM messaging.timeout_view ORDER BY 1"))
             shop.sql("SELECT messaging.set_timeout('remind 0', '1 hour', '', 'reminders', '')")
 
+    def test_a_follow_up_that_is_sent_again_keeps_its_place_in_the_order(self):
+        shop = Shop(self, ["order"], journal="1d")
+        shop.consumers["order"]["topology"] = {}
+        shop.consumers["cause"] = booking(
+            "cause", "SELECT messaging.publish('', 'order', json_build_object('id', $1::integer, 'account', 0)::text)",
+            queue="cause", topology={"bindings": [{"exchange": "load"}]})
+        self.start(shop).server.cut_replication()
+        self.deliver(shop, [1])
+        shop.daemon.wait_for(lambda: shop.effects("order"), "the follow-up")
+        shop.settle(shop.daemon, "order")
+        self.fail_over(shop)
+        send(shop.channel, 2, "", "order", account=0)
+        shop.ctl("recover", "--yes")
+        shop.daemon.wait_for(lambda: len(shop.effects("order")) == 2 and not self.parked(shop), "both messages")
+        self.assertEqual([1, 2], shop.effects("order"))
+
+    def test_a_timeout_that_was_sent_is_set_again_under_its_id(self):
+        shop = Shop(self, ["c"])
+        shop.consumers = {"orders": booking(
+            "orders", "SELECT messaging.set_timeout('remind ' || $1::integer, '0', '', 'reminders', $1::text)",
+            queue="orders", topology={"bindings": [{"exchange": "load"}]}, journal="1d")}
+        self.start(shop)
+        shop.server.cut_replication()
+        self.deliver(shop, range(2))
+        shop.come_to_rest()
+        self.fail_over(shop)
+        shop.ctl("recover", "--yes")
+        shop.come_to_rest()
+        self.assertEqual((4, 2), (len(shop.sent["reminders"]), len(set(shop.sent["reminders"]))))
+        shop.ctl("message", "forget", "orders", "1", "--yes")
+        self.deliver(shop, [1])
+        shop.come_to_rest()
+        self.assertEqual(3, len(set(shop.sent["reminders"])))
+
     def pay_later(self, shop, number, seconds=3600):
         send(shop.channel, number, "", "payments", at=int(time.time()) + seconds)
         shop.settle(shop.daemon, "payments")
@@ -192,6 +245,32 @@ class Recover(Case):
             "SELECT DISTINCT ON (key) key, round(extract(epoch FROM not_before - now()) / 3600) "
             "FROM messaging.parked_view ORDER BY key, id DESC") == [("1", 2), ("2", 3)], "the newest times")
 
+    def test_without_a_journal_a_lost_correction_holds_its_message_until_the_gap_is_resolved(self):
+        shop = self.begin("payments", journal="off")
+        self.pay_later(shop, 1)
+        shop.server.cut_replication()
+        self.pay_later(shop, 1, 7200)
+        self.fail_over(shop)
+        shop.let_an_hour_pass()
+        shop.daemon.wait_for(lambda: shop.says("may have lost a correction"), "the reason")
+        self.pay_later(shop, 2, 0)
+        self.assertEqual(([2], 1), (shop.calls["payments"], shop.count("messaging.lost_view")))
+        shop.ctl("database", "resolve", "--yes")
+        shop.daemon.wait_for(lambda: shop.calls["payments"] == [2, 1], "the payment")
+
+    def test_a_stream_without_keys_loses_nothing(self):
+        shop = Shop(self, ["stream"])
+        shop.consumers["stream"]["dedup"] = "none"
+        self.start(shop).server.cut_replication()
+        for number in range(3):
+            send(shop.channel, number)
+        shop.daemon.wait_for(lambda: len(shop.effects("stream")) == 3)
+        shop.daemon.stop()
+        shop.fail_over()
+        shop.daemon = shop.start()
+        shop.daemon.wait_for(lambda: shop.has_gap() and shop.effects("stream") == [0, 1, 2], "the messages")
+        self.assertNotIn("published again", shop.ctl("database", status=1).stderr)
+
     def test_a_consumer_whose_rename_is_lost_does_not_begin_without_keys(self):
         shop = self.begin("http")
         self.deliver(shop, [0])
@@ -230,6 +309,151 @@ class Recover(Case):
         self.assertIn("has lost commits", shop.ctl("doctor", status=1).stdout)
         shop.ctl("database", "resolve", "--yes")
         shop.daemon.wait_until_ready()
+
+
+class Daemons(Case):
+    """Tests what is known of a loss when daemons come and go."""
+
+    def start_pod(self, shop, name):
+        shop.config = shop.write_configuration(name)
+        shop.daemon = shop.start(config=shop.config)
+
+    def lose_host(self, shop, numbers):
+        shop.server.cut_replication()
+        self.deliver(shop, numbers)
+        shop.daemon.kill()
+        shop.fail_over()
+
+    def test_a_failover_without_loss_needs_no_command_from_a_new_pod(self):
+        for is_synchronous in (False, True):
+            shop = Shop(self, ["order"], journal="1d")
+            shop.others = [shop.server.add_standby()]
+            shop.server.set("synchronous_standby_names", "*" if is_synchronous else "")
+            self.start_pod(shop, "old")
+            shop.daemon.wait_until_ready()
+            self.deliver(shop, range(3))
+            if is_synchronous:
+                shop.daemon.kill()
+            else:
+                shop.daemon.stop()
+                shop.server.await_replay()
+            shop.fail_over()
+            self.start_pod(shop, "new")
+            self.deliver(shop, range(3, 6))
+            self.assertEqual((list(range(6)), 0), (sorted(shop.effects("order")), shop.count("messaging.gap")))
+
+    def test_the_gap_of_a_vanished_daemon_closes_if_it_returns_and_has_lost_nothing(self):
+        shop = self.begin("c")
+        shop.sql("SELECT messaging.set_timeout('remind', '1 hour', '', 'reminders', '')")
+        self.lose_host(shop, [])
+        self.start_pod(shop, "new")
+        shop.daemon.wait_for(shop.has_gap, "the gap")
+        self.assertEqual(1, shop.count("messaging.timeout_view WHERE is_held"))
+        shop.start(config=shop.write_configuration())
+        shop.daemon.wait_for(lambda: not shop.count("messaging.gap_view WHERE resolved_at IS NULL"), "its end")
+        self.assertEqual(0, shop.count("messaging.timeout_view WHERE is_held"))
+
+    def test_a_host_that_has_lost_its_power_may_have_lost_its_notes(self):
+        shop = self.begin("c")
+        witness = shop.directory / "inboxd.run/witness.default"
+        on_disk = witness.read_bytes()
+        self.lose_host(shop, range(3))
+        witness.write_bytes(on_disk.replace(Path("/proc/sys/kernel/random/boot_id").read_bytes()[:8], b"previous"))
+        shop.daemon = shop.start()
+        shop.daemon.wait_for(shop.has_gap, "the gap")
+        self.assertIn("all lost messages are back", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual([0, 1, 2], sorted(shop.effects("c")))
+
+    def test_a_daemon_that_does_not_answer_has_left(self):
+        shop = self.begin("c")
+        shop.daemon.kill()
+        shop.sql("UPDATE messaging.daemon SET seen_at = seen_at - interval '1 hour'")
+        self.start_pod(shop, "new")
+        shop.daemon.wait_for(lambda: shop.count("messaging.daemon WHERE asked_at IS NOT NULL") == 1, "the question")
+        shop.daemon.stop()
+        shop.server.step_clock(660)
+        self.start_pod(shop, "third")
+        shop.daemon.wait_for(lambda: shop.count("messaging.daemon WHERE left_at IS NOT NULL") == 2, "the silence")
+
+    def test_a_new_journal_is_no_success(self):
+        shop = self.begin("c")
+        self.deliver(shop, range(3))
+        self.lose_host(shop, range(3, 6))
+        shop.channel.queue_delete("c.journal")
+        shop.sql("UPDATE messaging.daemon SET seen_at = seen_at - interval '3 s'")
+        self.start_pod(shop, "new")
+        self.assertIn("the journal reaches back only to", shop.ctl("recover", "--yes", status=1).stderr)
+        self.assertEqual(1, shop.count("messaging.gap_view WHERE resolved_at IS NULL"))
+
+    def test_the_journal_shows_the_loss_of_a_daemon_that_the_database_never_knew(self):
+        shop = self.begin("http")
+        shop.daemon.stop()
+        shop.server.cut_replication()
+        self.start_pod(shop, "unknown")
+        self.deliver(shop, range(3))
+        shop.daemon.kill()
+        shop.fail_over()
+        self.start_pod(shop, "new")
+        self.assertIn("3 messages wait for you", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual(({0, 1, 2}, [0, 1, 2]), (shop.unresolved("http"), sorted(shop.calls["http"])))
+
+    def test_many_duplicates_hide_no_loss(self):
+        shop = self.begin("c")
+        self.deliver(shop, range(2300))
+        shop.server.cut_replication()
+        self.deliver(shop, range(2300, 2400))
+        self.deliver(shop, range(2300))
+        self.fail_over(shop)
+        self.assertEqual(100, shop.count("messaging.lost_view"))
+
+    def test_two_hosts_from_one_image_name_all_their_losses(self):
+        shop = self.begin("c")
+        shop.daemon.stop()
+        configs = [shop.write_configuration(name) for name in ("inboxd", "clone")]
+        shutil.copy(shop.directory / "inboxd.run/witness.default", shop.directory / "clone.run")
+        for config in configs * 2:  # Whichever has the lower ticks has seen the other one now.
+            shop.start(config=config).wait_until_ready().stop()
+        daemons = [shop.start(config=config).wait_until_ready() for config in configs]
+        shop.daemon = daemons[0]
+        shop.server.cut_replication()
+        self.deliver(shop, range(200))
+        shop.fail_over()
+        shop.daemon.wait_for(lambda: shop.count("messaging.lost_view") == 200, "both reports")
+
+
+class Alarm(Case):
+    """An alarm concerns a whole broker, so each test has its own."""
+
+    def setUp(self):
+        self.addCleanup(os.environ.update, dict(os.environ))
+        directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="inboxd-alarm.")))
+        directory.chmod(0o755)
+        self.enterContext(Servers(directory).running())
+
+    def set_alarm(self, is_on):
+        alarm = "{resource_limit, memory, node()}"
+        console(f"rabbit_alarm:set_alarm({{{alarm}, []}})" if is_on else f"rabbit_alarm:clear_alarm({alarm})")
+
+    def test_the_queue_is_drained_and_what_the_journal_misses_is_named(self):
+        for prefetch_bytes, restarts in (("64MiB", False), ("64MiB", True), ("1MiB", False)):
+            is_whole = (prefetch_bytes, restarts) == ("64MiB", False)
+            shop = self.begin("c", prefetch_bytes=prefetch_bytes, max_message_bytes="100kB")
+            shop.daemon.stop()
+            for number in range(150):
+                send(shop.channel, number, filler="x" * 20000)
+            self.set_alarm(True)
+            shop.daemon = shop.start()
+            shop.daemon.wait_for(lambda: "event=journal_blocked" in shop.daemon.log(), "the alarm")
+            shop.settle(shop.daemon, "c")
+            if restarts:
+                shop.daemon.kill()
+                shop.daemon = shop.start()
+            self.set_alarm(False)
+            self.deliver(shop, [150])
+            self.assertEqual(is_whole, "event=journal_incomplete" not in shop.log())
+            done = shop.ctl("recover", "--json", status=0 if is_whole else 1)
+            self.assertEqual((is_whole, is_whole),
+                             (json.loads(done.stdout)[0]["read"] == 151, "alarm of the broker" not in done.stderr))
 
 
 class Journal(Case):
@@ -271,6 +495,17 @@ class Journal(Case):
         shop.publish("c.journal", "no page")
         self.assertIn("no page of a journal", shop.ctl("recover", "--yes").stderr)
         self.assertEqual(list(range(6)), sorted(shop.effects("c")))
+
+    def test_doctor_names_a_policy_that_shortens_the_journal(self):
+        shop = Shop(self, ["c"], journal="1d")
+        shop.declare("c.journal", **{"x-queue-type": "stream", "x-max-length-bytes": 70000,
+                                     "x-stream-max-segment-size-bytes": 10000})
+        self.start(shop)
+        self.assertNotIn("max-length-bytes", shop.ctl("doctor", status=None).stdout)
+        for number in range(8):
+            send(shop.channel, number, filler="x" * 20000)
+            shop.settle(shop.daemon, "c")
+        shop.daemon.wait_for(lambda: "max-length-bytes" in shop.ctl("doctor", status=None).stdout, "the warning")
 
     def test_erase_says_that_it_cannot_reach_the_journal(self):
         shop = self.begin("history")

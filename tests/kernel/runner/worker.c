@@ -73,7 +73,7 @@ static void take_outcomes(const struct notice *m)
 {
 	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0; w.awaited--) {
 		struct delivery_ref ref;
-		const enum outcome outcome = outcome_entry_decode(&r, &ref);
+		const enum outcome outcome = outcome_entry_decode(&r, &ref, &(enum parked_as){0});
 		struct delivery *d = &w.deliveries[ref.tag];
 		d->is_settled = outcome_traits[outcome].settles;
 		w.needs_flush |= d->is_settled && outcome != OUTCOME_IGNORED &&

@@ -20,6 +20,7 @@ static struct {
 	struct config_consumer options, journal_options;
 	struct recorder broker, journal;
 	struct stats_slot slot;
+	struct witness witness;
 	struct channel workers[WORKERS];
 	struct buf entries;
 	uint64_t tag;
@@ -104,7 +105,7 @@ void rig_begin(struct consumer *consumer, const char *options)
 	while (c->connection.state == CONNECTION_OPENING && sd_event_run(c->event, UINT64_MAX) >= 0)
 		connection_open(&c->connection, rig_now_ms());
 	ck_assert_msg(connection_is_open(&c->connection), "%s", c->connection.error);
-	c->journal = journal_begin(&rig.journal_options, c->event);
+	c->journal = journal_begin(&rig.journal_options, &rig.witness, c->event);
 }
 
 void rig_end(void)
@@ -270,7 +271,7 @@ int rig_commands(const struct worker_process *p, enum command_type type)
 struct notice rig_outcome(enum notice_type type, uint64_t tag, enum outcome v)
 {
 	buf_clear(&rig.entries);
-	outcome_entry_encode(&rig.entries, &(struct delivery_ref){.tag = tag}, v);
+	outcome_entry_encode(&rig.entries, &(struct delivery_ref){.tag = tag}, v, PARKED_AS_OTHER);
 	return (struct notice){
 		type, .outcomes = {1, UINT64_MAX, {.size = 8}, buf_bytes(&rig.entries)}};
 }

@@ -115,13 +115,13 @@ START_TEST(an_unknown_or_missing_outcome_settles_nothing)
 {
 	struct buf out = {0};
 	struct delivery_ref ref;
-	outcome_entry_encode(&out, &(struct delivery_ref){1, 2}, OUTCOME_STALE);
-	outcome_entry_encode(&out, &(struct delivery_ref){1, 3}, OUTCOME_COUNT);
+	outcome_entry_encode(&out, &(struct delivery_ref){1, 2}, OUTCOME_STALE, PARKED_AS_OTHER);
+	outcome_entry_encode(&out, &(struct delivery_ref){1, 3}, OUTCOME_COUNT, PARKED_AS_OTHER);
 	struct reader r = reader_of(buf_bytes(&out));
-	ck_assert_int_eq(outcome_entry_decode(&r, &ref), OUTCOME_STALE);
+	ck_assert_int_eq(outcome_entry_decode(&r, &ref, &(enum parked_as){0}), OUTCOME_STALE);
 	ck_assert(ref.generation == 1 && ref.tag == 2);
-	ck_assert_int_eq(outcome_entry_decode(&r, &ref), OUTCOME_AGAIN);
-	ck_assert_int_eq(outcome_entry_decode(&r, &ref), OUTCOME_AGAIN);
+	ck_assert_int_eq(outcome_entry_decode(&r, &ref, &(enum parked_as){0}), OUTCOME_AGAIN);
+	ck_assert_int_eq(outcome_entry_decode(&r, &ref, &(enum parked_as){0}), OUTCOME_AGAIN);
 	buf_done(&out);
 }
 END_TEST

@@ -33,9 +33,9 @@ static void write_page(int out, struct bytes page)
 	for (struct journal_entry e; journal_next(&r, &e); last = e) {
 		if (last.kind == JOURNAL_PIECE && last.id != e.id)
 			(void)dprintf(out, ", another id");
-		if (e.kind >= JOURNAL_PIECE)
+		if (e.kind == JOURNAL_PIECE)
 			(void)dprintf(out, ", %zu bytes at %" PRIu64, e.data.size, e.value);
-		else
+		else if (e.kind != JOURNAL_MARK)
 			(void)dprintf(out, ", %s", kinds[e.kind]);
 	}
 }
