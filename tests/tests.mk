@@ -592,6 +592,7 @@ with the variables
   SUITES_OPTIONS=     of check-suites, such as --commit at_end; --help lists them
   FOOTPRINT_OPTIONS=  of check-footprint, such as --verbose; --help lists them
   HISTORIES_SEED=0 HISTORIES_COUNT=1000   the first seed of check-histories, and the number of generated histories
+  LOSSES_SEED=0 LOSSES_COUNT=6   the same for the histories with lost commits in check-database
   HISTORIES_OPTIONS=  such as --keep-going; --help lists them, and explains the steps
   HISTORY=            a seed, or steps: check-histories runs only this history
   QUICK=              1: bench and bench-all measure only the main ratios
