@@ -92,6 +92,7 @@ void db_conn_close(struct db_conn *c)
 	buf_done(&c->schema);
 	buf_done(&c->sql);
 	db_settings_done(c);
+	db_types_done(c);
 	buf_done(&c->catalog.set_immediate);
 	buf_done(&c->catalog.watched_check);
 	free(c->pending);

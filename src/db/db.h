@@ -362,6 +362,13 @@ void db_queue_initial_constraints(struct db_conn *c);
 enum rc db_guard_refresh(struct db_conn *c, struct err *err) MUST_CHECK;
 /* Lets handlers use them in this transaction.  One of the next two functions must follow. */
 void db_guard_begin(struct db_conn *c);
+/* Returns the OIDs of a statement's parameters as uint32_t, if it stays prepared and has been
+ * described.  Otherwise NULL.  The guard covers these types. */
+const struct buf *db_kept_types(struct db_conn *c, const char *sql);
+/* Queues the question for these types, as db_queue_handlers would send the statement now.  That
+ * locks its tables.  db_read_types appends them to `ret`, from the result. */
+void db_queue_describe(struct db_conn *c, const char *sql);
+void db_read_types(struct db_conn *c, const char *sql, const struct db_result *r, struct buf *ret);
 /* After its last statement: queues what fails the transaction if they are outdated. */
 void db_queue_guard(struct db_conn *c);
 /* After a rollback: returns whether outdated statements may have caused the failure.  Then they are

@@ -3,6 +3,7 @@
 #ifndef INBOXD_DB_INTERNAL_H
 #define INBOXD_DB_INTERNAL_H
 
+#include "base/arena.h"
 #include "db/classify.h"
 #include "db/db.h"
 
@@ -30,6 +31,7 @@ struct db_statement {
 	uint64_t uses;    /* Counts how often handlers have used it before it was covered. */
 	bool is_covered;  /* The guard was made for it. */
 	bool is_excepted; /* It is parsed each time all the same. */
+	struct buf types; /* uint32_t for each parameter; empty until somebody has asked */
 };
 
 /* See guard.c. */
@@ -75,6 +77,13 @@ struct db_setter {
 	struct buf clean;   /* Does reset_session and `restore`; it is made at its first use. */
 };
 
+/* See types.c. */
+struct db_type_list {
+	struct db_known_type *first;
+	size_t n;
+	struct arena memory;
+};
+
 struct db_conn {
 	PGconn *pg;
 	char *schema_name;
@@ -86,6 +95,7 @@ struct db_conn {
 	struct db_limits limits;
 	struct db_user user;
 	struct db_catalog catalog;
+	struct db_type_list lasting_types, row_types;
 	bool keep_statements;
 	bool has_lost_ours, has_lost_theirs; /* a pooler in session mode has dropped the options */
 	struct buf settings; /* behind a pooler: the statement that gives them to a transaction */
@@ -99,9 +109,9 @@ struct db_conn {
 	uint64_t opened_ms, waiting_since_ms;
 	uint32_t first_look_ms; /* see db_expect_locks */
 	bool has_cancelled;     /* see db_look_at */
-	bool is_given_up;  /* by us: the server did not answer */
-	bool is_dismissed; /* by the server, with all other sessions */
-	bool is_unsafe;    /* COMMIT did not wait for the standbys */
+	bool is_given_up;       /* by us: the server did not answer */
+	bool is_dismissed;      /* by the server, with all other sessions */
+	bool is_unsafe;         /* COMMIT did not wait for the standbys */
 
 	bool is_used;            /* by a handler, since the session was cleaned */
 	bool keeps_deferred;     /* See db_conn_keep_deferred. */
@@ -175,6 +185,10 @@ enum rc db_compare_settings(struct db_conn *bare, const struct config_database *
 	struct db_limits limits,
 	void (*found)(void *arg, const char *name, const char *theirs, const char *ours), void *arg,
 	struct err *err) MUST_CHECK;
+
+/* ---- types.c --------------------------------------------------------------------------------- */
+
+void db_types_done(struct db_conn *c);
 
 /* ---- raw.c ----------------------------------------------------------------------------------- */
 

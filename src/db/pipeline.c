@@ -69,6 +69,7 @@ void db_forget_statements(struct db_conn *c)
 	HASH_ITER (hh, c->statements, s, next) {
 		HASH_DEL(c->statements, s); /* NOLINT(clang-analyzer-unix.Malloc): not freed */
 		free(s->text);
+		buf_done(&s->types);
 		free(s);
 	}
 	free(c->guard.statement.text);
@@ -110,6 +111,7 @@ static void parse(struct db_conn *c, struct db_statement *s)
 	await(c, PQsendPrepare(c->pg, s->name, s->text, 0, NULL),
 		(struct db_pending){AWAIT_PREPARE, s});
 	s->parsed_in = c->transaction;
+	buf_clear(&s->types);
 }
 
 /* A handler's statement keeps its name only while the guard covers it: see guard.c. */
@@ -208,6 +210,45 @@ enum rc db_queue_handlers(
 	c->is_used = true;
 	queue(c, (struct db_pending){AWAIT_QUERY}, sql, true, n, args, false);
 	return c->is_lost ? db_lost(c, err) : RC_OK;
+}
+
+/* Returns the statement if the handler's next use of it has its name, or else NULL. */
+static struct db_statement *find_kept(struct db_conn *c, const char *sql)
+{
+	struct db_statement *s = c->guard.is_on ? know_statement(c, sql) : NULL;
+	return s != NULL && s->is_covered && !s->is_excepted ? s : NULL;
+}
+
+const struct buf *db_kept_types(struct db_conn *c, const char *sql)
+{
+	const struct db_statement *s = find_kept(c, sql);
+	if (s == NULL || s->parsed_in == 0 || s->types.size == 0)
+		return NULL;
+	c->guard.is_needed = true;
+	return &s->types;
+}
+
+void db_queue_describe(struct db_conn *c, const char *sql)
+{
+	struct db_statement *s = find_kept(c, sql);
+	if (c->is_lost)
+		return;
+	if (s == NULL)
+		await(c, PQsendPrepare(c->pg, "", sql, 0, NULL),
+			(struct db_pending){AWAIT_PREPARE});
+	await(c, PQsendDescribePrepared(c->pg, s != NULL ? prepare_guarded(c, s) : ""),
+		(struct db_pending){AWAIT_QUERY});
+}
+
+void db_read_types(struct db_conn *c, const char *sql, const struct db_result *r, struct buf *ret)
+{
+	struct db_statement *s = find_kept(c, sql);
+	for (int i = 0; i < PQnparams(pg_result(r)); i++) {
+		const uint32_t oid = PQparamtype(pg_result(r), i);
+		buf_add(ret, &oid, sizeof oid);
+		if (s != NULL)
+			buf_add(&s->types, &oid, sizeof oid);
+	}
 }
 
 static bool discards_sequences(const struct db_conn *c)

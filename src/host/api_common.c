@@ -5,34 +5,73 @@
 #include "base/log.h"
 #include "base/utf8.h"
 #include "config/route.h"
+#include "host/convert.h"
+#include "plugin/crash.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+
+void host_note_failure(const struct host *h)
+{
+	const struct failure *f = &h->queue.failure;
+	const struct inboxd_call *call = h->calls.each;
+	if (h->entry.kind != ENTRY_HANDLE || h->calls.n != 1 || h->plugin->traits.has_perform)
+		return;
+	if (call->mark != HOST_DONE)
+		crash_note_failure(
+			&call->item->err, call->mark == HOST_RETRY ? RC_RETRY : RC_REJECT);
+	else if (!f->is_set || f->err.rc == RC_OK)
+		crash_forget_failure();
+	else /* A joined statement may have failed only because its table has changed. */
+		crash_note_failure(
+			&f->err, f->err.rc == RC_REJECT && f->index != 0 ? RC_RETRY : f->err.rc);
+}
+
+/* Returns what the handler is told. */
+static int32_t refuse(struct inboxd_call *call, const struct err *why, bool is_final)
+{
+	struct host *h = call->host;
+	if (call->mark == HOST_DONE && call_has_failed(call)) {
+		if (call->later_refusal == NULL)
+			call->later_refusal =
+				memcpy(arena_alloc(&h->entry.arena, sizeof *why), why, sizeof *why);
+		return outcome_of(h->queue.failure.err.rc);
+	}
+	if (!(is_final ? call->is_final : call->has_own_reason))
+		call->item->err = *why;
+	call->mark = HOST_REJECT;
+	call->is_final |= is_final;
+	call->has_own_reason |= is_final;
+	host_note_failure(h);
+	return INBOXD_REJECT;
+}
+
+static int32_t refuse_with(struct inboxd_call *call, const char *text, bool is_final)
+{
+	struct err why;
+	(void)err_set(&why, RC_REJECT, "%s", text);
+	return refuse(call, &why, is_final);
+}
 
 int32_t call_refuse(struct inboxd_call *call, const char *fmt, ...)
 {
 	char text[sizeof call->item->err.text];
 	FORMAT_ARGUMENTS(text, fmt);
-	if (!call->has_own_reason)
-		(void)err_set(&call->item->err, RC_REJECT, "%s", text);
-	call->mark = HOST_REJECT;
-	return INBOXD_REJECT;
+	return refuse_with(call, text, false);
 }
 
 void call_refuse_finally(struct inboxd_call *call, const char *fmt, ...)
 {
 	char text[sizeof call->item->err.text];
 	FORMAT_ARGUMENTS(text, fmt);
-	if (!call->is_final)
-		(void)err_set(&call->item->err, RC_REJECT, "%s", text);
-	call->mark = HOST_REJECT;
-	call->is_final = call->has_own_reason = true;
+	(void)refuse_with(call, text, true);
 }
 
-void call_refuse_read(struct inboxd_call *call, const struct err *why)
+int32_t call_refuse_value(struct inboxd_call *call, const struct err *why)
 {
-	call_refuse_finally(call, "%s", why->text);
-	memcpy(call->item->err.said, why->said, sizeof why->said);
+	if (!call_has_failed(call) && call->later_refusal == NULL)
+		call_attach_backtrace(call);
+	return call->mark == HOST_DONE ? refuse(call, why, true) : (int32_t)call->mark;
 }
 
 void call_attach_backtrace(struct inboxd_call *call)
@@ -58,8 +97,7 @@ int32_t call_misuse(struct inboxd_call *call, const char *fmt, ...)
 	FORMAT_ARGUMENTS(text, fmt);
 	if (!call->is_final)
 		call_attach_backtrace(call);
-	call_refuse_finally(call, "%s", text);
-	return INBOXD_REJECT;
+	return refuse_with(call, text, true);
 }
 
 void call_doubt(struct inboxd_call *call, bool is_misuse, const char *fmt, ...)
@@ -93,6 +131,13 @@ struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b)
 {
 	b = arena_copy(&call->host->entry.arena, b);
 	return (struct inboxd_value){.data = (const char *)b.data, .size = b.size};
+}
+
+void call_note_bytes(struct inboxd_call *call, struct inboxd_value bytes)
+{
+	const struct bytes b = bytes_of_value(bytes);
+	if (convert_looks_hexadecimal(b))
+		buf_add(&call->host->entry.raw, &b, sizeof b);
 }
 
 enum host_outcome outcome_of(enum rc rc)

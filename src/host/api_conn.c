@@ -50,6 +50,7 @@ bool conn_take_back(struct inboxd_call *call)
 	if (h->raw.lent == NULL)
 		return true;
 	h->raw.lent = NULL;
+	parameters_doubt_types(h);
 	if (db_raw_end(h->db, &err) != RC_OK) {
 		(void)queue_fail_call(call, &err);
 		return false;

@@ -61,8 +61,13 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 		return lend_body(call);
 	enum source_result result =
 		source_get(&s->source, message_to_read(call), SOURCE_AS_VALUE, scratch(call), &err);
-	if (result != SOURCE_UNUSABLE)
-		return result == SOURCE_PRESENT ? copy_scratch(call) : inboxd_null();
+	if (result != SOURCE_UNUSABLE) {
+		const struct inboxd_value value =
+			result == SOURCE_PRESENT ? copy_scratch(call) : inboxd_null();
+		if (value.size != 0 && value.data[0] == '\\' && strstr(source, "json:") == NULL)
+			call_note_bytes(call, value);
+		return value;
+	}
 	call->item->is_too_large =
 		sm->body.state == BODY_TOO_LARGE && source_has(&s->source, SOURCE_NEEDS_BODY);
 	return refuse(call, source, err.text);
@@ -81,8 +86,10 @@ struct inboxd_value lend_body_label(struct inboxd_call *call, const char *name)
 
 struct inboxd_value lend_body(struct inboxd_call *call)
 {
-	if (call_has_message(call) && call->body.data == NULL)
+	if (call_has_message(call) && call->body.data == NULL) {
 		call->body = call_copy(call, bytes_or_empty(call->item->message->message->body));
+		call_note_bytes(call, call->body);
+	}
 	return call->body;
 }
 

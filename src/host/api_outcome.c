@@ -23,6 +23,7 @@ static int32_t mark_own(struct inboxd_call *call, enum host_outcome outcome, con
 	call->is_marked_late |= !call->is_own_mark && call->host->calls.whole.statements != 0 &&
 		call->host->plugin->handler->abi_minor >= ABI_MINOR_STRICT;
 	call->is_own_mark = true;
+	host_note_failure(call->host);
 	return outcome;
 }
 
@@ -88,8 +89,7 @@ int32_t lend_again(struct inboxd_call *call)
 
 int32_t lend_is_failed(struct inboxd_call *call)
 {
-	const struct failure *f = &call->host->queue.failure;
-	return call->mark != HOST_DONE || (f->is_set && (f->is_final || f->index == call->index));
+	return call_has_failed(call);
 }
 
 void lend_end_batch(struct inboxd_call *call)

@@ -4,20 +4,9 @@
 
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "host/tree.h"
 
 /* ---- statements ------------------------------------------------------------------------------ */
-
-/* Refuses a statement before it is sent.  It counts as failed, so that a handler that did not
- * notice cannot commit without it. */
-__attribute__((format(printf, 2, 3))) static int32_t refuse(
-	struct inboxd_call *call, const char *fmt, ...)
-{
-	struct err err;
-	char text[sizeof err.text];
-	FORMAT_ARGUMENTS(text, fmt);
-	(void)err_set(&err, RC_REJECT, "%s", text);
-	return queue_fail_call(call, &err);
-}
 
 /* Returns whether the handler may use the session now, and takes the raw connection back. */
 static bool may_queue(struct inboxd_call *call, const char *what)
@@ -27,14 +16,14 @@ static bool may_queue(struct inboxd_call *call, const char *what)
 		return false;
 	if (h->entry.kind != ENTRY_HANDLE && h->entry.kind != ENTRY_BATCH &&
 		(!is_outside_transaction(h) || h->db == NULL)) {
-		(void)refuse(call, "%s needs the database, which %s not have", what,
+		(void)queue_refuse(call, "%s needs the database, which %s not have", what,
 			h->entry.kind == ENTRY_CALL || h->entry.kind == ENTRY_IDLE
 				? "a call with `concurrency` does"
 				: "check, after_commit and close do");
 		return false;
 	}
 	if (h->sql.copying != NULL) {
-		(void)refuse(call, "%s between copy_begin and copy_end", what);
+		(void)queue_refuse(call, "%s between copy_begin and copy_end", what);
 		return false;
 	}
 	return conn_take_back(call) && !h->raw.has_left_transaction;
@@ -50,40 +39,15 @@ static bool may_execute(struct inboxd_call *call, const char *what)
 	return true;
 }
 
-/* Converts parameters for libpq, which reads text up to the first NUL.  A value with a NUL inside
- * is refused, and an unterminated value is copied.  Values of lend_bytea are sent as binary. */
-static int32_t bind_parameters(struct inboxd_call *call, uint32_t n,
-	const struct inboxd_value *args, struct db_value ret[DB_PARAMETERS_MAX])
-{
-	struct host *h = call->host;
-	if (n > DB_PARAMETERS_MAX)
-		return refuse(call, "a statement has at most %d parameters, not %u",
-			DB_PARAMETERS_MAX, n);
-	for (uint32_t i = 0; i < n; i++) {
-		struct bytes b = bytes_of(args[i].data, args[i].size);
-		bool is_binary = arena_has(&h->entry.bytes, b);
-		if (!is_binary && b.data != NULL && memchr(b.data, '\0', b.size) != NULL)
-			return refuse(call,
-				"parameter $%u has a NUL inside, which text cannot hold (bytes for "
-				"a bytea go through the function bytea)",
-				i + 1);
-		if (!is_binary && !arena_has(&h->entry.arena, b))
-			b = arena_copy(&h->entry.arena, b);
-		ret[i] = (struct db_value){.data = b.data, .size = b.size, .binary = is_binary};
-	}
-	return INBOXD_DONE;
-}
-
-/* Checks, binds and queues a statement.  *ret receives the parsed statement. */
-static int32_t queue_statement(struct inboxd_call *call, bool has_result, const char *sql,
-	uint32_t n, const struct inboxd_value *args, struct statement *ret)
+/* Returns INBOXD_DONE if the statement may be sent, and the cache's entry for it. */
+static int32_t check_statement(struct inboxd_call *call, const char *function, const char *sql,
+	const struct arguments *a, struct cached_text **ret)
 {
 	struct host *h = call->host;
 	struct err err;
-	const char *function = has_result ? "exec" : "queue";
 	if (!may_queue(call, function))
 		return INBOXD_REJECT;
-	if (sql == NULL || (args == NULL && n != 0))
+	if (sql == NULL || (a->texts == NULL && a->values == NULL && a->n != 0))
 		return call_misuse(call, "%s: %s is NULL", function, sql == NULL ? "sql" : "args");
 	/* Buffered rows are sent first, because a full cache is about to drop their statement. */
 	if (cache_is_full(&h->cache)) {
@@ -91,18 +55,21 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 			return INBOXD_REJECT;
 		join_buffer_send(h, call->index);
 	}
-	struct cached_text *cached = cache_statement(h, sql);
-	*ret = cached->statement;
-	if (ret->error != NULL)
-		return refuse(call, "%s (\"%.40s\")", ret->error, sql);
-	if (ret->parameters != n && ret->parameters >= 0 && n <= DB_PARAMETERS_MAX)
+	struct cached_text *cached = *ret = cache_statement(h, sql);
+	const struct statement *s = &cached->statement;
+	if (s->error != NULL)
+		return queue_refuse(call, "%s (\"%.40s\")", s->error, sql);
+	if (a->n > DB_PARAMETERS_MAX)
+		return queue_refuse(call, "a statement has at most %d parameters, not %u",
+			DB_PARAMETERS_MAX, a->n);
+	if (s->parameters != a->n && s->parameters >= 0)
 		return call_misuse(call,
 			"%s: the statement has %lld parameters, but gets %u (\"%.40s\")", function,
-			(long long)ret->parameters, n, sql);
-	if (!savepoints_allow(&h->sql.savepoints, ret))
-		return refuse(call, "there is no savepoint \"%s\" of this message", ret->name);
+			(long long)s->parameters, a->n, sql);
+	if (!savepoints_allow(&h->sql.savepoints, s))
+		return queue_refuse(call, "there is no savepoint \"%s\" of this message", s->name);
 	/* The server has not seen a refused statement, which a later savepoint must not undo. */
-	if (ret->verb == SQL_VERB_SAVEPOINT && h->queue.failure.is_set &&
+	if (s->verb == SQL_VERB_SAVEPOINT && h->queue.failure.is_set &&
 		db_tx_state(h->db) == DB_TX_OPEN)
 		return outcome_of(h->queue.failure.err.rc);
 	if (cached->catching != DB_CATCHES_NOTHING &&
@@ -112,72 +79,162 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 		queue_note_failure(h, call->index, &err, true);
 		return queue_fail_call(call, &err);
 	}
+	return INBOXD_DONE;
+}
+
+/* Holds a statement on its way to the server. */
+struct sending {
+	struct cached_text *cached;
+	const struct arguments *arguments;
+	bool has_result;
+	bool needs_types; /* Some values are filled in only when their types are known. */
 	struct db_value values[DB_PARAMETERS_MAX];
-	if (bind_parameters(call, n, args, values) != INBOXD_DONE)
-		return INBOXD_REJECT;
-	call->statements++;
-	if (!cached->is_noted && time_use_matters(h)) {
-		time_use_note(h, sql);
-		cached->is_noted = true;
+};
+
+/* Keeps the row of an INSERT for a joined statement, if that is possible. */
+static int32_t try_to_join(struct inboxd_call *call, struct sending *s, bool *ret_is_kept)
+{
+	const struct join_row row = {
+		call->index, s->arguments->n, s->values, .is_converted = s->needs_types};
+	if (s->needs_types) {
+		const struct buf *types = join_buffer_types(call, s->cached);
+		struct err refusal;
+		if (types == NULL)
+			return INBOXD_DONE;
+		const int32_t result =
+			parameters_convert(call, s->arguments, types, s->values, &refusal);
+		if (result != INBOXD_DONE || refusal.rc != RC_OK) /* These types may be outdated. */
+			return result;
 	}
-	if (!has_result && join_buffer_add(call, cached, n, values))
-		return INBOXD_DONE;
+	*ret_is_kept = join_buffer_add(call, s->cached, row);
+	return INBOXD_DONE;
+}
+
+/* The server's answer about the types is its first answer about the statement.  So an error counts
+ * as that of the statement. */
+static int32_t convert_values(struct inboxd_call *call, struct sending *s)
+{
+	struct host *h = call->host;
+	const bool had_failed = h->queue.failure.is_set;
+	const struct buf *types;
+	struct err refusal;
+	int32_t result = parameters_types(call, s->cached, &types);
+	if (result == INBOXD_DONE)
+		result = parameters_convert(call, s->arguments, types, s->values, &refusal);
+	if (result == INBOXD_DONE)
+		return refusal.rc == RC_OK ? INBOXD_DONE : call_refuse_value(call, &refusal);
+	if (had_failed || h->queue.failure.is_final)
+		return result;
+	h->queue.failure.is_final = !s->has_result;
+	if (h->hooks.trace != NULL)
+		h->hooks.trace(h->hooks.trace_arg, s->cached->text, 0, NULL);
+	queue_trace_result(h, NULL, &h->queue.failure.err);
+	return result;
+}
+
+static int32_t send_statement(struct inboxd_call *call, struct sending *s)
+{
+	struct host *h = call->host;
+	struct cached_text *cached = s->cached;
+	struct err err;
 	if (sharing_exclude(call))
 		return INBOXD_REJECT;
 	join_buffer_send(h, call->index);
 	const bool is_only_insert = join_buffer_is_only_insert(call, cached);
 	session_switch_to(call);
+	const int32_t result = s->needs_types ? convert_values(call, s) : INBOXD_DONE;
+	if (result != INBOXD_DONE)
+		return result;
 	h->use.only_insert = is_only_insert ? cached : NULL;
 	h->use.has_used_sequences = cached->joined.uses_sequences;
-	h->use.is_dirty = h->use.is_dirty || ret->leaves_state;
+	h->use.is_dirty = h->use.is_dirty || cached->statement.leaves_state;
+	if (!cached->statement.is_write)
+		parameters_doubt_types(h);
 	if (h->hooks.trace != NULL)
-		h->hooks.trace(h->hooks.trace_arg, sql, n, values);
-	if (db_queue_handlers(h->db, sql, n, values, &err) != RC_OK)
+		h->hooks.trace(h->hooks.trace_arg, cached->text, s->arguments->n, s->values);
+	if (db_queue_handlers(h->db, cached->text, s->arguments->n, s->values, &err) != RC_OK)
 		return queue_fail_call(call, &err);
-	if (!has_result)
-		queue_note_text(h, sql);
+	if (!s->has_result)
+		queue_note_text(h, cached->text);
 	return INBOXD_DONE;
 }
 
-int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
-	const struct inboxd_value *args, struct inboxd_rows **rows)
+/* Checks, binds and queues a statement.  *ret receives the parsed statement. */
+static int32_t queue_statement(struct inboxd_call *call, bool has_result, const char *sql,
+	const struct arguments *a, const struct statement **ret)
+{
+	struct host *h = call->host;
+	struct sending s; /* It is large, and so not cleared. */
+	bool is_kept = false;
+	s.arguments = a;
+	s.has_result = has_result;
+	int32_t result = check_statement(call, has_result ? "exec" : "queue", sql, a, &s.cached);
+	if (result == INBOXD_DONE)
+		result = parameters_bind(call, a, s.values, &s.needs_types);
+	if (result != INBOXD_DONE)
+		return result;
+	*ret = &s.cached->statement;
+	call->statements++;
+	if (!s.cached->is_noted && time_use_matters(h)) {
+		time_use_note(h, sql);
+		s.cached->is_noted = true;
+	}
+	if (!has_result)
+		result = try_to_join(call, &s, &is_kept);
+	return result != INBOXD_DONE || is_kept ? result : send_statement(call, &s);
+}
+
+int32_t sql_exec(struct inboxd_call *call, const char *sql, const struct arguments *a,
+	struct inboxd_rows **ret)
 {
 	struct host *h = call->host;
 	AUTO(result) struct db_result *result = NULL;
-	struct statement statement = {0};
+	const struct statement *statement = NULL;
 	h->queue.text = sql;
-	int32_t done = queue_statement(call, true, sql, n, args, &statement);
+	int32_t done = queue_statement(call, true, sql, a, &statement);
 	if (done == INBOXD_DONE)
 		done = queue_run(call, &result);
 	h->queue.text = NULL;
 	if (done != INBOXD_DONE)
 		return done;
-	savepoints_note(&h->sql.savepoints, &statement);
-	if (statement.verb == SQL_VERB_ROLLBACK_TO)
+	savepoints_note(&h->sql.savepoints, statement);
+	if (statement->verb == SQL_VERB_ROLLBACK_TO)
 		queue_undo_failure(h);
-	if (rows != NULL) {
-		*rows = arena_alloc(&h->entry.arena, sizeof **rows);
-		**rows = (struct inboxd_rows){.result = result, .next = h->sql.rows, .call = call};
-		h->sql.rows = *rows;
+	if (ret != NULL) {
+		*ret = arena_alloc(&h->entry.arena, sizeof **ret);
+		**ret = (struct inboxd_rows){.result = result, .next = h->sql.rows, .call = call};
+		h->sql.rows = *ret;
 		result = NULL;
 	}
 	return INBOXD_DONE;
 }
 
-int32_t lend_queue(
-	struct inboxd_call *call, const char *sql, uint32_t n, const struct inboxd_value *args)
+int32_t sql_queue(struct inboxd_call *call, const char *sql, const struct arguments *a)
 {
-	struct statement statement = {0};
+	const struct statement *statement = NULL;
 	if (is_outside_transaction(call->host))
-		return refuse(call, "queue needs a transaction, which open and idle do not have");
+		return queue_refuse(
+			call, "queue needs a transaction, which open and idle do not have");
 	call->host->queue.text = sql;
-	int32_t queued = queue_statement(call, false, sql, n, args, &statement);
+	int32_t queued = queue_statement(call, false, sql, a, &statement);
 	call->host->queue.text = NULL;
 	if (queued == INBOXD_DONE) {
-		savepoints_note(&call->host->sql.savepoints, &statement);
+		savepoints_note(&call->host->sql.savepoints, statement);
 		queue_note_owner(call->host, call->index);
 	}
 	return queued;
+}
+
+int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
+	const struct inboxd_value *args, struct inboxd_rows **rows)
+{
+	return sql_exec(call, sql, &(struct arguments){n, args}, rows);
+}
+
+int32_t lend_queue(
+	struct inboxd_call *call, const char *sql, uint32_t n, const struct inboxd_value *args)
+{
+	return sql_queue(call, sql, &(struct arguments){n, args});
 }
 
 int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char *routing_key,
@@ -185,9 +242,10 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 {
 	struct host *h = call->host;
 	if (!call_has_message(call))
-		return refuse(call, "publish needs a message; in handle_batch use batch_item");
+		return queue_refuse(
+			call, "publish needs a message; in handle_batch use batch_item");
 	if (!h->consumer->outbox)
-		return refuse(call,
+		return queue_refuse(call,
 			"the handler publishes messages: set `outbox: true` for its consumer");
 	if (!may_queue(call, "publish"))
 		return INBOXD_REJECT;
@@ -216,7 +274,8 @@ static int32_t call_timeout_function(struct inboxd_call *call, const char *funct
 	struct host *h = call->host;
 	struct inboxd_rows *rows = NULL;
 	if (!call_has_message(call))
-		return refuse(call, "a timeout needs a message; in handle_batch use batch_item");
+		return queue_refuse(
+			call, "a timeout needs a message; in handle_batch use batch_item");
 	if (!may_execute(call, "a timeout"))
 		return INBOXD_REJECT;
 	const char *sql =
@@ -235,7 +294,7 @@ int32_t lend_set_timeout(struct inboxd_call *call, struct inboxd_value name, uin
 {
 	struct host *h = call->host;
 	if (!h->consumer->outbox)
-		return refuse(
+		return queue_refuse(
 			call, "the handler sets timeouts: set `outbox: true` for its consumer");
 	const char *delay =
 		arena_printf(&h->entry.arena, "%llu milliseconds", (unsigned long long)delay_ms);
@@ -325,8 +384,9 @@ struct inboxd_value lend_bytea(struct inboxd_call *call, struct inboxd_value byt
 		(memchr(b.data, '\\', b.size) == NULL && memchr(b.data, '\0', b.size) == NULL &&
 			utf8_is_valid(b)))
 		return bytes;
-	b = arena_copy(&call->host->entry.bytes, b);
-	return (struct inboxd_value){.data = (const char *)b.data, .size = b.size};
+	bytes = value_of_bytes(arena_copy(&call->host->entry.bytes, b));
+	call_note_bytes(call, bytes);
+	return bytes;
 }
 
 /* ---- COPY ------------------------------------------------------------------------------------ */
@@ -344,11 +404,12 @@ int32_t lend_copy_begin(struct inboxd_call *call, const char *sql)
 	struct host *h = call->host;
 	struct err err;
 	if (is_outside_transaction(h))
-		return refuse(call, "COPY needs a transaction, which open and idle do not have");
+		return queue_refuse(
+			call, "COPY needs a transaction, which open and idle do not have");
 	if (!may_execute(call, "copy_begin"))
 		return INBOXD_REJECT;
 	if (statement_parse(sql).verb != SQL_VERB_COPY)
-		return refuse(call, "copy_begin is for COPY ... FROM STDIN only");
+		return queue_refuse(call, "copy_begin is for COPY ... FROM STDIN only");
 	int32_t settled = queue_run(call, NULL);
 	if (settled != INBOXD_DONE)
 		return settled;
@@ -370,7 +431,7 @@ int32_t lend_copy_data(struct inboxd_call *call, const char *data, size_t size)
 {
 	struct err err;
 	if (call->host->sql.copying == NULL)
-		return refuse(call, "copy_data without copy_begin");
+		return queue_refuse(call, "copy_data without copy_begin");
 	return db_copy_data(call->host->db, bytes_of(data, size), &err) == RC_OK
 		? INBOXD_DONE
 		: queue_fail_call(call, &err);
@@ -381,7 +442,7 @@ int32_t lend_copy_end(struct inboxd_call *call)
 	struct host *h = call->host;
 	struct err err;
 	if (h->sql.copying == NULL)
-		return refuse(call, "copy_end without copy_begin");
+		return queue_refuse(call, "copy_end without copy_begin");
 	h->sql.copying = NULL;
 	bool is_good = db_copy_end(h->db, &err) == RC_OK;
 	queue_trace_result(h, NULL, is_good ? NULL : &err);

@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-/* Gives JSON, rows and options to plugins as trees, and says where a tree is not as expected. */
+/* Gives JSON, headers, rows and options to plugins as trees. */
 #include "host/internal.h"
 
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/yaml.h"
-#include "host/tree.h"
+#include "host/column.h"
 
 #include <inttypes.h>
 
-enum { BYTES_FOR_A_NODE = 256, NAMES_SHOWN = 20 };
-enum { OID_BOOL = 16, OID_BYTEA = 17 };
+enum { BYTES_FOR_A_NODE = 256, MOST_HEADER_DEPTH = 64 };
 
-static const struct inboxd_tree no_tree;
+const struct inboxd_tree tree_of_failure, tree_of_no_row = {.name = {"", 0}};
 
 static const struct inboxd_tree *remember(
 	struct host *h, const struct inboxd_tree *tree, enum tree_origin origin)
@@ -22,14 +21,9 @@ static const struct inboxd_tree *remember(
 	return tree;
 }
 
-/* The statement's error comes first, because its empty result may have misled the plugin. */
-static void refuse(struct inboxd_call *call, const struct err *why)
+static size_t most_nodes(const struct host *h)
 {
-	if (!lend_is_failed(call))
-		call_refuse_read(call, why);
-	else if (call->later_refusal == NULL)
-		call->later_refusal = memcpy(
-			arena_alloc(&call->host->entry.arena, sizeof *why), why, sizeof *why);
+	return h->consumer->memory_max / BYTES_FOR_A_NODE;
 }
 
 /* ---- JSON ------------------------------------------------------------------------------------ */
@@ -38,7 +32,7 @@ static const struct inboxd_tree *parse(
 	struct inboxd_call *call, struct bytes text, enum tree_origin origin)
 {
 	struct host *h = call->host;
-	const size_t most = h->consumer->memory_max / BYTES_FOR_A_NODE;
+	const size_t most = most_nodes(h);
 	const char *what = origin == TREE_OF_BODY ? "the body" : "a text";
 	size_t room = most - h->entry.n_nodes;
 	const struct inboxd_tree *tree =
@@ -54,10 +48,11 @@ static const struct inboxd_tree *parse(
 	else
 		(void)err_set(&why, RC_REJECT,
 			"%s has more than %zu JSON values: raise worker.memory_max", what, most);
-	refuse(call, &why);
-	if (call->later_refusal == NULL && origin == TREE_OF_TEXT)
-		call_attach_backtrace(call);
-	return &no_tree;
+	if (origin == TREE_OF_BODY) /* No line of the plugin is to blame. */
+		call_refuse_finally(call, "%s", why.text);
+	else
+		(void)call_refuse_value(call, &why);
+	return &tree_of_failure;
 }
 
 const struct inboxd_tree *lend_json_tree(struct inboxd_call *call, struct inboxd_value text)
@@ -73,37 +68,87 @@ const struct inboxd_tree *lend_json_tree(struct inboxd_call *call, struct inboxd
 		return call->tree;
 	if (!call_has_message(call)) {
 		(void)call_misuse(call, "there is no body here; in handle_batch use batch_item");
-		return &no_tree;
+		return &tree_of_failure;
 	}
 	if (source_body(&source_of_decoded_body, sm, &body, &err) == SOURCE_PRESENT)
 		return call->tree = parse(call, body, TREE_OF_BODY);
 	call->item->is_too_large = sm->body.state == BODY_TOO_LARGE;
 	call_refuse_finally(call, "%s", err.text);
-	return &no_tree;
+	return &tree_of_failure;
+}
+
+/* ---- headers --------------------------------------------------------------------------------- */
+
+static void fill_field(
+	struct arena *memory, struct inboxd_tree *to, const struct field *f, int depth);
+
+/* A table or array that is malformed, or nested too deeply, is invalid. */
+static void fill_fields(struct arena *memory, struct inboxd_tree *to, struct bytes content,
+	bool is_array, int depth)
+{
+	struct reader r = reader_of(content);
+	struct field f;
+	uint32_t n = 0;
+	while (field_next(&r, is_array, &f))
+		n++;
+	to->kind = INBOXD_IS_INVALID;
+	if (r.bad || depth == MOST_HEADER_DEPTH)
+		return;
+	struct inboxd_tree *items = tree_new_items(memory, n, NULL);
+	r = reader_of(content);
+	for (uint32_t i = 0; field_next(&r, is_array, &f); i++) {
+		items[i] = (struct inboxd_tree){0};
+		if (!is_array)
+			items[i].name = value_of_bytes(arena_copy(memory, bytes_or_empty(f.name)));
+		fill_field(memory, &items[i], &f, depth + 1);
+	}
+	to->items = items;
+	to->count = n;
+	to->kind = is_array ? INBOXD_IS_ARRAY : INBOXD_IS_OBJECT;
+}
+
+static void fill_field(
+	struct arena *memory, struct inboxd_tree *to, const struct field *f, int depth)
+{
+	AUTO(buf) struct buf text = {0};
+	if (f->kind == FIELD_ARRAY || f->kind == FIELD_TABLE)
+		fill_fields(memory, to, f->content, f->kind == FIELD_ARRAY, depth);
+	if (!field_text(f, &text))
+		return;
+	to->text = value_of_bytes(arena_copy(memory, bytes_or_empty(buf_bytes(&text))));
+	if (f->kind == FIELD_STRING || f->kind == FIELD_BYTES)
+		to->kind = f->kind == FIELD_STRING && utf8_is_valid(f->content) ? INBOXD_IS_STRING
+										: INBOXD_IS_BYTES;
+	else
+		to->kind = f->kind == FIELD_BOOL ? INBOXD_IS_BOOL : INBOXD_IS_NUMBER;
+}
+
+const struct inboxd_tree *lend_header_tree(struct inboxd_call *call)
+{
+	struct arena *memory = &call->host->entry.arena;
+	if (call->header_tree != NULL)
+		return call->header_tree;
+	if (!call_has_message(call)) {
+		(void)call_misuse(
+			call, "there are no headers here; in handle_batch use batch_item");
+		return &tree_of_failure;
+	}
+	struct inboxd_tree *all = arena_zalloc(memory, sizeof *all);
+	fill_fields(memory, all, call->item->message->props.value[PROP_HEADERS], false, 0);
+	return call->header_tree = remember(call->host, all, TREE_OF_HEADERS);
 }
 
 /* ---- rows ------------------------------------------------------------------------------------ */
 
-static uint32_t kind_of_type(uint32_t oid)
-{
-	/* These are int8, int2, int4, oid, float4, float8 and numeric. */
-	static const uint32_t numbers[] = {20, 21, 23, 26, 700, 701, 1700};
-	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++)
-		if (oid == numbers[i])
-			return INBOXD_IS_NUMBER;
-	return oid == OID_BOOL     ? INBOXD_IS_BOOL
-		: oid == OID_BYTEA ? INBOXD_IS_BYTES
-				   : INBOXD_IS_STRING;
-}
-
 /* Columns with the same name lose it, so that a plugin cannot read the wrong one. */
-static struct inboxd_tree *describe_columns(struct arena *memory, const struct db_result *result)
+static struct inboxd_tree *describe_columns(
+	struct arena *memory, const struct db_result *result, const struct db_type **types)
 {
 	const size_t n = db_result_columns(result);
-	struct inboxd_tree *columns = arena_zalloc(memory, n * sizeof *columns);
+	struct inboxd_tree *columns = arena_alloc(memory, n * sizeof *columns);
 	for (size_t i = 0; i < n; i++) {
+		columns[i] = column_blank(memory, types[i]);
 		columns[i].name = inboxd_text(db_result_name(result, i));
-		columns[i].kind = kind_of_type(db_result_type(result, i));
 		for (size_t k = 0; k < i; k++)
 			if (strcmp(db_result_name(result, k), db_result_name(result, i)) == 0)
 				columns[i].name = columns[k].name = inboxd_text("");
@@ -111,44 +156,59 @@ static struct inboxd_tree *describe_columns(struct arena *memory, const struct d
 	return columns;
 }
 
-static void fill_column(struct arena *memory, struct inboxd_tree *column, struct bytes v)
-{
-	column->text = (struct inboxd_value){(const char *)v.data, v.size};
-	if (v.data == NULL) {
-		column->kind = INBOXD_IS_NULL;
-	} else if (column->kind == INBOXD_IS_BOOL) {
-		column->text = inboxd_text(v.data[0] == 't' ? "true" : "false");
-	} else if (column->kind == INBOXD_IS_BYTES &&
-		(v.size < 2 || memcmp(v.data, "\\x", 2) != 0)) {
-		column->kind =
-			INBOXD_IS_STRING; /* The handler has asked for another bytea_output. */
-	} else if (column->kind == INBOXD_IS_BYTES) {
-		const size_t n = v.size / 2 - 1;
-		char *bytes = arena_zalloc(memory, n + 1);
-		for (size_t i = 0; i < n; i++)
-			bytes[i] = (char)(hex_value(v.data[2 * i + 2]) * 16 +
-				hex_value(v.data[2 * i + 3]));
-		column->text = (struct inboxd_value){bytes, n};
-	}
-}
-
-const struct inboxd_tree *lend_rows_tree(struct inboxd_call *call, const struct inboxd_rows *rows)
+const struct inboxd_tree *trees_of_rows(
+	struct inboxd_call *call, const struct inboxd_rows *rows, const struct db_type **types)
 {
 	struct arena *memory = &call->host->entry.arena;
 	const uint32_t n = lend_rows_count(rows), width = lend_rows_columns(rows);
-	struct inboxd_tree *all = arena_zalloc(memory, (1 + (size_t)n) * sizeof *all);
-	const struct inboxd_tree *columns = n != 0 ? describe_columns(memory, rows->result) : NULL;
-	all[0] = (struct inboxd_tree){.items = all + 1, .count = n, .kind = INBOXD_IS_ARRAY};
+	struct inboxd_tree *all = arena_alloc(memory, sizeof *all);
+	struct inboxd_tree *records = tree_new_items(memory, n, NULL);
+	const struct inboxd_tree *columns =
+		n != 0 ? describe_columns(memory, rows->result, types) : NULL;
+	*all = (struct inboxd_tree){.items = records, .count = n, .kind = INBOXD_IS_ARRAY};
 	for (uint32_t i = 0; i < n; i++) {
-		struct inboxd_tree *row = arena_alloc(memory, width * sizeof *row);
+		struct inboxd_tree *row = tree_new_items(memory, width, NULL);
 		for (uint32_t k = 0; k < width; k++) {
 			row[k] = columns[k];
-			fill_column(memory, &row[k], db_result_value(rows->result, i, k));
+			column_fill(memory, &row[k], db_result_value(rows->result, i, k));
 		}
-		all[1 + i] = (struct inboxd_tree){
+		records[i] = (struct inboxd_tree){
 			.items = row, .count = width, .kind = INBOXD_IS_RECORD};
 	}
 	return remember(call->host, all, TREE_OF_ROWS);
+}
+
+/* Handlers of ABI 1.11 get a string for each column that is not a number, a bool or bytes. */
+const struct inboxd_tree *lend_rows_tree(struct inboxd_call *call, const struct inboxd_rows *rows)
+{
+	static const struct db_type string = {DB_FORM_TEXT};
+	const uint32_t width = lend_rows_columns(rows);
+	const struct db_type **types =
+		arena_alloc(&call->host->entry.arena, width * sizeof(void *));
+	for (uint32_t i = 0; i < width; i++) {
+		const struct db_type *type = db_type_find(NULL, db_result_type(rows->result, i));
+		types[i] = type != NULL && type->form != DB_FORM_JSON ? type : &string;
+	}
+	return trees_of_rows(call, rows, types);
+}
+
+bool trees_open_column(struct inboxd_call *call, const struct inboxd_tree *node)
+{
+	struct host *h = call->host;
+	struct err why;
+	if (!column_is_closed(node))
+		return true;
+	size_t room = most_nodes(h) - h->entry.n_nodes;
+	if (column_open(&h->entry.arena, UNCONST(node), &room)) {
+		h->entry.n_nodes = most_nodes(h) - room;
+		return true;
+	}
+	(void)err_set(&why, RC_REJECT,
+		"a column is nested too deeply, or has more than %zu values: raise "
+		"worker.memory_max",
+		most_nodes(h));
+	(void)call_refuse_value(call, &why);
+	return false;
 }
 
 /* ---- options --------------------------------------------------------------------------------- */
@@ -161,10 +221,10 @@ static void fill_record(struct arena *memory, struct inboxd_tree *to,
 {
 	while (options != NULL && options[to->count].name != NULL)
 		to->count++;
-	struct inboxd_tree *items = arena_zalloc(memory, to->count * sizeof *items);
+	struct inboxd_tree *items = tree_new_items(memory, to->count, NULL);
 	for (uint32_t i = 0; options != NULL && i < to->count; i++) {
 		const struct inboxd_option *o = &options[i];
-		items[i].name = inboxd_text(o->name);
+		items[i] = (struct inboxd_tree){.name = inboxd_text(o->name)};
 		fill_option(memory, &items[i], o, o->flags, yaml_find(map, o->name));
 	}
 	to->items = items;
@@ -192,14 +252,17 @@ static void fill_option(struct arena *memory, struct inboxd_tree *to, const stru
 	if ((flags & (INBOXD_LIST | INBOXD_MAP)) != 0) {
 		const bool is_map = (flags & INBOXD_MAP) != 0;
 		const size_t n = node != NULL ? node->n : 0;
-		struct inboxd_tree *items = arena_zalloc(memory, n * sizeof *items);
+		struct inboxd_tree *items = tree_new_items(memory, n, NULL);
 		for (size_t i = 0; i < n; i++) {
-			items[i].name = inboxd_text(is_map ? node->keys[i]->text : NULL);
+			items[i] = (struct inboxd_tree){
+				.name = inboxd_text(is_map ? node->keys[i]->text : NULL)};
 			fill_option(memory, &items[i], o, 0, node->items[i]);
 		}
 		to->items = items;
 		to->count = (uint32_t)n;
 		to->kind = is_map ? INBOXD_IS_OBJECT : INBOXD_IS_ARRAY;
+		if (is_map) /* An index that read makes would last for one callback only. */
+			tree_branch_of(to)->index = tree_index(to, memory);
 	} else if (o->type == INBOXD_OPTIONS && node != NULL) {
 		fill_record(memory, to, o->options, node);
 	} else if (node != NULL) {
@@ -213,105 +276,4 @@ const struct inboxd_tree *lend_option_tree(struct inboxd_call *call)
 	if (p->option_tree.kind != INBOXD_IS_RECORD)
 		fill_record(&p->memory, &p->option_tree, p->handler->options, p->route->options);
 	return &p->option_tree;
-}
-
-/* ---- what is not as expected ----------------------------------------------------------------- */
-
-/* Appends the way from `from` to the node, as a JSON pointer. */
-static bool add_path(
-	struct buf *out, const struct inboxd_tree *from, const struct inboxd_tree *node)
-{
-	const size_t before = out->size;
-	for (uint32_t i = 0; from != node && i < from->count; i++) {
-		const struct inboxd_tree *item = &from->items[i];
-		if (item != node && item->count == 0)
-			continue;
-		if (from->kind == INBOXD_IS_ARRAY)
-			buf_addf(out, "/%u", i);
-		else
-			buf_addf(out, "/%.100s", item->name.data);
-		if (add_path(out, item, node))
-			return true;
-		out->size = before;
-	}
-	return from == node;
-}
-
-/* The names in a JSON text may be personal data, so `logged` does not get them.  Returns whether
- * the node is in one of the trees. */
-static bool describe_place(const struct host *h, const struct inboxd_tree *node, struct buf *stored,
-	struct buf *logged)
-{
-	static const char *const origins[] = {[TREE_OF_BODY] = "the body",
-		[TREE_OF_TEXT] = "the JSON text",
-		[TREE_OF_ROWS] = "the result",
-		[TREE_OF_OPTIONS] = "the options"};
-	const struct tree_root *roots = (const void *)h->entry.roots.data;
-	const size_t n = h->entry.roots.size / sizeof *roots;
-	for (size_t i = 0; i <= n; i++) {
-		const struct tree_root root = i < n
-			? roots[i]
-			: (struct tree_root){&h->plugin->option_tree, TREE_OF_OPTIONS};
-		if (!add_path(stored, root.tree, node))
-			continue;
-		const bool is_inside = stored->size != 0;
-		buf_addf(stored, "%s%s", is_inside ? " of " : "", origins[root.origin]);
-		if (is_inside && root.origin <= TREE_OF_TEXT)
-			buf_addf(logged, "a value of %s", origins[root.origin]);
-		else
-			buf_add_str(logged, buf_str(stored));
-		return true;
-	}
-	buf_add_str(stored, "a missing value");
-	buf_add_str(logged, "a missing value");
-	return false;
-}
-
-static void describe_lack(struct buf *out, const struct inboxd_tree *node, const char *name)
-{
-	if (node->kind == INBOXD_IS_ARRAY) {
-		buf_addf(out, "has no element %.100s; its length is %u", name, node->count);
-		return;
-	}
-	buf_addf(out, "has no member \"%.100s\"", name);
-	for (uint32_t i = 0; node->kind == INBOXD_IS_RECORD && i < node->count && i < NAMES_SHOWN;
-		i++)
-		buf_addf(out, "%s%s", i == 0 ? ", only " : ", ",
-			node->items[i].name.size != 0 ? node->items[i].name.data
-						      : "(a repeated name)");
-}
-
-/* A failed statement has no rows, and a failed read gives a null without a name. */
-static bool is_left_by_failure(const struct inboxd_tree *node, bool is_in_a_tree)
-{
-	return node->name.data == NULL && node->text.data == NULL && node->count == 0 &&
-		(node->kind == INBOXD_IS_ARRAY || !is_in_a_tree);
-}
-
-void lend_unexpected(struct inboxd_call *call, const char *function, const struct inboxd_tree *node,
-	const char *name, const char *wanted)
-{
-	static const char *const kinds[] = {"null", "true or false", "a number", "a string",
-		"an array", "an object", "a record", "bytes", "not valid JSON"};
-	AUTO(buf) struct buf stored = {0}, logged = {0}, problem = {0};
-	const bool had_failed = lend_is_failed(call);
-	struct err why;
-	if (call->later_refusal != NULL || call->mark != HOST_DONE)
-		return;
-	const bool is_in_a_tree = describe_place(call->host, node, &stored, &logged);
-	if (had_failed && is_left_by_failure(node, is_in_a_tree))
-		return;
-	if (name != NULL)
-		describe_lack(&problem, node, name);
-	else
-		buf_addf(&problem, "is %s, not %s",
-			kinds[node->kind <= INBOXD_IS_INVALID ? node->kind : INBOXD_IS_INVALID],
-			wanted);
-	(void)err_set(&why, RC_REJECT, "%s: %s %s", function, buf_str(&logged), buf_str(&problem));
-	AUTO(free) char *whole =
-		xasprintf("%s: %s %s", function, buf_str(&stored), buf_str(&problem));
-	utf8_clean(bytes_str(whole), why.said, sizeof why.said);
-	refuse(call, &why);
-	if (!had_failed)
-		call_attach_backtrace(call);
 }

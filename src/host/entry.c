@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/utf8.h"
+#include "plugin/crash.h"
 
 #include <stdio.h>
 
@@ -222,6 +223,8 @@ static void clear_outcome(struct host_item *item)
 static void begin_transaction(struct host *h)
 {
 	h->raw.has_left_transaction = false;
+	h->described.epoch++;
+	db_types_expire(h->db);
 	buf_clear(&h->counts);
 	join_buffer_reset(&h->join);
 	publications_clear(&h->publications);
@@ -286,14 +289,15 @@ enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 	end_entry(h, call);
 	enum rc rc = decide_entry(call, err);
 	call->body = inboxd_null();
-	call->tree = NULL;
+	call->tree = call->header_tree = NULL;
 	call->later_refusal = NULL;
-	h->entry.roots.size = h->entry.n_nodes = 0;
+	h->entry.roots.size = h->entry.raw.size = h->entry.n_nodes = 0;
 	arena_clear(&h->entry.arena);
 	arena_clear(&h->entry.bytes);
 	if (h->hex.last != NULL)
 		arena_clear(&h->hex);
 	h->entry.kind = ENTRY_NONE;
+	crash_forget_failure();
 	return rc;
 }
 

@@ -107,6 +107,7 @@ void host_free(struct host *h)
 	buf_done(&h->sql.savepoints);
 	buf_done(&h->entry.scratch);
 	buf_done(&h->entry.roots);
+	buf_done(&h->entry.raw);
 	buf_done(&h->counts);
 	buf_done(&h->trace.text);
 	free(h->trace.stack);

@@ -7,6 +7,7 @@
 #define INBOXD_HOST_INTERNAL_H
 
 #include "base/arena.h"
+#include "db/types.h"
 #include "host/host.h"
 #include "host/join.h"
 #include "host/statement.h"
@@ -23,6 +24,7 @@ struct inboxd_call {
 	size_t index;                   /* among the items; their number for all but one message */
 	struct inboxd_value body;       /* in the arena, after the first use */
 	const struct inboxd_tree *tree; /* of the body, likewise */
+	const struct inboxd_tree *header_tree;
 	uint32_t reads;                 /* of sources and headers */
 	const struct source_message *indexed; /* in calls.results, after many reads */
 
@@ -36,7 +38,7 @@ struct inboxd_call {
 	size_t statements;      /* executed or queued for it */
 	uint32_t switches;      /* how often the session has passed to it */
 	uint32_t publications;
-	/* In the arena: a read that has failed behind a failed statement.  It fails the message if
+	/* In the arena: a call that was refused behind a failed statement.  It fails the message if
 	 * that statement is rolled back. */
 	const struct err *later_refusal;
 	bool is_marked_late; /* the batch had sent a statement before the handler marked it */
@@ -75,7 +77,7 @@ enum entry_kind {
 	ENTRY_CLOSE,
 };
 
-enum tree_origin { TREE_OF_BODY, TREE_OF_TEXT, TREE_OF_ROWS, TREE_OF_OPTIONS };
+enum tree_origin { TREE_OF_BODY, TREE_OF_HEADERS, TREE_OF_TEXT, TREE_OF_ROWS, TREE_OF_OPTIONS };
 struct tree_root {
 	const struct inboxd_tree *tree;
 	enum tree_origin origin;
@@ -91,7 +93,8 @@ struct entry {
 	struct arena bytes;           /* parameters that are sent as binary */
 	struct buf scratch;
 	struct buf roots;   /* struct tree_root for each tree that the handler got */
-	size_t n_nodes;     /* of its JSON trees */
+	struct buf raw;     /* See call_note_bytes. */
+	size_t n_nodes;     /* of its JSON trees, and inside of columns */
 	struct buf *errors; /* of options, in check and open; may be NULL */
 	size_t wrong_options;
 };
@@ -120,6 +123,19 @@ struct open_sql {
 	struct inboxd_rows *rows;
 	struct inboxd_call *copying; /* whose COPY is open; or NULL */
 	struct buf savepoints;       /* see statement.h */
+};
+
+/* The parameters of a statement: n texts, or n values that are converted by their types. */
+struct arguments {
+	uint32_t n;
+	const struct inboxd_value *texts;
+	const struct inboxd_tree *values;
+};
+
+/* Says how long the types of a statement hold: see parameters.c. */
+struct described {
+	uint64_t epoch;
+	bool may_have_settings; /* A statement of the session's present user may have made some. */
 };
 
 /* See api_conn.c. */
@@ -162,7 +178,9 @@ struct cached_text {
 	bool is_insert;
 	bool is_noted; /* time_use_note has had it. */
 	enum db_catching catching;
-	struct buf types; /* uint32_t for each parameter, as `prepare` has found them */
+	struct buf types;     /* uint32_t for each parameter, as `prepare` has found them */
+	struct buf described; /* The same, as parameters_types has found them in this epoch. */
+	uint64_t described_in;
 	struct joined joined;
 	uint64_t credit_until_ms; /* see is_frequent */
 };
@@ -249,8 +267,8 @@ struct time_use {
 /* A handler with its options.  Several routes may have the same. */
 struct plugin {
 	const struct inboxd_handler *handler;
-	const struct inboxd_host *table;     /* what its entries get */
-	const struct config_route *route;    /* the first that has it */
+	const struct inboxd_host *table;  /* what its entries get */
+	const struct config_route *route; /* the first that has it */
 	struct handler_traits traits;
 	struct first_abi first;
 	struct handler_data data;
@@ -293,6 +311,7 @@ struct host {
 	struct transactions transactions;
 	struct pending_hold hold;
 	struct open_sql sql;
+	struct described described;
 	struct raw_conn raw;
 	struct join_buffer join;
 	struct publications publications;
@@ -310,6 +329,12 @@ struct host {
 static inline bool call_has_message(const struct inboxd_call *call)
 {
 	return call->item != &call->host->calls.no_item;
+}
+
+static inline bool call_has_failed(const struct inboxd_call *call)
+{
+	const struct failure *f = &call->host->queue.failure;
+	return call->mark != HOST_DONE || (f->is_set && (f->is_final || f->index == call->index));
 }
 
 static inline void choose_route(struct host *h, const struct config_route *route)
@@ -403,7 +428,8 @@ void first_abi_adapt(struct host *h);
 	X(is_batched) X(short_wait) X(raised) X(failed_in) X(open_session) X(spare_breaker) \
 	X(set_timeout) X(cancel_timeout) \
 	X(alloc) X(json_tree) X(rows_tree) X(option_tree) X(unexpected) X(misuse) X(sqlstate) \
-	X(count) X(backtrace) X(blame_handler)
+	X(count) X(backtrace) X(blame_handler) \
+	X(header_tree) X(read) X(execute) X(json_text) X(publish_value) X(set_result_value)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)
@@ -419,6 +445,20 @@ void host_check_protection(struct inboxd_call *call);
 /* set_result, with this limit in place of max_result_bytes. */
 int32_t call_set_result(struct inboxd_call *call, struct inboxd_value result,
 	const char *content_type, uint64_t max_bytes);
+
+/* These do the work of exec and queue. */
+int32_t sql_exec(struct inboxd_call *call, const char *sql, const struct arguments *a,
+	struct inboxd_rows **ret);
+int32_t sql_queue(struct inboxd_call *call, const char *sql, const struct arguments *a);
+
+/* Does the work of rows_tree, with a type for each column. */
+const struct inboxd_tree *trees_of_rows(
+	struct inboxd_call *call, const struct inboxd_rows *rows, const struct db_type **types);
+/* Gives a column its items, if it has none yet.  False: the message has failed. */
+bool trees_open_column(struct inboxd_call *call, const struct inboxd_tree *node);
+
+/* These stand for a value that a failure has left out, and for the row of a query without one. */
+extern const struct inboxd_tree tree_of_failure, tree_of_no_row;
 
 /* Takes the raw connection back, if the handler has it.  False: that has failed, or the handler
  * has ended or begun a transaction. */
@@ -445,9 +485,11 @@ void join_buffer_enable(struct host *h);
 bool join_buffer_is_only_insert(struct inboxd_call *call, struct cached_text *statement);
 /* Forgets the rows and publications of the last call. */
 void join_buffer_drop(const struct inboxd_call *call);
+/* Returns the types for which the values of a row are converted, if the row may be joined.
+ * Otherwise NULL. */
+const struct buf *join_buffer_types(struct inboxd_call *call, struct cached_text *statement);
 /* Keeps a row of a queued statement.  False: the statement must be queued now. */
-bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, uint32_t n,
-	const struct db_value *values);
+bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, struct join_row row);
 /* Returns whether all that the call has done so far, and all other rows, will be joined. */
 bool join_buffer_has_all(const struct inboxd_call *call);
 /* Queues the statements for all rows and publications.  next: the index of the call that needs the
@@ -481,6 +523,24 @@ struct cached_text *cache_statement(struct host *h, const char *sql);
 /* Whether the next call of cache_statement may make all earlier results invalid. */
 bool cache_is_full(const struct text_cache *cache);
 void cache_done(struct text_cache *cache);
+
+/* ---- parameters.c ---------------------------------------------------------------------------- */
+
+/* Fills `ret` with the parameters that do not depend on their types.  Returns what the handler is
+ * told, and whether there are others. */
+int32_t parameters_bind(struct inboxd_call *call, const struct arguments *a, struct db_value *ret,
+	bool *ret_needs_types);
+/* Fills in those others.  `oids` has a uint32_t for each parameter.  If a value does not fit its
+ * type, ret_refusal->rc is not RC_OK, and the caller decides. */
+int32_t parameters_convert(struct inboxd_call *call, const struct arguments *a,
+	const struct buf *oids, struct db_value *ret, struct err *ret_refusal);
+/* Finds the types that a statement has if it is queued next.  The call must have the session. */
+int32_t parameters_types(
+	struct inboxd_call *call, struct cached_text *statement, const struct buf **ret);
+/* The handler has sent something that may change what a name means, such as SET. */
+void parameters_doubt_types(struct host *h);
+/* Finds out what a type is.  That may take round trips. */
+int32_t parameters_find_type(struct inboxd_call *call, uint32_t oid, const struct db_type **ret);
 
 /* ---- session_switch.c ------------------------------------------------------------------------ */
 
@@ -516,10 +576,16 @@ bool queue_take_results(struct host *h);
 /* Sends what is queued and takes the results.  ret: for the result of a statement of this call,
  * which stands behind them; NULL: there is none.  Returns what the handler is told. */
 int32_t queue_run(struct inboxd_call *call, struct db_result **ret);
+/* Does the same for a question of the host about this call, which is not traced. */
+int32_t queue_ask(struct inboxd_call *call, struct db_result **ret);
 /* Notes a failure for the item with this index, and changes err->rc as retry.sqlstates says. */
 void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_final);
 /* The same for a statement of this call.  Returns what the handler is told. */
 int32_t queue_fail_call(struct inboxd_call *call, struct err *err);
+/* Refuses a statement before it is sent.  It counts as failed, so that a handler that did not
+ * notice cannot commit without it. */
+int32_t queue_refuse(struct inboxd_call *call, const char *fmt, ...)
+	__attribute__((format(printf, 2, 3)));
 /* After ROLLBACK TO: forgets the failure, unless it is final. */
 void queue_undo_failure(struct host *h);
 /* See suspects_join of struct host_report. */
@@ -570,15 +636,18 @@ void sharing_note_error(struct sharing *s, const struct err *err);
 /* The beginning of a text, cleaned and valid as long as what is attached to a message. */
 const char *attached_copy(struct host *h, struct bytes text);
 
+/* A failed statement comes before all following refusals, because its empty result may have misled
+ * the handler.  They take effect if it is rolled back. */
+
 /* Fails the message, whatever the entry returns, for this reason, unless the handler has given its
- * own.  Returns INBOXD_REJECT. */
+ * own.  Returns what the handler is told. */
 int32_t call_refuse(struct inboxd_call *call, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
 
 /* Does the same, but the first such reason and the outcome stay, whatever the handler does next. */
 void call_refuse_finally(struct inboxd_call *call, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
-/* Does that for a call that cannot be right, and attaches a backtrace.  Returns INBOXD_REJECT. */
+/* Does that for a call that cannot be right, and attaches a backtrace. */
 int32_t call_misuse(struct inboxd_call *call, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
 /* Reports a wrong call that released handlers may make.  With is_misuse it is one for handlers of
@@ -587,8 +656,15 @@ void call_doubt(struct inboxd_call *call, bool is_misuse, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 /* Does nothing in a batch, whose failures are not stored. */
 void call_attach_backtrace(struct inboxd_call *call);
-/* Rejects finally, with a text for the log and one that is only stored. */
-void call_refuse_read(struct inboxd_call *call, const struct err *why);
+/* Rejects finally because of a value, unless the message has failed already.  `why` has a text for
+ * the log, and may have one that is only stored. */
+int32_t call_refuse_value(struct inboxd_call *call, const struct err *why);
+
+/* Tells the process's crash report whether the running message has failed, and why. */
+void host_note_failure(const struct host *h);
+/* The handler has got these bytes, which last until the entry returns.  A bytea gets them
+ * unchanged, also if they have become a string that looks hexadecimal. */
+void call_note_bytes(struct inboxd_call *call, struct inboxd_value bytes);
 
 /* The copy is valid until the entry returns. */
 struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b);

@@ -15,8 +15,8 @@ struct joined {
 	struct buf changes, reads; /* uint32_t each: see join_footprint in sql/ */
 	bool is_plain;             /* The text allows a join, whatever its table is. */
 	bool uses_sequences;       /* The INSERT may leave a value for lastval(). */
-	bool is_timeless; /* It is joined, and uses neither time nor id of the transaction. */
-	uint64_t asked_ms;         /* 0: never */
+	bool is_timeless;  /* It is joined, and uses neither time nor id of the transaction. */
+	uint64_t asked_ms; /* 0: never */
 };
 
 /* Asks anew.  It takes two round trips, and nothing may be queued. */
@@ -33,7 +33,8 @@ struct join_row {
 	size_t owner; /* the caller's */
 	uint32_t n;
 	const struct db_value *values;
-	uint32_t lane; /* the caller's */
+	uint32_t lane;     /* the caller's */
+	bool is_converted; /* The values are right only for the types of the joined statement. */
 };
 
 enum { JOIN_MOST_BYTES = 1 << 20 }; /* of the values of one statement */

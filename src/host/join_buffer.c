@@ -183,6 +183,25 @@ static bool send_lanes(struct host *h, size_t n)
 	return true;
 }
 
+/* Returns whether the handler's statement takes the types for which a row was converted.  If not,
+ * its table has changed, which is a failure of the join. */
+static bool has_joined_types(struct inboxd_call *call, struct cached_text *statement)
+{
+	struct host *h = call->host;
+	const struct buf *types;
+	struct err err;
+	if (parameters_types(call, statement, &types) != INBOXD_DONE) {
+		h->queue.failure.is_final = true;
+		return false;
+	}
+	if (bytes_equal(buf_bytes(types), buf_bytes(&statement->joined.types)))
+		return true;
+	(void)err_set(&err, RC_RETRY, "the types of an INSERT have changed");
+	h->queue.joined_ms = h->join.now_ms;
+	queue_note_failure(h, h->calls.n, &err, true);
+	return false;
+}
+
 /* Sends a range of the buffered rows with the handler's own statements. */
 static void send_singly(struct host *h, size_t begin, size_t end)
 {
@@ -195,8 +214,10 @@ static void send_singly(struct host *h, size_t begin, size_t end)
 	}
 	for (size_t i = begin; i < end; i++) {
 		const struct join_row *row = &buffer->rows.items[i];
-		const struct cached_text *statement = buffer->lanes[row->lane];
+		struct cached_text *statement = buffer->lanes[row->lane];
 		session_switch_to(&h->calls.each[row->owner]);
+		if (row->is_converted && !has_joined_types(&h->calls.each[row->owner], statement))
+			return;
 		if (db_queue_handlers(h->db, statement->text, row->n, row->values, &err) != RC_OK)
 			queue_note_failure(h, row->owner, &err, true);
 		else
@@ -443,12 +464,19 @@ static bool admit(
 	return joined_is_timeless(&statement->joined, row);
 }
 
-bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, uint32_t n,
-	const struct db_value *values)
+const struct buf *join_buffer_types(struct inboxd_call *call, struct cached_text *statement)
+{
+	struct host *h = call->host;
+	if (!may_be_plain(call, statement) || h->use.last_user == call->index)
+		return NULL;
+	ask_now(h, statement);
+	return is_known_plain(h, statement) ? &statement->joined.types : NULL;
+}
+
+bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, struct join_row row)
 {
 	struct host *h = call->host;
 	struct join_buffer *buffer = &h->join;
-	struct join_row row = {call->index, n, values};
 	if (!may_be_plain(call, statement) ||
 		(h->sharing.only_joins && !admit(call, statement, &row)))
 		return false;

@@ -40,6 +40,12 @@ AT(tree, count, 40);
 AT(tree, kind, 44);
 SIZE(tree, 48);
 
+AT(reading, node, 0);
+AT(reading, text, 8);
+AT(reading, integer, 24);
+AT(reading, real, 32);
+SIZE(reading, 40);
+
 AT(host, abi_major, 0);
 AT(host, abi_minor, 4);
 AT(host, size, 8);
@@ -136,7 +142,13 @@ AT(host, sqlstate, 728);
 AT(host, count, 736);
 AT(host, backtrace, 744);
 AT(host, blame_handler, 752);
-SIZE(host, 760);
+AT(host, header_tree, 760);
+AT(host, read, 768);
+AT(host, execute, 776);
+AT(host, json_text, 784);
+AT(host, publish_value, 792);
+AT(host, set_result_value, 800);
+SIZE(host, 808);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

@@ -104,6 +104,8 @@ static void pass_session(struct host *h, size_t user)
 		db_queue_initial_constraints(h->db);
 	queue_note_owner(h, h->calls.n);
 	h->use.last_user = user;
+	h->described.epoch += h->described.may_have_settings;
+	h->described.may_have_settings = false;
 }
 
 void session_switch_note_use(struct host *h, size_t index, size_t owner)

@@ -36,6 +36,7 @@ void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_f
 			.is_final = is_final || is_unavailable,
 			.index = index,
 			.err = *err};
+	host_note_failure(h);
 }
 
 int32_t queue_fail_call(struct inboxd_call *call, struct err *err)
@@ -45,6 +46,15 @@ int32_t queue_fail_call(struct inboxd_call *call, struct err *err)
 	if (!call->has_own_reason)
 		call->item->err = f->index == call->index ? f->err : *err;
 	return outcome_of(err->rc);
+}
+
+int32_t queue_refuse(struct inboxd_call *call, const char *fmt, ...)
+{
+	struct err err;
+	char text[sizeof err.text];
+	FORMAT_ARGUMENTS(text, fmt);
+	(void)err_set(&err, RC_REJECT, "%s", text);
+	return queue_fail_call(call, &err);
 }
 
 /* A statement's error is kept after ROLLBACK TO if the handler has failed the message.  The log
@@ -58,7 +68,8 @@ void queue_undo_failure(struct host *h)
 		f->is_set = false;
 		(void)err_set(&call->item->err, RC_OK, "%s", "");
 		if (call->later_refusal != NULL)
-			call_refuse_read(call, call->later_refusal);
+			(void)call_refuse_value(call, call->later_refusal);
+		host_note_failure(h);
 	}
 }
 
@@ -166,18 +177,28 @@ bool queue_take_results(struct host *h)
 	return true;
 }
 
-int32_t queue_run(struct inboxd_call *call, struct db_result **ret)
+static int32_t run(struct inboxd_call *call, struct db_result **ret, bool is_traced)
 {
 	struct host *h = call->host;
 	struct err err, ignored;
-	if (n_queued(h) == 0 && ret == NULL)
-		return INBOXD_DONE;
+	enum rc rc = RC_OK;
 	db_sync(h->db);
 	bool is_good = queue_take_results(h);
-	enum rc rc = is_good && ret != NULL ? take_result(h, ret, &err) : RC_OK;
+	if (is_good && ret != NULL)
+		rc = is_traced ? take_result(h, ret, &err) : db_next(h->db, ret, &err);
 	if (db_sync_end(h->db, rc == RC_OK ? &err : &ignored) == RC_UNAVAILABLE)
 		rc = RC_UNAVAILABLE;
 	if (rc != RC_OK)
 		return queue_fail_call(call, &err);
 	return is_good ? INBOXD_DONE : outcome_of(h->queue.failure.err.rc);
+}
+
+int32_t queue_run(struct inboxd_call *call, struct db_result **ret)
+{
+	return n_queued(call->host) != 0 || ret != NULL ? run(call, ret, true) : INBOXD_DONE;
+}
+
+int32_t queue_ask(struct inboxd_call *call, struct db_result **ret)
+{
+	return run(call, ret, false);
 }

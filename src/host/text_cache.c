@@ -16,6 +16,7 @@ static void clear_table(struct cached_text **table)
 		source_done(&cached->source);
 		free(cached->error);
 		buf_done(&cached->types);
+		buf_done(&cached->described);
 		joined_done(&cached->joined);
 		free(cached->text);
 		free(cached);

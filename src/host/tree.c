@@ -1,10 +1,24 @@
 /* SPDX-License-Identifier: MIT */
-/* The text is copied once.  Strings and numbers stay in that copy, where they get their NUL. */
+/* Allocates nodes, parses JSON into them, and finds members by name. */
 #include "host/tree.h"
 
 #include "base/fd.h"
 #include "base/json.h"
 
+#include <stdlib.h>
+
+struct inboxd_tree *tree_new_items(struct arena *memory, size_t n, const struct db_type *type)
+{
+	struct tree_branch *branch =
+		arena_alloc(memory, sizeof *branch + n * sizeof *branch->items);
+	branch->type = type;
+	branch->index = NULL;
+	return branch->items;
+}
+
+/* ---- JSON ------------------------------------------------------------------------------------ */
+
+/* The text is copied once.  Strings and numbers stay in that copy, where they get their NUL. */
 struct parser {
 	const uint8_t *begin, *p, *end;
 	char *copy;
@@ -94,9 +108,10 @@ static bool parse_container(struct parser *s, struct inboxd_tree *ret)
 	if (!take(s, closer))
 		return false;
 	const size_t size = s->open->size - first;
-	if (size != 0)
-		ret->items = memcpy(arena_alloc(s->memory, size), s->open->data + first, size);
 	ret->count = (uint32_t)(size / sizeof *ret);
+	if (size != 0)
+		ret->items = memcpy(
+			tree_new_items(s->memory, ret->count, NULL), s->open->data + first, size);
 	ret->kind = is_object ? INBOXD_IS_OBJECT : INBOXD_IS_ARRAY;
 	ret->text = (struct inboxd_value){(const char *)begin, (size_t)(s->p - begin)};
 	s->open->size = first;
@@ -119,4 +134,48 @@ const struct inboxd_tree *tree_parse(
 	const bool is_valid = parse_value(&s, root) && peek(&s) == 0 && s.p == s.end;
 	*room = s.room;
 	return is_valid ? root : NULL;
+}
+
+/* ---- members by name ------------------------------------------------------------------------- */
+
+static int by_name(const void *left, const void *right, void *members)
+{
+	const struct inboxd_tree *items = members;
+	const uint32_t a = *(const uint32_t *)left, b = *(const uint32_t *)right;
+	const int order =
+		bytes_compare(bytes_of_value(items[a].name), bytes_of_value(items[b].name));
+	return order != 0 ? order : (a > b) - (a < b);
+}
+
+const uint32_t *tree_index(const struct inboxd_tree *object, struct arena *memory)
+{
+	if (object->count <= TREE_MOST_WITHOUT_INDEX)
+		return NULL;
+	uint32_t *index = arena_alloc(memory, object->count * sizeof *index);
+	for (uint32_t i = 0; i < object->count; i++)
+		index[i] = i;
+	qsort_r(index, object->count, sizeof *index, by_name, UNCONST(object->items));
+	return index;
+}
+
+const struct inboxd_tree *tree_find(
+	const struct inboxd_tree *object, const uint32_t *index, struct bytes name)
+{
+	const struct inboxd_tree *items = object->items;
+	uint32_t begin = 0, end = object->count;
+	if (index == NULL) {
+		while (end-- != 0)
+			if (bytes_equal(bytes_of_value(items[end].name), name))
+				return &items[end];
+		return NULL;
+	}
+	while (begin < end) {
+		const uint32_t middle = begin + (end - begin) / 2;
+		if (bytes_compare(bytes_of_value(items[index[middle]].name), name) <= 0)
+			begin = middle + 1;
+		else
+			end = middle;
+	}
+	const struct inboxd_tree *last = end != 0 ? &items[index[end - 1]] : NULL;
+	return last != NULL && bytes_equal(bytes_of_value(last->name), name) ? last : NULL;
 }

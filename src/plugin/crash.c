@@ -3,6 +3,7 @@
 #include "plugin/crash.h"
 
 #include "base/fd.h"
+#include "base/utf8.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -110,6 +111,22 @@ void crash_expect_exit(void)
 	watched.pid = 0;
 }
 
+void crash_note_failure(const struct err *why, enum rc rc)
+{
+	if (watched.report == NULL)
+		return;
+	watched.report->failure = *why;
+	watched.report->failure.rc = rc;
+	atomic_signal_fence(memory_order_release);
+	watched.report->has_failure = true;
+}
+
+void crash_forget_failure(void)
+{
+	if (watched.report != NULL)
+		watched.report->has_failure = false;
+}
+
 /* ---- in other processes ---------------------------------------------------------------------- */
 
 static bool has_signal(const char *status, const char *label)
@@ -151,4 +168,32 @@ struct bytes crash_backtrace(const struct crash_report *r)
 struct bytes crash_top(const struct crash_report *r)
 {
 	return text_of(r->top, sizeof r->top);
+}
+
+struct bytes crash_failure(const struct crash_report *r)
+{
+	return r->has_failure ? bytes_of(&r->failure, sizeof r->failure) : bytes_of(NULL, 0);
+}
+
+static void add_end(const char *text, const char *end, char *ret, size_t size)
+{
+	AUTO(free) char *both = xasprintf("%.*s; then: %s", (int)size / 2, text, end);
+	utf8_clean(bytes_str(both), ret, size);
+}
+
+bool crash_read_failure(struct bytes failure, const char *end, struct err *ret)
+{
+	struct err noted;
+	if (failure.size != sizeof noted)
+		return false;
+	memcpy(&noted, failure.data, sizeof noted);
+	*ret = (struct err){
+		.rc = noted.rc == RC_REJECT || noted.rc == RC_UNAVAILABLE ? noted.rc : RC_RETRY,
+		.is_raised = failure.data[offsetof(struct err, is_raised)] != 0};
+	utf8_clean(text_of(noted.sqlstate, sizeof noted.sqlstate - 1), ret->sqlstate,
+		sizeof ret->sqlstate);
+	add_end(noted.text, end, ret->text, sizeof ret->text);
+	if (noted.said[0] != '\0')
+		add_end(noted.said, end, ret->said, sizeof ret->said);
+	return true;
 }

@@ -388,6 +388,11 @@ class SecondHeader(Handlers):
             self.add(f"blames_{header.name}", header, SOURCES / "blames.c")
         self.assert_one_effect_each()
 
+    def test_values_are_converted(self):
+        for header in headers_for(SOURCES / "values.c", SECOND):
+            self.add(f"values_{header.name}", header, SOURCES / "values.c", outbox=True)
+        self.assert_one_effect_each()
+
     def test_a_timeout_is_set_replaced_and_cancelled(self) -> None:
         for header in headers_for(SOURCES / "timeouts.c", SECOND):
             self.add(f"timeouts_{header.name}", header, SOURCES / "timeouts.c", outbox=True)

@@ -24,9 +24,11 @@
 use std::any::Any;
 use std::cell::Cell;
 use std::ffi::{CStr, CString};
-use std::panic;
 use std::ptr::{null, null_mut};
 use std::sync::atomic::{AtomicPtr, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use std::{panic, thread};
 
 // ---- the tables of inboxd/handler.h
 
@@ -35,7 +37,7 @@ pub mod abi {
     use std::os::raw::{c_char, c_void};
 
     pub type Call = *mut c_void;
-    pub type Rows = *mut c_void;
+    pub type Any = *mut c_void;
     pub type Text = *const c_char;
     pub type Callback = Option<unsafe extern "C" fn(&'static Host, Call) -> i32>;
 
@@ -47,12 +49,21 @@ pub mod abi {
     }
 
     #[repr(C)]
+    #[derive(Clone, Copy)]
     pub struct Tree {
         pub name: Value,
         pub text: Value,
         pub items: *const Tree,
         pub count: u32,
         pub kind: u32,
+    }
+
+    #[repr(C)]
+    pub struct Reading {
+        pub node: *const Tree,
+        pub text: Value,
+        pub integer: i64,
+        pub real: f64,
     }
 
     #[repr(C)]
@@ -80,40 +91,53 @@ pub mod abi {
         pub abi_minor: u32,
         pub size: usize,
         pub get: unsafe extern "C" fn(Call, Text) -> Value,
-        _from_body: [usize; 11],
+        _from_body: [usize; 8],
+        pub key: unsafe extern "C" fn(Call) -> Value,
+        pub attempt: unsafe extern "C" fn(Call) -> u32,
+        _from_redelivered: [usize; 1],
         pub idempotency_key: unsafe extern "C" fn(Call, Text) -> Value,
-        _from_batch_size: [usize; 2],
-        pub exec: unsafe extern "C" fn(Call, Text, u32, *const Value, *mut Rows) -> i32,
-        pub queue: unsafe extern "C" fn(Call, Text, u32, *const Value) -> i32,
-        _from_rows_count: [usize; 2],
-        pub rows_affected: unsafe extern "C" fn(Rows) -> u64,
-        _from_rows_value: [usize; 1],
-        pub bytea: unsafe extern "C" fn(Call, Value) -> Value,
-        _from_copy_begin: [usize; 10],
+        _from_batch_size: [usize; 19],
         pub retry: unsafe extern "C" fn(Call, Text, u64) -> i32,
         pub reject: unsafe extern "C" fn(Call, Text) -> i32,
-        _from_duplicate: [usize; 2],
+        pub duplicate: unsafe extern "C" fn(Call) -> i32,
+        pub mismatch: unsafe extern "C" fn(Call) -> i32,
         pub unknown: unsafe extern "C" fn(Call, Text) -> i32,
         pub again: unsafe extern "C" fn(Call) -> i32,
         pub is_failed: unsafe extern "C" fn(Call) -> i32,
-        pub set_result: unsafe extern "C" fn(Call, *const u8, usize, Text) -> i32,
+        _from_set_result: [usize; 1],
         pub result: unsafe extern "C" fn(Call) -> Value,
-        pub publish: unsafe extern "C" fn(Call, Text, Text, Value, Text, Text) -> i32,
+        _from_publish: [usize; 1],
         pub log: unsafe extern "C" fn(Call, i32, Text),
         _from_trace: [usize; 5],
         pub bad_option: unsafe extern "C" fn(Call, Text, Text) -> i32,
-        _from_check_source: [usize; 22],
+        _from_check_source: [usize; 2],
+        pub time_left: unsafe extern "C" fn(Call) -> u64,
+        _from_watch: [usize; 3],
+        pub set_state: unsafe extern "C" fn(Call, Any),
+        pub state: unsafe extern "C" fn(Call) -> Any,
+        _from_only_options: [usize; 8],
+        pub hold_back: unsafe extern "C" fn(Call, Text, u64) -> i32,
+        _from_retry_after: [usize; 5],
         pub attach: unsafe extern "C" fn(Call, Text, Value),
-        _from_defer: [usize; 12],
+        pub defer: unsafe extern "C" fn(Call, Any) -> usize,
+        pub complete: unsafe extern "C" fn(usize),
+        pub deferred: unsafe extern "C" fn(Call) -> Any,
+        _from_is_batched: [usize; 9],
         pub json_tree: unsafe extern "C" fn(Call, Value) -> *const Tree,
-        pub rows_tree: unsafe extern "C" fn(Call, Rows) -> *const Tree,
+        _from_rows_tree: [usize; 1],
         pub option_tree: unsafe extern "C" fn(Call) -> *const Tree,
-        pub unexpected: unsafe extern "C" fn(Call, Text, *const Tree, Text, Text),
+        _from_unexpected: [usize; 1],
         pub misuse: unsafe extern "C" fn(Call, Text) -> i32,
         pub sqlstate: unsafe extern "C" fn(Call) -> Text,
         pub count: unsafe extern "C" fn(Call, Text, u64),
         pub backtrace: unsafe extern "C" fn(Call),
-        pub blame_handler: unsafe extern "C" fn(Call),
+        _from_blame_handler: [usize; 1],
+        pub header_tree: unsafe extern "C" fn(Call) -> *const Tree,
+        pub read: unsafe extern "C" fn(Call, Value, *const Tree, Value, i32, i64, *mut Reading) -> i32,
+        pub execute: unsafe extern "C" fn(Call, Text, u32, *const Tree, i32, *mut Reading) -> i32,
+        pub json_text: unsafe extern "C" fn(Call, *const Tree) -> Value,
+        pub publish_value: unsafe extern "C" fn(Call, Text, Text, *const Tree, *const Tree) -> i32,
+        pub set_result_value: unsafe extern "C" fn(Call, *const Tree) -> i32,
     }
 
     #[repr(C)]
@@ -142,7 +166,20 @@ pub mod abi {
 
 const DONE: i32 = 0;
 const REJECT: i32 = 2;
+const OWN_TEXT: u32 = 16;
+const OWN_DECIMAL: u32 = 18;
+const OWN_ARRAY: u32 = 20;
+const OWN_OBJECT: u32 = 21;
 const ABSENT: abi::Value = abi::Value { data: null(), size: 0 };
+
+#[rustfmt::skip]
+enum As { Node, Optional, Item, Array, List, Map, Copy, String, Scalar, Bytes, Bool, Int, Scaled, Double }
+#[rustfmt::skip]
+enum How { Queue, Exec, Query, QueryRow }
+
+extern "C" {
+    fn free(memory: *const u8);
+}
 
 fn c(text: &str) -> CString {
     CString::new(text.replace('\0', "\u{fffd}")).unwrap_or_default()
@@ -166,6 +203,12 @@ pub enum Error {
     Reject(String),
     /// The message runs again later.
     Retry(String),
+    /// It does so after this delay, instead of the configured one.
+    RetryIn(Duration, String),
+    /// Another system is busy.  The consumer waits at least so long, and no attempt is used.
+    HoldBack(Duration, String),
+    /// For `dedup: own_key`: the message's row is there already, with other content.
+    Mismatch,
     /// In `perform`: the effect may have happened.
     Unknown(String),
     /// In `reconcile`: the effect has not happened.
@@ -205,256 +248,251 @@ pub enum Kind {
 #[derive(Clone, Copy)]
 pub struct Node<'a> {
     cx: &'a Context,
-    tree: &'a abi::Tree,
+    tree: *const abi::Tree, // inboxd adds the items of a column when they are read.
 }
 
 impl<'a> Node<'a> {
     pub fn kind(self) -> Kind {
         use Kind::*;
-        [Null, Bool, Number, String, Array, Object, Record, Bytes, Invalid][self.tree.kind.min(8) as usize]
+        [Null, Bool, Number, String, Array, Object, Record, Bytes, Invalid][unsafe { *self.tree }.kind.min(8) as usize]
     }
 
     /// Returns the name of a member.
     pub fn name(self) -> Result<&'a str> {
-        let name = unsafe { slice(self.tree.name) }.and_then(|name| std::str::from_utf8(name).ok());
-        name.ok_or_else(|| self.refuse("name", None, "a member with a name"))
+        let name = unsafe { slice((*self.tree).name) }.ok_or_else(|| self.cx.misuse("name: this is no member"))?;
+        Ok(std::str::from_utf8(name)?)
     }
 
     /// The member or column must be there, but may be null.
     pub fn member(self, name: &str) -> Result<Node<'a>> {
-        self.search("member", name)?.ok_or_else(|| self.refuse("member", Some(name), ""))
+        Ok(self.cx.at(self.read_at("member", raw(name.as_bytes()), As::Node, 0)?.node))
     }
 
     /// Returns `None` if the member is missing or null.
     pub fn optional(self, name: &str) -> Result<Option<Node<'a>>> {
-        let found = if self.kind() == Kind::Null { None } else { self.search("optional", name)? };
-        if found.is_none() && self.kind() == Kind::Record {
-            return Err(self.refuse("optional", Some(name), ""));
-        }
-        Ok(found.filter(|node| node.kind() != Kind::Null))
+        Ok(self.cx.at(self.read_at("optional", raw(name.as_bytes()), As::Optional, 0)?.node).present())
     }
 
+    /// A column of an array, composite or JSON type is also the string that PostgreSQL prints.
     pub fn str(self) -> Result<&'a str> {
-        self.text("str", &[Kind::String], "a string")
+        Ok(std::str::from_utf8(self.text("str", As::String)?)?)
     }
 
     /// Returns a string, a number or a bool as it is written.
     pub fn scalar(self) -> Result<&'a str> {
-        self.text("scalar", &[Kind::String, Kind::Number, Kind::Bool], "a single value")
+        Ok(std::str::from_utf8(self.text("scalar", As::Scalar)?)?)
     }
 
     pub fn bytes(self) -> Result<&'a [u8]> {
-        self.need("bytes", matches!(self.kind(), Kind::String | Kind::Bytes), "a string or bytes")?;
-        Ok(self.content())
+        self.text("bytes", As::Bytes)
     }
 
     pub fn bool(self) -> Result<bool> {
-        Ok(self.text("bool", &[Kind::Bool], "true or false")? == "true")
+        Ok(self.read("bool", As::Bool)?.integer != 0)
     }
 
     pub fn i64(self) -> Result<i64> {
-        let text = self.text("i64", &[Kind::Number], "a number")?;
-        let whole = text.split_once('.').filter(|(_, rest)| rest.bytes().all(|b| b == b'0'));
-        let parsed = whole.map_or(text, |(digits, _)| digits).parse();
-        parsed.map_err(|_| self.refuse("i64", None, "a whole number of 64 bits"))
+        Ok(self.read("i64", As::Int)?.integer)
+    }
+
+    /// With the scale 2, both 12.3 and "12.30" are 1230.  It fails rather than rounds.
+    pub fn scaled(self, scale: u32) -> Result<i64> {
+        Ok(self.read_at("scaled", ABSENT, As::Scaled, scale.into())?.integer)
     }
 
     pub fn f64(self) -> Result<f64> {
-        Ok(self.text("f64", &[Kind::Number], "a number")?.parse()?)
+        Ok(self.read("f64", As::Double)?.real)
     }
 
     /// Iterates over an array, or over rows.
     pub fn items(self) -> Result<impl ExactSizeIterator<Item = Node<'a>>> {
-        self.need("items", self.kind() == Kind::Array, "an array")?;
-        Ok(self.children())
+        self.children("items", As::Array)
     }
 
     /// Iterates over the members of an object, or over the columns of a row.
     pub fn members(self) -> Result<impl ExactSizeIterator<Item = Node<'a>>> {
-        self.need("members", self.is_map(), "an object")?;
-        Ok(self.children())
+        self.children("members", As::Map)
     }
 
     /// Returns an element of an array, or a column of a row.
     pub fn item(self, index: usize) -> Result<Node<'a>> {
-        self.need("item", matches!(self.kind(), Kind::Array | Kind::Record), "an array")?;
-        let tree = self.trees().get(index).ok_or_else(|| self.refuse("item", Some(&index.to_string()), ""))?;
-        Ok(Node { cx: self.cx, tree })
+        Ok(self.cx.at(self.read_at("item", ABSENT, As::Item, index as i64)?.node))
     }
 
-    fn trees(self) -> &'a [abi::Tree] {
-        match self.tree.count {
-            0 => &[],
-            n => unsafe { std::slice::from_raw_parts(self.tree.items, n as usize) },
+    fn present(self) -> Option<Node<'a>> {
+        (self.kind() != Kind::Null).then_some(self)
+    }
+
+    fn children(self, function: &'static str, of: As) -> Result<impl ExactSizeIterator<Item = Node<'a>>> {
+        let all = unsafe { *self.read(function, of)?.node };
+        Ok((0..all.count as usize).map(move |i| self.cx.at(all.items.wrapping_add(i))))
+    }
+
+    fn text(self, function: &str, of: As) -> Result<&'a [u8]> {
+        Ok(unsafe { slice(self.read(function, of)?.text) }.unwrap_or_default())
+    }
+
+    fn read(self, function: &str, of: As) -> Result<abi::Reading> {
+        self.read_at(function, ABSENT, of, 0)
+    }
+
+    fn read_at(self, function: &str, name: abi::Value, of: As, n: i64) -> Result<abi::Reading> {
+        let (Context { host, call, .. }, mut read) = (self.cx, unsafe { std::mem::zeroed() });
+        match unsafe { (host.read)(*call, raw(function.as_bytes()), self.tree, name, of as i32, n, &mut read) } {
+            DONE => Ok(read),
+            result => Err(Error::Failed { result, sqlstate: String::new() }),
         }
-    }
-
-    fn children(self) -> impl ExactSizeIterator<Item = Node<'a>> + DoubleEndedIterator {
-        self.trees().iter().map(move |tree| Node { cx: self.cx, tree })
-    }
-
-    fn content(self) -> &'a [u8] {
-        unsafe { slice(self.tree.text) }.unwrap_or_default()
-    }
-
-    /// PHP writes an empty object as `[]`.
-    fn is_map(self) -> bool {
-        let is_empty_json = self.kind() == Kind::Array && self.tree.count == 0 && !self.tree.text.data.is_null();
-        matches!(self.kind(), Kind::Object | Kind::Record) || is_empty_json
-    }
-
-    fn refuse(self, function: &str, name: Option<&str>, wanted: &str) -> Error {
-        let (function, name, wanted) = (c(function), name.map(c), c(wanted));
-        let name = name.as_ref().map_or(null(), |name| name.as_ptr());
-        unsafe { (self.cx.host.unexpected)(self.cx.call, function.as_ptr(), self.tree, name, wanted.as_ptr()) };
-        Error::Failed { result: REJECT, sqlstate: String::new() }
-    }
-
-    fn need(self, function: &str, is_right: bool, wanted: &str) -> Result<()> {
-        is_right.then_some(()).ok_or_else(|| self.refuse(function, None, wanted))
-    }
-
-    fn search(self, function: &str, name: &str) -> Result<Option<Node<'a>>> {
-        self.need(function, self.is_map(), "an object or a row")?;
-        Ok(self.children().rev().find(|node| unsafe { slice(node.tree.name) } == Some(name.as_bytes())))
-    }
-
-    fn text(self, function: &str, kinds: &[Kind], wanted: &str) -> Result<&'a str> {
-        self.need(function, kinds.contains(&self.kind()), wanted)?;
-        std::str::from_utf8(self.content()).map_err(|_| self.refuse(function, None, "one in UTF-8"))
     }
 }
 
 // ---- values for statements, JSON and messages
 
-/// A value as inboxd gets it.
+/// A value as inboxd gets it.  It is converted for the type of its parameter: see docs/values.md.
+#[derive(Clone, Default)]
 pub struct Value {
-    kind: Kind,
+    kind: u32,
+    scale: u32,
+    name: String,
     text: Vec<u8>,
+    items: Vec<Value>,
 }
 
-/// Strings, numbers, `bool`, `Option`, `[u8]` for a bytea, `Node` and `Json` have this trait.
+impl Value {
+    fn new(kind: u32, text: impl Into<Vec<u8>>) -> Value {
+        Value { kind, text: text.into(), ..Value::default() }
+    }
+
+    /// `room` holds the items for as long as inboxd needs them.
+    fn tree(&self, room: &mut Vec<Vec<abi::Tree>>) -> abi::Tree {
+        let all: Vec<_> = self.items.iter().map(|item| item.tree(room)).collect();
+        let (items, count) = if all.is_empty() { (null(), self.scale) } else { (all.as_ptr(), all.len() as u32) };
+        let text = if self.kind == Kind::Null as u32 { ABSENT } else { raw(&self.text) };
+        room.push(all);
+        abi::Tree { name: raw(self.name.as_bytes()), text, items, count, kind: self.kind }
+    }
+}
+
+/// `Decimal(1230, 2)` is exactly 12.30.
+#[derive(Clone, Copy, Debug)]
+pub struct Decimal(pub i64, pub u32);
+
+/// Strings, numbers, `bool`, `Option`, `[u8]` for a bytea, other slices for an array, `Decimal`,
+/// `Node` and `Json` have this trait.
 pub trait ToValue {
     fn to_value(&self) -> Result<Value>;
+
+    /// A statement gets a node itself, which knows the type of its column.
+    #[doc(hidden)]
+    fn as_node(&self) -> Option<Node<'_>> {
+        None
+    }
 }
 
 macro_rules! to_value {
-    ($kind:ident: $($type:ty),*) => {$(
-        impl ToValue for $type {
+    ($generics:tt $($type:ty),+: |$x:ident| $value:expr) => { $(to_value!(@one $generics $type, $x, $value);)+ };
+    (@one [$($generics:tt)*] $type:ty, $x:ident, $value:expr) => {
+        impl<$($generics)*> ToValue for $type {
             fn to_value(&self) -> Result<Value> {
-                Ok(Value { kind: Kind::$kind, text: self.to_string().into_bytes() })
+                let $x = self;
+                Ok($value)
             }
         }
-    )*};
+    };
 }
-to_value!(Number: i16, i32, i64, u16, u32, u64, usize, f32, f64);
-to_value!(String: str, String);
-to_value!(Bool: bool);
-
-impl ToValue for [u8] {
-    fn to_value(&self) -> Result<Value> {
-        Ok(Value { kind: Kind::Bytes, text: self.to_vec() })
-    }
-}
-
-impl ToValue for Vec<u8> {
-    fn to_value(&self) -> Result<Value> {
-        self[..].to_value()
-    }
-}
+to_value!([] i8, i16, i32, i64, i128, u16, u32, u64, usize, f32, f64: |x| Value::new(Kind::Number as u32, x.to_string()));
+to_value!([] bool: |x| Value::new(Kind::Bool as u32, x.to_string()));
+to_value!([] str, String: |x| Value::new(OWN_TEXT, x.as_bytes()));
+to_value!([] [u8], Vec<u8>: |x| Value::new(Kind::Bytes as u32, x.to_vec()));
+to_value!([const N: usize] [u8; N]: |x| x[..].to_value()?);
+to_value!([T: ToValue] [T], Vec<T>: |x| x.iter().try_fold(Json::array(), Json::push)?.0);
+to_value!([T: ToValue, const N: usize] [T; N]: |x| x[..].to_value()?);
+to_value!([] Decimal: |x| Value { scale: x.1, ..Value::new(OWN_DECIMAL, x.0.to_string()) });
+to_value!([] Json: |x| x.0.clone());
+to_value!([] (): |_x| Value::default());
 
 impl<T: ToValue + ?Sized> ToValue for &T {
     fn to_value(&self) -> Result<Value> {
         (**self).to_value()
     }
+
+    fn as_node(&self) -> Option<Node<'_>> {
+        (**self).as_node()
+    }
 }
 
 impl<T: ToValue> ToValue for Option<T> {
     fn to_value(&self) -> Result<Value> {
-        self.as_ref().map_or(Ok(Value { kind: Kind::Null, text: Vec::new() }), T::to_value)
+        self.as_ref().map_or(Ok(Value::default()), T::to_value)
+    }
+
+    fn as_node(&self) -> Option<Node<'_>> {
+        self.as_ref()?.as_node()
     }
 }
 
 impl ToValue for Node<'_> {
     fn to_value(&self) -> Result<Value> {
-        match self.kind() {
-            Kind::Invalid => Err(self.refuse("to_value", None, "a value that JSON has")),
-            Kind::Array => self.children().try_fold(Json::array(), Json::push)?.to_value(),
-            Kind::Object | Kind::Record => {
-                self.children().try_fold(Json::object(), |json, node| json.set(node.name()?, node))?.to_value()
-            }
-            kind => Ok(Value { kind, text: self.content().to_vec() }),
-        }
+        let copy = unsafe { *self.read("to_value", As::Copy)?.node };
+        Ok(Value::new(copy.kind, unsafe { slice(copy.text) }.unwrap_or_default()))
     }
+
+    fn as_node(&self) -> Option<Node<'_>> {
+        Some(*self)
+    }
+}
+
+/// Calls `work` with the trees of these values.
+fn lend<T>(values: &[&dyn ToValue], work: impl FnOnce(&[abi::Tree]) -> T) -> Result<T> {
+    let own = |value: &&dyn ToValue| value.as_node().map_or_else(|| value.to_value(), |_| Ok(Value::default()));
+    let (owned, mut room) = (values.iter().map(own).collect::<Result<Vec<_>>>()?, Vec::new());
+    let tree = |(value, own): (&&dyn ToValue, &Value)| match value.as_node() {
+        Some(node) => unsafe { *node.tree },
+        None => own.tree(&mut room),
+    };
+    Ok(work(&values.iter().zip(&owned).map(tree).collect::<Vec<_>>()))
 }
 
 /// `Json::object().set("id", id)?.set("lines", Json::array().push(1)?)?`
 #[derive(Clone)]
-pub struct Json(String);
+pub struct Json(Value, Arc<Mutex<String>>);
 
 impl Json {
     pub fn object() -> Json {
-        Json("{}".into())
+        Json(Value::new(OWN_OBJECT, ""), Arc::default())
     }
 
     pub fn array() -> Json {
-        Json("[]".into())
+        Json(Value::new(OWN_ARRAY, ""), Arc::default())
     }
 
+    /// A name that is set again is replaced.
     pub fn set(self, name: &str, value: impl ToValue) -> Result<Json> {
-        self.insert(Some(name), value.to_value()?)
+        self.add(OWN_OBJECT, Value { name: name.into(), ..value.to_value()? })
     }
 
     pub fn push(self, value: impl ToValue) -> Result<Json> {
-        self.insert(None, value.to_value()?)
+        self.add(OWN_ARRAY, value.to_value()?)
     }
 
+    /// inboxd writes the text, so this panics before the first callback.
     pub fn text(&self) -> &str {
-        &self.0
+        let mut text = self.1.lock().unwrap();
+        if text.is_empty() {
+            let (host, mut room) = (unsafe { HOST.load(Ordering::Relaxed).as_ref() }, Vec::new());
+            let written =
+                unsafe { (host.expect("no callback has run").json_text)(null_mut(), &self.0.tree(&mut room)) };
+            *text = String::from_utf8_lossy(unsafe { slice(written) }.expect("JSON cannot hold a value")).into();
+            unsafe { free(written.data) }
+        }
+        unsafe { &*(text.as_str() as *const str) } // It is written once, and lives as long as `self`.
     }
 
-    fn quote(&mut self, text: &str) {
-        self.0.push('"');
-        for c in text.chars() {
-            match c {
-                '"' | '\\' => self.0.extend(['\\', c]),
-                '\0'..='\x1f' => self.0.push_str(&format!("\\u{:04x}", c as u32)),
-                _ => self.0.push(c),
-            }
+    fn add(mut self, kind: u32, value: Value) -> Result<Json> {
+        if self.0.kind != kind {
+            return Err(Error::Reject("writing JSON: an object takes set, and an array push".into()));
         }
-        self.0.push('"');
-    }
-
-    fn insert(mut self, name: Option<&str>, value: Value) -> Result<Json> {
-        let refuse = |what| Error::Reject(format!("writing JSON: {what}"));
-        let closer = if name.is_some() { '}' } else { ']' };
-        let text = std::str::from_utf8(&value.text).map_err(|_| refuse("a string is not UTF-8"))?;
-        if self.0.pop() != Some(closer) {
-            return Err(refuse("an object takes set, and an array push"));
-        }
-        if value.kind == Kind::Bytes || value.kind == Kind::Number && !text.ends_with(|c: char| c.is_ascii_digit()) {
-            return Err(refuse("it has no bytes, no NaN and no infinity"));
-        }
-        if self.0.len() > 1 {
-            self.0.push(',');
-        }
-        if let Some(name) = name {
-            self.quote(name);
-            self.0.push(':');
-        }
-        match value.kind {
-            Kind::Null => self.0.push_str("null"),
-            Kind::String => self.quote(text),
-            _ => self.0.push_str(text),
-        }
-        self.0.push(closer);
-        Ok(self)
-    }
-}
-
-impl ToValue for Json {
-    fn to_value(&self) -> Result<Value> {
-        Ok(Value { kind: Kind::Object, text: self.0.clone().into_bytes() })
+        self.0.items.push(value);
+        Ok(Json(self.0, Arc::default()))
     }
 }
 
@@ -480,13 +518,17 @@ impl Context {
         self.node(unsafe { (self.host.json_tree)(self.call, ABSENT) })
     }
 
+    pub fn headers(&self) -> Result<Node<'_>> {
+        self.node(unsafe { (self.host.header_tree)(self.call) })
+    }
+
     pub fn parse(&self, json: &str) -> Result<Node<'_>> {
         self.node(unsafe { (self.host.json_tree)(self.call, raw(json.as_bytes())) })
     }
 
     /// Returns the consumer's `options`.
     pub fn options(&self) -> Node<'_> {
-        Node { cx: self, tree: unsafe { &*(self.host.option_tree)(self.call) } }
+        self.at(unsafe { (self.host.option_tree)(self.call) })
     }
 
     /// Returns a value by its source: "message_id", "header:tenant", "body" and so on.
@@ -497,28 +539,39 @@ impl Context {
         Ok(value)
     }
 
+    /// Returns the message's key as the log shows it.
+    pub fn key(&self) -> Option<&str> {
+        std::str::from_utf8(unsafe { slice((self.host.key)(self.call)) }?).ok()
+    }
+
+    /// Returns the number of this attempt, from 1.
+    pub fn attempt(&self) -> u32 {
+        unsafe { (self.host.attempt)(self.call) + 1 }
+    }
+
+    /// Returns the time until the end of `handler_timeout`.
+    pub fn time_left(&self) -> Duration {
+        Duration::from_millis(unsafe { (self.host.time_left)(self.call) })
+    }
+
     /// Runs a statement with values for $1, $2 and so on.  Returns the number of affected rows.
     pub fn exec(&self, sql: &str, values: &[&dyn ToValue]) -> Result<u64> {
-        Ok(unsafe { (self.host.rows_affected)(self.send(true, sql, values)?) })
+        Ok(self.send(How::Exec, sql, values)?.integer as u64)
     }
 
     /// Does not wait, which is much faster.  An error fails the message later.
     pub fn queue(&self, sql: &str, values: &[&dyn ToValue]) -> Result<()> {
-        self.send(false, sql, values).map(drop)
+        self.send(How::Queue, sql, values).map(drop)
     }
 
     /// Returns an array of rows.
     pub fn query(&self, sql: &str, values: &[&dyn ToValue]) -> Result<Node<'_>> {
-        self.node(unsafe { (self.host.rows_tree)(self.call, self.send(true, sql, values)?) })
+        self.node(self.send(How::Query, sql, values)?.node)
     }
 
     /// Returns the only row, if there is one.  Several rows fail the message.
     pub fn query_row(&self, sql: &str, values: &[&dyn ToValue]) -> Result<Option<Node<'_>>> {
-        let mut rows = self.query(sql, values)?.items()?;
-        if rows.len() > 1 {
-            return Err(self.misuse(&format!("query_row: the statement has returned {} rows", rows.len())));
-        }
-        Ok(rows.next())
+        Ok(self.node(self.send(How::QueryRow, sql, values)?.node)?.present())
     }
 
     /// Runs `work` behind a savepoint.  If a statement of it fails with an SQLSTATE that begins
@@ -541,37 +594,60 @@ impl Context {
 
     /// Publishes a message after the commit.  JSON gets its content type.
     pub fn publish(&self, exchange: &str, routing_key: &str, body: impl ToValue) -> Result<()> {
-        let properties = match body.to_value()?.kind {
-            Kind::Object => Json::object().set("content_type", "application/json")?,
-            _ => Json::object(),
-        };
-        self.publish_with(exchange, routing_key, body, &properties)
+        self.send_message(exchange, routing_key, &[&body])
     }
 
     pub fn publish_with(&self, exchange: &str, routing_key: &str, body: impl ToValue, properties: &Json) -> Result<()> {
-        let (exchange, key, properties) = (self.c(exchange)?, self.c(routing_key)?, c(properties.text()));
-        let body = body.to_value()?;
-        self.require(unsafe {
-            (self.host.publish)(
-                self.call,
-                exchange.as_ptr(),
-                key.as_ptr(),
-                self.raw(&body),
-                properties.as_ptr(),
-                null(),
-            )
-        })
+        self.send_message(exchange, routing_key, &[&body, properties])
     }
 
     /// Stores a value with the message's key.  `handle` gets that of `perform` from `result`.
     pub fn set_result(&self, value: impl ToValue) -> Result<()> {
-        let Value { kind, text } = value.to_value()?;
-        let content_type = c(if kind == Kind::Object { "application/json" } else { "text/plain" });
-        self.require(unsafe { (self.host.set_result)(self.call, text.as_ptr(), text.len(), content_type.as_ptr()) })
+        self.require(lend(&[&value], |trees| unsafe { (self.host.set_result_value)(self.call, &trees[0]) })?)
     }
 
     pub fn result(&self) -> Option<&[u8]> {
         unsafe { slice((self.host.result)(self.call)) }
+    }
+
+    /// For `dedup: own_key`: the message's row is there already, with the same content.
+    pub fn duplicate(&self) -> Result<()> {
+        self.require(unsafe { (self.host.duplicate)(self.call) })
+    }
+
+    /// Makes the outside call of `perform` or `reconcile`, as their last step.  With `concurrency`,
+    /// `work` runs on a thread of its own.  What it returns is the result, or the outcome.
+    pub fn background<T: ToValue>(&self, work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<()> {
+        self.require(if self.has_failed() { REJECT } else { DONE })?;
+        let pending = Box::into_raw(Box::new(Pending::None));
+        let ticket = Ticket(self.host, unsafe { (self.host.defer)(self.call, pending.cast()) });
+        if ticket.1 == 0 {
+            drop(unsafe { Box::from_raw(pending) });
+            return self.finish(work()?.to_value()?);
+        }
+        let run = move || {
+            let _completes_at_the_end = ticket;
+            Sendable(match work().and_then(|result| result.to_value()) {
+                Err(Error::Other(other)) => Err(Error::Other(other.to_string().into())),
+                end => end,
+            })
+        };
+        unsafe { *pending = thread::Builder::new().spawn(run).ok() };
+        Ok(())
+    }
+
+    /// Keeps one value from `open` to `close`, for this consumer or route.
+    pub fn set_state<T: Any>(&self, value: T) -> Result<()> {
+        if !self.held().is_null() {
+            return Err(self.misuse("set_state: there is a state already"));
+        }
+        unsafe { (self.host.set_state)(self.call, Box::into_raw(Box::new(Box::new(value) as Box<dyn Any>)).cast()) };
+        Ok(())
+    }
+
+    pub fn state<T: Any>(&self) -> Result<&T> {
+        let held = unsafe { self.held().as_ref() }.and_then(|state| state.downcast_ref());
+        held.ok_or_else(|| self.misuse("state: open has set none of this type"))
     }
 
     /// Returns a key for another system, which is the same in all attempts.
@@ -617,26 +693,39 @@ impl Context {
 
     fn node(&self, tree: *const abi::Tree) -> Result<Node<'_>> {
         self.require(if self.has_failed() { REJECT } else { DONE })?;
-        Ok(Node { cx: self, tree: unsafe { &*tree } })
+        Ok(self.at(tree))
     }
 
-    fn raw(&self, value: &Value) -> abi::Value {
-        match value.kind {
-            Kind::Null => ABSENT,
-            Kind::Bytes => unsafe { (self.host.bytea)(self.call, raw(&value.text)) },
-            _ => raw(&value.text),
+    fn at(&self, tree: *const abi::Tree) -> Node<'_> {
+        Node { cx: self, tree }
+    }
+
+    fn held(&self) -> *mut Box<dyn Any> {
+        unsafe { (self.host.state)(self.call) }.cast()
+    }
+
+    fn send(&self, how: How, sql: &str, values: &[&dyn ToValue]) -> Result<abi::Reading> {
+        let (sql, mut read) = (self.c(sql)?, unsafe { std::mem::zeroed() });
+        self.require(lend(values, |trees| unsafe {
+            (self.host.execute)(self.call, sql.as_ptr(), trees.len() as u32, trees.as_ptr(), how as i32, &mut read)
+        })?)?;
+        Ok(read)
+    }
+
+    /// `values` has the body, and may have the properties.
+    fn send_message(&self, exchange: &str, routing_key: &str, values: &[&dyn ToValue]) -> Result<()> {
+        let (exchange, key) = (self.c(exchange)?, self.c(routing_key)?);
+        self.require(lend(values, |trees| unsafe {
+            let properties = trees.get(1).map_or(null(), |tree| tree);
+            (self.host.publish_value)(self.call, exchange.as_ptr(), key.as_ptr(), &trees[0], properties)
+        })?)
+    }
+
+    fn finish(&self, result: Value) -> Result<()> {
+        match result.kind == Kind::Null as u32 {
+            true => Ok(()),
+            false => self.set_result(Json(result, Arc::default())),
         }
-    }
-
-    fn send(&self, waits: bool, sql: &str, values: &[&dyn ToValue]) -> Result<abi::Rows> {
-        let (sql, mut rows) = (self.c(sql)?, null_mut());
-        let values = values.iter().map(|value| value.to_value()).collect::<Result<Vec<_>>>()?;
-        let args: Vec<_> = values.iter().map(|value| self.raw(value)).collect();
-        self.require(match waits {
-            true => unsafe { (self.host.exec)(self.call, sql.as_ptr(), args.len() as u32, args.as_ptr(), &mut rows) },
-            false => unsafe { (self.host.queue)(self.call, sql.as_ptr(), args.len() as u32, args.as_ptr()) },
-        })?;
-        Ok(rows)
     }
 
     fn attach_error(&self, text: &str) {
@@ -648,27 +737,51 @@ impl Context {
         let (host, call) = (self.host, self.call);
         let reason = c(match &error {
             Error::Reject(reason) | Error::Retry(reason) | Error::Unknown(reason) => reason,
+            Error::RetryIn(_, reason) | Error::HoldBack(_, reason) => reason,
             _ => "",
         });
         match error {
             Error::Reject(_) => unsafe { (host.reject)(call, reason.as_ptr()) },
             Error::Retry(_) => unsafe { (host.retry)(call, reason.as_ptr(), 0) },
+            Error::RetryIn(delay, _) => unsafe { (host.retry)(call, reason.as_ptr(), delay.as_millis() as u64) },
+            Error::HoldBack(least, _) => unsafe { (host.hold_back)(call, reason.as_ptr(), least.as_millis() as u64) },
+            Error::Mismatch => unsafe { (host.mismatch)(call) },
             Error::Unknown(_) => unsafe { (host.unknown)(call, reason.as_ptr()) },
             Error::Again => unsafe { (host.again)(call) },
             Error::Failed { result, .. } => result,
             Error::Other(other) => {
                 self.attach_error(&other.to_string());
-                self.end(unexpected("the plugin returned an error".into(), is_perform), is_perform)
+                self.fail("the plugin returned an error".into(), is_perform)
             }
+        }
+    }
+
+    fn fail(&self, reason: String, is_perform: bool) -> i32 {
+        match is_perform {
+            _ if self.has_failed() => DONE, // The first error decides.
+            true => self.end(Error::Unknown(reason), true),
+            false => self.end(Error::Retry(reason), false),
         }
     }
 }
 
-fn unexpected(reason: String, is_perform: bool) -> Error {
-    match is_perform {
-        true => Error::Unknown(reason),
-        false => Error::Retry(reason),
+/// The thread that makes a call returns this.  Its error holds nothing but texts.
+struct Sendable(Result<Value>);
+unsafe impl Send for Sendable {}
+type Pending = Option<thread::JoinHandle<Sendable>>;
+
+struct Ticket(&'static abi::Host, usize);
+
+impl Drop for Ticket {
+    fn drop(&mut self) {
+        unsafe { (self.0.complete)(self.1) }
     }
+}
+
+fn collect(cx: &Context) -> Result<()> {
+    let pending = unsafe { Box::<Pending>::from_raw((cx.host.deferred)(cx.call).cast()) };
+    let thread = pending.ok_or_else(|| Error::Retry("no thread could be started".into()))?;
+    cx.finish(thread.join().unwrap_or_else(|cause| panic::resume_unwind(cause)).0?)
 }
 
 // ---- the plugin
@@ -722,6 +835,7 @@ enum On {
     Perform,
     Reconcile,
     AfterCommit,
+    Collect,
     Close,
 }
 
@@ -732,7 +846,7 @@ pub struct Plugin {
     options: Vec<abi::Opt>,
     statements: Vec<abi::Text>,
     counters: Vec<abi::Counter>,
-    callbacks: [Option<Callback>; 7],
+    callbacks: [Option<Callback>; 8],
 }
 
 macro_rules! callbacks {
@@ -776,6 +890,11 @@ impl Plugin {
         self
     }
 
+    /// Allows the option `concurrency`, for a `perform` that uses `background`.
+    pub fn concurrent(self) -> Plugin {
+        self.on(On::Collect, collect)
+    }
+
     /// The check then requires `outbox: true`.
     pub fn publishes(self) -> Plugin {
         Plugin { flags: self.flags | 16, ..self }
@@ -783,6 +902,7 @@ impl Plugin {
 }
 
 static PLUGIN: AtomicPtr<Plugin> = AtomicPtr::new(null_mut());
+static HOST: AtomicPtr<abi::Host> = AtomicPtr::new(null_mut());
 
 thread_local! {
     static RUNNING: Cell<*const Context> = const { Cell::new(null()) };
@@ -811,23 +931,26 @@ fn watch_panics() {
 unsafe extern "C" fn run<const WHICH: usize>(host: &'static abi::Host, call: abi::Call) -> i32 {
     let cx = Context { host, call, savepoints: Cell::new(0) };
     let callback = (*PLUGIN.load(Ordering::Relaxed)).callbacks[WHICH];
-    let is_perform = WHICH == On::Perform as usize;
+    let is_perform = WHICH == On::Perform as usize || WHICH == On::Collect as usize;
+    HOST.store(host as *const _ as *mut _, Ordering::Relaxed);
     RUNNING.with(|running| running.set(&cx));
     let result = panic::catch_unwind(panic::AssertUnwindSafe(|| callback.map_or(Ok(()), |callback| callback(&cx))));
     RUNNING.with(|running| running.set(null()));
     match result {
         Ok(Ok(())) => DONE,
         Ok(Err(error)) => cx.end(error, is_perform),
-        Err(_) => cx.end(unexpected(format!("panic{}", PANICKED_AT.with(Cell::take)), is_perform), is_perform),
+        Err(_) => cx.fail(format!("panic{}", PANICKED_AT.with(Cell::take)), is_perform),
     }
 }
 
 unsafe extern "C" fn close(host: &'static abi::Host, call: abi::Call) {
     run::<{ On::Close as usize }>(host, call);
+    let state = (host.state)(call).cast::<Box<dyn Any>>();
+    drop((!state.is_null()).then(|| Box::from_raw(state)));
 }
 
 unsafe extern "C" fn too_old(host: &'static abi::Host, call: abi::Call) -> i32 {
-    let (path, text) = (c(""), c("this plugin needs inboxd 0.4 or later"));
+    let (path, text) = (c(""), c("this plugin needs inboxd 0.5 or later"));
     (host.bad_option)(call, path.as_ptr(), text.as_ptr())
 }
 
@@ -866,7 +989,7 @@ unsafe extern "C" fn inboxd_describe(h: &mut abi::Handler) {
     plugin.statements.push(null());
     plugin.counters.push(std::mem::zeroed());
     h.version = plugin.version.as_ref().map_or(null(), |version| version.as_ptr());
-    h.flags = plugin.flags;
+    h.flags = plugin.flags | 64;
     h.options = plugin.options.as_ptr();
     h.statements = plugin.statements.as_ptr();
     h.counters = plugin.counters.as_ptr();
@@ -876,7 +999,8 @@ unsafe extern "C" fn inboxd_describe(h: &mut abi::Handler) {
     h.perform = offer::<{ On::Perform as usize }>(plugin);
     h.reconcile = offer::<{ On::Reconcile as usize }>(plugin);
     h.after_commit = offer::<{ On::AfterCommit as usize }>(plugin);
-    h.close = plugin.callbacks[On::Close as usize].map(|_| close as _);
+    h.collect = offer::<{ On::Collect as usize }>(plugin);
+    h.close = Some(close);
     PLUGIN.store(plugin, Ordering::Relaxed);
     watch_panics();
 }

@@ -60,7 +60,8 @@
  * 1.11 Trees, INBOXD_SECRET, INBOXD_PUBLISHES, statements, counters, and inboxd_describe.  The
  *      handler's own symbols win over those of inboxd's libraries.  An index or type that cannot
  *      be right fails the message; for a handler of an older header it causes a warning.
- * 1.12 INBOXD_BATCH_IF_ASKED and blame_handler.
+ * 1.12 INBOXD_BATCH_IF_ASKED and blame_handler.  Values that are converted by their types: read,
+ *      execute and the functions beside them.
  *
  * struct inboxd_host shows which version has added each function.
  */
@@ -162,6 +163,57 @@ struct inboxd_tree {
 	struct inboxd_value text;
 	const struct inboxd_tree *items; /* The node has `count` elements or members. */
 	uint32_t count, kind;
+};
+
+/* Kinds of the values that a handler makes for execute and the functions beside it.  Such a value
+ * may also be a copy of a node, or have no items and one of the kinds NULL, BOOL, NUMBER, STRING
+ * and BYTES.  Its texts need no NUL.  Since 1.12. */
+enum {
+	/* A string.  As a parameter it is what the type's input function reads, such as JSON. */
+	INBOXD_OWN_TEXT = 16,
+	INBOXD_OWN_JSON = 17,    /* The text is valid JSON. */
+	INBOXD_OWN_DECIMAL = 18, /* The text is a whole number, and `count` its scale. */
+	INBOXD_OWN_DURATION =
+		19, /* The text is a number of nanoseconds.  An interval knows that. */
+	INBOXD_OWN_ARRAY = 20,
+	INBOXD_OWN_OBJECT = 21, /* If it has a name twice, the last one counts. */
+	INBOXD_OWN_LINK = 22,   /* It stands for the one value that `items` points to. */
+};
+
+/* What `read` wants a node to be, and where it puts that. */
+enum {
+	INBOXD_AS_NODE = 0,     /* node: of any kind */
+	INBOXD_AS_OPTIONAL = 1, /* node: the same, but a missing member is a null */
+	INBOXD_AS_ITEM = 2,     /* node: element n of an array, or column n of a row */
+	INBOXD_AS_ARRAY = 3,    /* node: an array, with its items */
+	INBOXD_AS_LIST = 4,     /* node: an array or a row, with its items */
+	INBOXD_AS_MAP = 5,      /* node: an object or a row, with its items */
+	INBOXD_AS_COPY = 6,     /* node: its kind and text alone are the same value */
+	INBOXD_AS_STRING = 7,   /* text: a string, or a column of an array, row or JSON type */
+	INBOXD_AS_SCALAR = 8,   /* text: the same, a number or a bool */
+	INBOXD_AS_BYTES = 9,    /* text: the same as STRING, or bytes */
+	INBOXD_AS_BOOL = 10,    /* integer: 0 or 1 */
+	INBOXD_AS_INT = 11,     /* integer: a whole number */
+	INBOXD_AS_SCALED = 12, /* integer: a number, also in a string, times 10 to the power of n */
+	INBOXD_AS_DOUBLE = 13, /* real */
+};
+
+/* What `execute` does with a statement. */
+enum {
+	INBOXD_QUEUE = 0,     /* It works as queue does. */
+	INBOXD_EXEC = 1,      /* It waits.  integer: the affected rows */
+	INBOXD_QUERY = 2,     /* The same, and node: an array of the rows */
+	INBOXD_QUERY_ROW = 3, /* The same, but node: the only row, or a null if there is none */
+};
+
+/* The result of read and execute.  After a failure the node is a null or an empty array, the text
+ * is
+ * "", and the numbers are 0.  No minor ABI number changes this struct. */
+struct inboxd_reading {
+	const struct inboxd_tree *node;
+	struct inboxd_value text;
+	int64_t integer;
+	double real;
 };
 
 /* Values of the consumer's option dedup. */
@@ -291,6 +343,39 @@ typedef const struct inboxd_tree *inboxd_option_tree_fn(struct inboxd_call *call
 typedef void inboxd_unexpected_fn(struct inboxd_call *call, const char *function,
 	const struct inboxd_tree *node, const char *name, const char *wanted);
 
+/* ---- values that are converted by their types: see docs/values.md ---------------------------- */
+
+/* All of these exist since 1.12.  If a value cannot be converted exactly, the message fails as by
+ * unexpected. */
+
+/* Returns the message's headers as an object.  A string that is not UTF-8 has the kind BYTES. */
+typedef const struct inboxd_tree *inboxd_header_tree_fn(struct inboxd_call *call);
+
+/* Reads the member `name` of a node, or the node itself if name.data is NULL.  `as` is one of
+ * INBOXD_AS_..., and `function` the name that the author has called.  Returns INBOXD_DONE or
+ * INBOXD_REJECT.  The items of a column are there only after this function has given them. */
+typedef int32_t inboxd_read_fn(struct inboxd_call *call, struct inboxd_value function,
+	const struct inboxd_tree *node, struct inboxd_value name, int32_t as, int64_t n,
+	struct inboxd_reading *ret);
+
+/* Runs a statement as exec or queue does, and returns the same.  It writes each of the n values for
+ * the type that the server gives its parameter.  `how` is INBOXD_QUEUE or one of the following. */
+typedef int32_t inboxd_execute_fn(struct inboxd_call *call, const char *sql, uint32_t n,
+	const struct inboxd_tree *values, int32_t how, struct inboxd_reading *ret);
+
+/* Returns the value as JSON; after a failure data is NULL.  For a value without nodes, `call` may
+ * be NULL, on any thread.  Then the caller frees the text. */
+typedef struct inboxd_value inboxd_json_text_fn(
+	struct inboxd_call *call, const struct inboxd_tree *value);
+
+/* These work as publish and set_result.  An array or object is sent as JSON, with that content type
+ * unless there are properties.  `properties` is an object, or NULL. */
+typedef int32_t inboxd_publish_value_fn(struct inboxd_call *call, const char *exchange,
+	const char *routing_key, const struct inboxd_tree *body,
+	const struct inboxd_tree *properties);
+typedef int32_t inboxd_set_result_value_fn(
+	struct inboxd_call *call, const struct inboxd_tree *value);
+
 /* ---- statements in the transaction ----------------------------------------------------------- */
 
 /* Runs one statement with parameters $1...$n, whose types the server infers, and waits for it.
@@ -358,7 +443,7 @@ typedef int32_t inboxd_retry_after_fn(
 
 /* Reports a call that cannot be right, and returns INBOXD_REJECT.  The message is parked with this
  * reason and a backtrace, whatever the callback does or returns afterwards.  No further statement
- * is sent.  Since 1.11. */
+ * is sent.  After a failed statement, this takes effect only with its ROLLBACK TO.  Since 1.11. */
 typedef int32_t inboxd_misuse_fn(struct inboxd_call *call, const char *reason);
 
 /* 1 if the message has failed already, by get, retry, reject or a statement; else 0.  In
@@ -792,6 +877,12 @@ struct inboxd_host {
 	inboxd_backtrace_fn *backtrace;
 	/* 1.12 */
 	inboxd_blame_handler_fn *blame_handler;
+	inboxd_header_tree_fn *header_tree;
+	inboxd_read_fn *read;
+	inboxd_execute_fn *execute;
+	inboxd_json_text_fn *json_text;
+	inboxd_publish_value_fn *publish_value;
+	inboxd_set_result_value_fn *set_result_value;
 };
 
 enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
@@ -834,6 +925,10 @@ enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
 /* flags: handle_batch is called only if the configuration sets batch.max.  Without this flag, that
  * callback itself asks for batches, whose messages share now() and their locks. */
 #define INBOXD_BATCH_IF_ASKED UINT64_C(32)
+
+/* flags: the handler calls the functions of 1.12 without INBOXD_HAS, so an older inboxd must refuse
+ * it. */
+#define INBOXD_NEEDS_VALUES UINT64_C(64)
 
 /*
  * A handler.  check and open return INBOXD_DONE, or INBOXD_REJECT if the configuration must be

@@ -12,8 +12,9 @@
  *
  * Errors stick.  If a value is missing or a statement fails, the message has failed, and nothing
  * of it commits.  The functions then return empty values, and the first error decides the outcome.
- * So most code needs no checks; ask inboxd_failed before anything that a rollback cannot undo.
- * Even a valid statement can fail, for example after ALTER TABLE.  Then the message runs again.
+ * It does so even if those values make the plugin crash or hang.  So most code needs no checks; ask
+ * inboxd_failed before anything that a rollback cannot undo.  Even a valid statement can fail, for
+ * example after ALTER TABLE.  Then the message runs again.
  *
  * Whatever a function returns is valid until the callback returns.  Do not free it.  Call these
  * functions only in a callback, on its thread.  inboxd/handler.h has the rarer ones.
@@ -43,23 +44,30 @@ struct inboxd_plugin {
 	inboxd_callback *perform, *reconcile;  /* They make and look up an outside call. */
 	inboxd_callback *after_commit;         /* It runs at most once, without a database. */
 	inboxd_callback *handle_batch; /* It takes several messages: see the example bulk.c. */
+	inboxd_callback *collect;      /* It allows `concurrency`: see inboxd_defer. */
 };
 
 /* ---- reading: JSON, rows and options are all trees of nodes ---------------------------------- */
 
-/* These return the body as JSON, any other JSON text, and the consumer's `options`. */
+/* These return the body as JSON, the headers, any other JSON text, and the consumer's `options`. */
 INBOXD_API inboxd_node inboxd_body(inboxd_context *in);
+INBOXD_API inboxd_node inboxd_headers(inboxd_context *in);
 INBOXD_API inboxd_node inboxd_parse(inboxd_context *in, const char *json);
 INBOXD_API inboxd_node inboxd_options(inboxd_context *in);
 
 /* These return a member or a column by its name, or the node itself if name is NULL.  The message
- * fails if the value is missing, null, or of another kind. */
+ * fails if the value is missing, null, or of another kind.  A column of an array, composite or JSON
+ * type can also be read as a string, which is the text that PostgreSQL prints. */
 INBOXD_API const char *inboxd_string(inboxd_node node, const char *name);
 INBOXD_API int64_t inboxd_int(inboxd_node node, const char *name);
 INBOXD_API double inboxd_double(inboxd_node node, const char *name);
 INBOXD_API bool inboxd_bool(inboxd_node node, const char *name);
 INBOXD_API const char *inboxd_scalar(inboxd_node node, const char *name); /* any kind, as written */
 INBOXD_API struct inboxd_value inboxd_bytes(inboxd_node node, const char *name); /* string, bytea */
+/* Reads a decimal as whole units: with the scale 2, both 12.3 and "12.30" are 1230.  It fails
+ * rather than rounds.  inboxd_decimal is the way back. */
+INBOXD_API int64_t inboxd_scaled(inboxd_node node, const char *name, int scale);
+INBOXD_API inboxd_node inboxd_decimal(inboxd_context *in, int64_t units, int scale);
 
 /* The member must be there, but may be null.  With inboxd_optional, a missing one is null. */
 INBOXD_API inboxd_node inboxd_member(inboxd_node node, const char *name);
@@ -75,29 +83,38 @@ INBOXD_API inboxd_node inboxd_item(inboxd_node array, size_t index);
 
 /* INBOXD_EACH (line, inboxd_member(order, "lines")) is a loop over an array, or over rows.
  * INBOXD_EACH_MEMBER loops over an object, and inboxd_name returns the name of a member. */
-#define INBOXD_EACH(item, array) INBOXD_LOOP_(item, inboxd_first_(array, INBOXD_IS_ARRAY))
+#define INBOXD_EACH(item, array) \
+	INBOXD_LOOP_(item, inboxd_first_(array, "INBOXD_EACH", INBOXD_AS_ARRAY))
 #define INBOXD_EACH_MEMBER(member, object) \
-	INBOXD_LOOP_(member, inboxd_first_(object, INBOXD_IS_OBJECT))
+	INBOXD_LOOP_(member, inboxd_first_(object, "INBOXD_EACH_MEMBER", INBOXD_AS_MAP))
 INBOXD_API const char *inboxd_name(inboxd_node member);
 
 /* Returns a value by its source, as in the configuration: "message_id", "header:tenant",
  * "routing_key", or "body" for the raw bytes.  Its member data is NULL if it is missing. */
 INBOXD_API struct inboxd_value inboxd_get(inboxd_context *in, const char *source);
 
+/* Returns the message's key as the log shows it, or NULL if it has none. */
+INBOXD_API const char *inboxd_key(inboxd_context *in);
+/* Returns the number of this attempt, from 1.  A message that is sent again starts from 1, too. */
+INBOXD_API uint32_t inboxd_attempt(inboxd_context *in);
+/* Returns the milliseconds until the end of `handler_timeout`. */
+INBOXD_API uint64_t inboxd_time_left(inboxd_context *in);
+
 /* ---- statements ------------------------------------------------------------------------------ */
 
 /* Each of these takes a statement and up to 32 values for $1, $2 and so on.  A value is a string,
- * an integer, a double, a bool, NULL, a node, an inboxd_json, or a struct inboxd_value. */
+ * an integer, a double, a bool, NULL, a node, an inboxd_json, or a struct inboxd_value.  It is
+ * converted for the type of its parameter: see docs/values.md. */
 
 /* Runs a statement and waits for it.  Returns INBOXD_DONE, or what the callback should return. */
-#define inboxd_exec(in, ...) inboxd_exec_(in, INBOXD_SQL_(__VA_ARGS__))
+#define inboxd_exec(in, ...) inboxd_send_(in, INBOXD_EXEC, INBOXD_ARGS_(__VA_ARGS__))
 /* Does not wait, which is much faster.  An error fails the message later, and cannot be caught. */
-#define inboxd_queue(in, ...) inboxd_queue_(in, INBOXD_SQL_(__VA_ARGS__))
+#define inboxd_queue(in, ...) inboxd_send_(in, INBOXD_QUEUE, INBOXD_ARGS_(__VA_ARGS__))
 /* Returns an array of rows. */
-#define inboxd_query(in, ...) inboxd_query_(in, INBOXD_SQL_(__VA_ARGS__))
+#define inboxd_query(in, ...) inboxd_query_(in, INBOXD_QUERY, INBOXD_ARGS_(__VA_ARGS__))
 /* Returns the only row, or a null if there is none or inboxd_failed.  Several rows fail the
  * message. */
-#define inboxd_query_row(in, ...) inboxd_only_row_(inboxd_query(in, __VA_ARGS__))
+#define inboxd_query_row(in, ...) inboxd_query_(in, INBOXD_QUERY_ROW, INBOXD_ARGS_(__VA_ARGS__))
 
 /* Counts the rows that the last statement has written or returned.  It must not be queued. */
 INBOXD_API uint64_t inboxd_affected(inboxd_context *in);
@@ -126,6 +143,16 @@ INBOXD_API const char *inboxd_sqlstate(inboxd_context *in);
 INBOXD_API int inboxd_reject(inboxd_context *in, const char *format, ...) INBOXD_PRINTF_(2);
 INBOXD_API int inboxd_retry(inboxd_context *in, const char *format, ...) INBOXD_PRINTF_(2);
 INBOXD_API bool inboxd_failed(inboxd_context *in);
+/* Retries after this delay, instead of the configured one. */
+INBOXD_API int inboxd_retry_in(inboxd_context *in, uint64_t delay_ms, const char *format, ...)
+	INBOXD_PRINTF_(3);
+/* Says that another system is busy.  The consumer waits at least so long, and no attempt is used.
+ */
+INBOXD_API int inboxd_hold_back(inboxd_context *in, uint64_t least_ms, const char *format, ...)
+	INBOXD_PRINTF_(3);
+/* For `dedup: own_key`: the message's row is there already, with the same or with other content. */
+INBOXD_API int inboxd_duplicate(inboxd_context *in);
+INBOXD_API int inboxd_mismatch(inboxd_context *in);
 
 /* Stores a value with the message's key.  With `reply: true` it is also the answer. */
 #define inboxd_set_result(in, value) inboxd_set_result_(in, INBOXD_ARG_(value))
@@ -133,7 +160,9 @@ INBOXD_API bool inboxd_failed(inboxd_context *in);
 /* ---- writing JSON, and sending --------------------------------------------------------------- */
 
 /* inboxd_object(in, "id", id, "paid", true) and inboxd_array(in, 1, 2) return an inboxd_json *.
- * They take the same values as statements.  Cast the result of a comparison to bool. */
+ * They take the same values as statements.  Cast the result of a comparison to bool.  An array or
+ * object can still be filled after it was put into another.  A name that is put again is replaced.
+ */
 #define inboxd_object(...) inboxd_new_json_('{', INBOXD_ARGS_(__VA_ARGS__))
 #define inboxd_array(...) inboxd_new_json_('[', INBOXD_ARGS_(__VA_ARGS__))
 #define inboxd_put(object, name, value) inboxd_put_(object, name, INBOXD_ARG_(value))
@@ -159,6 +188,14 @@ INBOXD_API int inboxd_again(inboxd_context *in);
 /* Returns what perform or reconcile has given to inboxd_set_result, also in an earlier attempt.
  * Its member data is NULL without one, as after `inboxctl parked resolve done`. */
 INBOXD_API struct inboxd_value inboxd_result(inboxd_context *in);
+
+/* With `concurrency`, perform and reconcile can return before their call has ended.  Take a ticket,
+ * start the call, and return INBOXD_DONE.  Any thread completes the ticket when the call has ended.
+ * Then collect gets `data` from inboxd_deferred, and returns what perform would have.  If the
+ * ticket is NULL, make the call at once, and wait for it. */
+INBOXD_API struct inboxd_ticket *inboxd_defer(inboxd_context *in, void *data);
+INBOXD_API void inboxd_complete(struct inboxd_ticket *ticket);
+INBOXD_API void *inboxd_deferred(inboxd_context *in);
 
 /* ---- memory, log and metrics ----------------------------------------------------------------- */
 

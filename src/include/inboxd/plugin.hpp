@@ -20,19 +20,25 @@
 
 #include <inboxd/handler.h>
 
+#include <any>
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <cmath>
 #include <cstdlib>
 #include <cxxabi.h>
+#include <future>
+#include <map>
 #include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <type_traits>
 #include <typeinfo>
 #include <unwind.h>
+#include <utility>
 #include <vector>
 
 #pragma GCC visibility push(hidden)
@@ -47,8 +53,17 @@ namespace inboxd
 struct Reject : std::runtime_error { /* The message is parked for a person. */
 	using std::runtime_error::runtime_error;
 };
-struct Retry : std::runtime_error { /* The message runs again later. */
-	using std::runtime_error::runtime_error;
+struct Retry : std::runtime_error { /* The message runs again, after this or the usual delay. */
+	explicit Retry(const std::string &why, std::chrono::milliseconds its_delay = {})
+	    : std::runtime_error(why), delay(its_delay)
+	{
+	}
+	std::chrono::milliseconds delay;
+};
+struct HoldBack : Retry { /* Another system is busy.  The consumer waits, and uses no attempt. */
+	using Retry::Retry;
+};
+struct Mismatch : std::exception { /* For `dedup: own_key`: the row has other content. */
 };
 struct Unknown : std::runtime_error { /* In perform: the effect may have happened. */
 	using std::runtime_error::runtime_error;
@@ -70,6 +85,22 @@ struct Failed : std::runtime_error {
 
 /* ---- reading: JSON, rows and options are all trees of nodes ---------------------------------- */
 
+namespace detail
+{
+
+inline const inboxd_host *functions; /* The first callback sets it. */
+
+inline inboxd_value lend(std::string_view s)
+{
+	return {s.empty() ? "" : s.data(), s.size()};
+}
+inline std::string_view view(inboxd_value v)
+{
+	return {v.data != nullptr ? v.data : "", v.size};
+}
+
+} // namespace detail
+
 /* The kind is INBOXD_IS_NULL, _BOOL, _NUMBER, _STRING, _ARRAY, _OBJECT, _RECORD or _BYTES.  A
  * function that finds another kind than it needs fails the message. */
 class Node
@@ -90,67 +121,53 @@ class Node
 	}
 	std::string_view name() const
 	{
-		return view(tree_->name);
+		return detail::view(tree_->name);
 	}
 
 	/* The member or column must be there, but may be null. */
 	Node operator[](std::string_view name) const
 	{
-		const inboxd_tree *found = search("operator[]", name);
-		return found != nullptr ? with(found)
-					: refuse("operator[]", std::string(name).c_str(), nullptr);
+		return with(read("operator[]", INBOXD_AS_NODE, 0, detail::lend(name)).node);
 	}
-
 	/* Returns nothing if the member is missing or null. */
 	std::optional<Node> find(std::string_view name) const
 	{
-		const inboxd_tree *found = is_null() ? nullptr : search("find", name);
-		if (found == nullptr && kind() == INBOXD_IS_RECORD)
-			refuse("find", std::string(name).c_str(), nullptr);
-		if (found == nullptr || found->kind == INBOXD_IS_NULL)
-			return std::nullopt;
-		return with(found);
+		const Node found =
+			with(read("find", INBOXD_AS_OPTIONAL, 0, detail::lend(name)).node);
+		return found.is_null() ? std::nullopt : std::optional(found);
 	}
 
+	/* A column of an array, composite or JSON type is also the string that PostgreSQL prints.
+	 */
 	std::string_view str() const
 	{
-		return text("str", 1U << INBOXD_IS_STRING, "a string");
+		return detail::view(read("str", INBOXD_AS_STRING).text);
 	}
 	std::string_view bytes() const
 	{
-		return text("bytes", 1U << INBOXD_IS_STRING | 1U << INBOXD_IS_BYTES,
-			"a string or bytes");
+		return detail::view(read("bytes", INBOXD_AS_BYTES).text);
 	}
 	/* Returns a string, a number or a bool as it is written. */
 	std::string_view scalar() const
 	{
-		return text("scalar",
-			1U << INBOXD_IS_STRING | 1U << INBOXD_IS_NUMBER | 1U << INBOXD_IS_BOOL,
-			"a single value");
+		return detail::view(read("scalar", INBOXD_AS_SCALAR).text);
 	}
 	bool boolean() const
 	{
-		return text("boolean", 1U << INBOXD_IS_BOOL, "true or false") == "true";
+		return read("boolean", INBOXD_AS_BOOL).integer != 0;
 	}
-
 	int64_t integer() const
 	{
-		std::string_view digits = text("integer", 1U << INBOXD_IS_NUMBER, "a number");
-		const size_t point = digits.find('.');
-		int64_t n = 0;
-		if (point != digits.npos && digits.find_first_not_of('0', point + 1) == digits.npos)
-			digits = digits.substr(0, point);
-		if (!parse(digits, n))
-			refuse("integer", nullptr, "a whole number of 64 bits");
-		return n;
+		return read("integer", INBOXD_AS_INT).integer;
 	}
-
+	/* With the scale 2, both 12.3 and "12.30" are 1230.  It fails rather than rounds. */
+	int64_t scaled(int scale) const
+	{
+		return read("scaled", INBOXD_AS_SCALED, scale).integer;
+	}
 	double real() const
 	{
-		double x = 0;
-		if (!parse(text("real", 1U << INBOXD_IS_NUMBER, "a number"), x))
-			refuse("real", nullptr, "one that a double can hold");
-		return x;
+		return read("real", INBOXD_AS_DOUBLE).real;
 	}
 
 	class Iterator
@@ -195,84 +212,49 @@ class Node
 	/* A range-based for loops over an array or over rows, and with members() over an object. */
 	Iterator begin() const
 	{
-		return items("begin", kind() == INBOXD_IS_ARRAY, "an array").first;
+		return items("begin", INBOXD_AS_ARRAY).first;
 	}
 	Iterator end() const
 	{
-		return items("end", kind() == INBOXD_IS_ARRAY, "an array").last;
+		return items("end", INBOXD_AS_ARRAY).last;
 	}
 	Range members() const
 	{
-		return items("members", is_map(), "an object");
+		return items("members", INBOXD_AS_MAP);
 	}
 
 	/* These take an array, or a row for its columns. */
 	size_t size() const
 	{
-		items("size", kind() == INBOXD_IS_ARRAY || kind() == INBOXD_IS_RECORD, "an array");
-		return tree_->count;
+		return read("size", INBOXD_AS_LIST).node->count;
 	}
 	Node at(size_t index) const
 	{
-		return index < size() ? with(tree_->items + index)
-				      : refuse("at", std::to_string(index).c_str(), nullptr);
+		return with(read("at", INBOXD_AS_ITEM, static_cast<int64_t>(index)).node);
 	}
 
       private:
 	friend class Value;
 
-	static std::string_view view(inboxd_value v)
-	{
-		return {v.data != nullptr ? v.data : "", v.size};
-	}
 	Node with(const inboxd_tree *tree) const
 	{
 		return {host_, call_, tree};
 	}
 
-	template <class T> static bool parse(std::string_view text, T &ret)
+	inboxd_reading read(
+		std::string_view function, int32_t as, int64_t n = 0, inboxd_value name = {}) const
 	{
-		const auto [end, error] =
-			std::from_chars(text.data(), text.data() + text.size(), ret);
-		return error == std::errc() && end == text.data() + text.size();
+		inboxd_reading r;
+		const int32_t result =
+			host_->read(call_, detail::lend(function), tree_, name, as, n, &r);
+		if (result != INBOXD_DONE)
+			throw Failed(result, "");
+		return r;
 	}
-
-	[[noreturn]] Node refuse(const char *function, const char *name, const char *wanted) const
+	Range items(std::string_view function, int32_t as) const
 	{
-		host_->unexpected(call_, function, tree_, name, wanted);
-		throw Failed(INBOXD_REJECT, "");
-	}
-
-	/* PHP writes an empty object as []. */
-	bool is_map() const
-	{
-		return kind() == INBOXD_IS_OBJECT || kind() == INBOXD_IS_RECORD ||
-			(kind() == INBOXD_IS_ARRAY && tree_->count == 0 &&
-				tree_->text.data != nullptr);
-	}
-
-	const inboxd_tree *search(const char *function, std::string_view name) const
-	{
-		if (!is_map())
-			refuse(function, nullptr, "an object or a row");
-		for (uint32_t i = tree_->count; i-- != 0;)
-			if (view(tree_->items[i].name) == name)
-				return &tree_->items[i];
-		return nullptr;
-	}
-
-	std::string_view text(const char *function, unsigned kinds, const char *wanted) const
-	{
-		if ((kinds >> tree_->kind & 1U) == 0)
-			refuse(function, nullptr, wanted);
-		return view(tree_->text);
-	}
-
-	Range items(const char *function, bool is_right, const char *wanted) const
-	{
-		if (!is_right)
-			refuse(function, nullptr, wanted);
-		return {{host_, call_, tree_->items}, {host_, call_, tree_->items + tree_->count}};
+		const inboxd_tree *all = read(function, as).node;
+		return {{host_, call_, all->items}, {host_, call_, all->items + all->count}};
 	}
 
 	const inboxd_host *host_;
@@ -287,9 +269,16 @@ struct Bytes {
 	std::string_view data;
 };
 
+/* Decimal{1230, 2} is exactly 12.30. */
+struct Decimal {
+	int64_t units;
+	int scale;
+};
+
 class Json;
 
-/* A string, an integer, a double, a bool, nullptr, a std::optional, Bytes, a Node or Json. */
+/* A string, an integer, a double, a bool, nullptr, a std::optional, a std::vector, Bytes, a
+ * Decimal, a Node or Json.  It is converted for the type of its parameter: see docs/values.md. */
 class Value
 {
       public:
@@ -301,7 +290,7 @@ class Value
 	Value(std::nullopt_t /*unused*/)
 	{
 	}
-	Value(std::string_view s) : kind_(INBOXD_IS_STRING), text_(s)
+	Value(std::string_view s) : kind_(INBOXD_OWN_TEXT), text_(s)
 	{
 	}
 	Value(const std::string &s) : Value(std::string_view(s))
@@ -313,9 +302,26 @@ class Value
 	Value(const Bytes &b) : kind_(INBOXD_IS_BYTES), text_(b.data)
 	{
 	}
+	Value(const Decimal &d)
+	    : kind_(INBOXD_OWN_DECIMAL), scale_(static_cast<uint32_t>(d.scale)),
+	      text_(std::to_string(d.units))
+	{
+	}
+	Value(const Node &node) : node_(node)
+	{
+	}
 	Value(const Json &json);
 	template <class T> Value(const std::optional<T> &x) : Value(x ? Value(*x) : Value())
 	{
+	}
+	/* A vector of bytes is a bytea, and any other is an array. */
+	template <class T> Value(const std::vector<T> &all) : kind_(INBOXD_OWN_ARRAY)
+	{
+		if constexpr (sizeof(T) == 1 && !std::is_same_v<T, bool>)
+			*this = Bytes{{reinterpret_cast<const char *>(all.data()), all.size()}};
+		else
+			for (const auto &item : all)
+				add("", static_cast<const T &>(item));
 	}
 
 	template <class T,
@@ -332,20 +338,6 @@ class Value
 				std::to_chars(room.data(), room.data() + room.size(), x).ptr);
 		}
 	}
-
-	Value(const Node &node) : kind_(node.kind()), text_(Node::view(node.tree_->text))
-	{
-		if (kind_ == INBOXD_IS_INVALID)
-			node.refuse("Value", nullptr, "a value that JSON has");
-		if (!is_json())
-			return;
-		const bool is_array = kind_ == INBOXD_IS_ARRAY;
-		text_ = is_array ? "[]" : "{}";
-		for (uint32_t i = 0; i < node.tree_->count; i++) {
-			const Node item = node.with(node.tree_->items + i);
-			add(is_array ? std::nullopt : std::optional(item.name()), item);
-		}
-	}
 	/* cppcheck-suppress-end noExplicitConstructor */
 	/* NOLINTEND(*-explicit-*) */
 
@@ -353,115 +345,97 @@ class Value
 	friend class Json;
 	friend class Context;
 
-	bool is_json() const
-	{
-		return kind_ >= INBOXD_IS_ARRAY && kind_ <= INBOXD_IS_RECORD;
-	}
+	/* It holds the items of the trees that inboxd gets. */
+	using Room = std::vector<std::vector<inboxd_tree>>;
 
-	static bool is_utf8(std::string_view s)
+	/* A node is copied, because an array or object may outlast its callback. */
+	void add(std::string_view name, Value v)
 	{
-		for (size_t i = 0; i < s.size();) {
-			const auto first = static_cast<unsigned char>(s[i++]);
-			const unsigned more = first < 0x80 ? 0
-				: first < 0xe0             ? 1
-				: first < 0xf0             ? 2
-							   : 3;
-			uint32_t c = first & (0x3fU >> more);
-			for (unsigned k = 0; k < more; k++, i++) {
-				if (i == s.size() || (s[i] & 0xc0) != 0x80)
-					return false;
-				c = c << 6 | (static_cast<unsigned char>(s[i]) & 0x3fU);
-			}
-			if (more != 0 &&
-				(first < 0xc2 || first > 0xf4 ||
-					c < (more == 2                  ? 0x800U
-							    : more == 3 ? 0x10000U
-									: 0) ||
-					c > 0x10ffff || (c >= 0xd800 && c <= 0xdfff)))
-				return false;
+		if (const std::optional<Node> node = std::exchange(v.node_, std::nullopt)) {
+			const inboxd_tree *copy = node->read("Value", INBOXD_AS_COPY).node;
+			v.kind_ = copy->kind;
+			v.text_ = detail::view(copy->text);
 		}
-		return true;
+		v.name_ = name;
+		items_.push_back(std::move(v));
 	}
 
-	void quote(std::string_view s)
+	inboxd_tree tree(Room &room) const
 	{
-		if (!is_utf8(s))
-			throw Reject("writing JSON: a string is not UTF-8");
-		text_ += '"';
-		for (const char c : s) {
-			if (c == '"' || c == '\\')
-				text_ += {'\\', c};
-			else if (static_cast<unsigned char>(c) < ' ')
-				text_ += {'\\', 'u', '0', '0', "01"[c / 16],
-					"0123456789abcdef"[c % 16]};
-			else
-				text_ += c;
+		inboxd_tree all{detail::lend(name_), {}, nullptr, scale_, kind_};
+		std::vector<inboxd_tree> items;
+		if (kind_ != INBOXD_IS_NULL)
+			all.text = detail::lend(text_);
+		for (const Value &item : items_)
+			items.push_back(item.tree(room));
+		if (!items.empty()) {
+			all.count = static_cast<uint32_t>(items.size());
+			all.items = room.emplace_back(std::move(items)).data();
 		}
-		text_ += '"';
+		return node_ ? *node_->tree_ : all;
 	}
 
-	void add(std::optional<std::string_view> name, const Value &v)
-	{
-		const char closer = text_.back();
-		if (name.has_value() != (closer == '}'))
-			throw Reject("writing JSON: an object takes set, and an array push");
-		if (v.kind_ == INBOXD_IS_BYTES ||
-			(v.kind_ == INBOXD_IS_NUMBER &&
-				(v.text_.back() < '0' || v.text_.back() > '9')))
-			throw Reject("writing JSON: it has no bytes, no NaN and no infinity");
-		text_.back() = ',';
-		if (text_.size() == 2)
-			text_.pop_back();
-		if (name) {
-			quote(*name);
-			text_ += ':';
-		}
-		if (v.kind_ == INBOXD_IS_STRING)
-			quote(v.text_);
-		else
-			text_ += v.kind_ == INBOXD_IS_NULL ? "null" : v.text_;
-		text_ += closer;
-	}
-
-	int kind_ = INBOXD_IS_NULL;
-	std::string text_;
+	uint32_t kind_ = INBOXD_IS_NULL, scale_ = 0;
+	std::string name_, text_;
+	std::vector<Value> items_;
+	std::optional<Node> node_;
 };
 
-/* Json::object().set("id", id).set("lines", Json::array().push(1).push(2)) */
+/* Json::object().set("id", id).set("lines", Json::array().push(1).push(2))
+ * Like a std::vector, it keeps a copy of what it gets.  So fill an array before you set it. */
 class Json
 {
       public:
 	static Json object()
 	{
-		return {INBOXD_IS_OBJECT, "{}"};
+		return Json(INBOXD_OWN_OBJECT);
 	}
 	static Json array()
 	{
-		return {INBOXD_IS_ARRAY, "[]"};
+		return Json(INBOXD_OWN_ARRAY);
 	}
 
+	/* A name that is set again is replaced. */
 	Json &set(std::string_view name, const Value &v)
 	{
-		value_.add(name, v);
-		return *this;
+		return add(INBOXD_OWN_OBJECT, name, v);
 	}
 	Json &push(const Value &v)
 	{
-		value_.add(std::nullopt, v);
-		return *this;
+		return add(INBOXD_OWN_ARRAY, "", v);
 	}
+	/* inboxd writes the text, so it is not available before the first callback. */
 	const std::string &text() const
 	{
-		return value_.text_;
+		Value::Room room;
+		const inboxd_tree tree = value_.tree(room);
+		const std::unique_ptr<char, void (*)(void *)> text(detail::functions != nullptr
+				? const_cast<char *>(
+					  detail::functions->json_text(nullptr, &tree).data)
+				: nullptr,
+			std::free);
+		if (!text)
+			throw Reject("writing JSON: it has only UTF-8, no NaN and no infinity");
+		if (text_ != text.get()) /* An earlier result may still be in use. */
+			text_ = text.get();
+		return text_;
 	}
 
       private:
 	friend class Value;
-	Json(int kind, const char *text) : value_(text)
+	explicit Json(uint32_t kind)
 	{
 		value_.kind_ = kind;
 	}
+	Json &add(uint32_t kind, std::string_view name, const Value &v)
+	{
+		if (value_.kind_ != kind)
+			throw Reject("writing JSON: an object takes set, and an array push");
+		value_.add(name, v);
+		return *this;
+	}
 	Value value_;
+	mutable std::string text_;
 };
 
 inline Value::Value(const Json &json) : Value(json.value_)
@@ -477,14 +451,19 @@ class Context
 	{
 	}
 
-	/* These return the body as JSON, any other JSON text, and the consumer's `options`. */
+	/* These return the body as JSON, the headers, any other JSON text, and the consumer's
+	 * `options`. */
 	Node body() const
 	{
 		return checked(host->json_tree(call, inboxd_null()));
 	}
+	Node headers() const
+	{
+		return checked(host->header_tree(call));
+	}
 	Node parse(std::string_view json) const
 	{
-		return checked(host->json_tree(call, value(json)));
+		return checked(host->json_tree(call, detail::lend(json)));
 	}
 	Node options() const
 	{
@@ -500,31 +479,44 @@ class Context
 		return maybe(v);
 	}
 
+	/* Returns the message's key as the log shows it. */
+	std::optional<std::string_view> key() const
+	{
+		return maybe(host->key(call));
+	}
+	/* Returns the number of this attempt, from 1. */
+	uint32_t attempt() const
+	{
+		return host->attempt(call) + 1;
+	}
+	/* Returns the time until the end of `handler_timeout`. */
+	std::chrono::milliseconds time_left() const
+	{
+		return std::chrono::milliseconds(host->time_left(call));
+	}
+
 	/* Runs a statement with values for $1, $2 and so on.  Returns the number of affected rows.
 	 */
 	template <class... T> uint64_t exec(const std::string &sql, const T &...values) const
 	{
-		return host->rows_affected(send(true, sql, values...));
+		return static_cast<uint64_t>(send(INBOXD_EXEC, sql, values...).integer);
 	}
 	/* Does not wait, which is much faster.  An error fails the message later. */
 	template <class... T> void queue(const std::string &sql, const T &...values) const
 	{
-		send(false, sql, values...);
+		send(INBOXD_QUEUE, sql, values...);
 	}
 	/* Returns an array of rows. */
 	template <class... T> Node query(const std::string &sql, const T &...values) const
 	{
-		return {host, call, host->rows_tree(call, send(true, sql, values...))};
+		return {host, call, send(INBOXD_QUERY, sql, values...).node};
 	}
 	/* Returns the only row, if there is one.  Several rows fail the message. */
 	template <class... T>
 	std::optional<Node> query_row(const std::string &sql, const T &...values) const
 	{
-		const Node rows = query(sql, values...);
-		if (rows.size() > 1)
-			misuse("query_row: the statement has returned " +
-				std::to_string(rows.size()) + " rows");
-		return rows.size() == 1 ? std::optional(rows.at(0)) : std::nullopt;
+		const Node row(host, call, send(INBOXD_QUERY_ROW, sql, values...).node);
+		return row.is_null() ? std::nullopt : std::optional(row);
 	}
 
 	/* Runs `work` behind a savepoint.  If a statement of it fails with an SQLSTATE that begins
@@ -555,21 +547,69 @@ class Context
 	void publish(const std::string &exchange, const std::string &routing_key, const Value &body,
 		const std::optional<Json> &properties = std::nullopt) const
 	{
-		const char *plain =
-			body.is_json() ? R"({"content_type": "application/json"})" : nullptr;
-		require(host->publish(call, exchange.c_str(), routing_key.c_str(), value(body),
-			properties ? properties->text().c_str() : plain, nullptr));
+		Value::Room room;
+		const Value given = properties;
+		const inboxd_tree content = body.tree(room), more = given.tree(room);
+		require(host->publish_value(call, exchange.c_str(), routing_key.c_str(), &content,
+			properties ? &more : nullptr));
 	}
 
 	/* Stores a value with the message's key.  handle gets that of perform from result(). */
 	void set_result(const Value &v) const
 	{
-		require(host->set_result(call, v.text_.data(), v.text_.size(),
-			v.is_json() ? "application/json" : "text/plain"));
+		Value::Room room;
+		const inboxd_tree tree = v.tree(room);
+		require(host->set_result_value(call, &tree));
 	}
 	std::optional<std::string_view> result() const
 	{
 		return maybe(host->result(call));
+	}
+
+	/* For `dedup: own_key`: the message's row is there already, with the same content. */
+	void duplicate() const
+	{
+		host->duplicate(call);
+	}
+
+	/* Makes the outside call of perform or reconcile, as their last step.  With `concurrency`,
+	 * `work` runs on a thread of its own, so it must not use the Context or any node.  What it
+	 * returns is the result, and what it throws the outcome. */
+	template <class F> void background(F work) const
+	{
+		const auto task = std::make_shared<std::packaged_task<Value()>>(
+			[work = std::move(work)]() mutable {
+				if constexpr (std::is_void_v<decltype(work())>)
+					return work(), Value();
+				else
+					return Value(work());
+			});
+		auto end = std::make_unique<std::future<Value>>(task->get_future());
+		require(host->is_failed(call) != 0 ? INBOXD_REJECT : INBOXD_DONE);
+		inboxd_ticket *ticket = host->defer(call, end.get());
+		const auto run = [task, ticket, complete = host->complete] {
+			(*task)();
+			complete(ticket);
+		};
+		if (ticket == nullptr)
+			return run(), finish(*end);
+		(void)end.release(); /* collect takes it. */
+		try {
+			std::thread(run).detach();
+		} catch (const std::system_error &) {
+			run();
+		}
+	}
+
+	/* Keeps a value from open to close, for this consumer or route.  It must be copyable, as a
+	 * std::shared_ptr is. */
+	void set_state(std::any value) const
+	{
+		held() = std::move(value);
+	}
+	template <class T> T &state() const
+	{
+		return std::any_cast<T &>(held());
 	}
 
 	/* Returns a key for another system, which is the same in all attempts. */
@@ -597,22 +637,27 @@ class Context
 	inboxd_call *const call;
 
       private:
-	static inboxd_value value(std::string_view s)
-	{
-		return {s.empty() ? "" : s.data(), s.size()};
-	}
+	friend class Plugin;
+
 	static std::optional<std::string_view> maybe(inboxd_value v)
 	{
 		return v.data != nullptr ? std::optional(std::string_view(v.data, v.size))
 					 : std::nullopt;
 	}
 
-	inboxd_value value(const Value &v) const
+	void finish(std::future<Value> &end) const
 	{
-		const inboxd_value text = value(std::string_view(v.text_));
-		return v.kind_ == INBOXD_IS_NULL     ? inboxd_null()
-			: v.kind_ == INBOXD_IS_BYTES ? host->bytea(call, text)
-						     : text;
+		const Value result = end.get();
+		if (result.kind_ != INBOXD_IS_NULL)
+			set_result(result);
+	}
+
+	/* A plugin may also use the state of inboxd/handler.h, so its options tell it from others.
+	 */
+	std::any &held() const
+	{
+		static std::map<const inboxd_tree *, std::any> states;
+		return states[host->option_tree(call)];
 	}
 
 	void require(int32_t result) const
@@ -632,17 +677,17 @@ class Context
 	}
 
 	template <class... T>
-	inboxd_rows *send(bool waits, const std::string &sql, const T &...given) const
+	inboxd_reading send(int32_t how, const std::string &sql, const T &...given) const
 	{
 		const std::array<Value, sizeof...(T)> values{Value(given)...};
-		std::array<inboxd_value, sizeof...(T) + 1> args{};
-		inboxd_rows *rows = nullptr;
+		std::array<inboxd_tree, sizeof...(T) + 1> trees{};
+		Value::Room room;
+		inboxd_reading r;
 		uint32_t n = 0;
 		for (const Value &v : values)
-			args[n++] = value(v);
-		require(waits ? host->exec(call, sql.c_str(), n, args.data(), &rows)
-			      : host->queue(call, sql.c_str(), n, args.data()));
-		return rows;
+			trees[n++] = v.tree(room);
+		require(host->execute(call, sql.c_str(), n, trees.data(), how, &r));
+		return r;
 	}
 
 	unsigned savepoints_ = 0;
@@ -706,6 +751,8 @@ __attribute__((noinline)) inline void watch(Callback callback, Context &in)
 /* The text of an exception may quote the message, so it is stored and not logged. */
 inline int32_t fail(const Context &in, const char *what, bool is_perform)
 {
+	if (in.host->is_failed(in.call) != 0) /* The first error decides. */
+		return INBOXD_DONE;
 	const std::type_info *type = abi::__cxa_current_exception_type();
 	const std::unique_ptr<char, void (*)(void *)> name(type != nullptr
 			? abi::__cxa_demangle(type->name(), nullptr, nullptr, nullptr)
@@ -716,6 +763,11 @@ inline int32_t fail(const Context &in, const char *what, bool is_perform)
 	in.host->attach(in.call, "error", inboxd_text(what));
 	return is_perform ? in.host->unknown(in.call, reason.c_str())
 			  : in.host->retry(in.call, reason.c_str(), 0);
+}
+
+inline uint64_t milliseconds(const Retry &e)
+{
+	return e.delay.count() > 0 ? static_cast<uint64_t>(e.delay.count()) : 0;
 }
 
 inline int32_t run(
@@ -730,6 +782,8 @@ inline int32_t run(
 	} const scope;
 	/* cppcheck-suppress danglingLifetime */
 	running = &in;
+	if (functions == nullptr)
+		functions = host;
 	try {
 		watch(callback, in);
 		return INBOXD_DONE;
@@ -737,8 +791,12 @@ inline int32_t run(
 		return e.result;
 	} catch (const Reject &e) {
 		return host->reject(call, e.what());
+	} catch (const HoldBack &e) {
+		return host->hold_back(call, e.what(), milliseconds(e));
 	} catch (const Retry &e) {
-		return host->retry(call, e.what(), 0);
+		return host->retry(call, e.what(), milliseconds(e));
+	} catch (const Mismatch &) {
+		return host->mismatch(call);
 	} catch (const Unknown &e) {
 		return host->unknown(call, e.what());
 	} catch (const Again &) {
@@ -752,7 +810,7 @@ inline int32_t run(
 
 inline int32_t too_old(const inboxd_host *host, inboxd_call *call)
 {
-	return host->bad_option(call, "", "this plugin needs inboxd 0.4 or later");
+	return host->bad_option(call, "", "this plugin needs inboxd 0.5 or later");
 }
 
 } // namespace detail
@@ -786,6 +844,16 @@ class Plugin
 	{
 		return flags_ |= INBOXD_PUBLISHES, *this;
 	}
+	/* Allows the option `concurrency`, for a perform that uses background. */
+	Plugin &concurrent()
+	{
+		callbacks_[COLLECT] = [](Context &in) {
+			using End = std::future<Value>;
+			in.finish(*std::unique_ptr<End>(
+				static_cast<End *>(in.host->deferred(in.call))));
+		};
+		return *this;
+	}
 	Plugin &check(Callback c)
 	{
 		return callbacks_[CHECK] = c, *this;
@@ -818,7 +886,7 @@ class Plugin
 		p.statements_.push_back(nullptr);
 		p.counters_.push_back({});
 		h->version = p.version_;
-		h->flags = p.flags_;
+		h->flags = p.flags_ | INBOXD_NEEDS_VALUES;
 		h->options = p.options_.data();
 		h->statements = p.statements_.data();
 		h->counters = p.counters_.data();
@@ -828,18 +896,21 @@ class Plugin
 		h->perform = offer<PERFORM>();
 		h->reconcile = offer<RECONCILE>();
 		h->after_commit = offer<AFTER_COMMIT>();
-		if (callbacks_[CLOSE] != nullptr)
-			h->close = [](const inboxd_host *host, inboxd_call *call) {
+		h->collect = offer<COLLECT>();
+		h->close = [](const inboxd_host *host, inboxd_call *call) {
+			if (described->callbacks_[CLOSE] != nullptr)
 				run<CLOSE>(host, call);
-			};
+			Context(host, call).held().reset();
+		};
 	}
 
       private:
-	enum Which { CHECK, OPEN, HANDLE, PERFORM, RECONCILE, AFTER_COMMIT, CLOSE, COUNT };
+	enum Which { CHECK, OPEN, HANDLE, PERFORM, RECONCILE, AFTER_COMMIT, COLLECT, CLOSE, COUNT };
 
 	template <Which which> static int32_t run(const inboxd_host *host, inboxd_call *call)
 	{
-		return detail::run(described->callbacks_[which], which == PERFORM, host, call);
+		return detail::run(described->callbacks_[which],
+			which == PERFORM || which == COLLECT, host, call);
 	}
 	template <Which which> decltype(inboxd_handler::handle) offer() const
 	{

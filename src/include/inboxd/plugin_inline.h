@@ -70,27 +70,51 @@ INBOXD_API int inboxd_note_(inboxd_context *in, int32_t result)
 	return in->failure_ != INBOXD_DONE ? in->failure_ : result;
 }
 
-/* If the failure is caught, the plugin's own reason holds after all. */
-INBOXD_API int inboxd_end_(inboxd_context *in, int32_t result, const char *reason)
+/* If the failure is caught, the plugin's own outcome holds after all. */
+INBOXD_API int inboxd_end_(inboxd_context *in, struct inboxd_ending_ e)
 {
-	const bool is_misled = inboxd_is_misled_(in);
-	in->later_reason_ = is_misled ? reason : NULL;
-	in->later_result_ = result;
-	return is_misled                  ? in->failure_
-		: result == INBOXD_REJECT ? in->host->reject(in->call, reason)
-					  : in->host->retry(in->call, reason, 0);
+	in->later_ = e;
+	if (inboxd_is_misled_(in))
+		return in->failure_;
+	in->later_.how = INBOXD_NONE_;
+	return e.how == INBOXD_REJECT_       ? in->host->reject(in->call, e.reason)
+		: e.how == INBOXD_RETRY_     ? in->host->retry(in->call, e.reason, e.ms)
+		: e.how == INBOXD_HOLD_BACK_ ? in->host->hold_back(in->call, e.reason, e.ms)
+					     : in->host->mismatch(in->call);
 }
 
 INBOXD_API int inboxd_reject(inboxd_context *in, const char *format, ...)
 {
 	INBOXD_FORMAT_(text, in, format);
-	return inboxd_end_(in, INBOXD_REJECT, text);
+	return inboxd_end_(in, (struct inboxd_ending_){INBOXD_REJECT_, text, 0});
 }
 
 INBOXD_API int inboxd_retry(inboxd_context *in, const char *format, ...)
 {
 	INBOXD_FORMAT_(text, in, format);
-	return inboxd_end_(in, INBOXD_RETRY, text);
+	return inboxd_end_(in, (struct inboxd_ending_){INBOXD_RETRY_, text, 0});
+}
+
+INBOXD_API int inboxd_retry_in(inboxd_context *in, uint64_t delay_ms, const char *format, ...)
+{
+	INBOXD_FORMAT_(text, in, format);
+	return inboxd_end_(in, (struct inboxd_ending_){INBOXD_RETRY_, text, delay_ms});
+}
+
+INBOXD_API int inboxd_hold_back(inboxd_context *in, uint64_t least_ms, const char *format, ...)
+{
+	INBOXD_FORMAT_(text, in, format);
+	return inboxd_end_(in, (struct inboxd_ending_){INBOXD_HOLD_BACK_, text, least_ms});
+}
+
+INBOXD_API int inboxd_mismatch(inboxd_context *in)
+{
+	return inboxd_end_(in, (struct inboxd_ending_){INBOXD_MISMATCH_, NULL, 0});
+}
+
+INBOXD_API int inboxd_duplicate(inboxd_context *in)
+{
+	return in->host->duplicate(in->call);
 }
 
 INBOXD_API int inboxd_unknown(inboxd_context *in, const char *format, ...)
@@ -133,6 +157,21 @@ INBOXD_API struct inboxd_value inboxd_get(inboxd_context *in, const char *source
 	return value;
 }
 
+INBOXD_API const char *inboxd_key(inboxd_context *in)
+{
+	return in->host->key(in->call).data;
+}
+
+INBOXD_API uint32_t inboxd_attempt(inboxd_context *in)
+{
+	return in->host->attempt(in->call) + 1;
+}
+
+INBOXD_API uint64_t inboxd_time_left(inboxd_context *in)
+{
+	return in->host->time_left(in->call);
+}
+
 INBOXD_API const char *inboxd_idempotency_key(inboxd_context *in, const char *step)
 {
 	const char *key = in->host->idempotency_key(in->call, step).data;
@@ -144,6 +183,28 @@ INBOXD_API const char *inboxd_idempotency_key(inboxd_context *in, const char *st
 INBOXD_API struct inboxd_value inboxd_result(inboxd_context *in)
 {
 	return in->host->result(in->call);
+}
+
+/* INBOXD_PLUGIN defines it, and the first ticket sets it. */
+extern __attribute__((visibility("hidden"))) inboxd_complete_fn *inboxd_complete_;
+
+INBOXD_API struct inboxd_ticket *inboxd_defer(inboxd_context *in, void *data)
+{
+	if (inboxd_complete_ == NULL)
+		inboxd_complete_ = in->host->complete;
+	return inboxd_failed(in) ? NULL
+				 : in->host->defer(in->call, data); /* A failure must stick. */
+}
+
+INBOXD_API void inboxd_complete(struct inboxd_ticket *ticket)
+{
+	if (ticket != NULL)
+		inboxd_complete_(ticket);
+}
+
+INBOXD_API void *inboxd_deferred(inboxd_context *in)
+{
+	return in->host->deferred(in->call);
 }
 
 INBOXD_API size_t inboxd_batch_size(inboxd_context *in)
@@ -166,27 +227,25 @@ INBOXD_API inboxd_context *inboxd_batch_item(inboxd_context *in, size_t index)
 
 /* ---- trees ----------------------------------------------------------------------------------- */
 
-INBOXD_API inboxd_node inboxd_node_(inboxd_context *in, const struct inboxd_tree *tree)
-{
-	static const struct inboxd_tree nothing = {{NULL, 0}, {NULL, 0}, NULL, 0, INBOXD_IS_NULL};
-	const inboxd_node node = {in, tree != NULL ? tree : &nothing};
-	return node;
-}
-
 INBOXD_API inboxd_node inboxd_body(inboxd_context *in)
 {
-	return inboxd_node_(in, in->host->json_tree(in->call, inboxd_null()));
+	return (inboxd_node){in, in->host->json_tree(in->call, inboxd_null())};
+}
+
+INBOXD_API inboxd_node inboxd_headers(inboxd_context *in)
+{
+	return (inboxd_node){in, in->host->header_tree(in->call)};
 }
 
 INBOXD_API inboxd_node inboxd_parse(inboxd_context *in, const char *json)
 {
-	return inboxd_node_(
-		in, in->host->json_tree(in->call, inboxd_text(json != NULL ? json : "")));
+	return (inboxd_node){
+		in, in->host->json_tree(in->call, inboxd_text(json != NULL ? json : ""))};
 }
 
 INBOXD_API inboxd_node inboxd_options(inboxd_context *in)
 {
-	return inboxd_node_(in, in->host->option_tree(in->call));
+	return (inboxd_node){in, in->host->option_tree(in->call)};
 }
 
 INBOXD_API int inboxd_kind(inboxd_node node)
@@ -194,164 +253,94 @@ INBOXD_API int inboxd_kind(inboxd_node node)
 	return (int)node.tree->kind;
 }
 
-INBOXD_API inboxd_node inboxd_refuse_(
-	inboxd_node node, const char *function, const char *name, const char *wanted)
+INBOXD_API struct inboxd_reading inboxd_read_(
+	inboxd_node node, const char *function, const char *name, int32_t as, int64_t n)
 {
-	node.in->host->unexpected(node.in->call, function, node.tree, name, wanted);
-	return inboxd_node_(node.in, NULL);
-}
-
-/* PHP writes an empty object as []. */
-INBOXD_API bool inboxd_is_map_(const struct inboxd_tree *tree)
-{
-	return tree->kind == INBOXD_IS_OBJECT || tree->kind == INBOXD_IS_RECORD ||
-		(tree->kind == INBOXD_IS_ARRAY && tree->count == 0 && tree->text.data != NULL);
-}
-
-INBOXD_API inboxd_node inboxd_find_(
-	inboxd_node node, const char *function, const char *name, bool is_optional)
-{
-	static const struct inboxd_tree absent = {{"", 0}, {NULL, 0}, NULL, 0, INBOXD_IS_NULL};
-	const struct inboxd_tree *tree = node.tree;
-	if (name == NULL || (is_optional && tree->kind == INBOXD_IS_NULL))
-		return node;
-	if (!inboxd_is_map_(tree))
-		return inboxd_refuse_(node, function, NULL, "an object or a row");
-	const size_t size = strlen(name);
-	for (uint32_t i = tree->count; i-- != 0;)
-		if (tree->items[i].name.size == size &&
-			memcmp(tree->items[i].name.data, name, size) == 0)
-			return inboxd_node_(node.in, &tree->items[i]);
-	if (is_optional && tree->kind != INBOXD_IS_RECORD)
-		return inboxd_node_(node.in, &absent);
-	return inboxd_refuse_(node, function, name, NULL);
+	struct inboxd_reading r;
+	(void)node.in->host->read(
+		node.in->call, inboxd_text(function), node.tree, inboxd_text(name), as, n, &r);
+	return r;
 }
 
 INBOXD_API inboxd_node inboxd_member(inboxd_node node, const char *name)
 {
-	return inboxd_find_(node, "inboxd_member", name, false);
+	return (inboxd_node){node.in, inboxd_read_(node, __func__, name, INBOXD_AS_NODE, 0).node};
 }
 
 INBOXD_API inboxd_node inboxd_optional(inboxd_node node, const char *name)
 {
-	return inboxd_find_(node, "inboxd_optional", name, true);
+	return (inboxd_node){
+		node.in, inboxd_read_(node, __func__, name, INBOXD_AS_OPTIONAL, 0).node};
 }
 
 INBOXD_API bool inboxd_has(inboxd_node node, const char *name)
 {
-	return inboxd_find_(node, "inboxd_has", name, true).tree->kind != INBOXD_IS_NULL;
-}
-
-/* Returns the text of a node whose kind has a bit in `kinds`, or else fails the message. */
-INBOXD_API struct inboxd_value inboxd_text_of_(
-	inboxd_node node, const char *function, unsigned kinds, const char *wanted)
-{
-	if ((kinds >> node.tree->kind & 1U) != 0)
-		return node.tree->text;
-	(void)inboxd_refuse_(node, function, NULL, wanted);
-	return inboxd_text("");
+	return inboxd_read_(node, __func__, name, INBOXD_AS_OPTIONAL, 0).node->kind !=
+		INBOXD_IS_NULL;
 }
 
 INBOXD_API const char *inboxd_c_string_(
-	inboxd_node node, const char *function, unsigned kinds, const char *wanted)
+	inboxd_node node, const char *function, const char *name, int32_t as)
 {
-	const struct inboxd_value text = inboxd_text_of_(node, function, kinds, wanted);
+	const struct inboxd_value text = inboxd_read_(node, function, name, as, 0).text;
 	if (strlen(text.data) == text.size)
 		return text.data;
-	(void)inboxd_refuse_(node, function, NULL, "a string without NUL");
+	node.in->host->unexpected(node.in->call, function, inboxd_member(node, name).tree, NULL,
+		"a string without NUL");
 	return "";
 }
 
 INBOXD_API const char *inboxd_string(inboxd_node node, const char *name)
 {
-	node = inboxd_find_(node, "inboxd_string", name, false);
-	return inboxd_c_string_(node, "inboxd_string", 1U << INBOXD_IS_STRING, "a string");
+	return inboxd_c_string_(node, __func__, name, INBOXD_AS_STRING);
 }
 
 INBOXD_API const char *inboxd_scalar(inboxd_node node, const char *name)
 {
-	return inboxd_c_string_(inboxd_find_(node, "inboxd_scalar", name, false), "inboxd_scalar",
-		1U << INBOXD_IS_STRING | 1U << INBOXD_IS_NUMBER | 1U << INBOXD_IS_BOOL,
-		"a single value");
+	return inboxd_c_string_(node, __func__, name, INBOXD_AS_SCALAR);
 }
 
 INBOXD_API struct inboxd_value inboxd_bytes(inboxd_node node, const char *name)
 {
-	return inboxd_text_of_(inboxd_find_(node, "inboxd_bytes", name, false), "inboxd_bytes",
-		1U << INBOXD_IS_STRING | 1U << INBOXD_IS_BYTES, "a string or bytes");
+	return inboxd_read_(node, __func__, name, INBOXD_AS_BYTES, 0).text;
 }
 
 INBOXD_API bool inboxd_bool(inboxd_node node, const char *name)
 {
-	node = inboxd_find_(node, "inboxd_bool", name, false);
-	return *inboxd_text_of_(node, "inboxd_bool", 1U << INBOXD_IS_BOOL, "true or false").data ==
-		't';
+	return inboxd_read_(node, __func__, name, INBOXD_AS_BOOL, 0).integer != 0;
 }
 
 INBOXD_API int64_t inboxd_int(inboxd_node node, const char *name)
 {
-	node = inboxd_find_(node, "inboxd_int", name, false);
-	const char *p =
-		inboxd_text_of_(node, "inboxd_int", 1U << INBOXD_IS_NUMBER, "a number").data;
-	const bool is_negative = *p == '-';
-	const char *digits = p += is_negative;
-	uint64_t n = 0;
-	for (; *p >= '0' && *p <= '9'; p++)
-		n = n * 10 + (uint64_t)(*p - '0');
-	const bool fits = p - digits <= 19 && n <= (uint64_t)INT64_MAX + is_negative;
-	if (*p == '.')
-		p += 1 + strspn(p + 1, "0");
-	if (*p == '\0' && fits)
-		return is_negative ? (int64_t)(0 - n) : (int64_t)n;
-	(void)inboxd_refuse_(node, "inboxd_int", NULL, "a whole number of 64 bits");
-	return 0;
+	return inboxd_read_(node, __func__, name, INBOXD_AS_INT, 0).integer;
 }
 
-/* The plugin may have set a locale with a decimal comma. */
+INBOXD_API int64_t inboxd_scaled(inboxd_node node, const char *name, int scale)
+{
+	return inboxd_read_(node, __func__, name, INBOXD_AS_SCALED, scale).integer;
+}
+
 INBOXD_API double inboxd_double(inboxd_node node, const char *name)
 {
-	node = inboxd_find_(node, "inboxd_double", name, false);
-	const char *text =
-		inboxd_text_of_(node, "inboxd_double", 1U << INBOXD_IS_NUMBER, "a number").data;
-	char *end = NULL;
-	const double x = strtod(text, &end);
-	if (*end != '.')
-		return x;
-	return strtod(inboxd_format(node.in, "%.*s%s%s", (int)(end - text), text,
-			      localeconv()->decimal_point, end + 1),
-		NULL);
-}
-
-INBOXD_API bool inboxd_is_list_(inboxd_node node, const char *function)
-{
-	if (node.tree->kind == INBOXD_IS_ARRAY || node.tree->kind == INBOXD_IS_RECORD)
-		return true;
-	(void)inboxd_refuse_(node, function, NULL, "an array");
-	return false;
+	return inboxd_read_(node, __func__, name, INBOXD_AS_DOUBLE, 0).real;
 }
 
 INBOXD_API size_t inboxd_length(inboxd_node array)
 {
-	return inboxd_is_list_(array, "inboxd_length") ? array.tree->count : 0;
+	return inboxd_read_(array, __func__, NULL, INBOXD_AS_LIST, 0).node->count;
 }
 
 INBOXD_API inboxd_node inboxd_item(inboxd_node array, size_t index)
 {
-	if (inboxd_is_list_(array, "inboxd_item") && index < array.tree->count)
-		return inboxd_node_(array.in, &array.tree->items[index]);
-	return inboxd_refuse_(array, "inboxd_item", inboxd_format(array.in, "%zu", index), NULL);
+	return (inboxd_node){
+		array.in, inboxd_read_(array, __func__, NULL, INBOXD_AS_ITEM, (int64_t)index).node};
 }
 
-INBOXD_API struct inboxd_loop_ inboxd_first_(inboxd_node node, int kind)
+INBOXD_API struct inboxd_loop_ inboxd_first_(inboxd_node node, const char *function, int32_t as)
 {
-	struct inboxd_loop_ loop = {{node.in, node.tree->items}, NULL};
-	if (kind == INBOXD_IS_ARRAY && inboxd_kind(node) != kind)
-		(void)inboxd_refuse_(node, "INBOXD_EACH", NULL, "an array");
-	else if (kind != INBOXD_IS_ARRAY && !inboxd_is_map_(node.tree))
-		(void)inboxd_refuse_(node, "INBOXD_EACH_MEMBER", NULL, "an object");
-	else if (node.tree->count != 0)
-		loop.end = node.tree->items + node.tree->count;
-	return loop;
+	const struct inboxd_tree *all = inboxd_read_(node, function, NULL, as, 0).node;
+	return (struct inboxd_loop_){
+		{node.in, all->items}, all->count != 0 ? all->items + all->count : NULL};
 }
 
 INBOXD_API const char *inboxd_name(inboxd_node member)
@@ -359,11 +348,12 @@ INBOXD_API const char *inboxd_name(inboxd_node member)
 	const struct inboxd_value name = member.tree->name;
 	if (name.data != NULL && strlen(name.data) == name.size)
 		return name.data;
-	(void)inboxd_refuse_(member, "inboxd_name", NULL, "a member with a name without NUL");
+	member.in->host->unexpected(
+		member.in->call, __func__, member.tree, NULL, "a member with a name without NUL");
 	return "";
 }
 
-/* ---- numbers as text ------------------------------------------------------------------------- */
+/* ---- values ---------------------------------------------------------------------------------- */
 
 INBOXD_API struct inboxd_value inboxd_digits_(
 	inboxd_context *in, unsigned long long n, bool is_negative)
@@ -397,95 +387,48 @@ INBOXD_API struct inboxd_value inboxd_real_(inboxd_context *in, double x, bool i
 	return inboxd_text(strcmp(text, "-nan") == 0 ? "nan" : text);
 }
 
-/* ---- writing JSON ---------------------------------------------------------------------------- */
-
-INBOXD_API void inboxd_write_(inboxd_json *json, const char *text, size_t size)
+INBOXD_API struct inboxd_tree inboxd_plain_(uint32_t kind, struct inboxd_value text)
 {
-	if (json->size + size >= json->room) {
-		json->room = 2 * (json->size + size) + 64;
-		char *larger = inboxd_alloc(json->in, json->room);
-		json->text = json->size != 0 ? memcpy(larger, json->text, json->size) : larger;
-	}
-	memcpy(json->text + json->size, text, size);
-	json->size += size;
-	json->text[json->size] = '\0';
+	return (struct inboxd_tree){
+		{NULL, 0}, text, NULL, 0, text.data != NULL ? kind : INBOXD_IS_NULL};
 }
 
-/* Returns the number of bytes of the character at p, or 0 if it is not UTF-8. */
-INBOXD_API size_t inboxd_character_(const unsigned char *p, size_t left)
+INBOXD_API struct inboxd_tree inboxd_tree_(inboxd_context *in, const struct inboxd_arg_ *arg)
 {
-	const size_t n = *p < 0x80 ? 1
-		: *p < 0xc2        ? 0
-		: *p < 0xe0        ? 2
-		: *p < 0xf0        ? 3
-		: *p < 0xf5        ? 4
-				   : 0;
-	for (size_t i = 1; i < n; i++)
-		if (i >= left || (p[i] & 0xc0) != 0x80)
-			return 0;
-	if (n > 2 &&
-		((*p == 0xe0 && p[1] < 0xa0) || (*p == 0xed && p[1] > 0x9f) ||
-			(*p == 0xf0 && p[1] < 0x90) || (*p == 0xf4 && p[1] > 0x8f)))
-		return 0;
-	return n;
+	const bool is_negative = arg->type == INBOXD_INT_ && arg->as.integer < 0;
+	if (arg->type == INBOXD_TEXT_)
+		return inboxd_plain_(INBOXD_OWN_TEXT, arg->as.text);
+	if (arg->type == INBOXD_NODE_)
+		return *arg->as.tree;
+	if (arg->type == INBOXD_INT_ || arg->type == INBOXD_UINT_)
+		return inboxd_plain_(INBOXD_IS_NUMBER,
+			inboxd_digits_(in, is_negative ? 0 - arg->as.natural : arg->as.natural,
+				is_negative));
+	if (arg->type == INBOXD_FLOAT_ || arg->type == INBOXD_DOUBLE_)
+		return inboxd_plain_(INBOXD_IS_NUMBER,
+			inboxd_real_(in, arg->as.real, arg->type == INBOXD_FLOAT_));
+	if (arg->type == INBOXD_BOOL_)
+		return inboxd_plain_(
+			INBOXD_IS_BOOL, inboxd_text(arg->as.integer != 0 ? "true" : "false"));
+	if (arg->type == INBOXD_JSON_ && arg->as.json != NULL)
+		return (struct inboxd_tree){
+			{NULL, 0}, {NULL, 0}, &arg->as.json->value_, 1, INBOXD_OWN_LINK};
+	if (arg->as.pointer != NULL)
+		inboxd_misuse_(
+			in, "a value", "a void pointer must be NULL; for bytes, use inboxd_bytea");
+	return inboxd_plain_(INBOXD_IS_NULL, inboxd_null());
 }
 
-INBOXD_API void inboxd_write_string_(inboxd_json *json, struct inboxd_value text)
+INBOXD_API inboxd_node inboxd_decimal(inboxd_context *in, int64_t units, int scale)
 {
-	inboxd_write_(json, "\"", 1);
-	for (size_t i = 0, n; i < text.size; i += n) {
-		const unsigned char *p = (const unsigned char *)text.data + i;
-		char escape[8] = {'\\', (char)*p};
-		n = inboxd_character_(p, text.size - i);
-		if (n == 0) {
-			inboxd_misuse_(json->in, "writing JSON", "a string is not UTF-8");
-			break;
-		}
-		if (*p < ' ')
-			(void)snprintf(escape, sizeof escape, "\\u%04x", (unsigned)*p);
-		if (*p < ' ' || *p == '"' || *p == '\\')
-			inboxd_write_(json, escape, strlen(escape));
-		else
-			inboxd_write_(json, text.data + i, n);
-	}
-	inboxd_write_(json, "\"", 1);
+	const struct inboxd_arg_ whole = inboxd_of_int_(units);
+	struct inboxd_tree *tree = inboxd_alloc(in, sizeof *tree);
+	*tree = inboxd_tree_(in, &whole);
+	tree->kind = INBOXD_OWN_DECIMAL;
+	tree->count = (uint32_t)scale;
+	*tree = inboxd_plain_(INBOXD_IS_NUMBER, in->host->json_text(in->call, tree));
+	return (inboxd_node){in, tree};
 }
-
-INBOXD_API void inboxd_write_number_(inboxd_json *json, struct inboxd_value text)
-{
-	if (text.data[text.size - 1] < '0' || text.data[text.size - 1] > '9')
-		inboxd_misuse_(json->in, "writing JSON", "it has no NaN and no infinity");
-	inboxd_write_(json, text.data, text.size);
-}
-
-INBOXD_API void inboxd_write_tree_(inboxd_json *json, const struct inboxd_tree *tree)
-{
-	const bool is_array = tree->kind == INBOXD_IS_ARRAY;
-	if (tree->kind == INBOXD_IS_BYTES || tree->kind == INBOXD_IS_INVALID) {
-		(void)inboxd_refuse_(inboxd_node_(json->in, tree), "writing JSON", NULL,
-			"a value that JSON has");
-	} else if (tree->kind == INBOXD_IS_NULL) {
-		inboxd_write_(json, "null", 4);
-	} else if (tree->kind == INBOXD_IS_STRING) {
-		inboxd_write_string_(json, tree->text);
-	} else if (tree->kind == INBOXD_IS_NUMBER) {
-		inboxd_write_number_(json, tree->text);
-	} else if (tree->kind == INBOXD_IS_BOOL) {
-		inboxd_write_(json, tree->text.data, tree->text.size);
-	} else {
-		inboxd_write_(json, is_array ? "[" : "{", 1);
-		for (uint32_t i = 0; i < tree->count; i++) {
-			inboxd_write_(json, ",", i != 0);
-			if (!is_array)
-				inboxd_write_string_(json, tree->items[i].name);
-			inboxd_write_(json, ":", !is_array);
-			inboxd_write_tree_(json, &tree->items[i]);
-		}
-		inboxd_write_(json, is_array ? "]" : "}", 1);
-	}
-}
-
-/* ---- arguments as values --------------------------------------------------------------------- */
 
 INBOXD_API struct inboxd_value inboxd_bytea(inboxd_context *in, const void *data, size_t size)
 {
@@ -495,81 +438,32 @@ INBOXD_API struct inboxd_value inboxd_bytea(inboxd_context *in, const void *data
 	return in->host->bytea(in->call, bytes);
 }
 
-INBOXD_API struct inboxd_value inboxd_tree_value_(
-	inboxd_context *in, const struct inboxd_tree *tree)
-{
-	inboxd_json json = {in, NULL, 0, 0};
-	if (tree->kind == INBOXD_IS_BYTES)
-		return inboxd_bytea(in, tree->text.data, tree->text.size);
-	if (tree->kind != INBOXD_IS_INVALID && tree->text.data != NULL)
-		return tree->text;
-	inboxd_write_tree_(&json, tree);
-	const struct inboxd_value value = {json.text, json.size};
-	return value;
-}
+/* ---- arrays and objects ---------------------------------------------------------------------- */
 
-INBOXD_API struct inboxd_value inboxd_other_value_(
-	inboxd_context *in, const struct inboxd_arg_ *arg)
+INBOXD_API struct inboxd_value inboxd_copy_(inboxd_context *in, struct inboxd_value v)
 {
-	if (arg->type == INBOXD_INT_ && arg->as.integer < 0)
-		return inboxd_digits_(in, 0 - arg->as.natural, true);
-	if (arg->type == INBOXD_INT_ || arg->type == INBOXD_UINT_)
-		return inboxd_digits_(in, arg->as.natural, false);
-	if (arg->type == INBOXD_FLOAT_ || arg->type == INBOXD_DOUBLE_)
-		return inboxd_real_(in, arg->as.real, arg->type == INBOXD_FLOAT_);
-	if (arg->type == INBOXD_BOOL_)
-		return inboxd_text(arg->as.integer != 0 ? "true" : "false");
-	if (arg->type == INBOXD_NODE_)
-		return inboxd_tree_value_(in, arg->as.tree);
-	if (arg->type == INBOXD_JSON_ && arg->as.json != NULL)
-		return inboxd_text(arg->as.json->text);
-	if (arg->as.pointer != NULL)
-		inboxd_misuse_(
-			in, "a value", "a void pointer must be NULL; for bytes, use inboxd_bytea");
-	return inboxd_null();
-}
-
-INBOXD_API struct inboxd_value inboxd_value_(inboxd_context *in, const struct inboxd_arg_ *arg)
-{
-	if (arg->type == INBOXD_TEXT_)
-		return arg->as.text;
-	if (arg->type == INBOXD_NODE_ && arg->as.tree->kind <= INBOXD_IS_STRING)
-		return arg->as.tree->text;
-	return inboxd_other_value_(in, arg);
-}
-
-INBOXD_API void inboxd_write_arg_(inboxd_json *json, const struct inboxd_arg_ *arg)
-{
-	if (arg->type == INBOXD_NODE_) {
-		inboxd_write_tree_(json, arg->as.tree);
-		return;
-	}
-	const struct inboxd_value value = inboxd_value_(json->in, arg);
-	if (value.data == NULL)
-		inboxd_write_(json, "null", 4);
-	else if (arg->type == INBOXD_TEXT_)
-		inboxd_write_string_(json, value);
-	else if (arg->type == INBOXD_FLOAT_ || arg->type == INBOXD_DOUBLE_)
-		inboxd_write_number_(json, value);
-	else
-		inboxd_write_(json, value.data, value.size);
+	v.data = v.data != NULL ? memcpy(inboxd_alloc(in, v.size + 1), v.data, v.size) : NULL;
+	return v;
 }
 
 INBOXD_API void inboxd_put_(inboxd_json *json, const char *name, struct inboxd_arg_ value)
 {
-	const bool is_object = json->text[0] == '{';
-	if (is_object != (name != NULL) || (value.type == INBOXD_JSON_ && value.as.json == json)) {
-		inboxd_misuse_(json->in, "writing JSON",
-			"an object takes a name and another value, and an array only such a value");
+	const size_t n = json->value_.count, size = sizeof *json->items_;
+	if ((json->value_.kind == INBOXD_OWN_OBJECT) != (name != NULL)) {
+		inboxd_misuse_(
+			json->in, "writing JSON", "an object takes put, and an array append");
 		return;
 	}
-	json->size--;
-	inboxd_write_(json, ",", json->size > 1);
-	if (is_object)
-		inboxd_write_string_(json, inboxd_text(name));
-	inboxd_write_(json, ":", is_object);
-	inboxd_write_arg_(json, &value);
-	inboxd_write_(json, is_object ? "}" : "]", 1);
+	if ((n & (n - 1)) == 0) { /* The room doubles at each power of two. */
+		void *larger = inboxd_alloc(json->in, (2 * n + 1) * size);
+		json->items_ = n != 0 ? memcpy(larger, json->items_, n * size) : larger;
+		json->value_.items = json->items_;
+	}
+	if (value.type == INBOXD_TEXT_)
+		value.as.text = inboxd_copy_(json->in, value.as.text);
+	json->items_[n] = inboxd_tree_(json->in, &value);
+	json->items_[n].name = inboxd_copy_(json->in, inboxd_text(name));
+	json->value_.count++;
 }
 
 INBOXD_API inboxd_json *inboxd_new_json_(char opener, size_t n, const struct inboxd_arg_ *args)
@@ -580,7 +474,7 @@ INBOXD_API inboxd_json *inboxd_new_json_(char opener, size_t n, const struct inb
 	memcpy((void *)&in, (const void *)&args[0].as.pointer, sizeof(void *));
 	inboxd_json *json = inboxd_alloc(in, sizeof *json);
 	json->in = in;
-	inboxd_write_(json, opener == '{' ? "{}" : "[]", 2);
+	json->value_.kind = opener == '{' ? INBOXD_OWN_OBJECT : INBOXD_OWN_ARRAY;
 	for (size_t i = 1; i < n; i++) {
 		if (opener != '{')
 			inboxd_put_(json, NULL, args[i]);
@@ -594,75 +488,55 @@ INBOXD_API inboxd_json *inboxd_new_json_(char opener, size_t n, const struct inb
 
 INBOXD_API const char *inboxd_json_text(const inboxd_json *json)
 {
-	return json->text;
-}
-
-INBOXD_API bool inboxd_is_json_(const struct inboxd_arg_ *arg)
-{
-	return arg->type == INBOXD_JSON_ ||
-		(arg->type == INBOXD_NODE_ && arg->as.tree->kind >= INBOXD_IS_ARRAY &&
-			arg->as.tree->kind <= INBOXD_IS_RECORD);
+	const char *text = json->in->host->json_text(json->in->call, &json->value_).data;
+	return text != NULL ? text : "";
 }
 
 INBOXD_API int inboxd_set_result_(inboxd_context *in, struct inboxd_arg_ arg)
 {
-	const struct inboxd_value value = inboxd_value_(in, &arg);
-	return inboxd_note_(in,
-		in->host->set_result(in->call, value.data, value.size,
-			inboxd_is_json_(&arg) ? "application/json" : "text/plain"));
+	const struct inboxd_tree value = inboxd_tree_(in, &arg);
+	return inboxd_note_(in, in->host->set_result_value(in->call, &value));
 }
 
 INBOXD_API int inboxd_publish_(inboxd_context *in, const char *exchange, const char *routing_key,
 	struct inboxd_arg_ body, const inboxd_json *properties)
 {
-	const char *plain =
-		inboxd_is_json_(&body) ? "{\"content_type\": \"application/json\"}" : NULL;
+	const struct inboxd_tree value = inboxd_tree_(in, &body);
 	return inboxd_note_(in,
-		in->host->publish(in->call, exchange, routing_key, inboxd_value_(in, &body),
-			properties != NULL ? properties->text : plain, NULL));
+		in->host->publish_value(in->call, exchange, routing_key, &value,
+			properties != NULL ? &properties->value_ : NULL));
 }
 
 /* ---- statements ------------------------------------------------------------------------------ */
 
 /* The first argument is the statement. */
-INBOXD_API int inboxd_send_(
-	inboxd_context *in, size_t n, const struct inboxd_arg_ *args, bool waits)
+INBOXD_API int inboxd_execute_(inboxd_context *in, int32_t how, size_t n,
+	const struct inboxd_arg_ *args, struct inboxd_reading *ret)
 {
-	struct inboxd_value values[33];
+	struct inboxd_tree values[33];
 	const char *sql = args[0].type == INBOXD_TEXT_ ? args[0].as.text.data : NULL;
 	for (size_t i = 1; i < n; i++)
-		values[i - 1] = inboxd_value_(in, &args[i]);
-	const struct inboxd_value *given = n > 1 ? values : NULL;
-	in->has_queued_ = !waits;
-	if (!waits)
-		return inboxd_note_(in, in->host->queue(in->call, sql, (uint32_t)n - 1, given));
-	in->rows_ = NULL;
-	return inboxd_note_(in, in->host->exec(in->call, sql, (uint32_t)n - 1, given, &in->rows_));
+		values[i - 1] = inboxd_tree_(in, &args[i]);
+	const int32_t result =
+		in->host->execute(in->call, sql, (uint32_t)n - 1, n > 1 ? values : NULL, how, ret);
+	in->has_queued_ = how == INBOXD_QUEUE;
+	in->n_affected_ = (uint64_t)ret->integer;
+	return inboxd_note_(in, result);
 }
 
-INBOXD_API int inboxd_exec_(inboxd_context *in, size_t n, const struct inboxd_arg_ *args)
+INBOXD_API int inboxd_send_(
+	inboxd_context *in, int32_t how, size_t n, const struct inboxd_arg_ *args)
 {
-	return inboxd_send_(in, n, args, true);
+	struct inboxd_reading r;
+	return inboxd_execute_(in, how, n, args, &r);
 }
 
-INBOXD_API int inboxd_queue_(inboxd_context *in, size_t n, const struct inboxd_arg_ *args)
+INBOXD_API inboxd_node inboxd_query_(
+	inboxd_context *in, int32_t how, size_t n, const struct inboxd_arg_ *args)
 {
-	return inboxd_send_(in, n, args, false);
-}
-
-INBOXD_API inboxd_node inboxd_query_(inboxd_context *in, size_t n, const struct inboxd_arg_ *args)
-{
-	(void)inboxd_send_(in, n, args, true);
-	return inboxd_node_(in, in->host->rows_tree(in->call, in->rows_));
-}
-
-INBOXD_API inboxd_node inboxd_only_row_(inboxd_node rows)
-{
-	if (rows.tree->count > 1)
-		inboxd_misuse_(rows.in, "inboxd_query_row",
-			inboxd_format(rows.in, "the statement has returned %u rows",
-				(unsigned)rows.tree->count));
-	return inboxd_node_(rows.in, rows.tree->count == 1 ? rows.tree->items : NULL);
+	struct inboxd_reading r;
+	(void)inboxd_execute_(in, how, n, args, &r);
+	return (inboxd_node){in, r.node};
 }
 
 INBOXD_API uint64_t inboxd_affected(inboxd_context *in)
@@ -670,7 +544,7 @@ INBOXD_API uint64_t inboxd_affected(inboxd_context *in)
 	if (in->has_queued_)
 		inboxd_misuse_(
 			in, "inboxd_affected", "inboxd_queue does not wait: use inboxd_exec");
-	return in->host->rows_affected(in->rows_);
+	return in->n_affected_;
 }
 
 INBOXD_API const char *inboxd_sqlstate(inboxd_context *in)
@@ -710,8 +584,8 @@ INBOXD_API bool inboxd_catch(inboxd_context *in, const char *sqlstate)
 	} else {
 		is_caught = strncmp(in->host->sqlstate(in->call), sqlstate, n) == 0 &&
 			inboxd_control_(in, "ROLLBACK TO") == INBOXD_DONE;
-		if (is_caught && in->later_reason_ != NULL)
-			(void)inboxd_end_(in, in->later_result_, in->later_reason_);
+		if (is_caught && in->later_.how != INBOXD_NONE_)
+			(void)inboxd_end_(in, in->later_);
 		if (!inboxd_failed(in))
 			(void)inboxd_control_(in, "RELEASE");
 	}
@@ -732,7 +606,7 @@ INBOXD_API int32_t inboxd_run_(
 /* An inboxd that does not call inboxd_describe finds only this. */
 INBOXD_API int32_t inboxd_too_old_(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	return host->bad_option(call, "", "this plugin needs inboxd 0.4 or later");
+	return host->bad_option(call, "", "this plugin needs inboxd 0.5 or later");
 }
 
 #define INBOXD_CALLBACK_(name)                                                                    \
@@ -747,7 +621,8 @@ INBOXD_API int32_t inboxd_too_old_(const struct inboxd_host *host, struct inboxd
 	static const struct inboxd_plugin inboxd_plugin_ = {__VA_ARGS__}; \
 	INBOXD_CALLBACK_(check) INBOXD_CALLBACK_(open) INBOXD_CALLBACK_(handle) \
 	INBOXD_CALLBACK_(handle_batch) INBOXD_CALLBACK_(after_commit) INBOXD_CALLBACK_(perform) \
-	INBOXD_CALLBACK_(reconcile) \
+	INBOXD_CALLBACK_(reconcile) INBOXD_CALLBACK_(collect) \
+	inboxd_complete_fn *inboxd_complete_; \
 	static void inboxd_close_(const struct inboxd_host *host, struct inboxd_call *call) \
 	{ \
 		(void)inboxd_run_(inboxd_plugin_.close, host, call); \
@@ -761,13 +636,13 @@ INBOXD_API int32_t inboxd_too_old_(const struct inboxd_host *host, struct inboxd
 	{ \
 		static const struct inboxd_option none[] = {{.name = NULL}}; \
 		h->version = inboxd_plugin_.version; \
-		h->flags = inboxd_plugin_.flags; \
+		h->flags = inboxd_plugin_.flags | INBOXD_NEEDS_VALUES; \
 		h->options = inboxd_plugin_.options != NULL ? inboxd_plugin_.options : none; \
 		h->statements = inboxd_plugin_.statements; \
 		h->counters = inboxd_plugin_.counters; \
 		INBOXD_OFFER_(check); INBOXD_OFFER_(open); INBOXD_OFFER_(handle); \
 		INBOXD_OFFER_(handle_batch); INBOXD_OFFER_(after_commit); INBOXD_OFFER_(perform); \
-		INBOXD_OFFER_(reconcile); INBOXD_OFFER_(close); \
+		INBOXD_OFFER_(reconcile); INBOXD_OFFER_(collect); INBOXD_OFFER_(close); \
 	}
 /* clang-format on */
 

@@ -23,16 +23,26 @@
 #define INBOXD_API static inline __attribute__((unused))
 #define INBOXD_PRINTF_(at) __attribute__((format(printf, at, (at) + 1)))
 
+struct inboxd_ending_ {
+	enum {
+		INBOXD_NONE_,
+		INBOXD_REJECT_,
+		INBOXD_RETRY_,
+		INBOXD_HOLD_BACK_,
+		INBOXD_MISMATCH_
+	} how;
+	const char *reason;
+	uint64_t ms;
+};
+
 /* The functions of inboxd/handler.h are called as in->host->NAME(in->call, ...). */
 typedef struct inboxd_context {
 	const struct inboxd_host *host;
 	struct inboxd_call *call;
-	struct inboxd_rows *rows_; /* These belong to the last statement. */
-	int32_t failure_; /* Holds the result of a failure whose SQLSTATE the plugin has not read.
-			   */
-	const char *later_reason_; /* The plugin has given this reason during that failure, */
-	int32_t later_result_;     /* with this outcome. */
-	bool has_queued_;          /* The last statement has no result yet. */
+	uint64_t n_affected_; /* The last statement has affected so many rows. */
+	int32_t failure_;     /* Holds the result of a failure whose SQLSTATE is not read yet. */
+	struct inboxd_ending_ later_; /* The plugin has given this outcome during that failure. */
+	bool has_queued_;             /* The last statement has no result yet. */
 	unsigned n_savepoints_, n_unset_; /* So many await their inboxd_catch, and were not set. */
 } inboxd_context;
 
@@ -41,11 +51,9 @@ typedef struct inboxd_node {
 	const struct inboxd_tree *tree;
 } inboxd_node;
 
-/* The text is always complete JSON, with a NUL behind it. */
 typedef struct inboxd_json {
 	inboxd_context *in;
-	char *text;
-	size_t size, room;
+	struct inboxd_tree value_, *items_;
 } inboxd_json;
 
 /* ---- typed arguments ------------------------------------------------------------------------- */
@@ -151,7 +159,6 @@ INBOXD_MAKER_(pointer, const void *x, INBOXD_POINTER_, pointer, x)
 	INBOXD_COUNT_(__VA_ARGS__),            \
 		((const struct inboxd_arg_[]){ \
 			INBOXD_MAP_(INBOXD_COUNT_(__VA_ARGS__), __VA_ARGS__)})
-#define INBOXD_SQL_ INBOXD_ARGS_
 
 /* ---- loops ----------------------------------------------------------------------------------- */
 

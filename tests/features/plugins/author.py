@@ -10,8 +10,7 @@ from pathlib import Path
 from harness import ROOT, Site, present, run, shared
 
 HERE = Path(__file__).parent
-SOURCES = {"c": ("probe.c", "probe.c"), "c++": ("probe.cc", "probe.cc"), "rust": ("probe.rs", "src/lib.rs"),
-           "go": ("probe.go", "main.go")}
+SOURCES = {"c": ("{}.c", "{}.c"), "c++": ("{}.cc", "{}.cc"), "rust": ("{}.rs", "src/lib.rs"), "go": ("{}.go", "main.go")}
 BUILD_S = 600
 
 
@@ -25,14 +24,24 @@ def environment():
                         "PATH": f"{present().directory}:{os.environ['PATH']}"}
 
 
-def probe(language, *variables):
-    """Returns probe.so, as a new project of the language builds it."""
+def source_of(name, language):
+    """Returns the source of the plugin in the folder `name`, and its place in a project."""
+    source, place = SOURCES[language]
+    return HERE / name / source.format(name), place.format(name)
+
+
+def built(name, language, *variables):
+    """Returns NAME.so, as a new project of the language builds it."""
     def build(directory):
-        source, place = SOURCES[language]
-        run([present().inboxctl, "init", language, directory / "probe"])
-        shutil.copy(HERE / "probe" / source, directory / "probe" / place)
-        run(["make", "-C", directory / "probe", *variables], env=environment(), timeout=BUILD_S)
-    return shared(re.sub(r"[^\w+]", "_", f"probe {language} {variables}"), build) / "probe/probe.so"
+        source, place = source_of(name, language)
+        run([present().inboxctl, "init", language, directory / name])
+        shutil.copy(source, directory / name / place)
+        run(["make", "-C", directory / name, *variables], env=environment(), timeout=BUILD_S)
+    return shared(re.sub(r"[^\w+]", "_", f"{name} {language} {variables}"), build) / name / f"{name}.so"
+
+
+def probe(language, *variables):
+    return built("probe", language, *variables)
 
 
 def line_of(text, mark):

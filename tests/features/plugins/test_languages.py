@@ -5,7 +5,7 @@ import os
 import re
 import shutil
 
-from author import BUILD_S, HERE, SOURCES, Author, documents, environment, line_of, probe
+from author import BUILD_S, Author, built, documents, environment, line_of, probe, source_of
 from harness import ROOT, run
 
 LARGEST = 2**63 - 1
@@ -17,6 +17,15 @@ CASES = [
     ("string", 1, "/v of the body is a number"),
     ("int", LARGEST, [LARGEST]), ("int", -LARGEST - 1, [-LARGEST - 1]), ("int", 3.0, [3]),
     ("int", LARGEST + 1, "whole number"), ("int", 1.5, "whole number"), ("int", "1", "is a string"),
+    ("int", 1e17, [10**17]), ("int", 1e19, "whole number"), ("int", 1e-7, "whole number"),
+    ("scaled", 12.3, [1230]), ("scaled", "-12.30", [-1230]), ("scaled", 1e16, [10**18]), ("scaled", 1e17, "64 bits"),
+    ("scaled", 1.005, "at most 2 decimal places"), ("scaled", "12,30", "a decimal"), ("scaled", None, "is null"),
+    ("decimal", 1230, [12.3, {"t": "12.30"}]), ("decimal", -5, [-0.05, {"t": "-0.05"}]),
+    ("any", [3, 1.0], [{"a": True, "b": True}]), ("any", [], [{"a": False, "b": True}]),
+    ("any", [[1], 2], r"\$1: the inner arrays"), ("any", [[]], r"\$1: the inner arrays"), ("any", [1.5], "integer"),
+    ("twice", 0, [{"a": 3, "b": 2}]), ("columns", 0, ["b c", [7]]),
+    ("as_text", ["z"], ['{a,"b c"}', {"n": [7]}, {"j": [1], "y": "\\x41", "e": "z"}]),
+    ("misled", 0, "division by zero"),
     ("double", 0.1, [0.1]), ("double", 2, [2]), ("double", True, "/v of the body"),
     ("bool", False, [False]), ("bool", "false", "is a string"), ("bool", 0, "is a number"),
     ("scalar", 1.25, ["1.25"]), ("scalar", True, ["true"]), ("scalar", [], "is an array"),
@@ -43,8 +52,12 @@ CASES = [
 ]
 
 
+def unique(members):
+    return dict(members) if len(dict(members)) == len(members) else members
+
+
 class Language:
-    variables = ()
+    variables = own_cases = ()
     catches_faults = False
 
     def setUp(self):
@@ -57,21 +70,22 @@ class Language:
         self.configure(outbox=True, options={"token": "token"})
 
     def assert_at(self, mark, backtrace):
-        source, place = SOURCES[self.language]
-        line = line_of((HERE / "probe" / source).read_text(), mark)
+        source, place = source_of("probe", self.language)
+        line = line_of(source.read_text(), mark)
         self.assertRegex(backtrace, rf"(?m)^#\d+ +\S.* at \S*{re.escape(place)}:{line}\b")
 
     def test_each_value_is_read_and_written_or_refused(self):
-        tests = [{"message": {"properties": {"message_id": f"m{i}"}, "headers": {"h": "x"},
-                              "body": {"do": what, "v": v}},
+        headers = {"h": "x", "deep": {"list": [1, None, True, 0.5]}}
+        cases = [("facts", 0, ["m0", 1, True, headers, 42]), *CASES, *self.own_cases]
+        tests = [{"message": {"properties": {"message_id": f"m{i}"}, "headers": headers, "body": {"do": what, "v": v}},
                   "expect": "done" if isinstance(expected, list) else "reject"}
-                 for i, (what, v, expected) in enumerate(CASES)]
+                 for i, (what, v, expected) in enumerate(cases)]
         reports = documents(self.site.ctl("try", "--json", "c", self.message(tests), status=None).stdout)
-        self.assertEqual(len(reports), len(CASES), reports[-1:])
+        self.assertEqual(len(reports), len(cases), reports[-1:])
         wrong = []
-        for (what, v, expected), report in zip(CASES, reports):
+        for (what, v, expected), report in zip(cases, reports):
             if isinstance(expected, list):
-                is_right = report["outcome"] == "done" and json.loads(report["stored"]) == expected
+                is_right = report["outcome"] == "done" and json.loads(report["stored"], object_pairs_hook=unique) == expected
             else:
                 is_right = report["outcome"] == "reject" and re.search(expected, report["reason"])
             if not is_right:
@@ -128,6 +142,33 @@ class Language:
         self.assertNotIn("address", self.daemon.log())
         self.assertNotIn("sesame", self.daemon.log())
 
+    def test_the_other_outcomes(self):
+        self.configure(outbox=True, dedup="own_key", retry={"immediate": 0, "delays": ["1s"]})
+        self.start()
+        for what in "duplicate", "mismatch", "retry_in", "hold_back":
+            self.send({"do": what, "v": 0})
+        self.assertEqual(self.site.sql("SELECT state, attempts, detail, next_at > now() + interval '50 min' "
+                                       "FROM messaging.parked WHERE state = 'waiting' ORDER BY id"),
+                         [("waiting", 1, "in an hour", True), ("waiting", 0, "busy", True)])
+        self.assertEqual(self.site.sql("SELECT key FROM messaging.parked_view WHERE state = 'mismatch'"), [("m2",)])
+        self.assertRegex(self.site.ctl("metrics").stdout, r'(?m)^inboxd_duplicates_total\{.*\} 1$')
+
+    def test_calls_are_concurrent(self):
+        """Each call waits for a file, which appears when all of them have begun."""
+        shutil.copy(built("calls", self.language, *self.variables), self.handlers / "p.so")
+        gate = self.site.directory / "gate"
+        self.configure(concurrency=20, workers=1)
+        self.start()
+        for n, end in enumerate(["done"] * 10 + ["reject", "unknown"]):
+            self.site.publish("c", {"gate": str(gate), "end": end, "n": n}, message_id=str(n))
+        self.daemon.wait_for(lambda: len(list(self.site.directory.glob("gate.*"))) == 12, "all calls in flight")
+        gate.touch()
+        self.site.settle(self.daemon, "c")
+        self.assertEqual(self.site.sql("SELECT * FROM booked ORDER BY value"), [(str(n), n) for n in range(10)])
+        self.assertEqual(self.site.sql("SELECT key, state, detail FROM messaging.parked_view ORDER BY key"),
+                         [("10", "failed", "refused"), ("11", "unresolved", "no answer")])
+        self.assertEqual(self.attempt({"gate": str(gate), "end": "done", "n": 5}, "--outside")["stored"], "5")
+
     def test_a_new_project_passes_its_tests_and_can_fail_them(self):
         project = self.site.directory / "shop"
         run([self.site.build.inboxctl, "init", self.language, project])
@@ -158,6 +199,8 @@ class CxxByClang(Cxx):
 class Go(Language, Author):
     language = "go"
     catches_faults = True
+    own_cases = [("usual", 0, [{"a": "00:01:30", "b": 90 * 10**9, "c": "Ann", "d": None, "e": "192.0.2.1", "f": {"a": 1},
+                                "g": ["\\x00ff"], "h": 7}]), ("not_utf8", 0, "cannot hold")]
 
     def test_go_vet_finds_nothing(self):
         run(["go", "vet", "./..."], cwd=probe("go").parent, env=environment(), timeout=BUILD_S)

@@ -77,6 +77,14 @@ static int32_t take(host_t *host, struct inboxd_call *call, char *step)
 	STEP("exec", host->exec(call, value, n, &parameter, NULL));
 	STEP("queue", host->queue(call, value, n, &parameter));
 	STEP("try", (void)!host->exec(call, value, n, &parameter, NULL), INBOXD_DONE);
+	/* These three give it as a string of a message, which is converted for its type. */
+	const struct inboxd_tree string = {.text = parameter, .kind = INBOXD_IS_STRING};
+	struct inboxd_reading ignored;
+	STEP("execute", host->execute(call, value, n, &string, INBOXD_QUERY, &ignored));
+	STEP("enqueue", host->execute(call, value, n, &string, INBOXD_QUEUE, &ignored));
+	STEP("ignore", (void)!host->execute(call, value, n, &string, INBOXD_QUEUE, &ignored),
+		INBOXD_DONE);
+	STEP("misuse", (void)!host->misuse(call, "wrong"), INBOXD_DONE);
 	MORE_STEPS(host, call, step, value);
 	return ask_host(host, call, step, strtol(value, NULL, 10));
 }

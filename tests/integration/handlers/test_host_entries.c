@@ -13,6 +13,8 @@ static int64_t integer;
 static uint64_t natural;
 static double real;
 static uint32_t n_types;
+static struct inboxd_reading reading;
+static const struct inboxd_tree string = {.text = {"x", 1}, .kind = INBOXD_IS_STRING};
 
 /* Returns NULL in an entry that has no database. */
 static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inboxd_call *c)
@@ -123,7 +125,15 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(misuse,          "2222222", h->misuse(c, "wrong")) \
 	X(sqlstate,        "0000000", *h->sqlstate(c)) \
 	X(count,           "1111111", FAILS(h->count(c, "undeclared", 1))) \
-	X(backtrace,       "0000000", FAILS(h->backtrace(c)))
+	X(backtrace,       "0000000", FAILS(h->backtrace(c))) \
+	X(header_tree,     "0001010", h->header_tree(c)->count) \
+	X(read,            "0000000", h->read(c, inboxd_text("f"), h->option_tree(c), \
+					      inboxd_text("limit"), INBOXD_AS_INT, 0, &reading)) \
+	X(execute,         "2000022", h->execute(c, "SELECT $1::jsonb", 1, &string, INBOXD_QUERY, \
+					      &reading)) \
+	X(json_text,       "3333333", h->json_text(c, &string).size) \
+	X(publish_value,   "2220222", h->publish_value(c, "", "q", &string, NULL)) \
+	X(set_result_value, "2220202", h->set_result_value(c, &string))
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

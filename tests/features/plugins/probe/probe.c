@@ -22,6 +22,34 @@ static int types(inboxd_context *in, inboxd_node v)
 		inboxd_has(row, "e"), inboxd_string(row, "j"));
 }
 
+#define COLUMNS "SELECT ARRAY['a', 'b c'] AS tags, '{\"n\": [7]}'::jsonb AS doc"
+
+static int converting(inboxd_context *in, const char *what, inboxd_node v)
+{
+	if (IS("scaled"))
+		return ANSWER(inboxd_scaled(v, NULL, 2));
+	if (IS("decimal")) {
+		inboxd_node money = inboxd_decimal(in, inboxd_int(v, NULL), 2);
+		return ANSWER(money, inboxd_query_row(in, "SELECT $1::numeric::text AS t", money));
+	}
+	if (IS("any"))
+		return ANSWER(inboxd_query_row(in, "SELECT 1 = ANY ($1) AS a, 'x' = ANY ($2) AS b",
+			v, inboxd_array(in, "y", "x")));
+	if (IS("twice"))
+		return ANSWER(inboxd_object(in, "a", 1, "b", 2, "a", 3));
+	if (IS("facts"))
+		return ANSWER(inboxd_key(in), inboxd_attempt(in), (bool)(inboxd_time_left(in) > 0),
+			inboxd_headers(in), *(const int *)inboxd_state(in));
+	inboxd_node row = inboxd_query_row(in, COLUMNS);
+	if (IS("columns"))
+		return ANSWER(inboxd_string(inboxd_item(inboxd_member(row, "tags"), 1), NULL),
+			inboxd_member(inboxd_member(row, "doc"), "n"));
+	return ANSWER(inboxd_string(row, "tags"), inboxd_parse(in, inboxd_string(row, "doc")),
+		inboxd_query_row(in,
+			"SELECT $1::jsonb AS j, $2::bytea AS y, jsonb_array_elements_text($3) AS e",
+			"[1]", "\\x41", v));
+}
+
 static int reading(inboxd_context *in, const char *what, inboxd_node v)
 {
 	inboxd_json *all = inboxd_array(in);
@@ -61,6 +89,9 @@ static int handle(inboxd_context *in)
 	inboxd_node v = inboxd_optional(inboxd_body(in), "v"), options = inboxd_options(in);
 	if (IS("types"))
 		return types(in, v);
+	if (IS("scaled") || IS("decimal") || IS("any") || IS("twice") || IS("facts") ||
+		IS("columns") || IS("as_text"))
+		return converting(in, what, v);
 	if (IS("catch")) {
 		inboxd_savepoint(in);
 		inboxd_exec(in, "INSERT INTO seen VALUES ($1)", v);
@@ -88,16 +119,33 @@ static int handle(inboxd_context *in)
 		return inboxd_reject(in, "no %d", 1);
 	if (IS("retry"))
 		return inboxd_retry(in, "not yet %d", 2);
+	if (IS("retry_in"))
+		return inboxd_retry_in(in, 3600000, "in an hour");
+	if (IS("hold_back"))
+		return inboxd_hold_back(in, 3600000, "busy");
+	if (IS("duplicate"))
+		return inboxd_duplicate(in);
+	if (IS("mismatch"))
+		return inboxd_mismatch(in);
+	if (IS("misled") && !inboxd_has(inboxd_query_row(in, "SELECT 1 / 0 AS a"), "a"))
+		return inboxd_reject(in, "no such row");
 	if (IS("count"))
 		inboxd_count(in, inboxd_string(v, NULL), 2);
 	if (IS("print") || IS("fault"))
 		(void)printf("first line\nsecond line\n");
 	assert(!IS("throw")); /* at: throw */
 	if (IS("fault"))
-		*(volatile int *)inboxd_state(in) = 1;   /* at: fault */
-	for (volatile bool spins = IS("spin"); spins;) { /* at: spin */
+		*(volatile int *)inboxd_deferred(in) = 1; /* at: fault */
+	for (volatile bool spins = IS("spin"); spins;) {  /* at: spin */
 	}
 	return reading(in, what, v);
+}
+
+static int open_session(inboxd_context *in)
+{
+	static int state = 42;
+	inboxd_set_state(in, &state);
+	return INBOXD_DONE;
 }
 
 static const struct inboxd_option options[] = {
@@ -106,5 +154,5 @@ static const struct inboxd_option options[] = {
 static const char *const statements[] = {"INSERT INTO seen VALUES ($1)", NULL};
 static const struct inboxd_counter counters[] = {{"things", "Counts things."}, {0}};
 
-INBOXD_PLUGIN(.version = "1.2", .handle = handle, .options = options, .statements = statements,
-	.counters = counters, .flags = INBOXD_PUBLISHES)
+INBOXD_PLUGIN(.version = "1.2", .handle = handle, .open = open_session, .options = options,
+	.statements = statements, .counters = counters, .flags = INBOXD_PUBLISHES)

@@ -31,6 +31,20 @@ static Json types(const Context &in, Node v)
 		.push(row["j"].str());
 }
 
+static Json columns(const Context &in, std::string_view what, Node v)
+{
+	const Node row =
+		in.query_row(R"(SELECT ARRAY['a', 'b c'] AS tags, '{"n": [7]}'::jsonb AS doc)")
+			.value();
+	if (what == "columns")
+		return of(row["tags"].at(1).str()).push(row["doc"]["n"]);
+	return of(row["tags"].str())
+		.push(in.parse(row["doc"].str()))
+		.push(in.query_row(
+			"SELECT $1::jsonb AS j, $2::bytea AS y, jsonb_array_elements_text($3) AS e",
+			Json::array().push(1).text(), "\\x41", v));
+}
+
 static Json reading(std::string_view what, Node v)
 {
 	Json all = Json::array();
@@ -69,6 +83,25 @@ static Json answer(Context &in, std::string_view what, const Node &v)
 	const auto insert = [&] { in.exec("INSERT INTO seen VALUES ($1)", v); };
 	if (what == "types")
 		return types(in, v);
+	if (what == "scaled")
+		return of(v.scaled(2));
+	if (what == "decimal") {
+		const inboxd::Decimal money{v.integer(), 2};
+		return of(money).push(in.query_row("SELECT $1::numeric::text AS t", money));
+	}
+	if (what == "any")
+		return of(in.query_row("SELECT 1 = ANY ($1) AS a, 'x' = ANY ($2) AS b", v,
+			std::vector<std::string>{"y", "x"}));
+	if (what == "twice")
+		return of(Json::object().set("a", 1).set("b", 2).set("a", 3));
+	if (what == "facts")
+		return of(in.key())
+			.push(in.attempt())
+			.push(in.time_left().count() > 0)
+			.push(in.headers())
+			.push(in.state<int>());
+	if (what == "columns" || what == "as_text")
+		return columns(in, what, v);
 	if (what == "catch")
 		return of(in.catching("23505", insert));
 	if (what == "ignore") {
@@ -103,6 +136,21 @@ static void handle(Context &in)
 		throw inboxd::Reject("no 1");
 	if (what == "retry")
 		throw inboxd::Retry("not yet 2");
+	if (what == "retry_in")
+		throw inboxd::Retry("in an hour", std::chrono::hours(1));
+	if (what == "hold_back")
+		throw inboxd::HoldBack("busy", std::chrono::hours(1));
+	if (what == "duplicate")
+		return in.duplicate();
+	if (what == "mismatch")
+		throw inboxd::Mismatch();
+	if (what == "misled") {
+		try {
+			in.exec("SELECT 1 / 0");
+		} catch (const inboxd::Failed &) {
+			throw std::logic_error("no such row");
+		}
+	}
 	if (what == "count")
 		in.count(std::string(v.str()).c_str(), 2);
 	if (what == "print" || what == "fault")
@@ -118,6 +166,7 @@ static void handle(Context &in)
 
 INBOXD_PLUGIN(inboxd::Plugin(handle)
 		      .version("1.2")
+		      .open([](Context &in) { in.set_state(42); })
 		      .option(inboxd::Option("limit", INBOXD_NUMBER, "a number")
 				      .range(0, 100)
 				      .otherwise("7"))

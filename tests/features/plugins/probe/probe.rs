@@ -3,8 +3,9 @@
 #[rustfmt::skip]
 mod inboxd;
 
-use inboxd::{Context, Error, Json, Node, Opt, Plugin, Result, ToValue, Type};
+use inboxd::{Context, Decimal, Error, Json, Node, Opt, Plugin, Result, ToValue, Type};
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 const INSERT: &str = "INSERT INTO seen VALUES ($1)";
 static ZERO: AtomicUsize = AtomicUsize::new(0);
@@ -28,6 +29,17 @@ fn types(cx: &Context, v: Node) -> Result<Json> {
         .push(row.member("j")?.str()?)
 }
 
+fn columns(cx: &Context, what: &str, v: Node) -> Result<Json> {
+    let row = cx.query(r#"SELECT ARRAY['a', 'b c'] AS tags, '{"n": [7]}'::jsonb AS doc"#, &[])?.item(0)?;
+    if what == "columns" {
+        return of(row.member("tags")?.item(1)?.str()?)?.push(row.member("doc")?.member("n")?);
+    }
+    let sql = "SELECT $1::jsonb AS j, $2::bytea AS y, jsonb_array_elements_text($3) AS e";
+    of(row.member("tags")?.str()?)?
+        .push(cx.parse(row.member("doc")?.str()?)?)?
+        .push(cx.query_row(sql, &[&Json::array().push(1)?.text(), &"\\x41", &v])?)
+}
+
 fn answer(cx: &Context, what: &str, v: Node) -> Result<Json> {
     match what {
         "string" => of(v.str()?), // at: string
@@ -41,6 +53,19 @@ fn answer(cx: &Context, what: &str, v: Node) -> Result<Json> {
         "names" => v.members()?.try_fold(Json::array(), |all, member| all.push(member.name()?)),
         "sum" => of(v.items()?.map(|line| line.member("n")?.i64()).sum::<Result<i64>>()?),
         "types" => types(cx, v),
+        "scaled" => of(v.scaled(2)?),
+        "decimal" => {
+            let money = Decimal(v.i64()?, 2);
+            of(money)?.push(cx.query_row("SELECT $1::numeric::text AS t", &[&money])?)
+        }
+        "any" => of(cx.query_row("SELECT 1 = ANY ($1) AS a, 'x' = ANY ($2) AS b", &[&v, &["y", "x"]])?),
+        "twice" => of(Json::object().set("a", 1)?.set("b", 2)?.set("a", 3)?),
+        "facts" => of(cx.key())?
+            .push(cx.attempt())?
+            .push(!cx.time_left().is_zero())?
+            .push(cx.headers()?)?
+            .push(cx.state::<i32>()?),
+        "columns" | "as_text" => columns(cx, what, v),
         "catch" => of(cx.catching("23505", || cx.exec(INSERT, &[&v]))?.is_none()),
         "ignore" => of(cx.exec(INSERT, &[&v]).is_ok()),
         "too_few" => of(cx.queue("SELECT $1::integer, $2::integer", &[&1]).is_ok()),
@@ -62,6 +87,11 @@ fn handle(cx: &Context) -> Result<()> {
         "publish" => return cx.publish("", "out", Json::object().set("v", v)?),
         "reject" => return Err(Error::Reject("no 1".into())),
         "retry" => return Err(Error::Retry("not yet 2".into())),
+        "retry_in" => return Err(Error::RetryIn(Duration::from_secs(3600), "in an hour".into())),
+        "hold_back" => return Err(Error::HoldBack(Duration::from_secs(3600), "busy".into())),
+        "duplicate" => return cx.duplicate(),
+        "mismatch" => return Err(Error::Mismatch),
+        "misled" => cx.exec("SELECT 1 / 0", &[]).map(drop).expect("no such row"),
         "count" => cx.count(v.str()?, 2),
         "throw" => panic!("{}", v.str()?), // at: throw
         "fault" => unsafe { ((ZERO.load(Ordering::Relaxed) + 8) as *mut i32).write_volatile(1) }, // at: fault
@@ -74,6 +104,7 @@ fn handle(cx: &Context) -> Result<()> {
 fn plugin() -> Plugin {
     Plugin::new(handle)
         .version("1.2")
+        .open(|cx| cx.set_state(42))
         .option(Opt::new("limit", Type::Number, "a number").range(0, 100).otherwise("7"))
         .option(Opt::new("token", Type::Secret, "a secret"))
         .statement(INSERT)

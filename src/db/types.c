@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: MIT */
+/* Asks the catalog what a type is made of, and remembers that for the session. */
+#include "db/types.h"
+
+#include "base/fd.h"
+#include "db/internal.h"
+
+/* A handler that needs more keeps creating types, as it does with temporary tables. */
+enum { MOST_LASTING = 256 };
+
+struct db_known_type {
+	struct db_known_type *next;
+	uint32_t oid;
+	const struct db_type *type;
+};
+
+/* PostgreSQL never changes these OIDs. */
+static const struct db_type *find_built_in(uint32_t oid)
+{
+	static const struct db_type forms[] = {{DB_FORM_TEXT}, {DB_FORM_BOOL}, {DB_FORM_INTEGER},
+		{DB_FORM_NUMBER}, {DB_FORM_BYTEA}, {DB_FORM_JSON}, {DB_FORM_TIMESTAMP},
+		{DB_FORM_INTERVAL}};
+	switch (oid) {
+	case 25:   /* text */
+	case 1042: /* character */
+	case 1043: /* character varying */
+	case 1082: /* date */
+	case 2278: /* void */
+	case 2950: /* uuid */
+		return &forms[DB_FORM_TEXT];
+	case 16:
+		return &forms[DB_FORM_BOOL];
+	case 20: /* bigint */
+	case 21: /* smallint */
+	case 23: /* integer */
+	case 26: /* oid */
+		return &forms[DB_FORM_INTEGER];
+	case 700:  /* real */
+	case 701:  /* double precision */
+	case 1700: /* numeric */
+		return &forms[DB_FORM_NUMBER];
+	case 17:
+		return &forms[DB_FORM_BYTEA];
+	case 114:  /* json */
+	case 3802: /* jsonb */
+		return &forms[DB_FORM_JSON];
+	case 1114: /* without time zone */
+	case 1184: /* with time zone */
+		return &forms[DB_FORM_TIMESTAMP];
+	case 1186:
+		return &forms[DB_FORM_INTERVAL];
+	default:
+		return NULL;
+	}
+}
+
+static const struct db_type *find_in(const struct db_type_list *list, uint32_t oid)
+{
+	for (const struct db_known_type *known = list->first; known != NULL; known = known->next)
+		if (known->oid == oid)
+			return known->type;
+	return NULL;
+}
+
+const struct db_type *db_type_find(const struct db_conn *c, uint32_t oid)
+{
+	const struct db_type *type = find_built_in(oid);
+	if (type == NULL && c != NULL)
+		type = find_in(&c->lasting_types, oid);
+	return type == NULL && c != NULL ? find_in(&c->row_types, oid) : type;
+}
+
+static struct db_type_list *list_for(struct db_conn *c, const struct db_type *type)
+{
+	while (type->form == DB_FORM_ARRAY)
+		type = type->element;
+	return type->form == DB_FORM_ROW ? &c->row_types : &c->lasting_types;
+}
+
+static const struct db_type *keep(struct db_conn *c, struct db_type type)
+{
+	return memcpy(arena_alloc(&list_for(c, &type)->memory, sizeof type), &type, sizeof type);
+}
+
+/* A type has one row, or one for each of its fields. */
+enum { BASE, ELEMENT, DELIMITER, IS_ROW, FIELD_NAME, FIELD_TYPE };
+static const char type_sql[] =
+	"SELECT t.typbasetype, CASE t.typinput WHEN 'pg_catalog.array_in'::pg_catalog.regproc "
+	"THEN t.typelem END, t.typdelim, t.typrelid <> 0, a.attname, a.atttypid "
+	"FROM pg_catalog.pg_type t LEFT JOIN pg_catalog.pg_attribute a "
+	"ON a.attrelid = t.typrelid AND a.attnum > 0 AND NOT a.attisdropped "
+	"WHERE t.oid = $1::pg_catalog.oid ORDER BY a.attnum";
+
+static uint32_t oid_at(const struct db_result *res, size_t row, size_t column)
+{
+	return (uint32_t)db_result_int(res, row, column);
+}
+
+static enum rc read_fields(
+	struct db_conn *c, const struct db_result *res, struct db_type *type, struct err *err)
+{
+	struct arena *memory = &c->row_types.memory;
+	const size_t n = db_result_text(res, 0, FIELD_NAME) != NULL ? db_result_rows(res) : 0;
+	struct db_field *fields = arena_alloc(memory, n * sizeof *fields);
+	for (size_t i = 0; i < n; i++) {
+		fields[i].name = arena_printf(memory, "%s", db_result_text(res, i, FIELD_NAME));
+		if (db_type_ask(c, oid_at(res, i, FIELD_TYPE), &fields[i].type, err) != RC_OK)
+			return err->rc;
+	}
+	*type = (struct db_type){DB_FORM_ROW, .fields = fields, .n_fields = (uint32_t)n};
+	return RC_OK;
+}
+
+static enum rc read_type(
+	struct db_conn *c, const struct db_result *res, const struct db_type **ret, struct err *err)
+{
+	struct db_type type = {DB_FORM_TEXT};
+	enum rc rc = RC_OK;
+	if (oid_at(res, 0, BASE) != 0)
+		return db_type_ask(c, oid_at(res, 0, BASE), ret, err);
+	if (oid_at(res, 0, ELEMENT) != 0) {
+		type = (struct db_type){DB_FORM_ARRAY, (char)db_result_int(res, 0, DELIMITER)};
+		rc = db_type_ask(c, oid_at(res, 0, ELEMENT), &type.element, err);
+	} else if (db_result_int(res, 0, IS_ROW) != 0) {
+		rc = read_fields(c, res, &type, err);
+	}
+	if (rc == RC_OK)
+		*ret = keep(c, type);
+	return rc;
+}
+
+enum rc db_type_ask(struct db_conn *c, uint32_t oid, const struct db_type **ret, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	const struct db_type *type = db_type_find(c, oid);
+	if (type != NULL) {
+		*ret = type;
+		return RC_OK;
+	}
+	AUTO(free) char *number = xasprintf("%u", oid);
+	if (db_exec(c, type_sql, 1, &(struct db_value){.data = number}, true, &res, err) != RC_OK)
+		return err->rc;
+	if (db_result_rows(res) == 0) /* It is dropped, or is newer than the snapshot. */
+		return err_set(
+			err, RC_RETRY, "the type with the OID %u is not in the catalog", oid);
+	if (read_type(c, res, &type, err) != RC_OK)
+		return err->rc;
+	struct db_type_list *list = list_for(c, type);
+	struct db_known_type *known = arena_alloc(&list->memory, sizeof *known);
+	*known = (struct db_known_type){list->first, oid, type};
+	list->first = known;
+	list->n++;
+	*ret = type;
+	return RC_OK;
+}
+
+static void forget(struct db_type_list *list)
+{
+	arena_done(&list->memory);
+	*list = (struct db_type_list){0};
+}
+
+void db_types_done(struct db_conn *c)
+{
+	forget(&c->row_types);
+	forget(&c->lasting_types);
+}
+
+void db_types_expire(struct db_conn *c)
+{
+	if (c->lasting_types.n > MOST_LASTING)
+		db_types_done(c);
+	else if (c->row_types.memory.last != NULL)
+		forget(&c->row_types);
+}
