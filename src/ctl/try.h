@@ -12,9 +12,10 @@
 
 struct try_end {
 	int exit; /* Holds the exit code, or -1 if the handler has ended the process. */
-	const char
-		*outcome; /* With -1, the outcome is "crashed", "timed_out" or "failed_at_exit". */
-	char reason[128];
+	/* With -1, it is "crashed", "timed_out" or "failed_at_exit", or that of a failure before.
+	 */
+	const char *outcome;
+	char reason[1024];
 	struct crash_report report; /* With -1, it has the backtrace and output of a plugin. */
 };
 

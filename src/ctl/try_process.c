@@ -74,6 +74,15 @@ static void describe_loss(struct try_end *end, int status, bool is_late, bool ha
 			"the handler ended its process with exit code %d", WEXITSTATUS(status));
 }
 
+static void prefer_failure(struct try_end *end, const struct crash_report *report)
+{
+	struct err failure;
+	if (!crash_read_failure(crash_failure(report), end->reason, &failure))
+		return;
+	end->outcome = failure.rc == RC_REJECT ? "reject" : "retry";
+	(void)snprintf(end->reason, sizeof end->reason, "%s", err_words(&failure));
+}
+
 /* What the process writes goes to our standard error, so that it cannot damage the JSON. */
 static void begin_capture(struct capture *output, int writer, struct crash_report *report)
 {
@@ -124,6 +133,7 @@ void try_in_process(
 	*ret = (struct try_end){.exit = shared->exit};
 	if (ret->exit < 0 || !WIFEXITED(status) || WEXITSTATUS(status) != ret->exit) {
 		describe_loss(ret, status, is_late, shared->exit >= 0);
+		prefer_failure(ret, &shared->report);
 		crash_describe(&shared->report);
 		ret->report = shared->report;
 	}

@@ -30,7 +30,7 @@ struct host_item {
 	uint32_t attempt; /* attempts before this one */
 	int64_t revision; /* of its idempotency key; 0 for all but corrections */
 
-	struct bytes present_key; /* See resend_add_header. */
+	struct bytes present_key;      /* See resend_add_header. */
 	const struct replayed *replay; /* NULL: it is not replayed */
 	int64_t uid;                   /* See struct cause. */
 
@@ -58,6 +58,13 @@ struct host_item {
 	struct effect *effect;
 	const struct host_item *call;
 };
+
+/* Returns the item of a handler that has passed this failure on. */
+static inline struct host_item host_item_of_failure(const struct err *failure)
+{
+	return (struct host_item){
+		.outcome = failure->rc == RC_REJECT ? HOST_REJECT : HOST_RETRY, .err = *failure};
+}
 
 /* A call of perform or reconcile that has no transaction.  It must not be moved. */
 struct host_call {

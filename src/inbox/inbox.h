@@ -341,9 +341,17 @@ enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t
 enum rc inbox_find_route(struct inbox *x, int64_t parked, const struct config_route **ret,
 	struct err *err) MUST_CHECK;
 
+struct crash_count {
+	enum park_reason reason;
+	const char *detail;
+	bool follows_failure; /* The message had failed before, so the crash itself does not count.
+			       */
+	bool is_final;        /* That failure allows no further attempt. */
+};
+
 /* Counts, once, that a worker died while it ran this retry.  PARK_BUSY: ask again later. */
 enum rc inbox_count_crash(struct inbox *x, const struct config_route *route, int64_t parked,
-	int64_t token, enum park_reason reason, const char *detail, const struct attached *attached,
+	int64_t token, const struct crash_count *count, const struct attached *attached,
 	enum park_outcome *ret, struct err *err) MUST_CHECK;
 
 /* Delay before the next attempt after so many; `random` spreads it.  Pure. */

@@ -459,12 +459,13 @@ enum rc inbox_find_route(
 }
 
 enum rc inbox_count_crash(struct inbox *x, const struct config_route *route, int64_t parked,
-	int64_t token, enum park_reason reason, const char *detail, const struct attached *attached,
+	int64_t token, const struct crash_count *count, const struct attached *attached,
 	enum park_outcome *ret, struct err *err)
 {
 	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token),
-		value_text(park_reason_name(reason)), value_text(detail),
-		VALUE_INT(retry_attempts_max(route)), VALUE_INT(x->consumer->crash_limit),
+		value_text(park_reason_name(count->reason)), value_text(count->detail),
+		VALUE_INT(count->is_final ? 0 : retry_attempts_max(route)),
+		count->follows_failure ? value_text(NULL) : VALUE_INT(x->consumer->crash_limit),
 		VALUE_INT(retry_delay_ms(route, route->retry_immediate + 1, random_u32())),
 		inbox_host_name(), value_text(attached->output), value_text(attached->backtrace),
 		value_text(attached->build), value_text(attached->version)};

@@ -28,7 +28,8 @@ struct command {
 		struct {
 			enum park_reason reason;
 			struct bytes detail, item;
-			/* Holds the backtrace and the output of a crash, by short_encode. */
+			/* Holds the backtrace, the output and the earlier failure of a crash, by
+			 * short_encode. */
 			struct bytes report;
 		} park;             /* TO_PARK, TO_PARK_BEGIN */
 		struct bytes piece; /* TO_PARK_PIECE */

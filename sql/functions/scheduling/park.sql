@@ -304,7 +304,8 @@ BEGIN
     ORDER BY x.next_at FOR NO KEY UPDATE SKIP LOCKED), now());
 END $$;
 
--- Counts a crash of the worker that ran a retry.  After too many the message has failed.
+-- Counts a crash of the worker that ran a retry.  After too many the message has failed.  p_crashes_max is NULL if
+-- the message had failed before the crash; then only its attempts count.
 --
 -- outcome: parked    it is counted
 --          failed    it is counted, and it was the last attempt; or unresolved, see mark_unresolved
@@ -329,7 +330,7 @@ BEGIN
     RETURN 'busy';
   END IF;
   -- Now the message is blamed for the sessions that were lost before, too.
-  r.crashes := r.crashes + r.losses + 1;
+  r.crashes := r.crashes + CASE WHEN p_crashes_max IS NULL THEN 0 ELSE r.losses + 1 END;
   SELECT CASE WHEN r.crashes >= p_crashes_max OR r.attempts >= p_attempts_max THEN 'failed' ELSE 'waiting' END,
     clock_timestamp() + p_delay_ms * interval '1 ms', 0, p_reason, p_detail, '', 'retry', 'failed'
   INTO r.state, r.next_at, r.losses, r.reason, r.detail, r.sqlstate, r.lane, r.last_outcome;

@@ -106,9 +106,10 @@ struct death {
 	bool had_one;     /* The worker had a batch of one message. */
 	bool handler_ran; /* The handler had begun for the worker's task. */
 	bool timed_out;
-	uint64_t late_tag;   /* Names the delivery that has used up its own time, or is 0. */
-	char detail[128];    /* Says how the worker ended, and is stored with a crash. */
-	struct bytes report; /* The worker's crash report is borrowed. */
+	bool follows_failure; /* The message had failed before: see crash_note_failure. */
+	uint64_t late_tag;    /* Names the delivery that has used up its own time, or is 0. */
+	char detail[128];     /* Says how the worker ended, and is stored with a crash. */
+	struct bytes report;  /* The worker's crash report is borrowed. */
 };
 
 /* Describes a death that CONTROL_GONE reports.  The worker must still have its task. */
@@ -116,7 +117,7 @@ struct death death_of(
 	const struct worker_process *p, const struct control *m, uint32_t handler_timeout_ms);
 /* Ends the run of a delivery that is not large.  A message that ran alone is charged with the
  * crash, if its handler had begun, and so is one that has used up its own time.  Otherwise the
- * messages of a batch run again one by one. */
+ * messages of a batch run again one by one.  A failure before the death takes the crash's place. */
 void death_charge(const struct death *death, struct window *w, struct delivery *d, uint64_t now_ms);
 
 #endif

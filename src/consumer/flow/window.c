@@ -392,6 +392,8 @@ static void charge_session(struct window *w, struct delivery *d, const char *cau
 static void offer_again(
 	struct window *w, struct delivery *d, enum outcome v, const char *cause, uint64_t now_ms)
 {
+	if (d->may_run_again && v != OUTCOME_AGAIN)
+		d->must_park = d->may_run_again = false;
 	if (outcome_traits[v].fails_batch || v == OUTCOME_SINGLED_OUT) {
 		d->flags |= ITEM_ALONE;
 	} else if (outcome_traits[v].is_conflict) {
@@ -444,6 +446,16 @@ void window_crashed(
 {
 	stopped_running(w, d);
 	charge_crash(w, d, reason, detail);
+}
+
+void window_failed_and_crashed(
+	struct window *w, struct delivery *d, enum park_reason reason, const char *detail)
+{
+	stopped_running(w, d);
+	d->flags |= ITEM_ALONE;
+	set_parking(d, reason, detail);
+	d->may_run_again = true;
+	make_ready(w, d);
 }
 
 void window_call_lost(struct window *w, struct delivery *d)

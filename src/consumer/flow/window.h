@@ -33,12 +33,13 @@ struct delivery {
 	uint64_t tag;
 	enum delivery_state state;
 	enum settlement settlement;
-	uint8_t flags;     /* enum item_flag */
-	bool must_park;    /* not to be run: park_reason says why */
-	bool is_large;     /* its body goes to a worker piece by piece, and is not in item */
-	bool had_death;    /* its worker has ended while it was in flight */
-	bool had_conflict; /* its batch had one with another transaction */
-	bool is_copy;      /* an older delivery with its key is not settled */
+	uint8_t flags;      /* enum item_flag */
+	bool must_park;     /* not to be run: park_reason says why */
+	bool is_large;      /* its body goes to a worker piece by piece, and is not in item */
+	bool may_run_again; /* It runs again if the worker that is to park it decides so. */
+	bool had_death;     /* its worker has ended while it was in flight */
+	bool had_conflict;  /* its batch had one with another transaction */
+	bool is_copy;       /* an older delivery with its key is not settled */
 	enum outcome busy_outcome; /* the last one that busy_times has counted */
 	enum park_reason park_reason;
 	char *park_detail;         /* owned; NULL: none */
@@ -135,6 +136,10 @@ size_t window_outcome(
 
 /* The running delivery was alone in its worker, and its handler has ended the worker. */
 void window_crashed(
+	struct window *w, struct delivery *d, enum park_reason reason, const char *detail);
+/* The same, but the message had failed before.  That is no crash of the message, and the worker
+ * that is to park it decides by that failure. */
+void window_failed_and_crashed(
 	struct window *w, struct delivery *d, enum park_reason reason, const char *detail);
 
 /* The running delivery was in flight, and its worker has ended.  It runs again beside others, and

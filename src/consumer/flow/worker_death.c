@@ -8,6 +8,14 @@
 /* Limits how often workers may die before the handler begins without the message being blamed. */
 enum { DEATHS_NOT_CHARGED = 5 };
 
+static bool has_failure(struct bytes report)
+{
+	struct reader r = reader_of(report);
+	(void)short_decode(&r);
+	(void)short_decode(&r);
+	return short_decode(&r).size != 0;
+}
+
 struct death death_of(
 	const struct worker_process *p, const struct control *m, uint32_t handler_timeout_ms)
 {
@@ -15,6 +23,7 @@ struct death death_of(
 		.had_one = p->task == TASK_BATCH && p->n_deliveries == 1 && p->calls.n == 0,
 		.handler_ran = m->handler_ran,
 		.timed_out = m->timed_out,
+		.follows_failure = has_failure(buf_bytes(&p->report)),
 		.late_tag = m->timed_out && p->task == TASK_BATCH && p->calls.n == 0
 			? m->running_tag
 			: 0,
@@ -37,7 +46,11 @@ struct death death_of(
 static void charge_crash(const struct death *death, struct window *w, struct delivery *d)
 {
 	const size_t size = death->report.size;
-	window_crashed(w, d, death->timed_out ? PARK_TIMED_OUT : PARK_CRASHED, death->detail);
+	const enum park_reason reason = death->timed_out ? PARK_TIMED_OUT : PARK_CRASHED;
+	if (death->follows_failure)
+		window_failed_and_crashed(w, d, reason, death->detail);
+	else
+		window_crashed(w, d, reason, death->detail);
 	if (size == 0)
 		return;
 	d->park_report = xmalloc(sizeof *d->park_report + size);

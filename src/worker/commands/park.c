@@ -30,13 +30,31 @@ static struct park read_request(
 	};
 }
 
+/* Decides as the dead worker would have, if its handler had returned after the failure. */
+static void conclude_failure(struct worker *w, struct job *job, const struct crash_texts *report)
+{
+	enum { OUTAGES_BELIEVED = 5, LONG_US = 1000000 };
+	struct host_item item = host_item_of_failure(&report->failure);
+	if (report->failure.rc == RC_UNAVAILABLE && job->item.losses < OUTAGES_BELIEVED) {
+		job_offer_again(job, OUTCOME_LOST);
+		return;
+	}
+	item.attached = report->attached;
+	job->run = &item;
+	job->attempts = 1u + job->item.crashes;
+	job->stored_entity = buf_bytes(&job->own_entity.name);
+	w->size.work_us = LONG_US; /* Even a short wait for a lock has cost a worker. */
+	conclude_failed(w, job);
+	job->run = NULL;
+}
+
 void park_request_run(struct worker *w, const struct command *m)
 {
 	struct job *job = &(struct job){0};
 	struct refusal refusal = {
 		0}; /* The message is parked with the consumer's reason instead. */
 	char detail[sizeof w->large.detail];
-	struct crash_texts report;
+	struct crash_texts report = {0};
 
 	FAULT("parking-read");
 	utf8_clean(m->park.detail, detail, sizeof detail);
@@ -51,12 +69,15 @@ void park_request_run(struct worker *w, const struct command *m)
 	park.not_before_ms = job->not_before_ms;
 	park.route = job->route->name;
 	if (park.reason == PARK_CRASHED || park.reason == PARK_TIMED_OUT) {
-		plugins_read_report(m->park.report, &report);
+		plugins_read_report(m->park.report, detail, &report);
 		park.attached = &report.attached;
 		park.crashes = job->item.crashes;
 		outcome_dispose_crash(job->route, job->item.crashes, random_u32(), &park);
 	}
-	parking_store(w, job, &park);
+	if (report.has_failure)
+		conclude_failure(w, job, &report);
+	else
+		parking_store(w, job, &park);
 	earlier_commits_sweep(w);
 	/* Each crash is counted once, however often the parking has to be repeated. */
 	const bool is_first = outcome_traits[job->outcome].is_failure ||

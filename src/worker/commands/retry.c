@@ -251,6 +251,28 @@ static void save_attempt(struct worker *w, struct retry_ref retry)
 	answer_summary(w, w->session.db != NULL ? OUTCOME_PARKED : OUTCOME_AGAIN);
 }
 
+/* Returns whether a handler that returns after this failure uses no attempt. */
+static bool is_excused(const struct config_route *route, const struct err *failure)
+{
+	const char *state = failure->sqlstate;
+	return failure->rc == RC_UNAVAILABLE ||
+		(failure->rc == RC_RETRY && !failure->is_raised &&
+			db_error_class_of(route, state, RC_UNKNOWN) == RC_UNKNOWN &&
+			(db_error_is_lock_timeout(state) || db_error_is_serialization(state) ||
+				db_error_is_missing_object(state)));
+}
+
+/* A failure before the crash gives the reason, and decides whether the message runs again. */
+static struct crash_count count_of(
+	enum park_reason reason, const char *detail, const struct crash_texts *report)
+{
+	if (!report->has_failure)
+		return (struct crash_count){reason, detail};
+	const struct host_item item = host_item_of_failure(&report->failure);
+	return (struct crash_count){outcome_reason_of(&item), err_words(&report->failure),
+		.follows_failure = true, .is_final = item.outcome == HOST_REJECT};
+}
+
 void retry_crashed(struct worker *w, const struct command *m)
 {
 	int64_t parked = m->crashed.retry.parked_id;
@@ -274,16 +296,18 @@ void retry_crashed(struct worker *w, const struct command *m)
 	if (w->session.db != NULL &&
 		inbox_find_route(w->session.inbox, parked, &route, &err) != RC_OK)
 		session_lost(w, &err);
-	if (breaker_excuses_crash(w, route)) {
+	struct crash_texts report;
+	plugins_read_report(m->crashed.report, text, &report);
+	if (breaker_excuses_crash(w, route) ||
+		(report.has_failure && is_excused(route, &report.failure))) {
 		job_count(&w->jobs, route, timed_out ? STATS_timed_out : STATS_crashed);
 		save_attempt(w, m->crashed.retry);
 		return;
 	}
-	struct crash_texts report;
-	plugins_read_report(m->crashed.report, &report);
+	const struct crash_count count = count_of(reason, text, &report);
 	const struct attached attached = plugins_complete(w, route, &report.attached);
 	if (w->session.db != NULL &&
-		inbox_count_crash(w->session.inbox, route, parked, token, reason, text, &attached,
+		inbox_count_crash(w->session.inbox, route, parked, token, &count, &attached,
 			&outcome, &err) != RC_OK)
 		session_lost(w, &err);
 	FAULT("crash-counted");
@@ -296,7 +320,8 @@ void retry_crashed(struct worker *w, const struct command *m)
 				outcome == PARK_FAILED ? STATS_failed : STATS_retried);
 		job_count(&w->jobs, route, timed_out ? STATS_timed_out : STATS_crashed);
 		log_event(L_WARNING, "crash_counted", LI("parked", parked),
-			LS("reason", park_reason_name(reason)), LS("detail", text),
+			LS("reason", park_reason_name(count.reason)),
+			LS("detail", report.has_failure ? report.failure.text : text),
 			LS("state",
 				outcome == PARK_FAILED           ? "failed"
 					: outcome == PARK_PARKED ? "waiting"

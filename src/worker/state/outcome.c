@@ -4,7 +4,7 @@
 
 #include "ipc/protocol.h"
 
-static enum park_reason reason_of(const struct host_item *item)
+enum park_reason outcome_reason_of(const struct host_item *item)
 {
 	if (item->outcome == HOST_BROKEN)
 		return PARK_BROKEN;
@@ -31,7 +31,7 @@ void outcome_dispose(const struct config_route *route, const struct host_item *i
 	park->state = may_wait      ? PARK_STATE_WAITING
 		: item->is_mismatch ? PARK_STATE_MISMATCH
 				    : PARK_STATE_FAILED;
-	park->reason = reason_of(item);
+	park->reason = outcome_reason_of(item);
 	park->detail = err_words(&item->err);
 	park->summary = item->err.said[0] != '\0' ? item->err.text : NULL;
 	park->sqlstate = item->err.sqlstate;

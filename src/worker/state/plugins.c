@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "plugin/crash.h"
 
 static void count(void *worker, const struct inboxd_counter *counter, uint64_t n)
 {
@@ -66,13 +67,14 @@ static const char *clean(struct bytes text, char *room, size_t size)
 	return room[0] != '\0' ? room : NULL;
 }
 
-void plugins_read_report(struct bytes report, struct crash_texts *ret)
+void plugins_read_report(struct bytes report, const char *end, struct crash_texts *ret)
 {
 	struct reader r = reader_of(report);
 	utf8_clean(short_decode(&r), ret->backtrace, sizeof ret->backtrace);
 	ret->attached =
 		(struct attached){.backtrace = ret->backtrace[0] != '\0' ? ret->backtrace : NULL,
 			.output = clean(short_decode(&r), ret->output, sizeof ret->output)};
+	ret->has_failure = crash_read_failure(short_decode(&r), end, &ret->failure);
 }
 
 struct attached plugins_complete(

@@ -257,6 +257,7 @@ void outcome_dispose(const struct config_route *route, const struct host_item *i
  * park->crashes and attempts include that attempt. */
 void outcome_dispose_crash(
 	const struct config_route *route, uint32_t attempts, uint32_t random, struct park *park);
+enum park_reason outcome_reason_of(const struct host_item *item);
 /* Returns whether a statement waited too long for a lock, perhaps because of a migration.  That
  * does not count as an attempt, unless retry.sqlstates has a rule for it. */
 bool outcome_is_lock_wait(const struct config_route *route, const struct host_item *item);
@@ -587,8 +588,11 @@ void plugins_note_refusal(
 struct crash_texts {
 	struct attached attached;
 	char backtrace[ATTACHED_TEXT_MAX], output[ATTACHED_OUTPUT_MAX];
+	bool has_failure;
+	struct err failure; /* It came before the crash, and decides the outcome. */
 };
-void plugins_read_report(struct bytes report, struct crash_texts *ret);
+/* `end` says how the worker has ended. */
+void plugins_read_report(struct bytes report, const char *end, struct crash_texts *ret);
 /* Returns what is stored with a failed attempt of this route. */
 struct attached plugins_complete(
 	const struct worker *w, const struct config_route *route, const struct attached *attached);

@@ -109,3 +109,76 @@ class Errors(Author):
         run(check, env=hidden)
         self.assertIn("neither a file nor", run([*check, "--connect"], os.EX_CONFIG, env=hidden).stderr)
         self.assertIn("neither a file nor", run(check, os.EX_CONFIG, env=self.site.environment).stderr)
+
+
+class FirstError(Author):
+    """The plugin goes on with the 0 that a failure has left, and crashes or hangs because of it."""
+
+    def setUp(self):
+        super().setUp()
+        self.compile(plugin("""
+            inboxd_node body = inboxd_body(in);
+            inboxd_savepoint(in);
+            inboxd_node row = inboxd_query_row(in, inboxd_string(body, "sql"));
+            if (inboxd_has(body, "catch")) inboxd_catch(in, "22012");
+            volatile int64_t n = inboxd_has(body, "catch") ? 0 : inboxd_int(row, "n");
+            if (n == 0 && inboxd_has(body, "misuse")) return inboxd_count(in, "undeclared", 1), INBOXD_DONE;
+            while (n == 0 && inboxd_has(body, "hang")) {}
+            if (n == 0) abort();
+            inboxd_queue(in, "INSERT INTO booked VALUES ($1, $2)", inboxd_key(in), n);"""))
+
+    def start(self, **options):
+        self.configure(**{"handler_timeout": "2s", "crash_limit": 1} | options)
+        super().start()
+
+    def failure(self, key):
+        return self.daemon.wait_for(lambda: self.site.sql(
+            "SELECT reason, attempts, detail FROM messaging.parked_view WHERE key = %s AND state = 'failed'", key))[0]
+
+    def test_decides_the_outcome(self):
+        self.start(retry={"immediate": 0, "delays": ["100ms", "100ms"]})
+        for body, reason, attempts, detail in [
+                ({"sql": "SELECT 1 / 0 AS n"}, "sql_error", 1, "division by zero.*then.*SIGABRT"),
+                ({"sql": "SELECT 1 / 0 AS n", "hang": 1}, "sql_error", 1, "division by zero.*then.*time limit"),
+                ({"sql": "SELECT 1 AS m"}, "rejected", 1, 'no member "n"'),
+                ({"sql": "DO 'BEGIN RAISE ''later''; END'"}, "sql_error", 3, "later"),
+                ({"sql": "DO 'BEGIN RAISE ''later''; END'", "misuse": 1}, "sql_error", 3, "later"),
+                ({"sql": "SELECT 1 / 0 AS n", "catch": 1}, "crashed", 1, "^worker killed")]:
+            with self.subTest(body):
+                found = self.failure(self.send(body))
+                self.assertEqual(found[:2], (reason, attempts), found)
+                self.assertRegex(found[2], detail)
+        self.assertIn("abort", self.parked("m1")["last_attempts"][0]["backtrace"])
+
+    def test_decides_for_a_retry(self):
+        self.start(retry={"immediate": 0, "delays": ["100ms"] * 5})
+        self.site.sql("""CREATE SEQUENCE runs; CREATE FUNCTION step() RETURNS int LANGUAGE plpgsql AS $$ BEGIN
+                           IF nextval('runs') < 3 THEN RAISE 'later'; END IF; RETURN 1 / 0; END $$""")
+        self.assertEqual(self.failure(self.send({"sql": "SELECT step() AS n"}))[:2], ("sql_error", 3))
+
+    def wait_behind_a_lock(self, **options):
+        self.start(breaker={"pause": "1s"}, **options)
+        with self.site.connect().cursor() as holder:
+            holder.execute("BEGIN; SELECT FROM seen FOR UPDATE")
+            self.site.publish("c", {"sql": "SELECT n FROM seen FOR UPDATE"}, message_id="good")
+            self.daemon.wait_for(lambda: self.daemon.log().count("signal=ABRT") >= 4, "several crashes")
+            holder.execute("COMMIT")
+        self.daemon.wait_for(lambda: self.site.sql("TABLE booked") == [("good", 1)], "the work")
+        self.assertEqual(self.site.count("messaging.parked"), 0)
+
+    def test_a_lock_costs_no_attempt(self):
+        self.wait_behind_a_lock(workers=1)
+
+    def test_a_lock_costs_a_parked_message_no_attempt(self):
+        self.wait_behind_a_lock(workers=2)
+
+    def test_a_lost_session_costs_no_attempt(self):
+        self.start()
+        self.site.sql("CREATE SEQUENCE runs")
+        key = self.send({"sql": "SELECT CASE nextval('runs') WHEN 1 THEN pg_terminate_backend(pg_backend_pid())::int "
+                                "ELSE 5 END AS n"})
+        self.assertEqual(self.site.sql("TABLE booked"), [(key, 5)])
+
+    def test_decides_in_try(self):
+        report = self.attempt({"sql": "SELECT 1 / 0 AS n"}, "--expect", "reject")
+        self.assertRegex(report["reason"], "division by zero.*then.*signal 6")

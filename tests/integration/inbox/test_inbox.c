@@ -379,8 +379,8 @@ static int64_t rows_read(const char *table)
 	struct claim claims[] = {claim_of(key, 'x'), claim_of("s", 'x')};
 	MUST_OK(begin(&world.a, claims, 2));
 	MUST_OK(db_exec(world.a.db,
-		"SELECT sum(seq_tup_read)::bigint FROM pg_stat_xact_user_tables WHERE relname = $1", 1,
-		&name, true, &res, &world.err));
+		"SELECT sum(seq_tup_read)::bigint FROM pg_stat_xact_user_tables WHERE relname = $1",
+		1, &name, true, &res, &world.err));
 	roll_back(&world.a);
 	return db_result_int(res, 0, 0);
 }
@@ -401,10 +401,11 @@ START_TEST(a_table_that_has_grown_is_soon_read_by_its_index)
 	(void)admin("VACUUM ANALYZE parked");
 	for (int i = 0; i < 10; i++)
 		ck_assert_int_eq(rows_read("parked"), 0);
-	(void)admin("INSERT INTO parked (consumer, state, reason, key, fingerprint, queue, "
-		    "exchange, routing_key, redelivered, properties, body_size) SELECT %d, "
-		    "'failed', 'rejected', convert_to('p' || i, 'UTF8'), '', 'q', '', '', false, '', 0 "
-		    "FROM generate_series(1, 3000) i",
+	(void)admin(
+		"INSERT INTO parked (consumer, state, reason, key, fingerprint, queue, "
+		"exchange, routing_key, redelivered, properties, body_size) SELECT %d, "
+		"'failed', 'rejected', convert_to('p' || i, 'UTF8'), '', 'q', '', '', false, '', 0 "
+		"FROM generate_series(1, 3000) i",
 		(int)world.a.x.id);
 	db_queue_begin(world.a.db); /* Only the time in transactions ages a plan. */
 	exec(&world.a, "SELECT pg_sleep(1)");
@@ -491,7 +492,8 @@ END_TEST
 
 START_TEST(the_next_transaction_begins_in_the_round_trip_of_a_commit)
 {
-	struct claim first = claim_of("\001a", 'x'), next = claim_of("\001b", 'x'), last = claim_of("\001a", 'x');
+	struct claim first = claim_of("\001a", 'x'), next = claim_of("\001b", 'x'),
+		     last = claim_of("\001a", 'x');
 	struct claim other = claim_of("\001b", 'x');
 	inbox_world_begin("");
 	session_open(&world.b, NULL);
@@ -524,7 +526,8 @@ START_TEST(behind_a_commit_that_fails_nothing_begins)
 {
 	struct claim first = claim_of("\001a", 'x'), next = claim_of("\001b", 'x');
 	inbox_world_begin("");
-	(void)admin("ALTER TABLE effect ADD CONSTRAINT once UNIQUE (key) DEFERRABLE INITIALLY DEFERRED");
+	(void)admin("ALTER TABLE effect ADD CONSTRAINT once UNIQUE (key) DEFERRABLE INITIALLY "
+		    "DEFERRED");
 	MUST_OK(begin(&world.a, &first, 1));
 	work(&world.a, &first);
 	work(&world.a, &first);
@@ -548,7 +551,8 @@ START_TEST(a_transaction_that_was_begun_and_is_not_used_leaves_nothing)
 	const struct park parked = park_of(&m, "\001p", 'x', "failed");
 	inbox_world_begin("");
 	for (int i = 0; i < 2; i++) {
-		struct claim first = claim_of(i == 0 ? "\001a" : "\001b", 'x'), next = claim_of("\001c", 'x');
+		struct claim first = claim_of(i == 0 ? "\001a" : "\001b", 'x'),
+			     next = claim_of("\001c", 'x');
 		MUST_OK(begin(&world.a, &first, 1));
 		work(&world.a, &first);
 		struct tx of_next = {.claims = &next, .n = 1};
@@ -720,7 +724,8 @@ START_TEST(why_nothing_comes_is_asked_early_of_a_commit_alone)
 	inbox_world_begin("");
 	db_conn_on_silence(world.a.db, count_early, NULL, &asked);
 	(void)admin("CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
-		    "PERFORM pg_sleep(3.3); RETURN NULL; END $$; CREATE CONSTRAINT TRIGGER slow AFTER INSERT "
+		    "PERFORM pg_sleep(3.3); RETURN NULL; END $$; CREATE CONSTRAINT TRIGGER slow "
+		    "AFTER INSERT "
 		    "ON effect DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION slow()");
 	struct claim c = claim_of("\001k", 'x');
 	MUST_OK(begin(&world.a, &c, 1));
@@ -1027,13 +1032,15 @@ START_TEST(a_session_lost_while_parking_or_retrying_is_never_taken_for_success)
 	session_terminate(&world.a);
 	never_ok(inbox_give_back(&world.a.x, 1, 1, 0, GIVE_BACK_PLAIN, &world.err), "give_back");
 	session_terminate(&world.a);
-	never_ok(inbox_count_crash(&world.a.x, &world.a.x.consumer->defaults, 1, 1, PARK_CRASHED,
-			 "", &(struct attached){0}, &outcome, &world.err),
+	never_ok(inbox_count_crash(&world.a.x, &world.a.x.consumer->defaults, 1, 1,
+			 &(struct crash_count){PARK_CRASHED, ""}, &(struct attached){0}, &outcome,
+			 &world.err),
 		"count_crash");
 	session_terminate(&world.a);
 	never_ok(inbox_summarize_parked(&world.a.x, true, &o, &world.err), "summarize_parked");
 	session_terminate(&world.a);
-	never_ok(inbox_register(&world.a.x, &(struct inbox_origin){"", "", "/"}, &world.err), "register");
+	never_ok(inbox_register(&world.a.x, &(struct inbox_origin){"", "", "/"}, &world.err),
+		"register");
 	session_terminate(&world.a);
 	never_ok(inbox_check_schema(&world.a.x, &world.err), "check_schema");
 	inbox_world_end();
@@ -1094,7 +1101,8 @@ static void reopen(struct session *s)
 {
 	int32_t id = s->x.id;
 	session_close(s);
-	MUST_OK(db_conn_open(s->consumer->database, world.schema, (struct db_limits){0}, &s->db, &world.err));
+	MUST_OK(db_conn_open(
+		s->consumer->database, world.schema, (struct db_limits){0}, &s->db, &world.err));
 	inbox_init(&s->x, s->db, s->consumer);
 	session_guard(s, false);
 	MUST_OK(inbox_check_schema(&s->x, &world.err));

@@ -857,7 +857,8 @@ static enum park_outcome count_crash(int64_t parked, int64_t token)
 {
 	enum park_outcome outcome = PARK_AGAIN;
 	MUST_OK(inbox_count_crash(&world.a.x, &world.a.x.consumer->defaults, parked, token,
-		PARK_CRASHED, "signal 11", &(struct attached){0}, &outcome, &world.err));
+		&(struct crash_count){PARK_CRASHED, "signal 11"}, &(struct attached){0}, &outcome,
+		&world.err));
 	return outcome;
 }
 

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "consumer/broker/receive.h"
 #include "message/draft.h"
+#include "db/db.h"
 #include "stats/alone.h"
 
 #include <ctype.h>
@@ -32,6 +33,7 @@ static struct {
 	struct delivery deliveries[MOST_DELIVERIES];
 	size_t n_deliveries;
 	struct retry_ref taken;
+	struct err failure; /* It has come before the following crashes, unless it is RC_OK. */
 	struct batch_wish wish;
 	int awaited;        /* Counts the answers that are still to come. */
 	bool needs_flush;   /* An outcome permits an acknowledgement that relies on a commit. */
@@ -365,12 +367,20 @@ static struct bytes encode(struct delivery *d, struct buf *out)
 	return large;
 }
 
+static struct bytes crash_report(struct buf *out)
+{
+	short_encode(out, bytes_str("b"));
+	short_encode(out, bytes_str("o"));
+	short_encode(out, bytes_of(&w.failure, w.failure.rc != RC_OK ? sizeof w.failure : 0));
+	return buf_bytes(out);
+}
+
 static void encode_parking(struct delivery *d)
 {
-	AUTO(buf) struct buf item = {0};
+	AUTO(buf) struct buf item = {0}, report = {0};
 	const struct bytes large = encode(d, &item);
 	COMMAND(large.size != 0 ? TO_PARK_BEGIN : TO_PARK,
-		.park = {d->reason, bytes_str("why"), buf_bytes(&item), bytes_of("\0\1b\0\1o", 6)});
+		.park = {d->reason, bytes_str("why"), buf_bytes(&item), crash_report(&report)});
 	for (size_t at = 0; at < large.size; at += PIECE)
 		COMMAND(TO_PARK_PIECE,
 			.piece = bytes_of(large.data + at,
@@ -503,11 +513,21 @@ static void run_retry(char *most)
 	retry(*most != '\0' ? (uint32_t)strtoul(most, NULL, 10) : 1);
 }
 
+static void run_failure(char *sqlstate)
+{
+	(void)err_set(
+		&w.failure, *sqlstate != '\0' ? db_error_class(sqlstate) : RC_REJECT, "first");
+	(void)snprintf(
+		w.failure.sqlstate, sizeof w.failure.sqlstate, "%s", sqlstate + (*sqlstate == '!'));
+	w.failure.is_raised = *sqlstate == '!';
+}
+
 static void run_crashed(char *how)
 {
+	AUTO(buf) struct buf report = {0};
 	(void)start();
 	COMMAND(TO_CRASHED,
-		.crashed = {w.taken, *how != '\0', bytes_str("why"), bytes_of("\0\1b\0\1o", 6)});
+		.crashed = {w.taken, *how != '\0', bytes_str("why"), crash_report(&report)});
 	exchange(1);
 }
 
@@ -591,6 +611,7 @@ static void run_shell_line(char *line)
 const struct script_command worker_commands[] = {{"top", run_top}, {"database", run_database},
 	{"config", run_config}, {"start", run_start}, {"together", run_together},
 	{"stopping", run_stopping}, {"send", run_send}, {"park", run_park}, {"abort", run_abort},
-	{"retry", run_retry}, {"crashed", run_crashed}, {"summarize", run_summarize},
-	{"backlog", run_backlog}, {"repeat", run_repeat}, {"wish", run_wish},
-	{"logins", run_logins}, {"breaker", run_breaker}, {"shell", run_shell_line}, {NULL}};
+	{"retry", run_retry}, {"crashed", run_crashed}, {"failure", run_failure},
+	{"summarize", run_summarize}, {"backlog", run_backlog}, {"repeat", run_repeat},
+	{"wish", run_wish}, {"logins", run_logins}, {"breaker", run_breaker},
+	{"shell", run_shell_line}, {NULL}};

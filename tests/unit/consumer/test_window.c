@@ -211,6 +211,25 @@ START_TEST(a_reset_frees_deliveries_in_every_state)
 }
 END_TEST
 
+START_TEST(a_crash_after_a_failure_is_not_counted_and_its_message_may_run_again)
+{
+	setup();
+	struct delivery *d = deliver("k");
+	window_failed_and_crashed(&w, take(), PARK_CRASHED, "signal 8");
+	ck_assert(d->must_park && d->crashes == 0 && (d->flags & ITEM_ALONE) != 0);
+	(void)outcome(take(), OUTCOME_AGAIN);
+	ck_assert(d->must_park);
+	(void)outcome(take(), OUTCOME_LOCKED);
+	ck_assert(!d->must_park);
+	(void)window_wake(&w, UINT64_MAX);
+	window_crashed(&w, take(), PARK_CRASHED, "signal 8");
+	(void)outcome(take(), OUTCOME_BUSY);
+	ck_assert(d->must_park);
+	check_invariants();
+	done();
+}
+END_TEST
+
 START_TEST(what_comes_back_stands_where_it_stood)
 {
 	struct delivery *all[3];
@@ -1150,6 +1169,7 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	neither_a_copy_nor_a_message_with_a_busy_key_follows_in_a_batch,
 	a_waiting_message_holds_up_only_younger_ones_and_only_if_it_will_run_soon,
 	repeated_outcomes_are_counted,
+	a_crash_after_a_failure_is_not_counted_and_its_message_may_run_again,
 	busy_keys_share_one_wait_but_a_lock_holds_up_for_as_long_as_it_lasts,
 	a_message_near_the_delivery_limit_takes_the_older_ones_with_it,
 	the_end_of_a_window_leaves_no_memory_behind, each_copy_is_judged_by_its_own_content)

@@ -71,5 +71,28 @@ START_TEST(only_a_message_that_ran_alone_is_charged)
 }
 END_TEST
 
+START_TEST(a_death_after_a_failure_is_no_crash_of_the_message)
+{
+	for (int has_failed = 0; has_failed <= 1; has_failed++) {
+		struct worker_process p = {.task = TASK_BATCH, .n_deliveries = 1};
+		struct window w;
+		struct buf item = {0};
+		short_encode(&p.report, bytes_str("backtrace"));
+		short_encode(&p.report, bytes_str("output"));
+		short_encode(&p.report, bytes_str(has_failed ? "failure" : ""));
+		const struct death death = death_of(&p, &(struct control){.handler_ran = 1}, 1500);
+		buf_add_str(&item, "message");
+		window_init(&w, NULL);
+		struct delivery *d = window_add(&w, &item, 0, 0);
+		window_take(&w, d);
+		death_charge(&death, &w, d, 1000);
+		ck_assert(d->must_park && d->crashes == !has_failed);
+		window_done(&w);
+		buf_done(&p.report);
+	}
+}
+END_TEST
+
 UNIT_SUITE("consumer/worker_death", the_detail_says_how_the_worker_ended,
-	only_a_message_that_ran_alone_is_charged)
+	only_a_message_that_ran_alone_is_charged,
+	a_death_after_a_failure_is_no_crash_of_the_message)
