@@ -27,7 +27,7 @@ CREATE OR REPLACE FUNCTION @schema@.was_standby() RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RETURN pg_last_wal_receive_lsn() IS NOT NULL;
-EXCEPTION WHEN OTHERS THEN
+EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR undefined_function THEN
   RETURN false;
 END $$;
 

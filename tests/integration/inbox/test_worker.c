@@ -112,9 +112,10 @@ static void take_outcomes(struct bytes payload)
 	(void)reader_u32(&r);
 	ck_assert_uint_le(w.n, MOST);
 	for (size_t i = 0; i < w.n; i++) {
-		struct delivery_ref ref = ref_decode(&r);
+		struct delivery_ref ref;
+		enum parked_as as;
+		w.outcome[i] = outcome_entry_decode(&r, &ref, &as);
 		ck_assert_uint_eq(ref.tag, w.tag - w.n + 1 + i);
-		w.outcome[i] = (enum outcome)reader_u8(&r);
 	}
 	ck_assert(!r.bad);
 }
