@@ -2,7 +2,7 @@
 -- These functions record which daemons work here, and decide what the silence of one means after a failover.
 --
 -- A database loses only its last commits.  So if it knows that a daemon has left, it has all that this daemon has done.  Any other
--- daemon must report, because only its notes can show a loss.
+-- daemon must report, because only its notes can show a loss.  The model is tests/generated/model/roll_call.pml.
 
 -- A daemon that has stopped all work calls this after a last login.
 CREATE OR REPLACE FUNCTION @schema@.sign_off(p_daemon bigint) RETURNS void
@@ -40,7 +40,7 @@ CREATE OR REPLACE FUNCTION @schema@.call_roll(p_daemon bigint) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   IF EXISTS (SELECT FROM @schema@.daemon d WHERE d.id = p_daemon AND d.asked_at IS NOT NULL) OR
-    @schema@.awaits_reports() OR @schema@.current_gap() IS NOT NULL THEN
+    @schema@.awaits_reports() OR EXISTS (SELECT FROM @schema@.gap g WHERE g.resolved_at IS NULL) THEN
     RETURN;
   END IF;
   UPDATE @schema@.daemon d SET asked_at = clock_timestamp()
@@ -62,8 +62,7 @@ BEGIN
   IF FOUND AND NOT @schema@.have_all_reported() THEN
     v_gap := @schema@.open_gap(@schema@.whole_until(), clock_timestamp());
     UPDATE @schema@.gap g SET is_presumed = c_is_new WHERE g.id = v_gap;
-  ELSIF NOT c_is_new AND @schema@.have_all_reported() AND
-    (SELECT bool_and(g.is_presumed) FROM @schema@.gap g WHERE g.resolved_at IS NULL) THEN
+  ELSIF (SELECT bool_and(g.is_presumed) FROM @schema@.gap g WHERE g.resolved_at IS NULL) AND @schema@.have_all_reported() THEN
     UPDATE @schema@.gap g SET resolved_at = clock_timestamp() WHERE g.resolved_at IS NULL;
     UPDATE @schema@.outbox_delayed d SET due_at = d.held_due_at, held_due_at = NULL WHERE d.held_due_at IS NOT NULL;
   END IF;

@@ -353,6 +353,18 @@ class Daemons(Case):
         shop.daemon.wait_for(lambda: not shop.count("messaging.gap_view WHERE resolved_at IS NULL"), "its end")
         self.assertEqual(0, shop.count("messaging.timeout_view WHERE is_held"))
 
+    def test_that_gap_also_closes_after_a_second_failover(self):
+        shop = self.begin("c")
+        self.lose_host(shop, [])
+        self.start_pod(shop, "new")
+        shop.daemon.wait_for(shop.has_gap, "the gap")
+        shop.daemon.stop()
+        shop.others = [shop.server.add_standby()]
+        shop.server.await_replay()
+        shop.fail_over()
+        shop.daemon = shop.start(config=shop.write_configuration())
+        shop.daemon.wait_for(lambda: not shop.count("messaging.gap_view WHERE resolved_at IS NULL"), "its end")
+
     def test_a_host_that_has_lost_its_power_may_have_lost_its_notes(self):
         shop = self.begin("c")
         witness = shop.directory / "inboxd.run/witness.default"
