@@ -39,9 +39,9 @@ DECLARE
     offset_in_stream, outbox_lane, overtake_outbox, park, parked_absent, parked_body, parked_edit, plain_fingerprint,
     postpone_outbox, read_outbox, read_properties, record_action, refuse_commit, refused_outbox, register,
     register_entry, release_delayed, remove_consumer, rename_consumer, renamed_to, review_attempt, revise_lease,
-    revision_of, schema_serves, share_outbox, some_pages, stop_sessions, stored_fingerprint, stream_position,
-    table_if_unchanged, table_is_plain, table_version, take_back, take_due, take_lease, take_leases, take_outbox,
-    unserved_outbox, value_text, wake_next, why_running, will_be_woken, write_answer, write_dead_letter}';
+    revision_of, schema_serves, session_since, share_outbox, some_pages, stop_sessions, stored_fingerprint,
+    stream_position, table_if_unchanged, table_is_plain, table_version, take_back, take_due, take_lease, take_leases,
+    take_outbox, unserved_outbox, value_text, wake_next, why_running, will_be_woken, write_answer, write_dead_letter}';
   f      record;
 BEGIN
   -- This transaction has just created or replaced all our functions.  Those of somebody else are left alone.
