@@ -72,7 +72,7 @@ const struct db_type *db_type_find(const struct db_conn *c, uint32_t oid)
 
 static struct db_type_list *list_for(struct db_conn *c, const struct db_type *type)
 {
-	while (type->form == DB_FORM_ARRAY)
+	while (type->element != NULL)
 		type = type->element;
 	return type->form == DB_FORM_ROW ? &c->row_types : &c->lasting_types;
 }

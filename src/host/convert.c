@@ -276,7 +276,7 @@ static bool add_text(struct conversion *c, struct buf *out, const struct inboxd_
 	const bool is_single = v->kind <= INBOXD_IS_STRING || v->kind == INBOXD_IS_BYTES ||
 		v->kind == INBOXD_OWN_TEXT;
 	const bool is_from_json = (v->kind == INBOXD_IS_ARRAY || v->kind == INBOXD_IS_OBJECT) &&
-		v->text.data != NULL && tree_type_of(v) == NULL;
+		v->text.size != 0 && tree_type_of(v) == NULL;
 	if (!is_single && !is_from_json)
 		return add_json(c, out, v);
 	buf_add(out, v->text.data, v->text.size);
@@ -448,7 +448,7 @@ static bool add_for_type(struct conversion *c, struct buf *out, const struct inb
 	const struct db_type *type, enum written *ret)
 {
 	struct inboxd_tree v;
-	struct shape shape;
+	struct shape shape = {0};
 	int64_t whole;
 	if (!resolve(c, given, &v))
 		return false;

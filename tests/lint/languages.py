@@ -35,11 +35,13 @@ def c_linters(language, standard):
                               "--", "{FLAGS}", "-x", language, f"-std=gnu{standard}", *budget],
                cannot_read="\\", compiles=True),
         # lint.mk says why uninitvar is off.  MaxBranches is only a remark.  START_TEST and END_TEST come from Check.
+        # cppcheck cannot parse _Generic inside a condition.
         Linter("cppcheck", ["{CPPCHECK}", "--quiet", "--error-exitcode=1", f"--language={language}",
                             f"--std=c{standard}", "--enable=warning,performance,portability", "--inline-suppr",
                             "--suppress=uninitvar", "--suppress=ctuuninitvar", "--suppress=normalCheckLevelMaxBranches",
                             "{OLDER_HEADERS}", "{OWN_FLAGS}", "-DSTART_TEST(name)=static void name(void)",
-                            "-DEND_TEST=", "-DElfW(type)=Elf64_##type"], cannot_read='"\\', compiles=True),
+                            "-DEND_TEST=", "-DElfW(type)=Elf64_##type",
+                            "-D_Generic(...)=generic_choice"], cannot_read='"\\', compiles=True),
     ]
 
 

@@ -10,7 +10,8 @@ from pathlib import Path
 from harness import ROOT, Site, present, run, shared
 
 HERE = Path(__file__).parent
-SOURCES = {"c": ("{}.c", "{}.c"), "c++": ("{}.cc", "{}.cc"), "rust": ("{}.rs", "src/lib.rs"), "go": ("{}.go", "main.go")}
+SOURCES = {"c": ("{}.c", "{}.c"), "c++": ("{}.cc", "{}.cc"), "rust": ("{}.rs", "src/lib.rs"),
+           "go": ("{}.go", "main.go")}
 BUILD_S = 600
 
 

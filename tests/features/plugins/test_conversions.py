@@ -7,12 +7,15 @@ from author import Author, documents, plugin
 # A parameter's type, the member of a message, and the parameter as text.  A list has a part of the reason instead.
 PARAMETERS = [
     ("bigint", "1.0E7", "10000000"), ("bigint[]", "[3.00, 1e2, null]", "{3,100,NULL}"), ("numeric", "3.00", "3.00"),
-    ("text", "1.0E7", "1.0E7"), ("text", '{"a": [1]}', '{"a": [1]}'), ("text[]", '[{"a":1}, true]', '{"{\\"a\\":1}",true}'),
+    ("text", "1.0E7", "1.0E7"), ("text", '{"a": [1]}', '{"a": [1]}'),
+    ("text[]", '[{"a":1}, true]', '{"{\\"a\\":1}",true}'),
     ("text[]", '"{a,b}"', "{a,b}"), ("int4range", "[1, 3]", "[1,4)"), ("jsonb", "null", None),
-    ("json", '"a\\u0000"', '"a\\u0000"'), ("bytea", '"a\\u0000\\\\\\\\"', "\\x61005c5c"), ("bytea", '"\\\\x 41"', "\\x41"),
+    ("json", '"a\\u0000"', '"a\\u0000"'), ("bytea", '"a\\u0000\\\\\\\\"', "\\x61005c5c"),
+    ("bytea", '"\\\\x 41"', "\\x41"),
     ("pair", '{"b": "x"}', "(,x)"), ("pair[]", '[{"a": 1.0, "b": ""}]', '{"(1,\\"\\")"}'),
     ("text", '"a\\u0000"', ["NUL"]), ("text[]", '["a\\u0000"]', ["NUL"]), ("text", "NaN", ["NaN"]),
-    ("jsonb[]", '["\\ud800"]', ["Unicode"]), ("pair", '{"c": 1}', ["no field"]), ("int[]", "[1, [2]]", ["inner arrays"]),
+    ("jsonb[]", '["\\ud800"]', ["Unicode"]), ("pair", '{"c": 1}', ["no field"]),
+    ("int[]", "[1, [2]]", ["inner arrays"]),
     ("int[]", "[[1], [2, 3]]", ["inner arrays"]), ("int[]", "[[[[[[[1]]]]]]]", ["6 dimensions"]),
 ]
 # What a plugin in C gives to inboxd_set_result, and the result or a part of the reason.
@@ -21,17 +24,20 @@ WRITTEN = [
      '{"lines":[1]}'),
     ('({ char s[] = "a"; inboxd_json *o = inboxd_object(in, s, s); *s = \'b\'; o; })', '{"a":"a"}'),
     ('({ inboxd_json *o = inboxd_object(in); for (int i = 0; i < 200; i++) '
-     'inboxd_put(o, inboxd_format(in, "%d", i % 100), i); inboxd_int(inboxd_parse(in, inboxd_json_text(o)), "7"); })', "107"),
+     'inboxd_put(o, inboxd_format(in, "%d", i % 100), i); inboxd_int(inboxd_parse(in, inboxd_json_text(o)), "7"); })',
+     "107"),
     ('({ inboxd_json *a = inboxd_array(in); inboxd_append(a, inboxd_array(in, a)); a; })', ["contains itself"]),
     ('inboxd_array(in, 0.0 / 0.0)', ["no NaN"]), ('inboxd_array(in, "\\xff")', ["not UTF-8"]),
     ('inboxd_query_row(in, "SELECT 1 AS a, 2 AS a")', ["same name"]), ('inboxd_decimal(in, 1, 19)', ["scale"]),
-    ('inboxd_int(inboxd_query_row(in, "SELECT 1 AS a WHERE false"), "a")', ["inboxd_int: the query has returned no row"]),
+    ('inboxd_int(inboxd_query_row(in, "SELECT 1 AS a WHERE false"), "a")',
+     ["inboxd_int: the query has returned no row"]),
     ('inboxd_double(inboxd_parse(in, "1e999"), NULL)', ["a double can hold"]),
     ('inboxd_scaled(inboxd_query_row(in, "SELECT \'\\"1.5\\"\'::jsonb AS a"), "a", 1)', "15"),
     ('inboxd_int(inboxd_member(inboxd_query_row(in, "SELECT \'{\\"k\\": {}}\'::jsonb AS a"), "a"), "k")',
      ["/0/a/k of the result is an object"]),
     ('inboxd_query_row(in, "SELECT $1::bytea AS y", inboxd_bytea(in, "\\\\x41", 4))', '{"y":"\\\\x5c783431"}'),
-    ('inboxd_exec(in, "SELECT nowhere FROM seen WHERE n::text = $1", inboxd_member(inboxd_body(in), "s"))', ["nowhere"]),
+    ('inboxd_exec(in, "SELECT nowhere FROM seen WHERE n::text = $1", inboxd_member(inboxd_body(in), "s"))',
+     ["nowhere"]),
 ]
 # The plugin stores the string "1".  Each type has another text for it, and none of them fails with that of another.
 TYPES = {"text": "1", "jsonb": '"1"', "json": '"1"', "bytea": "\\x31"}
@@ -53,7 +59,8 @@ class Conversions(Author):
         self.site.sql("CREATE TYPE pair AS (a int, b text)")
         self.compile(plugin("""
             inboxd_node body = inboxd_body(in);
-            inboxd_node row = inboxd_query_row(in, inboxd_string(body, "sql"), inboxd_parse(in, inboxd_string(body, "v")));
+            inboxd_node row = inboxd_query_row(in, inboxd_string(body, "sql"),
+                inboxd_parse(in, inboxd_string(body, "v")));
             inboxd_set_result(in, inboxd_optional(row, "t"));"""))
         self.assert_results(PARAMETERS, [{"sql": f"SELECT $1::{name}::text AS t", "v": v} for name, v, _ in PARAMETERS])
 
@@ -91,7 +98,8 @@ class Conversions(Author):
         self.site.sql("CREATE TYPE pair AS (a int)")
         self.compile(plugin("""
             inboxd_node row = inboxd_query_row(in, "SELECT $1::pair AS p", inboxd_body(in));
-            inboxd_queue(in, "INSERT INTO booked VALUES ($1, $2)", inboxd_key(in), inboxd_length(inboxd_member(row, "p")));
+            inboxd_queue(in, "INSERT INTO booked VALUES ($1, $2)", inboxd_key(in),
+                inboxd_length(inboxd_member(row, "p")));
             """))
         self.configure(workers=1)
         self.start()

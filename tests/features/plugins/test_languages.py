@@ -85,7 +85,8 @@ class Language:
         wrong = []
         for (what, v, expected), report in zip(cases, reports):
             if isinstance(expected, list):
-                is_right = report["outcome"] == "done" and json.loads(report["stored"], object_pairs_hook=unique) == expected
+                is_right = (report["outcome"] == "done" and
+                            json.loads(report["stored"], object_pairs_hook=unique) == expected)
             else:
                 is_right = report["outcome"] == "reject" and re.search(expected, report["reason"])
             if not is_right:
@@ -199,8 +200,8 @@ class CxxByClang(Cxx):
 class Go(Language, Author):
     language = "go"
     catches_faults = True
-    own_cases = [("usual", 0, [{"a": "00:01:30", "b": 90 * 10**9, "c": "Ann", "d": None, "e": "192.0.2.1", "f": {"a": 1},
-                                "g": ["\\x00ff"], "h": 7}]), ("not_utf8", 0, "cannot hold")]
+    own_cases = [("usual", 0, [{"a": "00:01:30", "b": 90 * 10**9, "c": "Ann", "d": None, "e": "192.0.2.1",
+                                "f": {"a": 1}, "g": ["\\x00ff"], "h": 7}]), ("not_utf8", 0, "cannot hold")]
 
     def test_go_vet_finds_nothing(self):
         run(["go", "vet", "./..."], cwd=probe("go").parent, env=environment(), timeout=BUILD_S)

@@ -39,7 +39,8 @@ class RoundTrip:
     def setUp(self):
         super().setUp()
         shutil.copy(built("trip", self.language), self.handlers / "p.so")
-        self.site.sql(values.DEFINITIONS + "CREATE TABLE raw (id text, v bytea); CREATE TABLE as_json (id int, v jsonb)")
+        self.site.sql(values.DEFINITIONS)
+        self.site.sql("CREATE TABLE raw (id text, v bytea); CREATE TABLE as_json (id int, v jsonb)")
         for scope in "", f"ALTER DATABASE {self.site.name} ":  # This zone once had an offset with seconds.
             self.site.sql(scope + "SET timezone = 'Europe/Amsterdam'")
         self.site.declare("out")

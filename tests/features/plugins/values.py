@@ -15,10 +15,11 @@ CREATE TYPE entry AS (article text, gone int, price numeric, at timestamptz, tag
 ALTER TYPE entry DROP ATTRIBUTE gone;
 CREATE TYPE sale AS (id bigint, first entry, rest entry[]);
 """
-PIECES = ["", " ", "a", "ä", "\U0001f600", "\u2028", "\\", "\\\\", '"', "'", "{", "}", "(", ")", ",", ";", "NULL", "\n", "\t",
-          "\x01", "\\x41", "\\101", "1", "$1", "%s", "[", ":", "="]
+PIECES = ["", " ", "a", "ä", "\U0001f600", "\u2028", "\\", "\\\\", '"', "'", "{", "}", "(", ")", ",", ";",
+          "NULL", "\n", "\t", "\x01", "\\x41", "\\101", "1", "$1", "%s", "[", ":", "="]
 TEXTS = ["", "89073", "red", "true", "null", "NULL", '"quoted"', '{"a": 1}', "{a,b}", " x ", "a\\b", "\\x00ff", "1.0E7"]
-BYTES = [b"", b"\0", b"\xff\xfe", b"\\", b"\\\\", b'{"a": "\\""}', b"\\x41", b"\\x", b"\\101", "ä".encode(), bytes(range(256))]
+BYTES = [b"", b"\0", b"\xff\xfe", b"\\", b"\\\\", b'{"a": "\\""}', b"\\x41", b"\\x", b"\\101", "ä".encode(),
+         bytes(range(256))]
 
 
 class Type(NamedTuple):
@@ -79,7 +80,8 @@ def scalars(random):
         Type("double precision", [*floats, "1.7976931348623157e308", "5e-324", *doubles], "double"),
         Type("numeric", ["0", "12.30", "-0.000001", "1e100", "0." + "123456789" * 9, "NaN", "Infinity"]),
         Type("numeric(12, 2)", ["12.00", "-9999999999.99"]), Type("money", ["12.30", "-1000000.01"], "string"),
-        Type("text", texts, "string"), Type("varchar(40)", texts, "string"), Type("char(4)", ["", "ab", "1234"], "string"),
+        Type("text", texts, "string"), Type("varchar(40)", texts, "string"),
+        Type("char(4)", ["", "ab", "1234"], "string"),
         Type("bytea", blobs, "bytes"), Type("blob", blobs, "bytes"),
         Type("json", [*documents, ' {"a" : 1, "a": 2} ', " 1 "]), Type("jsonb", documents), Type("document", documents),
         Type("uuid", ["a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11"], "string"),

@@ -5,7 +5,7 @@
 using inboxd::Json;
 using inboxd::Node;
 
-static inboxd::Value native(std::string_view as, Node node)
+static inboxd::Value native(std::string_view as, const Node &node)
 {
 	if (node.is_null())
 		return nullptr;
