@@ -9,6 +9,7 @@
 #include "base/fd.h"
 #include "stats/stats.h"
 #include "ipc/channel.h"
+#include "ipc/frames.h"
 #include "host/loader.h"
 #include "ipc/protocol.h"
 #include "message/props.h"
