@@ -131,6 +131,12 @@ def run_json(text):
 
 
 def run_c(text):
+    """A fragment is the body of a function, and is only compiled."""
+    if "#include" not in text:
+        head = "#include <inboxd/plugin.h>\nint work(inboxd_context *in, inboxd_node line, int count)\n"
+        run("cc", "-fsyntax-only", "-Wall", "-Werror", f"-I{INSTALLED}/include",
+            write(SHOP / "example.c", f"{head}{{\n{text}}}\n"))
+        return
     run("cc", "-shared", "-fPIC", "-Wall", "-Werror", f"-I{INSTALLED}/include", "-o",
         INSTALLED / "lib/inboxd/handlers/example.so", write(SHOP / "example.c", text))
     try_handler({"handler": "example", "options": {}}, *IS_BOOKED)
