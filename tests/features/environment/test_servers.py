@@ -126,7 +126,8 @@ class Tokens(Case):
 
     def test_processes_that_log_in_together_share_one_run(self):
         site, password = self.site, os.environ["INBOXD_TEST_PGPASSWORD"]
-        command = f"cd {site.directory}; echo $PPID >>runs; until [ -e go ]; do sleep 0.05; done; echo {password}"
+        command = (f"cd {site.directory}; echo $PPID >>runs; until [ -e go$PPID -o -e go ]; do sleep 0.05; done; "
+                   f"echo {password}")
         self.configure({"workers": 6}, database={"password_command": command, "connect_timeout": "80s"})
         daemon, runs = site.start(), site.directory / "runs"
 
@@ -138,9 +139,19 @@ class Tokens(Case):
         [first] = runs.read_text().split()
         os.kill(int(first), signal.SIGKILL)
         daemon.wait_for(lambda: len(runs.read_text().split()) > 1 and are_waiting(7))
-        (site.directory / "go").touch()
-        daemon.wait_for(lambda: site.count("pg_stat_activity WHERE usename = user AND pid <> pg_backend_pid()") == 7)
-        self.assertEqual(len(runs.read_text().split()), 2)
+        [_, second] = runs.read_text().split()
+
+        # A process may go on to log in once more, so runs cannot be counted.  But no other one's run ends.
+        self.addCleanup((site.directory / "go").touch)
+        (site.directory / f"go{second}").touch()
+        sessions = set()
+
+        def have_all_logged_in():
+            sessions.update(site.sql("SELECT application_name, pid FROM pg_stat_activity WHERE usename = user AND "
+                                     "application_name IN ('inboxd c', 'inboxd janitor')"))
+            return len(sessions) >= 7
+
+        daemon.wait_for(have_all_logged_in)
 
     def test_a_token_may_have_64_kib(self):
         administer(f"ALTER ROLE {self.site.name} PASSWORD %s", "0" * 65536)
