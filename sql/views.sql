@@ -165,7 +165,10 @@ CREATE OR REPLACE VIEW @schema@.replay_view AS
       count(*) FILTER (WHERE p.state = 'discarded') AS discarded,
       count(*) FILTER (WHERE p.state <> 'discarded' AND (p.state <> 'waiting' OR p.last_outcome <> 'none')) AS failed
     FROM (
-      SELECT * FROM @schema@.parked x WHERE x.replay = r.id AND x.replay_of = ANY (r.left_behind) UNION ALL
+      -- OFFSET 0 forces one lookup for each message.  With = ANY, the planner may scan the whole replay instead.
+      SELECT x.* FROM unnest(r.left_behind) b (history), LATERAL (
+        SELECT * FROM @schema@.parked x WHERE x.replay = r.id AND x.replay_of = b.history OFFSET 0) x
+      UNION ALL
       SELECT * FROM @schema@.parked x WHERE x.replay = r.id AND x.replay_of >= r.scan_from) p) n;
 
 -- What the janitor measures for metrics.  `queued` are those of the `delayed` messages that do not wait for a time.

@@ -154,11 +154,21 @@ class Replay(Shop):
         holder = self.site.hold_snapshot()
         self.ctl(*ALL, "--rate", "80/s", status=1)
         self.assertEqual(self.site.sql("SELECT done, parked FROM messaging.replay_view"), [(1000, 1)])
-        visited = "messaging.visited('parked_replay')"
-        self.site.sql(f"BEGIN; CREATE TEMP TABLE counted AS SELECT {visited}; TABLE messaging.replay_view; "
-                      "SELECT messaging.replay_limit(id, 100) FROM messaging.consumer")
-        self.assertLess(self.site.value(f"SELECT {visited} - visited FROM counted"), 1400)
+        # Three seconds of messages are parked ahead.  How many versions each leaves depends on the machine's speed.
+        last = "(SELECT id FROM messaging.history WHERE replay IS NULL ORDER BY id DESC OFFSET 3 * 80 LIMIT 1)"
+        of_last = self.visited(f"SELECT FROM messaging.parked WHERE replay = 1 AND replay_of >= {last}")
+        self.assertGreater(of_last, 3 * 80)
+        for query in "TABLE messaging.replay_view", "SELECT messaging.replay_limit(id, 100) FROM messaging.consumer":
+            self.assertLess(self.visited(query), of_last + 20, query)
         holder.close()
+
+    def visited(self, query):
+        """Returns how many entries of the index of replayed messages a query visits."""
+        visited = "messaging.visited('parked_replay')"
+        self.site.sql(f"BEGIN; SET LOCAL enable_seqscan = off; CREATE TEMP TABLE counted AS SELECT {visited}; {query}")
+        count = self.site.value(f"SELECT {visited} - visited FROM counted")
+        self.site.sql("ROLLBACK")
+        return count
 
     def test_a_failing_replay_stops_and_leaves_deliveries_alone(self):
         self.start(dead_letter={"exchange": "missing"}, breaker={"failures": 3, "pause": "5m"})
