@@ -132,12 +132,21 @@ class Failover(unittest.TestCase):
     def published(self, consumer):
         return self.publishers["outbox" if consumer == "relayed" else consumer].count
 
-    def wait_for_new_work(self):
-        """Waits until each consumer has handled a message that is yet to be published.  Returns the seconds."""
-        begun = time.monotonic()
-        for consumer, number in [(consumer, self.published(consumer) + 10) for consumer in CONSUMERS]:
-            self.cluster.wait_for(lambda: max(self.effects(consumer), default=0) >= number)
-        return time.monotonic() - begun
+    def wait_for_new_work(self, failure=lambda: None):
+        """Causes a failure, and waits until each consumer has handled a later message.  Says how long each took."""
+        begun, seconds = time.monotonic(), {}
+        failure()
+        numbers = {consumer: self.published(consumer) + 10 for consumer in CONSUMERS}
+
+        def all_have_worked():
+            for consumer in numbers.keys() - seconds.keys():
+                if max(self.effects(consumer), default=0) >= numbers[consumer]:
+                    seconds[consumer] = time.monotonic() - begun
+            return len(seconds) == len(numbers)
+
+        self.cluster.wait_for(all_have_worked)
+        times = ", ".join(f"{consumer} {seconds[consumer]:.1f} s" for consumer in CONSUMERS)
+        return f"new work after: {times}; load average {os.getloadavg()[0]:.1f}"
 
     def leader_of(self, queue):
         """Returns the node that says that it leads the queue, provided that all three nodes are members."""
@@ -161,17 +170,16 @@ class Failover(unittest.TestCase):
         while queues or nodes:
             leaders = self.leaders()
             node = leaders[queues[0]] if queues else nodes[0]
-            self.cluster.servers.control("end", node, "KILL")
+            times = self.wait_for_new_work(lambda: self.cluster.servers.control("end", node, "KILL"))
             led = [queue for queue in CONSUMERS if leaders[queue] == node]
-            say(f"killed {node}, leader of {', '.join(led) or 'none'}: new work after {self.wait_for_new_work():.1f} s")
+            say(f"killed {node}, leader of {', '.join(led) or 'none'}; {times}")
             self.cluster.servers.control("begin", node)
             self.wait_for_new_work()
             queues = [queue for queue in queues if queue not in led]
             nodes = [each for each in nodes if each != node]
 
     def kill_daemon(self, name):
-        self.daemons[name].kill()
-        say(f"killed the {name} daemon: new work after {self.wait_for_new_work():.1f} s")
+        say(f"killed the {name} daemon; {self.wait_for_new_work(self.daemons[name].kill)}")
         self.start_daemon(name)
 
     def waiting_commits(self):
@@ -205,7 +213,7 @@ class Failover(unittest.TestCase):
         cluster.admin = cluster.connect("postgres", port=cluster.servers.port("standby"))
         self.assertEqual([(True,)], self.as_admin("SELECT pg_promote(wait_seconds => 180)"))
         cluster.connection = cluster.connect(port=cluster.servers.port("standby"))
-        say(f"promoted the standby: new work after {self.wait_for_new_work():.1f} s")
+        say(f"promoted the standby; {self.wait_for_new_work()}")
 
     def is_at_rest(self):
         """Looks for messages in the order in which they travel, so that none is missed between two places."""
@@ -227,7 +235,9 @@ class Failover(unittest.TestCase):
 
     def test_nothing_is_lost_doubled_or_out_of_order(self):
         self.begin("failover", NODES, is_synchronous=True)
+        say(f"no failure; {self.wait_for_new_work()}")
         self.kill_daemon("first")
+        self.kill_daemon("second")  # By now it has the lease of the outbox, whichever daemon had it before.
         self.kill_leaders()
         self.hold_replication()
         self.end_waiting_commits()
