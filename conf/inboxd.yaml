@@ -9,8 +9,8 @@
 # Secrets stay out of this file: put them into /etc/credstore/inboxd.broker-password and
 # /etc/credstore/inboxd.database-password, readable by root alone, and restart.
 #
-# Lines that begin with # and no blank are options with their defaults, or with an example where
-# there is none: remove the # to change one.
+# A line with no space after its # is an option with its default, or with an example if it has no
+# default.  Remove the # to change it.
 
 broker:
   uri: amqp://inboxd@localhost
@@ -33,13 +33,67 @@ database:
   #prepared_statements: true
   #connect_timeout: 10s
 
+# A consumer runs a handler for each message of a queue, in the transaction that records its key.
+consumers:
+  # Keys are remembered under this name; to change it, see `inboxctl consumers rename`.
+  orders:
+    queue: orders
+
+    # The handler is usually your plugin; `inboxctl init c` starts one.  Install orders.so in
+    # /usr/lib/inboxd/handlers, and replace `handler` and `options` below with this line:
+    # handler: orders
+    #
+    # Three handlers come with inboxd: sql runs statements, exec a program, and http a request.
+    handler: sql
+    options:
+      statement: INSERT INTO orders (id, total) VALUES ($1, $2)
+      parameters: [json:/id, json:/total]
+
+    # What makes two deliveries the same message: message_id, header:NAME, json:/pointer,
+    # property:NAME, routing_key, body, cloudevents, or a list of them.
+    #key: message_id
+    # What becomes of a message without one: park, body (its content is its key), process.
+    #on_missing_key: park
+    # What may never change between deliveries of one key: body, none, or a list of sources.
+    #fingerprint: body
+    # What finds duplicates: inbox, own_key (a unique key of your table), none, shadow (only counts them).
+    #dedup: inbox
+    # A message whose work did not go through inboxd: warn, fail, allow.
+    #unprotected: warn
+
+    #stream: false
+    # Several workers lose the order of the queue.  `order: {entity: json:/id}` keeps it for each entity.
+    #workers: 1
+    #prefetch: 400
+    #prefetch_bytes: 256MiB
+    #batch:
+      # With auto, each message has its own transaction.  A number lets so many messages share one.
+      #max: auto
+      #bytes: 4MiB
+      #time: 100ms
+      #share_flush: true
+    #max_message_bytes: 16MiB
+    #body: {decode: false}
+
+    # Whether the handler publishes messages, and whether its result is sent to a message's reply_to:
+    #outbox: false
+    #reply: false
+    #max_result_bytes: 1MiB
+
+    # Without this nothing is declared at the broker:
+    #topology:
+      #type: quorum
+      #bindings:
+        #- exchange: shop
+          #routing_key: order.placed
+
 #log:
   # error, warning, info or debug:
   #level: info
   # logfmt, json or journal:
   #format: logfmt
 
-# The page, metrics for Prometheus and health over HTTP; see PAGE in inboxd(8):
+# The web UI, metrics for Prometheus and health checks; see MONITORING in inboxd(8):
 # web: {listen: "127.0.0.1:9419"}
 
 # Traces for OpenTelemetry, by OTLP/HTTP; see TRACES in inboxd(8):
@@ -65,50 +119,3 @@ database:
   #journal: off
   # Where a copy of each message goes that has failed for good; nowhere by default:
   #dead_letter: {exchange: shop.dlx, routing_key: orders}
-
-consumers:
-  # Keys are remembered under this name; to change it, see `inboxctl consumers rename`.
-  orders:
-    queue: orders
-    # What makes two deliveries the same message: message_id, header:NAME, json:/pointer,
-    # property:NAME, routing_key, body, cloudevents, or a list of them.
-    #key: message_id
-    # What becomes of a message without one: park, body (its content is its key), process.
-    #on_missing_key: park
-    # What may never change between deliveries of one key: body, none, or a list of sources.
-    #fingerprint: body
-    # What finds duplicates: inbox, own_key (a unique key of your table), none, shadow (only counts them).
-    #dedup: inbox
-    # A message whose work did not go through inboxd: warn, fail, allow.
-    #unprotected: warn
-
-    # One statement for each message, in the transaction that remembers its key.
-    handler: sql
-    options:
-      statement: INSERT INTO orders (id, total) VALUES ($1, $2)
-      parameters: [json:/id, json:/total]
-
-    #stream: false
-    # More than one loses the order of the queue, unless `order: {entity: json:/id}` keeps it for each entity:
-    #workers: 1
-    #prefetch: 400
-    #prefetch_bytes: 256MiB
-    #batch:
-      #max: auto
-      #bytes: 4MiB
-      #time: 100ms
-      #share_flush: true
-    #max_message_bytes: 16MiB
-    #body: {decode: false}
-
-    # Whether the handler publishes messages, and whether its result is sent to a message's reply_to:
-    #outbox: false
-    #reply: false
-    #max_result_bytes: 1MiB
-
-    # Without this nothing is declared at the broker:
-    #topology:
-      #type: quorum
-      #bindings:
-        #- exchange: shop
-          #routing_key: order.placed
