@@ -62,11 +62,9 @@ case "${0##*/} $*" in
 "make check") run_make help | grep '^  check ' ;; # the real target would run this test again
 "make -C "*" test" | "make -C "*" install") unset PGUSER && PATH=$host/usr/local/bin:$PATH run_make "$@" ;;
 "make deb") run_make install DESTDIR="$host/package" ;;
-"apt-get install -y ./build/deb/inboxd_"*.deb)
+"apt-get install -y ./build/deb/inboxd_"*".deb ./build/deb/inboxd-dev_"*.deb)
 	cp -R "$host/package/." "$host"
 	echo "handlers: {directory: $host/usr/local/lib/inboxd/handlers}" >"$host/etc/inboxd/conf.d/place.yaml"
-	;;
-"apt-get install -y ./build/deb/inboxd-dev_"*.deb)
 	sed -i "s,=/usr/local,=$host/usr/local," "$host/usr/local/lib/pkgconfig/inboxd.pc"
 	;;
 "apt-get install -y --no-install-recommends "*) dpkg-query --status "${@:4}" ;;

@@ -25,10 +25,11 @@ from pages import ROOT, blocks
 HOST = os.environ.get("INBOXD_TEST_HOST", "")
 DEADLINE_S = 60
 SEQUELS = ["history.md", "rehearsal.md", "replay.md", "erase.md"]  # each goes on where the one before it has ended
+README_FRAGMENTS = "handler:|import"  # These blocks are no files, so test_examples.py runs them.
 # The service works by itself, so commands that only look at its work are repeated until they print what the page shows.
 LOOKS = re.compile(r"(?:(?:inboxctl (?:status|parked list|find .*)|.* psql .* -c .SELECT .*)\n)+")
-# Times, durations and rates differ from run to run.
-VARIES = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+Z|(\d+[ms] ?)+ ago|[\d.]+(/s| ms)")
+# Times, durations, rates and the ids of builds differ from run to run.
+VARIES = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+Z|(\d+[ms] ?)+ ago|[\d.]+(/s| ms)|\b[0-9a-f]{12}\b")
 
 
 def placed(text):
@@ -70,7 +71,8 @@ class Commands(unittest.TestCase):
 
     def test_the_tutorial_and_then_the_example_of_the_readme(self):
         self.follow(blocks(ROOT / "docs/tutorial.md"))
-        self.follow([block for block in blocks(ROOT / "README.md") if not block.text.startswith("make ")])
+        self.follow([block for block in blocks(ROOT / "README.md")
+                     if not re.match(f"make |{README_FRAGMENTS}", block.text)])
         for page in SEQUELS:
             self.follow([block for block in blocks(ROOT / "docs" / page) if block.language != "sql"])
 

@@ -22,14 +22,14 @@ from pathlib import Path
 import yaml
 
 from pages import PAGES, ROOT, blocks
-from test_commands import DEADLINE_S, HOST, SEQUELS, placed
+from test_commands import DEADLINE_S, HOST, README_FRAGMENTS, SEQUELS, placed
 
 sys.path.append(str(ROOT / "tests"))
 from harness import HttpServer  # noqa: E402
 
 # Each entry has a page, a pattern for the beginning of its blocks, and the test that reads them from the page.
 ELSEWHERE = [
-    ("README.md", "", "test_commands.py"),
+    ("README.md", f"(?!{README_FRAGMENTS})", "test_commands.py"),
     ("tutorial.md", "", "test_commands.py"),
     *((page, "(?!SELECT)", "test_commands.py") for page in SEQUELS),
     ("plugins.md", "", "test_commands.py"),
@@ -162,7 +162,8 @@ def run_program(page, block):
     elif "PARTNER" in text:
         call_partner(command)
     else:
-        options = {"command": command, "long_running": page.name != "programs.md", "environment": LIBRARIES}
+        is_long_running = page.name not in ("README.md", "programs.md")
+        options = {"command": command, "long_running": is_long_running, "environment": LIBRARIES}
         try_handler({"outbox": True, "unprotected": "fail", "options": options}, *IS_BOOKED)
 
 
