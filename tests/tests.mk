@@ -125,7 +125,8 @@ INTEGRATION := all $(B)/tests/integration $(TEST_HANDLERS)
 # tests/deps.sh, and those that it takes to compile the goals.  Then it makes the goals, on all processors.
 define prepare
 $(Q)tests/deps.sh $(1) $(if $(2),build) $(if $(filter-out all,$(2)),unit)
-$(if $(2),$(Q)+$(MAKE) --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$$(nproc)) prepared GOALS="$(2)")
+$(if $(2),$(Q)+$(PROGRESS) $(MAKE) --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$$(nproc)) prepared \
+  GOALS="$(2)")
 endef
 prepared: $(GOALS)
 	@:
@@ -405,6 +406,8 @@ check-plugins:
 	$(call prepare,plugins,all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/features/plugins $(SUITES)
 
+# The demo's build is one line, unless V=1 or make -n asks for the commands.
+demo: PROGRESS = $(if $(V)$(findstring n,$(firstword -$(MAKEFLAGS))),,tests/manual/demo/progress.sh)
 demo:
 	$(call prepare,demo,all)
 	$(Q)tests/manual/demo/demo.sh $(B)
@@ -466,7 +469,7 @@ check-image:
 
 # ---- help ------------------------------------------------------------------------------------
 define HELP_KINDS
-  demo                real messages, duplicates among them, and the sums
+  demo                a plugin and two other handlers get messages with duplicates, and book each once
   check               the tests that every change must pass, within five minutes on two cores
   check-slow          the tests that check leaves out, because they wait long or need much data
   check-all           all tests at their full size, for hours; ends with a list of the results
@@ -536,7 +539,7 @@ Parts of check-clients
   check-suites        the tests of PostgreSQL, psycopg2, node-postgres and Django give the same results directly and
                       under commit: real; needs a mirror with Debian's sources
 Parts of check-manual
-  check-docs          links, paths, length and examples of all pages
+  check-docs          links, paths and examples of all pages
   check-schema        sql/schema.sql is fresh, and docs/sql-reference.md lists the public functions and views
   check-examples      handlers built outside the tree against what install puts
 Parts of check-packaging

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MIT
 # The demo: a private broker and database, 10 000 messages with duplicates among them from a client that knows
-# nothing of inboxd, three handlers, one of them a program that is killed at random, and the sums.  Exits 0 only if
-# every sum agrees.
+# nothing of inboxd, and the sums.  The handlers are a plugin with default settings, a statement, and a program that is
+# killed at random.  Exits 0 only if every sum agrees.
 #
 #   tests/manual/demo/demo.sh BUILD
 set -u
@@ -63,6 +63,7 @@ database: {conninfo: "$INBOXD_TEST_CONNINFO"}
 handlers: {directory: "$build/handlers"}
 runtime_directory: "$dir/run"
 consumers:
+  ledger: {queue: ledger, topology: {}, handler: ledger}
   orders:
     queue: orders
     topology: {}
@@ -72,11 +73,6 @@ consumers:
       statement: INSERT INTO orders (id, account, amount) VALUES (\$1, \$2, \$3)
       parameters: [json:/id, json:/account, json:/amount]
     history: {keep: 1d, search: {order: json:/id}}
-  ledger:
-    queue: ledger
-    topology: {}
-    handler: ledger
-    history: {keep: 1d, search: {order: json:/order}}
   bills:
     queue: bills
     topology: {}
@@ -84,12 +80,12 @@ consumers:
     handler: exec
     options: {command: [/usr/bin/python3, "$here/bill.py"]}
     retry: {immediate: 100}   # it is killed often, and nobody wants to wait
-    history: {keep: 1d, search: {order: json:/id}}
 END
 "$build/inboxctl" -c "$dir/inboxd.yaml" migrate 2>>"$dir/inboxd.log" || exit 1
 
-say "starting inboxd: consumer orders with the handler sql, consumer ledger with the handler in C," \
-	"consumer bills with a program in Python"
+say "starting inboxd; the plugin src/handlers/examples/ledger.c has default settings:"
+grep '^  ledger:' "$dir/inboxd.yaml"
+say "beside it, the consumer orders runs an SQL statement, and the consumer bills a program in Python"
 "$build/inboxd" -c "$dir/inboxd.yaml" 2>"$dir/inboxd.log" &
 inboxd=$!
 until [ "$(grep -c 'event=consuming' "$dir/inboxd.log")" -ge 3 ]; do
@@ -118,7 +114,7 @@ killer=$!
 
 # Effects and parked messages, as the database has them.
 progress() {
-	query -c "SELECT (SELECT count(*) FROM orders), (SELECT count(*) FROM ledger_order),
+	query -c "SELECT (SELECT count(*) FROM ledger_order), (SELECT count(*) FROM orders),
 		(SELECT count(*) FROM bills), (SELECT count(*) FROM messaging.parked)"
 }
 
@@ -130,14 +126,16 @@ waiting() {
 
 show() {
 	local orders ledger bills parked
-	read -r orders ledger bills parked <<<"$1"
-	printf "%s  %3d s: %6d orders, %6d ledger entries, %4d bills, %4d parked%s" "$from" \
-		$((SECONDS - begun)) "$orders" "$ledger" "$bills" "$parked" "$to"
+	read -r ledger orders bills parked <<<"$1"
+	printf "%s  %3d s: %6d ledger entries, %6d orders, %4d bills, %4d parked%s" "$from" \
+		$((SECONDS - begun)) "$ledger" "$orders" "$bills" "$parked" "$to"
 }
 
-from='' to=$'\n'
-[ ! -t 1 ] || from=$'\r' to=''
+# A terminal gets one line that changes, and a log gets a line every five seconds.
+from='' to=$'\n' every_s=5
+[ ! -t 1 ] || from=$'\r' to='' every_s=0
 begun=$SECONDS
+shown=$SECONDS
 before=
 while :; do
 	if [ -n "$publisher" ] && ! kill -0 "$publisher" 2>/dev/null; then
@@ -147,7 +145,10 @@ while :; do
 	kill -0 "$inboxd" 2>/dev/null || { say "inboxd ended" >&2; exit 1; }
 	[ $((SECONDS - begun)) -lt "$DEADLINE_S" ] || { say "not done in $DEADLINE_S s" >&2; exit 1; }
 	now=$(progress) || exit 1
-	[ "$now" = "$before" ] || show "$now"
+	if [ $((SECONDS - shown)) -ge "$every_s" ]; then
+		show "$now"
+		shown=$SECONDS
+	fi
 	# When nothing changes any more, the broker is asked if that is the end.
 	if [ "$now" = "$before" ] && [ -z "$publisher" ] && [ "$(waiting)" = 0 ]; then
 		break
@@ -155,6 +156,7 @@ while :; do
 	before=$now
 	sleep 0.4
 done
+show "$now"
 [ ! -t 1 ] || echo
 kill -TERM "$killer"
 killer=
@@ -222,7 +224,8 @@ echo
 say "the program in Python was killed $(wc -l <"$dir/killed") times while it ran"
 say "published = effects + duplicates + parked, effects = distinct keys, and every cent is there once"
 
-order=$(query -c "SELECT key FROM messaging.parked_view WHERE reason = 'mismatch' ORDER BY key::integer LIMIT 1")
+order=$(query -c "SELECT key FROM messaging.parked_view WHERE consumer = 'orders' AND reason = 'mismatch'
+	ORDER BY key::integer LIMIT 1")
 echo
-say "what happened to order ${order:=1}?  inboxctl find order=$order"
-"$build/inboxctl" -c "$dir/inboxd.yaml" find "order=$order"
+say "what happened to order ${order:=1}?  inboxctl find --consumer orders order=$order"
+"$build/inboxctl" -c "$dir/inboxd.yaml" find --consumer orders "order=$order"

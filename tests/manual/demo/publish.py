@@ -64,7 +64,7 @@ def plan(rng, queue, count):
 
 def main(path, count):
     bills = count // 50  # few, for a program is started for each
-    counts = {"orders": (count - bills) // 2, "ledger": (count - bills) // 2, "bills": bills}
+    counts = {"ledger": (count - bills) // 2, "orders": (count - bills) // 2, "bills": bills}
     rng = random.Random(1)
     plans = [plan(rng, queue, n) for queue, n in counts.items()]
     connection = pika.BlockingConnection(pika.URLParameters(os.environ["INBOXD_TEST_AMQP_URI"]))

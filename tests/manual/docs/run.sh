@@ -9,6 +9,7 @@ cd "$here"
 python3 -m unittest test_links test_versions
 [ "${INBOXD_TEST_SLOW:-}" != skip ] || exit 0
 
+python3 -m unittest test_progress
 NODE_PATH=$("$here/../../harness/npm.sh" "$here/../../clients/drivers")
 export NODE_PATH
 host=$(mktemp -d "${TMPDIR:-/tmp}/inboxd-docs.XXXXXX")

@@ -123,4 +123,7 @@ class Commands(unittest.TestCase):
     def test_the_two_commands_of_the_readme(self):
         [block] = [block for block in blocks(ROOT / "README.md") if block.text.startswith("make ")]
         self.assertEqual(["demo", "check"], re.findall(r"^make (\S+)", block.text, re.M))
-        self.assertIn("every cent is there once", self.execute(block))
+        said = self.execute(block)
+        self.assertIn("every cent is there once", said)
+        self.assertIn("  ledger: {queue: ledger, topology: {}, handler: ledger}\n", said)  # default settings
+        self.assertRegex(said, r"\nledger .* agrees\n")
