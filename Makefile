@@ -214,7 +214,7 @@ $(B)/handlers/exec.so $(B)/handlers/http.so: $(B)/sources
 # The migrations travel inside the programs; sql_files.h names them.
 $(call obj,src/db/migrations.c): $(SQL)
 $(call obj,src/web/web.c): $(wildcard src/web/page/*)
-$(call obj,src/ctl/init_plugin.c): $(wildcard src/bindings/*/* src/bindings/*/*/*)
+$(call obj,src/ctl/init/plugin.c): $(wildcard src/bindings/*/* src/bindings/*/*/*)
 
 # The Makefile itself decides what is compiled how.
 $(B)/flags $(B)/places $(B)/sources: Makefile

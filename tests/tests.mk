@@ -6,7 +6,7 @@ $(call once,CHECK_LIBS,$(PKG_CONFIG) --libs check)
 TEST_CPPFLAGS := -Itests/unit -Itests/harness
 
 # ---- what is built ---------------------------------------------------------------------------
-UNIT_SRC := $(sort $(wildcard tests/unit/*.c tests/unit/*/*.c))
+UNIT_SRC := $(sort $(wildcard tests/unit/*.c tests/unit/*/*.c tests/unit/*/*/*.c))
 HARNESS_SRC := $(sort $(wildcard tests/harness/*.c))
 INTEGRATION_SRC := $(sort $(wildcard tests/integration/*/*.c tests/kernel/runner/*.c))
 FAULTS_SRC := $(sort $(wildcard tests/crashes/faults/*.c))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* inboxctl erase removes the content of selected messages, in small transactions. */
-#include "ctl/selection.h"
+#include "ctl/common/selection.h"
 
 #include "base/fd.h"
 #include "base/json.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* inboxctl find prints the timeline of selected messages, and inboxctl history one handled message.
  */
-#include "ctl/selection.h"
+#include "ctl/common/selection.h"
 
 #include "base/fd.h"
 #include "base/json.h"

@@ -5,8 +5,8 @@
 
 #include "base/fd.h"
 #include "base/json.h"
-#include "ctl/init_config.h"
-#include "ctl/init_plugin.h"
+#include "ctl/init/config.h"
+#include "ctl/init/plugin.h"
 
 #include <errno.h>
 #include <libgen.h>

@@ -15,7 +15,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "base/proc.h"
-#include "ctl/once_attempt.h"
+#include "ctl/once/attempt.h"
 #include "relay/variables.h"
 
 enum {

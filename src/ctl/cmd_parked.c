@@ -6,7 +6,7 @@
 
 #include "base/fd.h"
 #include "base/json.h"
-#include "ctl/attempts.h"
+#include "ctl/common/attempts.h"
 
 enum { LIST_LIMIT = 100, FILE_MAX = 1024 * 1024 * 1024 };
 

@@ -2,13 +2,13 @@
 /* inboxctl recover reads the journals twice: first to show what the database lacks, and then to
  * park that for the daemons.  It may be killed at any time: see sql/functions/commands/recover.sql.
  */
-#include "ctl/journal_reader.h"
+#include "ctl/recover/journal_reader.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
 #include "config/route_keys.h"
-#include "ctl/progress.h"
-#include "ctl/recover_plan.h"
+#include "ctl/common/progress.h"
+#include "ctl/recover/plan.h"
 #include "inbox/lineage.h"
 #include "inbox/registration.h"
 #include "message/resend.h"

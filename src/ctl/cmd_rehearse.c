@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* inboxctl rehearse runs stored messages through the present handler and a new one, and reports
  * where they differ. */
-#include "ctl/selection.h"
+#include "ctl/common/selection.h"
 
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/scalar.h"
-#include "ctl/rehearse_report.h"
+#include "ctl/rehearse/report.h"
 
 #include <errno.h>
 #include <libgen.h>

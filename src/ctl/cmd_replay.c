@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* inboxctl replay begins a replay, and shows its progress.  The daemons run it, so the command may
  * be killed at any time: see sql/functions/scheduling/replay.sql. */
-#include "ctl/selection.h"
+#include "ctl/common/selection.h"
 
 #include "base/fd.h"
-#include "ctl/progress.h"
+#include "ctl/common/progress.h"
 
 #include <inttypes.h>
 #include <poll.h>

@@ -10,7 +10,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "ctl/transcript.h"
-#include "ctl/try.h"
+#include "ctl/try/try.h"
 #include "plugin/tools.h"
 #include "worker/trial.h"
 

@@ -8,7 +8,7 @@
 
 #include "config/config.h"
 #include "base/table.h"
-#include "ctl/login_schema.h"
+#include "ctl/common/login_schema.h"
 #include "db/db.h"
 #include "inbox/array.h"
 #include "message/draft.h"
@@ -200,7 +200,7 @@ struct ctl_period ctl_period(struct ctl *ctl, const char *since, const char *unt
 /* The database to log in to.  With --conninfo the configuration is optional: the database's owner
  * need not be able to read the daemon's file. */
 struct config_database ctl_configured_login(struct ctl *ctl);
-/* Returns the same, but may ask the database for the schema: see login_schema.h. */
+/* Returns the same, but may ask the database for the schema: see common/login_schema.h. */
 struct config_database ctl_login(struct ctl *ctl);
 
 /* The session; connects at the first call. */

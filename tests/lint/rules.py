@@ -11,7 +11,7 @@ import older
 # Each rule has what a C file may not contain, the files that it is about, and the exceptions among them.
 USES = [
     ("calls libpq", r"\bPQ[a-z]\w*\(", "src/",
-     ("src/db/", "src/handlers/", "src/relay/", "src/ctl/cmd_once.c", "src/ctl/init_")),
+     ("src/db/", "src/handlers/", "src/relay/", "src/ctl/cmd_once.c", "src/ctl/init/")),
     ("includes rabbitmq-c", r"#include <(rabbitmq-c/|amqp)", "src/", ("src/mq/",)),
     ("includes db/", r'#include "db/', "src/consumer/", ()),
     ("includes mq/", r'#include "mq/', "src/worker/", ()),

@@ -39,7 +39,7 @@ $$;
 -- the times of the journal, in microseconds since 1970.  p_are_duplicates has more than its name says: an enum journal_outcome
 -- (src/message/journal.h), in which 1 is a duplicate, 2 done, 4 revived, 6 failed and 7 a mismatch.
 --
--- run         it runs again, unless another delivery of its key does: see src/ctl/recover_plan.h
+-- run         it runs again, unless another delivery of its key does: see src/ctl/recover/plan.h
 -- unresolved  its call or its program may have had an effect
 -- failed      an operator must decide: it has no key, was a duplicate of a key that may have expired, was kept from running by
 --             an action that is lost, or other content has taken its key since

@@ -130,7 +130,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
       'delay', greatest(ceil(date_part('epoch', (p_row ->> 'due_at')::timestamptz - statement_timestamp())), 0)))
 $$;
 
--- Returns the facts that src/ctl/rehearse_compare.h describes, for the writes between two results of rehearsal_counts.  It
+-- Returns the facts that src/ctl/rehearse/compare.h describes, for the writes between two results of rehearsal_counts.  It
 -- is called before the rollback, and with p_is_rolled_back after it.
 CREATE OR REPLACE FUNCTION @schema@.rehearsal_facts(p_before jsonb, p_after jsonb, p_transactions xid8[],
   p_is_rolled_back boolean, p_parameters bytea, p_body bytea, p_scan_bytes bigint, p_ignored text[])

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: MIT */
+/* Declares the parts of `inboxctl try`, some of which `inboxctl rehearse` uses as well. */
+#ifndef INBOXD_CTL_TRY_TRY_H
+#define INBOXD_CTL_TRY_TRY_H
+
+#include "ctl/ctl.h"
+#include "ctl/transcript.h"
+#include "plugin/crash.h"
+#include "worker/trial.h"
+
+/* ---- process.c ------------------------------------------------------------------------------- */
+
+struct try_end {
+	int exit; /* Holds the exit code, or -1 if the handler has ended the process. */
+	/* With -1, it is "crashed", "timed_out" or "failed_at_exit", or that of a failure before.
+	 */
+	const char *outcome;
+	char reason[1024];
+	struct crash_report report; /* With -1, it has the backtrace and output of a plugin. */
+};
+
+/* Calls `run` in a child process, which is killed at the deadline in the slot.  `run` returns an
+ * exit code, or calls ctl_fail.  Its `output` is NULL without plugins.  No descendant is left
+ * afterwards. */
+typedef int try_run_fn(void *arg, struct stats_slot *slot, struct capture *output);
+void try_in_process(
+	struct ctl *ctl, bool has_plugins, try_run_fn *run, void *arg, struct try_end *ret);
+
+/* ---- test.c ---------------------------------------------------------------------------------- */
+
+/* A test is a message, and what is to become of it.  Its members are borrowed from the file. */
+struct try_test {
+	struct draft draft;
+	struct json name, setup, expect, reason, sent, queries;
+};
+
+/* Holds the last ids of outbox and outbox_delayed that belong to earlier messages. */
+struct try_outbox {
+	int64_t id[2];
+};
+
+enum rc try_test_read(struct try_test *test, struct bytes text, struct err *err) MUST_CHECK;
+
+bool try_test_has_expectations(const struct try_test *test);
+
+/* These functions append to `failed` what is not as expected. */
+void try_fail(struct buf *failed, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+bool try_test_set_up(const struct try_test *test, struct trial *trial, struct buf *failed);
+void try_test_check_reason(const struct try_test *test, const char *reason, struct buf *failed);
+/* It also shows what the last message has sent. */
+void try_test_check_sent(const struct try_test *test, struct trial *trial, struct try_outbox *seen,
+	struct transcript *t, struct buf *failed);
+void try_test_ask(
+	const struct try_test *test, struct trial *trial, struct transcript *t, struct buf *failed);
+/* Runs a query.  If `value` is NULL, any result is right.  A number may be written in any way. */
+void try_ask(struct trial *trial, struct transcript *t, const char *sql, const char *value,
+	bool is_number, struct buf *failed);
+
+/* ---- plugin.c -------------------------------------------------------------------------------- */
+
+_Noreturn void try_start_gdb(const struct ctl *ctl);
+/* Returns unless a plugin needs a sanitizer: the one in `file`, a kept `build`, or else those of
+ * the configuration.  Each argument may be NULL. */
+void try_restart_for_sanitizers(
+	struct ctl *ctl, const char *file, const char *build, const char *consumer);
+
+/* Returns the name of the handler in a file.  The caller frees it. */
+char *try_name_of(const char *file);
+/* Returns the handler that a file with this name replaces: its namesake, or the only one. */
+const char *try_find_replaced(const struct ctl *ctl, const struct config_consumer *c,
+	const char *option, const char *name);
+/* A file is read while we are the person, and copied when we are the user who will load it. */
+void try_read_file(
+	const struct ctl *ctl, const char *path, struct handler_file *ret_file, struct build *ret);
+struct handler_copy try_copy_file(
+	const struct ctl *ctl, const struct handler_file *file, struct build *take);
+/* Copies a build that the daemon has kept, and returns the name of its handler. */
+const char *try_copy_build(struct ctl *ctl, const struct config_consumer *c, const char *build,
+	struct handler_copy *ret);
+/* `name` and `replacement` are those of handler_copies_read. */
+void try_copy_all(const struct ctl *ctl, const struct config_consumer *c, const char *name,
+	const struct handler_copy *replacement, struct handler_copies *ret);
+
+/* Gives ctl a configuration with one consumer for this file.  `options` is YAML, or NULL. */
+void try_make_config(struct ctl *ctl, const char *file, const char *options);
+
+/* ---- database.c ------------------------------------------------------------------------------ */
+
+/* Starts an empty PostgreSQL that ends with this command, and returns its conninfo. */
+char *try_database_start(struct ctl *ctl);
+/* Returns the name of inboxd's schema, which the caller frees. */
+char *try_database_migrate(const struct ctl *ctl, const struct config_database *database);
+/* Runs and commits the statements of a file, but not those that pg_dump has written for `schema`.
+ */
+void try_database_run(const struct ctl *ctl, const struct config_database *database,
+	const char *schema, const char *path, struct bytes content);
+
+/* ---- parked.c -------------------------------------------------------------------------------- */
+
+#define TRY_MAY_REPEAT                                                            \
+	"its effect outside may have happened, and a trial could repeat it: see " \
+	"\"inboxctl parked resolve\""
+
+struct try_parked {
+	const struct config_consumer *consumer;
+	struct message message;
+	struct trial_parked row;
+	const char *state;
+	bool is_key_taken;        /* The work for the message's key is already committed. */
+	struct db_result *result; /* The result is owned.  message and state point into it. */
+};
+
+/* Reads a parked message of the consumer `name`, or of any consumer of the default database if name
+ * is NULL.  No session stays open. */
+struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name);
+
+/* Reads a message of the table parked or history, and leaves ret->consumer NULL.  Returns NULL, or
+ * why the message cannot run.  The caller frees ret->result in both cases. */
+const char *try_read_stored(struct ctl *ctl, bool is_parked, uint64_t id, struct try_parked *ret);
+
+/* ---- compat.c -------------------------------------------------------------------------------- */
+
+/* Holds the values that are the same for all messages.  All pointers are borrowed. */
+struct try_compat {
+	/* If consumer is NULL, the JSON members of earlier releases are not printed. */
+	const struct config_consumer *consumer;
+	const char *handler;         /* Holds the path of the handler's file. */
+	struct key_rule fingerprint; /* The rule has the key form that the database stores. */
+	bool is_registered;
+};
+
+/* Asks the consumer's database in a session of its own, if the output is JSON. */
+struct try_compat try_compat_prepare(
+	const struct ctl *ctl, const struct config_consumer *c, const char *handler);
+
+/* Adds the member verdict and, where they apply, detail, fingerprint, handler, identity, claim and
+ * end.  `outcome` is what trial_run has returned for the message. */
+void try_compat_add_members(const struct try_compat *old, struct transcript *t,
+	const struct message *m, enum trial_outcome outcome);
+
+#endif
