@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 /* inboxctl builds lists the builds of plugins on this host, and inboxctl rollback returns to one.
  */
-#include "ctl/ctl.h"
+#include "ctl/common/daemon.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
-#include "config/service.h"
 #include "ipc/request.h"
 #include "plugin/accepted.h"
 #include "stats/stats.h"
 
 #include <errno.h>
 #include <glob.h>
-#include <libgen.h>
 #include <poll.h>
 
 enum { WAIT_EVERY_MS = 50 };
@@ -21,21 +19,6 @@ struct builds {
 	struct ctl ctl;
 	const char *directory, *to;
 };
-
-/* A service gets its state directory from systemd, so the configuration may not have it. */
-char *ctl_find_store(struct ctl *ctl)
-{
-	const struct stats *running = ctl_try_counters(ctl, NULL);
-	if (running != NULL)
-		return xstrdup(running->store);
-	const struct config *config = ctl_config(ctl);
-	AUTO(free) char *path = xstrdup(config->path);
-	AUTO(free) char *service = service_name(dirname(path));
-	if (service == NULL || strcmp(config->state_directory, config->runtime_directory) != 0)
-		return accepted_store(config->state_directory);
-	AUTO(free) char *state = xasprintf("/var/lib/%s", service);
-	return accepted_store(state);
-}
 
 /* ---- builds ---------------------------------------------------------------------------------- */
 
@@ -62,9 +45,9 @@ static void add_builds(
 static int list(struct ctl *ctl)
 {
 	const char *directory = ((const struct builds *)ctl)->directory;
-	const struct stats *running =
-		directory != NULL ? ctl_counters(ctl, directory) : ctl_try_counters(ctl, NULL);
-	AUTO(free) char *store = running != NULL ? xstrdup(running->store) : ctl_find_store(ctl);
+	const struct stats *running = directory != NULL ? daemon_counters(ctl, directory)
+							: daemon_counters_if_running(ctl);
+	AUTO(free) char *store = running != NULL ? xstrdup(running->store) : daemon_find_store(ctl);
 	AUTO(free) char *pattern = xasprintf("%s/*.accepted", store);
 	AUTO(table) struct table t = {0};
 	glob_t found = {0};
@@ -127,10 +110,10 @@ static void wait_for_build(
 static int roll_back(struct ctl *ctl)
 {
 	const struct builds *b = (const struct builds *)ctl;
-	const struct stats *running = ctl_counters(ctl, b->directory);
+	const struct stats *running = daemon_counters(ctl, b->directory);
 	AUTO(free) char *request = xasprintf(
 		REQUEST_ROLLBACK "%.200s %.200s", ctl->operands[0], b->to != NULL ? b->to : "");
-	AUTO(fd) int fd = ctl_connect_daemon(ctl, b->directory);
+	AUTO(fd) int fd = daemon_connect(ctl, b->directory);
 	AUTO(table) struct table t = {0};
 	char reply[REQUEST_TEXT_MAX];
 	int code = REQUEST_GOES_ON;

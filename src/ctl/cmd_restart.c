@@ -1,34 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 /* inboxctl restart: asks the inboxd on this host to replace the workers of a consumer. */
-#include "ctl/ctl.h"
+#include "ctl/common/daemon.h"
 
 #include "base/fd.h"
 #include "base/json.h"
 #include "ipc/request.h"
 
-#include <errno.h>
-#include <string.h>
-
 struct restart {
 	struct ctl ctl;
 	const char *directory;
 };
-
-int ctl_connect_daemon(struct ctl *ctl, const char *given)
-{
-	const char *directory = ctl_find_daemon(ctl, given);
-	const int fd = request_connect(directory);
-	if (fd < 0 && (errno == EACCES || errno == EPERM))
-		ctl_fail(ctl, EX_NOPERM,
-			"%s/" REQUEST_SOCKET ": %s: run this as root, or as the user of inboxd",
-			directory, strerror(errno));
-	if (fd < 0)
-		ctl_fail(ctl, EX_UNAVAILABLE,
-			"%s/" REQUEST_SOCKET ": %s: inboxd is stopping, is older than this "
-			"program, or has logged control_failed",
-			directory, strerror(errno));
-	return fd;
-}
 
 /* Prints the progress that the daemon reports, and exits if the restart fails. */
 static void follow(const struct ctl *ctl, int fd)
@@ -49,7 +30,7 @@ static void restart(struct ctl *ctl, const char *consumer)
 {
 	AUTO(buf) struct buf name = {0};
 	AUTO(free) char *request = xasprintf(REQUEST_RESTART "%s", consumer);
-	AUTO(fd) int fd = ctl_connect_daemon(ctl, ((const struct restart *)ctl)->directory);
+	AUTO(fd) int fd = daemon_connect(ctl, ((const struct restart *)ctl)->directory);
 	if (!request_send(fd, request))
 		ctl_fail(ctl, EX_UNAVAILABLE, "inboxd has ended");
 	follow(ctl, fd);

@@ -67,11 +67,12 @@ static struct try_test *add_test(struct trying *t)
 /* The file has one message or a list. */
 static enum rc read_tests(struct trying *t, struct bytes text, struct err *err)
 {
+	AUTO(free) char *members = xasprintf("%s %s", ctl_parked_members(), ctl_history_members());
 	struct json v;
 	if (!json_find(text, "", &v) || v.kind != JSON_ARRAY)
-		return try_test_read(add_test(t), text, err);
+		return try_test_read(add_test(t), text, members, err);
 	for (struct json_each e = json_each_of(&v); json_each_next(&e);)
-		if (try_test_read(add_test(t), e.value.raw, err) != RC_OK)
+		if (try_test_read(add_test(t), e.value.raw, members, err) != RC_OK)
 			return err_ctx(err, "message %zu", t->n);
 	return t->n != 0 ? RC_OK : err_set(err, RC_REJECT, "there is no message in it");
 }

@@ -101,22 +101,8 @@ extern const struct ctl_command *const ctl_commands[];
 /* Finds the command, takes its options and runs it. */
 _Noreturn void ctl_main(int argc, char **argv);
 
-/* ---- cmd_status.c --------------------------------------------------------------------------- */
-
-/* The runtime directory of the inboxd that runs with the configuration, or in `given` if that is
- * not NULL. */
-const char *ctl_find_daemon(struct ctl *ctl, const char *given);
-/* These return its counters, mapped until the process ends.  The second one returns NULL if no
- * inboxd runs. */
-const struct stats *ctl_counters(struct ctl *ctl, const char *given);
-const struct stats *ctl_try_counters(struct ctl *ctl, const char *given);
-
 /* ---- other commands ------------------------------------------------------------------------- */
 
-/* Returns a socket for a request to that inboxd. */
-int ctl_connect_daemon(struct ctl *ctl, const char *given);
-/* Returns the directory in which it keeps builds, also if it is stopped.  The caller frees it. */
-char *ctl_find_store(struct ctl *ctl);
 /* These return the names that `parked show --json` and `history --json` print beside "message". */
 const char *ctl_parked_members(void);
 const char *ctl_history_members(void);

@@ -6,7 +6,8 @@
 
 Each group of objects is one program or handler; two of them may define the same name.  The object of src/a/b.c is
 BUILD/KIND/src/a/b.o.  The symbols of the objects decide, since a shared header hides a circle from the includes.
-The table under "## Folders" in PAGE has the folders from top to bottom.
+The table under "## Folders" in PAGE has the folders from top to bottom.  A file that a row names after a folder counts
+as a file of that folder.
 NM in the environment names another program than nm.
 """
 import itertools
@@ -101,20 +102,28 @@ def circles(graph: Graph) -> Iterator[str]:
         del graph[user][other]
 
 
-def read_layers(page: str) -> dict[str, int]:
-    """Returns the number of each folder's row.  The files directly in src/ are above all folders."""
+def read_rows(page: str) -> list[list[str]]:
+    """Returns the folders and files that each row of the table names."""
     section = Path(page).read_text(encoding="utf-8").split("## Folders\n")[1].split("\n#")[0]
     rows = re.findall(r"^\| (`.*?) \|", section, re.MULTILINE)
-    return {"src/": -1} | {"src/" + name: n for n, row in enumerate(rows) for name in re.findall(r"`(\S+/)`", row)}
+    return [["src/" + name for name in re.findall(r"`(\S+)`", row)] for row in rows]
 
 
-def upward_uses(files: Graph, page: str) -> Iterator[str]:
-    layers = read_layers(page)
+def folder_by(rows: list[list[str]]) -> Callable[[str], str]:
+    """Returns a function like folder_of that knows the files that the rows give to another folder."""
+    given = {name: row[0] for row in rows for name in row[1:] if not name.endswith("/")}
+    return lambda source: given.get(source) or folder_of(source)
+
+
+def upward_uses(files: Graph, rows: list[list[str]], page: str) -> Iterator[str]:
+    """The files directly in src/ are above all folders."""
+    layers = {"src/": -1} | {name: n for n, row in enumerate(rows) for name in row}
+    folder = folder_by(rows)
     for user, used in sorted(files.items()):
         for other, symbols in sorted(used.items()):
-            if unlisted := {folder_of(user), folder_of(other)} - layers.keys():
+            if unlisted := {folder(user), folder(other)} - layers.keys():
                 yield f"unlisted: {min(unlisted)} has no row under Folders in {page}"
-            elif layers[folder_of(other)] < layers[folder_of(user)]:
+            elif layers[folder(other)] < layers[folder(user)]:
                 yield f"upwards: {user} uses of {other}: {' '.join(sorted(symbols)[:SYMBOLS_SHOWN])}"
 
 
@@ -124,8 +133,9 @@ def main(build: str, arguments: list[str], page: str | None = None) -> int:
         if not is_separator:
             add_program(files, build, list(objects))
     n_uses = sum(len(used) for used in files.values())
-    graphs = [files, grouped(files, folder_of), grouped(files, top_folder_of)]
-    found = list(dict.fromkeys(upward_uses(files, page))) if page else []
+    rows = read_rows(page) if page else []
+    graphs = [files, grouped(files, folder_by(rows)), grouped(files, top_folder_of)]
+    found = list(dict.fromkeys(upward_uses(files, rows, page))) if page else []
     found += dict.fromkeys(circle for graph in graphs for circle in circles(graph))
     if found:
         print(*found, f"lint-calls: {len(found)} found; move what both sides need into a file below them",

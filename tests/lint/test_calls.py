@@ -94,6 +94,18 @@ class Calls(unittest.TestCase):
                                       capture_output=True, text=True)
                 self.assertEqual((done.returncode, done.stderr.split("\n")[0]), (1 if error else 0, error))
 
+    def test_a_file_counts_for_the_folder_in_whose_row_it_stands(self):
+        objects = self.compile({"a/top.c": {"top": "middle"}, "a/x/one.c": {"middle": "low"}, "a/low.c": {"low": ""}})
+        for rows, error in [(["`a/`", "`a/x/`", "`a/y/` `a/low.c`"], ""),
+                            (["`a/`", "`a/x/`", "`a/y/`"], "upwards: src/a/x/one.c uses of src/a/low.c: low"),
+                            (["`a/`", "`a/x/`", "`a/y/` `a/low.c` `a/top.c`"],
+                             "upwards: src/a/top.c uses of src/a/x/one.c: middle")]:
+            with self.subTest(rows):
+                (self.tree / "page").write_text("## Folders\n" + "".join(f"| {row} | |\n" for row in rows))
+                done = subprocess.run([HERE / "calls.py", "--layers", "page", "build", *objects], cwd=self.tree,
+                                      capture_output=True, text=True)
+                self.assertEqual((done.returncode, done.stderr.split("\n")[0]), (1 if error else 0, error))
+
     def test_an_object_that_cannot_be_read_is_a_failure(self):
         done = subprocess.run([HERE / "calls.py", "build", "build/obj/src/none.o"], cwd=self.tree, capture_output=True)
         self.assertNotEqual(done.returncode, 0)

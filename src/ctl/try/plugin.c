@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "config/scalar.h"
+#include "ctl/common/daemon.h"
 #include "plugin/accepted.h"
 #include "plugin/tools.h"
 
@@ -36,7 +37,7 @@ static char *find_kept(struct ctl *ctl, const struct config *config, const char 
 {
 	struct ctl quiet = *ctl;
 	quiet.config = UNCONST(config);
-	AUTO(free) char *store = ctl_find_store(&quiet);
+	AUTO(free) char *store = daemon_find_store(&quiet);
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		AUTO(accepted) struct accepted list =
 			accepted_read(store, config->consumers[i]->name);
@@ -125,7 +126,7 @@ struct handler_copy try_copy_file(
 const char *try_copy_build(struct ctl *ctl, const struct config_consumer *c, const char *build,
 	struct handler_copy *ret)
 {
-	AUTO(free) char *store = ctl_find_store(ctl);
+	AUTO(free) char *store = daemon_find_store(ctl);
 	AUTO(accepted) struct accepted list = accepted_read(store, c->name);
 	struct err err;
 	for (size_t i = 0; i < c->n_routes; i++) {

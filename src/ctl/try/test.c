@@ -21,17 +21,17 @@ static bool has_member(struct bytes object, const char *pointer)
 	return json_find(object, pointer, &v) && v.kind != JSON_ABSENT;
 }
 
-static bool is_record_member(const char *name)
+static bool is_in_list(const char *list, const char *name)
 {
-	AUTO(free) char *all = xasprintf(" %s %s ", ctl_parked_members(), ctl_history_members());
+	AUTO(free) char *all = xasprintf(" %s ", list);
 	AUTO(free) char *text = xasprintf(" %s ", name);
 	AUTO(free) char *number = xasprintf("#%s ", name);
 	return strstr(all, text) != NULL || strstr(all, number) != NULL;
 }
 
-/* With is_record, it has the members that `parked show` or `history` prints, too. */
+/* The object may also have the members that `more` lists with spaces between them. */
 static enum rc check_names(const struct json *object, const char *const *names, size_t n,
-	bool is_record, struct err *err)
+	const char *more, struct err *err)
 {
 	AUTO(buf) struct buf all = {0};
 	for (size_t i = 0; i < n; i++)
@@ -46,7 +46,7 @@ static enum rc check_names(const struct json *object, const char *const *names, 
 		if (i < n && (seen & 1u << i) != 0)
 			return err_set(err, RC_REJECT, "\"%s\" is there twice", names[i]);
 		seen |= i < n ? 1u << i : 0;
-		if (i < n || (is_record && is_record_member(buf_str(&name))))
+		if (i < n || (more != NULL && is_in_list(more, buf_str(&name))))
 			continue;
 		const char *near = nearest_name(buf_bytes(&name), names, n);
 		return err_set(err, RC_REJECT, "there is no member \"%.60s\"%s%s%s", buf_str(&name),
@@ -75,7 +75,7 @@ static enum rc check_lists(const struct try_test *test, struct err *err)
 		const unsigned object = 1u << JSON_OBJECT;
 		if (e.value.kind != JSON_OBJECT)
 			return err_set(err, RC_REJECT, "\"sent\" has something that is no object");
-		if (check_names(&e.value, sent_members, N_OF(sent_members), false, err) != RC_OK ||
+		if (check_names(&e.value, sent_members, N_OF(sent_members), NULL, err) != RC_OK ||
 			read_member(e.value.raw, "/headers", object, "object", &ignored, err) !=
 				RC_OK ||
 			read_member(e.value.raw, "/properties", object, "object", &ignored, err) !=
@@ -86,7 +86,8 @@ static enum rc check_lists(const struct try_test *test, struct err *err)
 }
 
 /* What is expected of the message stands beside its member "message". */
-enum rc try_test_read(struct try_test *test, struct bytes text, struct err *err)
+enum rc try_test_read(
+	struct try_test *test, struct bytes text, const char *record_members, struct err *err)
 {
 	const unsigned string = 1u << JSON_STRING, array = 1u << JSON_ARRAY;
 	struct json whole;
@@ -95,7 +96,8 @@ enum rc try_test_read(struct try_test *test, struct bytes text, struct err *err)
 	if (!has_member(text, "/message") || !json_find(text, "", &whole))
 		return RC_OK;
 	const bool is_record = has_member(text, "/id") && has_member(text, "/consumer");
-	if (check_names(&whole, test_members, N_OF(test_members), is_record, err) != RC_OK ||
+	if (check_names(&whole, test_members, N_OF(test_members), is_record ? record_members : NULL,
+		    err) != RC_OK ||
 		read_member(text, "/expect", string, "string", &test->expect, err) != RC_OK ||
 		read_member(text, "/name", string, "string", &test->name, err) != RC_OK ||
 		read_member(text, "/setup", string | array, "statement or list", &test->setup,

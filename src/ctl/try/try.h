@@ -39,7 +39,10 @@ struct try_outbox {
 	int64_t id[2];
 };
 
-enum rc try_test_read(struct try_test *test, struct bytes text, struct err *err) MUST_CHECK;
+/* The output of `parked show --json` or `history --json` is a test, too.  `record_members` lists
+ * the members of these records, as for table_init. */
+enum rc try_test_read(struct try_test *test, struct bytes text, const char *record_members,
+	struct err *err) MUST_CHECK;
 
 bool try_test_has_expectations(const struct try_test *test);
 

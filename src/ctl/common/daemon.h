@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: MIT */
+/* Reaches the inboxd that runs on this host: its counters, its socket and its builds. */
+#ifndef INBOXD_CTL_COMMON_DAEMON_H
+#define INBOXD_CTL_COMMON_DAEMON_H
+
+#include "ctl/ctl.h"
+#include "stats/stats.h"
+
+struct daemon_place {
+	const char *directory; /* If it is NULL, the first use takes it from the configuration. */
+	bool is_configured;    /* The directory was not given by --runtime-directory. */
+};
+
+/* Returns NULL if no inboxd runs, or if its counters cannot be read.  To find the directory, it
+ * sets ctl->config, which stays NULL if the file has errors. */
+struct stats *daemon_map_counters(struct ctl *ctl, struct daemon_place *place, struct err *err);
+/* Does the same, but ends the command instead of returning NULL. */
+const struct stats *daemon_need_counters(struct ctl *ctl, struct daemon_place *place);
+
+/* The next three leave ctl->config alone.  `directory` is --runtime-directory, or NULL.  Counters
+ * stay mapped until the process ends. */
+const struct stats *daemon_counters(const struct ctl *ctl, const char *directory);
+const struct stats *daemon_counters_if_running(const struct ctl *ctl);
+/* Returns a socket for one request. */
+int daemon_connect(const struct ctl *ctl, const char *directory);
+
+/* Returns the directory in which inboxd keeps builds, also if it is stopped.  The caller frees it.
+ */
+char *daemon_find_store(struct ctl *ctl);
+
+#endif
