@@ -9,7 +9,7 @@
 #include "consumer/limits/limits.h"
 #include "ipc/control.h"
 
-/* ---- schedule.c ------------------------------------------------------------------------------ */
+/* ---- tasks.c --------------------------------------------------------------------------------- */
 
 enum { IDLE_AFTER_MS = 10000 }; /* So long after its last work, a consumer is idle. */
 
@@ -75,7 +75,7 @@ bool schedule_must_park_in_drain(const struct schedule_facts *f);
 void schedule_end_batch(
 	struct schedule *s, const struct worker_process *p, bool has_conflict, uint64_t now_us);
 
-/* ---- schedule_retries.c ---------------------------------------------------------------------- */
+/* ---- retry_tasks.c --------------------------------------------------------------------------- */
 
 /* Says whether the free worker should look for a parked message that is due. */
 bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f);

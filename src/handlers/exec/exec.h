@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* The state of the handler `exec`, and the functions that its files share.  exec.c has the entries,
- * and calls once.c, long_running.c or concurrent.c.  These use db_session.c, real_commits.c,
+ * and calls once.c, long_running.c or concurrent.c.  These use db_session.c, proxy_attempt.c,
  * outcome.c and event_loop.c. */
 #ifndef INBOXD_HANDLERS_EXEC_EXEC_H
 #define INBOXD_HANDLERS_EXEC_EXEC_H
@@ -137,7 +137,7 @@ int32_t exec_end(struct exec *x, bool is_good);
 /* The same between messages, when the program may still deal with an error. */
 int32_t exec_take_back(struct exec *x, bool is_good);
 
-/* ---- real_commits.c -------------------------------------------------------------------------- */
+/* ---- proxy_attempt.c ------------------------------------------------------------------------- */
 
 PGconn *real_open_session(void *arg, const char *const *parameters);
 /* These do the work of exec_begin and exec_end for a message with `commit: real`. */

@@ -393,7 +393,7 @@ void context_give_back(struct relay *r);
 
 void context_done(struct relay *r);
 
-/* ---- scheduler.c ----------------------------------------------------------------------------- */
+/* ---- turns.c --------------------------------------------------------------------------------- */
 
 /* Transactions that have written or locked something run one after the other, so threads get what
  * locks would give them.  But a program may wait for one connection before it goes on with the

@@ -374,7 +374,7 @@ START_TEST(groups_get_a_series_unless_batches_are_ruled_out)
 }
 END_TEST
 
-UNIT_SUITE("consumer/schedule", groups_get_a_series_unless_batches_are_ruled_out,
+UNIT_SUITE("consumer/tasks", groups_get_a_series_unless_batches_are_ruled_out,
 	a_free_worker_gets_the_task_of_the_table, retries_and_deliveries_take_turns,
 	ready_deliveries_are_due_if_a_worker_is_free_and_no_more_are_expected,
 	the_timer_is_for_the_next_summary_retry_or_batch,
