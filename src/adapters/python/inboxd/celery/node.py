@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # mypy: disable-error-code="import"
-"""Adapts Celery's consumer in the parent process.  It declares, sends events and obeys commands, but takes no task."""
+"""Adapts Celery's consumer in the parent process.  It declares, sends events and runs commands, but takes no task."""
 from __future__ import annotations
 
 import contextlib
@@ -15,7 +15,7 @@ from celery.utils.log import get_logger
 from celery.worker import state
 from kombu.utils.imports import symbol_by_name
 
-from . import queues, sharing
+from . import links, queues
 from .program import Program
 
 REFUSED = {"add_consumer", "cancel_consumer", "pool_grow", "pool_shrink", "pool_restart", "autoscale", "shutdown"}
@@ -32,7 +32,7 @@ class Node:
     def __init__(self, program: Program) -> None:
         self.program, self.pid, self.n_revoked = program, os.getpid(), 0
         self.consumer_class = symbol_by_name(program.worker.consumer_cls)
-        self.is_restart = program.load_settings(sharing.worker_pid)
+        self.is_restart = program.load_settings(links.worker_pid)
         state.revoked.update(program.store.sweep_revoked(state.REVOKE_EXPIRES))
         self.add_revoked, state.revoked.add = state.revoked.add, self.revoke
         mailbox = program.app.control.mailbox

@@ -11,7 +11,7 @@ from celery.utils.nodenames import nodesplit
 from celery.worker import state
 from kombu.serialization import prepare_accept_content
 
-from . import queues, sharing
+from . import links, queues
 from .board import SETTINGS, Board
 from .results import Results
 from .sending import Sending
@@ -34,7 +34,7 @@ class Program:
         self.store = Store(f"{worker.statedb}.inboxd" if worker.statedb else temporary_directory(
             (app.main, sorted(map(str, self.sending.brokers)), worker.hostname)))
         # One of the programs with the same command line has the worker's name, and runs its beat.
-        index = consumer.get("worker", sharing.worker_pid)
+        index = consumer.get("worker", links.worker_pid)
         self.is_leader = index == 0 and consumer["queue"] == next(iter(queues.consumed(app)), None)
         name, host = nodesplit(worker.hostname)
         self.node: str = worker.hostname if self.is_leader else f"{name}-{consumer['name']}-{index}@{host}"
@@ -48,7 +48,7 @@ class Program:
         """Passes what remote control has changed to the task process, and to the next program of inboxd's worker."""
         limits = {name: each for name, each in self._limits().items()
                   if each != self.first_limits.get(name) or name in self.saved.get("limits", ())}
-        settings = {"worker": sharing.worker_pid, "has_events": has_events, "limits": limits,
+        settings = {"worker": links.worker_pid, "has_events": has_events, "limits": limits,
                     "stamps": dict(getattr(state, "revoked_stamps", {}))}
         if settings != self.saved:
             self.store.save("settings", self.node, settings)

@@ -6,58 +6,32 @@ and forks a Celery node for each stub.  The node gets the stub's pipes and varia
 """
 from __future__ import annotations
 
-import contextlib
 import hashlib
-import json
 import os
 import select
 import socket
-import struct
 import sys
 import threading
 import time
 from typing import Any
 
 from .. import channel
-from . import stub
+from . import links, stub
 from .forwarding import OWN_VARIABLES, Listeners, forward
-
-MOST_BYTES = 1 << 16
-worker_pid = os.getppid()  # This is inboxd's worker, also in a node.
-
-
-def peer_of(link: socket.socket) -> tuple[int, ...]:
-    """Returns the process, user and group."""
-    return struct.unpack("iII", link.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))
-
-
-def tell(link: socket.socket, message: object, *descriptors: int) -> None:
-    with contextlib.suppress(OSError):  # Reading shows that the other process has ended.
-        socket.send_fds(link, [json.dumps(message).encode()], descriptors)
-
-
-def hear(link: socket.socket) -> tuple[dict[str, Any], list[int]]:
-    """Returns an empty message at the end."""
-    with contextlib.suppress(ConnectionError):
-        text, descriptors, _, _ = socket.recv_fds(link, MOST_BYTES, 4)
-        for each in descriptors:
-            os.set_inheritable(each, False)
-        return json.loads(text or "{}"), descriptors
-    return {}, []
 
 
 def _ask_for_node(link: socket.socket, listeners: Listeners | None) -> None:
     """Returns only if the template has ended, or shares nothing.  Its first stub serves it while it loads."""
     lifeline = os.pipe()
     variables = {name: os.environ[name] for name in OWN_VARIABLES if name in os.environ}
-    tell(link, {"variables": variables, "worker": worker_pid, "started_at": channel.STARTED_AT},
-         *channel.descriptors(), 2, lifeline[0])
+    links.tell(link, {"variables": variables, "worker": links.worker_pid, "started_at": channel.STARTED_AT},
+               *channel.descriptors(), 2, lifeline[0])
     os.close(lifeline[0])
     if listeners is not None:
         while link not in (ready := select.select([link, *listeners.sockets], [], [])[0]):
             forward(ready[0].accept()[0])
         listeners.close()
-    if node := hear(link)[0].get("node"):
+    if node := links.hear(link)[0].get("node"):
         if threading.active_count() == 1:  # It forwards nothing, so a smaller interpreter can take its place.
             for each in link.fileno(), lifeline[1]:
                 os.set_inheritable(each, True)
@@ -71,7 +45,7 @@ def _fork_template(door: socket.socket, password: str) -> Any:
     link, other_end = socket.socketpair(type=socket.SOCK_SEQPACKET)
     if (pid := os.fork()) == 0:
         link.close()
-        from .template import Template
+        from .template import Template  # It imports Celery, which a stub must not load.
         return Template(door, other_end, listeners)
     door.close()
     other_end.close()
@@ -82,7 +56,7 @@ def _fork_template(door: socket.socket, password: str) -> Any:
 def _reach(link: socket.socket, name: str) -> bool:
     for _ in range(100):  # The first stub may be between bind and listen.
         if link.connect_ex(name) == 0:
-            return peer_of(link)[1] == os.geteuid()
+            return links.peer_of(link)[1] == os.geteuid()
         time.sleep(0.01)
     return False
 

@@ -23,7 +23,7 @@ from typing import Any
 from celery import signals
 
 from .. import channel
-from . import database, forwarding, orms, processes, sharing
+from . import database, forwarding, links, orms, processes
 
 NAME = Path("/proc/self/comm")
 EXIT_S = 3
@@ -101,21 +101,21 @@ class Template:
 
     def fork(self, link: socket.socket) -> bool:
         """Returns True in the new node."""
-        message, descriptors = sharing.hear(link) if sharing.peer_of(link)[1] == os.geteuid() else ({}, [])
+        message, descriptors = links.hear(link) if links.peer_of(link)[1] == os.geteuid() else ({}, [])
         if not message:
             link.close()
             return False
         lines, answers, errors, lifeline = descriptors
         stub = Stub(link, message["variables"], errors)
         if (pid := os.fork()) == 0:
-            sharing.worker_pid, channel.STARTED_AT = message["worker"], message["started_at"]
+            links.worker_pid, channel.STARTED_AT = message["worker"], message["started_at"]
             channel.take_over(lines, answers)
             self.become_node(stub, lifeline)
             return True
         for each in lines, answers, lifeline:
             os.close(each)
         self.stubs[pid] = stub
-        sharing.tell(link, {"node": pid})
+        links.tell(link, {"node": pid})
         return False
 
     def become_node(self, stub: Stub, lifeline: int) -> None:
@@ -142,11 +142,11 @@ class Template:
         import_module("multiprocessing.util")._run_after_forkers()
 
     def pass_connection(self, client: socket.socket) -> None:
-        pid, file = (sharing.peer_of(client)[0], "") if client.family == socket.AF_UNIX else (
+        pid, file = (links.peer_of(client)[0], "") if client.family == socket.AF_UNIX else (
             0, forwarding.other_end(client))
         for root, stub in *self.stubs.items(), (os.getpid(), next(iter(self.stubs.values()))):
             if any(each == pid or (file and file in processes.open_files(each)) for each in processes.tree(root)):
-                sharing.tell(stub.link, 0, client.fileno())
+                links.tell(stub.link, 0, client.fileno())
                 return
 
     def collect(self) -> None:
@@ -159,7 +159,7 @@ class Template:
             processes.end_children(lambda each: each not in self.stubs and os.getpgid(each) != os.getpgrp())
             if not self.stubs:
                 self.door.close()
-            sharing.tell(stub.link, status)
+            links.tell(stub.link, status)
             os.close(stub.errors)
             if self.stubs:
                 stub.link.close()
