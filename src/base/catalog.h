@@ -32,7 +32,7 @@ static inline uint64_t catalog_valid_us(uint64_t took_us, uint64_t fresh_ms)
 	"coalesce(p.proconfig @> ARRAY['search_path=pg_catalog, pg_temp'], false) " \
 	"AND " CATALOG_IS_OWN_SCHEMA("p.pronamespace")
 
-/* Groups the deferrable constraints as SET CONSTRAINTS does, by schema and name. */
+/* Lists the deferrable constraints as SET CONSTRAINTS does, by schema and name. */
 #define CATALOG_DEFERRABLE                                                                    \
 	"(SELECT connamespace, conname, pg_catalog.bool_or(condeferred) AS is_any_deferred, " \
 	"pg_catalog.bool_or(NOT condeferred) AS is_any_immediate, "                           \

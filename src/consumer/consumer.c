@@ -132,8 +132,8 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 		return false;
 	if (now_ms >= c->drain_until_ms)
 		return program_wait_ms(c, now_ms) == 0;
-	const struct schedule_facts facts = schedule_facts_of(c, NULL);
-	if (facts.workers.busy + facts.workers.calls != 0 || schedule_must_park_in_drain(&facts))
+	const struct task_facts facts = task_facts_of(c, NULL);
+	if (facts.workers.busy + facts.workers.calls != 0 || tasks_must_park_in_drain(&facts))
 		return false;
 	if (c->window.n_decided != 0 && c->window.entry > c->window.confirmed &&
 		c->journal_state.trouble[0] == '\0')
@@ -160,7 +160,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	deliveries_forget_if_lost(c);
 	uint64_t next = to_workers_give_tasks(c, now_ms);
 	uint64_t hold_ms =
-		c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->schedule.dispatch.prefetch);
+		c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->tasks.dispatch.prefetch);
 	if (c->journal != NULL) {
 		journal_step(c->journal, &c->journal_state);
 		c->window.confirmed = c->journal_state.confirmed;
@@ -180,7 +180,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 		.is_draining = c->is_draining,
 		.n_queued = connection_queue_depth(&c->connection),
 		.running_us = workers_longest_task_us(&c->workers, c->now_us),
-		.last_batch_us = c->schedule.last_batch_us,
+		.last_batch_us = c->tasks.last_batch_us,
 	};
 	status_update(&c->status, &facts, &shown);
 
@@ -228,7 +228,7 @@ static void begin(struct consumer *c, struct witness *witness)
 		config->reads_routing_key;
 	window_init(&c->window, needs_copies ? NULL : &config->defaults.fingerprint);
 	limits_init(&c->limits, config, c->slot, clock_ms());
-	schedule_init(&c->schedule, config);
+	tasks_init(&c->tasks, config);
 	large_init(&c->large, &c->incoming.receive, config->broker);
 	workers_init(
 		&c->workers, config->workers, dispatch_largest_batch(config->defaults.batch_max));
@@ -245,7 +245,7 @@ static void end(struct consumer *c)
 {
 	watch_end(&c->control);
 	workers_done(&c->workers);
-	schedule_done(&c->schedule);
+	tasks_done(&c->tasks);
 	window_done(&c->window);
 	receive_done(&c->incoming.receive);
 	c->event = sd_event_unref(c->event);

@@ -45,7 +45,7 @@ struct limit_facts limit_facts_of(const struct consumer *c)
 		.exact_us = clock_us(),
 		.workers = workers_count(&c->workers),
 		.trouble = workers_trouble(&c->workers),
-		.has_summary = c->schedule.last_summary_ms != 0,
+		.has_summary = c->tasks.last_summary_ms != 0,
 		.n_held = c->window.n_held,
 		.n_to_do = c->window.n_held - c->window.n_returning,
 		.n_near_limit = c->window.n_near_limit,
@@ -59,11 +59,11 @@ struct limit_facts limit_facts_of(const struct consumer *c)
 	};
 }
 
-struct schedule_facts schedule_facts_of(const struct consumer *c, const struct worker_process *p)
+struct task_facts task_facts_of(const struct consumer *c, const struct worker_process *p)
 {
 	struct limit_facts f = limit_facts_of(c);
 	f.calls = p != NULL && p->calls.n != 0 ? &p->calls : NULL;
-	return (struct schedule_facts){
+	return (struct task_facts){
 		.now_ms = f.now_ms,
 		.exact_us = f.exact_us,
 		.window = &c->window,
@@ -122,8 +122,8 @@ static bool should_delay_reading(const struct consumer *c, uint64_t now_ms)
 		return false;
 	if (workers_count(&c->workers).free == 0) /* Without a free worker, no limit matters. */
 		return true;
-	const struct schedule_facts facts = schedule_facts_of(c, NULL);
-	return !schedule_is_due(&c->schedule, &facts);
+	const struct task_facts facts = task_facts_of(c, NULL);
+	return !tasks_is_due(&c->tasks, &facts);
 }
 
 void deliveries_receive(struct consumer *c, uint64_t now_ms)
@@ -225,9 +225,9 @@ static bool follow_work(struct consumer *c, const struct limit *limit, uint64_t 
 		.cap = limit->cap,
 		.keeps_order = c->limits.slow_start.keeps_order,
 		.is_returned = c->limits.slow_start.is_returned,
-		.has_retry = c->limits.breaker.parked != 0 && c->schedule.retry_at_ms <= now_ms,
+		.has_retry = c->limits.breaker.parked != 0 && c->tasks.retry_at_ms <= now_ms,
 		.is_limited = limit->prefetch != c->config->prefetch ||
-			limit->deliveries != ALLOW_ALL || limit->is_trial || is_near_limit,
+			limit->deliveries != ALLOW_ALL || limit->is_tentative || is_near_limit,
 	};
 	if (connection->state == CONNECTION_IDLE && limit->prefetch != 0)
 		return resize_prepare(&c->resize, connection, &facts);
@@ -241,7 +241,7 @@ static bool follow_work(struct consumer *c, const struct limit *limit, uint64_t 
 			connection->cap >= connection->prefetch)
 			connection->cap = (uint16_t)c->config->prefetch;
 		/* A batch must not wait for messages that the broker will not send. */
-		c->schedule.dispatch.prefetch = connection->cap;
+		c->tasks.dispatch.prefetch = connection->cap;
 	}
 	return true;
 }
@@ -265,7 +265,7 @@ static void consume(struct consumer *c, const struct limit_facts *f)
 	if (may_change && connection_must_not_cancel(connection, limit.prefetch))
 		deliveries_give_back(c, f->now_ms);
 	else if (may_change)
-		connection_consume(connection, limit.prefetch, limit.is_trial, f->now_ms);
+		connection_consume(connection, limit.prefetch, limit.is_tentative, f->now_ms);
 }
 
 void deliveries_request(struct consumer *c, uint64_t now_ms)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Passes what workers report, and their deaths, on to the window, the schedule and the limits. */
+/* Passes what workers report, and their deaths, on to the window, the choice of tasks, and the
+ * limits. */
 #include "consumer/internal.h"
 
 #include "base/clock.h"
@@ -38,9 +39,9 @@ static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enu
 {
 	struct delivery *d = window_find(&c->window, ref);
 	if (v == OUTCOME_PARKED_DUE)
-		c->schedule.has_older_retry = true;
+		c->tasks.has_older_retry = true;
 	if (v == OUTCOME_SET_BACK)
-		schedule_note_set_back(&c->schedule, now_ms);
+		tasks_note_set_back(&c->tasks, now_ms);
 	limits_note_outcome(&c->limits, d != NULL ? d->tag : 0, v, now_ms);
 	if (d == NULL || d->state != DELIVERY_RUNNING) {
 		stats_add(c->slot, STATS_dropped_outcomes, 1);
@@ -91,7 +92,7 @@ static void note_outcomes(
 	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
 	size_t n_unhandled = 0; /* Counts the task's messages that are exempt from `rate`. */
 	FAULT("outcomes-read");
-	schedule_retry_in(&c->schedule, m->outcomes.next_due_ms, now_ms);
+	tasks_retry_in(&c->tasks, m->outcomes.next_due_ms, now_ms);
 	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0;) {
 		struct delivery_ref ref;
 		enum parked_as as;
@@ -124,7 +125,7 @@ static void note_outcomes(
 	if (has_settled)
 		backpressure_answered(&c->limits.backpressure, has_done, now_ms);
 	p->is_success = has_done && !has_failed;
-	schedule_end_batch(&c->schedule, p, has_conflict, clock_us());
+	tasks_end_batch(&c->tasks, p, has_conflict, clock_us());
 	p->wish = m->outcomes.wish;
 	workers_end_task(p);
 }
@@ -133,7 +134,7 @@ static void note_summary(struct consumer *c, const struct summary *s, uint64_t n
 {
 	if (s->parked == PARKED_UNKNOWN)
 		return;
-	schedule_note_summary(&c->schedule, s, now_ms);
+	tasks_note_summary(&c->tasks, s, now_ms);
 	status_note_summary(&c->status, s->flags, s->late_s, now_ms);
 	limits_check_parked(&c->limits, s->parked);
 	pause_note_operator(&c->limits.pause, s->pause, now_ms);
@@ -159,7 +160,7 @@ static void note_answer(
 		limits_note_answer(&c->limits, p->task == TASK_RETRY, v, now_ms);
 	rate_limit_give_back(
 		&c->limits.rate_limit, p, p->task == TASK_RETRY && p->retry.parked_id == 0);
-	schedule_note_answer(&c->schedule, p, v, m->answer.summary.next_due_ms, now_ms);
+	tasks_note_answer(&c->tasks, p, v, m->answer.summary.next_due_ms, now_ms);
 	workers_end_task(p);
 }
 
@@ -173,7 +174,7 @@ static void take_notice(
 		p->ready_life = p->life;
 		log_event(L_DEBUG, "worker_ready", LU("worker", p->index + 1));
 		note_summary(c, &m->ready.summary, now_ms);
-		schedule_retry_in(&c->schedule, m->ready.summary.next_due_ms, now_ms);
+		tasks_retry_in(&c->tasks, m->ready.summary.next_due_ms, now_ms);
 		break;
 	case FROM_DOWN:
 		workers_note_trouble(&c->workers, p, m, now_ms);
@@ -194,8 +195,8 @@ static void take_notice(
 		status_note_progress(&c->status, 0, now_ms);
 		note_progress(c, p, m->retry_call.outcome == OUTCOME_DONE, false);
 		limits_note_answer(&c->limits, true, m->retry_call.outcome, now_ms);
-		schedule_note_retry_call(
-			&c->schedule, m->retry_call.retry, m->retry_call.outcome, now_ms);
+		tasks_note_retry_call(
+			&c->tasks, m->retry_call.retry, m->retry_call.outcome, now_ms);
 		break;
 	case FROM_TAKEN:
 		p->retry = m->taken.retry;
@@ -204,7 +205,7 @@ static void take_notice(
 		p->is_delayed = m->taken.lane >= LANE_AWAITED;
 		if (p->is_delayed)
 			breaker_try(&c->limits.breaker);
-		schedule_note_taken(&c->schedule, m->taken.n, now_ms);
+		tasks_note_taken(&c->tasks, m->taken.n, now_ms);
 		FAULT("retry-noted");
 		break;
 	case FROM_DELAYED:
@@ -232,7 +233,7 @@ static void take_notice(
 	case FROM_HELD_BACK:
 		limits_note_refusal(&c->limits, m, now_ms);
 		/* A delivery is tried next, because a refused retry holds back only retries. */
-		c->schedule.was_retry = true;
+		c->tasks.was_retry = true;
 		break;
 	case FROM_GROUP_HELD:
 		limits_note_group_refusal(&c->limits, m, now_ms);
@@ -271,7 +272,7 @@ void from_workers_note_death(
 		limits_note_delayed(&c->limits, OUTCOME_CRASHED, now_ms);
 	breaker_undecided(&c->limits.breaker);
 	const struct death death = death_of(p, m, c->config->handler_timeout_ms);
-	schedule_end_batch(&c->schedule, p, false, clock_us());
+	tasks_end_batch(&c->tasks, p, false, clock_us());
 	for (size_t i = 0; p->task != TASK_CALLS && i < p->n_deliveries; i++) {
 		struct delivery *d = window_find(&c->window, &p->deliveries[i]);
 		if (d == NULL || d->state != DELIVERY_RUNNING)
@@ -281,7 +282,7 @@ void from_workers_note_death(
 		else
 			death_charge(&death, &c->window, d, clock_ms());
 	}
-	schedule_note_death(&c->schedule, p, death.timed_out, death.detail, now_ms);
+	tasks_note_death(&c->tasks, p, death.timed_out, death.detail, now_ms);
 	for (struct delivery_ref ref; in_flight_take(&p->calls, &ref);) {
 		struct delivery *d = window_find(&c->window, &ref);
 		if (d != NULL && d->state == DELIVERY_RUNNING)

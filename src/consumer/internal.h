@@ -73,7 +73,7 @@ struct consumer {
 	struct journal_state journal_state;
 	struct window window;
 	struct workers workers;
-	struct schedule schedule;
+	struct tasks tasks;
 	struct limits limits;
 	struct status status;
 
@@ -89,8 +89,8 @@ struct consumer {
 
 /* Collects what the limits depend on. */
 struct limit_facts limit_facts_of(const struct consumer *c);
-/* Collects what the schedule depends on, for the free worker p, or for any worker if p is NULL. */
-struct schedule_facts schedule_facts_of(const struct consumer *c, const struct worker_process *p);
+/* Collects what the next task depends on, for the free worker p, or for any worker if p is NULL. */
+struct task_facts task_facts_of(const struct consumer *c, const struct worker_process *p);
 
 void deliveries_receive(struct consumer *c, uint64_t now_ms);
 /* Returns when deliveries_receive must run again without an event. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Gives free workers the tasks that the schedule chooses. */
+/* Gives free workers the tasks that tasks_next chooses. */
 #include "consumer/internal.h"
 
 #include "base/fault.h"
@@ -48,8 +48,8 @@ static void give_summary(struct consumer *c, struct worker_process *p, uint64_t 
 
 static void give_task(struct consumer *c, struct worker_process *p)
 {
-	const struct schedule_facts facts = schedule_facts_of(c, p);
-	const struct assignment a = schedule_next(&c->schedule, &facts);
+	const struct task_facts facts = task_facts_of(c, p);
+	const struct assignment a = tasks_next(&c->tasks, &facts);
 	switch (a.task) {
 	case TASK_NONE:
 		return;
@@ -92,5 +92,5 @@ uint64_t to_workers_give_tasks(struct consumer *c, uint64_t now_ms)
 	}
 	if (workers_count(&c->workers).free == 0)
 		return next;
-	return earlier(next, schedule_next_ms(&c->schedule, now_ms));
+	return earlier(next, tasks_next_ms(&c->tasks, now_ms));
 }

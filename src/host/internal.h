@@ -25,7 +25,7 @@ struct inboxd_call {
 	struct inboxd_value body;       /* in the arena, after the first use */
 	const struct inboxd_tree *tree; /* of the body, likewise */
 	const struct inboxd_tree *header_tree;
-	uint32_t reads;                 /* of sources and headers */
+	uint32_t reads;                       /* of sources and headers */
 	const struct source_message *indexed; /* in calls.results, after many reads */
 
 	enum host_outcome mark; /* not HOST_DONE: the message fails, whatever the entry returns */
@@ -144,7 +144,7 @@ struct raw_conn {
 	bool has_left_transaction; /* or, outside one, has left one open */
 };
 
-enum { JOIN_LANES = 32 };
+enum { JOIN_BUCKETS = 32 };
 
 /* Queued INSERTs that wait for those of the next messages: see join_buffer.c. */
 struct join_buffer {
@@ -153,9 +153,9 @@ struct join_buffer {
 	uint64_t now_ms; /* when it began */
 	struct join_rows rows;
 	uint64_t singled_out_ms; /* Holds now_ms of the last batch that has left out a message. */
-	/* The statements of the rows, by their member `lane`; valid only while there are rows. */
-	struct cached_text *lanes[JOIN_LANES];
-	size_t n_lanes;
+	/* The statements of the rows, by their member `bucket`; valid only while there are rows. */
+	struct cached_text *buckets[JOIN_BUCKETS];
+	size_t n_buckets;
 };
 
 /* Published messages that wait for those of the next calls: see publications.c. */

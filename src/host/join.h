@@ -33,7 +33,7 @@ struct join_row {
 	size_t owner; /* the caller's */
 	uint32_t n;
 	const struct db_value *values;
-	uint32_t lane;     /* the caller's */
+	uint32_t bucket;   /* the caller's */
 	bool is_converted; /* The values are right only for the types of the joined statement. */
 };
 

@@ -5,8 +5,8 @@
  * follow it, until the session is needed for something else.  Then they go as one statement,
  * without cleaning between the messages.  join.c says when that is correct.
  *
- * Messages with different INSERTs, as routes have them, wait in a lane for each statement, if the
- * order between the lanes changes nothing.
+ * Messages with different INSERTs, as routes have them, wait in a bucket for each statement, if the
+ * order between the buckets changes nothing.
  *
  * One bad row fails a joined INSERT, and does not say which row it is.  For a while after that, the
  * rows are sent so that the next failure shows its message: see send_sifted and is_row_by_row. */
@@ -67,7 +67,7 @@ static bool must_ask(const struct host *h, const struct joined *j)
  * off only from about eight rows a second.  Each use adds to a decaying credit. */
 static bool is_frequent(const struct join_buffer *buffer)
 {
-	return buffer->lanes[0]->credit_until_ms >= buffer->now_ms + FREQUENT_MS;
+	return buffer->buckets[0]->credit_until_ms >= buffer->now_ms + FREQUENT_MS;
 }
 
 static void note_use(struct cached_text *statement, uint64_t now_ms)
@@ -131,10 +131,10 @@ static void end_joined(struct host *h, bool uses_sequences, enum rc rc, struct e
 static bool send_joined(struct host *h, size_t n, size_t each)
 {
 	struct join_buffer *buffer = &h->join;
-	const struct joined *j = &buffer->lanes[0]->joined;
+	const struct joined *j = &buffer->buckets[0]->joined;
 	struct err err;
 	enum rc rc = RC_OK;
-	if (!begin_joined(h, buffer->lanes[0]) || !takes(h, j, buffer->rows.items, n, each))
+	if (!begin_joined(h, buffer->buckets[0]) || !takes(h, j, buffer->rows.items, n, each))
 		return false;
 	buffer->n_joined += each > 1 ? n : 0;
 	/* One constraint check covers all rows, since no row can fix the violation of another. */
@@ -149,35 +149,36 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 	return true;
 }
 
-/* Works like send_joined for the rows of several lanes, with one statement for each lane. */
-static bool send_lanes(struct host *h, size_t n)
+/* Works like send_joined for the rows of several buckets, with one statement for each bucket. */
+static bool send_buckets(struct host *h, size_t n)
 {
 	struct join_buffer *buffer = &h->join;
 	AUTO(free) struct join_row *sorted = xmalloc(n * sizeof *sorted);
-	size_t begin[JOIN_LANES + 1] = {0}, k = 0;
+	size_t begin[JOIN_BUCKETS + 1] = {0}, k = 0;
 	bool uses_sequences = false;
 	struct err err;
 	enum rc rc = RC_OK;
-	for (size_t lane = 0; lane < buffer->n_lanes; begin[++lane] = k) {
+	for (size_t bucket = 0; bucket < buffer->n_buckets; begin[++bucket] = k) {
 		for (size_t i = 0; i < n; i++)
-			if (buffer->rows.items[i].lane == lane)
+			if (buffer->rows.items[i].bucket == bucket)
 				sorted[k++] = buffer->rows.items[i];
-		const size_t size = k - begin[lane];
+		const size_t size = k - begin[bucket];
 		if (size != 0 &&
-			!takes(h, &buffer->lanes[lane]->joined, sorted + begin[lane], size, size))
+			!takes(h, &buffer->buckets[bucket]->joined, sorted + begin[bucket], size,
+				size))
 			return false;
 	}
 	session_switch_to_join(h);
 	for (size_t i = 0; h->sharing.checks_constraints && i < n; i++)
 		session_switch_note_use(h, buffer->rows.items[i].owner, h->calls.n);
-	for (size_t lane = 0; rc == RC_OK && lane < buffer->n_lanes; lane++) {
-		const size_t size = begin[lane + 1] - begin[lane];
+	for (size_t bucket = 0; rc == RC_OK && bucket < buffer->n_buckets; bucket++) {
+		const size_t size = begin[bucket + 1] - begin[bucket];
 		buffer->n_joined += size > 1 ? size : 0;
 		if (size != 0)
-			rc = joined_queue(&buffer->lanes[lane]->joined, h->db, sorted + begin[lane],
-				size, &err);
+			rc = joined_queue(&buffer->buckets[bucket]->joined, h->db,
+				sorted + begin[bucket], size, &err);
 		queue_note_owner(h, h->calls.n);
-		uses_sequences |= buffer->lanes[lane]->joined.uses_sequences;
+		uses_sequences |= buffer->buckets[bucket]->joined.uses_sequences;
 	}
 	end_joined(h, uses_sequences, rc, &err);
 	return true;
@@ -214,7 +215,7 @@ static void send_singly(struct host *h, size_t begin, size_t end)
 	}
 	for (size_t i = begin; i < end; i++) {
 		const struct join_row *row = &buffer->rows.items[i];
-		struct cached_text *statement = buffer->lanes[row->lane];
+		struct cached_text *statement = buffer->buckets[row->bucket];
 		session_switch_to(&h->calls.each[row->owner]);
 		if (row->is_converted && !has_joined_types(&h->calls.each[row->owner], statement))
 			return;
@@ -232,7 +233,7 @@ static bool is_worth_joining(const struct host *h, size_t each)
 	return each > 1 || h->sharing.only_joins ||
 		(is_frequent(&h->join) &&
 			(h->consumer->database->prepared_statements ||
-				must_ask(h, &h->join.lanes[0]->joined)));
+				must_ask(h, &h->join.buckets[0]->joined)));
 }
 
 /* The last rows of the message with the index `next` are not joined, because its next statement may
@@ -249,8 +250,8 @@ void join_buffer_send(struct host *h, size_t next)
 		n--;
 	size_t each = is_row_by_row(h) ? 1 : n;
 	bool may_pay = n != 0 && is_worth_joining(h, each);
-	const bool are_sent = buffer->n_lanes > 1 ? n != 0 && send_lanes(h, n)
-						  : may_pay && send_joined(h, n, each);
+	const bool are_sent = buffer->n_buckets > 1 ? n != 0 && send_buckets(h, n)
+						    : may_pay && send_joined(h, n, each);
 	send_singly(h, are_sent ? n : 0, n);
 	publications_send_others(h, next);
 	send_singly(h, n, buffer->rows.n);
@@ -261,7 +262,7 @@ void join_buffer_send(struct host *h, size_t next)
 void join_buffer_finish(struct host *h)
 {
 	const bool has_used_session = h->use.last_user != SIZE_MAX;
-	const struct joined *j = h->join.rows.n != 0 ? &h->join.lanes[0]->joined : NULL;
+	const struct joined *j = h->join.rows.n != 0 ? &h->join.buckets[0]->joined : NULL;
 	join_buffer_send(h, SIZE_MAX);
 	if (h->calls.n != 1)
 		return;
@@ -290,7 +291,7 @@ static size_t piece_end(struct sieve s, size_t at, size_t n)
 static enum rc try_pieces(struct host *h, struct sieve s, size_t *ret_at, struct err *err)
 {
 	const struct join_rows *rows = &h->join.rows;
-	const struct joined *j = &h->join.lanes[0]->joined;
+	const struct joined *j = &h->join.buckets[0]->joined;
 	struct err ignored;
 	for (size_t at = 0, end; at < rows->n; at = end) {
 		end = piece_end(s, at, rows->n);
@@ -360,38 +361,38 @@ void join_buffer_sift(struct host *h)
 	struct join_buffer *buffer = &h->join;
 	struct err err;
 	/* If the last user of the session is a message, not all of its work may be buffered. */
-	if (!join_buffer_will_sift(h) || buffer->rows.n == 0 || buffer->n_lanes > 1 ||
+	if (!join_buffer_will_sift(h) || buffer->rows.n == 0 || buffer->n_buckets > 1 ||
 		h->use.last_user != SIZE_MAX)
 		return;
 	if (h->hooks.before_sending != NULL)
 		h->hooks.before_sending(h->hooks.after_entry_arg);
-	if (!begin_joined(h, buffer->lanes[0]) ||
-		!joined_takes(&buffer->lanes[0]->joined, buffer->rows.items, buffer->rows.n, 2))
+	if (!begin_joined(h, buffer->buckets[0]) ||
+		!joined_takes(&buffer->buckets[0]->joined, buffer->rows.items, buffer->rows.n, 2))
 		return;
-	end_joined(h, buffer->lanes[0]->joined.uses_sequences, send_sifted(h, &err), &err);
+	end_joined(h, buffer->buckets[0]->joined.uses_sequences, send_sifted(h, &err), &err);
 	buffer->n_joined += buffer->rows.n;
 	join_rows_clear(&buffer->rows);
 }
 
 /* ---- adding rows ----------------------------------------------------------------------------- */
 
-/* Returns the lane of a statement, or n_lanes if the statement has no lane yet. */
-static size_t lane_of(const struct join_buffer *buffer, const struct cached_text *statement)
+/* Returns the bucket of a statement, or n_buckets if the statement has no bucket yet. */
+static size_t bucket_of(const struct join_buffer *buffer, const struct cached_text *statement)
 {
-	size_t lane = 0;
-	while (lane < buffer->n_lanes && buffer->lanes[lane] != statement)
-		lane++;
-	return lane;
+	size_t bucket = 0;
+	while (bucket < buffer->n_buckets && buffer->buckets[bucket] != statement)
+		bucket++;
+	return bucket;
 }
 
-static bool may_add_lane(const struct host *h, const struct cached_text *statement)
+static bool may_add_bucket(const struct host *h, const struct cached_text *statement)
 {
 	const struct join_buffer *buffer = &h->join;
-	bool may = buffer->n_lanes < JOIN_LANES && !is_row_by_row(h) &&
+	bool may = buffer->n_buckets < JOIN_BUCKETS && !is_row_by_row(h) &&
 		!must_ask(h, &statement->joined);
-	for (size_t i = 0; may && i < buffer->n_lanes; i++)
-		may = !must_ask(h, &buffer->lanes[i]->joined) &&
-			joined_commute(&buffer->lanes[i]->joined, &statement->joined);
+	for (size_t i = 0; may && i < buffer->n_buckets; i++)
+		may = !must_ask(h, &buffer->buckets[i]->joined) &&
+			joined_commute(&buffer->buckets[i]->joined, &statement->joined);
 	return may;
 }
 
@@ -400,7 +401,7 @@ static bool is_known_plain(const struct host *h, const struct cached_text *state
 	return statement->joined.many != NULL && !must_ask(h, &statement->joined);
 }
 
-/* The rows of one message stay in one lane, and so in their order. */
+/* The rows of one message stay in one bucket, and so in their order. */
 static void make_way(struct inboxd_call *call, const struct cached_text *statement)
 {
 	struct host *h = call->host;
@@ -411,10 +412,11 @@ static void make_way(struct inboxd_call *call, const struct cached_text *stateme
 	if (buffer->rows.n == 0)
 		return;
 	const struct join_row *last = &buffer->rows.items[buffer->rows.n - 1];
-	if (buffer->lanes[last->lane] == statement)
+	if (buffer->buckets[last->bucket] == statement)
 		return;
 	if (last->owner >= call->index ||
-		(lane_of(buffer, statement) == buffer->n_lanes && !may_add_lane(h, statement)))
+		(bucket_of(buffer, statement) == buffer->n_buckets &&
+			!may_add_bucket(h, statement)))
 		join_buffer_send(h, call->index);
 }
 
@@ -456,7 +458,7 @@ static bool admit(
 	const struct join_rows *rows = &h->join.rows;
 	const bool has_rows = has_rows_of(&h->join, call->index);
 	if (h->publications.owner == call->index ||
-		(has_rows && h->join.lanes[rows->items[rows->n - 1].lane] != statement))
+		(has_rows && h->join.buckets[rows->items[rows->n - 1].bucket] != statement))
 		return false;
 	if (!has_rows && rows->size > JOIN_MOST_BYTES / 2)
 		join_buffer_send(h, call->index);
@@ -484,10 +486,10 @@ bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, st
 	if (h->queue.failure.is_set || (buffer->rows.n == 0 && h->use.last_user == call->index))
 		return false;
 	if (buffer->rows.n == 0)
-		buffer->n_lanes = 0;
-	row.lane = (uint32_t)lane_of(buffer, statement);
-	buffer->lanes[row.lane] = statement;
-	buffer->n_lanes += row.lane == buffer->n_lanes;
+		buffer->n_buckets = 0;
+	row.bucket = (uint32_t)bucket_of(buffer, statement);
+	buffer->buckets[row.bucket] = statement;
+	buffer->n_buckets += row.bucket == buffer->n_buckets;
 	note_use(statement, buffer->now_ms);
 	return join_rows_add(&buffer->rows, row);
 }
@@ -515,8 +517,9 @@ bool join_buffer_has_all(const struct inboxd_call *call)
 		h->join.is_on = h->calls.n > 1;
 		return false;
 	}
-	ask_now(h, buffer->lanes[0]); /* If there are several lanes, all are known to be plain. */
-	return is_known_plain(h, buffer->lanes[0]);
+	ask_now(h,
+		buffer->buckets[0]); /* If there are several buckets, all are known to be plain. */
+	return is_known_plain(h, buffer->buckets[0]);
 }
 
 bool host_has_waiting(const struct host *h)

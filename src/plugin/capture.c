@@ -59,7 +59,7 @@ static void log_line(struct capture_memory *m, struct bytes line, capture_log_fn
 			"out");
 }
 
-/* A plugin may print parts of a message, whose control characters a terminal would obey. */
+/* A plugin may print parts of a message, whose control characters a terminal would interpret. */
 static void pass_on(int fd, struct bytes text)
 {
 	AUTO(buf) struct buf visible = {0};

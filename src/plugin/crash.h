@@ -39,8 +39,8 @@ void crash_expect_exit(void);
 void crash_note_failure(const struct err *why, enum rc rc);
 void crash_forget_failure(void);
 
-/* Tells a process to record its stack, and to kill itself and its group.  Returns false if the
- * process would not do that at once, because a handler has blocked or reset the signal. */
+/* Tells a process to record its stack, and to kill itself and its process group.  Returns false if
+ * the process would not do that at once, because a handler has blocked or reset the signal. */
 bool crash_interrupt(pid_t pid);
 
 void crash_describe(struct crash_report *r);

@@ -13,7 +13,8 @@
 
 enum { IDLE_AFTER_MS = 10000 }; /* So long after its last work, a consumer is idle. */
 
-struct schedule {
+/* Holds what the choice of the next task remembers. */
+struct tasks {
 	const struct config_consumer *config;
 	struct dispatch dispatch;
 	uint64_t retry_at_ms;     /* Says when a worker should next look for a due retry. */
@@ -22,7 +23,7 @@ struct schedule {
 	bool is_behind;         /* Retries were due at the last summary, or were taken since. */
 	uint64_t look_at_ms;    /* Unless a summary comes first, retry_at_ms is this; 0: no time. */
 	uint64_t last_batch_us; /* Holds the duration of the last batch. */
-	struct crash *crashes;  /* The schedule owns crashes until the database counts them. */
+	struct crash *crashes;  /* They are owned until the database has counted them. */
 	bool has_older_retry;   /* A due parked message is older than all deliveries. */
 	/* Messages that were parked under other rules are read again at readmit_at_ms, unless 0. */
 	uint64_t readmit_at_ms;
@@ -37,7 +38,7 @@ struct schedule {
 	uint64_t expected_until_ms;   /* Until then, retries wait for further deliveries. */
 };
 
-struct schedule_facts {
+struct task_facts {
 	uint64_t now_ms, exact_us; /* Both times are copied from struct limit_facts. */
 	const struct window *window;
 	struct limit limit;
@@ -60,44 +61,44 @@ struct assignment {
 	bool runs_handler;      /* The task counts against `rate`. */
 };
 
-void schedule_init(struct schedule *s, const struct config_consumer *config);
-void schedule_done(struct schedule *s);
+void tasks_init(struct tasks *s, const struct config_consumer *config);
+void tasks_done(struct tasks *s);
 /* Chooses the task of a free worker.  The caller must give that task to the worker. */
-struct assignment schedule_next(struct schedule *s, const struct schedule_facts *f);
+struct assignment tasks_next(struct tasks *s, const struct task_facts *f);
 /* Returns when a free worker may get a task without an event. */
-uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms);
+uint64_t tasks_next_ms(const struct tasks *s, uint64_t now_ms);
 /* Says whether a worker would begin now rather than wait for more deliveries.  One must be
  * ready. */
-bool schedule_is_due(const struct schedule *s, const struct schedule_facts *f);
+bool tasks_is_due(const struct tasks *s, const struct task_facts *f);
 /* Says whether a drain must still park a message that the queue would soon drop. */
-bool schedule_must_park_in_drain(const struct schedule_facts *f);
+bool tasks_must_park_in_drain(const struct task_facts *f);
 /* Notes that a worker has sent outcomes or has died.  The worker must still have its task. */
-void schedule_end_batch(
-	struct schedule *s, const struct worker_process *p, bool has_conflict, uint64_t now_us);
+void tasks_end_batch(
+	struct tasks *s, const struct worker_process *p, bool has_conflict, uint64_t now_us);
 
 /* ---- retry_tasks.c --------------------------------------------------------------------------- */
 
 /* Says whether the free worker should look for a parked message that is due. */
-bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f);
+bool tasks_may_retry(const struct tasks *s, const struct task_facts *f);
 /* Returns how many parked messages the free worker may take. */
-uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_facts *f);
+uint32_t tasks_retry_limit(const struct tasks *s, const struct task_facts *f);
 /* Notes that a retry is due after in_ms.  UINT64_MAX changes nothing. */
-void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms);
-void schedule_note_summary(struct schedule *s, const struct summary *summary, uint64_t now_ms);
+void tasks_retry_in(struct tasks *s, uint64_t in_ms, uint64_t now_ms);
+void tasks_note_summary(struct tasks *s, const struct summary *summary, uint64_t now_ms);
 /* Notes the end of a batch or a retry.  The worker must still have its task. */
-void schedule_note_duration(struct schedule *s, const struct worker_process *p, uint64_t now_ms);
+void tasks_note_duration(struct tasks *s, const struct worker_process *p, uint64_t now_ms);
 /* Notes that a delivery was parked to let others pass, so these go before retries for a moment. */
-void schedule_note_set_back(struct schedule *s, uint64_t now_ms);
+void tasks_note_set_back(struct tasks *s, uint64_t now_ms);
 /* Notes that a worker has taken n due messages. */
-void schedule_note_taken(struct schedule *s, uint32_t n, uint64_t now_ms);
+void tasks_note_taken(struct tasks *s, uint32_t n, uint64_t now_ms);
 /* Notes the answer to TASK_RETRY, TASK_CRASH or TASK_SUMMARY, before workers_end_task. */
-void schedule_note_answer(struct schedule *s, struct worker_process *p, enum outcome v,
+void tasks_note_answer(struct tasks *s, struct worker_process *p, enum outcome v,
 	uint64_t due_in_ms, uint64_t now_ms);
 /* Notes that the call of a retry has ended. */
-void schedule_note_retry_call(
-	struct schedule *s, struct retry_ref retry, enum outcome v, uint64_t now_ms);
+void tasks_note_retry_call(
+	struct tasks *s, struct retry_ref retry, enum outcome v, uint64_t now_ms);
 /* Notes a crash if the dead worker had taken a retry.  The worker must still have its task. */
-void schedule_note_death(struct schedule *s, const struct worker_process *p, bool timed_out,
+void tasks_note_death(struct tasks *s, const struct worker_process *p, bool timed_out,
 	const char *detail, uint64_t now_ms);
 
 /* ---- worker_death.c -------------------------------------------------------------------------- */

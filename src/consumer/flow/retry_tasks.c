@@ -19,7 +19,7 @@ static const char session_lost[] = "the session was lost while the handler ran";
 
 /* A small group's message may stand behind a backlog in the queue.  And a message that has used up
  * its time, or waited long for a lock, must not run again before those that have waited for it. */
-void schedule_note_duration(struct schedule *s, const struct worker_process *p, uint64_t now_ms)
+void tasks_note_duration(struct tasks *s, const struct worker_process *p, uint64_t now_ms)
 {
 	const uint64_t took_ms = now_ms + 1 - MIN(p->since_us / 1000, now_ms);
 	if (s->parks_all ? p->task == TASK_RETRY
@@ -28,19 +28,19 @@ void schedule_note_duration(struct schedule *s, const struct worker_process *p, 
 			MAX(s->deliveries_until_ms, now_ms + DELIVERY_TIMES * took_ms);
 }
 
-void schedule_note_set_back(struct schedule *s, uint64_t now_ms)
+void tasks_note_set_back(struct tasks *s, uint64_t now_ms)
 {
 	s->deliveries_until_ms = MAX(s->deliveries_until_ms, now_ms + BUSY_RETRY_MS);
 }
 
-static bool expects_deliveries(const struct schedule *s, const struct schedule_facts *f)
+static bool expects_deliveries(const struct tasks *s, const struct task_facts *f)
 {
 	return f->limit.deliveries == ALLOW_ALL && !s->has_older_retry &&
 		(f->now_ms < s->expected_until_ms ||
 			(f->n_queued != STATS_UNKNOWN && f->n_queued != 0));
 }
 
-bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f)
+bool tasks_may_retry(const struct tasks *s, const struct task_facts *f)
 {
 	const struct delivery *ready = f->window->ready;
 	/* One worker at a time looks for a retry, and its answer says whether there are more. */
@@ -75,7 +75,7 @@ static bool has_only_singles(const struct config_consumer *c)
 	return true;
 }
 
-uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_facts *f)
+uint32_t tasks_retry_limit(const struct tasks *s, const struct task_facts *f)
 {
 	const struct dispatch_facts facts = {.now_us = f->exact_us,
 		.batching = f->wish.batching,
@@ -90,7 +90,7 @@ uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_fa
 	return MIN(f->limit.room, size);
 }
 
-void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms)
+void tasks_retry_in(struct tasks *s, uint64_t in_ms, uint64_t now_ms)
 {
 	if (in_ms != UINT64_MAX)
 		s->retry_at_ms = earlier(s->retry_at_ms, now_ms + in_ms);
@@ -98,16 +98,16 @@ void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms)
 
 /* More retries may be due.  But a single one mostly has no followers, and ends soon with a summary
  * that shows it. */
-void schedule_note_taken(struct schedule *s, uint32_t n, uint64_t now_ms)
+void tasks_note_taken(struct tasks *s, uint32_t n, uint64_t now_ms)
 {
 	if (n > 1 || s->is_behind)
-		schedule_retry_in(s, 0, now_ms);
+		tasks_retry_in(s, 0, now_ms);
 	else
 		s->look_at_ms = now_ms + SINGLE_RETRY_MS;
 	s->is_behind = true;
 }
 
-void schedule_note_summary(struct schedule *s, const struct summary *summary, uint64_t now_ms)
+void tasks_note_summary(struct tasks *s, const struct summary *summary, uint64_t now_ms)
 {
 	const uint8_t flags = summary->flags;
 	if (s->idle_at_ms == 0 || summary->parked != 0 || summary->next_due_ms != UINT64_MAX ||
@@ -126,8 +126,8 @@ void schedule_note_summary(struct schedule *s, const struct summary *summary, ui
 	}
 }
 
-static void add_crash(struct schedule *s, struct retry_ref retry, bool timed_out,
-	const char *detail, struct bytes report)
+static void add_crash(struct tasks *s, struct retry_ref retry, bool timed_out, const char *detail,
+	struct bytes report)
 {
 	struct crash *crash = xcalloc(1, sizeof *crash + report.size);
 	*crash = (struct crash){.retry = retry, .timed_out = timed_out, .report_size = report.size};
@@ -137,7 +137,7 @@ static void add_crash(struct schedule *s, struct retry_ref retry, bool timed_out
 	LL_PREPEND(s->crashes, crash);
 }
 
-void schedule_note_answer(struct schedule *s, struct worker_process *p, enum outcome v,
+void tasks_note_answer(struct tasks *s, struct worker_process *p, enum outcome v,
 	uint64_t due_in_ms, uint64_t now_ms)
 {
 	if (v == OUTCOME_CRASHED)
@@ -159,34 +159,33 @@ void schedule_note_answer(struct schedule *s, struct worker_process *p, enum out
 		due_in_ms = due_in_ms != 0 ? due_in_ms : s->futile_ms;
 	} else if (p->task == TASK_RETRY) {
 		s->futile_ms = 0;
-		schedule_note_duration(s, p, now_ms);
+		tasks_note_duration(s, p, now_ms);
 	} else if (p->task == TASK_CRASH) {
 		LL_DELETE(s->crashes, p->crash);
 		free(p->crash);
 		p->crash = NULL;
 		due_in_ms = 0;
 	}
-	schedule_retry_in(s, due_in_ms, now_ms);
+	tasks_retry_in(s, due_in_ms, now_ms);
 }
 
 /* The end of a retry may have made other parked messages due, or the same message again. */
-void schedule_note_retry_call(
-	struct schedule *s, struct retry_ref retry, enum outcome v, uint64_t now_ms)
+void tasks_note_retry_call(struct tasks *s, struct retry_ref retry, enum outcome v, uint64_t now_ms)
 {
 	if (v == OUTCOME_CRASHED)
 		add_crash(s, retry, false, session_lost, bytes_of(NULL, 0));
-	schedule_retry_in(s, 0, now_ms);
+	tasks_retry_in(s, 0, now_ms);
 }
 
 /* With calls in flight nobody knows which message is to blame.  The rows of such retries show an
  * attempt without an answer, as after the end of a daemon. */
-void schedule_note_death(struct schedule *s, const struct worker_process *p, bool timed_out,
+void tasks_note_death(struct tasks *s, const struct worker_process *p, bool timed_out,
 	const char *detail, uint64_t now_ms)
 {
 	if (p->task == TASK_RETRY)
-		schedule_note_duration(s, p, now_ms);
+		tasks_note_duration(s, p, now_ms);
 	if (p->task == TASK_RETRY && p->retry.parked_id != 0 && p->calls.n == 0)
 		add_crash(s, p->retry, timed_out, detail, buf_bytes(&p->report));
 	else if (p->task == TASK_RETRY)
-		schedule_retry_in(s, 0, now_ms);
+		tasks_retry_in(s, 0, now_ms);
 }

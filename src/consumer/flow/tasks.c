@@ -14,9 +14,9 @@ enum {
 
 static const struct assignment nothing = {.task = TASK_NONE};
 
-void schedule_init(struct schedule *s, const struct config_consumer *config)
+void tasks_init(struct tasks *s, const struct config_consumer *config)
 {
-	*s = (struct schedule){
+	*s = (struct tasks){
 		.config = config,
 		.parks_all = config_parks_all(config),
 		.dispatch = {.batch_max = config->defaults.batch_max,
@@ -25,7 +25,7 @@ void schedule_init(struct schedule *s, const struct config_consumer *config)
 	};
 }
 
-void schedule_done(struct schedule *s)
+void tasks_done(struct tasks *s)
 {
 	for (struct crash *next; s->crashes != NULL; s->crashes = next) {
 		next = s->crashes->next;
@@ -36,8 +36,7 @@ void schedule_done(struct schedule *s)
 /* ---- deliveries ------------------------------------------------------------------------------ */
 
 /* With one worker the queue's order is kept: an older message that waits to run again is first. */
-static bool may_run(
-	const struct schedule *s, const struct schedule_facts *f, const struct delivery *d)
+static bool may_run(const struct tasks *s, const struct task_facts *f, const struct delivery *d)
 {
 	if (s->parks_all)
 		return f->limit.deliveries >= ALLOW_WAITING;
@@ -55,14 +54,14 @@ static bool is_urgent(const struct delivery *d)
 }
 
 /* A large message is the youngest delivery.  In a stream it becomes ready only in its turn. */
-static bool is_large_next(const struct schedule_facts *f)
+static bool is_large_next(const struct task_facts *f)
 {
 	const struct delivery *ready = f->window->ready;
 	return f->is_large_held && ready != NULL && ready->prev->is_large &&
 		f->limit.deliveries >= ALLOW_LARGE;
 }
 
-static struct delivery *next_delivery(const struct schedule *s, const struct schedule_facts *f)
+static struct delivery *next_delivery(const struct tasks *s, const struct task_facts *f)
 {
 	struct delivery *d = f->window->ready;
 	if (is_large_next(f))
@@ -76,7 +75,7 @@ static struct delivery *next_delivery(const struct schedule *s, const struct sch
 
 /* Describes a batch that would begin with the delivery d. */
 static struct dispatch_facts dispatch_facts_of(
-	const struct schedule *s, const struct schedule_facts *f, const struct delivery *d)
+	const struct tasks *s, const struct task_facts *f, const struct delivery *d)
 {
 	const struct window *w = f->window;
 	return (struct dispatch_facts){
@@ -94,7 +93,7 @@ static struct dispatch_facts dispatch_facts_of(
 	};
 }
 
-static struct assignment assign_delivery(struct schedule *s, const struct schedule_facts *f)
+static struct assignment assign_delivery(struct tasks *s, const struct task_facts *f)
 {
 	struct delivery *d = next_delivery(s, f);
 	if (d == NULL)
@@ -129,7 +128,7 @@ static struct assignment assign_delivery(struct schedule *s, const struct schedu
 	return a;
 }
 
-bool schedule_is_due(const struct schedule *s, const struct schedule_facts *f)
+bool tasks_is_due(const struct tasks *s, const struct task_facts *f)
 {
 	const struct dispatch_facts facts = dispatch_facts_of(s, f, f->window->ready);
 	return facts.n_free != 0 && !dispatch_is_worth_waiting(&s->dispatch, &facts);
@@ -137,7 +136,7 @@ bool schedule_is_due(const struct schedule *s, const struct schedule_facts *f)
 
 /* The end of a drain costs each held message one more delivery, so messages near the queue's
  * delivery limit are parked first. */
-bool schedule_must_park_in_drain(const struct schedule_facts *f)
+bool tasks_must_park_in_drain(const struct task_facts *f)
 {
 	const struct delivery *d = f->window->ready;
 	return d != NULL && (d->flags & ITEM_NEAR_LIMIT) != 0 && d->tag < f->drain_tag &&
@@ -146,22 +145,22 @@ bool schedule_must_park_in_drain(const struct schedule_facts *f)
 
 /* ---- the choice of a task -------------------------------------------------------------------- */
 
-static struct assignment assign_retry(struct schedule *s, const struct schedule_facts *f)
+static struct assignment assign_retry(struct tasks *s, const struct task_facts *f)
 {
 	if (s->look_at_ms != 0 && f->now_ms >= s->look_at_ms) {
-		schedule_retry_in(s, 0, f->now_ms);
+		tasks_retry_in(s, 0, f->now_ms);
 		s->look_at_ms = 0;
 	}
-	if (!schedule_may_retry(s, f))
+	if (!tasks_may_retry(s, f))
 		return nothing;
 	/* retry_at_ms is reset now, as other workers may report retries before the answer comes. */
 	s->retry_at_ms = UINT64_MAX;
 	return (struct assignment){
-		.task = TASK_RETRY, .limit = schedule_retry_limit(s, f), .runs_handler = true};
+		.task = TASK_RETRY, .limit = tasks_retry_limit(s, f), .runs_handler = true};
 }
 
 /* Deliveries and retries take turns, so that neither can starve the other. */
-static struct assignment assign_in_turn(struct schedule *s, const struct schedule_facts *f)
+static struct assignment assign_in_turn(struct tasks *s, const struct task_facts *f)
 {
 	s->was_retry |= f->now_ms < s->deliveries_until_ms;
 	struct assignment a = s->was_retry ? assign_delivery(s, f) : assign_retry(s, f);
@@ -174,7 +173,7 @@ static struct assignment assign_in_turn(struct schedule *s, const struct schedul
 	return a;
 }
 
-static uint64_t summary_every_ms(const struct schedule *s)
+static uint64_t summary_every_ms(const struct tasks *s)
 {
 	return s->idle_at_ms != 0 && s->last_summary_ms >= s->idle_at_ms ? SUMMARY_IDLE_MS
 									 : SUMMARY_EVERY_MS;
@@ -182,7 +181,7 @@ static uint64_t summary_every_ms(const struct schedule *s)
 
 /* Usually one worker asks for the summary.  After long tasks each free worker asks, so that no
  * worker begins new work long after a pause. */
-static bool needs_summary(const struct schedule *s, const struct schedule_facts *f)
+static bool needs_summary(const struct tasks *s, const struct task_facts *f)
 {
 	uint64_t age_ms = f->now_ms - s->last_summary_ms;
 	bool must_readmit = s->readmit_at_ms != 0 && f->now_ms >= s->readmit_at_ms;
@@ -190,14 +189,14 @@ static bool needs_summary(const struct schedule *s, const struct schedule_facts 
 		(age_ms >= SUMMARY_STALE_MS || f->workers.summarizing == 0);
 }
 
-struct assignment schedule_next(struct schedule *s, const struct schedule_facts *f)
+struct assignment tasks_next(struct tasks *s, const struct task_facts *f)
 {
 	if (needs_summary(s, f))
 		return (struct assignment){.task = TASK_SUMMARY};
 	if (is_large_next(f))
 		return assign_delivery(s, f);
 	if (f->is_draining)
-		return schedule_must_park_in_drain(f) ? assign_delivery(s, f) : nothing;
+		return tasks_must_park_in_drain(f) ? assign_delivery(s, f) : nothing;
 	for (struct crash *crash = s->crashes; crash != NULL; crash = crash->next)
 		if (crash->count_at_ms <= f->now_ms)
 			return (struct assignment){.task = TASK_CRASH, .crash = crash};
@@ -206,7 +205,7 @@ struct assignment schedule_next(struct schedule *s, const struct schedule_facts 
 	return assign_in_turn(s, f);
 }
 
-uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms)
+uint64_t tasks_next_ms(const struct tasks *s, uint64_t now_ms)
 {
 	uint64_t next = if_future(now_ms, s->retry_at_ms);
 	next = earlier(next, if_future(now_ms, s->last_summary_ms + summary_every_ms(s)));
@@ -216,8 +215,8 @@ uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms)
 	return earlier(next, if_future(now_ms, dispatch_next_ms(&s->dispatch)));
 }
 
-void schedule_end_batch(
-	struct schedule *s, const struct worker_process *p, bool has_conflict, uint64_t now_us)
+void tasks_end_batch(
+	struct tasks *s, const struct worker_process *p, bool has_conflict, uint64_t now_us)
 {
 	const struct dispatch_batch batch = {
 		.batching = p->wish.batching,
@@ -228,7 +227,7 @@ void schedule_end_batch(
 	};
 	if (p->task != TASK_BATCH)
 		return;
-	schedule_note_duration(s, p, now_us / 1000);
+	tasks_note_duration(s, p, now_us / 1000);
 	if (!s->parks_all || batch.n >= dispatch_largest_batch(1))
 		s->expected_until_ms = MIN(s->deliveries_until_ms, now_us / 1000 + EXPECTED_MS);
 	dispatch_ended(&s->dispatch, &batch);

@@ -70,8 +70,8 @@ struct limit limit_of_backpressure(const struct backpressure *h, const struct li
 	l.holds_retries = l.deliveries != ALLOW_ALL || f->now_ms < h->retries_until_ms;
 	/* After deliveries were given back, the consumer takes one at a time until work is done. So
 	 * a long outage does not cost every message further deliveries. */
-	l.is_trial = h->has_given_back;
-	if (l.is_trial)
+	l.is_tentative = h->has_given_back;
+	if (l.is_tentative)
 		l.prefetch = is_waiting ? 0 : 1;
 	l.until_ms = end_of_wait_ms(h, f->now_ms);
 	if (f->is_open && l.until_ms != UINT64_MAX)

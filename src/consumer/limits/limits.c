@@ -53,7 +53,7 @@ static struct limit limit_of_breaker(const struct limits *t, const struct limit_
 		l.deliveries = may_try ? ALLOW_ALL : ALLOW_NEAR_LIMIT;
 		if (!t->config->stream)
 			l.prefetch = may_try && f->n_to_do == 0 ? 1 : 0;
-		l.is_trial = l.holds_widening = true;
+		l.is_tentative = l.holds_widening = true;
 	}
 	l.until_ms = if_future(f->now_ms, breaker_next_ms(&t->breaker));
 	if (f->is_open)
@@ -123,7 +123,7 @@ struct limit limits_strictest(const struct limits *t, const struct limit_facts *
 		l.cap = MIN(l.cap, x->cap);
 		l.is_all_or_none |= x->is_all_or_none;
 		l.holds_widening |= x->holds_widening;
-		l.is_trial |= x->is_trial;
+		l.is_tentative |= x->is_tentative;
 		l.until_ms = earlier(l.until_ms, x->until_ms);
 		if (l.reason.text == NULL)
 			l.reason = x->reason;
@@ -198,7 +198,8 @@ void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_
 	} else if (!outcome_traits[v].is_failure) {
 		t->breaker.parked += outcome_traits[v].adds_parked;
 		if (tag == 0 ||
-			!config_has_groups(t->config)) /* Only parked messages are trials then. */
+			!config_has_groups(
+				t->config)) /* Then only parked messages test the breaker. */
 			breaker_undecided(&t->breaker);
 		if (v == OUTCOME_QUEUED)
 			stats_add(t->slot, STATS_group_waiting, 1);

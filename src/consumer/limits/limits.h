@@ -39,7 +39,7 @@ struct limit {
 	uint16_t cap;        /* Lowers the prefetch further, but only where that is safe. */
 	bool is_all_or_none; /* Any prefetch other than 0 is raised to the configured one. */
 	bool holds_widening; /* The consumer must not raise its prefetch while it has deliveries. */
-	bool is_trial;     /* The consumer asks for a message only to see whether work succeeds. */
+	bool is_tentative; /* The consumer asks for a message only to see whether work succeeds. */
 	uint64_t until_ms; /* Says when the limit may change without an event. */
 	struct limit_reason {
 		enum consumer_state state;
@@ -225,7 +225,7 @@ enum pause_action limits_update(struct limits *t, const struct limit_facts *f, b
 /* Lets an open breaker try a delivery and its retries at once. */
 void limits_try_now(struct limits *t);
 
-/* Notes that a worker has got deliveries, which may be the trial of an open breaker. */
+/* Notes that a worker has got deliveries, which may test an open breaker. */
 void limits_note_delivery_task(struct limits *t);
 struct limit limits_strictest(const struct limits *t, const struct limit_facts *f);
 

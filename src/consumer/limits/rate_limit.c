@@ -3,16 +3,16 @@
  * except for a moment, so that a high rate still has batches. */
 #include "consumer/limits/limits.h"
 
-enum { NS_PER_MS = 1000000, GROUP_MS = 20 };
+enum { NS_PER_MS = 1000000, BURST_MS = 20 };
 
 void rate_limit_init(struct rate_limit *p, struct config_rate rate)
 {
 	*p = (struct rate_limit){0};
 	if (rate.messages == 0)
 		return;
-	const uint64_t group = (uint64_t)rate.messages * GROUP_MS / rate.per_ms;
+	const uint64_t burst = (uint64_t)rate.messages * BURST_MS / rate.per_ms;
 	p->interval_ns = ((uint64_t)rate.per_ms * NS_PER_MS + rate.messages - 1) / rate.messages;
-	p->saved_ns = group > 1 ? (group - 1) * p->interval_ns : 0;
+	p->saved_ns = burst > 1 ? (burst - 1) * p->interval_ns : 0;
 }
 
 static uint64_t earliest_ns(const struct rate_limit *p, uint64_t now_ns)

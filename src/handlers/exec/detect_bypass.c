@@ -86,7 +86,7 @@ static enum leads by_copy(const struct bypass *b, int fd, const char *own)
 		: LEADS_ELSEWHERE;
 }
 
-/* `remote` is an address of /proc/net/tcp: groups of eight hex digits, a colon and the port. */
+/* `remote` is an address of /proc/net/tcp: words of eight hex digits, a colon and the port. */
 static enum leads by_text(const struct bypass *b, const char *remote)
 {
 	struct in6_addr address = mapped(0);

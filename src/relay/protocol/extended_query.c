@@ -100,7 +100,7 @@ bool extended_query_parse(struct relay_client *c, struct bytes body)
 			c, "42P05", "prepared statement \"%s\" already exists", known->wire);
 	if (encoding != NULL)
 		return statement_refuse_encoding(c, encoding);
-	if (v.is_ours ? !answer(c, "1") : !scheduler_admit(c, NULL, NULL))
+	if (v.is_ours ? !answer(c, "1") : !turns_admit(c, NULL, NULL))
 		return false;
 
 	struct name *statement = names_put(&c->statements, name, &v);
@@ -111,7 +111,7 @@ bool extended_query_parse(struct relay_client *c, struct bytes body)
 		return true;
 	effects_of_statement(&statement->effects, text, statement_is_standard(c));
 	if (v.is_query)
-		scheduler_note_snapshot(c);
+		turns_note_snapshot(c);
 	statement->number = ++c->n_parses;
 	if (name.size == 0) {
 		r->unnamed_owner = c;
@@ -148,7 +148,7 @@ bool extended_query_bind(struct relay_client *c, struct bytes body)
 	AUTO(effects) struct effects all = {0};
 	const struct effects *own = statement != NULL ? &statement->effects : &no_effects;
 	statement_resolve(c, v, own, bytes_of(in.p, reader_left(&in)), &all);
-	if (!v->is_ours && !scheduler_admit(c, &all, statement_cursor(c, v)))
+	if (!v->is_ours && !turns_admit(c, &all, statement_cursor(c, v)))
 		return false;
 	/* In a Parse message the text follows the name. */
 	if (statement != NULL && statement->parse.size != 0) {
@@ -180,7 +180,7 @@ bool extended_query_describe(struct relay_client *c, struct bytes body)
 		return answer(c, kind == 'S' ? "tn" : "n");
 	if (is_refused(c, kind, known, name))
 		return refuse(c, kind, known, name);
-	if (!scheduler_admit(c, NULL, NULL))
+	if (!turns_admit(c, NULL, NULL))
 		return false;
 	if (kind == 'S' && name.size == 0)
 		own_unnamed(c, known);
@@ -226,7 +226,7 @@ bool extended_query_execute(struct relay_client *c, struct bytes body)
 		return server_has_answered(c->relay) && statement_answer(c, &v);
 	const struct effects *own = portal != NULL ? &portal->effects : &no_effects;
 	const struct effects *all = v.kind == SQL_VERB_PREPARE ? &no_effects : own;
-	if (!scheduler_admit(c, all, v.uses_cursor ? statement_cursor(c, &v) : portal))
+	if (!turns_admit(c, all, v.uses_cursor ? statement_cursor(c, &v) : portal))
 		return false;
 	statement_note(c, &v, own, all);
 	if (c->relay->report.state == RELAY_RUNS)
@@ -239,7 +239,7 @@ bool extended_query_function_call(struct relay_client *c, struct bytes body)
 {
 	static const struct effects writes = {.flags = EFFECT_WRITES};
 	bool is_barred = transaction_bars(c, &unknown);
-	if (!server_has_answered(c->relay) || (!is_barred && !scheduler_admit(c, &writes, NULL)))
+	if (!server_has_answered(c->relay) || (!is_barred && !turns_admit(c, &writes, NULL)))
 		return false;
 	c->relay->turn = c;
 	c->task = TASK_END;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Speaks the simple query protocol: splits a Query, and forwards its statements in groups. */
+/* Speaks the simple query protocol: splits a Query, and forwards its statements in portions. */
 #include "relay/protocol/protocol.h"
 #include "base/fd.h"
 
@@ -24,7 +24,7 @@ static bool forward_statements(
 		struct bytes text = bytes_of(c->query.data + s->begin, s->end - s->begin);
 		effects_of_statement(&own, text, cursor->is_standard);
 		statement_resolve(c, &v, &own, bytes_of(NULL, 0), &all);
-		if (end == begin && !scheduler_admit(c, &all, statement_cursor(c, &v)))
+		if (end == begin && !turns_admit(c, &all, statement_cursor(c, &v)))
 			return false;
 		if (end != begin && !may_follow(c, &all))
 			break;
@@ -57,7 +57,7 @@ static bool forward_statements(
 static bool unlock_nothing(struct relay_client *c, struct bytes text, size_t end)
 {
 	static const char same_answer[] = "SELECT pg_catalog.pg_sleep(0) AS pg_advisory_unlock_all";
-	if (!scheduler_admit(c, NULL, NULL))
+	if (!turns_admit(c, NULL, NULL))
 		return false;
 	call_trace(c->relay, text, bytes_str(NULL));
 	c->query_at = end;

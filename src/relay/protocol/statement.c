@@ -119,9 +119,9 @@ void statement_note(struct relay_client *c, const struct verb *v, const struct e
 	struct bytes name = bytes_str(v->name);
 	c->is_checked = false;
 	c->may_copy |= v->kind == SQL_VERB_COPY;
-	scheduler_note(c, all, v->is_query);
+	turns_note(c, all, v->is_query);
 	if (v->kind == SQL_VERB_PREPARE || v->kind == SQL_VERB_DISCARD)
-		scheduler_note_snapshot(c);
+		turns_note_snapshot(c);
 	if (v->is_declaration)
 		inspect_note_declaration(c->relay);
 	if (v->kind != SQL_VERB_PREPARE || name.size == 0)

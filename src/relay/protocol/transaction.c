@@ -72,7 +72,7 @@ bool transaction_commit(struct relay_client *c)
 	struct relay *r = c->relay;
 	bool needs_check = transaction_needs_check(c);
 	if ((needs_check || (c->transaction.has_levels && r->last_user != c)) &&
-		!scheduler_admit(c, NULL, NULL))
+		!turns_admit(c, NULL, NULL))
 		return false;
 	if (needs_check)
 		transaction_check(c);
@@ -236,9 +236,9 @@ static bool run_discard_temp(struct relay_client *c, const struct verb *v)
 	static const struct effects drops = {.flags = EFFECT_WRITES | EFFECT_CREATES};
 	if (!c->temporary.is_used)
 		return answer_done(c, v->tag);
-	if (!scheduler_admit(c, &drops, NULL))
+	if (!turns_admit(c, &drops, NULL))
 		return false;
-	scheduler_note(c, &drops, true);
+	turns_note(c, &drops, true);
 	levels_mark(&c->relay->levels, MARK_WROTE);
 	context_drop_temporary(c);
 	(void)inspect_settle(c);
@@ -292,9 +292,9 @@ bool transaction_run(struct relay_client *c, const struct verb *v)
 		v->access == ACCESS_READ_ONLY;
 	if (!inspect_settle(c) ||
 		(needs_top && c->transaction.has_levels && c->relay->last_user != c &&
-			(!scheduler_admit(c, NULL, NULL) || !server_has_answered(c->relay))))
+			(!turns_admit(c, NULL, NULL) || !server_has_answered(c->relay))))
 		return false;
 	if (v->kind == SQL_VERB_DEALLOCATE || v->uses_cursor || v->drops_temporary)
-		scheduler_note_snapshot(c);
+		turns_note_snapshot(c);
 	return run[v->kind](c, v);
 }

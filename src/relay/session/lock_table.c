@@ -28,7 +28,7 @@ void lock_table_note(struct relay_client *c, unsigned effects)
 		c->relay->lock_table.work += HEAVY_WORK - 1;
 }
 
-void lock_table_schedule(struct relay_client *c)
+void lock_table_ask_for_count(struct relay_client *c)
 {
 	struct lock_table *t = &c->relay->lock_table;
 	if (c->transaction.has_levels || t->work < (t->most_work != 0 ? t->most_work : FIRST_WORK))

@@ -331,7 +331,7 @@ void temp_tables_add_switch(struct buf *sql, unsigned shown, unsigned wanted, co
 
 /* An inspection asks the server what the statements of a program have really done. */
 
-/* Schedules the inspections that must follow a statement with these effects. */
+/* Queues the inspections that must follow a statement with these effects. */
 void inspect_expect(struct relay *r, const struct effects *e);
 /* Notes that the statement has failed, and so has left no settings and no tables. */
 void inspect_after_failure(struct relay *r);
@@ -403,12 +403,12 @@ void context_done(struct relay *r);
 /* Lets c use the server, with its context and its savepoints, for a statement with the effects e.
  * `e` is NULL for a message that executes nothing, and `cursor` is NULL unless the statement uses
  * one.  Returns false if the caller must try again later. */
-bool scheduler_admit(struct relay_client *c, const struct effects *e, const struct name *cursor);
+bool turns_admit(struct relay_client *c, const struct effects *e, const struct name *cursor);
 
 /* Notes that the connection has sent something for which PostgreSQL takes a snapshot. */
-void scheduler_note_snapshot(struct relay_client *c);
+void turns_note_snapshot(struct relay_client *c);
 /* Notes that the admitted connection sends its statement.  is_query comes from struct verb. */
-void scheduler_note(struct relay_client *c, const struct effects *e, bool is_query);
+void turns_note(struct relay_client *c, const struct effects *e, bool is_query);
 
 /* ---- deferred.c ------------------------------------------------------------------------------ */
 
@@ -457,7 +457,7 @@ extern const char lock_table_is_full[];
 /* Notes the EFFECT_… flags of a statement, before they are added to those of its transaction. */
 void lock_table_note(struct relay_client *c, unsigned effects);
 /* Makes a count due if the connection begins a transaction after enough work. */
-void lock_table_schedule(struct relay_client *c);
+void lock_table_ask_for_count(struct relay_client *c);
 /* Takes a count, and may fail the message. */
 void lock_table_judge(struct relay *r, const struct lock_counts *now);
 

@@ -172,11 +172,11 @@ static void take_unnamed_portal(struct relay_client *c)
 		names_forget(&last->portals, bytes_str(""));
 }
 
-bool scheduler_admit(struct relay_client *c, const struct effects *e, const struct name *cursor)
+bool turns_admit(struct relay_client *c, const struct effects *e, const struct name *cursor)
 {
 	struct relay *r = c->relay;
 	const struct effects *known = e != NULL ? e : &no_effects;
-	lock_table_schedule(c);
+	lock_table_ask_for_count(c);
 	if (!inspect_settle(c) || !is_last_user_seen(c) || (e != NULL && !has_isolation(c, e)) ||
 		!may_pass_transactions(c) || !may_pass_locks(c, known))
 		return false;
@@ -218,7 +218,7 @@ static void note_sequences(struct relay_client *c, unsigned flags)
 	c->has_sequences = true;
 }
 
-void scheduler_note_snapshot(struct relay_client *c)
+void turns_note_snapshot(struct relay_client *c)
 {
 	if (c->transaction.state != 'T')
 		return;
@@ -226,7 +226,7 @@ void scheduler_note_snapshot(struct relay_client *c)
 	c->transaction.deeds.has_run = true;
 }
 
-void scheduler_note(struct relay_client *c, const struct effects *e, bool is_query)
+void turns_note(struct relay_client *c, const struct effects *e, bool is_query)
 {
 	struct relay *r = c->relay;
 	struct deeds *deeds = &c->transaction.deeds;

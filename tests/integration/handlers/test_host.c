@@ -994,7 +994,7 @@ START_TEST(after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning)
 	prolong_time_after_failure();
 	ck_assert_uint_eq(fail_the_third(), 2);
 	/* A change of the table is no message's fault, and makes the server's answer void. */
-	t.host->join.lanes[0]->joined.asked_ms = UINT64_MAX;
+	t.host->join.buckets[0]->joined.asked_ms = UINT64_MAX;
 	(void)admin("ALTER TABLE t ADD more int");
 	ck_assert_uint_eq(fail_the_third(), 3);
 	ck_assert_str_eq(t.err.sqlstate, "22012");
@@ -1106,7 +1106,7 @@ START_TEST(changes_of_a_table_leave_no_prepared_statements_behind)
 	begin_letters();
 	ck_assert_str_eq(run_letters("i", "i"), "ab");
 	(void)admin("TRUNCATE t");
-	t.host->join.lanes[0]->joined.asked_ms = 0; /* as after a failure */
+	t.host->join.buckets[0]->joined.asked_ms = 0; /* as after a failure */
 	ck_assert_str_eq(run_letters("i", "i"), "ab");
 	ck_assert_int_eq(db_exec(t.db, count_sql, 0, NULL, true, &res, &t.err), RC_OK);
 	ck_assert_int_le(db_result_int(res, 0, 0), 1);

@@ -95,8 +95,8 @@ void rig_begin(struct consumer *consumer, const char *options)
 	ck_assert_int_ge(sd_event_new(&c->event), 0);
 	window_init(&c->window, &config->defaults.fingerprint);
 	limits_init(&c->limits, config, c->slot, rig_now_ms());
-	schedule_init(&c->schedule, config);
-	c->schedule.retry_at_ms = UINT64_MAX;
+	tasks_init(&c->tasks, config);
+	c->tasks.retry_at_ms = UINT64_MAX;
 	large_init(&c->large, &c->incoming.receive, config->broker);
 	connect_workers();
 	connection_init(&c->connection, config, c->slot, c->event);
@@ -119,7 +119,7 @@ void rig_end(void)
 	for (uint32_t i = 0; i < c->workers.n; i++)
 		channel_done(&rig.workers[i]);
 	workers_done(&c->workers);
-	schedule_done(&c->schedule);
+	tasks_done(&c->tasks);
 	window_done(&c->window);
 	receive_done(&c->incoming.receive);
 	(void)sd_event_unref(c->event);

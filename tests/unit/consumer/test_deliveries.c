@@ -95,7 +95,7 @@ START_TEST(a_large_body_passes_to_its_worker_and_the_journal_as_fast_as_the_work
 	rig_begin(&c, "journal: 1h");
 	rig_deliver_large();
 	rig_send_body(RIG_MAX_BYTES);
-	ck_assert(schedule_facts_of(&c, NULL).is_large_held);
+	ck_assert(task_facts_of(&c, NULL).is_large_held);
 	struct worker_process *p = rig_give(0, TASK_PARK, 1);
 	(void)buf_reserve(&p->channel.out, BACKLOG);
 	p->channel.out.size += BACKLOG;
@@ -163,8 +163,8 @@ START_TEST(reading_waits_two_milliseconds_while_no_worker_needs_a_message)
 
 	/* In a burst, a free worker waits for a full batch. */
 	rig_tell(p, rig_outcome(FROM_OUTCOMES, 1, OUTCOME_DONE));
-	c.schedule.dispatch.burst_until_us = UINT64_MAX;
-	c.schedule.dispatch.burst_wait_ms = 4;
+	c.tasks.dispatch.burst_until_us = UINT64_MAX;
+	c.tasks.dispatch.burst_wait_ms = 4;
 	ck_assert_uint_eq(deliveries_next_ms(&c, rig_now_ms()), rig_now_ms() + 2);
 
 	/* The answer to basic.cancel is read at once. */
@@ -352,16 +352,16 @@ START_TEST(a_wait_near_the_timeout_of_the_broker_gives_the_deliveries_back_once_
 }
 END_TEST
 
-START_TEST(the_schedule_learns_how_the_free_worker_runs_messages)
+START_TEST(the_facts_say_how_the_free_worker_runs_messages)
 {
 	rig_begin(&c, "");
 	struct worker_process *p = c.workers.all;
 	p->wish.batching = BATCHING_SERIES;
-	ck_assert_int_eq(schedule_facts_of(&c, p).wish.batching, BATCHING_SERIES);
-	ck_assert_int_eq(schedule_facts_of(&c, NULL).wish.batching, c.workers.all->wish.batching);
-	ck_assert(!schedule_facts_of(&c, p).has_calls);
+	ck_assert_int_eq(task_facts_of(&c, p).wish.batching, BATCHING_SERIES);
+	ck_assert_int_eq(task_facts_of(&c, NULL).wish.batching, c.workers.all->wish.batching);
+	ck_assert(!task_facts_of(&c, p).has_calls);
 	rig_deliver("a");
-	ck_assert(schedule_facts_of(&c, rig_give(0, TASK_CALLS, 1)).has_calls);
+	ck_assert(task_facts_of(&c, rig_give(0, TASK_CALLS, 1)).has_calls);
 	rig_end();
 }
 END_TEST
@@ -390,7 +390,7 @@ static void arrange(unsigned is)
 	c.limits.slow_start.is_at_risk = is & AT_RISK;
 	c.limits.slow_start.is_over = is & STARTED;
 	c.limits.breaker.parked = is & HAS_PARKED ? 1 : 0;
-	c.schedule.retry_at_ms = rig_now_ms() + (is & RETRY_DUE ? 0 : 1);
+	c.tasks.retry_at_ms = rig_now_ms() + (is & RETRY_DUE ? 0 : 1);
 	c.limits.backpressure.room = is & (HELD_BACK | TRIAL) ? 1 : 0;
 	c.limits.backpressure.until_ms = is & HELD_BACK ? rig_now_ms() + 1000 : 0;
 	c.limits.backpressure.has_given_back = c.connection.is_trial = is & TRIAL;
@@ -423,7 +423,7 @@ START_TEST(no_cap_is_chosen_while_no_delivery_is_wanted)
 	rig_begin(&c, "workers: 1");
 	(void)rig_give(0, TASK_RETRY, 0);
 	ck_assert_str_eq(request(), "");
-	ck_assert(c.connection.cap == 0 && c.schedule.dispatch.prefetch == c.config->prefetch);
+	ck_assert(c.connection.cap == 0 && c.tasks.dispatch.prefetch == c.config->prefetch);
 	rig_end();
 }
 END_TEST
@@ -443,7 +443,7 @@ START_TEST(acks_wait_for_the_replacement_of_a_consumer_only_if_that_holds_up_not
 		(void)request();
 		ck_assert_msg(!c.resize.holds_acks, "circumstances %#x", *is);
 	}
-	ck_assert_uint_eq(c.schedule.dispatch.prefetch, 20);
+	ck_assert_uint_eq(c.tasks.dispatch.prefetch, 20);
 	rig_end();
 }
 END_TEST
@@ -508,7 +508,7 @@ UNIT_SUITE("consumer/deliveries", a_delivery_with_an_unexpected_tag_ends_the_con
 	a_stream_begins_at_the_stored_offset_once_that_is_fresh, a_drain_asks_for_nothing,
 	a_pause_keeps_the_deliveries_unless_no_worker_is_ready_for_two_heartbeats,
 	a_wait_near_the_timeout_of_the_broker_gives_the_deliveries_back_once_none_runs,
-	the_schedule_learns_how_the_free_worker_runs_messages,
+	the_facts_say_how_the_free_worker_runs_messages,
 	a_single_worker_first_awaits_the_depth_of_the_queue_unless_it_is_limited_or_has_a_retry,
 	no_cap_is_chosen_while_no_delivery_is_wanted,
 	acks_wait_for_the_replacement_of_a_consumer_only_if_that_holds_up_nothing,

@@ -113,7 +113,7 @@ static void check_counts(enum outcome v)
 	EXPECT(c.limits.pause.awaits_success == !HAS(ACK));
 	EXPECT(c.limits.backpressure.awaits_answer == !HAS(ACK));
 	EXPECT(c.limits.backpressure.room == (v == OUTCOME_DONE ? 2 : 1));
-	EXPECT(c.schedule.has_older_retry == (v == OUTCOME_PARKED_DUE));
+	EXPECT(c.tasks.has_older_retry == (v == OUTCOME_PARKED_DUE));
 }
 
 static void check_each_outcome(enum task task)
@@ -131,7 +131,7 @@ static void check_each_outcome(enum task task)
 		check_delivery(v);
 		check_counts(v);
 		EXPECT(before - rated() == HAS(UNRATED | KNOWN));
-		EXPECT((c.schedule.dispatch.in_turn_until_us != 0) == (is_batch && HAS(IN_TURN)));
+		EXPECT((c.tasks.dispatch.in_turn_until_us != 0) == (is_batch && HAS(IN_TURN)));
 		EXPECT(workers_is_free(p) == is_batch && p->calls.n == 0);
 		rig_end();
 	}
@@ -165,9 +165,9 @@ START_TEST(each_message_of_a_batch_has_its_own_outcome_and_an_unknown_one_settle
 			FROM_OUTCOMES, .outcomes = {4, 700, {.size = 3}, buf_bytes(&entries)}});
 	ck_assert_str_eq(rig_settle(), "ack 1, ack 3");
 	ck_assert_uint_eq(c.window.n_ready, 2);
-	ck_assert_uint_eq(c.schedule.retry_at_ms, rig_now_ms() + 700);
+	ck_assert_uint_eq(c.tasks.retry_at_ms, rig_now_ms() + 700);
 	ck_assert_uint_eq(c.limits.backpressure.room, 2);
-	ck_assert(p->wish.size == 3 && c.schedule.dispatch.in_turn_until_us != 0);
+	ck_assert(p->wish.size == 3 && c.tasks.dispatch.in_turn_until_us != 0);
 	rig_end();
 }
 END_TEST
@@ -364,8 +364,8 @@ START_TEST(a_ready_worker_brings_a_summary_which_holds_until_the_database_answer
 	ck_assert_int_eq(rig_logged("worker_ready"), 1);
 	rig_tell(rig_give(0, TASK_SUMMARY, 0),
 		(struct notice){FROM_SUMMARY, .answer = {OUTCOME_AGAIN, unknown}});
-	ck_assert_uint_eq(c.schedule.last_summary_ms, rig_now_ms());
-	ck_assert_uint_eq(c.schedule.retry_at_ms, rig_now_ms() + 300);
+	ck_assert_uint_eq(c.tasks.last_summary_ms, rig_now_ms());
+	ck_assert_uint_eq(c.tasks.retry_at_ms, rig_now_ms() + 300);
 	ck_assert_uint_eq(stats_get(c.slot, STATS_parked), 4);
 	ck_assert_uint_eq(c.status.late_s, 9);
 	ck_assert_str_eq(c.limits.pause.by_operator, "by ann");
@@ -403,7 +403,7 @@ START_TEST(an_answer_ends_the_task_and_only_a_retry_that_has_run_tests_a_busy_se
 		EXPECT(c.limits.backpressure.awaits_answer == !k->is_answered);
 		EXPECT((stats_get(c.slot, STATS_processed_at_s) != 0) == (v == OUTCOME_DONE));
 		EXPECT(stats_get(c.slot, STATS_parked) == 4);
-		EXPECT(c.schedule.retry_at_ms == rig_now_ms() + 300);
+		EXPECT(c.tasks.retry_at_ms == rig_now_ms() + 300);
 		rig_end();
 	}
 }
@@ -418,7 +418,7 @@ START_TEST(all_taken_messages_count_against_the_rate_and_a_delayed_one_tries_the
 	const uint64_t before = rated();
 	take_retries(second, LANE_RETRY, 3);
 	ck_assert_uint_eq(rated(), before + 2);
-	ck_assert_uint_eq(c.schedule.retry_at_ms, rig_now_ms());
+	ck_assert_uint_eq(c.tasks.retry_at_ms, rig_now_ms());
 	ck_assert(!c.limits.breaker.is_trying);
 	take_retries(first, LANE_AWAITED, 1);
 	ck_assert(c.limits.breaker.is_trying && c.limits.rate_limit.last == second);
@@ -441,7 +441,7 @@ START_TEST(the_call_of_a_retry_is_in_flight_until_its_outcome)
 		rig_tell(p, (struct notice){FROM_RETRY_CALL, .retry_call = {{7, 8}, v}});
 		EXPECT(p->calls.n == 0 && !c.limits.backpressure.awaits_answer);
 		EXPECT((stats_get(c.slot, STATS_processed_at_s) != 0) == (v == OUTCOME_DONE));
-		EXPECT((c.schedule.crashes != NULL) == (v == OUTCOME_CRASHED));
+		EXPECT((c.tasks.crashes != NULL) == (v == OUTCOME_CRASHED));
 		rig_end();
 	}
 }
@@ -461,7 +461,7 @@ START_TEST(pauses_risks_and_refusals_reach_the_limits)
 	refusal.type = FROM_HELD_BACK;
 	rig_tell(p, refusal);
 	ck_assert_uint_eq(c.limits.backpressure.until_ms, rig_now_ms() + 9000);
-	ck_assert(c.schedule.was_retry && p->is_ready);
+	ck_assert(c.tasks.was_retry && p->is_ready);
 	rig_end();
 }
 END_TEST
@@ -573,7 +573,7 @@ START_TEST(the_death_in_a_delayed_message_is_a_crash_and_a_failure)
 	const struct worker_process *p = rig_give(0, TASK_RETRY, 0);
 	take_retries(p, LANE_DELAYED, 1);
 	die(p, -1);
-	ck_assert(c.schedule.crashes != NULL && c.schedule.crashes->retry.parked_id == 7);
+	ck_assert(c.tasks.crashes != NULL && c.tasks.crashes->retry.parked_id == 7);
 	ck_assert_uint_eq(c.limits.breaker.in_row, 1);
 	rig_end();
 }
@@ -589,7 +589,7 @@ START_TEST(only_a_new_resume_lets_an_open_breaker_try_at_once)
 		rig_tell(c.workers.all,
 			(struct notice){FROM_SUMMARY, .answer.summary.resumed_at = i != 0});
 		ck_assert_int_eq(breaker_lets_through(&c.limits.breaker, rig_now_ms()), i != 0);
-		ck_assert_int_eq(schedule_facts_of(&c, NULL).must_wake, i == 1);
+		ck_assert_int_eq(task_facts_of(&c, NULL).must_wake, i == 1);
 		c.limits.wake_since_ms = 0;
 	}
 	rig_run(OUTCOME_DONE);

@@ -102,7 +102,7 @@ START_TEST(each_member_is_the_strictest_of_all_causes)
 				for_ms == rows[i].for_ms && state == rows[i].state,
 			"row %zu", i);
 		ck_assert_int_eq(l.holds_widening, (rows[i].causes & (BREAKER | NEW)) != 0);
-		ck_assert_int_eq(l.is_trial, (rows[i].causes & BREAKER) != 0);
+		ck_assert_int_eq(l.is_tentative, (rows[i].causes & BREAKER) != 0);
 	}
 }
 END_TEST

@@ -37,8 +37,8 @@ static struct config_broker broker;
 static struct config_consumer config;
 static struct window window;
 static struct limits limits;
-static struct schedule s;
-static struct schedule_facts facts;
+static struct tasks s;
+static struct task_facts facts;
 
 /* Adds a delivery: p is plain, n near the delivery limit, k keyless, c crashed, and l large. */
 static void add(char kind)
@@ -84,7 +84,7 @@ static void begin(const char *deliveries, unsigned is)
 		.defaults.batch_max = 10,
 		.batch_bytes = 1000,
 		.batch_time_ms = 100};
-	facts = (struct schedule_facts){
+	facts = (struct task_facts){
 		.now_ms = NOW_MS,
 		.exact_us = NOW_MS * 1000,
 		.window = &window,
@@ -101,14 +101,14 @@ static void begin(const char *deliveries, unsigned is)
 		.drain_tag = is & DRAINED_FIRST ? 1 : 100,
 	};
 	begin_limits(is);
-	schedule_init(&s, &config);
+	tasks_init(&s, &config);
 	facts.wish.size = LIMIT;
 	s.retry_at_ms = is & RETRY_DUE ? NOW_MS : UINT64_MAX;
 	s.was_retry = is & AFTER_RETRY;
 	s.has_older_retry = is & OLDER_RETRY;
 	s.last_summary_ms = NOW_MS - (is & SUMMARY_STALE ? 4000 : is & SUMMARY_DUE ? 2000 : 1999);
 	if (is & (CRASH_DUE | CRASH_LATER)) {
-		schedule_note_death(&s,
+		tasks_note_death(&s,
 			&(struct worker_process){.task = TASK_RETRY,
 				.retry.parked_id = 7,
 				.since_us = facts.exact_us},
@@ -116,10 +116,10 @@ static void begin(const char *deliveries, unsigned is)
 		s.crashes->count_at_ms = is & CRASH_DUE ? NOW_MS : NOW_MS + 1;
 	}
 	if (is & AFTER_TIMEOUT)
-		schedule_note_duration(
+		tasks_note_duration(
 			&s, &(struct worker_process){.since_us = facts.exact_us - 3000000}, NOW_MS);
 	if (is & AFTER_SET_BACK)
-		schedule_note_set_back(&s, NOW_MS);
+		tasks_note_set_back(&s, NOW_MS);
 	window_init(&window, NULL);
 	while (*deliveries != '\0')
 		add(*deliveries++);
@@ -127,7 +127,7 @@ static void begin(const char *deliveries, unsigned is)
 
 static void end(void)
 {
-	schedule_done(&s);
+	tasks_done(&s);
 	window_done(&window);
 }
 
@@ -205,7 +205,7 @@ START_TEST(a_free_worker_gets_the_task_of_the_table)
 {
 	for (size_t i = 0; i < sizeof choices / sizeof choices[0]; i++) {
 		begin(choices[i].deliveries, choices[i].conditions);
-		const struct assignment a = schedule_next(&s, &facts);
+		const struct assignment a = tasks_next(&s, &facts);
 		uint64_t tag = a.first != NULL ? a.first->tag : 0;
 		ck_assert_msg(a.task == choices[i].task && tag == choices[i].tag &&
 				a.limit == choices[i].limit,
@@ -220,9 +220,8 @@ START_TEST(retries_and_deliveries_take_turns)
 {
 	begin("p", 0);
 	for (int i = 0; i < 4; i++) {
-		schedule_retry_in(&s, 0, NOW_MS);
-		ck_assert_int_eq(
-			schedule_next(&s, &facts).task, i % 2 == 0 ? TASK_RETRY : TASK_BATCH);
+		tasks_retry_in(&s, 0, NOW_MS);
+		ck_assert_int_eq(tasks_next(&s, &facts).task, i % 2 == 0 ? TASK_RETRY : TASK_BATCH);
 		ck_assert_uint_eq(s.retry_at_ms, i % 2 == 0 ? UINT64_MAX : NOW_MS);
 	}
 	end();
@@ -232,14 +231,14 @@ END_TEST
 START_TEST(ready_deliveries_are_due_if_a_worker_is_free_and_no_more_are_expected)
 {
 	begin("p", 0);
-	ck_assert(schedule_is_due(&s, &facts));
+	ck_assert(tasks_is_due(&s, &facts));
 	facts.workers.free = 0;
-	ck_assert(!schedule_is_due(&s, &facts));
+	ck_assert(!tasks_is_due(&s, &facts));
 	end();
 	begin("p", BACKLOG);
-	ck_assert(!schedule_is_due(&s, &facts));
+	ck_assert(!tasks_is_due(&s, &facts));
 	facts.may_read = false;
-	ck_assert(schedule_is_due(&s, &facts));
+	ck_assert(tasks_is_due(&s, &facts));
 	end();
 }
 END_TEST
@@ -248,14 +247,14 @@ START_TEST(the_timer_is_for_the_next_summary_retry_or_batch)
 {
 	begin("p", BACKLOG);
 	s.last_summary_ms = NOW_MS;
-	ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS), NOW_MS + 2000);
-	schedule_retry_in(&s, 700, NOW_MS);
-	schedule_retry_in(&s, 900, NOW_MS);
-	schedule_retry_in(&s, UINT64_MAX, NOW_MS);
-	ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS), NOW_MS + 700);
-	ck_assert_int_eq(schedule_next(&s, &facts).task, TASK_NONE);
-	ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS), NOW_MS + 25);
-	ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS + 2000), UINT64_MAX);
+	ck_assert_uint_eq(tasks_next_ms(&s, NOW_MS), NOW_MS + 2000);
+	tasks_retry_in(&s, 700, NOW_MS);
+	tasks_retry_in(&s, 900, NOW_MS);
+	tasks_retry_in(&s, UINT64_MAX, NOW_MS);
+	ck_assert_uint_eq(tasks_next_ms(&s, NOW_MS), NOW_MS + 700);
+	ck_assert_int_eq(tasks_next(&s, &facts).task, TASK_NONE);
+	ck_assert_uint_eq(tasks_next_ms(&s, NOW_MS), NOW_MS + 25);
+	ck_assert_uint_eq(tasks_next_ms(&s, NOW_MS + 2000), UINT64_MAX);
 	end();
 }
 END_TEST
@@ -267,11 +266,11 @@ START_TEST(only_an_idle_consumer_without_parked_messages_or_a_pause_asks_less_of
 		{.next_due_ms = UINT64_MAX, .pause = bytes_str("paused")}};
 	for (size_t i = 0; i < sizeof summaries / sizeof summaries[0]; i++) {
 		begin("", 0);
-		schedule_note_summary(&s, &summaries[i], NOW_MS - IDLE_AFTER_MS);
-		schedule_note_summary(&s, &summaries[i], NOW_MS - 1);
-		ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS), NOW_MS + 1999);
-		schedule_note_summary(&s, &summaries[i], NOW_MS);
-		ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS), NOW_MS + (i == 0 ? 3700 : 2000));
+		tasks_note_summary(&s, &summaries[i], NOW_MS - IDLE_AFTER_MS);
+		tasks_note_summary(&s, &summaries[i], NOW_MS - 1);
+		ck_assert_uint_eq(tasks_next_ms(&s, NOW_MS), NOW_MS + 1999);
+		tasks_note_summary(&s, &summaries[i], NOW_MS);
+		ck_assert_uint_eq(tasks_next_ms(&s, NOW_MS), NOW_MS + (i == 0 ? 3700 : 2000));
 		end();
 	}
 }
@@ -282,15 +281,14 @@ START_TEST(a_second_retry_is_looked_for_unless_the_first_ends_at_once)
 	for (int has_ended = 0; has_ended <= 1; has_ended++) {
 		begin("", 0);
 		s.last_summary_ms = NOW_MS;
-		schedule_note_taken(&s, 1, NOW_MS);
-		ck_assert_int_eq(schedule_next(&s, &facts).task, TASK_NONE);
-		facts.now_ms = schedule_next_ms(&s, NOW_MS);
+		tasks_note_taken(&s, 1, NOW_MS);
+		ck_assert_int_eq(tasks_next(&s, &facts).task, TASK_NONE);
+		facts.now_ms = tasks_next_ms(&s, NOW_MS);
 		if (has_ended)
-			schedule_note_summary(&s, &(struct summary){.next_due_ms = 9}, NOW_MS);
-		ck_assert_int_eq(
-			schedule_next(&s, &facts).task, has_ended ? TASK_NONE : TASK_RETRY);
-		schedule_note_taken(&s, has_ended ? 2 : 1, facts.now_ms);
-		ck_assert_int_eq(schedule_next(&s, &facts).task, TASK_RETRY);
+			tasks_note_summary(&s, &(struct summary){.next_due_ms = 9}, NOW_MS);
+		ck_assert_int_eq(tasks_next(&s, &facts).task, has_ended ? TASK_NONE : TASK_RETRY);
+		tasks_note_taken(&s, has_ended ? 2 : 1, facts.now_ms);
+		ck_assert_int_eq(tasks_next(&s, &facts).task, TASK_RETRY);
 		end();
 	}
 }
@@ -316,7 +314,7 @@ START_TEST(an_answer_says_when_to_look_for_a_retry_and_which_crashes_remain)
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		begin("", OLDER_RETRY | (rows[i].task == TASK_CRASH ? CRASH_DUE : 0));
 		struct worker_process p = {.task = rows[i].task, .crash = s.crashes};
-		schedule_note_answer(&s, &p, rows[i].v, rows[i].due_in_ms, NOW_MS);
+		tasks_note_answer(&s, &p, rows[i].v, rows[i].due_in_ms, NOW_MS);
 		ck_assert_msg(s.retry_at_ms == NOW_MS + rows[i].retry_in_ms &&
 				(s.crashes != NULL) == rows[i].has_crash &&
 				s.has_older_retry == rows[i].has_older_retry,
@@ -329,15 +327,15 @@ END_TEST
 START_TEST(a_death_is_a_crash_of_a_retry_only_if_the_worker_had_taken_one)
 {
 	begin("", 0);
-	schedule_note_death(&s, &(struct worker_process){.task = TASK_BATCH}, true, "", NOW_MS);
+	tasks_note_death(&s, &(struct worker_process){.task = TASK_BATCH}, true, "", NOW_MS);
 	ck_assert_uint_eq(s.retry_at_ms, UINT64_MAX);
 	struct worker_process p = {.task = TASK_RETRY};
-	schedule_note_death(&s, &p, true, "", NOW_MS);
+	tasks_note_death(&s, &p, true, "", NOW_MS);
 	ck_assert_uint_eq(s.retry_at_ms, NOW_MS);
 	ck_assert_ptr_null(s.crashes);
 	p.retry.parked_id = 7;
 	p.retry.token = 9;
-	schedule_note_death(&s, &p, true, "killed", NOW_MS);
+	tasks_note_death(&s, &p, true, "killed", NOW_MS);
 	ck_assert(s.crashes->retry.parked_id == 7 && s.crashes->retry.token == 9 &&
 		s.crashes->timed_out);
 	ck_assert_str_eq(s.crashes->detail, "killed");
@@ -349,10 +347,10 @@ START_TEST(only_the_end_of_a_batch_is_timed)
 {
 	struct worker_process p = {.task = TASK_PARK, .since_us = 1000, .n_deliveries = 1};
 	begin("", 0);
-	schedule_end_batch(&s, &p, false, 1300);
+	tasks_end_batch(&s, &p, false, 1300);
 	ck_assert(s.last_batch_us == 0);
 	p.task = TASK_BATCH;
-	schedule_end_batch(&s, &p, false, 1300);
+	tasks_end_batch(&s, &p, false, 1300);
 	ck_assert(s.last_batch_us == 300);
 	end();
 }
@@ -366,9 +364,9 @@ START_TEST(groups_get_a_series_unless_batches_are_ruled_out)
 	config.n_routes = 1;
 	config.group.source = (char[]){"routing_key"};
 	facts.wish.batching = BATCHING_SERIES;
-	ck_assert_uint_eq(schedule_retry_limit(&s, &facts), 32);
+	ck_assert_uint_eq(tasks_retry_limit(&s, &facts), 32);
 	route->batch_max = 1;
-	ck_assert_uint_eq(schedule_retry_limit(&s, &facts), 1);
+	ck_assert_uint_eq(tasks_retry_limit(&s, &facts), 1);
 	end();
 	config = (struct config_consumer){0};
 }

@@ -143,7 +143,7 @@ class Trial(Case):
         self.assertEqual([event["visible"] for event in self.events("handled")], [0, 1])
         self.assertEqual([event["visible"] for event in self.events("running")], [1, 2])
 
-    def test_an_idle_worker_obeys_stop_workers_and_is_started_again(self):
+    def test_stop_workers_ends_an_idle_worker_which_is_started_again(self):
         self.consume("retrying", "one")
         self.stage.wait_for(self.orders)
         self.stage.run("php", CONSOLE, "messenger:stop-workers")
