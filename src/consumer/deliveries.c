@@ -32,7 +32,8 @@ static bool may_read(const struct consumer *c)
 	case RECEIVE_BODY:
 		break;
 	}
-	/* A message counts only when it is complete, so one is always allowed. */
+	/* The bytes of a message are counted only when it is complete.  So one message is read even
+	 * if it is larger than prefetch_bytes. */
 	return c->window.bytes < c->config->prefetch_bytes;
 }
 
@@ -120,7 +121,8 @@ static bool should_delay_reading(const struct consumer *c, uint64_t now_ms)
 		c->incoming.receive.state != RECEIVE_NONE || c->window.n_ready == 0 ||
 		now_ms >= c->connection.last_read_ms + READ_EVERY_MS)
 		return false;
-	if (workers_count(&c->workers).free == 0) /* Without a free worker, no limit matters. */
+	/* While all workers are busy, no worker needs messages. */
+	if (workers_count(&c->workers).free == 0)
 		return true;
 	const struct task_facts facts = task_facts_of(c, NULL);
 	return !tasks_is_due(&c->tasks, &facts);
@@ -173,7 +175,9 @@ void deliveries_forget_if_lost(struct consumer *c)
 	c->incoming.receive.state = RECEIVE_NONE;
 	limits_connection_ended(&c->limits, c->connection.has_internal_error, c->now_us / 1000);
 	c->resize = (struct resize){0};
-	if (c->connection.has_one_consumer) /* Another prefetch needs another consumer. */
+	/* This broker allows no second consumer on a channel, so the prefetch cannot change while
+	 * we consume.  The next connection starts without a cap. */
+	if (c->connection.has_one_consumer)
 		c->limits.pace.cap = c->connection.cap = 0;
 	window_reset(&c->window, c->connection.n_ended);
 }
@@ -214,7 +218,7 @@ void deliveries_give_back(struct consumer *c, uint64_t now_ms)
 			LS("queue", c->config->queue));
 }
 
-/* Returns false if basic.consume must wait. */
+/* Adapts the prefetch to the work.  Returns false if basic.consume must wait. */
 static bool follow_work(struct consumer *c, const struct limit *limit, uint64_t now_ms)
 {
 	struct connection *connection = &c->connection;
@@ -233,9 +237,12 @@ static bool follow_work(struct consumer *c, const struct limit *limit, uint64_t 
 		return resize_prepare(&c->resize, connection, &facts);
 	if (connection->state == CONNECTION_CONSUMING) {
 		resize_step(&c->resize, connection, &facts);
-		/* No answer comes while nothing is read, and parking must not be slowed down. */
+		/* A change of the prefetch holds acknowledgements back until the broker has
+		 * answered.  But no answer arrives while nothing is read, and messages near the
+		 * delivery limit must be parked quickly. */
 		c->resize.holds_acks &= may_read(c) && !is_near_limit;
-		/* Messages near the delivery limit may wait behind other returned ones. */
+		/* The queue has returned messages, and those near the delivery limit may stand
+		 * behind others.  The full prefetch reaches them, too. */
 		if (facts.is_returned && !limit->holds_widening && !connection->is_trial &&
 			connection->prefetch < c->config->prefetch &&
 			connection->cap >= connection->prefetch)

@@ -14,7 +14,8 @@ static void give_back_large(struct consumer *c, struct delivery *d)
 {
 	uint64_t wait_ms = backoff_next_ms(&c->large.backoff, random_u32());
 	window_give_back(&c->window, d, clock_ms() + wait_ms);
-	if (c->config->stream) /* A stream takes nothing back, but can be read again. */
+	/* A stream cannot requeue a message, but a new connection reads it again. */
+	if (c->config->stream)
 		connection_close(&c->connection, wait_ms);
 	else
 		connection_reduce_prefetch(&c->connection);

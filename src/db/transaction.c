@@ -4,7 +4,8 @@
 
 #include "base/clock.h"
 
-enum { PLAN_US = 1000000 }; /* Cached query plans are discarded after so much work. */
+/* Cached query plans are discarded after this much time in transactions. */
+enum { PLAN_US = 1000000 };
 
 /* In place of COMMIT, `inboxctl try` checks the deferred constraints and defers them again. */
 void db_conn_try(struct db_conn *c, enum db_isolation level)
@@ -34,11 +35,13 @@ void db_conn_end_trial(struct db_conn *c)
 
 static void queue_rollback(struct db_conn *c)
 {
-	/* An error may have skipped DISCARD SEQUENCES. */
+	/* After an error, the server may have skipped the cleanup with DISCARD SEQUENCES, so the
+	 * session still needs one. */
 	c->is_used = c->is_used || c->has_content;
 	c->is_inside = c->has_content = false;
 	c->guard.routine_in = 0;
-	/* It has no name, because it must also work after a function's DEALLOCATE ALL. */
+	/* This statement is not prepared under a name, because it must also work after a function
+	 * has run DEALLOCATE ALL. */
 	db_queue_once(c, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK", NULL);
 }
 
@@ -102,7 +105,9 @@ uint64_t db_transaction(const struct db_conn *c)
 
 static void queue_commit(struct db_conn *c)
 {
-	if (!c->keep_statements) /* A pooler passes the session on. */
+	/* A pooler gives the session to another client, which must not see the values that
+	 * lastval() and currval() have here. */
+	if (!c->keep_statements)
 		db_queue_forget_numbers(c);
 	c->is_committing = c->trial == NULL;
 	c->is_inside = false;

@@ -22,7 +22,9 @@ void *lend_state(struct inboxd_call *call)
 void *lend_alloc(struct inboxd_call *call, size_t size)
 {
 	if (size > PTRDIFF_MAX / 2)
-		abort(); /* The size has wrapped around, and the crash report shows where. */
+		/* Such a size comes from an overflow in the plugin.  The crash report shows
+		 * where. */
+		abort();
 	return arena_zalloc(&call->host->entry.arena, size);
 }
 
@@ -133,7 +135,9 @@ void lend_log(struct inboxd_call *call, int32_t level, const char *text)
 						    : (enum log_level)level;
 	AUTO(buf) struct buf key = {0};
 	struct field trace = {.kind = FIELD_ABSENT};
-	if (call->is_excluded) /* The handler may be complaining of the refused statement. */
+	/* A message that is excluded from its batch runs again alone.  inboxd has refused its
+	 * statement, so what the handler logs about that is no real error. */
+	if (call->is_excluded)
 		l = L_DEBUG;
 	if (!log_enabled(l))
 		return;

@@ -214,8 +214,10 @@ void lend_warn(struct inboxd_call *call, const char *reason)
 	call->item->warning = copy_reason(call, reason);
 }
 
-/* A message with a result is protected by storing that result, and a duplicate has no work.  A
- * plugin without a statement has usually ignored its message on purpose. */
+/* Reports a handler that was done without any statement in our transaction.  Exempt are a message
+ * with a result, which is stored in that transaction, and a duplicate.  So is a plugin that cannot
+ * have a connection of its own, unless `unprotected: fail` is set: it has usually ignored its
+ * message on purpose. */
 void host_check_protection(struct inboxd_call *call)
 {
 	const struct host *h = call->host;

@@ -16,12 +16,14 @@
 
 enum { NAMES_SHOWN = 20 };
 
-/* Stands for a missing optional member.  Its name tells it from what a failure leaves. */
+/* Stands for a missing optional member.  It has a name, unlike the node that a failed read
+ * returns. */
 static const struct inboxd_tree absent = {.name = {"", 0}};
 
 /* ---- what is not as expected ----------------------------------------------------------------- */
 
-/* A reason in two forms, because the names and indexes of a message may be personal data. */
+/* Holds a reason as it is stored and as it is logged.  The log gets no names or indexes of a
+ * message, because they may be personal data. */
 struct reason {
 	struct buf stored, logged;
 };
@@ -132,7 +134,8 @@ struct request {
 	struct inboxd_value function;
 };
 
-/* The node lacks the member or index `name`.  If that is absent, the node is not what is wanted. */
+/* Fails the message because the node lacks the member or index `name`.  Without a name, it fails
+ * because the node is not of the kind `wanted`. */
 static int32_t refuse(const struct request *q, const struct inboxd_tree *node, struct bytes name,
 	const char *wanted)
 {
@@ -194,7 +197,8 @@ static int32_t open_items(const struct request *q, const struct inboxd_tree *nod
 		: refuse_kind(q, node, "an array");
 }
 
-/* A row has no index, because it is never very wide. */
+/* Returns the search index of a large object, or NULL.  A row needs none, because it has few
+ * columns. */
 static const uint32_t *index_of(const struct inboxd_tree *map, struct arena *memory)
 {
 	if (map->kind != INBOXD_IS_OBJECT || map->count <= TREE_MOST_WITHOUT_INDEX)
@@ -314,7 +318,8 @@ static int32_t read_number(const struct request *q, const struct inboxd_tree *no
 		: refuse_kind(q, node, "a whole number of 64 bits");
 }
 
-/* Makes a value that needs neither items nor a type, by way of its JSON. */
+/* Implements INBOXD_AS_COPY: returns a node whose kind and text alone have the same value.  An
+ * array, an object or a column is written as JSON for that. */
 static int32_t read_copy(
 	const struct request *q, const struct inboxd_tree *node, const struct inboxd_tree **ret)
 {

@@ -68,7 +68,9 @@ static int32_t check_statement(struct inboxd_call *call, const char *function, c
 			(long long)s->parameters, a->n, sql);
 	if (!savepoints_allow(&h->sql.savepoints, s))
 		return queue_refuse(call, "there is no savepoint \"%s\" of this message", s->name);
-	/* The server has not seen a refused statement, which a later savepoint must not undo. */
+	/* inboxd has refused an earlier statement without sending it, so the transaction has not
+	 * failed on the server.  A new savepoint is refused, too, or ROLLBACK TO would undo that
+	 * failure. */
 	if (s->verb == SQL_VERB_SAVEPOINT && h->queue.failure.is_set &&
 		db_tx_state(h->db) == DB_TX_OPEN)
 		return outcome_of(h->queue.failure.err.rc);
@@ -103,15 +105,17 @@ static int32_t try_to_join(struct inboxd_call *call, struct sending *s, bool *re
 			return INBOXD_DONE;
 		const int32_t result =
 			parameters_convert(call, s->arguments, types, s->values, &refusal);
-		if (result != INBOXD_DONE || refusal.rc != RC_OK) /* These types may be outdated. */
+		/* A value that does not fit may only show that the types of the join are outdated.
+		 * The statement is then sent by itself, with its present types. */
+		if (result != INBOXD_DONE || refusal.rc != RC_OK)
 			return result;
 	}
 	*ret_is_kept = join_buffer_add(call, s->cached, row);
 	return INBOXD_DONE;
 }
 
-/* The server's answer about the types is its first answer about the statement.  So an error counts
- * as that of the statement. */
+/* Converts the values for the types that the server names.  The server parses the statement for
+ * that, so an error is handled and traced as if the statement had run. */
 static int32_t convert_values(struct inboxd_call *call, struct sending *s)
 {
 	struct host *h = call->host;
@@ -164,7 +168,8 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	const struct arguments *a, const struct statement **ret)
 {
 	struct host *h = call->host;
-	struct sending s; /* It is large, and so not cleared. */
+	/* The struct is not cleared, because its array of values is large. */
+	struct sending s;
 	bool is_kept = false;
 	s.arguments = a;
 	s.has_result = has_result;
@@ -341,7 +346,8 @@ int32_t lend_prepare(struct inboxd_call *call, const char *sql, const char *opti
 
 /* ---- rows ------------------------------------------------------------------------------------ */
 
-/* rows is NULL for a handler that has not noticed that exec failed, as it does in check. */
+/* rows is NULL if exec has failed and the handler has not noticed.  In the callback check, exec
+ * always fails. */
 
 uint32_t lend_rows_count(const struct inboxd_rows *rows)
 {

@@ -48,7 +48,8 @@ static const struct inboxd_tree *parse(
 	else
 		(void)err_set(&why, RC_REJECT,
 			"%s has more than %zu JSON values: raise worker.memory_max", what, most);
-	if (origin == TREE_OF_BODY) /* No line of the plugin is to blame. */
+	/* A bad body is not a mistake of the plugin, so it gets no backtrace. */
+	if (origin == TREE_OF_BODY)
 		call_refuse_finally(call, "%s", why.text);
 	else
 		(void)call_refuse_value(call, &why);
@@ -140,7 +141,8 @@ const struct inboxd_tree *lend_header_tree(struct inboxd_call *call)
 
 /* ---- rows ------------------------------------------------------------------------------------ */
 
-/* Columns with the same name lose it, so that a plugin cannot read the wrong one. */
+/* If several columns have the same name, none of them keeps it, so that a plugin cannot read the
+ * wrong one. */
 static struct inboxd_tree *describe_columns(
 	struct arena *memory, const struct db_result *result, const struct db_type **types)
 {
@@ -261,7 +263,9 @@ static void fill_option(struct arena *memory, struct inboxd_tree *to, const stru
 		to->items = items;
 		to->count = (uint32_t)n;
 		to->kind = is_map ? INBOXD_IS_OBJECT : INBOXD_IS_ARRAY;
-		if (is_map) /* An index that read makes would last for one callback only. */
+		/* The options outlast all callbacks, but an index that lend_read makes would be
+		 * freed after one.  So it is made here. */
+		if (is_map)
 			tree_branch_of(to)->index = tree_index(to, memory);
 	} else if (o->type == INBOXD_OPTIONS && node != NULL) {
 		fill_record(memory, to, o->options, node);

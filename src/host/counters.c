@@ -62,7 +62,8 @@ void lend_count(struct inboxd_call *call, const char *name, uint64_t n)
 		pass_on(h, c, n);
 }
 
-/* A failure is an attempt only if the message ran alone, and not into a conflict. */
+/* Returns whether the run counts as an attempt.  A failed one does only if the message ran alone,
+ * and did not fail by a conflict with another transaction. */
 static bool is_attempt(const struct host *h, size_t index, bool is_committed)
 {
 	const struct host_item *item = index < h->calls.n ? &h->calls.items[index] : NULL;

@@ -48,7 +48,7 @@ static enum rc decide_setup(struct inboxd_call *call, int32_t result, struct err
 		(void)err_set(reason, rc, "it returned %d, which is not a valid result", result);
 	else if (reason->text[0] == '\0')
 		(void)err_set(reason, rc, "it refused without giving a reason");
-	/* err_words is avoided, because the server's text may quote rows, and err is logged. */
+	/* The text of the server is left out, because it may quote rows, and err is logged. */
 	return err_set(err, rc, "handler \"%s\", %s: %s", h->route->handler, names[h->entry.kind],
 		reason->text);
 }
@@ -283,7 +283,8 @@ enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 	call->returned = function(h->plugin->table, call);
 	if (h->hooks.after_entry != NULL)
 		h->hooks.after_entry(h->hooks.after_entry_arg);
-	/* Looking for output takes a system call, which a quiet handler saves within a batch. */
+	/* Looking for output takes a system call.  Within a batch it is skipped until the handler
+	 * has printed something. */
 	if (h->hooks.output != NULL && (h->calls.n <= 1 || h->hooks.output->is_used))
 		call_take_output(call);
 	end_entry(h, call);

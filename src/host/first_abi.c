@@ -197,7 +197,8 @@ static struct pg_conn *first_conn(struct inboxd_call *call)
 	return conn;
 }
 
-/* A handler may ignore a refused result.  Only a reply has a size limit, for the broker's sake. */
+/* A handler of the first layout may ignore that its result was refused.  Only a reply has a size
+ * limit, because the broker has one. */
 static int32_t first_set_result(
 	struct inboxd_call *call, const char *data, size_t size, const char *content_type)
 {

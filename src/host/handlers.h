@@ -15,8 +15,8 @@ struct handler_copies {
 /* Copies the handler files of all routes.  Call handler_copies_done even after an error. */
 enum rc handler_copies_take(const struct config *config, const struct config_consumer *c,
 	struct handler_copies *ret, struct err *err) MUST_CHECK;
-/* Does the same with a choice of how.  `replacement` is taken over as the copy of the handler
- * `name`; both may be NULL. */
+/* Does the same, but takes the files from the given source.  `replacement` is taken over as the
+ * copy of the handler `name`; both may be NULL. */
 enum rc handler_copies_read(const struct config *config, const struct config_consumer *c,
 	const struct handler_source *source, const char *name,
 	const struct handler_copy *replacement, struct handler_copies *ret,

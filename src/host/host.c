@@ -306,7 +306,8 @@ static enum rc handle_each(struct host *h, struct err *err)
 {
 	enum rc rc;
 	size_t i = 0;
-	/* No message runs in a session with changes that db_queue_clean cannot undo. */
+	/* The batch ends early if a message leaves session state that db_queue_clean cannot
+	 * undo. */
 	do {
 		choose_route(h, route_of(h, i));
 		rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->handle, &h->calls.each[i], err);
@@ -366,7 +367,8 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 enum rc host_resume(struct host *h, struct host_item *item, struct err *err)
 {
 	entry_begin_calls(h, item, 1);
-	/* Messages that resume publishes must not get the ids of those that handle published. */
+	/* The callback resume numbers its publications from another start, so that they get other
+	 * message ids than those of handle. */
 	h->calls.each[0].publications = UINT32_MAX / 2;
 	return entry_run(h, ENTRY_HANDLE, h->plugin->handler->resume, &h->calls.each[0], err);
 }

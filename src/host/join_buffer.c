@@ -98,7 +98,7 @@ static bool begin_joined(struct host *h, struct cached_text *statement)
 	return rc == RC_OK;
 }
 
-/* Asks during an entry, if that is due. */
+/* Asks the server whether a statement can be joined, if that is due.  A callback is running. */
 static void ask_now(struct host *h, struct cached_text *statement)
 {
 	if (!must_ask(h, &statement->joined))
@@ -108,7 +108,8 @@ static void ask_now(struct host *h, struct cached_text *statement)
 	(void)begin_joined(h, statement);
 }
 
-/* With SHARING_JOINS even one row needs the joined statement, which notices a changed table. */
+/* Returns whether the rows can go with the joined statement.  With SHARING_JOINS even a single row
+ * must, because only that statement notices a changed table. */
 static bool takes(const struct host *h, const struct joined *j, const struct join_row *rows,
 	size_t n, size_t each)
 {
@@ -227,7 +228,8 @@ static void send_singly(struct host *h, size_t begin, size_t end)
 	}
 }
 
-/* Behind a pooler, a single row is joined only to learn whether the next messages can share. */
+/* Returns whether statements of `each` rows pay off.  Behind a pooler, a single row is joined only
+ * to find out whether the next messages can share a transaction. */
 static bool is_worth_joining(const struct host *h, size_t each)
 {
 	return each > 1 || h->sharing.only_joins ||
@@ -360,7 +362,8 @@ void join_buffer_sift(struct host *h)
 {
 	struct join_buffer *buffer = &h->join;
 	struct err err;
-	/* If the last user of the session is a message, not all of its work may be buffered. */
+	/* If a message has used the session itself, it has more work than its buffered rows, and
+	 * cannot be taken out of the batch. */
 	if (!join_buffer_will_sift(h) || buffer->rows.n == 0 || buffer->n_buckets > 1 ||
 		h->use.last_user != SIZE_MAX)
 		return;
@@ -401,7 +404,8 @@ static bool is_known_plain(const struct host *h, const struct cached_text *state
 	return statement->joined.many != NULL && !must_ask(h, &statement->joined);
 }
 
-/* The rows of one message stay in one bucket, and so in their order. */
+/* Sends the buffered rows and publications if a row of this statement cannot wait with them.  All
+ * rows of one message must be in one bucket, so that they keep their order. */
 static void make_way(struct inboxd_call *call, const struct cached_text *statement)
 {
 	struct host *h = call->host;
@@ -428,8 +432,9 @@ static bool may_be_plain(const struct inboxd_call *call, const struct cached_tex
 		(statement->joined.many != NULL || must_ask(h, &statement->joined));
 }
 
-/* The joined statement runs once without rows.  It fails if the table has changed, and its lock
- * keeps the table as it is. */
+/* Returns whether this INSERT is plain, and the session has run nothing else in this transaction.
+ * To find that out, the joined statement runs once without rows: it fails if the table has changed,
+ * and its lock keeps the table as it is. */
 bool join_buffer_is_only_insert(struct inboxd_call *call, struct cached_text *statement)
 {
 	struct host *h = call->host;
@@ -512,13 +517,16 @@ bool join_buffer_has_all(const struct inboxd_call *call)
 		return false;
 	if (buffer->rows.n == 0)
 		return true;
-	/* A rare INSERT is not joined, and its message says nothing about the next ones. */
+	/* A rare INSERT is not worth a join.  If its message is alone, joining ends for this
+	 * transaction. */
 	if (!is_frequent(buffer) && !h->sharing.only_joins) {
 		h->join.is_on = h->calls.n > 1;
 		return false;
 	}
 	ask_now(h,
-		buffer->buckets[0]); /* If there are several buckets, all are known to be plain. */
+		/* Only the first bucket can need a question: there are several only if all are
+		 * known to be plain. */
+		buffer->buckets[0]);
 	return is_known_plain(h, buffer->buckets[0]);
 }
 

@@ -81,7 +81,8 @@ enum rc host_perform(struct host *h, struct host_item *item, const struct host_t
 		item->result = buf_bytes(&effect->result);
 		item->content_type = effect->content_type;
 	}
-	/* Writes of the entry itself would be missing if a later attempt ran handle only. */
+	/* Once the effect is noted as done, a later attempt runs only handle.  So it is not noted
+	 * if perform or reconcile has run statements, which that attempt would lack. */
 	if (rc == RC_OK && effect->state != EFFECT_DONE && h->calls.each[0].statements == 0)
 		effect_set_done(effect, item->result, item->content_type);
 	if (rc == RC_OK) {

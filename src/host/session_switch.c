@@ -23,7 +23,9 @@ static void add_cause(struct buf *out, const struct config_consumer *c,
 	AUTO(buf) struct buf step = {0}, entity = {0}, terms = {0};
 	const struct source_message *m = item->message;
 	buf_addf(&step, "inboxd %s %u ", occasion, n);
-	if (item->replay != NULL) /* The receivers have seen the ids of the original. */
+	/* A replay publishes under new ids, or its receivers would drop the messages as
+	 * duplicates. */
+	if (item->replay != NULL)
 		buf_addf(&step, "replay %d ", item->replay->id);
 	if (c->dedup != DEDUP_INBOX) {
 		uint8_t hash[HASH_SIZE];

@@ -56,7 +56,8 @@ enum sharing_rule host_sharing_allowed(
 	return p->traits.uses_conn && !p->traits.has_perform ? SHARING_NONE : SHARING_JOINS;
 }
 
-/* A handler that watches transactions may remember the rows of a message that is excluded. */
+/* A handler that asks what has become of its transactions gets no SHARING_JOINS, because it may
+ * remember the rows of a message that is then excluded from the batch. */
 enum sharing_rule host_sharing(
 	const struct host *h, const struct config_route *route, bool follows_calls)
 {

@@ -73,8 +73,9 @@ void queue_undo_failure(struct host *h)
 	}
 }
 
-/* After a change of the table, the condition of a joined statement divides by zero, unless the
- * statement does not even fit any more.  No message is to blame for that. */
+/* Returns whether a joined statement has failed because its table has changed, so that no message
+ * is to blame.  Such a statement divides by zero on purpose, unless it has become invalid
+ * anyway. */
 static bool fails_all_rows(const struct err *err)
 {
 	return db_error_is_division_by_zero(err->sqlstate) ||

@@ -104,7 +104,8 @@ enum rc host_next_time_use(
 		const struct db_value shape = {.data = t->shapes.items[t->n_examined]};
 		db_queue_own_limits(h->db);
 		if (db_exec(h->db, db_sql(h->db, sql), 1, &shape, false, &res, err) != RC_OK) {
-			/* A statement gets two tries, so that it cannot hide those behind it. */
+			/* After its second error a statement is skipped, so that the following ones
+			 * are examined. */
 			t->n_examined += t->again_ms != 0;
 			t->again_ms = clock_ms() + AFTER_ERROR_MS;
 			return err->rc;

@@ -36,7 +36,8 @@ static const char insert_many_sql[] = INSERT_LOCKED_SQL
 	"AND (NOT (SELECT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
 	"p.key IS NOT NULL)) OR " IS_NOT_PARKED_SQL ") "
 	"ORDER BY t.o ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
-/* Under an old snapshot, that one lookup would visit all deleted rows. */
+/* This variant looks up each key in parked.  While an old snapshot keeps deleted rows, the single
+ * lookup above would visit all of them. */
 static const char insert_each_sql[] =
 	INSERT_LOCKED_SQL "AND " IS_NOT_PARKED_SQL
 			  " ORDER BY t.o ON CONFLICT (consumer, key) DO NOTHING RETURNING key";

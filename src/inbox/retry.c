@@ -204,14 +204,15 @@ static void read_list(struct due_list *list, bool may_be_batch)
 	}
 	list->n_ended = n - list->n_taken - list->has_more;
 	list->taken = list->ended + list->n_ended;
-	/* The rows of a batch are unchanged. */
+	/* Taking a batch does not update its rows, so they do not count this attempt yet. */
 	for (size_t i = 0; may_be_batch && list->n_taken > 1 && i < list->n_taken; i++) {
 		list->taken[i].attempts++;
 		list->taken[i].must_be_alone = false;
 	}
 }
 
-/* After a loss of commits, the times in the table do not show that such a message may have run. */
+/* Notes in the witness file that a message runs before its due time, or because an operator has
+ * retried it.  After a loss of commits, the restored row would not show that it may have run. */
 static void note_early_runs(struct lineage *l, const struct due_list *list)
 {
 	for (const struct due *d = list->taken; d < list->taken + list->n_taken; d++)
@@ -281,7 +282,8 @@ void due_detach(struct due *d, struct buf *ret)
 			parts[i]->data = ret->data + at;
 }
 
-/* After a stop, the worker that ends the batch has not registered the consumer. */
+/* Finds the consumer by its name and not by its id, because the worker that ends a batch after a
+ * stop has not registered the consumer. */
 enum rc inbox_end_batch(struct inbox *x, int64_t batch, struct array *alone, struct err *err)
 {
 	inbox_send(x, END_QUICK,

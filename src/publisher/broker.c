@@ -72,7 +72,8 @@ void broker_lost(struct publisher *p, const char *error)
 {
 	broker_disconnect(p, false);
 	p->next_mq_ms = clock_ms() + backoff_next_ms(&p->mq_backoff, random_u32());
-	p->poll_at_ms = 0; /* The poll records the answers, and releases the lease. */
+	/* Poll at once, to record the confirms so far and to release the lease. */
+	p->poll_at_ms = 0;
 	errors_set(&p->errors, PUBLISHER_NO_BROKER, error);
 	publisher_log_lost(p, "publisher_down", error);
 }
@@ -152,8 +153,9 @@ static void returned(struct publisher *p, const struct mq_event *ev)
 	uint64_t hash = confirm_hash(ev->exchange, ev->routing_key, ev->properties);
 	if (confirms_return(&p->confirms, hash, text) || p->confirms.n_open == 1)
 		return;
-	/* A plugin of the broker has changed the properties.  Messages that are published one at a
-	 * time can be told apart all the same. */
+	/* The returned message matches no unconfirmed one, because a plugin of the broker has
+	 * changed its properties.  With one message at a time, the next return identifies its
+	 * message. */
 	p->window = 1;
 	p->has_more = true;
 }
@@ -243,7 +245,8 @@ static bool awaits_answer(const struct publisher *p)
 	return false;
 }
 
-/* A queue that does not answer must not stop all others, so each message is waited for once. */
+/* Waits for confirms.  It waits for each message only once, so that a queue that does not answer
+ * cannot stop the messages for all other queues. */
 void broker_await_answers(struct publisher *p)
 {
 	const uint64_t until_ms = clock_ms() + ANSWER_MS;

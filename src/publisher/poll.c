@@ -11,7 +11,8 @@
 enum {
 	BATCH_BYTES = 16 << 20, /* Roughly limits the bytes that one poll reads from the outbox. */
 	POLL_EVERY_MS = 900,    /* Other programs write to the outbox without waking us. */
-	IDLE_AFTER_MS = 5000, /* So long after the last message, a poll first asks if one is due. */
+	/* After this time without a message, a poll first asks whether one is due. */
+	IDLE_AFTER_MS = 5000,
 	LEASE_MS = 10000,
 	LEASE_STALLED_MS = 15000, /* Says when a lease holder stuck at one message is reported. */
 	STATEMENT_MS = 30000,
@@ -29,7 +30,8 @@ static void database_lost(struct publisher *p, const struct err *err)
 	publisher_log_lost(p, "outbox_unavailable", err->text);
 }
 
-/* The consumers of the original would take what a copy publishes. */
+/* A copy of the database must not publish to the virtual host of the original, because the
+ * consumers there would handle its messages. */
 static enum rc refuse_original(struct publisher *p, struct err *err)
 {
 	const struct mq_place *at = &p->place;
@@ -58,8 +60,9 @@ void publisher_open_outbox(struct publisher *p)
 		database_lost(p, &err);
 		return;
 	}
-	/* The ids of earlier messages may be those of other messages here.  If they are the same
-	 * messages, these are published again. */
+	/* After a restart or a failover of the server, the ids of the messages in flight may belong
+	 * to other rows.  So their confirms are dropped, and rows that still exist are published
+	 * again. */
 	if (p->incarnation != p->outbox.lineage.incarnation && p->confirms.n != 0) {
 		broker_disconnect(p, true);
 		confirms_forget_answered(&p->confirms);

@@ -173,8 +173,8 @@ enum {
 	INBOXD_OWN_TEXT = 16,
 	INBOXD_OWN_JSON = 17,    /* The text is valid JSON. */
 	INBOXD_OWN_DECIMAL = 18, /* The text is a whole number, and `count` its scale. */
-	INBOXD_OWN_DURATION =
-		19, /* The text is a number of nanoseconds.  An interval knows that. */
+	/* The text is a number of nanoseconds.  A parameter of the type interval gets that time. */
+	INBOXD_OWN_DURATION = 19,
 	INBOXD_OWN_ARRAY = 20,
 	INBOXD_OWN_OBJECT = 21, /* If it has a name twice, the last one counts. */
 	INBOXD_OWN_LINK = 22,   /* It stands for the one value that `items` points to. */
@@ -207,8 +207,7 @@ enum {
 };
 
 /* The result of read and execute.  After a failure the node is a null or an empty array, the text
- * is
- * "", and the numbers are 0.  No minor ABI number changes this struct. */
+ * is "", and the numbers are 0.  No minor ABI number changes this struct. */
 struct inboxd_reading {
 	const struct inboxd_tree *node;
 	struct inboxd_value text;
