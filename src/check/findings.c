@@ -150,6 +150,28 @@ void findings_fail(struct findings *f, const char *check, enum rc rc, const char
 		f->needs_person = f->is_lasting = true;
 }
 
+void findings_fail_here(struct findings *f, const char *check, bool may_pass, const char *text)
+{
+	findings_fail(f, check, may_pass ? RC_RETRY : RC_FATAL, text);
+	f->needs_person = true;
+}
+
+void findings_fail_config(struct findings *f, bool may_pass, const struct buf *errors)
+{
+	if (errors->size == 0)
+		return;
+	AUTO(free) char *text = xstrndup((const char *)errors->data, errors->size - 1);
+	findings_about(f, NULL, NULL);
+	findings_fail_here(f, "configuration", may_pass, text);
+}
+
+void findings_warn_of_secrets(struct findings *f, struct buf *warnings)
+{
+	char *rest = UNCONST(buf_str(warnings));
+	while (*rest != '\0')
+		findings_add(f, FINDING_WARNING, "secrets", "%s", strsep(&rest, "\n"));
+}
+
 void findings_note_away(struct findings *f, const void *server)
 {
 	f->away[f->n_away++ % FINDINGS_AWAY_MAX] = server;

@@ -27,7 +27,7 @@ struct findings {
 	bool is_quiet;    /* what is right is not mentioned */
 	char subject[96]; /* of the next findings; "": the whole configuration */
 	size_t n[FINDING_LEVELS];
-	/* For check.c: */
+	/* For the steps of check_config: */
 	bool needs_person;   /* not all errors are about servers that are unavailable */
 	bool is_lasting;     /* not all errors may pass by themselves */
 	bool spares_plugins; /* see check_for_start */
@@ -58,6 +58,12 @@ void findings_add(struct findings *f, enum finding_level level, const char *chec
 	...) __attribute__((format(printf, 4, 5)));
 /* Adds an error.  rc says whether waiting may help. */
 void findings_fail(struct findings *f, const char *check, enum rc rc, const char *text);
+/* Adds an error for which no server is to blame.  With may_pass, a start may be tried again. */
+void findings_fail_here(struct findings *f, const char *check, bool may_pass, const char *text);
+/* Does the same for errors in the form of config_load, if there are any. */
+void findings_fail_config(struct findings *f, bool may_pass, const struct buf *errors);
+/* Adds a warning for each line. */
+void findings_warn_of_secrets(struct findings *f, struct buf *warnings);
 
 void findings_note_away(struct findings *f, const void *server);
 bool findings_is_away(const struct findings *f, const void *server);
