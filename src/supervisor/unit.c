@@ -21,6 +21,7 @@
 #include <sys/random.h>
 #include <sys/socket.h>
 #include <sysexits.h>
+#include <utlist.h>
 
 enum {
 	LIVED_LONG_MS = 5000,
@@ -272,6 +273,16 @@ bool unit_has_other_secrets(const struct unit *u, uint64_t stamp)
 			return true;
 	}
 	return false;
+}
+
+struct unit *unit_find_like(struct unit *units, const struct unit *like)
+{
+	struct unit *u;
+	DL_FOREACH (units, u) {
+		if (u->lead->spec.role == like->lead->spec.role && strcmp(u->name, like->name) == 0)
+			return u;
+	}
+	return NULL;
 }
 
 struct unit *unit_find_consumer(struct unit *units, const char *name)

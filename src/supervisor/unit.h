@@ -119,6 +119,8 @@ static inline bool unit_is_refused(const struct unit *u)
 
 /* The consumer of that name that is not being stopped; NULL: the list has none. */
 struct unit *unit_find_consumer(struct unit *units, const char *name);
+/* Returns the first unit that has the same role and name, or NULL. */
+struct unit *unit_find_like(struct unit *units, const struct unit *like);
 
 /* Starts the processes that are due, and kills those that hang.  Returns when to call it again. */
 uint64_t unit_step(struct unit *u, uint64_t now_ms);
