@@ -137,10 +137,7 @@ static int list_lost(struct ctl *ctl)
 /* Calls a function that returns NULL, or the reason why it has done nothing. */
 static void change(struct ctl *ctl, const char *sql, const char *argument)
 {
-	AUTO(result) struct db_result *res = NULL;
-	struct err err;
-	if (ctl_change(ctl, sql, VALUES(value_text(argument)), &res, &err) != RC_OK)
-		ctl_fail_err(ctl, &err);
+	AUTO(result) struct db_result *res = ctl_commit(ctl, sql, VALUES(value_text(argument)));
 	if (ctl_text(res, 0, 0) != NULL)
 		ctl_fail(ctl, CTL_NO, "%s", ctl_text(res, 0, 0));
 }

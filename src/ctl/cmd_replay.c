@@ -57,12 +57,8 @@ static struct db_result *run(
 	struct replay *r, const char *sql, size_t n, const struct db_value *args)
 {
 	struct ctl *ctl = &r->selection.ctl;
-	struct db_result *res = NULL;
-	struct err err;
 	ctl->limit_ms = 0;
-	if (ctl_change(ctl, sql, n, args, &res, &err) != RC_OK)
-		ctl_fail_err(ctl, &err);
-	return res;
+	return ctl_commit(ctl, sql, n, args);
 }
 
 static struct db_result *read_state(struct replay *r, uint64_t id)

@@ -440,3 +440,13 @@ struct ctl_period ctl_period(struct ctl *ctl, const char *since, const char *unt
 		read_time(ctl, until, period.until, sizeof period.until);
 	return period;
 }
+
+struct db_result *ctl_commit(
+	struct ctl *ctl, const char *sql, size_t n, const struct db_value *args)
+{
+	struct db_result *res = NULL;
+	struct err err;
+	if (ctl_change(ctl, sql, n, args, &res, &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+	return res;
+}

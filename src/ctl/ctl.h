@@ -15,6 +15,7 @@
 #include "mq/mq.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <sysexits.h>
 
 /* Exit codes are those of sysexits.h, and: */
@@ -203,11 +204,21 @@ struct db_result *ctl_query(
 /* The same in a transaction of its own that may write, committed.  Returns errors. */
 enum rc ctl_change(struct ctl *ctl, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret, struct err *err) MUST_CHECK;
+/* Does the same, but ends the command after an error.  The caller frees the result. */
+struct db_result *ctl_commit(
+	struct ctl *ctl, const char *sql, size_t n, const struct db_value *args);
 
 /* A value as text, NULL for an SQL NULL. */
 static inline const char *ctl_text(const struct db_result *res, size_t row, size_t column)
 {
 	return (const char *)db_result_value(res, row, column).data;
+}
+
+/* Returns the number in a result of texts, or 0 for an SQL NULL. */
+static inline int64_t ctl_integer(const struct db_result *res, size_t row, size_t column)
+{
+	const char *text = ctl_text(res, row, column);
+	return text != NULL ? strtoll(text, NULL, 10) : 0;
 }
 
 #endif

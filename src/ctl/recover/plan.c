@@ -187,6 +187,14 @@ enum verdict plan_verdict(const struct plan *plan, uint64_t id, uint64_t at_us)
 	return e != NULL ? e->delivery.verdict : VERDICT_NONE;
 }
 
+uint64_t plan_count_lacking(const uint64_t *by_verdict)
+{
+	uint64_t n = 0;
+	for (enum verdict v = 0; v < VERDICT_FOLLOWS; v++)
+		n += by_verdict[v];
+	return n;
+}
+
 void plan_done(struct plan *plan)
 {
 	struct plan_entry *e = plan->entries;

@@ -48,4 +48,8 @@ void plan_decide(struct plan *plan);
 enum verdict plan_verdict(const struct plan *plan, uint64_t id, uint64_t at_us);
 void plan_done(struct plan *plan);
 
+/* Sums up counts by verdict.  A follow-up that is left to its cause does not count, because it may
+ * be missing for ever. */
+uint64_t plan_count_lacking(const uint64_t *by_verdict);
+
 #endif

@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: MIT */
+/* Chooses the consumers to recover, and the time from which their journals are read. */
+#include "ctl/recover/recover.h"
+
+#include "base/clock.h"
+#include "base/fd.h"
+#include "config/route_keys.h"
+#include "inbox/registration.h"
+
+#include <poll.h>
+#include <sys/param.h>
+
+enum { REPORTS_MS = 30000 }; /* Daemons try again every 5 s, and then wait 15 s for each other. */
+
+enum { KEY_FORM, KEY_RULE, FINGERPRINT_RULE, GAP, FOUND, KEPT, REKEYED, WAITING, IS_READY };
+
+static struct db_result *read_facts(struct ctl *ctl, const struct config_consumer *c)
+{
+	return ctl_query(
+		ctl, "SELECT * FROM @.recovery_facts($1)", VALUES(value_text(c->identity)), false);
+}
+
+/* With other rules than the stored ones, no message would find its key. */
+static void check_rules(
+	struct ctl *ctl, const struct config_consumer *c, const struct db_result *facts)
+{
+	AUTO(result) struct db_result *routes =
+		ctl_query(ctl, STORED_ROUTES_SQL, VALUES(value_text(c->identity)), true);
+	AUTO(buf) struct buf stored = {0}, present = {0}, was = {0}, is = {0};
+	if (ctl_text(facts, 0, IS_READY)[0] != 't')
+		ctl_fail(ctl, CTL_NO,
+			"the database is a copy, is not adopted, or is read-only: see inboxctl "
+			"database");
+	if (ctl_text(facts, 0, KEY_RULE) == NULL)
+		ctl_fail(ctl, CTL_NO,
+			"the database does not know consumer \"%s\": start a daemon with it first",
+			c->name);
+	routes_read_stored(c, routes, &stored);
+	route_keys_add(c, &present);
+	if (strcmp(ctl_text(facts, 0, KEY_RULE), c->defaults.key.text) != 0 ||
+		strcmp(ctl_text(facts, 0, FINGERPRINT_RULE), c->defaults.fingerprint.text) != 0 ||
+		route_keys_differ(buf_bytes(&stored), buf_bytes(&present), &was, &is))
+		ctl_fail(ctl, EX_CONFIG,
+			"consumer \"%s\" has other rules for keys than the database: use the "
+			"configuration with the stored rules, which inboxctl consumers shows",
+			c->name);
+}
+
+void range_refuse(struct ctl *ctl, const struct part *p)
+{
+	ctl_fail(ctl, CTL_NO,
+		"the keys of consumer \"%s\" from before %s %s, so messages that are done could "
+		"run again; give a later time by --since",
+		p->consumer->name, clock_text((uint64_t)p->known_s + 1).s,
+		p->is_rekeyed ? "were made by other rules, or under another name"
+			      : "have expired (retention.keep)");
+}
+
+enum { FIRST, WHOLE, HAS_REPORTS };
+
+static struct db_result *read_range(struct ctl *ctl, const struct config_consumer *c)
+{
+	return ctl_query(
+		ctl, "SELECT * FROM @.recovery_range($1)", VALUES(value_text(c->identity)), false);
+}
+
+/* Only the notes of the daemons can tell which calls were made.  Without them, more is unresolved.
+ */
+static void await_reports(struct ctl *ctl, const struct config_consumer *c)
+{
+	for (int waited_ms = 0; waited_ms < REPORTS_MS; waited_ms += WAIT_MS) {
+		AUTO(result) struct db_result *range = read_range(ctl, c);
+		if (ctl_text(range, 0, HAS_REPORTS)[0] == 't')
+			return;
+		if (waited_ms == 0)
+			(void)fputs("waiting up to 30 s for the daemons to check the database\n",
+				stderr);
+		(void)poll(NULL, 0, WAIT_MS);
+	}
+}
+
+/* Without a gap, the whole journal is read, because no daemon may be left that knows of a loss. */
+void range_find(struct recover *r, struct part *p)
+{
+	struct ctl *ctl = &r->ctl;
+	const struct config_consumer *c = p->consumer;
+	AUTO(result) struct db_result *facts = read_facts(ctl, c);
+	AUTO(result) struct db_result *range = read_range(ctl, c);
+	check_rules(ctl, c, facts);
+	p->key_form = (enum key_form)ctl_integer(facts, 0, KEY_FORM);
+	p->has_gap = ctl_integer(facts, 0, GAP) != 0;
+	p->known_s = MAX(ctl_integer(facts, 0, KEPT), ctl_integer(facts, 0, REKEYED));
+	p->is_rekeyed = ctl_integer(facts, 0, REKEYED) > ctl_integer(facts, 0, KEPT);
+	if (p->has_gap) {
+		p->needed_s = p->since_s = ctl_integer(facts, 0, GAP);
+		p->until_s = ctl_integer(facts, 0, FOUND);
+		p->from_s = MIN(p->since_s, MAX(p->since_s - MARGIN_S, p->known_s));
+	} else {
+		const int64_t oldest_s = MAX(time(NULL) - (int64_t)c->journal_s, p->known_s);
+		p->from_s = p->since_s = MAX(oldest_s, ctl_integer(range, 0, FIRST));
+		p->until_s = INT64_MAX / US;
+	}
+	if (r->since != NULL) {
+		AUTO(result) struct db_result *res = ctl_query(ctl,
+			"SELECT pg_catalog.floor(extract(epoch FROM least($1::timestamptz, "
+			"pg_catalog.now())))::bigint",
+			VALUES(value_text(ctl_period(ctl, r->since, NULL).since)), false);
+		p->from_s = p->since_s = ctl_integer(res, 0, 0);
+		if (p->from_s < p->known_s)
+			range_refuse(ctl, p);
+	}
+	if (!p->has_gap)
+		p->needed_s = MAX(p->since_s, ctl_integer(range, 0, WHOLE));
+}
+
+void range_choose_parts(struct recover *r)
+{
+	struct ctl *ctl = &r->ctl;
+	const struct config *config = ctl_config(ctl);
+	const struct config_consumer *chosen = NULL,
+				     *named = ctl->n_operands != 0
+		? ctl_find_consumer(ctl, ctl->operands[0])
+		: NULL;
+	(void)ctl_use_database_of(ctl, named != NULL ? named->name : NULL);
+	const struct config_database *database = ctl_find_database(ctl, ctl->database);
+	if (ctl->schema == NULL) /* In any other inbox, all messages would look lost. */
+		ctl->schema = database->schema;
+	r->parts = xcalloc(config->n_consumers + 1, sizeof *r->parts);
+	for (size_t i = 0; i < config->n_consumers; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		if (c->database != database || c->journal_s == 0)
+			continue;
+		chosen = named == NULL || c == named ? c : chosen;
+		r->parts[r->n_parts++] = (struct part){.consumer = c, .is_chosen = c == chosen};
+	}
+	if (chosen == NULL)
+		ctl_fail(ctl, CTL_NO,
+			"%s of database \"%s\" has the option journal, so only publishers can "
+			"bring messages back: see inboxctl database lost",
+			named != NULL ? "no such consumer" : "no consumer", database->name);
+	await_reports(ctl, r->parts[0].consumer);
+}
+
+uint64_t recover_count_waiting(struct ctl *ctl, const struct config_consumer *c)
+{
+	AUTO(result) struct db_result *facts = read_facts(ctl, c);
+	return (uint64_t)ctl_integer(facts, 0, WAITING);
+}
+
+/* Only in a gap, or in a range that the operator has named, is the absence of any message a loss.
+ */
+bool range_counts_as_loss(const struct recover *r, const struct part *p, uint64_t at_us)
+{
+	const int64_t at_s = (int64_t)(at_us / US);
+	return (p->has_gap || r->since != NULL) && at_s >= p->since_s && at_s <= p->until_s;
+}
