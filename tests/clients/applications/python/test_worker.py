@@ -157,7 +157,7 @@ def listen(sender, **_):
                 found += children(pid)
             return [pid for pid in found if run(["cat", f"/proc/{pid}/comm"], None).stdout == "inboxd-template\n"]
 
-        template, = templates()
+        template, = daemon.wait_for(templates)
         for victim in *daemon.programs(), *daemon.pids("worker"):
             nodes = set(daemon.wait_for(lambda: len(children(template)) == 3 and children(template)))
             os.kill(victim, signal.SIGKILL)
