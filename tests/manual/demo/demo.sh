@@ -149,14 +149,15 @@ while :; do
 		show "$now"
 		shown=$SECONDS
 	fi
-	# When nothing changes any more, the broker is asked if that is the end.
-	if [ "$now" = "$before" ] && [ -z "$publisher" ] && [ "$(waiting)" = 0 ]; then
+	# When nothing changes any more, the broker is asked if that is the end.  A killed program's retry is in the database.
+	if [ "$now" = "$before" ] && [ -z "$publisher" ] && [ "$(waiting)" = 0 ] &&
+		[ "$(query -c "SELECT count(*) FROM messaging.parked_view WHERE state = 'waiting'")" = 0 ]; then
 		break
 	fi
 	before=$now
 	sleep 0.4
 done
-show "$now"
+show "$(progress)"
 [ ! -t 1 ] || echo
 kill -TERM "$killer"
 killer=
