@@ -110,7 +110,7 @@ static void queue_look_and_forget(struct inbox *x, struct tx *tx, struct db_resu
 	tx_queue_for_some(x, tx, forget_sql, 2, is_unhandled, NULL);
 }
 
-/* If different rules have made the fingerprints, the SQL function park_message compares them. */
+/* If different rules have made the fingerprints, the SQL function park_row compares them. */
 static bool is_same_content(struct bytes a, struct bytes b)
 {
 	return bytes_equal(a, b) ||

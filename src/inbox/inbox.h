@@ -140,7 +140,7 @@ enum rc inbox_take_back(
 
 /* ---- parking --------------------------------------------------------------------------------- */
 
-/* See the function park_message in sql/. */
+/* See the function park_row in sql/. */
 enum park_outcome {
 	PARK_PARKED,
 	PARK_MISMATCH,

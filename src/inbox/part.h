@@ -28,7 +28,7 @@ struct tx_part {
 	tx_read_fn *read_commit;
 };
 
-/* Only a delivery whose key exists may turn out to be a duplicate.  The SQL function park_message
+/* Only a delivery whose key exists may turn out to be a duplicate.  The SQL function park_row
  * decides about a retry. */
 static inline bool tx_may_be_duplicate(const struct tx *tx, const struct claim *c)
 {

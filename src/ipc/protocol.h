@@ -128,7 +128,7 @@ uint64_t loss_delay_ms(uint32_t losses);
 	X(PARK_GROUP, "group")                   \
 	X(PARK_DEBOUNCE, "debounce")             \
 	X(PARK_NO_ROUTE, "no_route")             \
-	X(PARK_NO_REASON, "") /* park_message finds one, if it parks */
+	X(PARK_NO_REASON, "") /* park_row finds one, if it parks */
 
 enum park_reason {
 #define X(reason, name) reason,
