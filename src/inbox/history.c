@@ -31,28 +31,36 @@ void history_rows_add(struct history_rows *rows, const struct handled *h)
 	rows->n++;
 }
 
-void history_rows_free(struct history_rows *rows)
+static void rows_free(struct history_rows *rows)
 {
-	for (size_t i = 0; rows != NULL && i < HISTORY_ARRAYS; i++)
+	for (size_t i = 0; i < HISTORY_ARRAYS; i++)
 		buf_done(&rows->arrays[i].data);
 	free(rows);
 }
 
-static void queue_rows(struct inbox *x, struct tx *tx, struct db_result **ret)
+static void queue_record(struct inbox *x, struct history_rows *rows)
 {
 	enum { N_SCALARS = 3 };
-	(void)ret;
-	if (tx->history == NULL || tx->history->n == 0)
-		return;
 	struct db_value args[N_SCALARS + HISTORY_ARRAYS] = {
 		VALUE_INT(x->id), VALUE_INT(x->rules), inbox_host_name()};
 	for (size_t i = 0; i < HISTORY_ARRAYS; i++)
-		if (tx->history->arrays[i].n != 0)
-			args[N_SCALARS + i] = array_value(&tx->history->arrays[i]);
+		if (rows->arrays[i].n != 0)
+			args[N_SCALARS + i] = array_value(&rows->arrays[i]);
 	inbox_queue(x,
 		"SELECT @.record_handled($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, "
 		"$14, $15, $16, $17, $18, $19, $20)",
 		N_SCALARS + HISTORY_ARRAYS, args, NULL);
+}
+
+static void queue_rows(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	(void)ret;
+	if (tx->history == NULL)
+		return;
+	if (tx->history->n != 0)
+		queue_record(x, tx->history);
+	rows_free(tx->history);
+	tx->history = NULL;
 }
 
 const struct tx_part history_part = {.queue_commit = queue_rows};

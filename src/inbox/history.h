@@ -28,7 +28,6 @@ struct history_rows {
 
 /* Copies a message. */
 void history_rows_add(struct history_rows *rows, const struct handled *h);
-void history_rows_free(struct history_rows *rows);
 
 /* Appends the value of rules.traits.  Without `h`, it has only the options of the history. */
 void history_add_traits(struct buf *out, const struct config_consumer *c, const struct handlers *h);

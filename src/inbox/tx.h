@@ -123,7 +123,7 @@ struct tx {
 		struct position reached;
 	} stream;
 
-	struct history_rows *history; /* inbox_commit writes these rows, unless that is NULL. */
+	struct history_rows *history; /* inbox_commit writes and frees these rows, if any. */
 
 	bool was_ended;   /* inbox_commit has found that a handler had ended the transaction. */
 	uint64_t work_us; /* inbox_commit sets the server's time from BEGIN to the gate. */

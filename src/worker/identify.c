@@ -3,18 +3,19 @@
 #include "worker/identify.h"
 
 #include "base/fd.h"
-#include "worker/features/features.h"
+#include "worker/setup.h"
 
 void identify(const struct config_consumer *c, enum key_form form, const struct message *m,
 	struct identity *ret)
 {
-	static struct worker w; /* It is large, and only these members are used. */
+	AUTO(free) struct worker *w = xcalloc(1, sizeof *w);
 	struct job job = {.item = {.message = *m}}, *jobs = &job;
 	struct refusal refusal;
-	w.consumer = c;
-	w.jobs = (struct job_context){.consumer = c, .has_first_form = form == KEY_FORM_FIRST};
-	job_read(&w.jobs, &job);
-	admit_read(&w, &jobs, 0, &refusal);
+	w->consumer = c;
+	w->jobs = (struct job_context){.consumer = c, .has_first_form = form == KEY_FORM_FIRST};
+	stages_choose_admission(w);
+	job_read(&w->jobs, &job);
+	admit_read(w, &jobs, 0, &refusal);
 	*ret = (struct identity){.message = job.item.message,
 		.route = job.has_handler ? job.route->name : NULL,
 		.is_ignored = job.route->is_ignored && refusal.reason == PARK_NO_REASON,
@@ -25,7 +26,7 @@ void identify(const struct config_consumer *c, enum key_form form, const struct 
 	buf_add(&ret->fingerprint, job.fingerprint.data, job.fingerprint.size);
 	buf_add(&ret->entity, job.own_entity.name.data, job.own_entity.name.size);
 	job_done(&job);
-	job_context_done(&w.jobs);
+	job_context_done(&w->jobs);
 }
 
 void identity_done(struct identity *id)

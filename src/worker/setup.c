@@ -21,14 +21,15 @@ static enum rc check_handlers(struct worker *w, struct buf *errors)
 }
 
 enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
-	struct handler_copies *copies, int channel_fd, struct stats_slot *slot, struct buf *errors,
-	struct err *err)
+	struct handler_copies *copies, int channel_fd, bool is_trial, struct stats_slot *slot,
+	struct buf *errors, struct err *err)
 {
 	*w = (struct worker){
 		.consumer = consumer,
 		.slot = slot,
 		.jobs = {.consumer = consumer, .slot = slot},
 		.report = {.next_due_ms = UINT64_MAX},
+		.trial = {.is_on = is_trial},
 		.size = {.most = UINT16_MAX, .of_deliveries = 1},
 	};
 	channel_init(&w->report.channel, channel_fd);
@@ -51,6 +52,9 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	process_check_begin(w, channel_fd);
 	if (check_handlers(w, errors) != RC_OK)
 		return err_set(err, RC_FATAL, "the handler refuses its options");
+	/* The options decide which callbacks a handler uses. */
+	runners_choose(w);
+	stages_choose(w);
 	for (size_t i = 0; i < copies->n; i++)
 		log_event(L_DEBUG, "handler_loaded", LS("file", copies->each[i].file.path),
 			LS("version", w->handlers.loaded[i].version));
@@ -63,6 +67,7 @@ void worker_end(struct worker *w)
 	handlers_done(&w->handlers);
 	tickets_free(w->calls.tickets);
 	free(w->size.of_calls);
+	free(w->runners);
 	free(w->builds);
 	due_list_done(&w->retry.list);
 	channel_done(&w->report.channel);

@@ -25,10 +25,8 @@ struct trial *trial_load(const struct config_consumer *consumer, struct handler_
 	/* The service has no such variable, and it hides that a program does not flush. */
 	(void)unsetenv("PYTHONUNBUFFERED");
 	int no_consumer = open("/dev/null", O_RDWR | O_CLOEXEC);
-	if (worker_begin(w, consumer, copies, no_consumer, slot, errors, err) == RC_OK) {
-		w->trial.is_on = true;
+	if (worker_begin(w, consumer, copies, no_consumer, true, slot, errors, err) == RC_OK)
 		return t;
-	}
 	trial_end(t);
 	return NULL;
 }

@@ -10,6 +10,14 @@
 #include <poll.h>
 #include <sysexits.h>
 
+static void retry(struct worker *w, const struct command *m)
+{
+	if (config_is_concurrent(w->consumer))
+		calls_retry(w, m);
+	else
+		retry_run(w, m);
+}
+
 static void (*const commands[])(struct worker *w, const struct command *m) = {
 	[TO_ORIGIN] = session_set_origin,
 	[TO_BATCH] = batch_run,
@@ -18,7 +26,7 @@ static void (*const commands[])(struct worker *w, const struct command *m) = {
 	[TO_PARK_PIECE] = large_body_piece,
 	[TO_PARK_END] = large_body_end,
 	[TO_PARK_ABORT] = large_body_abort,
-	[TO_RETRY] = retry_run,
+	[TO_RETRY] = retry,
 	[TO_CRASHED] = retry_crashed,
 	[TO_SUMMARIZE] = answer_summarize,
 	[TO_CALLS] = calls_run,
@@ -78,10 +86,10 @@ static void advance_calls(struct worker *w)
 		(void)answer(w);
 }
 
-static bool go_on_with_retry(struct worker *w)
+static bool resume_retry(struct worker *w)
 {
 	w->report.next_due_ms = UINT64_MAX;
-	retry_go_on(w);
+	calls_resume_retry(w);
 	return answer(w) && !w->leaving.is_announced;
 }
 
@@ -118,7 +126,8 @@ static const struct pollfd *wait_for_input(
 	}
 	if (w->calls.n != 0 && may_wake)
 		add_input(room, tickets_fd(w->calls.tickets));
-	const bool has_work = (w->calls.n != 0 && calls_can_advance(w)) || retry_can_go_on(w);
+	const bool has_work =
+		(w->calls.n != 0 && calls_can_advance(w)) || calls_can_resume_retry(w);
 	struct pollfd *fds = (struct pollfd *)(void *)room->data;
 	(void)poll(fds, room->size / sizeof *fds, has_work ? 0 : session_wait_ms(&w->session));
 	const struct pollfd *fd = fds + SESSIONS + n_hosts;
@@ -159,8 +168,8 @@ static int loop(struct worker *w)
 			session_connect_if_due(w);
 		if (fds[CHANNEL].revents != 0)
 			takes_commands = take_commands(w);
-		else if (retry_can_go_on(w))
-			takes_commands = go_on_with_retry(w);
+		else if (calls_can_resume_retry(w))
+			takes_commands = resume_retry(w);
 		if (w->calls.n != 0)
 			advance_calls(w);
 		if (!takes_commands && w->calls.n == 0)
@@ -191,7 +200,8 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 	if (consumer->unprotected == UNPROTECTED_ALLOW) /* counters go on over a reload */
 		stats_set(slot, STATS_unprotected, 0);
 	memory_keep();
-	const enum rc rc = worker_begin(&w, consumer, copies, channel_fd, slot, &errors, &err);
+	const enum rc rc =
+		worker_begin(&w, consumer, copies, channel_fd, false, slot, &errors, &err);
 	stats_set(slot, STATS_secrets, config_secrets_stamp(consumer));
 	if (rc == RC_OK) {
 		process_state_set_wake(&w.process.state, wake_fd);

@@ -6,7 +6,7 @@
 --
 -- `state || ''` keeps the planner from a partial index that seems to be empty; see tests/integration/inbox/backlog.sql.
 
--- Returns whether a message has passed the checks for new messages: see src/worker/features/admit.c.
+-- Returns whether a message has passed the checks for new messages: see src/worker/batch/admit.c.
 --
 -- passed     it has, under the release that stored it
 -- pending    it was refused, was parked unread, or comes from a journal

@@ -4,7 +4,6 @@
 #include "worker/batch/batch.h"
 
 #include "base/fault.h"
-#include "message/resend.h"
 
 void conclude_failed(struct worker *w, struct job *job)
 {
@@ -13,11 +12,10 @@ void conclude_failed(struct worker *w, struct job *job)
 	if (hold_back_conclude(w, job) || conflict_conclude(w, job))
 		return;
 	outcome_dispose(job->route, job->run, job->attempts, random_u32(), &park);
-	breaker_dispose(w, job, &park);
-	perform_dispose(w, job, &park);
+	RUN_STAGES(w, at_failure, job, &park);
 	park.attached = &job->run->attached;
 	parking_store(w, job, &park);
-	parking_spare_breaker(w, job);
+	breaker_spare(w, job);
 }
 
 /* ---- after COMMIT ---------------------------------------------------------------------------- */
@@ -65,18 +63,6 @@ static void conclude_ignored(struct worker *w, struct job *job)
 		job_log(L_INFO, "ignored", job, "its route is ignore", NULL);
 }
 
-/* Parks a message whose handler did not run.  With PARK_STATE_NONE, the SQL function park_row
- * decides whether it is parked. */
-static void park_unhandled(
-	struct worker *w, struct job *job, enum park_state state, enum park_reason reason)
-{
-	struct park park = job_to_park(job);
-	park.state = state;
-	park.reason = reason;
-	park.attempts = job->attempts - 1;
-	parking_store(w, job, &park);
-}
-
 static void conclude_claim(struct worker *w, struct job *job)
 {
 	switch (job->claim->state) {
@@ -101,77 +87,48 @@ static void conclude_claim(struct worker *w, struct job *job)
 		parking_note_duplicate(w, job);
 		break;
 	case CLAIM_EXISTS:
-		park_unhandled(w, job, PARK_STATE_NONE, PARK_NO_REASON);
+		parking_store_unhandled(w, job, PARK_STATE_NONE, PARK_NO_REASON);
 		break;
 	}
 }
 
-/* Skipping a message with the same version is a warning only if the inbox shows that it is not a
- * copy. */
-static void conclude_stale(struct worker *w, struct job *job)
+/* A message whose turn has not come keeps OUTCOME_AGAIN. */
+static void conclude_turn(struct worker *w, struct job *job)
 {
-	static const char same[] = "a message was skipped: another one of its entity had the same "
-				   "version; if both matter, set order.same_version: run";
-	static const char timeout[] = "a timeout was skipped: its entity has a newer version";
-	job->outcome = OUTCOME_STALE;
-	job_count(&w->jobs, job->route, STATS_stale);
-	if (resend_is_timeout(&job->message.props) && job->replay.id == 0) {
-		stats_set_error(w->slot, "%s", timeout);
-		job_log(L_WARNING, "stale_timeout", job, timeout,
-			"if it must run all the same, send it to a consumer without order.version");
-		return;
-	}
-	if (job->turn == TURN_STALE || w->consumer->dedup != DEDUP_INBOX ||
-		job->item.key.size == 0) {
-		job_log(job->row.id != 0 || log_is_interactive() ? L_INFO : L_DEBUG, "stale", job,
-			"its entity has this version or a newer one", NULL);
-		return;
-	}
-	job_count(&w->jobs, job->route, STATS_same_version);
-	stats_set_error(w->slot, "%s", same);
-	job_log(L_WARNING, "same_version", job, same, NULL);
-}
-
-static void conclude_turn(struct batch *b, struct job *job)
-{
-	if (job->is_left_out)
-		return;
-	if (job->row.id != 0 && job->claim->is_handled)
-		parking_note_deleted(
-			b->w, job->route, job->item.key, &job->item.message, b->tx.retry.copies);
-	struct reader keys = reader_of(buf_bytes(&job->row.superseded));
-	while (job->claim->is_handled && reader_left(&keys) != 0)
-		parking_note_debounced(b->w, job->route, short_decode(&keys));
-	if (job->review != NULL && !job_is_barred(job))
-		earlier_commits_note(b->w, job);
 	switch (job->turn) {
 	case TURN_NOW:
-		conclude_claim(b->w, job);
+		conclude_claim(w, job);
 		break;
 	case TURN_BUSY:
-		if (job_is_barred(job))
-			earlier_commits_conclude(b->w, job);
-		else if (job->is_mismatch)
-			park_unhandled(b->w, job, PARK_STATE_MISMATCH, PARK_NO_REASON);
-		else if (job->entity != NULL && job->entity->state == ENTITY_MOVING)
-			job->outcome = OUTCOME_FOLLOWS;
-		else
-			job->outcome = OUTCOME_BUSY;
-		break;
-	case TURN_LATER:
+		job->outcome = OUTCOME_BUSY;
 		break;
 	case TURN_STALE:
 	case TURN_SAME:
-		conclude_stale(b->w, job);
-		break;
-	case TURN_BEHIND:
-		if (!order_has_older(b->jobs, job))
-			park_unhandled(b->w, job, PARK_STATE_WAITING, PARK_BEHIND);
+		job->outcome = OUTCOME_STALE;
 		break;
 	case TURN_PASSED:
 		job->outcome = OUTCOME_DUPLICATE;
-		job_count(&b->w->jobs, job->route, STATS_duplicates_redelivered);
 		break;
+	case TURN_LATER:
+	case TURN_BEHIND:
+		break;
+	}
+}
+
+static void conclude_committed(struct batch *b)
+{
+	struct worker *w = b->w;
+	waits_forget_lock(w);
+	if (w->session.db != NULL)
+		session_note_success(&w->session);
+	for (size_t i = 0; i < b->n; i++) {
+		struct job *job = b->jobs[i];
+		if (job->is_left_out)
+			continue;
+		if (job->row.id != 0 && job->claim->is_handled)
+			parking_note_finished(w, job, b->tx.retry.copies);
+		conclude_turn(w, job);
+		RUN_STAGES(w, after_commit, b->jobs, i);
 	}
 }
 
@@ -217,7 +174,7 @@ static void conclude_failure(struct batch *b, const struct tx_result *t)
 	if (t->n_runnable == 0) { /* The claim was in conflict in each try. */
 		b->jobs[0]->outcome = OUTCOME_BUSY;
 		if (db_error_is_serialization(err->sqlstate))
-			conflict_put_off(b->w, b->jobs[0], err);
+			conflict_postpone(b->w, b->jobs[0], err);
 		return;
 	}
 	if (job->run->outcome == HOST_NOT_RUN) { /* One of our own statements failed first. */
@@ -292,11 +249,7 @@ void conclude(struct batch *b, enum outcome outcome, const struct tx_result *t)
 {
 	if (outcome == OUTCOME_DONE) {
 		FAULT("committed");
-		waits_forget_lock(b->w);
-		if (b->w->session.db != NULL)
-			session_note_success(&b->w->session);
-		JOBS_EACH (job, b->jobs, b->n)
-			conclude_turn(b, job);
+		conclude_committed(b);
 	} else if (outcome == OUTCOME_LOST) {
 		conclude_lost(b, t);
 	} else if (outcome == OUTCOME_PARKED) {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Makes batches of the messages of a frame, and tries each until its messages have outcomes. */
+/* Divides the messages of a frame into series, and those into batches.  Tries each batch until its
+ * messages have outcomes. */
 #include "worker/batch/batch.h"
 
 #include "base/fault.h"
@@ -12,10 +13,23 @@ enum { LOOK_AHEAD_MIN = 8 }; /* A shorter series is not worth the round trip of 
 
 /* ---- one batch ------------------------------------------------------------------------------- */
 
+static void try_once(struct batch *b, struct tx_result *ret)
+{
+	*ret = (struct tx_result){.n_jobs = b->n,
+		.items = b->items,
+		.was_one_call = b->w->traits->has_batch && !b->is_mixed && b->rule == SHARING_ALL};
+	b->tx.next = NULL;
+	JOBS_EACH (job, b->jobs, b->n) {
+		job->run = NULL;
+		job->turn = TURN_NOW;
+	}
+	b->runner->transact(b, ret);
+}
+
 static enum outcome try_until_decided(struct batch *b, struct tx_result *t)
 {
 	while (b->tx.n != 0) {
-		transact(b, t);
+		try_once(b, t);
 		conclude_ended(b, t);
 		const struct host_item *culprit = tx_result_culprit(t);
 		const struct config_route *route = culprit != NULL ? culprit->route
@@ -51,52 +65,7 @@ static void run(struct batch *b)
 	stats_set(w->slot, STATS_in_batch, 0);
 }
 
-/* ---- routes that can run together ------------------------------------------------------------ */
-
-/* With routes, the messages of a frame run in groups, in their order.  Those of a group have one
- * session and one kind of transaction, so they may share batches. */
-struct group {
-	struct job **jobs;
-	size_t n;
-	const struct config_route *route;
-	bool has_no_handler;
-	bool is_mixed; /* The jobs have more than one plugin. */
-};
-
-static bool go_together(
-	const struct worker *w, const struct config_route *a, const struct config_route *b)
-{
-	const struct handler_place *x = &w->handlers.places[a->plugin];
-	const struct handler_place *y = &w->handlers.places[b->plugin];
-	return x->host == y->host && a->batch_max == b->batch_max && a->commit == b->commit &&
-		a->interrupted == b->interrupted && x->traits->uses_conn == y->traits->uses_conn;
-}
-
-/* A message with an effect outside is a group by itself: its lease and its commit must not wait for
- * a flush.  A message whose handler does not run fits into any other group. */
-static struct group group_first(const struct worker *w, struct job **jobs, size_t n)
-{
-	struct group g = {.jobs = jobs, .n = n, .route = w->route};
-	if (!config_has_routes(w->consumer))
-		return g;
-	g.has_no_handler = true;
-	for (g.n = 0; g.n < n; g.n++) {
-		const struct job *job = jobs[g.n];
-		if (job->is_left_out || !job->has_handler)
-			continue;
-		if (traits_of(w, job)->has_perform)
-			return g.n != 0 ? g
-					: (struct group){.jobs = jobs, .n = 1, .route = job->route};
-		if (!g.has_no_handler && !go_together(w, g.route, job->route))
-			break;
-		g.route = g.has_no_handler ? job->route : g.route;
-		g.is_mixed |= job->route->plugin != g.route->plugin;
-		g.has_no_handler = false;
-	}
-	return g;
-}
-
-/* ---- the batches of a frame ------------------------------------------------------------------ */
+/* ---- a series of batches --------------------------------------------------------------------- */
 
 /* Whether its acknowledgement must wait for the flush: until then a crash of the server may undo
  * the commit. */
@@ -152,26 +121,26 @@ static void look_ahead(struct worker *w, struct job **jobs, size_t n)
 		jobs[i]->seems_done = are_known[i];
 }
 
-static void prepare_group(struct worker *w, const struct group *g)
+static void prepare_series(struct worker *w, const struct series *s)
 {
 	bool may_share = false;
-	if (g->has_no_handler)
+	if (s->has_no_handler)
 		return;
-	for (size_t i = 0; g->n > 1 && i < g->n && !may_share; i++)
-		may_share = g->jobs[i]->has_handler && batch_may_share(w, g->jobs[i]->route, false);
+	for (size_t i = 0; s->n > 1 && i < s->n && !may_share; i++)
+		may_share = s->jobs[i]->has_handler && batch_may_share(w, s->jobs[i]->route, false);
 	batch_refresh(w, may_share);
-	if (g->n >= LOOK_AHEAD_MIN && (!may_share || g->is_mixed) && w->session.db != NULL &&
-		w->consumer->dedup == DEDUP_INBOX && g->jobs[0]->row.id == 0 &&
+	if (s->n >= LOOK_AHEAD_MIN && (!may_share || s->is_mixed) && w->session.db != NULL &&
+		w->consumer->dedup == DEDUP_INBOX && s->jobs[0]->row.id == 0 &&
 		host_isolation(w->host) == DB_READ_COMMITTED)
-		look_ahead(w, g->jobs, g->n);
+		look_ahead(w, s->jobs, s->n);
 }
 
-/* One batch, or a series of them.  A series is flushed once at its end, except behind a pooler. */
-static void run_group(struct worker *w, const struct group *g, uint64_t until_us)
+/* A series of several batches is flushed once at its end, except behind a pooler. */
+bool series_run(struct worker *w, struct series *s)
 {
-	struct job **jobs = g->jobs;
-	const size_t n = g->n;
-	prepare_group(w, g);
+	struct job **jobs = s->jobs;
+	const size_t n = s->n;
+	prepare_series(w, s);
 	const uint64_t session = w->session.inbox->session;
 	AUTO(free) struct batch *batches = xmalloc(n * sizeof *batches);
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
@@ -182,15 +151,16 @@ static void run_group(struct worker *w, const struct group *g, uint64_t until_us
 		const size_t size = batch_size_for(w, jobs + at, n - at, &rule);
 		is_async = is_async && size < n;
 		batches[i] = (struct batch){.w = w,
+			.runner = s->runner,
 			.jobs = jobs + at,
 			.n = size,
 			.tx = {.claims = claims + at, .is_async = is_async},
 			.items = items,
 			.rule = rule,
-			.is_mixed = g->is_mixed,
+			.is_mixed = s->is_mixed,
 			.tries = {.is_reopened = w->trial.is_on}, /* a trial is one transaction */
 			.next = at + size < n ? &batches[i + 1] : NULL,
-			.next_until_us = until_us};
+			.next_until_us = s->until_us};
 		transact_prepare(&batches[i]);
 	}
 	struct batch *b = batches;
@@ -201,28 +171,56 @@ static void run_group(struct worker *w, const struct group *g, uint64_t until_us
 	if (is_async)
 		flush(w, session, jobs, n);
 	after_commit_note(w, jobs, n);
+	return true;
 }
 
-/* With an order, each message needs the commit of the one before it.  Returns false if the
- * last message has left no record: only its acknowledgement keeps a crash from repeating it. */
-static bool run_real_group(struct worker *w, struct group *g, uint64_t until_us)
+/* Runs a handler in the transaction that claims its key. */
+const struct runner transaction_runner = {
+	.run = series_run,
+	.transact = transact,
+	.call = transact_call_handle,
+};
+
+/* ---- the series of a frame ------------------------------------------------------------------- */
+
+static bool go_together(
+	const struct worker *w, const struct config_route *a, const struct config_route *b)
 {
-	g->n = config_is_ordered(w->consumer) ? 1 : g->n;
-	bool is_recorded = true;
-	for (size_t i = 0; i < g->n; i++) {
-		is_recorded = w->consumer->dedup == DEDUP_INBOX && g->jobs[i]->item.key.size != 0;
-		g->n = is_recorded ? g->n : i + 1;
+	const struct handler_place *x = &w->handlers.places[a->plugin];
+	const struct handler_place *y = &w->handlers.places[b->plugin];
+	return x->host == y->host && a->batch_max == b->batch_max && a->commit == b->commit &&
+		a->interrupted == b->interrupted && x->traits->uses_conn == y->traits->uses_conn;
+}
+
+static struct series series_of(
+	const struct worker *w, struct job **jobs, size_t n, const struct config_route *route)
+{
+	return (struct series){.jobs = jobs, .n = n, .route = route, .runner = runner_of(w, route)};
+}
+
+/* Returns the first jobs that have one session and one kind of transaction.  A message whose
+ * handler does not run fits into any series. */
+static struct series first_series(const struct worker *w, struct job **jobs, size_t n)
+{
+	if (!config_has_routes(w->consumer))
+		return series_of(w, jobs, n, w->route);
+	struct series s = {.jobs = jobs,
+		.route = w->route,
+		.runner = &transaction_runner,
+		.has_no_handler = true};
+	for (; s.n < n; s.n++) {
+		const struct job *job = jobs[s.n];
+		if (job->is_left_out || !job->has_handler)
+			continue;
+		if (runner_of(w, job->route)->runs_alone)
+			return s.n != 0 ? s : series_of(w, jobs, 1, job->route);
+		if (s.has_no_handler)
+			s = series_of(w, jobs, s.n, job->route);
+		else if (!go_together(w, s.route, job->route))
+			break;
+		s.is_mixed |= job->route->plugin != s.route->plugin;
 	}
-	struct real_run r = {.jobs = g->jobs, .n = g->n, .until_us = until_us};
-	const uint64_t begun_us = clock_us();
-	real_commits_run(w, &r);
-	w->size.work_us += clock_us() - begun_us;
-	if (r.n_passed != 0)
-		batch_run_together(w, r.jobs, r.n_passed, SHARING_ALL);
-	while (real_commits_await_claim(w, &r))
-		batch_run_together(w, &r.jobs[r.n_passed - 1], 1, SHARING_ALL);
-	real_commits_conclude(w, &r);
-	return is_recorded;
+	return s;
 }
 
 void batch_run_jobs(struct worker *w, struct job **jobs, size_t n)
@@ -231,16 +229,15 @@ void batch_run_jobs(struct worker *w, struct job **jobs, size_t n)
 	assert(n != 0);
 	w->has_held_back = false;
 	for (;;) {
-		struct group g = group_first(w, jobs, n);
-		if (g.route != w->route)
-			session_choose(w, g.route);
-		if (!has_real_commits(w, g.route) || g.has_no_handler)
-			run_group(w, &g, until_us);
-		else if (!run_real_group(w, &g, until_us))
+		struct series s = first_series(w, jobs, n);
+		s.until_us = until_us;
+		if (s.route != w->route)
+			session_choose(w, s.route);
+		if (!s.runner->run(w, &s))
 			return;
-		jobs += g.n;
-		n -= g.n;
-		if (n == 0 || !are_good(g.jobs, g.n) || w->has_held_back || w->process.is_changed ||
+		jobs += s.n;
+		n -= s.n;
+		if (n == 0 || !are_good(s.jobs, s.n) || w->has_held_back || w->process.is_changed ||
 			clock_us() >= until_us)
 			return;
 	}
@@ -293,7 +290,7 @@ void batch_run(struct worker *w, const struct command *m)
 		jobs[i] = &room[i];
 	const size_t n_prepared = read_jobs(w, &r, jobs, n);
 	FAULT("batch-read");
-	delay_park(w, jobs, n_prepared);
+	RUN_STAGES(w, before_run, jobs, n_prepared);
 	redelivered_begin(w, jobs, n_prepared);
 	batch_run_jobs(w, jobs, n_prepared);
 	redelivered_end(w, jobs, n_prepared);
@@ -303,11 +300,13 @@ void batch_run(struct worker *w, const struct command *m)
 		job_done(jobs[i]);
 }
 
-void batch_run_together(struct worker *w, struct job **jobs, size_t n, enum sharing_rule rule)
+void batch_run_together(struct worker *w, const struct runner *runner, struct job **jobs, size_t n,
+	enum sharing_rule rule)
 {
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
 	AUTO(free) struct host_item *items = xmalloc(n * sizeof *items);
 	struct batch b = {.w = w,
+		.runner = runner,
 		.jobs = jobs,
 		.n = n,
 		.tx = {.claims = claims},

@@ -18,6 +18,7 @@ struct tries {
 /* A batch has the messages that share a transaction, in the order of their delivery. */
 struct batch {
 	struct worker *w;
+	const struct runner *runner;
 	struct job **jobs;
 	size_t n;
 	struct tx tx;            /* The transaction has a claim for each job not left out. */
@@ -47,8 +48,44 @@ struct tx_result {
 	bool was_ended;    /* A handler has ended the transaction. */
 	bool has_given_up; /* The batch had several messages, and gave up a wait for a lock. */
 	bool is_isolated;  /* The next try would be above READ COMMITTED. */
-	bool awaits_lease; /* The message cannot run again before a lease has expired. */
+	bool must_wait;    /* The runner allows no other try now. */
 };
+
+/* A series has consecutive messages of a frame that one runner runs in one session.  Its
+ * transactions share a flush. */
+struct series {
+	struct job **jobs;
+	size_t n;
+	const struct config_route *route;
+	const struct runner *runner;
+	bool has_no_handler;
+	bool is_mixed;     /* The jobs have more than one plugin. */
+	uint64_t until_us; /* After until_us, only its first message may begin. */
+};
+
+/* A runner is one way to run a handler.  transaction_runner is the usual one, and runners/ has the
+ * others.  They build on the same functions: every runner commits by transact. */
+struct runner {
+	bool runs_alone; /* Each message is a series by itself. */
+	/* Runs a series, and may shorten it.  Returns false if the consumer must hear its outcomes
+	 * before other messages run.  Only series_run needs the further members. */
+	bool (*run)(struct worker *w, struct series *s);
+	/* Makes one try of a batch, and sets t->rc. */
+	void (*transact)(struct batch *b, struct tx_result *t);
+	/* Returns whether a claimed job may run.  If may_call is NULL, all may. */
+	bool (*may_call)(struct batch *b, const struct job *job);
+	/* Calls the handler in the open transaction, for the first t->n_runnable items. */
+	enum rc (*call)(struct batch *b, struct host_try *how, struct tx_result *t);
+};
+
+extern const struct runner transaction_runner;
+
+/* The route must have a handler. */
+static inline const struct runner *runner_of(
+	const struct worker *w, const struct config_route *route)
+{
+	return w->runners[route->index];
+}
 
 /* Returns the message that is to blame for a failure, or NULL if no single one is known. */
 static inline const struct host_item *tx_result_culprit(const struct tx_result *t)
@@ -61,6 +98,15 @@ static inline bool job_will_run(const struct job *job)
 	return !job->is_left_out && job->has_handler && !job->seems_done;
 }
 
+/* ---- admit.c --------------------------------------------------------------------------------- */
+
+/* Sets the fingerprint and the missing key of jobs[i], and runs the stages of admission.  A refused
+ * message still gets the readable values, which protect it while it is parked.  job_read must have
+ * run for jobs[i], and admit_read for all earlier jobs. */
+void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *ret);
+/* Returns whether jobs[i] runs.  If not, it is left out, and has its outcome. */
+bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct refusal *refusal);
+
 /* ---- batch.c --------------------------------------------------------------------------------- */
 
 /* Executes TO_BATCH. */
@@ -70,7 +116,10 @@ void batch_run_jobs(struct worker *w, struct job **jobs, size_t n);
 /* Reads and validates the delivery jobs[i], whose item is set.  The job may be left out. */
 void batch_prepare(struct worker *w, struct job **jobs, size_t i);
 /* Runs jobs of the chosen route as one batch. */
-void batch_run_together(struct worker *w, struct job **jobs, size_t n, enum sharing_rule rule);
+void batch_run_together(struct worker *w, const struct runner *runner, struct job **jobs, size_t n,
+	enum sharing_rule rule);
+/* Runs the batches of a series, until one fails or its time is over.  Returns true. */
+bool series_run(struct worker *w, struct series *s);
 
 /* ---- transact.c ------------------------------------------------------------------------------ */
 
@@ -78,39 +127,9 @@ void batch_run_together(struct worker *w, struct job **jobs, size_t n, enum shar
 void transact_prepare(struct batch *b);
 /* Runs one transaction for a batch that has claims.  Afterwards the transaction has ended, and the
  * members turn, claim and run of each job describe what happened in it. */
-void transact(struct batch *b, struct tx_result *ret);
-
-/* Finds out whether leased jobs with TURN_NOW may run, by a claim that is rolled back.  It shows
- * their turn in their entity, and whether a retry's row is unchanged.  After an error, close the
- * session. */
-enum rc transact_check_turns(
-	struct worker *w, struct job **jobs, size_t n, struct err *err) MUST_CHECK;
-
-/* ---- real_commits.c -------------------------------------------------------------------------- */
-
-/* Holds messages of routes with `commit: real`.  The caller sets the first three members. */
-struct real_run {
-	struct job **jobs;
-	size_t n;
-	uint64_t until_us; /* After until_us, only the first program may begin. */
-
-	size_t n_passed;    /* The first n_passed jobs are finished, or have got no attempt. */
-	struct job *failed; /* Points to the job behind these if its program has failed. */
-	enum host_ending ending;
-	bool has_met_outage; /* That program has failed because of the server. */
-	struct host_call call;
-	struct job
-		*noted; /* The server is committing that the program of this job has ended well. */
-	struct db_result *note;
-	uint32_t n_claim_waits;
-	struct lease row_lease; /* Holds the attempt of a parked message without a key. */
-};
-
-/* Runs the programs.  The caller claims the jobs that have passed, and then concludes the rest. */
-void real_commits_run(struct worker *w, struct real_run *r);
-/* After the claim: returns whether the last job that has passed must be claimed again. */
-bool real_commits_await_claim(const struct worker *w, struct real_run *r);
-void real_commits_conclude(struct worker *w, struct real_run *r);
+void transact(struct batch *b, struct tx_result *t);
+/* Calls the callback handle or handle_batch for the items of a batch. */
+enum rc transact_call_handle(struct batch *b, struct host_try *how, struct tx_result *t) MUST_CHECK;
 
 /* ---- recover.c ------------------------------------------------------------------------------- */
 

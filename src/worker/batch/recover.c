@@ -65,7 +65,7 @@ static enum step step_of(
 	if (t->rc == RC_RETRY && t->n_runnable == 1 && t->items[0].is_again &&
 		!before->is_performing_again)
 		return STEP_PERFORM_AGAIN;
-	if (t->awaits_lease || (t->rc != RC_RETRY && t->rc != RC_REJECT))
+	if (t->must_wait || (t->rc != RC_RETRY && t->rc != RC_REJECT))
 		return STEP_STOP;
 	if (t->rc == RC_REJECT)
 		return is_already_done(route, t) ? STEP_MARK_DONE : STEP_STOP;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Runs one try of a batch: begin, claim, handle, commit.  run_transaction has these stages in the
+/* Runs one try of a batch: begin, claim, handle, commit.  run_transaction has these steps in the
  * order on which the guarantee rests. */
 #include "worker/batch/batch.h"
 
@@ -29,79 +29,27 @@ static int by_key(const void *a, const void *b)
 	return bytes_compare(((const struct claim *)a)->key, ((const struct claim *)b)->key);
 }
 
-static const char *first_cause(const struct batch *b)
-{
-	if (b->tx.n != 1 || !b->w->consumer->outbox || !b->w->traits->uses_conn)
-		return NULL;
-	struct job *job = b->tx.claims[0].owner;
-	if (!job->has_handler || job->replay.id != 0)
-		return NULL;
-	buf_clear(&job->cause);
-	host_add_first_cause(&job->cause, job->route->consumer,
-		&(struct host_item){.route = job->route,
-			.message = &job->message,
-			.key = job->item.key,
-			.present_key = buf_bytes(&job->own_key)});
-	return buf_str(&job->cause);
-}
-
 void transact_prepare(struct batch *b)
 {
 	struct tx *tx = &b->tx;
 	tx->n = 0;
 	tx->retry.is_on = b->jobs[0]->row.id != 0;
-	tx->stream.is_on = b->jobs[0]->item.offsets.to != 0;
 	JOBS_EACH (job, b->jobs, b->n) {
 		job->claim = NULL;
 		if (!job->is_left_out)
 			tx->claims[tx->n++] = (struct claim){.key = job->item.key,
 				.fingerprint = buf_bytes(&job->fingerprint),
-				.props = job->has_handler && job->replay.id == 0
-					? &job->message.props
-					: NULL,
 				.started = job->started,
 				.entity = job->entity,
 				.row = &job->row,
 				.owner = job};
 	}
 	qsort(tx->claims, tx->n, sizeof *tx->claims, by_key);
-	const bool reviews_all = may_meet_real_commits(b->w);
 	for (size_t i = 0; i < tx->n; i++) {
 		struct job *job = tx->claims[i].owner;
 		job->claim = &tx->claims[i];
-		if (reviews_all || job->has_lease || job->item.message.redelivered)
-			earlier_commits_prepare(b->w, job, tx);
 	}
-	tx->cause = first_cause(b);
-}
-
-static bool is_new(const struct job *job)
-{
-	return job->claim != NULL &&
-		(job->claim->state == CLAIM_NEW || job->claim->state == CLAIM_UNKEYED);
-}
-
-enum rc transact_check_turns(struct worker *w, struct job **jobs, size_t n, struct err *err)
-{
-	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
-	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}};
-	for (size_t i = 0; i < n; i++)
-		jobs[i]->is_left_out = jobs[i]->turn != TURN_NOW;
-	transact_prepare(&b);
-	b.tx.attempts.is_on = false; /* The attempts are our own. */
-	w->session.inbox->isolation = DB_READ_COMMITTED;
-	enum rc rc = b.tx.n != 0 ? inbox_begin(w->session.inbox, &b.tx, err) : RC_OK;
-	if (rc == RC_OK && b.tx.n != 0) {
-		order_after_claim(w->consumer, jobs, n, &b.tx);
-		rc = inbox_rollback(w->session.inbox, err);
-	}
-	for (size_t i = 0; i < n; i++) {
-		if (!jobs[i]->is_left_out && (!is_new(jobs[i]) || jobs[i]->row.is_refused))
-			jobs[i]->turn = TURN_BUSY;
-		jobs[i]->is_left_out = false;
-		jobs[i]->claim = NULL;
-	}
-	return rc;
+	RUN_STAGES(b->w, before_claim, b->jobs, b->n, tx);
 }
 
 /* The claim consists of our own statements, so no message is to blame for an error. */
@@ -116,6 +64,15 @@ static enum rc claim(struct running *r)
 	return RC_OK;
 }
 
+/* A retry does not run if its row has changed.  The stages may stop further jobs. */
+static void decide_turns(struct batch *b)
+{
+	JOBS_EACH (job, b->jobs, b->n)
+		if (job->row.is_refused)
+			job->turn = TURN_BUSY;
+	RUN_STAGES(b->w, after_claim, b->jobs, b->n, &b->tx);
+}
+
 /* ---- the handler ----------------------------------------------------------------------------- */
 
 /* Gives an item to each job whose handler is to run.  One that only seemed to be done comes again,
@@ -125,12 +82,9 @@ static void collect_runnable(struct running *r)
 	struct batch *b = r->b;
 	size_t n = 0;
 	JOBS_EACH (job, b->jobs, b->n) {
-		if (job->row.is_refused && job->turn == TURN_NOW)
-			job->turn = TURN_BUSY;
-		if (!is_new(job) || job->turn != TURN_NOW ||
-			(job->review != NULL && earlier_commits_apply(r->w, job)))
+		if (!job_is_to_run(job))
 			continue;
-		if (!perform_may_run(r->w, job, &b->tx)) {
+		if (b->runner->may_call != NULL && !b->runner->may_call(b, job)) {
 			job->turn = TURN_BUSY;
 		} else if (job->is_already_done) {
 			job->claim->is_handled = true;
@@ -192,36 +146,38 @@ static void restore_process(struct running *r)
 static bool may_single_out(const struct batch *b)
 {
 	const struct config_consumer *c = b->w->consumer;
-	return c->workers > 1 && !config_is_ordered(c) && !b->tx.retry.is_on &&
-		!b->tx.lease.follows_calls && !b->w->trial.is_on;
+	return c->workers > 1 && !config_is_ordered(c) && !b->tx.retry.is_on && !b->w->trial.is_on;
+}
+
+enum rc transact_call_handle(struct batch *b, struct host_try *how, struct tx_result *t)
+{
+	const uint64_t begun_us = clock_us();
+	const enum rc rc =
+		host_handle(b->w->host, b->items, t->n_runnable, how, &t->report, &t->err);
+	stats_observe(b->w->slot, STATS_handler_seconds, clock_us() - begun_us);
+	return rc;
 }
 
 static enum rc call_handler(struct running *r)
 {
 	struct worker *w = r->w;
 	struct tx_result *t = r->t;
-	const struct batch *b = r->b;
-	const struct host_try how = {.before_entry = before_entry,
+	struct batch *b = r->b;
+	struct host_try how = {.before_entry = before_entry,
 		.arg = r,
 		.cause = b->tx.cause,
 		.is_one_by_one = b->tries.is_one_by_one,
 		.has_passed = b->tries.is_cut,
 		.may_single_out = may_single_out(b),
 		.is_mixed = b->is_mixed,
-		.only_joins = b->rule != SHARING_ALL,
-		.follows_calls = b->tx.lease.follows_calls};
-	const uint64_t begun_us = clock_us();
-	r->until_us = begun_us + (uint64_t)w->consumer->batch_time_ms * 1000;
+		.only_joins = b->rule != SHARING_ALL};
+	r->until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
 	w->leaving.handled += t->n_runnable;
 	stats_set(w->slot, STATS_handler_ran, 1);
 	waits_begin(w, t->n_runnable == 1 && conflict_may_cancel(w, b->first));
 	FAULT("before-handler");
-	enum rc rc = w->traits->has_perform && !how.follows_calls
-		? host_perform(w->host, b->items, &how, &t->report, &t->err)
-		: host_handle(w->host, b->items, t->n_runnable, &how, &t->report, &t->err);
+	const enum rc rc = b->runner->call(b, &how, t);
 	stats_set(w->slot, STATS_running_tag, 0);
-	if (!how.follows_calls) /* With `concurrency`, note_end has recorded the duration. */
-		stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	host_choose(w->host, w->route);
 	if (!w->traits->holds_transaction) /* COMMIT must not go to a replaced descriptor. */
 		process_check_require(w);
@@ -280,7 +236,7 @@ static enum rc collect_results(void *arg, struct err *err)
  * to be duplicates, the next transaction begins in the round trip of the current COMMIT. */
 static void choose_next(struct batch *b, const struct host_report *report)
 {
-	bool may_chain = !report->is_dirty && !b->w->trial.is_on;
+	bool may_chain = !report->is_dirty;
 	for (const struct claim *c = b->tx.claims; c < b->tx.claims + b->tx.n; c++)
 		may_chain = may_chain && (c->is_handled || c->state == CLAIM_EXISTS);
 	b->is_last |= b->next == NULL || b->w->process.is_changed || clock_us() >= b->next_until_us;
@@ -290,10 +246,9 @@ static void choose_next(struct batch *b, const struct host_report *report)
 
 static enum rc commit(struct running *r)
 {
+	RUN_STAGES(r->w, before_commit, r->b->jobs, r->b->n, &r->b->tx);
 	choose_next(r->b, &r->t->report);
-	r->b->tx.history = history_collect(r->w, r->b->jobs, r->b->n);
 	enum rc rc = inbox_commit(r->w->session.inbox, &r->b->tx, collect_results, r, &r->t->err);
-	history_rows_free(r->b->tx.history);
 	deadline_clear(r->w->slot);
 	if (rc == RC_UNKNOWN && r->is_lost_inside)
 		rc = r->t->err.rc = RC_UNAVAILABLE;
@@ -332,7 +287,6 @@ static void count(struct running *r, bool is_committed, uint64_t begun_us)
 	if (r->t->n_runnable != 0)
 		host_note_end(w->host, is_committed);
 	if (is_committed) {
-		w->has_outbox_rows |= w->consumer->outbox || w->consumer->reply;
 		stats_add(w->slot, STATS_joined_rows, r->t->report.joined_rows);
 		stats_observe(w->slot, STATS_batch_messages, r->b->tx.n);
 		stats_observe(w->slot, STATS_transaction_seconds, took_us);
@@ -362,18 +316,16 @@ static enum rc run_transaction(struct running *r)
 	if (rc != RC_OK || db_tx_state(w->session.db) == DB_TX_NONE)
 		return rc;
 	FAULT("claimed");
-	order_after_claim(w->consumer, b->jobs, b->n, &b->tx);
+	decide_turns(b);
 	collect_runnable(r);
 	if (would_lose_retry(r))
 		return inbox_rollback(w->session.inbox, &r->t->err);
 
 	rc = handle(r);
-	if (rc == RC_OK) {
-		order_before_commit(w->consumer, b->jobs, b->n, &b->tx);
+	if (rc == RC_OK)
 		rc = commit(r);
-	} else {
+	else
 		roll_back(w);
-	}
 	w->waits.may_cancel = false;
 	if (rc == RC_RETRY || rc == RC_REJECT)
 		excuse_if_outdated(r);
@@ -396,23 +348,12 @@ static void describe_failure(struct running *r)
 	t->was_ended = r->b->tx.was_ended || (culprit != NULL && culprit->outcome == HOST_BROKEN);
 	t->has_given_up = t->n_runnable > 1 && host_has_given_up(r->w->host, &t->err);
 	t->is_isolated = host_isolation(r->w->host) != DB_READ_COMMITTED;
-	t->awaits_lease = r->b->jobs[0]->wait_ms != 0;
 }
 
-void transact(struct batch *b, struct tx_result *ret)
+void transact(struct batch *b, struct tx_result *t)
 {
-	struct running r = {.w = b->w, .b = b, .t = ret, .next_job = b->jobs};
-	*ret = (struct tx_result){.n_jobs = b->n,
-		.items = b->items,
-		.was_one_call = b->w->traits->has_batch && !b->is_mixed && b->rule == SHARING_ALL};
-	b->tx.next = NULL;
-	JOBS_EACH (job, b->jobs, b->n) {
-		job->run = NULL;
-		job->turn = TURN_NOW;
-	}
-	const bool may_begin = perform_begin(b->w, b->jobs[0], &b->tx, &ret->err) == RC_OK;
-	ret->rc = perform_end(
-		b->w, b->jobs, b->n, may_begin ? run_transaction(&r) : RC_UNAVAILABLE, &ret->err);
-	if (ret->rc != RC_OK)
+	struct running r = {.w = b->w, .b = b, .t = t, .next_job = b->jobs};
+	t->rc = run_transaction(&r);
+	if (t->rc != RC_OK)
 		describe_failure(&r);
 }

@@ -9,22 +9,24 @@
 
 void retry_run(struct worker *w, const struct command *m);
 void retry_crashed(struct worker *w, const struct command *m);
-/* A retry that must run alone waits for the calls in flight, and TO_RETRY is not answered
- * meanwhile. The loop lets it go on when these calls have ended. */
-bool retry_can_go_on(const struct worker *w);
-void retry_go_on(struct worker *w);
 
-/* ---- concurrency.c --------------------------------------------------------------------------- */
+/* retry_take and retry_answer are the two steps of retry_run.  request.lease_ms is the time that
+ * the work may take.  `run` gets the taken messages, and returns the outcome for the answer. */
+typedef enum outcome retry_fn(struct worker *w, struct due_list *list);
+void retry_take(struct worker *w, struct due_request request);
+void retry_answer(struct worker *w, retry_fn *run);
+/* Runs the messages to their end. */
+retry_fn retry_run_taken;
+/* Ends a retry that was taken alone and has its outcome.  Returns the outcome for the answer. */
+enum outcome retry_end_one(struct worker *w, struct job *job);
 
-void calls_run(struct worker *w, const struct command *m);
-/* Queues a retry for a concurrent call.  Takes the job, and the copy of its row. */
-void call_start_retry(struct worker *w, struct job *job, struct buf *row);
-/* Does one step of each queue between two commands, so that no queue waits long for the others. */
-void calls_advance(struct worker *w);
-/* Returns whether calls_advance has more to do without a new event. */
-bool calls_can_advance(const struct worker *w);
-/* Returns whether the messages of concurrent calls exceed their share of worker.memory_max. */
-bool calls_are_large(const struct calls *all, const struct config_consumer *c);
+/* ---- readmit.c ------------------------------------------------------------------------------- */
+
+/* Creates and admits jobs[i] for a parked message that was taken for a retry.  Returns false
+ * if the job does not run now; its outcome is then set. */
+bool readmit_taken(struct worker *w, const struct due *due, struct job **jobs, size_t i);
+/* Applies the current rules to messages parked under `rules`, for a fraction of a second. */
+void readmit_some(struct worker *w, int32_t rules);
 
 /* ---- park.c ---------------------------------------------------------------------------------- */
 

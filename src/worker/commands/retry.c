@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Retries: takes parked messages that are due, and runs them singly, as a batch, or as calls. */
+/* Retries: takes parked messages that are due, and runs them singly or as a batch. */
 #include "worker/commands/commands.h"
 
 #include "base/fault.h"
@@ -35,24 +35,9 @@ static enum outcome finish(struct worker *w, struct job *job)
 	return report_retry(w, job);
 }
 
-/* These three return the outcome for the answer.  is_alone: it makes no call that goes on. */
-static enum outcome run_one(struct worker *w, struct due *due, bool is_alone)
+enum outcome retry_end_one(struct worker *w, struct job *job)
 {
-	const bool may_call = w->calls.tickets != NULL && !is_alone;
 	struct err err;
-	AUTO(buf) struct buf row = {0};
-	AUTO(free) struct job *job = xmalloc(sizeof *job);
-	if (may_call)
-		due_detach(due, &row);
-	if (readmit_taken(w, due, &job, 0)) {
-		if (may_call && traits_of(w, job)->has_perform) {
-			call_start_retry(w, job, &row);
-			job = NULL;
-			batch_size_adapt(w, &w->size.of_retries, 1, false);
-			return OUTCOME_CALLING;
-		}
-		batch_run_jobs(w, &job, 1);
-	}
 	const enum outcome outcome = finish(w, job);
 	batch_size_adapt(w, &w->size.of_retries, 1, !outcome_traits[job->outcome].is_key_done);
 	retry_end(w, job, &w->pending.retry);
@@ -63,22 +48,12 @@ static enum outcome run_one(struct worker *w, struct due *due, bool is_alone)
 	return outcome;
 }
 
-static enum outcome run_calls(struct worker *w, const struct due_list *list)
+static enum outcome run_one(struct worker *w, const struct due *due)
 {
-	for (struct due *due = list->taken; due < list->taken + list->n_taken; due++) {
-		struct buf row = {0};
-		struct job *job = xmalloc(sizeof *job);
-		*job = (struct job){.row = {due->parked, due->token}};
-		bool runs = !calls_are_large(&w->calls, w->consumer);
-		if (runs) {
-			due_detach(due, &row);
-			runs = readmit_taken(w, due, &job, 0);
-		}
-		job->is_left_out = !runs;
-		call_start_retry(w, job, &row);
-	}
-	batch_size_adapt(w, &w->size.of_retries, list->n_taken, false);
-	return OUTCOME_CALLING;
+	AUTO(free) struct job *job = xmalloc(sizeof *job);
+	if (readmit_taken(w, due, &job, 0))
+		batch_run_jobs(w, &job, 1);
+	return retry_end_one(w, job);
 }
 
 /* A message that was not reached stays as it is.  Any other that is not finished runs singly next
@@ -120,6 +95,11 @@ static enum outcome run_batch(struct worker *w, const struct due_list *list)
 	if (n_admitted != 0)
 		batch_run_jobs(w, admitted, n_admitted);
 	return end_batch(w, room, n);
+}
+
+enum outcome retry_run_taken(struct worker *w, struct due_list *list)
+{
+	return list->n_taken == 1 ? run_one(w, list->taken) : run_batch(w, list);
 }
 
 /* No other process logs it: the worker that ran it last is gone. */
@@ -175,29 +155,24 @@ static void take_alone(struct worker *w, const struct due *due)
 		take(w);
 }
 
-/* A message that may end its worker must not end other calls with it. */
-static bool must_be_alone(const struct worker *w, const struct due *due)
+void retry_take(struct worker *w, struct due_request request)
 {
-	return due->must_be_alone || due->crashes != 0 || calls_are_large(&w->calls, w->consumer);
+	w->retry.request = request;
+	w->retry.request.lease_ms += LEASE_MARGIN_MS;
+	if (running_begin(w))
+		take(w);
 }
 
-static void run_and_answer(struct worker *w)
+void retry_answer(struct worker *w, retry_fn *run)
 {
 	struct due_list *list = &w->retry.list;
 	enum outcome outcome = list->has_more ? OUTCOME_BUSY : OUTCOME_AGAIN;
-	const bool is_alone =
-		w->retry.is_waiting || (list->n_taken == 1 && must_be_alone(w, list->taken));
-	w->retry.is_waiting = is_alone && w->calls.n != 0;
-	if (w->retry.is_waiting)
-		return;
-	if (is_alone && list->taken->must_be_alone)
+	if (list->n_taken == 1 && list->taken->must_be_alone)
 		take_alone(w, list->taken);
 	if (list->n_taken != 0 && !list->taken->must_be_alone) {
 		announce(w, list);
 		FAULT("before-retry");
-		outcome = list->n_taken == 1       ? run_one(w, list->taken, is_alone)
-			: w->calls.tickets != NULL ? run_calls(w, list)
-						   : run_batch(w, list);
+		outcome = run(w, list);
 		FAULT("retried");
 		stats_set(w->slot, STATS_retry, 0);
 	}
@@ -213,30 +188,12 @@ static void run_and_answer(struct worker *w)
 void retry_run(struct worker *w, const struct command *m)
 {
 	const struct config_consumer *c = w->consumer;
-	/* With `concurrency`, reconcile and perform may follow the wait for other calls. */
-	const uint64_t work_ms = config_is_concurrent(c)
-		? UINT64_C(3) * c->handler_timeout_ms
-		: (uint64_t)c->batch_time_ms + c->handler_timeout_ms;
-	w->retry.request = (struct due_request){.last = m->retry.last_lane,
-		.most = calls_are_large(&w->calls, c)
-			? 1
-			: MAX(1, MIN(m->retry.most, w->size.of_retries)),
-		.batch = config_is_concurrent(c) ? 0 : (int64_t)(random_u64() >> 1 | 1),
-		.lease_ms = work_ms + LEASE_MARGIN_MS};
-	if (running_begin(w))
-		take(w);
-	run_and_answer(w);
-}
-
-bool retry_can_go_on(const struct worker *w)
-{
-	return w->retry.is_waiting && w->calls.n == 0 && w->session.db != NULL;
-}
-
-void retry_go_on(struct worker *w)
-{
-	if (running_begin(w))
-		run_and_answer(w);
+	retry_take(w,
+		(struct due_request){.last = m->retry.last_lane,
+			.most = MAX(1, MIN(m->retry.most, w->size.of_retries)),
+			.batch = (int64_t)(random_u64() >> 1 | 1),
+			.lease_ms = (uint64_t)c->batch_time_ms + c->handler_timeout_ms});
+	retry_answer(w, retry_run_taken);
 }
 
 /* ---- after the end of a worker --------------------------------------------------------------- */

@@ -1,14 +1,28 @@
 /* SPDX-License-Identifier: MIT */
 /* Saves the attempts of messages while their handler is broken: the circuit breaker is open, or a
  * statement does not fit the database. */
-#include "worker/features/features.h"
+#include "worker/features/stages.h"
 
 #include <sys/param.h>
+
+/* Returns a value of the consumer's process, or 0 if there is none. */
+static uint64_t consumer_gauge(const struct worker *w, enum stats_counter gauge)
+{
+	const struct stats_slot *slot = w->trial.is_on
+		? NULL
+		: stats_slot_find(w->stats, STATS_CONSUMER, w->consumer->name, 0);
+	return slot != NULL ? stats_get(slot, gauge) : 0;
+}
+
+static bool is_open(const struct worker *w)
+{
+	return consumer_gauge(w, STATS_broken_since_ms) != 0;
+}
 
 /* A route without retry.delays does not want its messages to wait. */
 static bool saves_attempts(const struct worker *w, const struct config_route *route)
 {
-	return route->n_retry_delays != 0 && parking_is_breaker_open(w);
+	return route->n_retry_delays != 0 && is_open(w);
 }
 
 /* The route of an unknown message is the consumer's defaults, which may have no handler. */
@@ -30,8 +44,8 @@ static bool others_fail_too(
 {
 	return w->consumer->breaker_failures == 0 &&
 		last_delay_ms(route) >= w->consumer->breaker_pause_ms &&
-		parking_consumer_gauge(w, STATS_failed_in_row) > 1 &&
-		clock_ms() < parking_consumer_gauge(w, STATS_failed_at_ms) + within_ms;
+		consumer_gauge(w, STATS_failed_in_row) > 1 &&
+		clock_ms() < consumer_gauge(w, STATS_failed_at_ms) + within_ms;
 }
 
 bool breaker_excuses_crash(const struct worker *w, const struct config_route *route)
@@ -45,8 +59,8 @@ bool breaker_excuses_crash(const struct worker *w, const struct config_route *ro
  * still fail in the end, because their failures stop counting after half a delay. */
 static bool saves_early(const struct worker *w, const struct job *job, const struct park *park)
 {
-	const bool are_many = parking_consumer_gauge(w, STATS_failed_in_row) >=
-		config_breaker_failures(w->consumer);
+	const bool are_many =
+		consumer_gauge(w, STATS_failed_in_row) >= config_breaker_failures(w->consumer);
 	return others_fail_too(w, job->route, last_delay_ms(job->route) / 2) &&
 		(job->attempts >= retry_attempts_max(job->route) ||
 			(are_many && park->delay_ms > w->consumer->breaker_pause_ms));
@@ -61,13 +75,13 @@ static bool misses_object(const struct config_route *route, const struct err *er
 
 /* The first attempt stays counted, to show that the message has run.  A replay must be able to
  * fail, because that stops it. */
-void breaker_dispose(const struct worker *w, const struct job *job, struct park *park)
+void breaker_at_failure(const struct worker *w, const struct job *job, struct park *park)
 {
 	const struct config_route *route = job->route;
 	const struct host_item *item = job->run;
 	uint64_t delay_ms = w->consumer->breaker_pause_ms;
 	if (item->outcome != HOST_RETRY || item->spares_breaker || job->wait_ms != 0 ||
-		job->replay.id != 0 || w->trial.is_on)
+		job->replay.id != 0)
 		return;
 	if (!saves_attempts(w, route) && !saves_early(w, job, park)) {
 		if (!misses_object(route, &item->err))
@@ -78,4 +92,28 @@ void breaker_dispose(const struct worker *w, const struct job *job, struct park 
 	park->state = PARK_STATE_WAITING;
 	park->attempts = MAX(MIN(job->attempts, retry_attempts_max(route)) - 1, 1);
 	park->delay_ms = MAX(delay_ms, MIN(item->delay_ms, OUTCOME_DELAY_MAX_MS));
+}
+
+/* A missing column often concerns all messages, and then only so many leave the queue. */
+static bool may_concern_some(const struct worker *w, const char *sqlstate)
+{
+	enum { MISSING_MOST = 1000 };
+	return db_error_may_be_about_data(sqlstate) ||
+		(db_error_is_missing_object(sqlstate) &&
+			consumer_gauge(w, STATS_failed_in_row) <= MISSING_MOST);
+}
+
+/* Some errors come from bad data as well as from a broken handler.  They open the breaker, which
+ * saves the attempts, but then the next message is tried without a pause. */
+void breaker_spare(const struct worker *w, struct job *job)
+{
+	const struct host_item *item = job->run;
+	const bool is_final =
+		item->outcome == HOST_REJECT && !item->blames_handler && job->wait_ms == 0;
+	if (item->spares_breaker && !w->trial.is_on)
+		parking_refine(job, OUTCOME_OWN_FAILURE);
+	else if (is_final ||
+		(may_concern_some(w, item->err.sqlstate) && job->route->n_retry_delays != 0 &&
+			is_open(w)))
+		parking_refine(job, parking_outcome_of_bad_data(w));
 }

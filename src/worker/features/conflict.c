@@ -27,11 +27,11 @@ static bool is_free(const struct config_route *route, const struct host_item *it
 	return item->outcome == HOST_RETRY && (item->is_repeated || is_serialization_failure);
 }
 
-void conflict_put_off(struct worker *w, struct job *job, const struct err *err)
+void conflict_postpone(struct worker *w, struct job *job, const struct err *err)
 {
 	/* Hot rows may cause many conflicts, so the warnings become rarer. */
-	bool is_warning = (w->put_off & (w->put_off + 1)) == 0;
-	w->put_off++;
+	bool is_warning = (w->postponed & (w->postponed + 1)) == 0;
+	w->postponed++;
 	job_log(is_warning ? L_WARNING : L_DEBUG, "conflict", job,
 		"the message is run again, and this does not count as an attempt", err->text);
 	stats_set_error(
@@ -93,7 +93,7 @@ bool conflict_conclude(struct worker *w, struct job *job)
 	if (job->wait_ms != 0) /* A message whose call has an unknown outcome must be parked. */
 		return false;
 	if (is_free(job->route, job->run))
-		conflict_put_off(w, job, &job->run->err);
+		conflict_postpone(w, job, &job->run->err);
 	else if (outcome_is_lock_wait(job->route, job->run))
 		note_lock_timeout(w, job);
 	else

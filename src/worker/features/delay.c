@@ -1,10 +1,29 @@
 /* SPDX-License-Identifier: MIT */
 /* Parks deliveries that must wait before their first attempt: for not_before, for their group, or
  * to be debounced.  There may be very many, so those of a frame share one commit if they can. */
-#include "worker/features/features.h"
+#include "worker/features/stages.h"
 
 #include "base/fd.h"
 #include "message/resend.h"
+
+void delay_admit_time(struct worker *w, struct job **jobs, size_t i, struct refusal *refusal)
+{
+	struct job *job = jobs[i];
+	const struct source *not_before = &job->route->not_before;
+	struct err err;
+	(void)w;
+	if (job->has_handler && not_before->text != NULL && job->replay.id == 0 &&
+		!order_not_before(not_before, &job->message, !job->was_accepted,
+			clock_unix_us() / 1000, &job->not_before_ms, &err))
+		refusal_add(refusal, PARK_UNUSABLE_KEY, &err);
+}
+
+void delay_admit_group(struct worker *w, struct job **jobs, size_t i, struct refusal *refusal)
+{
+	struct err err;
+	if (!job_has_group(&w->jobs, jobs[i], &err))
+		refusal_add(refusal, PARK_UNUSABLE_KEY, &err);
+}
 
 /* database_ms is never ahead of the database's clock, so no message runs early. */
 static bool is_early(const struct worker *w, const struct job *job)
@@ -95,7 +114,7 @@ static void park_together(struct worker *w, struct job **jobs, size_t n)
 			waiting[i]->is_left_out = true;
 }
 
-void delay_park(struct worker *w, struct job **jobs, size_t n)
+void delay_before_run(struct worker *w, struct job **jobs, size_t n)
 {
 	size_t n_waiting = 0;
 	bool has_time = false;

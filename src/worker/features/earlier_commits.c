@@ -1,16 +1,21 @@
 /* SPDX-License-Identifier: MIT */
 /* Keeps a message from repeating what a program with `commit: real` has committed for it.  This
  * also holds if the route has got another `commit` or another handler since. */
-#include "worker/features/features.h"
+#include "worker/features/stages.h"
 
 #include "base/fd.h"
 
 enum { SWEEP_EVERY_MS = 1500 };
 
-void earlier_commits_prepare(const struct worker *w, struct job *job, struct tx *tx)
+/* Another daemon, or an earlier configuration, may run the same program with real commits. */
+static bool may_meet_real_commits(const struct worker *w)
 {
-	if (w->trial.is_on || !job->has_handler)
-		return;
+	return w->consumer->has_real_commits ||
+		(w->traits->holds_transaction && !w->traits->has_perform);
+}
+
+static void ask_for_review(const struct worker *w, struct job *job, struct tx *tx)
+{
 	if (job->review == NULL)
 		job->review = xcalloc(1, sizeof *job->review);
 	job->claim->review = job->review;
@@ -18,6 +23,15 @@ void earlier_commits_prepare(const struct worker *w, struct job *job, struct tx 
 	tx->attempts.asks |= job->route->interrupted == INTERRUPTED_ASK;
 	tx->attempts.has_real_commits |= job->route->commit == COMMIT_REAL;
 	tx->attempts.has_other_commits |= !has_real_commits(w, job->route);
+}
+
+void earlier_commits_before_claim(struct worker *w, struct job **jobs, size_t n, struct tx *tx)
+{
+	const bool reviews_all = may_meet_real_commits(w);
+	JOBS_EACH (job, jobs, n)
+		if ((reviews_all || job->has_lease || job->item.message.redelivered) &&
+			job->claim != NULL && job->has_handler)
+			ask_for_review(w, job, tx);
 }
 
 static void say_interrupted(
@@ -56,19 +70,18 @@ void earlier_commits_sweep(struct worker *w)
 			"unless the message runs again, see inboxctl parked and inboxctl doctor");
 }
 
-bool earlier_commits_apply(struct worker *w, struct job *job)
+void earlier_commits_after_claim(struct worker *w, struct job **jobs, size_t n, struct tx *tx)
 {
-	const struct review *r = job->review;
-	if (r->verdict == REVIEW_DONE || r->verdict == REVIEW_FINISHED) {
-		job->claim->is_handled = true;
-		job->claim->result = buf_bytes(&r->effect.result);
-		job->claim->content_type = r->effect.content_type;
-	} else if (job_is_barred(job) || has_real_commits(w, job->route)) {
-		job->turn = TURN_BUSY;
-	} else {
-		return false;
+	(void)tx;
+	JOBS_EACH (job, jobs, n) {
+		const struct review *r = job->review;
+		if (r == NULL || !job_is_to_run(job))
+			continue;
+		if (r->verdict == REVIEW_DONE || r->verdict == REVIEW_FINISHED)
+			job_set_finished(job, &r->effect);
+		else if (job_is_barred(job) || has_real_commits(w, job->route))
+			job->turn = TURN_BUSY;
 	}
-	return true;
 }
 
 void earlier_commits_park(struct worker *w, struct job *job, struct park park)
@@ -89,7 +102,7 @@ void earlier_commits_park(struct worker *w, struct job *job, struct park park)
 	parking_store(w, job, &park);
 }
 
-void earlier_commits_conclude(struct worker *w, struct job *job)
+static void conclude_barred(struct worker *w, struct job *job)
 {
 	struct review *r = job->review;
 	struct park park = job_to_park(job);
@@ -110,4 +123,15 @@ void earlier_commits_conclude(struct worker *w, struct job *job)
 		? "then its program failed"
 		: "the attempt was interrupted: check its work, and use inboxctl parked resolve";
 	earlier_commits_park(w, job, park);
+}
+
+void earlier_commits_after_commit(struct worker *w, struct job **jobs, size_t i)
+{
+	struct job *job = jobs[i];
+	if (job->review == NULL)
+		return;
+	if (!job_is_barred(job))
+		earlier_commits_note(w, job);
+	else if (job->turn == TURN_BUSY)
+		conclude_barred(w, job);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Chooses what the history keeps of a transaction's messages, and checks replayed messages. */
-#include "worker/features/features.h"
+#include "worker/features/stages.h"
 
 #include "base/fd.h"
 #include "message/omit.h"
@@ -41,16 +41,15 @@ static void add_row(struct worker *w, const struct job *job, struct history_rows
 	job->claim->uid = job->uid;
 }
 
-struct history_rows *history_collect(struct worker *w, struct job **jobs, size_t n)
+void history_before_commit(struct worker *w, struct job **jobs, size_t n, struct tx *tx)
 {
-	if ((!w->consumer->has_history && jobs[0]->row.id == 0) || w->trial.is_on)
-		return NULL;
-	struct history_rows *rows = xcalloc(1, sizeof *rows);
+	if (!w->consumer->has_history && jobs[0]->row.id == 0)
+		return;
+	tx->history = xcalloc(1, sizeof *tx->history);
 	JOBS_EACH (job, jobs, n)
 		if (job->claim != NULL && job->claim->is_handled && job->has_handler &&
 			(job->route->history.keep_s != 0 || job->replay.id != 0))
-			add_row(w, job, rows);
-	return rows;
+			add_row(w, job, tx->history);
 }
 
 static bool is_named(struct bytes lines, const char *name)
@@ -59,16 +58,18 @@ static bool is_named(struct bytes lines, const char *name)
 	return memmem(lines.data, lines.size, line, strlen(line)) != NULL;
 }
 
-bool replay_may_run(const struct worker *w, const struct job *job, struct err *err)
+void replay_admit(struct worker *w, struct job **jobs, size_t i, struct refusal *refusal)
 {
+	const struct job *job = jobs[i];
 	const struct config_route *route = job->route;
-	if (!handler_acts_outside(traits_of(w, job)) ||
+	struct err err;
+	if (job->replay.id == 0 || !handler_acts_outside(traits_of(w, job)) ||
 		is_named(job->replay.effects, route->handler) ||
 		(route->name != NULL && is_named(job->replay.effects, route->name)))
-		return true;
-	(void)err_set(err, RC_REJECT,
+		return;
+	(void)err_set(&err, RC_REJECT,
 		"its handler has effects outside the database: discard the message, or run "
 		"`inboxctl replay --resume %d --effects %s` and retry it",
 		job->replay.id, route->handler);
-	return false;
+	refusal_add(refusal, PARK_REJECTED, &err);
 }

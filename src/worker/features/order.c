@@ -2,15 +2,13 @@
 /* Which messages of a transaction may run.  The consumer sends a message only together with all
  * older ones of its entity, or of its stream, that are not settled.  So one rule keeps the order: a
  * message that this transaction does not finish holds back the younger ones. */
-#include "worker/features/features.h"
+#include "worker/features/stages.h"
 
-bool order_prepare(const struct config_consumer *c, struct job **jobs, size_t i, struct err *err)
+static bool read_entity(
+	const struct config_consumer *c, struct job **jobs, size_t i, struct err *err)
 {
 	struct job *job = jobs[i];
 	struct buf *name = &job->own_entity.name;
-	job->version = VERSION_NONE;
-	if (c->order.entity.text == NULL)
-		return true;
 	if (!order_entity(&c->order, &job->message, name, err))
 		return false;
 	while (i != 0 && !bytes_equal(buf_bytes(&jobs[i - 1]->own_entity.name), buf_bytes(name)))
@@ -18,6 +16,13 @@ bool order_prepare(const struct config_consumer *c, struct job **jobs, size_t i,
 	job->entity = i != 0 ? jobs[i - 1]->entity : &job->own_entity;
 	return c->order.version.text == NULL ||
 		order_version(&c->order, &job->message, &job->version, err);
+}
+
+void order_admit(struct worker *w, struct job **jobs, size_t i, struct refusal *refusal)
+{
+	struct err err;
+	if (!read_entity(w->consumer, jobs, i, &err))
+		refusal_add(refusal, PARK_UNUSABLE_KEY, &err);
 }
 
 bool order_has_older(struct job **jobs, const struct job *job)
@@ -97,17 +102,6 @@ static bool lets_pass(const struct job *job, bool has_run)
 	return false;
 }
 
-/* Tells the commit what to do with the claim of a message whose handler does not run. */
-static void set_turn(struct job *job, enum turn turn)
-{
-	job->turn = turn;
-	if (turn == TURN_NOW)
-		return;
-	job->claim->is_handled = turn == TURN_STALE || turn == TURN_SAME;
-	if (job->claim->state == CLAIM_EXISTS)
-		job->claim->state = CLAIM_BUSY;
-}
-
 /* offset: the stored one of a stream.  With has_run, returns the position that was reached, or 0.
  */
 static struct position decide(
@@ -125,7 +119,7 @@ static struct position decide(
 		struct entity *e = job->entity;
 		bool is_held = is_stream_held || (e != NULL && e->is_held);
 		if (!job->is_left_out && (!has_run || is_held))
-			set_turn(job, turn_of(c, job, offset, is_held));
+			job_set_turn(job, turn_of(c, job, offset, is_held));
 		if (!lets_pass(job, has_run)) {
 			is_stream_held = job->item.offsets.to != 0;
 			if (e != NULL)
@@ -143,15 +137,84 @@ static struct position decide(
 	return last != NULL ? (struct position){offset, order_mark(last)} : (struct position){0};
 }
 
-void order_after_claim(const struct config_consumer *c, struct job **jobs, size_t n, struct tx *tx)
+void order_before_claim(struct worker *w, struct job **jobs, size_t n, struct tx *tx)
 {
-	if (config_is_ordered(c))
-		(void)decide(c, jobs, n, tx->stream.stored, false);
+	(void)w, (void)n;
+	tx->stream.is_on = jobs[0]->item.offsets.to != 0;
 }
 
-void order_before_commit(
-	const struct config_consumer *c, struct job **jobs, size_t n, struct tx *tx)
+void order_after_claim(struct worker *w, struct job **jobs, size_t n, struct tx *tx)
 {
-	if (config_is_ordered(c))
-		tx->stream.reached = decide(c, jobs, n, tx->stream.stored, true);
+	(void)decide(w->consumer, jobs, n, tx->stream.stored, false);
+}
+
+void order_before_commit(struct worker *w, struct job **jobs, size_t n, struct tx *tx)
+{
+	tx->stream.reached = decide(w->consumer, jobs, n, tx->stream.stored, true);
+}
+
+/* ---- after the transaction ------------------------------------------------------------------- */
+
+/* Skipping a message with the same version is a warning only if the inbox shows that it is not a
+ * copy. */
+static void note_stale(struct worker *w, struct job *job)
+{
+	static const char same[] = "a message was skipped: another one of its entity had the same "
+				   "version; if both matter, set order.same_version: run";
+	static const char timeout[] = "a timeout was skipped: its entity has a newer version";
+	job_count(&w->jobs, job->route, STATS_stale);
+	if (resend_is_timeout(&job->message.props) && job->replay.id == 0) {
+		stats_set_error(w->slot, "%s", timeout);
+		job_log(L_WARNING, "stale_timeout", job, timeout,
+			"if it must run all the same, send it to a consumer without order.version");
+		return;
+	}
+	if (job->turn == TURN_STALE || w->consumer->dedup != DEDUP_INBOX ||
+		job->item.key.size == 0) {
+		job_log(job->row.id != 0 || log_is_interactive() ? L_INFO : L_DEBUG, "stale", job,
+			"its entity has this version or a newer one", NULL);
+		return;
+	}
+	job_count(&w->jobs, job->route, STATS_same_version);
+	stats_set_error(w->slot, "%s", same);
+	job_log(L_WARNING, "same_version", job, same, NULL);
+}
+
+void order_after_commit(struct worker *w, struct job **jobs, size_t i)
+{
+	struct job *job = jobs[i];
+	switch (job->turn) {
+	case TURN_NOW:
+	case TURN_LATER:
+		break;
+	case TURN_BUSY:
+		if (job->entity != NULL && job->entity->state == ENTITY_MOVING)
+			job_offer_again(job, OUTCOME_FOLLOWS);
+		break;
+	case TURN_STALE:
+	case TURN_SAME:
+		note_stale(w, job);
+		break;
+	case TURN_BEHIND:
+		if (!order_has_older(jobs, job))
+			parking_store_unhandled(w, job, PARK_STATE_WAITING, PARK_BEHIND);
+		break;
+	case TURN_PASSED:
+		job_count(&w->jobs, job->route, STATS_duplicates_redelivered);
+		break;
+	}
+}
+
+/* Versions keep the order by themselves, unless an effect may be there without its version.  A
+ * debounced message is found by its entity.  One that waits for its group would be stale if another
+ * worker took the next version. */
+void order_at_parking(const struct worker *w, const struct job *job, struct park *park)
+{
+	const bool needs_entity = park->reason == PARK_GROUP || park->reason == PARK_BEHIND ||
+		job->replay.runs_stale || (job->route->debounce.quiet_ms != 0 && !job->is_refused);
+	const bool may_have_effect = job->has_lease ||
+		((traits_of(w, job)->has_perform || job->route->commit == COMMIT_REAL) &&
+			!job->is_refused && !park_is_untried(park));
+	if (!needs_entity && !may_have_effect)
+		park->entity = bytes_of(NULL, 0);
 }

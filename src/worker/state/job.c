@@ -199,6 +199,23 @@ void job_done(struct job *job)
 	span_free(job->span);
 }
 
+void job_set_turn(struct job *job, enum turn turn)
+{
+	job->turn = turn;
+	if (turn == TURN_NOW)
+		return;
+	job->claim->is_handled = turn == TURN_STALE || turn == TURN_SAME;
+	if (job->claim->state == CLAIM_EXISTS)
+		job->claim->state = CLAIM_BUSY;
+}
+
+void job_set_finished(struct job *job, const struct effect *effect)
+{
+	job->claim->is_handled = true;
+	job->claim->result = buf_bytes(&effect->result);
+	job->claim->content_type = effect->content_type;
+}
+
 void job_fill_item(struct job *job)
 {
 	span_inject(job->span, &job->message.props);
@@ -212,10 +229,6 @@ void job_fill_item(struct job *job)
 	job->run->revision = job->revision - job->replay.id;
 	job->run->uid = job->uid;
 	job->run->replay = job->replay.id != 0 ? &job->replay : NULL;
-	if (job->lease == NULL)
-		return;
-	job->run->effect = &job->lease->effect;
-	job->run->call = job->call != NULL ? &job->call->host.item : NULL;
 }
 
 void job_read_item(struct job *job, bool may_commit)
@@ -321,7 +334,7 @@ void warning_note_origin(struct worker *w, const struct job *job, bool is_duplic
 	static const char reason[] = "a message came by the default exchange, so the name of the "
 				     "queue stands for its routing key";
 	const char *route = job->route->name;
-	if (job->origin != ORIGIN_UNKNOWN || w->trial.is_on ||
+	if (!w->consumer->reads_routing_key || job->origin != ORIGIN_UNKNOWN || w->trial.is_on ||
 		(route != NULL && strcmp(route, w->consumer->queue) == 0) ||
 		(!is_duplicate && clock_ms() < w->origin_at_ms))
 		return;

@@ -81,14 +81,21 @@ void parking_note_debounced(struct worker *w, const struct config_route *route, 
 		LS("reason", "debounce: a newer message of its entity runs in its place"));
 }
 
+void parking_note_finished(struct worker *w, const struct job *job, size_t n_copies)
+{
+	struct reader keys = reader_of(buf_bytes(&job->row.superseded));
+	parking_note_deleted(w, job->route, job->item.key, &job->item.message, n_copies);
+	while (reader_left(&keys) != 0)
+		parking_note_debounced(w, job->route, short_decode(&keys));
+}
+
 void parking_note_duplicate(struct worker *w, const struct job *job)
 {
 	job_count(&w->jobs, job->route,
 		outcome_duplicate_cause(job->item.flags, job->item.message.redelivered));
 	if (log_is_interactive())
 		job_log(L_INFO, "duplicate", job, NULL, NULL);
-	if (w->consumer->reads_routing_key)
-		warning_note_origin(w, job, true);
+	warning_note_origin(w, job, true);
 }
 
 /* It has not failed, so the error of the message before it stays in the status. */
@@ -121,7 +128,7 @@ static enum outcome conclude_delayed(
 }
 
 /* With `breaker.failures: auto`, bad data does not count as a broken handler. */
-static enum outcome outcome_of_bad_data(const struct worker *w)
+enum outcome parking_outcome_of_bad_data(const struct worker *w)
 {
 	return w->consumer->breaker_failures == 0 && !w->trial.is_on ? OUTCOME_OWN_FAILURE
 								     : OUTCOME_PARKED;
@@ -149,7 +156,7 @@ static enum outcome conclude_answer(
 		log_parked(w, level_of(park), "parked", park, reason, detail);
 		if (park->reason <= PARK_UNDECODABLE ||
 			(park->reason == PARK_REJECTED && job->run == NULL))
-			return outcome_of_bad_data(w);
+			return parking_outcome_of_bad_data(w);
 		return park->reason == PARK_NO_ROUTE ? OUTCOME_UNROUTED : OUTCOME_PARKED;
 	case PARK_MISMATCH:
 		span_fail(job->span, bytes_str("mismatch"));
@@ -159,7 +166,7 @@ static enum outcome conclude_answer(
 			"a message was parked as mismatch: its key is known with other content");
 		log_parked(w, L_WARNING, "parked", park, "mismatch",
 			"the key is known with other content");
-		return outcome_of_bad_data(w);
+		return parking_outcome_of_bad_data(w);
 	case PARK_UNRESOLVED:
 		span_fail(job->span, bytes_str("unresolved"));
 		parking_note_unresolved(w, job->route);
@@ -192,21 +199,6 @@ static enum outcome conclude_answer(
 	return OUTCOME_AGAIN;
 }
 
-/* Versions keep the order by themselves, unless an effect may be there without its version.  A
- * debounced message is found by its entity.  One that waits for its group would be stale if another
- * worker took the next version. */
-static struct bytes entity_to_hold(
-	const struct worker *w, const struct job *job, const struct park *park)
-{
-	bool has_version = w->consumer->order.version.text != NULL && park->reason != PARK_GROUP &&
-		!job->replay.runs_stale && (job->route->debounce.quiet_ms == 0 || job->is_refused);
-	bool may_have_effect = job->has_lease ||
-		((traits_of(w, job)->has_perform || job->route->commit == COMMIT_REAL) &&
-			!job->is_refused && !park_is_untried(park));
-	return has_version && !may_have_effect && park->reason != PARK_BEHIND ? bytes_of(NULL, 0)
-									      : park->entity;
-}
-
 /* Holds what a completed request points into. */
 struct park_memory {
 	struct buf preliminary, group, terms;
@@ -234,7 +226,7 @@ static struct park complete(
 		m->attached = plugins_complete(w, job->route, park->attached);
 		clean.attached = &m->attached;
 	}
-	clean.entity = entity_to_hold(w, job, park);
+	RUN_STAGES(w, at_parking, job, &clean);
 	/* Under a key of its route, it is no correction of a message that has no route. */
 	if (clean.entity.size != 0 && config_has_routes(w->consumer) &&
 		job->route->key.scope == NULL)
@@ -318,6 +310,16 @@ void parking_store(struct worker *w, struct job *job, const struct park *park)
 		job->outcome = conclude_stored(w, job, &clean, outcome, &rows);
 }
 
+void parking_store_unhandled(
+	struct worker *w, struct job *job, enum park_state state, enum park_reason reason)
+{
+	struct park park = job_to_park(job);
+	park.state = state;
+	park.reason = reason;
+	park.attempts = job->attempts - 1;
+	parking_store(w, job, &park);
+}
+
 void parking_store_pieces(struct worker *w, struct job *job, const struct park *park)
 {
 	struct err err;
@@ -344,43 +346,6 @@ void parking_refine(struct job *job, enum outcome outcome)
 {
 	if (job->outcome == OUTCOME_PARKED)
 		job->outcome = outcome;
-}
-
-uint64_t parking_consumer_gauge(const struct worker *w, enum stats_counter gauge)
-{
-	const struct stats_slot *slot = w->trial.is_on
-		? NULL
-		: stats_slot_find(w->stats, STATS_CONSUMER, w->consumer->name, 0);
-	return slot != NULL ? stats_get(slot, gauge) : 0;
-}
-
-bool parking_is_breaker_open(const struct worker *w)
-{
-	return parking_consumer_gauge(w, STATS_broken_since_ms) != 0;
-}
-
-/* A missing column often concerns all messages, and then only so many leave the queue. */
-static bool may_concern_some(const struct worker *w, const char *sqlstate)
-{
-	enum { MISSING_MOST = 1000 };
-	return db_error_may_be_about_data(sqlstate) ||
-		(db_error_is_missing_object(sqlstate) &&
-			parking_consumer_gauge(w, STATS_failed_in_row) <= MISSING_MOST);
-}
-
-/* Some errors come from bad data as well as from a broken handler.  They open the breaker, which
- * saves the attempts, but then the next message is tried without a pause. */
-void parking_spare_breaker(const struct worker *w, struct job *job)
-{
-	const struct host_item *item = job->run;
-	const bool is_final =
-		item->outcome == HOST_REJECT && !item->blames_handler && job->wait_ms == 0;
-	if (item->spares_breaker && !w->trial.is_on)
-		parking_refine(job, OUTCOME_OWN_FAILURE);
-	else if (is_final ||
-		(may_concern_some(w, item->err.sqlstate) && job->route->n_retry_delays != 0 &&
-			parking_is_breaker_open(w)))
-		parking_refine(job, outcome_of_bad_data(w));
 }
 
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n)

@@ -367,10 +367,7 @@ void session_init(struct session *s, size_t n_hosts)
 void session_set_witness(struct worker *w, struct witness *witness)
 {
 	const struct config_consumer *c = w->consumer;
-	bool has_calls = c->has_real_commits;
-	for (size_t i = 0; i < c->n_routes; i++)
-		has_calls |= !c->routes[i]->is_ignored &&
-			w->handlers.places[c->routes[i]->plugin].traits->has_perform;
+	const bool has_calls = c->has_real_commits || worker_has_calls(w);
 	w->session.lineage = (struct lineage){
 		witness, w->stats, c->database, has_calls ? LINEAGE_CALLER : LINEAGE_WORKER};
 }

@@ -16,11 +16,12 @@
 #include "message/origin.h"
 #include "stats/activity.h"
 #include "stats/stats.h"
+#include "worker/state/stages.h"
 
 #include <signal.h>
 #include <sys/resource.h>
 
-struct worker;
+struct runner;
 
 /* ---- attempts.c ------------------------------------------------------------------------------ */
 
@@ -36,8 +37,6 @@ struct pending {
 	struct pending_retry retry;
 	struct lease *lease; /* Points to a list of leases. */
 };
-
-struct job;
 
 /* Fills *ret if the outcome of a retry does not count as an attempt. */
 void retry_end(struct worker *w, const struct job *job, struct pending_retry *ret);
@@ -115,6 +114,7 @@ struct job {
 	struct replayed replay;
 	struct bytes stored_entity;
 	struct bytes key_for_handler; /* Replaces item.key for the handler, unless empty. */
+	bool is_key_given;            /* The row has a key that no rule gives, as in a replay. */
 	bool was_refused;             /* The service was busy or silent in the last attempt. */
 	bool was_accepted;            /* The message has passed the admission of some release. */
 	bool was_requested;           /* It has not, and an operator has retried or edited it. */
@@ -164,6 +164,19 @@ struct job {
 static inline bool job_holds_lease(const struct job *job)
 {
 	return job->lease != NULL && job->lease->is_taken;
+}
+
+/* Returns whether the transaction has taken the job's key, or needs none. */
+static inline bool job_is_new(const struct job *job)
+{
+	return job->claim != NULL &&
+		(job->claim->state == CLAIM_NEW || job->claim->state == CLAIM_UNKEYED);
+}
+
+/* Returns whether the job's handler is to run in the transaction that has claimed it. */
+static inline bool job_is_to_run(const struct job *job)
+{
+	return job_is_new(job) && job->turn == TURN_NOW && !job->claim->is_handled;
 }
 
 /* A replayed message is parked under a key of its own, which handlers and history do not see. */
@@ -225,6 +238,12 @@ void job_offer_again(struct job *job, enum outcome why);
  * parked row or an offset. */
 void job_ignore(const struct job_context *context, struct job *job);
 
+/* Sets the turn of a claimed job.  If that is not TURN_NOW, the commit keeps the key of a message
+ * that is skipped for its version, and gives up any other. */
+void job_set_turn(struct job *job, enum turn turn);
+/* Lets the commit keep the key of a job whose work a program has committed, with its result. */
+void job_set_finished(struct job *job, const struct effect *effect);
+
 /* Fills job->run with the handler's input for the message. */
 void job_fill_item(struct job *job);
 /* Reads the handler's output from job->run.  With may_commit, it passes the result to the claim. */
@@ -272,21 +291,24 @@ enum stats_counter outcome_duplicate_cause(uint8_t item_flags, bool redelivered)
 /* Parks a message, counts and logs that, and sets its outcome.  If the session is lost, it calls
  * session_lost, and the outcome is OUTCOME_AGAIN. */
 void parking_store(struct worker *w, struct job *job, const struct park *park);
+/* Does the same for a message whose handler did not run.  With PARK_STATE_NONE, the SQL function
+ * park_row decides whether it is parked. */
+void parking_store_unhandled(
+	struct worker *w, struct job *job, enum park_state state, enum park_reason reason);
 /* Does the same for a large body, whose pieces are in the open transaction. */
 void parking_store_pieces(struct worker *w, struct job *job, const struct park *park);
 /* Replaces OUTCOME_PARKED, and no other outcome, by one that says more about the parking. */
 void parking_refine(struct job *job, enum outcome outcome);
-/* Changes the outcome of a parked failure whose handler has called spare_breaker. */
-void parking_spare_breaker(const struct worker *w, struct job *job);
-/* Returns a value of the consumer's process, or 0 if there is none. */
-uint64_t parking_consumer_gauge(const struct worker *w, enum stats_counter gauge);
-bool parking_is_breaker_open(const struct worker *w);
+/* Returns the outcome of a message that was parked because of its own content. */
+enum outcome parking_outcome_of_bad_data(const struct worker *w);
 /* Parks deliveries with one commit, and sets their outcomes.  The session must be open.
  * If it returns false, the caller must park the deliveries one by one. */
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n);
 /* Counts and logs what has become of a parked row under new rules.  Sets the job's outcome, unless
  * the answer is PARK_PARKED, with which the message may run. */
 void parking_conclude_readmitted(struct worker *w, struct job *job, enum park_outcome answer);
+/* Counts and logs the other rows that the commit of a retry has deleted with its own. */
+void parking_note_finished(struct worker *w, const struct job *job, size_t n_copies);
 /* Counts and logs n parked rows of this message that were deleted as duplicates. */
 void parking_note_deleted(struct worker *w, const struct config_route *route, struct bytes key,
 	const struct message *m, size_t n);
@@ -447,12 +469,13 @@ bool session_reopen_handler(struct worker *w);
 
 /* ---- the worker ------------------------------------------------------------------------------ */
 
-/* Holds the jobs that have calls; commands/concurrency.c explains the queues. */
+/* Holds the jobs that have calls; runners/concurrency.c explains the queues. */
 struct calls {
 	struct tickets *tickets; /* `tickets` is NULL if the consumer has no `concurrency`. */
 	struct job *to_lease, *to_commit, *to_park, *to_answer;
 	size_t n, bytes;        /* n and bytes cover the queued jobs and the jobs in flight. */
 	bool was_effect;        /* The last transaction has committed the effects of calls. */
+	bool has_waiting_retry; /* The taken retry must run alone, and waits for the calls' end. */
 	uint64_t held_until_ms; /* After a hold_back, no call begins before held_until_ms. */
 };
 
@@ -477,11 +500,13 @@ struct named_build {
 };
 
 struct worker {
-	/* consumer, slot, stats and handlers do not change after the worker has started. */
+	/* The members up to `builds` do not change after the worker has started. */
 	const struct config_consumer *consumer;
 	struct stats_slot *slot;
 	struct stats *stats; /* `inboxctl try` has no shared counters, so stats is NULL there. */
 	struct handlers handlers;
+	const struct runner **runners; /* owned; config_route.index is the index */
+	struct stages stages;
 	struct named_build *builds; /* owned; config_route.file is the index.  It may be NULL. */
 
 	/* session_choose sets route, host and traits for the current route. */
@@ -529,8 +554,6 @@ struct worker {
 	} size;
 	/* Holds the parked messages that the current command has taken. */
 	struct {
-		bool is_waiting; /* The only message must run alone, and waits for calls in flight.
-				  */
 		struct due_request request;
 		struct due_list list;
 	} retry;
@@ -540,7 +563,7 @@ struct worker {
 	bool has_outbox_rows;   /* The current command may have written to the outbox. */
 	bool has_counted;       /* This worker has counted attempts of redelivered messages. */
 	struct buf committed;   /* Holds encoded messages that wait for resume or after_commit. */
-	uint32_t put_off;       /* Counts the messages that conflicts have postponed. */
+	uint32_t postponed;     /* Counts the messages that conflicts have postponed. */
 	uint32_t busy_retries;  /* Counts busy retries; a completed attempt halves the count. */
 	uint64_t database_ms;   /* Holds the last time that was read from the database's clock. */
 	uint64_t origin_at_ms;  /* Holds the earliest time to warn again of an unknown origin. */
@@ -571,6 +594,17 @@ static inline const struct handler_traits *traits_of(const struct worker *w, con
 {
 	static const struct handler_traits none;
 	return job->has_handler ? w->handlers.places[job->route->plugin].traits : &none;
+}
+
+/* Returns whether the handler of any route has perform. */
+static inline bool worker_has_calls(const struct worker *w)
+{
+	const struct config_consumer *c = w->consumer;
+	for (size_t i = 0; i < c->n_routes; i++)
+		if (!c->routes[i]->is_ignored &&
+			w->handlers.places[c->routes[i]->plugin].traits->has_perform)
+			return true;
+	return false;
 }
 
 /* ---- plugins.c ------------------------------------------------------------------------------- */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The order of calls that hold no transaction: open_leases in sql/functions/records/leases.sql, and src/worker/commands/concurrency.c.
+/* The order of calls that hold no transaction: open_leases in sql/functions/records/leases.sql, and src/worker/runners/concurrency.c.
  *
  * One entity; each worker has one version of it.  A worker with `concurrency` leases the entity, looks at it under
  * its lock, and calls without that lock.  Any other worker holds the lock during its call, and looks at the lease.

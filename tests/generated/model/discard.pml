@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* An operator discards a parked message whose call has no transaction: sql/functions/commands/states.sql and
- * src/worker/commands/concurrency.c.  No effect may follow a discard that has reported success.
+ * src/worker/runners/concurrency.c.  No effect may follow a discard that has reported success.
  *
  * A request is in flight until the other side does or drops it; it does so before the lease is over.
  *

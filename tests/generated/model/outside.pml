@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Effects outside the transaction: src/worker/features/perform.c and sql/functions/records/leases.sql.
+/* Effects outside the transaction: src/worker/runners/perform.c and sql/functions/records/leases.sql.
  *
  * One key; two workers, each with a copy of the message.  A retry is the same loop again.  A request is in flight
  * until the other side does or drops it; it does so before the lease is over, unless SLOW_REMOTE.  A gateway may answer
@@ -7,7 +7,7 @@
  *
  * Switches (-D):
  *   MAXF=n        so many faults
- *   CALLS         `concurrency` (src/worker/commands/concurrency.c): only the lease guards the call.  The claim follows it, and
+ *   CALLS         `concurrency` (src/worker/runners/concurrency.c): only the lease guards the call.  The claim follows it, and
  *                 does not look at the token.  With CALLS=1 only worker 1 is like that, with CALLS=2 both are
  *   SLOW_REMOTE   a documented limit, which must be found: a request takes effect after the lease
  *   BUG_*         a mistake that must be found

@@ -64,7 +64,7 @@ static struct recovery decide(const struct row *r)
 		.was_one_call = (r->facts & ONE_CALL) != 0,
 		.has_given_up = (r->facts & GIVEN_UP) != 0,
 		.is_isolated = (r->facts & ISOLATED) != 0,
-		.awaits_lease = (r->facts & LEASED) != 0};
+		.must_wait = (r->facts & LEASED) != 0};
 	(void)snprintf(t.err.sqlstate, sizeof t.err.sqlstate, "%s", r->sqlstate);
 	for (unsigned i = 0; i < r->n_runnable; i++) {
 		const unsigned own = i == r->culprit ? r->facts : SAYS_DONE;

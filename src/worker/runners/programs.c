@@ -2,9 +2,9 @@
 /* Runs messages whose program has `commit: real`, while the worker has no transaction.
  *
  * One commit opens the attempts of all messages.  After each program that ends well, a small commit
- * says so, while the next program runs.  The caller then claims the keys in the usual transaction,
- * which also decides about the messages that got no attempt. */
-#include "worker/batch/batch.h"
+ * says so, while the next program runs.  The usual transaction then claims the keys, and
+ * also decides about the messages that got no attempt. */
+#include "worker/runners/runners.h"
 
 #include "base/fault.h"
 #include "base/fd.h"
@@ -14,6 +14,23 @@
 #include <utlist.h>
 
 enum { CLAIM_WAIT_MS = 25, CLAIM_WAITS = 200 };
+
+/* Holds the state of one series. */
+struct real_run {
+	struct job **jobs;
+	size_t n;
+	uint64_t until_us; /* After until_us, only the first program may begin. */
+
+	size_t n_passed;    /* The first n_passed jobs are finished, or have got no attempt. */
+	struct job *failed; /* Points to the job behind these if its program has failed. */
+	enum host_ending ending;
+	bool has_met_outage; /* That program has failed because of the server. */
+	struct host_call call;
+	struct job *noted; /* The server is committing that this job's program has ended well. */
+	struct db_result *note;
+	uint32_t n_claim_waits;
+	struct lease row_lease; /* Holds the attempt of a parked message without a key. */
+};
 
 static bool needs_attempt(const struct job *job)
 {
@@ -82,7 +99,7 @@ static enum rc begin(struct worker *w, struct real_run *r, struct err *err)
 	if (lease_row(w, r, &pattern, err) != RC_OK)
 		return err->rc;
 	return jobs[0]->row.id != 0 || (jobs[0]->turn == TURN_NOW && config_is_ordered(w->consumer))
-		? transact_check_turns(w, jobs, n, err)
+		? lease_check_turns(w, jobs, n, err)
 		: RC_OK;
 }
 
@@ -109,6 +126,7 @@ static enum rc run_program(struct worker *w, struct job *job, struct real_run *r
 	}
 	job->run = &r->call.item;
 	job_fill_item(job);
+	lease_fill_item(job);
 	w->leaving.handled++;
 	stats_set(w->slot, STATS_handler_ran, 1);
 	deadline_set(w->slot, begun_us / 1000 + w->consumer->handler_timeout_ms + PROGRAM_MS);
@@ -245,7 +263,7 @@ static enum rc end_unfinished(struct worker *w, const struct real_run *r, struct
 		: RC_OK;
 }
 
-void real_commits_run(struct worker *w, struct real_run *r)
+static void run_all(struct worker *w, struct real_run *r)
 {
 	struct err err;
 	if (w->session.db == NULL)
@@ -263,7 +281,7 @@ void real_commits_run(struct worker *w, struct real_run *r)
 
 /* Only this worker knows that a program without a record has finished.  It would run again if its
  * claim gave way to a worker that only looks at the same key or entity. */
-bool real_commits_await_claim(const struct worker *w, struct real_run *r)
+static bool await_claim(const struct worker *w, struct real_run *r)
 {
 	const struct job *job = r->n_passed != 0 ? r->jobs[r->n_passed - 1] : NULL;
 	if (job == NULL || job->outcome != OUTCOME_BUSY || w->session.db == NULL ||
@@ -309,10 +327,10 @@ static void conclude_program(struct worker *w, struct job *job)
 	outcome_dispose(job->route, job->run, job->attempts, random_u32(), &park);
 	park.attached = &job->run->attached;
 	earlier_commits_park(w, job, park);
-	parking_spare_breaker(w, job);
+	breaker_spare(w, job);
 }
 
-void real_commits_conclude(struct worker *w, struct real_run *r)
+static void conclude_all(struct worker *w, struct real_run *r)
 {
 	struct err err;
 	if (w->session.db != NULL && w->consumer->dedup != DEDUP_INBOX &&
@@ -326,3 +344,29 @@ void real_commits_conclude(struct worker *w, struct real_run *r)
 	host_call_done(&r->call);
 	stats_set(w->slot, STATS_in_batch, 0);
 }
+
+/* ---- a series -------------------------------------------------------------------------------- */
+
+/* With an order, each message needs the commit of the one before it.  Returns false if the
+ * last message has left no record: only its acknowledgement keeps a crash from repeating it. */
+static bool run(struct worker *w, struct series *s)
+{
+	s->n = config_is_ordered(w->consumer) ? 1 : s->n;
+	bool is_recorded = true;
+	for (size_t i = 0; i < s->n; i++) {
+		is_recorded = w->consumer->dedup == DEDUP_INBOX && s->jobs[i]->item.key.size != 0;
+		s->n = is_recorded ? s->n : i + 1;
+	}
+	struct real_run r = {.jobs = s->jobs, .n = s->n, .until_us = s->until_us};
+	const uint64_t begun_us = clock_us();
+	run_all(w, &r);
+	w->size.work_us += clock_us() - begun_us;
+	if (r.n_passed != 0)
+		batch_run_together(w, &transaction_runner, r.jobs, r.n_passed, SHARING_ALL);
+	while (await_claim(w, &r))
+		batch_run_together(w, &transaction_runner, &r.jobs[r.n_passed - 1], 1, SHARING_ALL);
+	conclude_all(w, &r);
+	return is_recorded;
+}
+
+const struct runner programs_runner = {.run = run};

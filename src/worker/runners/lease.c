@@ -4,7 +4,8 @@
  * A lease is committed before the call, so an attempt that vanishes leaves a trace.  The commit of
  * the work deletes the lease.  An attempt that does not commit ends it, and stores what it knows.
  */
-#include "worker/features/features.h"
+#include "worker/features/stages.h"
+#include "worker/runners/runners.h"
 
 #include "base/fd.h"
 
@@ -93,6 +94,30 @@ enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *er
 	return RC_OK;
 }
 
+enum rc lease_check_turns(struct worker *w, struct job **jobs, size_t n, struct err *err)
+{
+	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
+	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}};
+	for (size_t i = 0; i < n; i++)
+		jobs[i]->is_left_out = jobs[i]->turn != TURN_NOW;
+	transact_prepare(&b);
+	b.tx.attempts.is_on = false; /* The attempts are our own. */
+	w->session.inbox->isolation = DB_READ_COMMITTED;
+	enum rc rc = b.tx.n != 0 ? inbox_begin(w->session.inbox, &b.tx, err) : RC_OK;
+	if (rc == RC_OK && b.tx.n != 0) {
+		if (config_is_ordered(w->consumer))
+			order_after_claim(w, jobs, n, &b.tx);
+		rc = inbox_rollback(w->session.inbox, err);
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (!jobs[i]->is_left_out && (!job_is_new(jobs[i]) || jobs[i]->row.is_refused))
+			jobs[i]->turn = TURN_BUSY;
+		jobs[i]->is_left_out = false;
+		jobs[i]->claim = NULL;
+	}
+	return rc;
+}
+
 bool lease_has_time(struct worker *w, const struct job *job)
 {
 	if (clock_ms() + w->consumer->handler_timeout_ms / 2 <= job->lease->effect.until_ms)
@@ -100,6 +125,12 @@ bool lease_has_time(struct worker *w, const struct job *job)
 	stats_set_error(
 		w->slot, "a call was delayed: the database took more than half of handler_timeout");
 	return false;
+}
+
+void lease_fill_item(struct job *job)
+{
+	job->run->effect = &job->lease->effect;
+	job->run->call = job->call != NULL ? &job->call->host.item : NULL;
 }
 
 void lease_note_attempt(struct job *job, bool is_committed)
@@ -122,4 +153,38 @@ enum rc lease_end(struct worker *w, struct job **jobs, size_t n, struct err *err
 		if (job_holds_lease(job))
 			leases[n_held++] = job->lease;
 	return n_held != 0 ? inbox_end_leases(w->session.inbox, leases, n_held, err) : RC_OK;
+}
+
+void lease_end_try(struct batch *b, struct tx_result *t)
+{
+	struct err lost;
+	JOBS_EACH (job, b->jobs, b->n)
+		lease_note_attempt(
+			job, t->rc == RC_OK && job->claim != NULL && job->claim->is_handled);
+	if (t->rc != RC_UNKNOWN && t->rc != RC_UNAVAILABLE &&
+		lease_end(b->w, b->jobs, b->n, &lost) != RC_OK) {
+		t->err = lost;
+		t->rc = RC_UNKNOWN;
+	}
+	t->must_wait = t->rc != RC_OK && b->jobs[0]->wait_ms != 0;
+}
+
+/* ---- stages ---------------------------------------------------------------------------------- */
+
+void lease_after_commit(struct worker *w, struct job **jobs, size_t i)
+{
+	struct job *job = jobs[i];
+	if (job->is_mismatch && job->turn == TURN_BUSY && !job_is_barred(job))
+		parking_store_unhandled(w, job, PARK_STATE_MISMATCH, PARK_NO_REASON);
+}
+
+void lease_at_failure(const struct worker *w, const struct job *job, struct park *park)
+{
+	if (job->wait_ms == 0)
+		return;
+	const bool may_ask = w->traits->has_reconcile && job->run->outcome == HOST_RETRY &&
+		job->attempts < retry_attempts_max(job->route);
+	park->state = may_ask ? PARK_STATE_WAITING : PARK_STATE_FAILED;
+	park->reason = PARK_UNKNOWN;
+	park->delay_ms = park->delay_ms > job->wait_ms ? park->delay_ms : job->wait_ms;
 }

@@ -8,19 +8,20 @@
  * A message that needs no call goes from to_lease to to_commit, whose claim decides about it.  Only
  * the lease guards a call, so it must exclude all that a claim would.  What a call has found out is
  * kept until a session has stored it; only then does the consumer hear of the message again. */
-#include "worker/commands/commands.h"
+#include "worker/runners/runners.h"
 
 #include "base/fault.h"
 #include "base/fd.h"
 
 #include <assert.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <utlist.h>
 
 /* Messages may fill a quarter of worker.memory_max, because a handler copies each body. */
 enum { MEMORY_PART = 4 };
 
-bool calls_are_large(const struct calls *all, const struct config_consumer *c)
+static bool calls_are_large(const struct calls *all, const struct config_consumer *c)
 {
 	return all->bytes > c->memory_max / MEMORY_PART;
 }
@@ -127,7 +128,7 @@ static void call_start_deliveries(struct worker *w, const struct command *m)
 		with_these.bytes += job->call->bytes;
 	}
 	FAULT("batch-read");
-	delay_park(w, jobs, n);
+	RUN_STAGES(w, before_run, jobs, n);
 	redelivered_begin(w, jobs, n);
 	for (size_t i = 0; i < n; i++) {
 		jobs[i]->is_left_out |= w->session.db == NULL;
@@ -135,7 +136,8 @@ static void call_start_deliveries(struct worker *w, const struct command *m)
 	}
 }
 
-void call_start_retry(struct worker *w, struct job *job, struct buf *row)
+/* Takes the job, and the copy of its row. */
+static void call_start_retry(struct worker *w, struct job *job, struct buf *row)
 {
 	struct call *c = job->call = xcalloc(1, sizeof *c);
 	c->item = *row;
@@ -153,6 +155,7 @@ static void enter(struct worker *w, struct job *job)
 		session_choose(w, job->route);
 	job->run = &job->call->host.item;
 	job_fill_item(job);
+	lease_fill_item(job);
 	process_check_enter(w);
 }
 
@@ -215,7 +218,7 @@ static bool lease(struct worker *w, struct job **jobs, size_t n)
 	JOBS_EACH (job, jobs, n)
 		job->turn = lease_turn(job);
 	if (rc == RC_OK && (jobs[0]->row.id != 0 || config_is_ordered(w->consumer)))
-		rc = transact_check_turns(w, jobs, n, &err);
+		rc = lease_check_turns(w, jobs, n, &err);
 	if (rc != RC_OK)
 		session_lost(w, &err);
 	return rc == RC_OK;
@@ -252,6 +255,37 @@ static void call_start_some(struct worker *w)
 enum { PARK_AT_ONCE = 16 };
 
 /* ---- calls that have succeeded, and messages without a call ---------------------------------- */
+
+static void transact_after_calls(struct batch *b, struct tx_result *t)
+{
+	b->tx.lease.has_effect = b->tx.lease.follows_calls = true;
+	transact(b, t);
+	lease_end_try(b, t);
+}
+
+static bool has_effect(struct batch *b, const struct job *job)
+{
+	(void)b;
+	return job->call->may_commit;
+}
+
+/* note_end has recorded the duration of each call. */
+static enum rc handle_effects(struct batch *b, struct host_try *how, struct tx_result *t)
+{
+	JOBS_EACH (job, b->jobs, b->n)
+		if (job->run != NULL)
+			lease_fill_item(job);
+	how->follows_calls = true;
+	how->may_single_out = false;
+	return host_handle(b->w->host, b->items, t->n_runnable, how, &t->report, &t->err);
+}
+
+/* Commits the effects of calls that are over.  commit_some makes its batches. */
+static const struct runner concurrent_runner = {
+	.transact = transact_after_calls,
+	.may_call = has_effect,
+	.call = handle_effects,
+};
 
 static bool fits_batch(const struct job *first, const struct job *job)
 {
@@ -292,7 +326,9 @@ static void commit_some(struct worker *w)
 	if (is_series)
 		batch_run_jobs(w, jobs, n);
 	else
-		batch_run_together(w, jobs, n, rule);
+		batch_run_together(w,
+			w->traits->has_perform ? &concurrent_runner : &transaction_runner, jobs, n,
+			rule);
 	batch_size_note_calls(w, n, clock_us() - begun_us);
 	JOBS_EACH (job, jobs, n)
 		calls_put(&all->to_answer, job);
@@ -411,4 +447,82 @@ void calls_run(struct worker *w, const struct command *m)
 	calls_advance(w);
 	leaving_consider(w);
 	REPORT(w, FROM_CALLING);
+}
+
+/* ---- retries --------------------------------------------------------------------------------- */
+
+/* A single message that makes no call runs at once, as it would without `concurrency`. */
+static enum outcome start_one(struct worker *w, struct due *due)
+{
+	AUTO(buf) struct buf row = {0};
+	AUTO(free) struct job *job = xmalloc(sizeof *job);
+	due_detach(due, &row);
+	const bool runs = readmit_taken(w, due, &job, 0);
+	if (runs && traits_of(w, job)->has_perform) {
+		call_start_retry(w, job, &row);
+		job = NULL;
+		batch_size_adapt(w, &w->size.of_retries, 1, false);
+		return OUTCOME_CALLING;
+	}
+	if (runs)
+		batch_run_jobs(w, &job, 1);
+	return retry_end_one(w, job);
+}
+
+static enum outcome start_taken(struct worker *w, struct due_list *list)
+{
+	if (list->n_taken == 1)
+		return start_one(w, list->taken);
+	for (struct due *due = list->taken; due < list->taken + list->n_taken; due++) {
+		struct buf row = {0};
+		struct job *job = xmalloc(sizeof *job);
+		*job = (struct job){.row = {due->parked, due->token}};
+		bool runs = !calls_are_large(&w->calls, w->consumer);
+		if (runs) {
+			due_detach(due, &row);
+			runs = readmit_taken(w, due, &job, 0);
+		}
+		job->is_left_out = !runs;
+		call_start_retry(w, job, &row);
+	}
+	batch_size_adapt(w, &w->size.of_retries, list->n_taken, false);
+	return OUTCOME_CALLING;
+}
+
+/* A message that may end its worker must not end other calls with it. */
+static bool must_be_alone(const struct worker *w, const struct due_list *list)
+{
+	return list->n_taken == 1 &&
+		(list->taken->must_be_alone || list->taken->crashes != 0 ||
+			calls_are_large(&w->calls, w->consumer));
+}
+
+static void answer_or_wait(struct worker *w)
+{
+	const bool is_alone = w->calls.has_waiting_retry || must_be_alone(w, &w->retry.list);
+	w->calls.has_waiting_retry = is_alone && w->calls.n != 0;
+	if (!w->calls.has_waiting_retry)
+		retry_answer(w, is_alone ? retry_run_taken : start_taken);
+}
+
+/* The retry's time covers the wait for other calls, reconcile and perform. */
+void calls_retry(struct worker *w, const struct command *m)
+{
+	const size_t most = MAX(1, MIN(m->retry.most, w->size.of_retries));
+	retry_take(w,
+		(struct due_request){.last = m->retry.last_lane,
+			.most = calls_are_large(&w->calls, w->consumer) ? 1 : most,
+			.lease_ms = UINT64_C(3) * w->consumer->handler_timeout_ms});
+	answer_or_wait(w);
+}
+
+bool calls_can_resume_retry(const struct worker *w)
+{
+	return w->calls.has_waiting_retry && w->calls.n == 0 && w->session.db != NULL;
+}
+
+void calls_resume_retry(struct worker *w)
+{
+	if (running_begin(w))
+		answer_or_wait(w);
 }
