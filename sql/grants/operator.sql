@@ -25,6 +25,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.why_running, @schema@.remove_consumer, @schema@.renamed_to, @schema@.accept_old_name,
   @schema@.accept_routes, @schema@.transitions, @schema@.phase_of, @schema@.lock_for, @schema@.begin_command,
   @schema@.remark, @schema@.revive, @schema@.settle_parked, @schema@.stop_parked, @schema@.postpone_parked, @schema@.winner_of,
+  @schema@.hasten_parked, @schema@.undo_discard, @schema@.clear_entry,
   @schema@.root_of, @schema@.folded_into, @schema@.keeps_its_turn, @schema@.discard_message, @schema@.is_by_inbox,
   @schema@.copies_of, @schema@.contents_up_to, @schema@.newer_content, @schema@.newest_of_key, @schema@.plain_fingerprint,
   @schema@.allow_repetition, @schema@.lock_attempt, @schema@.close_attempt, @schema@.cancel_timeout,

@@ -280,8 +280,7 @@ BEGIN
     WHERE p.consumer = v_consumer AND p.entry = p_old AND p.rules >= 0 AND
       (SELECT x.has_own_entry FROM @schema@.consumer x WHERE x.id = v_consumer) FOR NO KEY UPDATE
   LOOP
-    r.entry := NULL;
-    PERFORM @schema@.amend_parked(r);
+    PERFORM @schema@.clear_entry(r);
   END LOOP;
   -- If the new name is that of one of its entries, that entry takes the place of its own.
   UPDATE @schema@.consumer x SET name = p_new, has_own_entry = x.has_own_entry AND NOT EXISTS (

@@ -219,20 +219,32 @@ BEGIN
       CONTINUE;
     END IF;
     r := NULL;
-    SELECT c_consumer, 0, p_queue, m.exchange, m.routing_key, false, m.properties, m.size, m.key, m.fingerprint, m.route,
-      m.entity, CASE WHEN m.verdict IN ('failed', 'refused', 'follows') THEN 'failed' WHEN m.verdict = 'mismatch' THEN 'mismatch'
-        ELSE 'waiting' END,
-      CASE WHEN m.key IS NULL AND m.reason IS NOT NULL THEN m.reason ELSE 'recovered' END, CASE
-        WHEN m.verdict = 'refused' THEN 'it had failed before the database lost it: retry it to see why'
-        WHEN m.verdict = 'follows' THEN 'its lost cause sends it again, and it keeps that place in the order: '
-          'discard it when that is done, or retry it if that does not happen'
-        WHEN m.verdict <> 'failed' THEN 'the database had lost it'
-        WHEN m.key IS NOT NULL THEN 'it was a duplicate of a key that is not known any more, or an operator had stopped it: '
-          'see inboxctl actions, and retry it if its work is missing'
-        WHEN m.reason IS NULL THEN 'it has no key, so nobody knows whether its work is lost: retry it if it is'
-        ELSE m.detail END
-    INTO r.consumer, r.rules, r.queue, r.exchange, r.routing_key, r.redelivered, r.properties, r.body_size, r.key, r.fingerprint,
-      r.route, r.entity, r.state, r.reason, r.detail;
+    r.consumer := c_consumer;
+    r.rules := 0;
+    r.queue := p_queue;
+    r.exchange := m.exchange;
+    r.routing_key := m.routing_key;
+    r.redelivered := false;
+    r.properties := m.properties;
+    r.body_size := m.size;
+    r.key := m.key;
+    r.fingerprint := m.fingerprint;
+    r.route := m.route;
+    r.entity := m.entity;
+    r.state := CASE
+      WHEN m.verdict IN ('failed', 'refused', 'follows') THEN 'failed'
+      WHEN m.verdict = 'mismatch' THEN 'mismatch'
+      ELSE 'waiting' END;
+    r.reason := CASE WHEN m.key IS NULL AND m.reason IS NOT NULL THEN m.reason ELSE 'recovered' END;
+    r.detail := CASE
+      WHEN m.verdict = 'refused' THEN 'it had failed before the database lost it: retry it to see why'
+      WHEN m.verdict = 'follows' THEN 'its lost cause sends it again, and it keeps that place in the order: '
+        'discard it when that is done, or retry it if that does not happen'
+      WHEN m.verdict <> 'failed' THEN 'the database had lost it'
+      WHEN m.key IS NOT NULL THEN 'it was a duplicate of a key that is not known any more, or an operator had stopped it: '
+        'see inboxctl actions, and retry it if its work is missing'
+      WHEN m.reason IS NULL THEN 'it has no key, so nobody knows whether its work is lost: retry it if it is'
+      ELSE m.detail END;
     v_parked := @schema@.park_row(r, CASE WHEN m.reason IS DISTINCT FROM 'too_large' OR m.key IS NOT NULL THEN m.body END,
       0, 0, true, NULL, NULL);
     EXIT WHEN v_parked.outcome = 'busy';
@@ -245,10 +257,9 @@ BEGIN
     END IF;
     CONTINUE WHEN v_parked.outcome NOT IN ('parked', 'unresolved', 'mismatch');
     SELECT * INTO r FROM @schema@.parked p WHERE p.id = v_parked.id;
-    r.place := CASE WHEN r.place > g.first_place + g.places THEN g.first_place + g.places + v_done ELSE r.place END;
-    r.parked_at := m.at;
     DELETE FROM @schema@.outbox o WHERE m.verdict = 'follows' AND o.parked = r.id; -- It needs no dead letter.
-    PERFORM @schema@.amend_parked(r);
+    PERFORM @schema@.backdate_parked(r, m.at,
+      CASE WHEN r.place > g.first_place + g.places THEN g.first_place + g.places + v_done ELSE r.place END);
     INSERT INTO @schema@.parked_chunk (parked, seq, data)
     SELECT v_parked.id, i, substr(m.body, i * c_piece + 1, c_piece) FROM generate_series(0, (length(m.body) - 1) / c_piece) i
     WHERE m.reason = 'too_large' AND m.key IS NULL;

@@ -143,7 +143,6 @@ CREATE OR REPLACE FUNCTION @schema@.retry_message(p_id bigint, p_may_be_early bo
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   r         @schema@.parked;
-  n         @schema@.parked;
   v_refused text;
   v_newest  bigint;
   v_id      bigint;
@@ -195,11 +194,8 @@ BEGIN
     IF v_id = p_id AND r.replaced_by IS NOT NULL AND r.state = 'waiting' THEN
       NULL; -- It sleeps on, and keeps its lane, so that it does not count for parked.max.
     ELSIF @schema@.keeps_its_turn(v_id) THEN
-      SELECT * INTO n FROM @schema@.parked x WHERE x.id = v_id;
-      n.is_released := n.is_released OR p_may_be_early;
-      n.next_at := least(n.next_at, greatest(clock_timestamp(), CASE WHEN NOT n.is_released THEN n.not_before END));
-      PERFORM @schema@.settle_parked(n),
-        @schema@.remark('it waits for its turn, because another retried message of its group goes first');
+      PERFORM @schema@.hasten_parked(v_id, p_may_be_early);
+      PERFORM @schema@.remark('it waits for its turn, because another retried message of its group goes first');
     ELSIF NOT @schema@.revive(v_id, true, p_may_be_early) THEN
       PERFORM @schema@.remark('its time has not come, so it is delayed');
     END IF;
@@ -268,8 +264,7 @@ BEGIN
   RETURN v_refused;
 END $$;
 
--- Restores a message and the copies that were discarded with it, without a dead letter.  A delayed message whose time has
--- not come is delayed again, and any other is failed.  It is a mismatch if other content of its key is committed.
+-- Restores a message and the copies that were discarded with it, without a dead letter.  undo_discard chooses their state.
 CREATE OR REPLACE FUNCTION @schema@.parked_restore(p_id bigint) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
@@ -287,15 +282,7 @@ BEGIN
   END IF;
   v_ids := ARRAY(SELECT c.id FROM @schema@.copies_of(p_id) c WHERE c.state = 'discarded' AND c.changed_at = r.changed_at);
   FOR r IN SELECT * FROM @schema@.parked x WHERE x.id = ANY ((SELECT v_ids)::bigint[]) LOOP
-    r.state := CASE WHEN r.lane IN ('delayed', 'awaited') AND r.not_before > clock_timestamp()
-      THEN 'waiting' ELSE 'failed' END;
-    IF NOT r.is_unread AND EXISTS (
-      SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = r.key
-        AND @schema@.fingerprints_differ(x.fingerprint, r.fingerprint)) THEN
-      SELECT 'mismatch', 'mismatch', 'the key is known with other content', '' INTO r.state, r.reason, r.detail, r.sqlstate;
-    END IF;
-    r.next_at := r.not_before;
-    PERFORM @schema@.settle_parked(r);
+    PERFORM @schema@.undo_discard(r);
     PERFORM @schema@.record_action('restore', r.consumer, r.key, r.id);
   END LOOP;
   PERFORM @schema@.remark(coalesce('its newest content runs in its place: message ' || @schema@.newer_content(p_id),
@@ -353,7 +340,6 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDE
 DECLARE
   v_folded CONSTANT bigint[] := @schema@.folded_into(p_id);
   r        @schema@.parked;
-  m        @schema@.parked;
 BEGIN
   PERFORM @schema@.begin_command('edit', p_id);
   refused := @schema@.lock_for('edit', p_id);
@@ -380,23 +366,8 @@ BEGIN
   END IF;
   PERFORM @schema@.allow_repetition(r.consumer, r.key) WHERE r.state <> 'mismatch';
   p_body := coalesce(p_body, @schema@.parked_body(p_id));
-  SELECT r.consumer, r.entry, r.rules, r.queue, r.key, r.entity, r.place, r.group_name, r.version, r.terms, r.stands_alone
-  INTO m.consumer, m.entry, m.rules, m.queue, m.key, m.entity, m.place, m.group_name, m.version, m.terms, m.stands_alone;
-  m.route := r.route;
-  m.own_place := r.own_place;
-  m.original := p_id;
-  m.is_unread := true;
-  m.fingerprint := @schema@.unique_fingerprint(r.fingerprint);
-  m.exchange := coalesce(p_exchange, r.exchange);
-  m.routing_key := coalesce(p_routing_key, r.routing_key);
-  m.properties := coalesce(p_properties, r.properties);
-  m.body := p_body;
-  m.reason := 'edited';
-  m.lane := 'urgent';
-  m.next_at := clock_timestamp();
-  SELECT i.id INTO copy FROM @schema@.insert_parked(ARRAY[m]) i;
-  r.copy_uid := (SELECT x.uid FROM @schema@.parked x WHERE x.id = copy);
-  PERFORM @schema@.amend_parked(r);
+  copy := @schema@.insert_edited(r, coalesce(p_exchange, r.exchange), coalesce(p_routing_key, r.routing_key),
+    coalesce(p_properties, r.properties), p_body);
   -- The copy stands for what the original has replaced, unless it may have a lower version.  readmit checks the other facts.
   PERFORM @schema@.replace_parked(ARRAY(
     SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v_folded) AND x.state || '' <> 'discarded'), copy, NULL)

@@ -29,7 +29,8 @@ DECLARE
   r @schema@.parked;
 BEGIN
   SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id AND p_outcome = 'parked';
-  SELECT clock_timestamp() + p_max_wait_ms * interval '1 ms', p_version INTO r.debounce_until, r.version;
+  r.debounce_until := clock_timestamp() + p_max_wait_ms * interval '1 ms';
+  r.version := p_version;
   PERFORM @schema@.amend_parked(r);
 END $$;
 

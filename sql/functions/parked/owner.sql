@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Only these functions write the table parked.  Others decide, lock the rows, and call them.
+-- Only these functions write the table parked.  Others decide, lock the rows, and call them or those of transitions.sql.
 --
 -- They keep three rules.  A row has a next_at only while it waits and nothing replaces it.  Its token changes with its state,
 -- so that an attempt with the old token cannot commit.  A row that waits without next_at is woken by one of the triggers below.
@@ -58,7 +58,7 @@ BEGIN
 END $$;
 
 -- Stores the state of r, with its reason, counts and next time, and so ends its attempt.  Returns the state, which a trigger
--- may have changed from failed to unresolved.
+-- may have changed from failed to unresolved.  It is for transitions.sql.
 CREATE OR REPLACE FUNCTION @schema@.settle_parked(r @schema@.parked) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
@@ -167,7 +167,7 @@ BEGIN
   WHERE x.id = ANY (p_ids) AND x.replaced_by + 0 IS NOT NULL;
 END $$;
 
--- Stores what r says about the message.  Its state stays.
+-- Stores what r says about the message.  Its state stays.  It is for transitions.sql.
 CREATE OR REPLACE FUNCTION @schema@.amend_parked(r @schema@.parked) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 BEGIN

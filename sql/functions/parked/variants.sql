@@ -123,45 +123,6 @@ BEGIN
     NOT EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key);
 END $$;
 
--- Makes a parked message due now, or delays it if its time has not come.  Unless it was waiting, it gets all its
--- attempts again.  p_is_urgent puts it ahead of all other due messages.  Returns false if it is delayed.
-CREATE OR REPLACE FUNCTION @schema@.revive(p_id bigint, p_is_urgent boolean, p_is_released boolean DEFAULT false) RETURNS boolean
-LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-DECLARE
-  r @schema@.parked;
-BEGIN
-  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id FOR NO KEY UPDATE;
-  IF r.state <> 'waiting' THEN
-    SELECT 'waiting', 0, 0 INTO r.state, r.attempts, r.crashes;
-  END IF;
-  IF p_is_urgent AND @schema@.admission_of(r.admission, r.reason, num_nonnulls(r.key, r.last_attempts) > 0) = 'pending' THEN
-    r.admission := 'requested';
-  END IF;
-  r.is_released := r.is_released OR p_is_released;
-  r.next_at := clock_timestamp();
-  r.lane := CASE WHEN p_is_urgent THEN 'urgent' ELSE 'retry' END;
-  IF r.not_before > r.next_at AND NOT r.is_released THEN
-    SELECT r.not_before, CASE WHEN r.entity IS NULL THEN 'delayed' ELSE 'awaited' END, 'not_before', 'its time has not come', ''
-    INTO r.next_at, r.lane, r.reason, r.detail, r.sqlstate;
-  END IF;
-  PERFORM @schema@.settle_parked(r);
-  RETURN r.lane IN ('urgent', 'retry');
-END $$;
-
--- Returns the batches of a consumer.  None that still has a message is below the floor, because that message was due when it was
--- taken.  The planner inlines this function.
-CREATE OR REPLACE FUNCTION @schema@.batches_of(p_consumer integer) RETURNS SETOF @schema@.due_batch
-LANGUAGE sql STABLE BEGIN ATOMIC
-  SELECT * FROM @schema@.due_batch b WHERE b.consumer + 0 = p_consumer AND b.taken_at >= @schema@.scan_floor();
-END;
-
--- Returns the tokens of the messages that are in batches.
-CREATE OR REPLACE FUNCTION @schema@.tokens_in_batches(p_consumer integer) RETURNS bigint[]
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ AS $$
-BEGIN
-  RETURN ARRAY(SELECT unnest(b.tokens) FROM @schema@.batches_of(p_consumer) b WHERE b.until > now());
-END $$;
-
 -- Returns the row that runs in place of p_id, as a newer variant or by debounce, or NULL.
 CREATE OR REPLACE FUNCTION @schema@.winner_of(p_id bigint) RETURNS bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$

@@ -106,8 +106,7 @@ BEGIN
     SELECT * FROM @schema@.parked x
     WHERE x.id = p_parked AND (x.revision IS DISTINCT FROM v_revision OR v_was_unknown AND NOT x.was_unknown) FOR NO KEY UPDATE
   LOOP
-    SELECT v_revision, r.was_unknown OR v_was_unknown INTO r.revision, r.was_unknown;
-    PERFORM @schema@.amend_parked(r);
+    PERFORM @schema@.revise_parked(r, v_revision, v_was_unknown);
   END LOOP;
   RETURN v_revision;
 END $$;

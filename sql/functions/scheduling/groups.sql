@@ -148,6 +148,30 @@ BEGIN
     HAVING count(*) > 0) d;
 END $$;
 
+-- When the batch b ends: a group whose message has had no attempt gets its rate back, unless it has used more or was refused since.
+CREATE OR REPLACE FUNCTION @schema@.refund_rate(b @schema@.due_batch) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+BEGIN
+  UPDATE @schema@.group_limit x SET free_at = x.free_at - b.spacing WHERE x.ctid = ANY (ARRAY(
+    SELECT g.at FROM @schema@.parked p, LATERAL (
+      SELECT l.ctid AS at FROM @schema@.group_limit l
+      WHERE l.consumer = b.consumer AND l.name = p.group_name AND l.begun IS DISTINCT FROM 0 AND
+        l.free_at < b.taken_at + 1.5 * b.spacing FOR UPDATE SKIP LOCKED) g
+    WHERE p.id = ANY (b.parked) AND p.token = ANY (b.tokens)));
+END $$;
+
+-- When the batch b ends: gives a turn to each group that still has a message of it.  A group also gets one if it has had a turn
+-- for other messages since the batch was taken, because it may be waiting for room.
+CREATE OR REPLACE FUNCTION @schema@.wake_groups_of(b @schema@.due_batch) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+BEGIN
+  INSERT INTO @schema@.group_turn (at, rules, name, since) SELECT now(), b.rules, g.name, min(g.since) FROM (
+    SELECT p.group_name, p.next_at FROM @schema@.parked p WHERE p.id = ANY (b.parked) UNION ALL
+    SELECT n, NULL FROM unnest(b.groups) n
+    WHERE (SELECT true FROM @schema@.group_turn t WHERE t.name = n AND t.at >= b.taken_at LIMIT 1)) g (name, since)
+  WHERE g.name IS NOT NULL GROUP BY g.name;
+END $$;
+
 -- Shortens the waits that a lower rate has caused, when a worker starts.
 CREATE OR REPLACE FUNCTION @schema@.adopt_rate(p_consumer integer, p_rules integer, p_interval interval) RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$

@@ -68,7 +68,8 @@ BEGIN
     ELSIF (@schema@.compare_versions(n.version, w.version), n.place, n.id) > (0, w.place, w.id) THEN
       w := n;
       IF v_ties <> '{}' THEN
-        SELECT v_ids || v_ties, '{}' INTO v_ids, v_ties;
+        v_ids := v_ids || v_ties;
+        v_ties := '{}';
       END IF;
     END IF;
     v_ids := v_ids || n.id;
@@ -85,6 +86,16 @@ BEGIN
     FROM @schema@.parked p WHERE p.id = w.id AND p.next_at IS NOT NULL;
   END IF;
   RETURN w.id;
+END $$;
+
+-- Before the variant m is parked: undoes what debounce has decided about the other rows of its key, if m has another entity or
+-- route, or a lower version.
+CREATE OR REPLACE FUNCTION @schema@.unfold_variants(m @schema@.parked) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+BEGIN
+  PERFORM @schema@.unfold(x) FROM @schema@.parked x
+  WHERE x.consumer = m.consumer AND x.key = m.key AND (x.replaces > 0 OR x.replaced_by + 0 > 0) AND
+    ((x.entity, x.route) IS DISTINCT FROM (m.entity, m.route) OR @schema@.compare_versions(m.version, x.version) < 0);
 END $$;
 
 -- A series is folded at the head of its entity.  If r is ahead of its winner now, r has come back or has got another route, and
@@ -128,26 +139,48 @@ DECLARE
 BEGIN
   SELECT * INTO n FROM @schema@.parked x WHERE x.id = p_newer FOR NO KEY UPDATE SKIP LOCKED;
   IF NOT FOUND OR n.state = 'waiting' AND (n.is_unread OR n.token = n.run_token AND n.next_at > clock_timestamp()) THEN
-    r.next_at := clock_timestamp() + interval '500 ms';
-    r.lane := CASE r.lane WHEN 'urgent' THEN 'retry' ELSE r.lane END;
-    RETURN @schema@.settle_parked(r) IS NOT NULL;
+    PERFORM @schema@.defer_parked(r, clock_timestamp() + interval '500 ms');
+    RETURN true;
   ELSIF n.state = 'failed' AND r.lane = 'urgent' AND n.changed_at < r.changed_at THEN -- parked_retry missed the newer row.
     PERFORM @schema@.revive(n.id, true);
     SELECT * INTO n FROM @schema@.parked x WHERE x.id = p_newer;
   END IF;
   IF n.entity <> r.entity THEN
-    SELECT NULL, true INTO r.entity, r.is_replaced;
-    PERFORM @schema@.amend_parked(r);
+    PERFORM @schema@.leave_order(r);
   END IF;
   IF n.state = 'waiting' THEN -- Only a first attempt moves forward, and not before its time or the end of its quiet.
     PERFORM @schema@.replace_parked(ARRAY[r.id], n.id, CASE WHEN n.last_outcome = 'none' AND n.run_token IS NULL THEN greatest(
       least(n.next_at, CASE WHEN n.debounce_until IS NULL THEN r.next_at ELSE r.debounce_until END),
       CASE WHEN NOT n.is_released THEN n.not_before END) END);
   ELSIF n.entity = r.entity AND n.place > r.place THEN
-    n.place := r.place;
-    PERFORM @schema@.amend_parked(n);
+    PERFORM @schema@.move_parked(n, r.place);
   END IF;
   RETURN n.state = 'waiting';
+END $$;
+
+-- Locks the row p_winner, which runs in place of the due row r, and returns its ctid.  It takes the turn of r, or a client that
+-- keeps repeating a request would never get one.  Returns NULL if it cannot run in this turn.
+CREATE OR REPLACE FUNCTION @schema@.lock_winner(r @schema@.parked, p_winner bigint) RETURNS tid
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_row tid;
+BEGIN
+  SELECT x.ctid INTO v_row FROM @schema@.parked x
+  WHERE x.id = p_winner AND x.next_at <= clock_timestamp() AND x.rules + 0 = r.rules AND
+    x.group_name IS NOT DISTINCT FROM r.group_name AND x.token <> ALL (@schema@.tokens_in_batches(r.consumer))
+  FOR UPDATE SKIP LOCKED;
+  RETURN v_row;
+END $$;
+
+-- Returns whether a worker may be committing this key just now, with the work of a newer message.  Such a worker has locked the
+-- row of the replaced message, and not its key: see finish_folded.
+CREATE OR REPLACE FUNCTION @schema@.is_being_superseded(p_consumer integer, p_key bytea) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+BEGIN
+  RETURN (
+    SELECT x.replaced_by IS NOT NULL AND
+      (SELECT true FROM @schema@.parked l WHERE l.ctid = x.ctid FOR KEY SHARE SKIP LOCKED) IS NULL
+    FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_key LIMIT 1) IS TRUE;
 END $$;
 
 -- Commits the keys of the debounced messages that the rows p_ids replace, records them, and deletes them.  Returns their keys.

@@ -33,8 +33,8 @@ BEGIN
   FROM unnest(p_entities, v_locked, p_last) WITH ORDINALITY t (entity, is_locked, last, n) ORDER BY t.n;
 END $$;
 
--- Lets a waiting message sleep behind an older one of its stored entity.  False: there is none.  A message that waits for a turn
--- keeps its lane, and so its bound.  A debounced one looks again while it may yet replace the only one before it.
+-- Lets a waiting message sleep behind an older one of its stored entity.  Returns false if there is none.  A debounced message
+-- looks again while it may yet replace the only one before it.
 CREATE OR REPLACE FUNCTION @schema@.wait_behind(r @schema@.parked) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
@@ -47,12 +47,9 @@ BEGIN
   IF c_may_replace = '{}' THEN
     RETURN false;
   END IF;
-  SELECT 'behind', '', '', CASE WHEN r.replay IS NOT NULL THEN 'replay'
-      WHEN r.group_name IS NULL AND r.debounce_until IS NULL OR r.lane = 'urgent' THEN 'retry' ELSE r.lane END,
-    CASE WHEN NOT @schema@.will_be_woken(r.consumer, r.entity, r.place) OR true = ALL (c_may_replace)
-      THEN clock_timestamp() + interval '500 ms' END
-  INTO r.reason, r.detail, r.sqlstate, r.lane, r.next_at;
-  RETURN @schema@.settle_parked(r) IS NOT NULL;
+  PERFORM @schema@.put_behind(r, CASE WHEN NOT @schema@.will_be_woken(r.consumer, r.entity, r.place) OR true = ALL (c_may_replace)
+    THEN clock_timestamp() + interval '500 ms' END);
+  RETURN true;
 END $$;
 
 -- Where a stream goes on.  One that is not known begins with its oldest message.

@@ -154,6 +154,7 @@ DECLARE
   v_lease  @schema@.in_progress;
   v_called @schema@.parked;
   v_own    bytea;
+  v_stored bytea;
 BEGIN
   SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked;
   v_own := CASE WHEN NOT r.is_unread THEN r.key END;
@@ -187,26 +188,23 @@ BEGIN
     PERFORM @schema@.separate_parked(array_agg(x.id)) FROM @schema@.parked x
     WHERE x.consumer = r.consumer AND x.key = r.key AND x.debounce_until IS NULL;
   END IF;
-  r.fingerprint := CASE WHEN r.stands_alone THEN @schema@.unique_fingerprint(p_fingerprint) ELSE @schema@.stored_fingerprint(
+  v_stored := CASE WHEN r.stands_alone THEN @schema@.unique_fingerprint(p_fingerprint) ELSE @schema@.stored_fingerprint(
     r.consumer, p_key, p_fingerprint, r.exchange, r.routing_key, r.properties, @schema@.parked_body(r.id), r.id) END;
   SELECT * INTO v_other FROM @schema@.parked x
-  WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = r.fingerprint AND x.id <> r.id FOR NO KEY UPDATE;
+  WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = v_stored AND x.id <> r.id FOR NO KEY UPDATE;
   IF FOUND AND r.state = 'discarded' THEN
-    r.fingerprint := @schema@.unique_fingerprint(p_fingerprint);
+    v_stored := @schema@.unique_fingerprint(p_fingerprint);
   ELSIF v_other.state = 'discarded' OR v_other.id < r.id AND r.original IS NOT NULL THEN -- An edit replaces older rows.
-    v_other.fingerprint := @schema@.unique_fingerprint(p_fingerprint);
-    PERFORM @schema@.amend_parked(v_other);
+    PERFORM @schema@.free_fingerprint(v_other, p_fingerprint);
     PERFORM @schema@.stop_parked(ARRAY[v_other.id], 'discarded') WHERE v_other.state <> 'discarded';
   ELSIF FOUND THEN
-    v_other.place := least(v_other.place, CASE WHEN v_other.entity = r.entity THEN r.place END);
-    PERFORM @schema@.amend_parked(v_other);
+    PERFORM @schema@.move_parked(v_other, least(v_other.place, CASE WHEN v_other.entity = r.entity THEN r.place END));
     PERFORM @schema@.stop_parked(ARRAY[r.id], 'discarded'); -- Else wake_next would treat the old key as done.
     PERFORM @schema@.delete_parked(ARRAY[r.id]);
     PERFORM @schema@.revive(v_other.id, false) WHERE r.state = 'waiting' AND v_other.state = 'failed';
     RETURN 'present';
   END IF;
-  SELECT p_key, false INTO r.key, r.is_unread;
-  PERFORM @schema@.amend_parked(r);
+  PERFORM @schema@.rekey_parked(r, p_key, v_stored);
   RETURN 'parked';
 END $$;
 
@@ -232,8 +230,7 @@ BEGIN
   LOOP
     SELECT * INTO m FROM @schema@.parked x WHERE x.id = v_moved.id FOR NO KEY UPDATE;
     CONTINUE WHEN NOT FOUND;
-    m.place := v_moved.arrival;
-    PERFORM @schema@.amend_parked(m);
+    PERFORM @schema@.move_parked(m, v_moved.arrival);
   END LOOP;
 END $$;
 
@@ -242,15 +239,29 @@ CREATE OR REPLACE FUNCTION @schema@.time_of_original(r @schema@.parked) RETURNS 
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   WHILE r.is_unread AND r.not_before IS NULL LOOP
-    SELECT x.is_unread, x.not_before, x.original INTO r.is_unread, r.not_before, r.original
-    FROM @schema@.parked x WHERE x.id = r.original;
+    SELECT * INTO r FROM @schema@.parked x WHERE x.id = r.original;
   END LOOP;
   RETURN r.not_before;
 END $$;
 
+-- Returns whether what debounce has decided about r must be undone, because the rules p_rules read the message differently.  That
+-- is so if its entity, route or version may have changed, or if its route has lost the option.  In the last case it stays
+-- superseded if its winner may have had an effect, which it could undo.
+CREATE OR REPLACE FUNCTION @schema@.must_unfold(r @schema@.parked, p_rules integer, p_entity bytea, p_route text) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+BEGIN
+  RETURN (r.debounce_until IS NOT NULL AND r.rules <> p_rules OR r.is_unread AND r.replaces > 0) AND (
+    (r.entity, r.route) IS DISTINCT FROM (p_entity, p_route) OR r.rules <> p_rules AND (
+      SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) > 1 OR count(*) < 2 OR
+        bool_and((u.definition -> 'routes' -> coalesce(r.route, '#') ? 'debounce') = (u.id = r.rules)) AND (
+          SELECT (SELECT true FROM @schema@.in_progress i WHERE i.consumer = w.consumer AND i.key = w.key)
+          FROM @schema@.parked w WHERE w.id = (SELECT @schema@.root_of(r.replaced_by))) IS NULL
+      FROM @schema@.rules u WHERE u.id IN (r.rules, p_rules)));
+END $$;
+
 -- Stores the facts that the rules p_rules find in a parked message.  A NULL argument other than p_group keeps the stored
--- value.  p_is_taken says that the caller has taken the message for an attempt.  A debounced message is no longer
--- superseded if its entity, version or route may have changed, or if its route has lost the option.
+-- value.  p_is_taken says that the caller has taken the message for an attempt.  Nearly any column may change,
+-- so this function composes the row itself.
 --
 -- outcome: parked    the facts are stored, and the attempt goes on
 --          again     the facts are stored, but key or time has changed, so the attempt does not count
@@ -263,11 +274,11 @@ CREATE OR REPLACE FUNCTION @schema@.readmit(
   p_route text, p_entity bytea, p_not_before timestamptz, p_group bytea DEFAULT NULL, p_terms bytea DEFAULT NULL)
 RETURNS text LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
-  r         @schema@.parked;
-  v_was     @schema@.parked;
-  v_outcome text := 'parked';
-  v_has_moved   boolean;
-  v_has_version CONSTANT boolean := EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND u.definition ? 'version');
+  c_has_version CONSTANT boolean := EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND u.definition ? 'version');
+  r             @schema@.parked;
+  v_was         @schema@.parked;
+  v_outcome     text := 'parked';
+  v_must_unfold boolean;
 BEGIN
   -- lock_for takes this lock exclusively, to wait until this transaction ends.
   IF NOT p_is_taken AND NOT pg_try_advisory_xact_lock_shared('@schema@.rules'::regclass::integer, 0) THEN
@@ -288,13 +299,7 @@ BEGIN
   END IF;
 
   v_was := r;
-  v_has_moved := (r.debounce_until IS NOT NULL AND r.rules <> p_rules OR r.is_unread AND r.replaces > 0) AND (
-    (r.entity, r.route) IS DISTINCT FROM (p_entity, p_route) OR r.rules <> p_rules AND (
-      SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) > 1 OR count(*) < 2 OR
-        bool_and((u.definition -> 'routes' -> coalesce(r.route, '#') ? 'debounce') = (u.id = r.rules)) AND (
-          SELECT (SELECT true FROM @schema@.in_progress i WHERE i.consumer = w.consumer AND i.key = w.key)
-          FROM @schema@.parked w WHERE w.id = (SELECT @schema@.root_of(r.replaced_by))) IS NULL -- It could undo that effect.
-      FROM @schema@.rules u WHERE u.id IN (r.rules, p_rules)));
+  v_must_unfold := @schema@.must_unfold(r, p_rules, p_entity, p_route);
   IF p_key IS NOT NULL AND
     (r.is_unread OR (p_key, p_fingerprint) IS DISTINCT FROM (r.key, @schema@.plain_fingerprint(r.fingerprint))) THEN
     IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) OR
@@ -312,15 +317,18 @@ BEGIN
       EXISTS (
         SELECT FROM @schema@.inbox i, @schema@.rules u
         WHERE i.consumer = r.consumer AND i.key = v_was.key AND u.id = p_rules AND i.at BETWEEN r.parked_at AND u.since) THEN
-      SELECT 'mismatch', 'mismatch', 'mismatch',
-        'other content was committed under the key that it had before the rules changed', ''
-      INTO v_outcome, r.state, r.reason, r.detail, r.sqlstate;
+      v_outcome := 'mismatch';
+      r.state := 'mismatch';
+      r.reason := 'mismatch';
+      r.detail := 'other content was committed under the key that it had before the rules changed';
+      r.sqlstate := '';
     END IF;
   END IF;
 
-  IF v_has_moved THEN
+  IF v_must_unfold THEN
     PERFORM @schema@.unfold(r);
-    SELECT x.replaced_by, x.next_at, NULL INTO r.replaced_by, r.next_at, r.debounce_until FROM @schema@.parked x WHERE x.id = r.id;
+    r.next_at := (SELECT x.next_at FROM @schema@.parked x WHERE x.id = r.id);
+    r.debounce_until := NULL;
   END IF;
 
   -- Earlier releases did not store is_replaced, and a correction that runs as a delivery does not set it.
@@ -330,7 +338,7 @@ BEGIN
       EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = r.consumer AND i.key = v_was.key)
     ELSE r.rules = 0 AND r.state = 'failed' END;
   IF p_entity IS NOT NULL AND p_entity IS DISTINCT FROM r.entity AND (r.entity IS NOT NULL OR NOT r.is_replaced) THEN
-    IF r.entity IS NULL AND v_has_version AND r.replay IS NULL THEN -- Later messages may already have taken effect.
+    IF r.entity IS NULL AND c_has_version AND r.replay IS NULL THEN -- Later messages may already have taken effect.
       r.place := nextval('@schema@.parked_token');
     END IF;
     r.entity := p_entity;
@@ -339,9 +347,13 @@ BEGIN
 
   IF r.state = 'waiting' AND NOT r.is_released AND p_not_before > clock_timestamp() AND
     p_not_before IS DISTINCT FROM r.not_before THEN
-    r.entity := CASE WHEN NOT v_has_version OR r.last_outcome <> 'none' OR r.debounce_until IS NOT NULL THEN r.entity END;
-    SELECT 'again', CASE WHEN r.entity IS NOT NULL AND r.lane <> 'delayed' THEN 'awaited' ELSE 'delayed' END, 'not_before',
-      'its time has not come', '', p_not_before INTO v_outcome, r.lane, r.reason, r.detail, r.sqlstate, r.next_at;
+    r.entity := CASE WHEN NOT c_has_version OR r.last_outcome <> 'none' OR r.debounce_until IS NOT NULL THEN r.entity END;
+    v_outcome := 'again';
+    r.lane := CASE WHEN r.entity IS NOT NULL AND r.lane <> 'delayed' THEN 'awaited' ELSE 'delayed' END;
+    r.reason := 'not_before';
+    r.detail := 'its time has not come';
+    r.sqlstate := '';
+    r.next_at := p_not_before;
   ELSIF r.token = r.run_token AND v_outcome = 'again' THEN
     r.next_at := clock_timestamp();
   ELSIF r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') AND r.token IS DISTINCT FROM r.run_token AND
@@ -349,10 +361,15 @@ BEGIN
     r.next_at := least(r.next_at, greatest(coalesce(p_not_before, r.not_before), clock_timestamp()));
   END IF;
 
-  SELECT p_rules, @schema@.own_entry(), CASE r.state WHEN 'waiting' THEN coalesce(p_route, r.route) ELSE r.route END, p_group,
-    coalesce(@schema@.split_terms(p_terms), r.terms), coalesce(p_not_before, r.not_before),
-    CASE WHEN v_outcome <> 'parked' AND r.token = r.run_token THEN greatest(r.attempts - 1, 0) ELSE r.attempts END
-  INTO r.rules, r.entry, r.route, r.group_name, r.terms, r.not_before, r.attempts;
+  r.rules := p_rules;
+  r.entry := @schema@.own_entry();
+  r.route := CASE r.state WHEN 'waiting' THEN coalesce(p_route, r.route) ELSE r.route END;
+  r.group_name := p_group;
+  r.terms := coalesce(@schema@.split_terms(p_terms), r.terms);
+  r.not_before := coalesce(p_not_before, r.not_before);
+  IF v_outcome <> 'parked' AND r.token = r.run_token THEN
+    r.attempts := greatest(r.attempts - 1, 0);
+  END IF;
   IF v_outcome = 'mismatch' OR v_outcome = 'again' AND r.state = 'waiting' THEN
     PERFORM @schema@.settle_parked(r);
   ELSIF r.next_at IS DISTINCT FROM v_was.next_at THEN

@@ -404,6 +404,37 @@ INSERT INTO cases (name, statement) VALUES
   ('yield_to_variant', $$SELECT yield_to_variant(p, 1000005) FROM parked p WHERE id = 1000002$$),
   ('erase_unsent', $$SELECT erase_unsent(ARRAY[pg_temp.seven()], false)$$),
   ('release_replaced', $$SELECT replace_parked('{1000001}', 1000002, now()), delete_parked('{1000002}')$$);
+INSERT INTO cases (name, statement) VALUES
+  ('adopt_origin', $$SELECT adopt_origin(p, p) FROM parked p WHERE id = 1000002$$),
+  ('adopt_time', $$SELECT adopt_time(p, now()) FROM parked p WHERE id = 1000002$$),
+  ('backdate_parked', $$SELECT backdate_parked(p, now(), 1) FROM parked p WHERE id = 1000002$$),
+  ('batch_size', $$SELECT batch_size(1, 1, lock_due(1, 1, '{retry}', 20), 20, 5, 100, 100, 1)$$),
+  ('choose_lane', $$SELECT choose_lane(p, p, 0) FROM parked p WHERE id = 1000002$$),
+  ('clear_entry', $$SELECT clear_entry(p) FROM parked p WHERE id = 1000002$$),
+  ('defer_parked', $$SELECT defer_parked(p, now()) FROM parked p WHERE id = 1000002$$),
+  ('fail_parked', $$SELECT fail_parked(p, 'too_large', '') FROM parked p WHERE id = 1000002$$),
+  ('finish_duplicate', $$SELECT finish_duplicate(p) FROM parked p WHERE id = 1000002$$),
+  ('free_fingerprint', $$SELECT free_fingerprint(p, '') FROM parked p WHERE id = 1000002$$),
+  ('hasten_parked', $$SELECT hasten_parked(1000002, true)$$),
+  ('insert_edited', $$SELECT insert_edited(p, '', '', '', '') FROM parked p WHERE id = 1000002$$),
+  ('is_being_superseded', $$SELECT is_being_superseded(1, 'waits'), is_being_superseded(1, 'same')$$),
+  ('isolate_parked', $$SELECT isolate_parked(p) FROM parked p WHERE id = 1000002$$),
+  ('leave_order', $$SELECT leave_order(p) FROM parked p WHERE id = 1000002$$),
+  ('lock_winner', $$SELECT lock_winner(p, 1) FROM parked p WHERE id = 1000002$$),
+  ('move_parked', $$SELECT move_parked(p, 1) FROM parked p WHERE id = 1000002$$),
+  ('must_stand_alone', $$SELECT must_stand_alone(p) FROM parked p WHERE id = 1000002$$),
+  ('must_unfold', $$SELECT must_unfold(p, 1, 'e', NULL) FROM parked p WHERE id = 1000002$$),
+  ('park_again', $$SELECT park_again(p, p) FROM parked p WHERE id = 1000002$$),
+  ('place_of_variants', $$SELECT place_of_variants(p, '', true, 'new') FROM parked p WHERE id = 1000002$$),
+  ('put_behind', $$SELECT put_behind(p, NULL) FROM parked p WHERE id = 1000002$$),
+  ('refund_rate', $$SELECT refund_rate(pg_temp.batch())$$),
+  ('rekey_parked', $$SELECT rekey_parked(p, 'new', '') FROM parked p WHERE id = 1000002$$),
+  ('revise_parked', $$SELECT revise_parked(p, 1, true) FROM parked p WHERE id = 1000002$$),
+  ('take_in_turns', $$SELECT take_in_turns(1, 5, 5, 1000, 100, false, true, 1, '{retry, delayed}', 20, 100, 1, '1 ms', 2)$$),
+  ('undo_discard', $$SELECT undo_discard(p) FROM parked p WHERE id = 1000003$$),
+  ('unfold_variants', $$SELECT unfold_variants(p) FROM parked p WHERE id = 1000002$$),
+  ('waits_for_order', $$SELECT waits_for_order(p, 1, true) FROM parked p WHERE id = 1000002$$),
+  ('wake_groups_of', $$SELECT wake_groups_of(pg_temp.batch())$$);
 INSERT INTO cases (name, statement, bound) VALUES
   ('postpone_outbox', $$SELECT postpone_outbox(1, '404', true)$$, 3000),
   ('remove_consumer', $$DELETE FROM parked WHERE id IN (1000001, 1000002, 1000004); SELECT remove_consumer('c')$$, 2000),
@@ -445,6 +476,10 @@ INSERT INTO cases (name, statement, grows) VALUES
 -- Returns a row of the timeline.
 CREATE FUNCTION pg_temp.seven() RETURNS timeline_view LANGUAGE sql RETURN
   jsonb_populate_record(NULL::timeline_view, '{"consumer": "c", "key": "7", "cause_consumer": "c", "cause_key": "7"}');
+
+-- Returns a batch with the first message.
+CREATE FUNCTION pg_temp.batch() RETURNS due_batch LANGUAGE sql RETURN (
+  SELECT (1, 1, 1, now(), now(), ARRAY[p.id], ARRAY[p.token], ARRAY[p.group_name], '1 s')::due_batch FROM parked p WHERE p.id = 1);
 
 -- Returns the times of so many notes.
 CREATE FUNCTION pg_temp.moments(n integer) RETURNS bigint[] LANGUAGE sql
