@@ -13,16 +13,20 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 DECLARE
   -- This pattern leads from WHEN to one of its conditions.  Only a comment between them may have a semicolon.
   v_when CONSTANT text := '\mwhen\M(?:[^;]|--[^\n]*\n|/\*(?:[^*]|\*+[^*/])*\*+/)*\m';
+  v_found record;
 BEGIN
   has_cached_sequences := @CATALOG_HAS_CACHED_SEQUENCES@;
 
   -- SET CONSTRAINTS takes all constraints of a schema that have the name, and needs the right to use that schema.
-  SELECT count(*) > 0, coalesce(bool_or(k.is_any_deferred), false),
-    coalesce(bool_or(k.is_any_deferred OR NOT has_schema_privilege(k.schema, 'USAGE')) FILTER (WHERE k.is_any_immediate), false),
-    string_agg(format('%s.%I', k.schema::regnamespace, k.name), ', ' ORDER BY k.schema, k.name) FILTER (WHERE k.is_any_immediate)
-  INTO has_deferrable, has_deferred, is_ambiguous, immediate_names
-  FROM @CATALOG_DEFERRABLE@ k (schema, name);
-  is_ambiguous := is_ambiguous AND has_deferred;
+  SELECT count(*) AS constraints, bool_or(k.is_any_deferred) AS has_deferred,
+    bool_or(k.is_any_deferred OR NOT has_schema_privilege(k.schema, 'USAGE')) FILTER (WHERE k.is_any_immediate) AS is_ambiguous,
+    string_agg(format('%s.%I', k.schema::regnamespace, k.name), ', ' ORDER BY k.schema, k.name)
+      FILTER (WHERE k.is_any_immediate) AS immediate_names
+  INTO v_found FROM @CATALOG_DEFERRABLE@ k (schema, name);
+  has_deferrable := v_found.constraints > 0;
+  has_deferred := v_found.has_deferred IS TRUE;
+  is_ambiguous := has_deferred AND v_found.is_ambiguous IS TRUE;
+  immediate_names := v_found.immediate_names;
 
   SELECT count(*) || ' ' || @CATALOG_STAMP@ INTO functions
   FROM pg_proc p WHERE p.oid >= 16384;
@@ -41,7 +45,8 @@ BEGIN
   FROM (
     SELECT p.prolang, lower(p.prosrc COLLATE "C") AS source FROM pg_proc p
     WHERE p.oid >= 16384 AND p.proname <> 'catalog_facts' AND
-      (p.proname NOT IN ('create_partitions', 'forget_history', 'server_identity') OR -- No handler calls these of inboxd.
+      -- These three functions of inboxd catch errors, but no handler calls them.  Their source tells them from namesakes.
+      (p.proname NOT IN ('create_partitions', 'forget_history', 'server_identity') OR
         p.prosrc !~ '\.partition_name\(|pg_walfile_name\(') OFFSET 0) f
   JOIN pg_language l ON l.oid = f.prolang AND (l.lanispl OR l.lanname = 'sql');
 END $$;

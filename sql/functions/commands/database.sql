@@ -6,11 +6,12 @@ CREATE OR REPLACE FUNCTION @schema@.describe_database(OUT kinship text, OUT refu
   OUT since timestamptz, OUT last_work_at timestamptz, OUT original text, OUT is_copy boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  SELECT @schema@.kinship(), s.system IS NOT NULL AND s.timeline IS NOT NULL, l.since,
-    (SELECT max(d.seen_at) FROM @schema@.daemon d),
-    @schema@.living_original(), EXISTS (SELECT FROM @schema@.original_queue)
-  INTO kinship, has_identity, since, last_work_at, original, is_copy
-  FROM @schema@.server_identity() s LEFT JOIN @schema@.lineage l ON true;
+  kinship := @schema@.kinship();
+  has_identity := (SELECT s.system IS NOT NULL AND s.timeline IS NOT NULL FROM @schema@.server_identity() s);
+  since := (SELECT l.since FROM @schema@.lineage l);
+  last_work_at := (SELECT max(d.seen_at) FROM @schema@.daemon d);
+  original := @schema@.living_original();
+  is_copy := EXISTS (SELECT FROM @schema@.original_queue);
   refused := coalesce('the database is not complete: ' || @schema@.why_incomplete(kinship = 'logical'), @schema@.why_read_only());
 END $$;
 

@@ -9,19 +9,26 @@ CREATE OR REPLACE FUNCTION @schema@.recovery_facts(p_name text, OUT key_form sma
   OUT fingerprint_rule text, OUT gap_s bigint, OUT found_s bigint, OUT kept_s bigint, OUT rekeyed_s bigint, OUT waiting bigint,
   OUT is_ready boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  c @schema@.consumer;
 BEGIN
-  SELECT c.key_form, c.key_rule, c.fingerprint_rule, floor(extract(epoch FROM g.since)), ceil(extract(epoch FROM g.found_at)),
-    ceil(extract(epoch FROM now())) - nullif(c.keep_s, 0), ceil(extract(epoch FROM greatest(c.rekeyed_at,
-      CASE WHEN @schema@.former_name(c.vhost, c.queue, c.id) IS NOT NULL THEN c.registered_at END))), (
-      SELECT CASE WHEN bool_or(p.next_at IS NOT NULL) THEN count(*) ELSE 0 END FROM @schema@.parked p
-      WHERE (SELECT @schema@.held_by_gap(p_name, true, EXISTS (
-          SELECT FROM @schema@.rules r WHERE r.consumer = c.id AND r.daemons <> '{}' AND r.definition ? 'entity'))) = 0 AND
-        p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('urgent', 'retry') AND
-        (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token)),
-    @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL AND NOT EXISTS (SELECT FROM @schema@.original_queue)
-  INTO key_form, key_rule, fingerprint_rule, gap_s, found_s, kept_s, rekeyed_s, waiting, is_ready
-  FROM (SELECT min(x.since) AS since, max(x.found_at) AS found_at FROM @schema@.gap x WHERE x.resolved_at IS NULL) g
-  LEFT JOIN @schema@.consumer c ON c.name = p_name;
+  SELECT * INTO c FROM @schema@.consumer x WHERE x.name = p_name;
+  key_form := c.key_form;
+  key_rule := c.key_rule;
+  fingerprint_rule := c.fingerprint_rule;
+  SELECT floor(extract(epoch FROM min(g.since))), ceil(extract(epoch FROM max(g.found_at))) INTO gap_s, found_s
+  FROM @schema@.gap g WHERE g.resolved_at IS NULL;
+  kept_s := ceil(extract(epoch FROM now())) - nullif(c.keep_s, 0);
+  rekeyed_s := ceil(extract(epoch FROM greatest(c.rekeyed_at,
+    CASE WHEN @schema@.former_name(c.vhost, c.queue, c.id) IS NOT NULL THEN c.registered_at END)));
+  waiting := 0;
+  IF @schema@.held_by_gap(p_name, true, EXISTS (
+    SELECT FROM @schema@.rules r WHERE r.consumer = c.id AND r.daemons <> '{}' AND r.definition ? 'entity')) = 0 THEN
+    SELECT CASE WHEN bool_or(p.next_at IS NOT NULL) THEN count(*) ELSE 0 END INTO waiting FROM @schema@.parked p
+    WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('urgent', 'retry') AND
+      (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token);
+  END IF;
+  is_ready := @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL AND NOT EXISTS (SELECT FROM @schema@.original_queue);
 END $$;
 
 -- Says where to look for a loss that no gap describes.  None is from before first_s, and the last failover or restore can only

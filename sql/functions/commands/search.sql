@@ -49,6 +49,7 @@ BEGIN
 END $$;
 
 -- Returns a regular expression for a text as JSON may escape it, also in a nested string.  It is for encode(body, 'escape').
+-- The shifts and masks decode a character from UTF-8, and split one above U+FFFF into the surrogate pair of its \u escape.
 CREATE OR REPLACE FUNCTION @schema@.escaped_pattern(p_text text) RETURNS text
 LANGUAGE sql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
   SELECT string_agg(format('(?:%s|%s%s)', regexp_replace(encode(u.bytes, 'escape'), '[^0-9A-Za-z]', '\\\&', 'g'),
@@ -293,12 +294,15 @@ DECLARE
   c_plain CONSTANT text := (
     SELECT max(substring(v.value COLLATE "C" FROM '[0-9A-Za-z_.-]*')) FROM jsonb_each_text(p_selection -> 'values') v);
   r       @schema@.timeline_view;
+  v_match record;
 BEGIN
   IF p_selection ?| '{key, id, consumer, route, build, in_history}' OR s.outcome <> 'outbox' THEN
     RETURN;
   END IF;
-  SELECT 'outbox', coalesce(p_selection -> 'values', '{}'), false INTO r.state, r.search, r.is_match;
-  FOR r.at, r.kind, r.id, r.detail, r.exchange, r.routing_key, r.next_at IN
+  r.state := 'outbox';
+  r.search := coalesce(p_selection -> 'values', '{}');
+  r.is_match := false;
+  FOR v_match IN
     WITH sources AS MATERIALIZED (
       SELECT x.name, x.source FROM @schema@.search_view x UNION
       SELECT x ->> 0, x ->> 1 FROM jsonb_array_elements(p_selection -> 'sources') x)
@@ -312,6 +316,13 @@ BEGIN
           WHERE r.search ? x.name AND @schema@.has_value(x.source, r.search ->> x.name, o.routing_key, o.properties, o.body))
       END
   LOOP
+    r.at := v_match.at;
+    r.kind := v_match.kind;
+    r.id := v_match.id;
+    r.detail := v_match.error;
+    r.exchange := v_match.exchange;
+    r.routing_key := v_match.routing_key;
+    r.next_at := v_match.next_at;
     RETURN NEXT r;
   END LOOP;
 END $$;
@@ -412,9 +423,12 @@ DECLARE
       unnest(ARRAY[c.uid, CASE WHEN c.id IS NULL THEN '*' WHEN c.state NOT IN ('mismatch', 'discarded') THEN '-' END]) u
     WHERE u IS NOT NULL AND (c.key IS NOT NULL OR u = c.uid));
   r        @schema@.timeline_view;
+  v_match  record;
 BEGIN
-  SELECT 'outbox', '{}', false INTO r.state, r.search, r.is_match;
-  FOR r.at, r.kind, r.id, r.detail, r.exchange, r.routing_key, r.next_at, r.cause_consumer, r.cause_key, r.cause_uid IN
+  r.state := 'outbox';
+  r.search := '{}';
+  r.is_match := false;
+  FOR v_match IN
     SELECT o.at, o.kind, o.id, o.error, o.exchange, o.routing_key, o.next_at, h.consumer, h.key, h.uid
     FROM @schema@.outbox_rows(p_most) o, LATERAL (SELECT o.properties #>> '{headers, inboxd-consumer}' AS consumer,
       o.properties #>> '{headers, inboxd-key}' AS key, o.properties #>> '{headers, inboxd-cause}' AS uid,
@@ -424,6 +438,16 @@ BEGIN
       concat_ws(' ', h.consumer, h.key, coalesce(h.uid, '-')) = ANY (c_names) OR
       concat_ws(' ', h.consumer, h.key, '*') = ANY (c_names))) AND (o.history = ANY (p_known)) IS NOT TRUE
   LOOP
+    r.at := v_match.at;
+    r.kind := v_match.kind;
+    r.id := v_match.id;
+    r.detail := v_match.error;
+    r.exchange := v_match.exchange;
+    r.routing_key := v_match.routing_key;
+    r.next_at := v_match.next_at;
+    r.cause_consumer := v_match.consumer;
+    r.cause_key := v_match.key;
+    r.cause_uid := v_match.uid;
     RETURN NEXT r;
   END LOOP;
 END $$;
@@ -458,15 +482,22 @@ DECLARE
   v_rows    @schema@.timeline_view[] := ARRAY(SELECT m FROM @schema@.select_matches(p_selection, p_most) m);
   v_causes  @schema@.timeline_view[] := '{}';
   v_related @schema@.timeline_view[];
+  v_key     record;
   r         @schema@.timeline_view;
 BEGIN
   RETURN QUERY SELECT * FROM unnest(v_rows);
-  FOR r.at, r.consumer, r.key, r.is_match IN
-    SELECT (SELECT x.at FROM @schema@.inbox x WHERE x.consumer = c.id AND x.key = k), c.name, @schema@.key_text(k), false
+  FOR v_key IN
+    SELECT c.name AS consumer, k AS key, (SELECT x.at FROM @schema@.inbox x WHERE x.consumer = c.id AND x.key = k) AS at
     FROM @schema@.consumer c, @schema@.key_in_form(p_selection ->> 'key', c.key_form) k
     WHERE c_is_wide AND k IS NOT NULL AND s.terms IS NULL AND c.id = coalesce(s.consumer, c.id)
   LOOP
-    SELECT 'inbox', 'done', '{}' INTO r.kind, r.state, r.search;
+    r.at := v_key.at;
+    r.consumer := v_key.consumer;
+    r.key := @schema@.key_text(v_key.key);
+    r.kind := 'inbox';
+    r.state := 'done';
+    r.search := '{}';
+    r.is_match := false;
     v_causes := v_causes || r;
     IF c_all AND NOT p_selection ?| '{route, build}' AND coalesce(s.outcome, 'done') = 'done' AND r.at >= s.since AND
       r.at < s.until AND NOT EXISTS (SELECT FROM @schema@.select_history(

@@ -57,7 +57,8 @@ DECLARE
   v_table   text;
   r         record;
 BEGIN
-  SELECT 0, 0 INTO messages, unconfirmed;
+  messages := 0;
+  unconfirmed := 0;
   FOREACH v_table IN ARRAY '{outbox_delayed, outbox}'::text[] LOOP -- Messages move in this direction.
     FOR r IN EXECUTE format($sql$
       WITH o AS (%s FROM @schema@.%I x WHERE x.history = ANY ($1) OR x.id = ANY ($2) %s)
@@ -102,8 +103,12 @@ BEGIN
   -- The record of a sent message has no content, but its routing key may have a part of it.
   v_history := ARRAY(SELECT m.id FROM unnest(v_rows) m WHERE m.kind = 'history' AND m.erased_at IS NULL UNION
     SELECT f.id FROM unnest(v_rows) m, @schema@.follow_ups(m, NULL) f WHERE f.attempts IS NULL AND f.erased_at IS NULL);
-  SELECT count(*), 0, 0, 0, 0, 0 INTO history, parked, unhandled, results, outbox, unconfirmed
-  FROM unnest(v_rows) m WHERE m.kind = 'history' AND m.attempts IS NOT NULL AND m.erased_at IS NULL;
+  history := (SELECT count(*) FROM unnest(v_rows) m WHERE m.kind = 'history' AND m.attempts IS NOT NULL AND m.erased_at IS NULL);
+  parked := 0;
+  unhandled := 0;
+  results := 0;
+  outbox := 0;
+  unconfirmed := 0;
 
   FOR r IN SELECT * FROM unnest(v_rows) m WHERE m.kind = 'parked' ORDER BY m.id LOOP
     SELECT string_agg(format('parked message %s of %s with the key %s', x.id, r.consumer, r.key), E'\n' ORDER BY x.id)
@@ -119,7 +124,7 @@ BEGIN
   END LOOP;
 
   IF NOT p_selection ? 'in_history' THEN
-    SELECT * INTO outbox, unconfirmed FROM @schema@.erase_unsent(v_rows, p_is_dry);
+    SELECT e.messages, e.unconfirmed INTO outbox, unconfirmed FROM @schema@.erase_unsent(v_rows, p_is_dry) e;
   END IF;
   IF refused IS NOT NULL THEN -- A follow-up is found again only while its cause has its values.
     refused := concat_ws(E'\n', refused, nullif(history, 0) || ' in the history, until that is done');
@@ -178,8 +183,8 @@ $$;
 CREATE OR REPLACE FUNCTION @schema@.erase_unrelated(p_selection jsonb, p_reason text, OUT messages bigint, OUT unconfirmed bigint)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 BEGIN
-  SELECT * INTO messages, unconfirmed
-  FROM @schema@.erase_unsent(ARRAY(SELECT o FROM @schema@.select_outbox(p_selection, NULL, '{}') o), false);
+  SELECT e.messages, e.unconfirmed INTO messages, unconfirmed
+  FROM @schema@.erase_unsent(ARRAY(SELECT o FROM @schema@.select_outbox(p_selection, NULL, '{}') o), false) e;
   PERFORM @schema@.record_action('erase', 0, p_detail => concat_ws('; ', 'outbox messages: ' || messages, p_reason))
   WHERE messages > 0;
 END $$;

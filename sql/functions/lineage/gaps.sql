@@ -204,9 +204,7 @@ RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, p
 DECLARE
   l        @schema@.lineage;
   c_pruned CONSTANT bigint := coalesce((SELECT d.pruned FROM @schema@.daemon d WHERE d.id = p_daemon), 0);
-  v_lost   bigint[];
-  v_first  timestamptz;
-  v_last   timestamptz;
+  v_lost   record;
   v_gap    integer;
 BEGIN
   SELECT * INTO l FROM @schema@.lineage;
@@ -221,16 +219,16 @@ BEGIN
   deleted AS MATERIALIZED (
     SELECT a.consumer, a.key, a.at FROM @schema@.action a
     WHERE a.action IN ('forget', 'remove') AND a.at >= (SELECT min(u.at) FROM unproven u))
-  SELECT array_agg(u.n), min(u.at), max(u.at) INTO v_lost, v_first, v_last FROM unproven u
+  SELECT array_agg(u.n) AS notes, min(u.at) AS first_at, max(u.at) AS last_at INTO v_lost FROM unproven u
   WHERE u.kind <> 1 OR NOT EXISTS (
     SELECT FROM deleted d WHERE d.consumer = p_consumers[u.n] AND d.at >= u.at AND (d.key IS NULL OR d.key = u.key));
-  IF v_lost IS NULL THEN
+  IF v_lost.notes IS NULL THEN
     RETURN 0;
   END IF;
-  v_gap := @schema@.open_gap(v_first, v_last);
+  v_gap := @schema@.open_gap(v_lost.first_at, v_lost.last_at);
   WITH lost AS MATERIALIZED (
     SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
-    WHERE n.n IN (SELECT unnest(v_lost))),
+    WHERE n.n IN (SELECT unnest(v_lost.notes))),
   named AS (
     INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, is_stored, outside)
     SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind <> 4), bool_or(x.kind = 2), min('call') FILTER (WHERE x.kind = 4)
@@ -254,8 +252,8 @@ BEGIN
   WHERE g.id = v_gap;
   PERFORM @schema@.doubt_key(n.consumer, n.key, 'call', n.at, n.until, true)
   FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
-  WHERE n.kind = 4 AND n.n IN (SELECT unnest(v_lost));
-  RETURN cardinality(v_lost);
+  WHERE n.kind = 4 AND n.n IN (SELECT unnest(v_lost.notes));
+  RETURN cardinality(v_lost.notes);
 END $$;
 
 -- Returns what operators have done lately, for a daemon's notes.  `what` has the action, a zero byte and the key.

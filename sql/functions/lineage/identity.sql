@@ -10,8 +10,10 @@ CREATE OR REPLACE FUNCTION @schema@.server_identity(
   OUT system bigint, OUT timeline bigint, OUT port integer, OUT database oid, OUT database_name text, OUT relation oid)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  SELECT current_setting('port'), d.oid, d.datname, '@schema@.inbox'::regclass INTO port, database, database_name, relation
-  FROM pg_database d WHERE d.datname = current_database();
+  port := current_setting('port');
+  database := (SELECT d.oid FROM pg_database d WHERE d.datname = current_database());
+  database_name := current_database();
+  relation := '@schema@.inbox'::regclass;
   BEGIN
     system := (pg_control_system()).system_identifier;
   EXCEPTION WHEN OTHERS THEN
@@ -247,15 +249,25 @@ CREATE OR REPLACE FUNCTION @schema@.watch_lineage(
   OUT refused text, OUT id bigint, OUT incarnation bigint, OUT trace bigint, OUT sessions bigint,
   OUT gap_since timestamptz, OUT gap_until timestamptz, OUT messages bigint, OUT timeouts bigint, OUT has_all_keys boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_gaps record;
 BEGIN
-  SELECT @schema@.why_read_only(), (SELECT l.id FROM @schema@.lineage l), @schema@.incarnation(),
-    (SELECT w.tick FROM @schema@.witness w WHERE w.daemon = 0 ORDER BY w.tick DESC LIMIT 1), (
-      SELECT count(*) FROM pg_stat_get_activity(NULL) a
-      WHERE a.application_name LIKE 'inboxd %' AND a.application_name NOT IN ('inboxd janitor', 'inboxd publisher') AND
-        (a.backend_xid IS NOT NULL OR a.datid = (SELECT d.oid FROM pg_database d WHERE d.datname = current_database()))),
-    min(g.since), max(g.until), sum(g.messages), sum(g.timeouts), bool_and(g.has_all_keys)
-  INTO refused, id, incarnation, trace, sessions, gap_since, gap_until, messages, timeouts, has_all_keys
-  FROM @schema@.gap g WHERE g.resolved_at IS NULL;
+  refused := @schema@.why_read_only();
+  id := (SELECT l.id FROM @schema@.lineage l);
+  incarnation := @schema@.incarnation();
+  trace := (SELECT w.tick FROM @schema@.witness w WHERE w.daemon = 0 ORDER BY w.tick DESC LIMIT 1);
+  sessions := (
+    SELECT count(*) FROM pg_stat_get_activity(NULL) a
+    WHERE a.application_name LIKE 'inboxd %' AND a.application_name NOT IN ('inboxd janitor', 'inboxd publisher') AND
+      (a.backend_xid IS NOT NULL OR a.datid = (SELECT d.oid FROM pg_database d WHERE d.datname = current_database())));
+  SELECT min(g.since) AS since, max(g.until) AS until, sum(g.messages) AS messages, sum(g.timeouts) AS timeouts,
+    bool_and(g.has_all_keys) AS has_all_keys
+  INTO v_gaps FROM @schema@.gap g WHERE g.resolved_at IS NULL;
+  gap_since := v_gaps.since;
+  gap_until := v_gaps.until;
+  messages := v_gaps.messages;
+  timeouts := v_gaps.timeouts;
+  has_all_keys := v_gaps.has_all_keys;
 END $$;
 
 REVOKE ALL ON FUNCTION @schema@.find_lineage, @schema@.enter_database, @schema@.watch_lineage FROM PUBLIC;

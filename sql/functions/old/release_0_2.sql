@@ -106,8 +106,17 @@ CREATE OR REPLACE FUNCTION @schema@.take_lease(
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   l @schema@.in_progress;
+  k record;
 BEGIN
-  SELECT $1, $2, $3, $5, clock_timestamp() + $6 * interval '1 ms' INTO l.consumer, l.key, l.fingerprint, l.token, l.until;
-  SELECT replace(k.verdict, 'free', 'taken'), k.wait_ms, k.effect, k.result, k.content_type
-  INTO outcome, wait_ms, effect, result, content_type FROM @schema@.lease_key(l, p_is_retry, true, NULL) k;
+  l.consumer := p_consumer;
+  l.key := p_key;
+  l.fingerprint := p_fingerprint;
+  l.token := p_token;
+  l.until := clock_timestamp() + p_lease_ms * interval '1 ms';
+  k := @schema@.lease_key(l, p_is_retry, true, NULL);
+  outcome := replace(k.verdict, 'free', 'taken');
+  wait_ms := k.wait_ms;
+  effect := k.effect;
+  result := k.result;
+  content_type := k.content_type;
 END $$;

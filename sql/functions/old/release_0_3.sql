@@ -13,13 +13,36 @@ CREATE OR REPLACE FUNCTION @schema@.park_message(
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   m @schema@.parked;
+  p record;
 BEGIN
-  SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $11, $12, $13, $14, $15, $16, $17, $19, $21, $22, $23, $24, $25, $28,
-    @schema@.split_terms(p_terms)
-  INTO m.consumer, m.key, m.fingerprint, m.state, m.reason, m.detail, m.sqlstate, m.attempts, m.crashes, m.id, m.token, m.queue,
-    m.exchange, m.routing_key, m.redelivered, m.properties, m.body_size, m.entity, m.rules, m.route, m.not_before, m.revision,
-    m.group_name, m.terms;
-  SELECT * INTO outcome, id, copies FROM @schema@.park_row(m, p_body, p_delay_ms, 0, p_by_inbox, p_preliminary, p_former);
+  m.id := p_parked;
+  m.token := p_token;
+  m.consumer := p_consumer;
+  m.key := p_key;
+  m.fingerprint := p_fingerprint;
+  m.state := p_state;
+  m.reason := p_reason;
+  m.detail := p_detail;
+  m.sqlstate := p_sqlstate;
+  m.attempts := p_attempts;
+  m.crashes := p_crashes;
+  m.queue := p_queue;
+  m.exchange := p_exchange;
+  m.routing_key := p_routing_key;
+  m.redelivered := p_redelivered;
+  m.properties := p_properties;
+  m.body_size := p_body_size;
+  m.entity := p_entity;
+  m.rules := p_rules;
+  m.route := p_route;
+  m.not_before := p_not_before;
+  m.revision := p_revision;
+  m.group_name := p_group;
+  m.terms := @schema@.split_terms(p_terms);
+  p := @schema@.park_row(m, p_body, p_delay_ms, 0, p_by_inbox, p_preliminary, p_former);
+  outcome := p.outcome;
+  id := p.id;
+  copies := p.copies;
 END $$;
 
 -- Marks a delivery as debounced, for which park_message has just answered p_outcome.  Nothing is superseded yet.

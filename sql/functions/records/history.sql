@@ -100,7 +100,8 @@ BEGIN
     CONTINUE WHEN v_is_spared;
     IF @schema@.may_drop_partition() THEN
       EXECUTE format('LOCK TABLE @schema@.%1$I NOWAIT; DROP TABLE @schema@.%1$I', v_name);
-      SELECT v_name, true INTO dropped, has_more;
+      dropped := v_name;
+      has_more := true;
       RETURN;
     ELSIF v_name <= @schema@.partition_name(now() - interval '1 hour') OR @schema@.is_history_published() THEN
       EXECUTE format('DELETE FROM @schema@.%1$I WHERE id IN (SELECT id FROM @schema@.%1$I ORDER BY id LIMIT 500)', v_name);
@@ -125,7 +126,7 @@ END $$;
 
 -- ---- rows
 
--- Is the only function that inserts into the history.  The statement that names a partition is planned each time, and is
+-- Inserts rows into the history; no other function does.  The statement that names a partition is planned each time, and is
 -- therefore short.
 CREATE OR REPLACE FUNCTION @schema@.write_history(p_rows @schema@.history[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @PLAN_ONCE@ AS $$
@@ -140,6 +141,8 @@ END $$;
 
 -- Records the handled messages of the caller's transaction, in their order, and counts those of replays.  An empty value or 0
 -- stands for NULL, and an array may end early.  src/inbox/history.c describes the values.
+--
+-- It runs for each handled message, so one query builds all rows, with their values in the order of the table's columns.
 CREATE OR REPLACE FUNCTION @schema@.record_handled(
   p_consumer integer, p_rules integer, p_host text, p_keys bytea[], p_terms bytea[], p_routes bytea[], p_entities bytea[],
   p_groups bytea[], p_exchanges bytea[], p_routing_keys bytea[], p_properties bytea[], p_bodies bytea[], p_keeps bigint[],
@@ -147,15 +150,41 @@ CREATE OR REPLACE FUNCTION @schema@.record_handled(
   p_uids bigint[] DEFAULT NULL)
 RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @PLAN_ONCE@ AS $$
 DECLARE
-  c_now CONSTANT timestamptz := clock_timestamp();
+  c_now       CONSTANT timestamptz := clock_timestamp();
+  -- These are the bits of p_flags.
+  c_omitted   CONSTANT bigint := 1;
+  c_stale     CONSTANT bigint := 2;
+  c_duplicate CONSTANT bigint := 4;
 BEGIN
   PERFORM @schema@.write_history(ARRAY(
-    SELECT (nextval('@schema@.history_id'), least(now(), c_now - took * interval '1 us'), c_now,
-      @schema@.history_expiry(keep, c_now), to_timestamp(nullif(parked, 0)::float8 / 1000), NULL, nullif(replay_of, 0),
-      nullif(replay, 0), p_consumer, p_rules, coalesce(retries, 0) + 1, flags & 1 = 1 IS TRUE,
-      CASE flags & 2 WHEN 2 THEN 'stale' ELSE 'done' END, convert_from(route, 'UTF8'), p_host, NULL, nullif(key, ''),
-      nullif(entity, ''), name, coalesce(@schema@.split_terms(terms), '{}'), coalesce(exchange, ''),
-      coalesce(routing_key, ''), properties, coalesce(body, ''), nullif(uid, 0), NULL)::@schema@.history
+    SELECT ROW(
+      nextval('@schema@.history_id'),                                       -- id
+      least(now(), c_now - took * interval '1 us'),                         -- at
+      c_now,                                                                -- finished_at
+      @schema@.history_expiry(keep, c_now),                                 -- expires_at
+      to_timestamp(nullif(parked, 0)::float8 / 1000),                       -- parked_at
+      NULL,                                                                 -- erased_at
+      nullif(replay_of, 0),                                                 -- replay_of
+      nullif(replay, 0),                                                    -- replay
+      p_consumer,                                                           -- consumer
+      p_rules,                                                              -- rules
+      coalesce(retries, 0) + 1,                                             -- attempts
+      (flags & c_omitted <> 0) IS TRUE,                                     -- has_omitted
+      CASE WHEN flags & c_stale <> 0 THEN 'stale' ELSE 'done' END,          -- outcome
+      convert_from(route, 'UTF8'),                                          -- route
+      p_host,                                                               -- host
+      NULL,                                                                 -- message_id
+      nullif(key, ''),                                                      -- key
+      nullif(entity, ''),                                                   -- entity
+      name,                                                                 -- group_name
+      coalesce(@schema@.split_terms(terms), '{}'),                          -- terms
+      coalesce(exchange, ''),                                               -- exchange
+      coalesce(routing_key, ''),                                            -- routing_key
+      properties,                                                           -- properties
+      coalesce(body, ''),                                                   -- body
+      nullif(uid, 0),                                                       -- uid
+      NULL                                                                  -- is_withdrawn
+    )::@schema@.history
     FROM (
       SELECT unnest(p_keys) AS key, unnest(p_terms) terms, unnest(p_routes) route, unnest(p_entities) entity,
         unnest(p_groups) AS name, unnest(p_exchanges) exchange, unnest(p_routing_keys) routing_key,
@@ -165,10 +194,10 @@ BEGIN
     WHERE keep > 0));
   IF p_replays IS NOT NULL THEN
     -- Under an old snapshot each update passes all versions of its row, so every thousand messages get other rows.
-    INSERT INTO @schema@.replay_count AS c
+    INSERT INTO @schema@.replay_count AS c (replay, backend, done, stale, duplicates)
     SELECT t.replay, pg_backend_pid() # (SELECT hashint8(r.unparked / 1000) FROM @schema@.replay r WHERE r.id = t.replay),
-      count(*) FILTER (WHERE coalesce(t.flags, 0) & 6 = 0),
-      count(*) FILTER (WHERE t.flags & 2 = 2), count(*) FILTER (WHERE t.flags & 4 = 4)
+      count(*) FILTER (WHERE coalesce(t.flags, 0) & (c_stale | c_duplicate) = 0),
+      count(*) FILTER (WHERE t.flags & c_stale <> 0), count(*) FILTER (WHERE t.flags & c_duplicate <> 0)
     FROM unnest(p_replays, p_flags) t (replay, flags) WHERE t.replay <> 0 GROUP BY 1
     ON CONFLICT (replay, backend) DO UPDATE
     SET done = c.done + excluded.done, stale = c.stale + excluded.stale, duplicates = c.duplicates + excluded.duplicates;
@@ -191,8 +220,10 @@ BEGIN
     @schema@.term(':of', p_cause #>> '{headers, inboxd-cause}')], NULL);
   h.exchange := convert_to(p_exchange, 'UTF8');
   h.routing_key := convert_to(p_routing_key, 'UTF8');
-  SELECT nextval('@schema@.history_id'), t, t, @schema@.history_expiry((p_cause -> 'history')::bigint, t)
-  INTO h.id, h.at, h.finished_at, h.expires_at FROM clock_timestamp() t;
+  h.id := nextval('@schema@.history_id');
+  h.at := clock_timestamp();
+  h.finished_at := h.at;
+  h.expires_at := @schema@.history_expiry((p_cause -> 'history')::bigint, h.at);
   PERFORM @schema@.write_history(ARRAY[h]);
   RETURN h.id;
 END $$;
@@ -211,18 +242,33 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDE
 DECLARE
   c_now  CONSTANT timestamptz := clock_timestamp();
   h      @schema@.history;
+  r      record;
   v_rows @schema@.history[] := '{}';
 BEGIN
-  SELECT c_now, c_now, 'superseded' INTO h.at, h.finished_at, h.outcome;
-  FOR h.id, h.expires_at, h.uid, h.parked_at, h.consumer, h.rules, h.attempts, h.route, h.key, h.terms, h.exchange, h.routing_key,
-    h.has_omitted, h.properties, h.body IN
-    SELECT nextval('@schema@.history_id'), @schema@.history_expiry(t.keep, c_now), p.uid, p.parked_at, p.consumer, p.rules,
-      p.attempts, p.route, p.key, coalesce(p.terms, '{}'), p.exchange, p.routing_key, t.omits,
-      CASE WHEN t.omits THEN '\x0000' ELSE p.properties END, CASE WHEN t.omits THEN '' ELSE p.body END
+  h.at := c_now;
+  h.finished_at := c_now;
+  h.outcome := 'superseded';
+  FOR r IN
+    SELECT p.*, t.keep, t.omits
     FROM unnest(p_ids) i (id), LATERAL (SELECT * FROM @schema@.parked x WHERE x.id = i.id OFFSET 0) p,
       jsonb_to_record(p_traits -> coalesce(p.route, '')) t (keep bigint, omits boolean)
     WHERE t.keep > 0
   LOOP
+    h.id := nextval('@schema@.history_id');
+    h.expires_at := @schema@.history_expiry(r.keep, c_now);
+    h.uid := r.uid;
+    h.parked_at := r.parked_at;
+    h.consumer := r.consumer;
+    h.rules := r.rules;
+    h.attempts := r.attempts;
+    h.route := r.route;
+    h.key := r.key;
+    h.terms := coalesce(r.terms, '{}');
+    h.exchange := r.exchange;
+    h.routing_key := r.routing_key;
+    h.has_omitted := r.omits;
+    h.properties := CASE WHEN r.omits THEN '\x0000' ELSE r.properties END; -- These bytes are an empty list of properties.
+    h.body := CASE WHEN r.omits THEN '' ELSE r.body END;
     v_rows := v_rows || h;
     CONTINUE WHEN length(h.body) < 100000 AND cardinality(v_rows) < 500; -- The array must fit into memory.
     PERFORM @schema@.write_history(v_rows);

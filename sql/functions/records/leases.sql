@@ -16,13 +16,17 @@ CREATE OR REPLACE FUNCTION @schema@.lease_key(l @schema@.in_progress, p_is_retry
   OUT wait_ms bigint, OUT effect text)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
-  r @schema@.in_progress;
+  r        @schema@.in_progress;
+  v_review record;
 BEGIN
   IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(l.consumer, l.key)) THEN
     verdict := 'busy';
     RETURN;
   ELSIF l.backend IS NOT NULL THEN
-    SELECT * INTO verdict, is_interrupted, committed_at FROM @schema@.review_attempt(l.consumer, l.key, l.fingerprint, p_repeats);
+    v_review := @schema@.review_attempt(l.consumer, l.key, l.fingerprint, p_repeats);
+    verdict := v_review.verdict;
+    is_interrupted := v_review.is_interrupted;
+    committed_at := v_review.committed_at;
   ELSE
     SELECT * INTO r FROM @schema@.in_progress x WHERE x.consumer = l.consumer AND x.key = l.key FOR UPDATE;
     wait_ms := CASE WHEN r.until > clock_timestamp()
@@ -33,7 +37,8 @@ BEGIN
   END IF;
   IF p_by_inbox AND EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = l.consumer AND x.key = l.key) OR NOT p_is_retry AND
     EXISTS (SELECT FROM @schema@.parked x WHERE x.consumer = l.consumer AND x.key = l.key AND x.fingerprint = l.fingerprint) THEN
-    SELECT 'known', NULL INTO verdict, wait_ms;
+    verdict := 'known';
+    wait_ms := NULL;
   ELSIF verdict = 'free' THEN
     INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)
     VALUES (l.consumer, l.key, l.fingerprint, l.token, l.until, 'none', l.began_at, l.backend, l.entity_key)
@@ -41,7 +46,10 @@ BEGIN
     SET token = l.token, until = l.until, began_at = l.began_at, backend = l.backend, entity_key = l.entity_key,
         fingerprint = CASE x.effect WHEN 'denied' THEN l.fingerprint ELSE x.fingerprint END,
         effect = CASE x.effect WHEN 'done' THEN 'done' WHEN 'denied' THEN 'none' ELSE 'unknown' END
-    RETURNING x.effect, x.result, x.content_type INTO effect, result, content_type;
+    RETURNING x.* INTO r;
+    effect := r.effect;
+    result := r.result;
+    content_type := r.content_type;
   END IF;
 END $$;
 
@@ -154,12 +162,14 @@ DECLARE
   c_step   CONSTANT integer := (p_backend IS NOT NULL)::integer;
   l        @schema@.in_progress;
   v_others bigint[];
+  v_leased record;
 BEGIN
   l.consumer := p_consumer;
   l.until := clock_timestamp() + p_lease_ms * interval '1 ms';
   IF p_backend IS NOT NULL THEN
-    SELECT now(), CASE p_backend WHEN pg_backend_pid() THEN p_backend ELSE 0 END, @schema@.entity_lease_key(p_entity)
-    INTO l.began_at, l.backend, l.entity_key;
+    l.began_at := now();
+    l.backend := CASE p_backend WHEN pg_backend_pid() THEN p_backend ELSE 0 END;
+    l.entity_key := @schema@.entity_lease_key(p_entity);
     IF l.backend <> 0 THEN -- The idle session is a sign of life, even if the clock has been set back to before its login.
       SELECT greatest(l.began_at, @schema@.logged_in_at()) INTO l.began_at FROM set_config('idle_session_timeout', '0', false);
     END IF;
@@ -176,9 +186,17 @@ BEGIN
   SELECT ARRAY(SELECT t.o FROM unnest(p_keys) WITH ORDINALITY t (key, o) WHERE t.key NOT IN (SELECT k.key FROM taken k))
   INTO v_others;
   FOREACH n IN ARRAY v_others LOOP
-    SELECT p_keys[n], p_fingerprints[n], p_token + c_step * (n - 1) INTO l.key, l.fingerprint, l.token;
-    SELECT * INTO verdict, is_interrupted, committed_at, result, content_type, wait_ms, effect
-    FROM @schema@.lease_key(l, p_parked <> '{}', p_by_inbox, p_repeats);
+    l.key := p_keys[n];
+    l.fingerprint := p_fingerprints[n];
+    l.token := p_token + c_step * (n - 1);
+    v_leased := @schema@.lease_key(l, p_parked <> '{}', p_by_inbox, p_repeats);
+    verdict := v_leased.verdict;
+    is_interrupted := v_leased.is_interrupted;
+    committed_at := v_leased.committed_at;
+    result := v_leased.result;
+    content_type := v_leased.content_type;
+    wait_ms := v_leased.wait_ms;
+    effect := v_leased.effect;
     revision := CASE WHEN p_backend IS NULL THEN @schema@.revise_lease(p_consumer, l.key, coalesce(p_parked[n], 0), effect) END;
     RETURN NEXT;
   END LOOP;

@@ -79,12 +79,17 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.lock_attempt(p_consumer integer, p_key bytea,
   OUT attempt @schema@.in_progress, OUT is_locked boolean, OUT backends integer[], OUT marked_at timestamptz)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  v_marks record;
 BEGIN
   SELECT * INTO attempt FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key FOR UPDATE SKIP LOCKED;
   is_locked := FOUND OR NOT EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key);
-  SELECT array_agg(m.backend) FILTER (WHERE m.kind = 'commit'), max(m.at) FILTER (WHERE m.kind = 'commit'),
-    greatest(attempt.until, max(m.at) FILTER (WHERE m.kind = 'extension'))
-  INTO backends, marked_at, attempt.until FROM @schema@.commit_mark m WHERE m.token = attempt.token;
+  SELECT array_agg(m.backend) FILTER (WHERE m.kind = 'commit') AS backends,
+    max(m.at) FILTER (WHERE m.kind = 'commit') AS marked_at, max(m.at) FILTER (WHERE m.kind = 'extension') AS extended_until
+  INTO v_marks FROM @schema@.commit_mark m WHERE m.token = attempt.token;
+  backends := v_marks.backends;
+  marked_at := v_marks.marked_at;
+  attempt.until := greatest(attempt.until, v_marks.extended_until);
 END $$;
 
 -- A later session may get the pid of an attempt or of a mark, so their times are compared with the session's start.  This

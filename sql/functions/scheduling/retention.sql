@@ -94,18 +94,17 @@ CREATE OR REPLACE FUNCTION @schema@.forget_keys(
 RETURNS TABLE (forgotten bigint, next_page bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
-  v_from   tid := format('(%s,0)', p_page);
-  v_to     tid := format('(%s,0)', p_page + p_pages);
-  v_before timestamptz[];
-  v_spared tstzrange[];
-  v_after  timestamptz[];
-  v_rows   tid[];
+  v_from  tid := format('(%s,0)', p_page);
+  v_to    tid := format('(%s,0)', p_page + p_pages);
+  v_times record;
+  v_rows  tid[];
 BEGIN
   IF NOT @schema@.begin_forgetting(p_consumers) THEN
     RETURN;
   END IF;
-  SELECT array_agg(now() - k.keep ORDER BY t.n), array_agg(@schema@.misdated_within(k.keep) ORDER BY t.n),
-    array_agg(coalesce(@schema@.keys_needed_until(t.id::integer), '-infinity') ORDER BY t.n) INTO v_before, v_spared, v_after
+  -- These arrays have an element for each consumer.  Its rows from `after` to `before` are deleted, unless they are `spared`.
+  SELECT array_agg(now() - k.keep ORDER BY t.n) AS before, array_agg(@schema@.misdated_within(k.keep) ORDER BY t.n) AS spared,
+    array_agg(coalesce(@schema@.keys_needed_until(t.id::integer), '-infinity') ORDER BY t.n) AS after INTO v_times
   FROM unnest(p_consumers) WITH ORDINALITY AS t (id, n), LATERAL (
     SELECT (SELECT nullif(c.keep_s, 0) * interval '1 second' FROM @schema@.consumer c WHERE c.id = t.id) AS keep) k;
   -- The look into parked is no join, so that the rows stay in the order of their pages.
@@ -113,9 +112,9 @@ BEGIN
     SELECT x.ctid AS place, x.consumer, x.key,
       (SELECT length(r.data) FROM @schema@.result r WHERE r.consumer = x.consumer AND r.key = x.key) AS size
     FROM @schema@.inbox x
-    WHERE x.ctid >= v_from AND x.ctid < v_to AND x.at < v_before[array_position(p_consumers, x.consumer)] AND
-      x.at > v_after[array_position(p_consumers, x.consumer)] AND
-      (x.at <@ v_spared[array_position(p_consumers, x.consumer)]) IS NOT TRUE AND
+    WHERE x.ctid >= v_from AND x.ctid < v_to AND x.at < v_times.before[array_position(p_consumers, x.consumer)] AND
+      x.at > v_times.after[array_position(p_consumers, x.consumer)] AND
+      (x.at <@ v_times.spared[array_position(p_consumers, x.consumer)]) IS NOT TRUE AND
       (SELECT true FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key LIMIT 1) IS NULL
     LIMIT p_most FOR UPDATE OF x SKIP LOCKED),
   locked AS (

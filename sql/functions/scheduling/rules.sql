@@ -40,22 +40,26 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
   WHERE c.id = p_consumer AND c.rekeyed_at IS NOT NULL
 $$;
 
--- Returns the rules and lanes that have parked messages, each with its earliest next_at, which may be NULL.
+-- Returns the rules and lanes that have parked messages, each with its earliest next_at, which may be NULL.  It jumps through the
+-- index from lane to lane, and so reads one row of each.
 CREATE OR REPLACE FUNCTION @schema@.parked_lanes(p_consumer integer)
 RETURNS TABLE (rules integer, lane text, next_at timestamptz)
 LANGUAGE plpgsql STABLE ROWS 4 SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
 DECLARE
-  v_rules integer := -1;
+  v_first record;
 BEGIN
+  rules := -1;
   LOOP
-    SELECT x.rules, x.lane, x.next_at INTO rules, lane, next_at FROM @schema@.parked x
-    WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules > v_rules ORDER BY x.rules, x.lane, x.next_at LIMIT 1;
+    SELECT x.rules, x.lane, x.next_at INTO v_first FROM @schema@.parked x
+    WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules > parked_lanes.rules ORDER BY x.rules, x.lane, x.next_at LIMIT 1;
     EXIT WHEN NOT FOUND;
-    v_rules := rules;
     WHILE FOUND LOOP
+      rules := v_first.rules;
+      lane := v_first.lane;
+      next_at := v_first.next_at;
       RETURN NEXT;
-      SELECT x.lane, x.next_at INTO lane, next_at FROM @schema@.parked x
-      WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = v_rules AND x.lane > parked_lanes.lane
+      SELECT x.rules, x.lane, x.next_at INTO v_first FROM @schema@.parked x
+      WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = parked_lanes.rules AND x.lane > parked_lanes.lane
       ORDER BY x.lane, x.next_at LIMIT 1;
     END LOOP;
   END LOOP;

@@ -95,10 +95,16 @@ CREATE OR REPLACE FUNCTION @schema@.survey_from(
   p_floor text, p_consumer integer, p_rules integer, p_patience_ms bigint,
   OUT next_at timestamptz, OUT other_at timestamptz, OUT readmit integer, OUT need integer, OUT visited bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_survey record;
 BEGIN
   visited := @schema@.visited('parked_due');
   p_floor := set_config('inboxd.floor', p_floor, true);
-  SELECT * INTO next_at, other_at, readmit, need FROM @schema@.survey_parked(p_consumer, p_rules, p_patience_ms);
+  v_survey := @schema@.survey_parked(p_consumer, p_rules, p_patience_ms);
+  next_at := v_survey.next_at;
+  other_at := v_survey.other_at;
+  readmit := v_survey.readmit;
+  need := v_survey.need;
   visited := @schema@.visited('parked_due') - visited;
 END $$;
 
