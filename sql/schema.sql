@@ -508,8 +508,9 @@ CREATE TABLE parked (
   id             bigint GENERATED ALWAYS AS IDENTITY,
   consumer       integer NOT NULL,
   state          text NOT NULL,
-  -- mismatch, no_key, unusable_key, too_large, undecodable, rejected, sql_error, retry, broken, crashed, timed_out,
-  -- daemon_crashed, redelivered, unknown, behind, edited
+  -- why it is parked, for people: no_key, unusable_key, no_route, mismatch, too_large, undecodable, rejected,
+  -- sql_error, retry, broken, crashed, timed_out, interrupted, daemon_crashed, behind, superseded, unknown, group,
+  -- debounce, not_before, held_back, replay, locked, edited, sent_again, redelivered, recovered
   reason         text NOT NULL,
   -- with an sqlstate it is the server's text, which may quote the message: for operators only
   detail         text NOT NULL DEFAULT '',

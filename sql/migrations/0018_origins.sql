@@ -6,6 +6,10 @@ ALTER TABLE @schema@.parked
   ADD COLUMN admission text,
   ADD COLUMN own_place bigint,
   ADD COLUMN copy_uid bigint;
+COMMENT ON COLUMN @schema@.parked.reason IS
+  'why it is parked, for people: no_key, unusable_key, no_route, mismatch, too_large, undecodable, rejected, sql_error, retry, '
+  'broken, crashed, timed_out, interrupted, daemon_crashed, behind, superseded, unknown, group, debounce, not_before, held_back, '
+  'replay, locked, edited, sent_again, redelivered, recovered';
 COMMENT ON COLUMN @schema@.parked.admission IS 'see admission_of; NULL: the reason tells, because nothing has changed it yet';
 COMMENT ON COLUMN @schema@.parked.own_place IS
   'its place by its arrival; NULL unless it has taken the place of an older row with its key';

@@ -31,11 +31,17 @@ static const struct sql_file macros[] = {
 	{MACRO(CATALOG_CANCEL_CONDITIONS)},
 	{MACRO(NO_JIT)},
 	{MACRO(BY_INDEX)},
+	{MACRO(NO_SORT)},
 	{MACRO(IN_INDEX_ORDER)},
 	{MACRO(NO_BITMAP)},
 	{MACRO(NO_PARALLEL)},
 	{MACRO(PLAN_ONCE)},
 	{MACRO(PLAN_EACH_CALL)},
+	{MACRO(FENCE)},
+	{MACRO(LOOKUP)},
+	{MACRO(UNINDEXED)},
+	{MACRO(UNINDEXED_NUMBER)},
+	{MACRO(IN_DUE_INDEX)},
 	{MACRO(IS_IN_ORDER)},
 };
 enum { N_MACROS = sizeof macros / sizeof macros[0] };

@@ -66,7 +66,7 @@ def of_strings(source):
 OPENS_CONDITION = {"WHERE", "IF", "ELSIF", "WHEN", "HAVING", "WHILE", "ON", "AND", "OR"}
 ENDS_EXPRESSION = OPENS_CONDITION | set(
     "THEN ELSE LOOP ORDER GROUP LIMIT OFFSET FOR RETURNING UNION INTO AS FROM SELECT JOIN LEFT RETURN SET "
-    ", ; := $$".split())
+    "@FENCE@ @LOOKUP@ , ; := $$".split())
 ROW_LOCK = re.compile(r"FOR (?:NO KEY |KEY )?(?:UPDATE|SHARE)(?: OF \w+)?(?: SKIP LOCKED)?")
 SQL_TOKEN = re.compile(r"IS (?:NOT )?DISTINCT FROM|END (?:IF|LOOP)|ON CONFLICT|:=|\$\$|[\w@.$]+|\S")
 SQL_STATEMENT = re.compile(r"(?:;|\b(?:THEN|ELSE|LOOP|BEGIN))\s*\n\s*"

@@ -18,6 +18,10 @@ LAYERS = ["functions/base", "views.sql", "functions/parked", "functions/lineage"
           "functions/scheduling", "functions/commands", "functions/old"]
 OWNERS = {"inbox": ("functions/base/keys.sql", "src/inbox/dedup.c"), "parked": ("functions/parked/owner.sql",),
           "history": ("functions/records/history.sql",)}
+# These two store a whole row of parked as their caller has composed it.  Only named transitions may call them, readmit,
+# which may change nearly any column, and the function for release 0.3.0.
+STORES_ROW = re.compile(r"@schema@\.(?:settle|amend)_parked\(")
+COMPOSERS = ("functions/parked/owner.sql", "functions/parked/transitions.sql", "readmit", "debounce")
 WRITE = r"\b(?:INSERT\s+INTO|UPDATE|DELETE\s+FROM|MERGE\s+INTO|TRUNCATE)\s+(?:ONLY\s+)?@(?:schema@)?\.%s\b"
 
 
@@ -57,6 +61,10 @@ def findings(files: dict[str, str], programs: dict[str, str]) -> Iterator[str]:
         for file, text in (files | programs).items():
             if not file.endswith(owners) and re.search(WRITE % table, text, re.IGNORECASE):
                 yield f"writer: {file} writes {table}: call a function of {owners[0]}"
+    for file, text in files.items():
+        for name, body in re.findall(r"(?s)FUNCTION @schema@\.(\w+)(.*?)(?=CREATE OR REPLACE|\Z)", text):
+            if file not in COMPOSERS and name not in COMPOSERS and STORES_ROW.search(body):
+                yield f"composer: {name} in {file} composes a row of parked: call a function of {COMPOSERS[1]}"
 
 
 def main(folder: Path) -> int:

@@ -42,6 +42,13 @@ class SqlCalls(unittest.TestCase):
                 self.assertEqual(kinds({}, {"src/a.c": statement}), ["writer"])
         self.assertEqual(kinds({"commands/a.sql": "DELETE FROM @schema@.parked_chunk"}), [])
 
+    def test_only_transitions_compose_a_row(self):
+        for call in "@schema@.settle_parked(r)", "@schema@.amend_parked(r)":
+            with self.subTest(call):
+                self.assertEqual(kinds({"parked/transitions.sql": function("a", call)}), [])
+                self.assertEqual(kinds({"scheduling/a.sql": function("readmit", call) + function("a")}), [])
+                self.assertEqual(kinds({"scheduling/a.sql": function("readmit") + function("a", call)}), ["composer"])
+
 
 if __name__ == "__main__":
     unittest.main()

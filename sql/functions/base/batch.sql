@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Functions: what messages that share a transaction must take into account.
+-- These functions find out what messages that share a transaction must take into account.
 
 -- See struct db_catalog in src/db/db.h.  Objects that users have made have OIDs from 16384 on.
 -- The placeholders in capitals stand for the macros of src/base/catalog.h.
@@ -47,7 +47,7 @@ BEGIN
     WHERE p.oid >= 16384 AND p.proname <> 'catalog_facts' AND
       -- These three functions of inboxd catch errors, but no handler calls them.  Their source tells them from namesakes.
       (p.proname NOT IN ('create_partitions', 'forget_history', 'server_identity') OR
-        p.prosrc !~ '\.partition_name\(|pg_walfile_name\(') OFFSET 0) f
+        p.prosrc !~ '\.partition_name\(|pg_walfile_name\(') @FENCE@) f
   JOIN pg_language l ON l.oid = f.prolang AND (l.lanispl OR l.lanname = 'sql');
 END $$;
 
@@ -65,7 +65,7 @@ BEGIN
 END $$;
 
 -- The functions below look for a use of the transaction's time or id, to warn who has asked for batches.  They read SQL
--- by patterns, so they prove nothing, and no message's way depends on them.
+-- by patterns, so they prove nothing, and only a warning depends on them.
 
 -- Returns the name without its schema, and the schemas in which PostgreSQL would look for it.
 CREATE OR REPLACE FUNCTION @schema@.split_name(p_name text, p_path name[], OUT name name, OUT schemas oid[])

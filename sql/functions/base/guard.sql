@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Functions: the guard that lets a handler's statements stay prepared.  src/db/guard.c has the reasons.
+-- These functions make the guard that lets a handler's statements stay prepared.  src/db/guard.c has the reasons.
 
 -- Finds the objects of users that these names may mean, in the schemas of p_path and in those among the names.  The
 -- relations include the row types of their columns and of the functions' results, whose fields also give a parameter its

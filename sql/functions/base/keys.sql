@@ -25,10 +25,10 @@ BEGIN
 END $$;
 
 -- Deletes rows by their places, and returns the consumer of each.  A vacuum may have given a place to a row of another consumer,
--- which stays.  "+ 0" keeps the planner from the whole index of a consumer.
+-- which stays.
 CREATE OR REPLACE FUNCTION @schema@.delete_keys(p_consumers bigint[], p_rows tid[]) RETURNS SETOF integer
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
-  RETURN QUERY DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (p_rows) AND x.consumer + 0 = ANY (p_consumers)
+  RETURN QUERY DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (p_rows) AND x.consumer @UNINDEXED_NUMBER@ = ANY (p_consumers)
   RETURNING x.consumer;
 END $$;

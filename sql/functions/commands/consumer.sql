@@ -255,7 +255,6 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.rename_consumer(p_old text, p_new text) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
-  r          @schema@.parked;
   v_consumer integer;
   v_refused  text;
 BEGIN
@@ -274,14 +273,7 @@ BEGIN
     RETURN 'calls of this consumer are in progress or unresolved, and their idempotency keys would change: '
       'let them end first, or see the column effect of parked_view';
   END IF;
-  -- Each of the two conditions on the state has an index.
-  FOR r IN
-    SELECT * FROM @schema@.parked p
-    WHERE p.consumer = v_consumer AND p.entry = p_old AND p.rules >= 0 AND
-      (SELECT x.has_own_entry FROM @schema@.consumer x WHERE x.id = v_consumer) FOR NO KEY UPDATE
-  LOOP
-    PERFORM @schema@.clear_entry(r);
-  END LOOP;
+  PERFORM @schema@.clear_entry(x.id, p_old) FROM @schema@.consumer x WHERE x.id = v_consumer AND x.has_own_entry;
   -- If the new name is that of one of its entries, that entry takes the place of its own.
   UPDATE @schema@.consumer x SET name = p_new, has_own_entry = x.has_own_entry AND NOT EXISTS (
     SELECT FROM @schema@.consumer_entry e WHERE e.consumer = x.id AND e.entry = p_new)

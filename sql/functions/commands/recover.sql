@@ -28,7 +28,8 @@ BEGIN
     WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('urgent', 'retry') AND
       (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token);
   END IF;
-  is_ready := @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL AND NOT EXISTS (SELECT FROM @schema@.original_queue);
+  is_ready := @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL AND
+    NOT EXISTS (SELECT FROM @schema@.original_queue);
 END $$;
 
 -- Says where to look for a loss that no gap describes.  None is from before first_s, and the last failover or restore can only
@@ -43,8 +44,8 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- Returns the position and the verdict of each message that the database lacks.  An empty key stands for none.  p_ats has
--- the times of the journal, in microseconds since 1970.  p_are_duplicates has more than its name says: an enum journal_outcome
--- (src/message/journal.h), in which 1 is a duplicate, 2 done, 4 revived, 6 failed and 7 a mismatch.
+-- the times of the journal, in microseconds since 1970.  Despite its name, p_are_duplicates has values of enum
+-- journal_outcome (src/message/journal.h).
 --
 -- run         it runs again, unless another delivery of its key does: see src/ctl/recover/plan.h
 -- unresolved  its call or its program may have had an effect
@@ -60,33 +61,39 @@ CREATE OR REPLACE FUNCTION @schema@.find_lacking(p_name text, p_keys bytea[], p_
 RETURNS TABLE (n bigint, verdict text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
+  c_duplicate CONSTANT integer := 1;
+  c_done      CONSTANT integer := 2;
+  c_revived   CONSTANT integer := 4;
+  c_failed    CONSTANT integer := 6;
+  c_mismatch  CONSTANT integer := 7;
   c_consumer  CONSTANT integer := (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_name);
   c_gaps      CONSTANT integer[] := ARRAY(SELECT g.id FROM @schema@.gap g WHERE g.resolved_at IS NULL);
   c_knows_all CONSTANT boolean := (
     SELECT bool_and(g.is_settled AND g.has_all_calls) FROM @schema@.gap g WHERE g.id = ANY (c_gaps));
 BEGIN
+  -- Both steps are materialized, so that actions are read only for lacking messages, and once for each.
   RETURN QUERY WITH lacking AS MATERIALIZED (
     SELECT t.o, t.key, t.route, t.outcome, x.at, i.at AS taken_at
     FROM unnest(p_keys, p_fingerprints, p_routes, p_properties, p_sizes, p_ats, p_are_duplicates, p_exchanges, p_routing_keys,
         p_bodies)
       WITH ORDINALITY t (key, fingerprint, route, properties, size, at_us, outcome, exchange, routing_key, body, o)
     CROSS JOIN LATERAL (SELECT 'epoch'::timestamptz + t.at_us * interval '1 us') x (at)
-    LEFT JOIN LATERAL (SELECT * FROM @schema@.inbox k WHERE k.consumer = c_consumer AND k.key = t.key OFFSET 0) i ON true
+    LEFT JOIN LATERAL (SELECT * FROM @schema@.inbox k WHERE k.consumer = c_consumer AND k.key = t.key @FENCE@) i ON true
     WHERE CASE WHEN t.key = '' THEN NOT EXISTS (
         SELECT FROM @schema@.parked p
-        WHERE p.consumer = c_consumer AND p.rules >= 0 AND p.key IS NULL AND
+        WHERE p.consumer = c_consumer AND p.@IN_DUE_INDEX@ AND p.key IS NULL AND
           p.properties = t.properties AND p.body_size = t.size AND p.parked_at - x.at BETWEEN '-1 second' AND '0')
       ELSE (i.at IS NULL OR @schema@.fingerprints_differ(i.fingerprint, t.fingerprint)) AND (
-        SELECT true FROM @schema@.parked p
+        @LOOKUP@ FROM @schema@.parked p
         WHERE p.consumer = c_consumer AND p.key = t.key AND NOT @schema@.fingerprints_differ(p.fingerprint, t.fingerprint) AND
-          NOT (t.outcome = 4 AND p.state IN ('failed', 'discarded') AND p.changed_at < x.at) AND (
-          t.outcome = 1 OR p.parked_at > x.at OR
+          NOT (t.outcome = c_revived AND p.state IN ('failed', 'discarded') AND p.changed_at < x.at) AND (
+          t.outcome = c_duplicate OR p.parked_at > x.at OR
           @schema@.message_digest(p.exchange, p.routing_key, p.properties, @schema@.parked_body(p.id)) =
             @schema@.message_digest(t.exchange, t.routing_key, t.properties, t.body))
         LIMIT 1) IS NULL END),
   judged AS MATERIALIZED (
     SELECT l.*, a.*, (
-      SELECT true FROM @schema@.gap_key k WHERE k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.key = l.key LIMIT 1) AS is_noted
+      @LOOKUP@ FROM @schema@.gap_key k WHERE k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.key = l.key LIMIT 1) AS is_noted
     FROM lacking l, LATERAL (
       SELECT bool_or(x.action = 'forget') AS is_forgotten,
         bool_or(x.action = 'erase' OR x.action = 'lost' AND split_part(x.detail, ' ', 1) = 'erase') AS is_erased,
@@ -96,12 +103,13 @@ BEGIN
   SELECT l.o, CASE
     WHEN l.is_erased THEN 'erased'
     WHEN l.key = '' THEN 'failed'
-    WHEN l.outcome = 7 OR l.taken_at < l.at OR l.outcome = 6 AND l.taken_at IS NOT NULL OR l.outcome > 2 AND (
-      SELECT true FROM @schema@.parked p
-      WHERE p.consumer = c_consumer AND p.key = l.key AND p.parked_at > l.at AND p.state || '' <> 'mismatch' LIMIT 1) AND
+    WHEN l.outcome = c_mismatch OR l.taken_at < l.at OR l.outcome = c_failed AND l.taken_at IS NOT NULL OR
+      l.outcome > c_done AND (
+      @LOOKUP@ FROM @schema@.parked p
+      WHERE p.consumer = c_consumer AND p.key = l.key AND p.parked_at > l.at AND p.state @UNINDEXED@ <> 'mismatch' LIMIT 1) AND
       NOT EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = c_consumer AND i.key = l.key)
       THEN 'mismatch'
-    WHEN l.is_prevented OR l.taken_at IS NOT NULL OR l.outcome = 1 AND l.is_noted IS NULL THEN 'failed'
+    WHEN l.is_prevented OR l.taken_at IS NOT NULL OR l.outcome = c_duplicate AND l.is_noted IS NULL THEN 'failed'
     WHEN @schema@.outside_of(c_consumer, convert_from(l.route, 'UTF8')) IN ('call', 'program') AND (
       (c_knows_all AND l.is_noted) IS NOT TRUE OR (
       SELECT i.effect = 'unknown' FROM @schema@.in_progress i WHERE i.consumer = c_consumer AND i.key = l.key))
@@ -125,10 +133,10 @@ DECLARE
   c_ends CONSTANT timestamptz[] := ARRAY(SELECT g.found_at FROM @schema@.gap g UNION ALL SELECT l.since FROM @schema@.lineage l);
 BEGIN
   RETURN QUERY SELECT t.o, i.at IS NOT NULL OR (
-      SELECT true FROM @schema@.gap_key k
+      @LOOKUP@ FROM @schema@.gap_key k
       WHERE k.gap = ANY (c_gaps) AND k.consumer = c.name AND k.key = x.cause AND k.at <= x.lost_at LIMIT 1) IS TRUE OR (
-      SELECT true FROM @schema@.parked p
-      WHERE p.consumer = c.id AND p.key = x.cause AND p.state || '' NOT IN ('mismatch', 'discarded') AND
+      @LOOKUP@ FROM @schema@.parked p
+      WHERE p.consumer = c.id AND p.key = x.cause AND p.state @UNINDEXED@ NOT IN ('mismatch', 'discarded') AND
         (p.rules = 0 OR @schema@.is_by_inbox(p.rules)) LIMIT 1) IS TRUE
   FROM unnest(p_keys, p_ats, p_consumers, p_causes) WITH ORDINALITY t (key, at_us, consumer, cause, o)
   JOIN @schema@.consumer c ON c.name = convert_from(t.consumer, 'UTF8')
@@ -136,8 +144,8 @@ BEGIN
     SELECT @schema@.key_in_form(convert_from(t.cause, 'UTF8'), c.key_form) AS cause, coalesce(
       (SELECT max(k.at) FROM @schema@.gap_key k WHERE k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.key = t.key),
       (SELECT min(e) FROM unnest(c_ends) e WHERE e > j.at), j.at) AS lost_at
-    FROM (SELECT 'epoch'::timestamptz + t.at_us * interval '1 us') j (at) OFFSET 0) x
-  LEFT JOIN LATERAL (SELECT k.at FROM @schema@.inbox k WHERE k.consumer = c.id AND k.key = x.cause OFFSET 0) i ON true
+    FROM (SELECT 'epoch'::timestamptz + t.at_us * interval '1 us') j (at) @FENCE@) x
+  LEFT JOIN LATERAL (SELECT k.at FROM @schema@.inbox k WHERE k.consumer = c.id AND k.key = x.cause @FENCE@) i ON true
   WHERE (c.name, x.cause) <> (p_name, t.key) AND (i.at <= x.lost_at) IS NOT TRUE AND NOT EXISTS (
     SELECT FROM @schema@.rules r, jsonb_each(r.traits) e WHERE r.consumer = c.id AND e.value ->> 'outside' = 'program');
 END $$;
@@ -184,8 +192,8 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- Parks messages with the verdicts of find_lacking, in their order, and ahead of those that were parked after the gap.
--- They have no rules, so a daemon reads them before they run.  A message that no daemon could run has a p_reasons.  An erased one
--- only takes its key, as erase_parked does.  There are two more verdicts:
+-- They have no rules, so a daemon reads them before they run.  p_reasons says why no daemon could run a message, or is
+-- empty.  An erased message only takes its key, as erase_parked does.  There are two more verdicts:
 --
 -- refused  it had failed, and comes back so
 -- follows  its cause will send it again, so it only ceases to be missed; with an entity, a failed row keeps its place for that
@@ -257,7 +265,8 @@ BEGIN
     EXIT WHEN v_parked.outcome = 'busy';
     v_done := v_done + 1;
     IF v_parked.outcome = 'present' AND m.verdict IN ('run', 'unresolved') AND EXISTS (
-      SELECT FROM @schema@.parked p WHERE p.id = v_parked.id AND p.state || '' IN ('failed', 'discarded') AND p.changed_at < m.at)
+      SELECT FROM @schema@.parked p
+      WHERE p.id = v_parked.id AND p.state @UNINDEXED@ IN ('failed', 'discarded') AND p.changed_at < m.at)
     THEN -- This copy had started the message again.
       PERFORM @schema@.revive(v_parked.id, false);
       v_parked.outcome := 'parked';
@@ -273,7 +282,7 @@ BEGIN
     PERFORM @schema@.doubt_parked(v_parked.id)
     WHERE m.verdict = 'unresolved' OR m.verdict = 'run' AND (g.is_settled AND g.has_all_calls) IS NOT TRUE;
     PERFORM @schema@.wait_behind(p) FROM @schema@.parked p
-    WHERE m.entity IS NOT NULL AND m.reason IS NULL AND p.id = v_parked.id AND p.state || '' = 'waiting';
+    WHERE m.entity IS NOT NULL AND m.reason IS NULL AND p.id = v_parked.id AND p.state @UNINDEXED@ = 'waiting';
   END LOOP;
   UPDATE @schema@.gap x SET places = x.places + v_done WHERE x.id = g.id;
   PERFORM @schema@.record_action('recover', c_consumer, p_detail => v_done || ' messages') WHERE v_done > 0;

@@ -11,7 +11,7 @@ BEGIN
   RETURN QUERY WITH runs AS (
     SELECT * FROM @schema@.select_history(p_selection, NULL) x
     WHERE x.outcome = 'done' AND x.replay IS NULL AND x.is_withdrawn IS NOT TRUE),
-  own AS MATERIALIZED (
+  own AS MATERIALIZED ( -- The names are computed once for each consumer, and not for each run.
     SELECT c.id, ARRAY(SELECT @schema@.term(':from', unnest(@schema@.names_of(c.name)))) AS terms FROM @schema@.consumer c)
   SELECT h.id, h.at, h.consumer, h.rules, h.route, h.has_omitted, h.erased_at IS NOT NULL, h.terms && o.terms AND (
     (h.consumer, coalesce(@schema@.term_value(h.terms, ':of'), ':' || @schema@.term_value(h.terms, ':cause'))) IN (
@@ -63,9 +63,10 @@ DECLARE
 BEGIN
   SELECT r.id, count(*) AS messages INTO v_other FROM @schema@.replay r, LATERAL (
     SELECT p.replay_of FROM @schema@.parked p
-    WHERE p.replay = r.id AND (p.state || '' = 'waiting' OR p.entity IS NOT NULL AND p.state || '' <> 'discarded') OFFSET 0) p
+    WHERE p.replay = r.id AND
+      (p.state @UNINDEXED@ = 'waiting' OR p.entity IS NOT NULL AND p.state @UNINDEXED@ <> 'discarded') @FENCE@) p
   WHERE r.consumer = p_consumer AND r.id <> p_replay AND
-    (SELECT true FROM @schema@.replay_item i WHERE i.replay = p_replay AND i.history = p.replay_of)
+    (@LOOKUP@ FROM @schema@.replay_item i WHERE i.replay = p_replay AND i.history = p.replay_of)
   GROUP BY r.id ORDER BY r.id LIMIT 1;
   IF FOUND THEN
     RAISE EXCEPTION 'replay % still has % of these messages parked: retry or discard them first; inboxctl parked list shows them',

@@ -179,7 +179,7 @@ CREATE OR REPLACE FUNCTION @schema@.among(p_selection jsonb, p_table text) RETUR
 LANGUAGE sql STABLE RETURN (p_selection -> 'among' ->> p_table)::bigint[];
 
 -- Returns the newest p_most matching rows of history; NULL means all.  The planner believes that any term is frequent,
--- and would read the table by time to find it.  OFFSET 0 prevents that.
+-- and would read the table by time to find it.  The fence prevents that.
 CREATE OR REPLACE FUNCTION @schema@.select_history(p_selection jsonb, p_most bigint)
 RETURNS TABLE (id bigint, at timestamptz, consumer integer, route text, outcome text, replay integer, has_omitted boolean,
   erased_at timestamptz, rules integer, terms text[], uid bigint, is_withdrawn boolean)
@@ -206,9 +206,9 @@ BEGIN
       (($5 IN ('sent', 'cancelled')) IS NOT TRUE OR NOT EXISTS (SELECT FROM @schema@.outbox o WHERE o.history = h.id) AND
         NOT EXISTS (SELECT FROM @schema@.outbox_delayed o WHERE o.history = h.id))
     ORDER BY h.at DESC, h.id DESC LIMIT $13 $sql$,
-    CASE WHEN p_selection ? 'among' THEN '(SELECT * FROM @schema@.history WHERE id = ANY ($17) OFFSET 0)'
+    CASE WHEN p_selection ? 'among' THEN '(SELECT * FROM @schema@.history WHERE id = ANY ($17) @FENCE@)'
       ELSE '@schema@.history' END,
-    CASE WHEN p_selection ?| '{key, id}' OR s.terms IS NOT NULL OR s.outcome = 'outbox' THEN 'OFFSET 0' END)
+    CASE WHEN p_selection ?| '{key, id}' OR s.terms IS NOT NULL OR s.outcome = 'outbox' THEN '@FENCE@' END)
   USING s.terms, s.key_terms, s.consumer, s.route, s.outcome, s.since, s.until, s.text, s.id, s.before_at, s.before_id,
     NOT p_selection @> '{"erased": false}', p_most, s.entry, p_selection ->> 'build', s.pattern,
     @schema@.among(p_selection, 'history');
@@ -222,7 +222,7 @@ DECLARE
   c_among  CONSTANT bigint[] := @schema@.among(p_selection, 'parked');
   c_of_key CONSTANT bigint[] := ARRAY(
     SELECT p.id FROM @schema@.consumer c, @schema@.key_in_form(p_selection ->> 'key', c.key_form) k,
-      LATERAL (SELECT x.id FROM @schema@.parked x WHERE x.consumer = c.id AND x.key = k OFFSET 0) p);
+      LATERAL (SELECT x.id FROM @schema@.parked x WHERE x.consumer = c.id AND x.key = k @FENCE@) p);
   c_edited CONSTANT bigint[] := ARRAY( -- These still have the terms of their originals.
     SELECT p.id FROM @schema@.parked p WHERE p.is_unread AND s.terms IS NOT NULL AND cardinality(s.terms) = (
       SELECT count(DISTINCT x.name) FROM @schema@.search_view x
@@ -236,10 +236,10 @@ BEGIN
   RETURN QUERY SELECT p.id, p.parked_at FROM (
     SELECT * FROM (
       SELECT * FROM @schema@.parked a WHERE c_among IS NULL UNION ALL
-      (SELECT * FROM @schema@.parked a WHERE a.id = ANY (c_among) OFFSET 0)) x
+      (SELECT * FROM @schema@.parked a WHERE a.id = ANY (c_among) @FENCE@)) x
     WHERE (s.terms IS NULL OR x.terms @> s.terms OR x.id = ANY (c_edited)) AND
       (s.key_terms IS NULL OR x.terms && s.key_terms OR x.id = ANY (c_of_key))
-    OFFSET 0) p
+    @FENCE@) p
   WHERE (s.consumer IS NULL OR p.consumer = s.consumer) AND (s.route IS NULL OR p.route = s.route) AND
     (s.entry IS NULL OR p.entry = s.entry) AND
     (NOT p_selection ? 'build' OR
@@ -248,7 +248,7 @@ BEGIN
       s.outcome = CASE WHEN p.state = 'waiting' AND p.lane NOT IN ('urgent', 'retry') THEN 'delayed' ELSE p.state END) AND
     p.parked_at >= s.since AND p.parked_at < s.until AND (p.parked_at, p.id) < (s.before_at, s.before_id) AND
     (s.text IS NULL OR @schema@.has_text(p.body, s.text, s.pattern) OR p.body IS NULL AND (
-      SELECT true FROM @schema@.parked_chunk c WHERE c.parked = p.id AND @schema@.has_text(c.data || coalesce(
+      @LOOKUP@ FROM @schema@.parked_chunk c WHERE c.parked = p.id AND @schema@.has_text(c.data || coalesce(
         (SELECT substr(n.data, 1, 12 * length(s.text)) FROM @schema@.parked_chunk n
           WHERE n.parked = p.id AND n.seq = c.seq + 1), ''),
         s.text, s.pattern) LIMIT 1))
@@ -303,13 +303,13 @@ BEGIN
   r.search := coalesce(p_selection -> 'values', '{}');
   r.is_match := false;
   FOR v_match IN
-    WITH sources AS MATERIALIZED (
+    WITH sources AS MATERIALIZED ( -- The sources are read once, and not for each message.
       SELECT x.name, x.source FROM @schema@.search_view x UNION
       SELECT x ->> 0, x ->> 1 FROM jsonb_array_elements(p_selection -> 'sources') x)
     SELECT o.at, o.kind, o.id, o.error, o.exchange, o.routing_key, o.next_at FROM @schema@.outbox_rows(p_most) o
     WHERE o.at >= s.since AND o.at < s.until AND (s.text IS NULL OR @schema@.has_text(o.body, s.text, s.pattern)) AND
       CASE WHEN p_selection ?| '{values, text}' THEN (o.history = ANY (p_known)) IS NOT TRUE
-        ELSE (SELECT true FROM @schema@.history h WHERE h.id = o.history) IS NULL END AND
+        ELSE (@LOOKUP@ FROM @schema@.history h WHERE h.id = o.history) IS NULL END AND
       CASE WHEN c_plain IS NULL THEN true
         WHEN position(c_plain::bytea IN o.body) + strpos(o.routing_key || o.properties::text, c_plain) > 0 THEN (
           SELECT count(DISTINCT x.name) = cardinality(s.terms) FROM sources x
@@ -343,14 +343,14 @@ DECLARE
 BEGIN
   RETURN QUERY SELECT v.* FROM (
     SELECT 'parked' AS kind, p.id, p.parked_at AS at, p.terms FROM @schema@.parked p WHERE p.terms && c_terms UNION ALL
-    SELECT 'history', h.id, h.at, h.terms FROM @schema@.history h WHERE h.terms && c_terms OFFSET 0) m,
+    SELECT 'history', h.id, h.at, h.terms FROM @schema@.history h WHERE h.terms && c_terms @FENCE@) m,
     @schema@.timeline_row(m.kind, m.id) v
   WHERE c_terms <> '{}' AND (c_own = ANY (m.terms) OR
     @schema@.term_value(m.terms, ':from') = ANY ((SELECT @schema@.names_of(p_cause.consumer))::text[]) AND (p_cause.id IS NULL OR
       @schema@.term_value(m.terms, ':of') IS NULL AND p_cause.state NOT IN ('mismatch', 'discarded') AND m.at <@ (
         SELECT tstzrange(max(o.finished_at) FILTER (WHERE o.finished_at < p_cause.at),
           min(o.at) FILTER (WHERE o.at > p_cause.finished_at))
-        FROM (SELECT * FROM @schema@.history x WHERE x.terms @> ARRAY[@schema@.term(':key', p_cause.key)] OFFSET 0) o
+        FROM (SELECT * FROM @schema@.history x WHERE x.terms @> ARRAY[@schema@.term(':key', p_cause.key)] @FENCE@) o
         WHERE o.replay IS NULL AND o.consumer = (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_cause.consumer))))
   LIMIT p_most;
 END $$;
@@ -371,7 +371,7 @@ BEGIN
     WHERE p.replay = ANY (ARRAY(SELECT r.id FROM @schema@.replay r)) AND p.replay_of = c_first UNION ALL
     SELECT 'parked', p.original FROM @schema@.parked p WHERE p_kind = 'parked' AND p.id = p_id UNION ALL
     SELECT 'parked', p.id FROM @schema@.parked p
-    WHERE p_kind = 'history' AND p.copy_uid = (SELECT h.uid FROM @schema@.history h WHERE h.id = p_id) OFFSET 0) m (kind, id),
+    WHERE p_kind = 'history' AND p.copy_uid = (SELECT h.uid FROM @schema@.history h WHERE h.id = p_id) @FENCE@) m (kind, id),
     @schema@.timeline_row(m.kind, m.id) v
   WHERE m.id IS NOT NULL AND (m.kind, m.id) <> (p_kind, p_id);
 END $$;
@@ -392,9 +392,9 @@ LANGUAGE plpgsql STABLE ROWS 1 SET search_path = pg_catalog, pg_temp @BY_INDEX@ 
 BEGIN
   RETURN QUERY SELECT v.* FROM (
     SELECT h.consumer, h.key FROM @schema@.history h WHERE p_match.kind = 'history' AND h.id = p_match.id UNION ALL
-    SELECT p.consumer, p.key FROM @schema@.parked p WHERE p_match.kind = 'parked' AND p.id = p_match.id OFFSET 0) m, LATERAL (
-    SELECT p.id FROM (SELECT * FROM @schema@.parked x WHERE x.consumer = m.consumer AND x.key = m.key OFFSET 0) p
-    WHERE @schema@.is_unsearchable_with(p.terms, p.body, p_values) OFFSET 0) d, @schema@.timeline_row('parked', d.id) v;
+    SELECT p.consumer, p.key FROM @schema@.parked p WHERE p_match.kind = 'parked' AND p.id = p_match.id @FENCE@) m, LATERAL (
+    SELECT p.id FROM (SELECT * FROM @schema@.parked x WHERE x.consumer = m.consumer AND x.key = m.key @FENCE@) p
+    WHERE @schema@.is_unsearchable_with(p.terms, p.body, p_values) @FENCE@) d, @schema@.timeline_row('parked', d.id) v;
 END $$;
 
 -- Returns the ids of such messages that have failed or were discarded.  Only a person can tell whether they are meant.
@@ -404,7 +404,7 @@ BEGIN
   RETURN QUERY SELECT p.id FROM @schema@.consumer c, LATERAL (
     SELECT x.id, x.terms, x.body FROM @schema@.parked x
     WHERE x.consumer = c.id AND x.state <> 'discarded' AND x.state <> 'waiting' UNION ALL
-    SELECT x.id, x.terms, x.body FROM @schema@.parked x WHERE x.consumer = c.id AND x.state = 'discarded' OFFSET 0) p
+    SELECT x.id, x.terms, x.body FROM @schema@.parked x WHERE x.consumer = c.id AND x.state = 'discarded' @FENCE@) p
   WHERE c.name IN (SELECT s.consumer FROM @schema@.search_view s WHERE p_selection -> 'values' ? s.name) AND
     c.name = coalesce(@schema@.identity_of(p_selection ->> 'consumer'), c.name) AND
     @schema@.is_unsearchable_with(p.terms, p.body, p_selection -> 'values') ORDER BY 1;

@@ -22,11 +22,11 @@ CREATE OR REPLACE FUNCTION @schema@.chain_effects(m @schema@.timeline_view, p_mo
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 BEGIN
   RETURN ARRAY(
-    WITH caused AS MATERIALIZED (
+    WITH caused AS MATERIALIZED ( -- The search runs once, for all three uses below.
       SELECT to_jsonb(f) AS json, f.attempts, convert_to(h.message_id, 'UTF8') AS message_id, coalesce(h.properties,
         (SELECT p.properties FROM @schema@.parked p WHERE f.kind = 'parked' AND p.id = f.id)) AS properties
       FROM @schema@.follow_ups(m, 50 * p_most) f
-      LEFT JOIN LATERAL (SELECT * FROM @schema@.history x WHERE f.kind = 'history' AND x.id = f.id OFFSET 0) h ON true)
+      LEFT JOIN LATERAL (SELECT * FROM @schema@.history x WHERE f.kind = 'history' AND x.id = f.id @FENCE@) h ON true)
     SELECT r.json FROM caused r WHERE r.attempts IS NOT NULL UNION ALL
     SELECT s.json FROM caused s WHERE s.attempts IS NULL AND NOT EXISTS ( -- AMQP puts a byte with the length before an id.
       SELECT FROM caused r WHERE position(set_byte('\x00', 0, length(s.message_id)) || s.message_id IN r.properties) > 0)

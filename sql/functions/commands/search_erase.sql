@@ -6,7 +6,7 @@ CREATE OR REPLACE FUNCTION @schema@.corrected_by(p_id bigint) RETURNS TABLE (id 
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   RETURN QUERY SELECT x.id FROM @schema@.parked r, LATERAL (
-    SELECT * FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.key = r.key OFFSET 0) x
+    SELECT * FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.key = r.key @FENCE@) x
   WHERE r.id = p_id AND x.state = 'waiting' AND NOT x.stands_alone AND @schema@.newer_content(x.id) = p_id;
 END $$;
 
@@ -59,7 +59,7 @@ DECLARE
 BEGIN
   messages := 0;
   unconfirmed := 0;
-  FOREACH v_table IN ARRAY '{outbox_delayed, outbox}'::text[] LOOP -- Messages move in this direction.
+  FOREACH v_table IN ARRAY '{outbox_delayed, outbox}'::text[] LOOP -- A message moves in this order, so none is missed.
     FOR r IN EXECUTE format($sql$
       WITH o AS (%s FROM @schema@.%I x WHERE x.history = ANY ($1) OR x.id = ANY ($2) %s)
       SELECT $3 AND (EXISTS (SELECT FROM @schema@.outbox_lease l WHERE l.broker = o.broker) OR
@@ -93,10 +93,10 @@ DECLARE
   v_results tid[];
   v_refused text;
   v_failed  text;
-  v_delayed jsonb; -- Has the record of each delayed message that was found without it.
+  v_delayed jsonb; -- Maps the id of each delayed message to its row in the history.
   r         record;
 BEGIN
-  PERFORM FROM @schema@.replay x WHERE NOT p_is_dry ORDER BY x.id FOR NO KEY UPDATE; -- feed_replay copies content.
+  PERFORM FROM @schema@.replay x WHERE NOT p_is_dry ORDER BY x.id FOR NO KEY UPDATE; -- Else feed_replay could copy content now.
   v_rows := ARRAY(SELECT m FROM @schema@.select_messages(p_selection || '{"erased": false, "outbox_rows": 0}', c_step, NULL) m);
   SELECT p_selection || jsonb_build_object('before', jsonb_build_array(m.at, m.id)) INTO next
   FROM unnest(v_rows) m WHERE m.is_match ORDER BY m.at DESC, m.id DESC OFFSET c_step - 1;
@@ -137,7 +137,7 @@ BEGIN
         FROM @schema@.history h WHERE h.id = ANY (v_history) UNION ALL
         SELECT c.id, @schema@.key_in_form(m.key, c.key_form)
         FROM unnest(v_rows) m JOIN @schema@.consumer c ON c.name = m.consumer WHERE m.kind = 'inbox') k (consumer, key),
-        LATERAL (SELECT s.ctid AS at FROM @schema@.result s WHERE s.consumer = k.consumer AND s.key = k.key OFFSET 0) x);
+        LATERAL (SELECT s.ctid AS at FROM @schema@.result s WHERE s.consumer = k.consumer AND s.key = k.key @FENCE@) x);
     results := cardinality(v_results);
   END IF;
   SELECT jsonb_object_agg(o.id, o.history) INTO v_delayed FROM @schema@.outbox_delayed o

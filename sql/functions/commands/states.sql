@@ -72,7 +72,7 @@ BEGIN
       SELECT FROM @schema@.parked x, LATERAL (
         SELECT FROM @schema@.in_progress i
         WHERE i.consumer = x.consumer AND i.key = x.key AND (i.committed_at IS NOT NULL OR i.was_unknown) AND
-          NOT @schema@.fingerprints_differ(i.fingerprint, x.fingerprint) OFFSET 0) i
+          NOT @schema@.fingerprints_differ(i.fingerprint, x.fingerprint) @FENCE@) i
       WHERE x.id = p_id) THEN 'it is failed, not unresolved: retry or discard it' END;
   END IF;
   RETURN CASE
@@ -101,7 +101,7 @@ BEGIN
   RETURN EXISTS (
     SELECT FROM @schema@.parked x
     WHERE x.id = p_id AND x.token > current_setting('inboxd.first_token')::bigint AND x.xmin = pg_current_xact_id()::xid AND
-      (x.state || '' = 'discarded') = (p_command = 'discard'));
+      (x.state @UNINDEXED@ = 'discarded') = (p_command = 'discard'));
 END $$;
 
 CREATE OR REPLACE FUNCTION @schema@.remark(p_text text) RETURNS text
@@ -129,7 +129,7 @@ DECLARE
 BEGIN
   SELECT x.state, x.lane, x.rules, x.group_name INTO r FROM @schema@.parked x WHERE x.id = p_id;
   RETURN (r.state = 'waiting' AND r.lane NOT IN ('urgent', 'retry') AND (
-    SELECT true FROM @schema@.parked x
+    @LOOKUP@ FROM @schema@.parked x
     WHERE x.rules = r.rules AND x.group_name = r.group_name AND x.state = 'waiting' AND x.lane = 'urgent'
     ORDER BY x.next_at LIMIT 1)) IS TRUE;
 END $$;
@@ -281,6 +281,7 @@ BEGIN
     RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
   END IF;
   v_ids := ARRAY(SELECT c.id FROM @schema@.copies_of(p_id) c WHERE c.state = 'discarded' AND c.changed_at = r.changed_at);
+  -- The subquery hides from the planner that the array may be empty, for which it would choose any index.
   FOR r IN SELECT * FROM @schema@.parked x WHERE x.id = ANY ((SELECT v_ids)::bigint[]) LOOP
     PERFORM @schema@.undo_discard(r);
     PERFORM @schema@.record_action('restore', r.consumer, r.key, r.id);
@@ -370,7 +371,7 @@ BEGIN
     coalesce(p_properties, r.properties), p_body);
   -- The copy stands for what the original has replaced, unless it may have a lower version.  readmit checks the other facts.
   PERFORM @schema@.replace_parked(ARRAY(
-    SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v_folded) AND x.state || '' <> 'discarded'), copy, NULL)
+    SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v_folded) AND x.state @UNINDEXED@ <> 'discarded'), copy, NULL)
   WHERE NOT EXISTS (SELECT FROM @schema@.rules u WHERE u.id = r.rules AND u.definition ? 'version');
   PERFORM @schema@.remark('the copy waits for older messages of its entity') WHERE r.place > (
     SELECT p.place FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@

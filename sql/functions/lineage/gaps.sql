@@ -89,7 +89,7 @@ BEGIN
   IF FOUND AND p_is_certain THEN
     PERFORM @schema@.stop_parked(array_agg(p.id), 'unresolved', 'unknown',
       'it may have run while the database has lost its commits: see inboxctl database') FROM @schema@.parked p
-    WHERE p.consumer = p_consumer AND p.key = p_key AND p.state || '' IN ('waiting', 'failed') AND
+    WHERE p.consumer = p_consumer AND p.key = p_key AND p.state @UNINDEXED@ IN ('waiting', 'failed') AND
       @schema@.outside_of(p.consumer, p.route) IN ('call', 'program');
   END IF;
 END $$;
@@ -108,7 +108,7 @@ BEGIN
   ELSIF r.outside IN ('call', 'program') THEN
     PERFORM @schema@.stop_parked(ARRAY[p.id], 'failed', 'unknown',
       'it may have run while the database has lost its commits: see inboxctl database') FROM @schema@.parked p
-    WHERE p.id = p_id AND p.state || '' = 'waiting';
+    WHERE p.id = p_id AND p.state @UNINDEXED@ = 'waiting';
   END IF;
 END $$;
 
@@ -121,7 +121,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     NOT EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = c.id)
 $$;
 
--- Gives a consumer that has just been registered the doubts about its keys, if a gap has taken its row.
+-- If a gap has lost the row of a consumer, its keys could not be marked then.  This calls doubt_key for them at its registration.
 CREATE OR REPLACE FUNCTION @schema@.restore_doubts(p_consumer integer) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -202,36 +202,42 @@ CREATE OR REPLACE FUNCTION @schema@.check_notes(p_daemon bigint, p_kinds bigint[
   p_keys bytea[], p_rows bigint[], p_ats bigint[], p_untils bigint[])
 RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
+  c_done   CONSTANT integer := 1;
+  c_stored CONSTANT integer := 2;
+  c_call   CONSTANT integer := 4;
+  c_trace  CONSTANT integer := 5;
   l        @schema@.lineage;
   c_pruned CONSTANT bigint := coalesce((SELECT d.pruned FROM @schema@.daemon d WHERE d.id = p_daemon), 0);
   v_lost   record;
   v_gap    integer;
 BEGIN
   SELECT * INTO l FROM @schema@.lineage;
+  -- Both lists are materialized, so the table action is read once, and not for each note.
   WITH unproven AS MATERIALIZED (
     SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
     WHERE n.at > now() - interval '30 days' AND CASE n.kind
-      WHEN 1 THEN (SELECT true FROM @schema@.inbox i WHERE i.consumer = n.consumer AND i.key = n.key) IS NULL AND
+      WHEN c_done THEN (@LOOKUP@ FROM @schema@.inbox i WHERE i.consumer = n.consumer AND i.key = n.key) IS NULL AND
         (n.at < l.swept_at - nullif(n.keep_s, 0) * interval '1 second') IS NOT TRUE
-      WHEN 5 THEN n.proof >= l.pruned AND (SELECT true FROM @schema@.witness w WHERE w.daemon = 0 AND w.tick = n.proof) IS NULL
-      ELSE n.proof >= c_pruned AND (SELECT true FROM @schema@.witness w WHERE w.daemon = p_daemon AND w.tick = n.proof) IS NULL
+      WHEN c_trace THEN n.proof >= l.pruned AND (@LOOKUP@ FROM @schema@.witness w WHERE w.daemon = 0 AND w.tick = n.proof) IS NULL
+      ELSE n.proof >= c_pruned AND (@LOOKUP@ FROM @schema@.witness w WHERE w.daemon = p_daemon AND w.tick = n.proof) IS NULL
     END),
   deleted AS MATERIALIZED (
     SELECT a.consumer, a.key, a.at FROM @schema@.action a
     WHERE a.action IN ('forget', 'remove') AND a.at >= (SELECT min(u.at) FROM unproven u))
   SELECT array_agg(u.n) AS notes, min(u.at) AS first_at, max(u.at) AS last_at INTO v_lost FROM unproven u
-  WHERE u.kind <> 1 OR NOT EXISTS (
+  WHERE u.kind <> c_done OR NOT EXISTS (
     SELECT FROM deleted d WHERE d.consumer = p_consumers[u.n] AND d.at >= u.at AND (d.key IS NULL OR d.key = u.key));
   IF v_lost.notes IS NULL THEN
     RETURN 0;
   END IF;
   v_gap := @schema@.open_gap(v_lost.first_at, v_lost.last_at);
-  WITH lost AS MATERIALIZED (
+  WITH lost AS MATERIALIZED ( -- The notes are decoded once, for all uses below.
     SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
     WHERE n.n IN (SELECT unnest(v_lost.notes))),
   named AS (
     INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, is_stored, outside)
-    SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind <> 4), bool_or(x.kind = 2), min('call') FILTER (WHERE x.kind = 4)
+    SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind <> c_call), bool_or(x.kind = c_stored),
+      min('call') FILTER (WHERE x.kind = c_call)
     FROM lost x WHERE x.key <> '' GROUP BY x.name, x.key
     ON CONFLICT (gap, consumer, key) DO UPDATE
     SET is_acknowledged = k.is_acknowledged OR excluded.is_acknowledged, is_stored = k.is_stored OR excluded.is_stored,
@@ -239,20 +245,20 @@ BEGIN
   UPDATE @schema@.gap g
   SET messages = g.messages + (
       SELECT count(DISTINCT (x.name, x.key)) FILTER (WHERE x.key <> '') + count(*) FILTER (WHERE x.key = '') FROM lost x
-      WHERE x.kind <= 2 AND (
+      WHERE x.kind IN (c_done, c_stored) AND (
         SELECT k.is_acknowledged FROM @schema@.gap_key k
         WHERE k.gap = v_gap AND k.consumer = x.name AND k.key = x.key) IS NOT TRUE),
-    has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind <= 2 AND x.key = ''),
+    has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind IN (c_done, c_stored) AND x.key = ''),
     corrected = ARRAY(
       SELECT unnest(g.corrected) UNION
-      SELECT x.name FROM lost x WHERE x.kind = 2 AND (
-        SELECT true FROM @schema@.parked p
-        WHERE p.consumer = x.consumer AND p.key = x.key AND p.state || '' = 'waiting' AND p.parked_at < x.at AND
+      SELECT x.name FROM lost x WHERE x.kind = c_stored AND (
+        @LOOKUP@ FROM @schema@.parked p
+        WHERE p.consumer = x.consumer AND p.key = x.key AND p.state @UNINDEXED@ = 'waiting' AND p.parked_at < x.at AND
           @schema@.is_by_inbox(p.rules) LIMIT 1))
   WHERE g.id = v_gap;
   PERFORM @schema@.doubt_key(n.consumer, n.key, 'call', n.at, n.until, true)
   FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
-  WHERE n.kind = 4 AND n.n IN (SELECT unnest(v_lost.notes));
+  WHERE n.kind = c_call AND n.n IN (SELECT unnest(v_lost.notes));
   RETURN cardinality(v_lost.notes);
 END $$;
 
@@ -299,7 +305,7 @@ BEGIN
     CONTINUE WHEN r.key IS NULL OR NOT @schema@.is_preventive(r.action);
     PERFORM @schema@.stop_parked(array_agg(p.id), 'failed', 'unknown',
       format('the database has lost an operator''s %s of it: repeat that', r.action)) FROM @schema@.parked p
-    WHERE p.consumer = r.consumer AND p.key = r.key AND p.state || '' = 'waiting';
+    WHERE p.consumer = r.consumer AND p.key = r.key AND p.state @UNINDEXED@ = 'waiting';
     PERFORM @schema@.doubt_key(r.consumer, r.key, @schema@.outside_of(r.consumer, NULL), now(), now(), true)
       WHERE r.action = 'mark';
   END LOOP;
@@ -315,15 +321,18 @@ CREATE OR REPLACE FUNCTION @schema@.check_programs(p_daemon bigint, p_kinds bigi
   p_keys bytea[], p_rows bigint[], p_ats bigint[], p_untils bigint[])
 RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
-  c_gap CONSTANT integer := @schema@.current_gap();
-  r     record;
+  c_started  CONSTANT integer := 6;
+  c_finished CONSTANT integer := 7;
+  c_action   CONSTANT integer := 8;
+  c_gap      CONSTANT integer := @schema@.current_gap();
+  r          record;
 BEGIN
   FOR r IN
     SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
-    WHERE (n.kind = 6 AND c_gap IS NOT NULL OR n.kind = 7) AND n.at > now() - interval '30 days' AND
-      (SELECT true FROM @schema@.inbox i WHERE i.consumer = n.consumer AND i.key = n.key) IS NULL AND (
-        SELECT true FROM @schema@.parked p
-        WHERE n.kind = 6 AND p.consumer = n.consumer AND p.key = n.key AND p.changed_at > n.at AND
+    WHERE (n.kind = c_started AND c_gap IS NOT NULL OR n.kind = c_finished) AND n.at > now() - interval '30 days' AND
+      (@LOOKUP@ FROM @schema@.inbox i WHERE i.consumer = n.consumer AND i.key = n.key) IS NULL AND (
+        @LOOKUP@ FROM @schema@.parked p
+        WHERE n.kind = c_started AND p.consumer = n.consumer AND p.key = n.key AND p.changed_at > n.at AND
           p.changed_at < (SELECT g.until FROM @schema@.gap g WHERE g.id = c_gap) LIMIT 1) IS NULL
   LOOP
     PERFORM @schema@.doubt_key(r.consumer, r.key, 'program', r.at, r.at, c_gap IS NOT NULL);
@@ -333,7 +342,7 @@ BEGIN
   END LOOP;
   PERFORM @schema@.report_actions(array_agg(n.consumer), array_agg(n.key), array_agg(n.proof), array_agg(n.at))
   FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
-  WHERE n.kind = 8 AND c_gap IS NOT NULL HAVING count(*) > 0;
+  WHERE n.kind = c_action AND c_gap IS NOT NULL HAVING count(*) > 0;
   RETURN 0;
 END $$;
 
@@ -376,7 +385,7 @@ END $$;
 
 -- ---- what waits for the recovery
 
--- A daemon says that a consumer has a journal, whose copies erase must then think of.
+-- Records for how long a consumer keeps a journal, so that erase can record which messages still have a copy there.
 CREATE OR REPLACE FUNCTION @schema@.note_journal(p_consumer integer, p_journal_s bigint) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   UPDATE @schema@.consumer c SET journal_s = p_journal_s WHERE c.id = p_consumer AND coalesce(c.journal_s, 0) < p_journal_s
@@ -393,7 +402,7 @@ DECLARE
   g record;
 BEGIN
   SELECT bool_or(p_name = ANY (x.corrected)) AS is_corrected, bool_or(NOT (x.is_settled AND x.has_all_keys)) AS is_unknown,
-    bool_or((SELECT true FROM @schema@.gap_key k WHERE k.gap = x.id AND k.consumer = p_name ORDER BY k.key LIMIT 1)) AS has_lost,
+    bool_or((@LOOKUP@ FROM @schema@.gap_key k WHERE k.gap = x.id AND k.consumer = p_name ORDER BY k.key LIMIT 1)) AS has_lost,
     min(x.found_at) AS found_at
   INTO g FROM @schema@.gap x WHERE x.resolved_at IS NULL AND p_name <> ALL (x.recovered);
   IF p_has_journal THEN
@@ -402,7 +411,8 @@ BEGIN
       RETURN 2;
     ELSIF g.is_unknown AND EXISTS (
       SELECT FROM @schema@.consumer c JOIN @schema@.parked p ON p.consumer = c.id
-      WHERE c.name = p_name AND p.rules >= 0 AND p.state || '' = 'waiting' AND p.parked_at < coalesce(g.found_at, 'infinity')) THEN
+      WHERE c.name = p_name AND p.@IN_DUE_INDEX@ AND p.state @UNINDEXED@ = 'waiting' AND
+        p.parked_at < coalesce(g.found_at, 'infinity')) THEN
       RETURN 1;
     END IF;
   END IF;

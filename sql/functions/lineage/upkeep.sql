@@ -51,7 +51,7 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     lower(l.misdated) < l.misdated_at - '5 minutes'::interval
 $$;
 
--- When the clocks agree again: moves back what was scheduled while the server's clock was ahead.
+-- When the clocks agree again: moves back the future times that were stored while the server's clock was ahead.
 CREATE OR REPLACE FUNCTION @schema@.mend_times() RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 DECLARE

@@ -9,7 +9,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
     WHERE x.consumer = p_consumer AND x.key = p_key AND @schema@.fingerprints_differ(x.fingerprint, p_fingerprint)
   ) OR EXISTS (
     SELECT FROM @schema@.parked x
-    WHERE x.consumer = p_consumer AND x.key = p_key AND x.fingerprint <> p_fingerprint AND x.state || '' <> 'discarded')
+    WHERE x.consumer = p_consumer AND x.key = p_key AND x.fingerprint <> p_fingerprint AND x.state @UNINDEXED@ <> 'discarded')
 $$;
 
 -- Calls register_entry for the entry with the consumer's own name.

@@ -44,7 +44,7 @@ BEGIN
   RETURN (
     SELECT min((
       SELECT x.next_at FROM @schema@.parked x
-      WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = l.rules AND x.lane = l.lane AND x.next_at IS NOT NULL AND
+      WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = l.rules AND x.lane = l.lane AND x.next_at IS NOT NULL AND
         (p_others IS NULL OR coalesce(x.entry, p_identity) <> ALL (string_to_array(p_others, ' ')))
       ORDER BY x.next_at LIMIT 1))
     FROM @schema@.parked_lanes(p_consumer) l);
@@ -58,7 +58,7 @@ DECLARE
   v_consumer integer;
 BEGIN
   SELECT x.consumer INTO v_consumer FROM @schema@.parked x
-  WHERE x.id = p_parked AND x.state || '' = 'waiting' AND x.token = p_token FOR UPDATE;
+  WHERE x.id = p_parked AND x.state @UNINDEXED@ = 'waiting' AND x.token = p_token FOR UPDATE;
   IF NOT FOUND THEN
     RETURN 'dropped';
   ELSIF NOT pg_try_advisory_xact_lock(@schema@.key_lock(v_consumer, p_key)) THEN

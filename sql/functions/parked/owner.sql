@@ -3,8 +3,6 @@
 --
 -- They keep three rules.  A row has a next_at only while it waits and nothing replaces it.  Its token changes with its state,
 -- so that an attempt with the old token cannot commit.  A row that waits without next_at is woken by one of the triggers below.
---
--- `state || ''` keeps the planner from a partial index that seems to be empty; see tests/integration/inbox/backlog.sql.
 
 -- Returns whether a message has passed the checks for new messages: see src/worker/batch/admit.c.
 --
@@ -49,7 +47,7 @@ BEGIN
   SET attempts = x.attempts + (x.token IS DISTINCT FROM x.run_token)::integer,
       unanswered = CASE WHEN x.token = x.run_token THEN x.unanswered + 1 ELSE 0 END,
       -- The value must depend on x, or the server computes one token for all rows.
-      (token, run_token) = (SELECT t, t FROM (SELECT nextval('@schema@.parked_token') + 0 * x.id AS t OFFSET 0) n),
+      (token, run_token) = (SELECT t, t FROM (SELECT nextval('@schema@.parked_token') + 0 * x.id AS t @FENCE@) n),
       next_at = c_now + p_lease_ms * interval '1 ms', changed_at = c_now, entry = @schema@.own_entry(),
       is_released = x.is_released OR (x.not_before > c_now) IS TRUE, -- Somebody has changed next_at.
       -- Messages of the first schema have no place.  Theirs are before all others, in the order of their ids.
@@ -99,7 +97,7 @@ CREATE OR REPLACE FUNCTION @schema@.postpone_parked(p_ids bigint[], p_at timesta
 LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 BEGIN
   UPDATE @schema@.parked x SET next_at = p_at, changed_at = least(x.changed_at, clock_timestamp())
-  WHERE x.id = ANY (p_ids) AND x.state || '' = 'waiting' AND x.replaced_by IS NULL;
+  WHERE x.id = ANY (p_ids) AND x.state @UNINDEXED@ = 'waiting' AND x.replaced_by IS NULL;
 END $$;
 
 -- Notes that the handler has asked for the row's present delay.
@@ -164,7 +162,7 @@ LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   UPDATE @schema@.parked x SET replaced_by = NULL,
     next_at = CASE x.state WHEN 'waiting' THEN greatest(clock_timestamp(), CASE WHEN NOT x.is_released THEN x.not_before END) END
-  WHERE x.id = ANY (p_ids) AND x.replaced_by + 0 IS NOT NULL;
+  WHERE x.id = ANY (p_ids) AND x.replaced_by @UNINDEXED_NUMBER@ IS NOT NULL;
 END $$;
 
 -- Stores what r says about the message.  Its state stays.  It is for transitions.sql.
@@ -178,6 +176,13 @@ BEGIN
       version = r.version, terms = r.terms, revision = r.revision, was_unknown = r.was_unknown, is_unread = r.is_unread,
       parked_at = r.parked_at, own_place = r.own_place, copy_uid = r.copy_uid
   WHERE x.id = r.id;
+END $$;
+
+-- Lets the messages of an entry belong to the entry that has the name of their consumer, whatever that name will be.
+CREATE OR REPLACE FUNCTION @schema@.clear_entry(p_consumer integer, p_entry text) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  UPDATE @schema@.parked x SET entry = NULL WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.entry = p_entry;
 END $$;
 
 -- Deletes rows, and returns their ids.  With p_token, only a row that still has it.
@@ -235,18 +240,18 @@ BEGIN
     SET entity = NULL, is_replaced = true,
         next_at = CASE WHEN p.state = 'waiting' AND p.replaced_by IS NULL THEN greatest(clock_timestamp(), p.not_before) END
     WHERE p.consumer = OLD.consumer AND p.key = OLD.key AND p.place = OLD.place AND NOT p.is_unread AND
-      (p.id + 0 < OLD.id OR p.state || '' <> 'waiting');
+      (p.id @UNINDEXED_NUMBER@ < OLD.id OR p.state @UNINDEXED@ <> 'waiting');
   END IF;
   SELECT p.place INTO v_place FROM @schema@.parked p
   WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND @IS_IN_ORDER@ AND p.place >= OLD.place
   ORDER BY p.place LIMIT 1 FOR NO KEY UPDATE;
-  FOR v_id IN
+  FOR v_id IN -- Variants share a place.  BETWEEN keeps the place in ORDER BY, so that the index parked_entity is used.
     SELECT p.id FROM @schema@.parked p
     WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND @IS_IN_ORDER@ AND p.place BETWEEN v_place AND v_place
     ORDER BY p.place, p.id FOR NO KEY UPDATE
   LOOP
     UPDATE @schema@.parked p SET next_at = CASE WHEN p.group_name IS NULL THEN clock_timestamp() ELSE p.parked_at END
-    WHERE p.id = v_id AND p.state || '' = 'waiting' AND p.next_at IS NULL;
+    WHERE p.id = v_id AND p.state @UNINDEXED@ = 'waiting' AND p.next_at IS NULL;
   END LOOP;
   RETURN NULL;
 END $$;
@@ -260,7 +265,7 @@ DECLARE
   c_is_out CONSTANT boolean :=
     TG_OP = 'DELETE' OR NEW.state IN ('mismatch', 'discarded') OR NEW.entity IS NULL AND OLD.entity IS NOT NULL;
   c_heir   CONSTANT bigint := (
-    SELECT p.id FROM @schema@.parked p WHERE p.id = OLD.replaced_by AND p.state || '' NOT IN ('mismatch', 'discarded'));
+    SELECT p.id FROM @schema@.parked p WHERE p.id = OLD.replaced_by AND p.state @UNINDEXED@ NOT IN ('mismatch', 'discarded'));
 BEGIN
   IF NEW.state = 'discarded' AND c_heir IS NULL AND
     EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = OLD.consumer AND i.key = OLD.key UNION ALL
@@ -268,7 +273,7 @@ BEGIN
     PERFORM @schema@.stop_parked(ARRAY(
       WITH RECURSIVE tree (id) AS (
         SELECT OLD.id UNION ALL
-        SELECT p.id FROM tree t, LATERAL (SELECT x.id FROM @schema@.parked x WHERE x.replaced_by = t.id OFFSET 0) p)
+        SELECT p.id FROM tree t, LATERAL (SELECT x.id FROM @schema@.parked x WHERE x.replaced_by = t.id @FENCE@) p)
       SELECT t.id FROM tree t WHERE t.id <> OLD.id),
       'discarded', 'superseded', format('the newer message %s may have had its effect', OLD.id));
   END IF;

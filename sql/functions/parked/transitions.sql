@@ -60,7 +60,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   r @schema@.parked;
 BEGIN
-  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked AND x.state || '' = 'waiting' AND x.token = p_token
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked AND x.state @UNINDEXED@ = 'waiting' AND x.token = p_token
   FOR NO KEY UPDATE;
   r.attempts := greatest(r.attempts - 1, 0);
   r.losses := r.losses + (p_lost IS TRUE)::integer;
@@ -86,7 +86,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   r @schema@.parked;
 BEGIN
-  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked AND x.state || '' = 'waiting' AND x.token = p_token;
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked AND x.state @UNINDEXED@ = 'waiting' AND x.token = p_token;
   IF NOT FOUND THEN
     RETURN 'dropped';
   ELSIF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
@@ -225,8 +225,8 @@ BEGIN
   PERFORM @schema@.settle_parked(r);
 END $$;
 
--- Parks an edited copy of r, which is due now, and returns its id.  The copy has the key, the place and the other facts of r until
--- a daemon reads it.
+-- Parks an edited copy of r, which is due now, and returns its id.  The copy has the key, the place and the other facts of r
+-- until a daemon reads it.
 CREATE OR REPLACE FUNCTION @schema@.insert_edited(
   r @schema@.parked, p_exchange bytea, p_routing_key bytea, p_properties bytea, p_body bytea) RETURNS bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
@@ -335,13 +335,5 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   r.revision := p_revision;
   r.was_unknown := r.was_unknown OR p_was_unknown;
-  PERFORM @schema@.amend_parked(r);
-END $$;
-
--- Gives a message to the entry that has the name of its consumer, whatever that name will be.
-CREATE OR REPLACE FUNCTION @schema@.clear_entry(r @schema@.parked) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  r.entry := NULL;
   PERFORM @schema@.amend_parked(r);
 END $$;

@@ -43,6 +43,7 @@ BEGIN
   RETURN coalesce(r.fingerprint, p_fingerprint);
 END $$;
 
+-- Returns whether the inbox decides about duplicates under these rules, as with `dedup: inbox`.
 CREATE OR REPLACE FUNCTION @schema@.is_by_inbox(p_rules integer) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -76,8 +77,8 @@ BEGIN
   FROM @schema@.parked x WHERE x.id = p_id;
   RETURN QUERY SELECT unnest(v_copies) UNION
   SELECT x.id FROM @schema@.parked x
-  WHERE r.has_older AND x.consumer = r.consumer AND x.key = r.key AND x.id + 0 < v_copies[1] AND
-    x.state || '' = 'waiting';
+  WHERE r.has_older AND x.consumer = r.consumer AND x.key = r.key AND x.id @UNINDEXED_NUMBER@ < v_copies[1] AND
+    x.state @UNINDEXED@ = 'waiting';
 END $$;
 
 -- Returns the last row of a key that may still run.  BETWEEN keeps the planner from reading the primary key backwards.
@@ -137,7 +138,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   RETURN ARRAY(
     SELECT x.id FROM @schema@.parked w, @schema@.contents_up_to(p_id) c, LATERAL (
-      SELECT l.id, l.key FROM @schema@.parked l WHERE l.replaced_by = c.id OFFSET 0) x
+      SELECT l.id, l.key FROM @schema@.parked l WHERE l.replaced_by = c.id @FENCE@) x
     WHERE w.id = p_id AND w.replaces > 0 AND (x.key = w.key) IS NOT TRUE);
 END $$;
 

@@ -220,8 +220,8 @@ BEGIN
     @schema@.term(':of', p_cause #>> '{headers, inboxd-cause}')], NULL);
   h.exchange := convert_to(p_exchange, 'UTF8');
   h.routing_key := convert_to(p_routing_key, 'UTF8');
-  h.id := nextval('@schema@.history_id');
   h.at := clock_timestamp();
+  h.id := nextval('@schema@.history_id');
   h.finished_at := h.at;
   h.expires_at := @schema@.history_expiry((p_cause -> 'history')::bigint, h.at);
   PERFORM @schema@.write_history(ARRAY[h]);
@@ -250,7 +250,7 @@ BEGIN
   h.outcome := 'superseded';
   FOR r IN
     SELECT p.*, t.keep, t.omits
-    FROM unnest(p_ids) i (id), LATERAL (SELECT * FROM @schema@.parked x WHERE x.id = i.id OFFSET 0) p,
+    FROM unnest(p_ids) i (id), LATERAL (SELECT * FROM @schema@.parked x WHERE x.id = i.id @FENCE@) p,
       jsonb_to_record(p_traits -> coalesce(p.route, '')) t (keep bigint, omits boolean)
     WHERE t.keep > 0
   LOOP

@@ -32,7 +32,7 @@ BEGIN
       range_agg(int8range(h.id, h.id + 1)) AS ids
     FROM unnest(p_ids) r, LATERAL (
       SELECT x.id, x.consumer, x.at, x.finished_at, x.expires_at, x.outcome, x.attempts FROM @schema@.history x
-      WHERE x.id >= lower(r) AND x.id < upper(r) OFFSET 0) h
+      WHERE x.id >= lower(r) AND x.id < upper(r) @FENCE@) h
     GROUP BY 1, 2),
   added AS (
     INSERT INTO @schema@.history_count AS c (step_s, consumer, at, expires_at, done, skipped, retried, sent, took)

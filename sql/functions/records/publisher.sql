@@ -5,15 +5,17 @@
 -- here leaves the planner one way only: it asks for an order that only one index has, and sorts and scans of the table
 -- are off.  `x BETWEEN a AND a` stands for `x = a`, which would take x out of that order.
 
--- Computes the lane of a message from 20-bit hashes of its exchange, routing key and order key.  Replies count as an
--- exchange of their own.  The lane is odd if there is an order key.  The index outbox_untried has this expression.
+-- Returns the outbox lane of a message: a number that is the same for messages with one destination and order key.  It has
+-- nothing to do with parked.lane.  From the top, it has 20 bits (the mask 1048575) each of the hashes of exchange, routing
+-- key and order key.  Replies count as an exchange of their own.  The number is odd if there is an order key.  The index
+-- outbox_untried has this expression.
 CREATE OR REPLACE FUNCTION @schema@.outbox_lane(p_exchange text, p_is_answer boolean, p_routing_key text, p_order_key text)
 RETURNS bigint LANGUAGE sql IMMUTABLE
 RETURN (((hashtext(p_exchange) # p_is_answer::integer) & 1048575)::bigint << 40) +
   ((coalesce(hashtext(p_routing_key), 0) & 1048575)::bigint << 20) +
   (coalesce(hashtext(p_order_key) | 1, 0) & 1048575);
 
--- Divides p_most among the lanes that have untried messages: equally among the exchanges, then among the routing keys of
+-- Divides p_most among the outbox lanes that have untried messages: equally among the exchanges, then among the routing keys of
 -- each, then among the order keys.  Each level takes at most 64 values, from a random start.  p_first and p_size give the
 -- range of lanes.
 CREATE OR REPLACE FUNCTION @schema@.share_outbox(
@@ -52,7 +54,7 @@ BEGIN
 END $$;
 
 -- Returns at most p_most due, untried messages from anywhere in the outbox: the first messages of the most recently
--- written lanes, and of the lanes of share_outbox.  The lanes take turns, and each keeps its order.
+-- written outbox lanes, and of those that share_outbox chooses.  These take turns, and each keeps its order.
 CREATE OR REPLACE FUNCTION @schema@.overtake_outbox(p_broker text, p_held bigint[], p_most integer) RETURNS bigint[]
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
 BEGIN
@@ -77,7 +79,7 @@ BEGIN
     ORDER BY m.n, l.turn LIMIT p_most);
 END $$;
 
--- Returns the newest untried messages of the lane whose messages are being refused, newest first.  The broker may refuse
+-- Returns the newest untried messages of the outbox lane whose messages are being refused, newest first.  The broker may refuse
 -- messages for a property, so only an attempt can tell a good message from the others.
 CREATE OR REPLACE FUNCTION @schema@.newest_outbox(p_broker text, p_held bigint[]) RETURNS bigint[]
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
@@ -99,7 +101,7 @@ CREATE OR REPLACE FUNCTION @schema@.is_delayed_due(p_broker text) RETURNS boolea
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 BEGIN
   RETURN (
-    SELECT true FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at BETWEEN @schema@.scan_floor() AND now()
+    @LOOKUP@ FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at BETWEEN @schema@.scan_floor() AND now()
     ORDER BY d.due_at LIMIT 1) IS TRUE;
 END $$;
 
@@ -121,7 +123,7 @@ BEGIN
   SELECT @schema@.floor_at(t.at) INTO at FROM (SELECT least(now(), c_open,
     (SELECT o.next_at FROM @schema@.outbox o WHERE o.broker = p_broker AND o.next_at <= now() ORDER BY 1 LIMIT 1),
     (SELECT d.due_at FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at <= now() ORDER BY 1 LIMIT 1))
-    OFFSET 0) t (at);
+    @FENCE@) t (at);
   visited := @schema@.visited_in_outbox() - visited;
 END $$;
 
@@ -153,7 +155,7 @@ BEGIN
   FOR r IN
     SELECT d.due_at, d.id, octet_length(d.body) AS size, d.order_key FROM @schema@.outbox_delayed d
     WHERE d.broker = p_broker AND d.due_at BETWEEN v_floor AND now() AND (d.name IS NULL OR (
-      SELECT true FROM @schema@.outbox_delayed l WHERE l.ctid = d.ctid FOR UPDATE SKIP LOCKED))
+      @LOOKUP@ FROM @schema@.outbox_delayed l WHERE l.ctid = d.ctid FOR UPDATE SKIP LOCKED))
     ORDER BY d.due_at, d.id LIMIT p_most
   LOOP
     EXIT WHEN r.order_key IS NOT NULL AND isfinite(v_floor);
@@ -280,10 +282,10 @@ BEGIN
            sum(octet_length(coalesce(o.body, p.body, ''))) OVER (
              ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before
     FROM unnest(p_ids) t (id)
-    CROSS JOIN LATERAL (SELECT * FROM @schema@.outbox o WHERE o.id = t.id OFFSET 0) o
+    CROSS JOIN LATERAL (SELECT * FROM @schema@.outbox o WHERE o.id = t.id @FENCE@) o
     LEFT JOIN LATERAL (
       SELECT p.*, (SELECT c.name FROM @schema@.consumer c WHERE c.id = p.consumer) AS consumer_name
-      FROM @schema@.parked p WHERE p.id = o.parked OFFSET 0) p ON true) o
+      FROM @schema@.parked p WHERE p.id = o.parked @FENCE@) p ON true) o
   WHERE coalesce(o.before, 0) < p_bytes;
   IF FOUND THEN
     PERFORM set_config('synchronous_commit', p_commit, true);
@@ -325,7 +327,7 @@ BEGIN
     UPDATE @schema@.outbox o
     SET attempts = o.attempts + 1, error = v_error,
         next_at = clock_timestamp() +
-          least(300, 2 ^ least(o.attempts, 9)) * (0.8 + 0.4 * random()) * interval '1 second'
+          least(300, 2 ^ least(o.attempts, 9)) * (0.8 @UNINDEXED_NUMBER@.4 * random()) * interval '1 second'
     WHERE o.id = v_id RETURNING o.broker, o.routing_key INTO r;
     IF v_error LIKE '541 %' AND r.routing_key LIKE 'amq.rabbitmq.reply-to.%' THEN
       DELETE FROM @schema@.outbox o WHERE o.is_answer AND o.routing_key = r.routing_key AND o.id = ANY (v_id || ARRAY(

@@ -176,7 +176,7 @@ DECLARE
   r @schema@.in_progress := l.attempt;
 BEGIN
   is_interrupted := false;
-  IF current_setting('transaction_isolation') = 'read committed' AND -- It needs the last marks.
+  IF current_setting('transaction_isolation') = 'read committed' AND -- An older snapshot could miss the last marks.
     (CASE WHEN r.backend IS NULL THEN r.is_undecided ELSE @schema@.stop_sessions(r, l.backends, l.marked_at) END) THEN
     is_interrupted := @schema@.close_attempt(p_consumer, p_key, r.token,
       CASE p_repeats WHEN true THEN 'denied' WHEN false THEN 'unknown' END);
@@ -208,6 +208,7 @@ DECLARE
   v      record;
 BEGIN
   FOR r IN
+    -- These lists are materialized, so that sessions and marks are read once, and not for each attempt.
     WITH session AS MATERIALIZED (
       SELECT a.pid, @schema@.session_since(a.backend_start, a.query_start) AS since FROM pg_stat_get_activity(NULL) a
       WHERE a.pid <> pg_backend_pid()),
@@ -219,7 +220,7 @@ BEGIN
           i.backend <> 0 AND NOT EXISTS (SELECT FROM session s WHERE s.pid = i.backend AND s.since <= i.began_at) END),
     working AS MATERIALIZED (
       SELECT i.backend FROM lost i WHERE (
-        SELECT true FROM @schema@.commit_mark m JOIN session s ON s.pid = m.backend AND s.since <= m.at
+        @LOOKUP@ FROM @schema@.commit_mark m JOIN session s ON s.pid = m.backend AND s.since <= m.at
         WHERE m.token = i.token LIMIT 1))
     SELECT i.key, i.fingerprint, i.began_at, p.repeats, p.tokens FROM lost i, LATERAL (
       SELECT count(*) > 0 AS is_parked, array_agg(x.token) FILTER (WHERE @schema@.is_by_inbox(x.rules)) AS tokens,
@@ -245,7 +246,7 @@ BEGIN
       WHERE b.consumer = p_consumer AND b.tokens && r.tokens AND b.taken_at <= r.began_at AND b.until > c_soon
       FOR UPDATE SKIP LOCKED));
     PERFORM @schema@.stop_parked(array_agg(x.id), 'failed') FROM @schema@.parked x
-    WHERE v.verdict = 'free' AND x.consumer = p_consumer AND x.key = r.key AND x.state || '' = 'unresolved';
+    WHERE v.verdict = 'free' AND x.consumer = p_consumer AND x.key = r.key AND x.state @UNINDEXED@ = 'unresolved';
     RETURN QUERY SELECT r.key, v.committed_at WHERE v.is_interrupted;
   END LOOP;
 END $$;

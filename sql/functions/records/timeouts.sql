@@ -64,7 +64,8 @@ BEGIN
     SELECT concat_ws(' ', p_cause ->> 'seed',
       (SELECT count(*) FROM @schema@.action a WHERE a.key = k.key AND a.consumer = c.id AND a.action = 'forget'),
       floor(extract(epoch FROM coalesce(
-        (SELECT max(p.parked_at) FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key AND p.state || '' = 'waiting'),
+        (SELECT max(p.parked_at) FROM @schema@.parked p
+         WHERE p.consumer = c.id AND p.key = k.key AND p.state @UNINDEXED@ = 'waiting'),
         now())) / nullif(c.keep_s, 0)))
     FROM @schema@.consumer c, @schema@.key_in_form(p_cause #>> '{headers, inboxd-key}', c.key_form) k (key)
     WHERE c.name = p_cause #>> '{headers, inboxd-consumer}' AND c.journal_s IS NOT NULL);
@@ -104,7 +105,7 @@ BEGIN
   v_was_waiting := @schema@.delete_timeout(name);
   PERFORM FROM @schema@.gap g
   WHERE g.resolved_at IS NULL AND (
-    SELECT true FROM @schema@.gap_key k WHERE (k.gap, k.consumer, k.key) = (g.id, '', convert_to(name, 'UTF8'))) FOR KEY SHARE;
+    @LOOKUP@ FROM @schema@.gap_key k WHERE (k.gap, k.consumer, k.key) = (g.id, '', convert_to(name, 'UTF8'))) FOR KEY SHARE;
   v_is_held := FOUND;
   properties := @schema@.caused_properties(c_cause || jsonb_build_object('seed',
     CASE WHEN c_cause -> 'resend' ? 'inboxd-resend' AND c_cause ? 'seed' AND NOT c_cause ?| '{token, replay}'

@@ -29,13 +29,13 @@ BEGIN
         p.place = 0 OR p.not_before > clock_timestamp() AND NOT p.is_released OR
         -- It replaces other messages, or a later one of its entity does.
         p.replaces > 0 OR p.entity IS NOT NULL AND (
-          SELECT true FROM @schema@.parked w
+          @LOOKUP@ FROM @schema@.parked w
           WHERE w.consumer = p.consumer AND w.entity = p.entity AND w.place > p.place AND w.replaces > 0 AND
             (w.debounce_until IS NOT NULL OR w.original IS NOT NULL) ORDER BY w.place LIMIT 1) OR
         -- It has variants.
-        (SELECT true FROM @schema@.parked o WHERE o.consumer = p.consumer AND o.key = p.key AND o.id <> p.id LIMIT 1)
+        (@LOOKUP@ FROM @schema@.parked o WHERE o.consumer = p.consumer AND o.key = p.key AND o.id <> p.id LIMIT 1)
           AS is_special
-      FROM @schema@.parked p WHERE p.ctid = t.at OFFSET 0) x
+      FROM @schema@.parked p WHERE p.ctid = t.at @FENCE@) x
   LOOP
     p_bytes := p_bytes - r.body_size;
     EXIT WHEN r.is_special OR p_bytes < 0;
@@ -56,8 +56,8 @@ BEGIN
   RETURN v_count;
 END $$;
 
--- Returns count_together for the rows that take_messages has locked, or 0 where that cannot matter.  Only a batch under rules with
--- an order may have several messages of an entity.
+-- Returns count_together for the rows that take_messages has locked, or 0 where that cannot matter.  Only a batch under rules
+-- with an order may have several messages of an entity.
 CREATE OR REPLACE FUNCTION @schema@.batch_size(p_consumer integer, p_rules integer, p_rows tid[], p_most integer,
   p_attempts_max integer, p_body_max bigint, p_bytes bigint, p_batch bigint) RETURNS integer
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
@@ -77,7 +77,7 @@ BEGIN
   SELECT min(x.consumer), p_batch, min(x.rules), clock_timestamp(), clock_timestamp() + p_lease_ms * interval '1 ms',
     array_agg(x.id), array_agg(x.token), array_agg(DISTINCT x.group_name) FILTER (WHERE x.group_name IS NOT NULL)
   FROM @schema@.parked x WHERE x.ctid = ANY (p_rows);
-  RETURN QUERY SELECT x.* FROM unnest(p_rows) t (at), LATERAL (SELECT * FROM @schema@.parked p WHERE p.ctid = t.at OFFSET 0) x;
+  RETURN QUERY SELECT x.* FROM unnest(p_rows) t (at), LATERAL (SELECT * FROM @schema@.parked p WHERE p.ctid = t.at @FENCE@) x;
 END $$;
 
 -- Ends a batch.  The messages that it has left unchanged are due again, in their old places.  Those of p_alone, or all if
@@ -118,8 +118,8 @@ CREATE OR REPLACE FUNCTION @schema@.claim_parked(p_ids bigint[], p_tokens bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 BEGIN
   RETURN QUERY SELECT t.n FROM unnest(p_ids, p_tokens) WITH ORDINALITY t (id, token, n) WHERE (
-    SELECT (SELECT true FROM @schema@.parked o WHERE o.consumer = p.consumer AND o.key = p.key AND o.id <> p.id LIMIT 1) IS NULL
-    FROM @schema@.parked p WHERE p.id = t.id AND p.token = t.token AND p.state || '' = 'waiting' AND p.replaces = 0
+    SELECT (@LOOKUP@ FROM @schema@.parked o WHERE o.consumer = p.consumer AND o.key = p.key AND o.id <> p.id LIMIT 1) IS NULL
+    FROM @schema@.parked p WHERE p.id = t.id AND p.token = t.token AND p.state @UNINDEXED@ = 'waiting' AND p.replaces = 0
     FOR UPDATE SKIP LOCKED) IS NOT TRUE;
 END $$;
 

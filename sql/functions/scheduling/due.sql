@@ -5,8 +5,8 @@
 
 -- ---- single messages
 
--- Deletes the due row r, whose work is committed.  Returns a row with the state "duplicate" for it and for each of its copies, and
--- one with the state "debounced" for each key that it has superseded.
+-- Deletes the due row r, whose work is committed.  Returns a row with the state "duplicate" for it and for each of its
+-- copies, and one with the state "debounced" for each key that it has superseded.
 CREATE OR REPLACE FUNCTION @schema@.finish_duplicate(r @schema@.parked) RETURNS SETOF @schema@.parked
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -135,13 +135,13 @@ BEGIN
     WHERE x.rules <> p_rules OR x.next_at <= c_now AND (p_rules IS NULL OR x.lane = ANY (p_lanes))
     ORDER BY x.rules = p_rules, x.lane <> 'urgent', (x.lane = 'replay') = c_coin, x.next_at
   LOOP
-    IF l.rules <> p_rules THEN -- Another daemon may have renamed a part of an entity's messages just now.
+    IF l.rules <> p_rules THEN -- Another daemon may just have moved some messages of an entity to rules with another order.
       EXIT WHEN (@schema@.compare_rules(p_rules, l.rules)).orders_differ;
       CONTINUE;
     END IF;
     v_rows := ARRAY(
       SELECT x.ctid FROM @schema@.parked x
-      WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = l.rules AND x.lane = l.lane AND
+      WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = l.rules AND x.lane = l.lane AND
         x.next_at BETWEEN l.next_at AND c_now AND x.token NOT IN (SELECT unnest(c_taken)) AND (p_rules > 0 OR
           coalesce(x.entry, (SELECT c.name FROM @schema@.consumer c WHERE c.id = p_consumer))
             <> ALL (@schema@.other_entries())) AND

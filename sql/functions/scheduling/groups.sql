@@ -18,7 +18,7 @@ BEGIN
   RETURN NULL;
 END $$;
 
--- Returns the lock of a group, as that of a key which no message has.
+-- Returns the advisory lock of a group.  It is the lock of a key that begins with \xfe, which no message's key does.
 CREATE OR REPLACE FUNCTION @schema@.group_lock(p_consumer integer, p_name bytea) RETURNS bigint
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -26,7 +26,8 @@ BEGIN
 END $$;
 
 -- Locks up to p_most groups whose turn has come, and returns their turns in order.  end_turns must follow.
--- It lowers the floor to the messages that rely on these turns, or end_turns would leave them without one.
+-- It lowers scan_floor to the earliest message that relies on these turns.  Otherwise end_turns would miss that message, and give
+-- its group no next turn.
 CREATE OR REPLACE FUNCTION @schema@.begin_turns(p_consumer integer, p_rules integer, p_most integer)
 RETURNS @schema@.group_turn[] LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
 @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
@@ -39,7 +40,7 @@ DECLARE
 BEGIN
   FOR t IN
     SELECT * FROM @schema@.group_turn x
-    WHERE x.rules >= 0 AND x.rules = p_rules AND x.at BETWEEN @schema@.scan_floor() AND c_now ORDER BY x.at
+    WHERE x.@IN_DUE_INDEX@ AND x.rules = p_rules AND x.at BETWEEN @schema@.scan_floor() AND c_now ORDER BY x.at
   LOOP
     CONTINUE WHEN t.name = ANY (v_seen);
     v_seen := v_seen || t.name;
@@ -49,7 +50,8 @@ BEGIN
   END LOOP;
   WITH ended AS (
     DELETE FROM @schema@.group_turn x
-    WHERE x.name = ANY (ARRAY(SELECT u.name FROM unnest(v_turns) u)) AND x.at >= @schema@.scan_floor() AND x.rules + 0 = p_rules
+    WHERE x.name = ANY (ARRAY(SELECT u.name FROM unnest(v_turns) u)) AND x.at >= @schema@.scan_floor() AND
+      x.rules @UNINDEXED_NUMBER@ = p_rules
     RETURNING x.since)
   SELECT min(e.since) INTO v_since FROM ended e;
   IF v_since < @schema@.scan_floor() THEN
@@ -62,7 +64,7 @@ END $$;
 -- its limits allow.  Within a group, urgent messages come first, then retries.  A replay goes first every other time.
 --
 -- A batch runs its messages one after the other, and so counts once.  A call that a worker has left behind counts until its
--- lease is over.  After a refusal, one message is tried, and each that ends makes room for two.
+-- lease is over.  After an endpoint has refused a group, one message is tried, and each that ends makes room for two more.
 CREATE OR REPLACE FUNCTION @schema@.lock_due_of_groups(
   p_consumer integer, p_turns @schema@.group_turn[], p_lanes text[], p_most integer, p_interval interval,
   p_concurrency integer, p_are_calls boolean, p_lease_ms bigint, OUT places tid[], OUT names bytea[])
@@ -76,13 +78,13 @@ DECLARE
   c_taken   CONSTANT bigint[] := @schema@.tokens_in_batches(p_consumer);
   c_batched CONSTANT bytea[] := ARRAY(SELECT unnest(b.groups) FROM @schema@.batches_of(p_consumer) b);
 BEGIN
-  -- Another daemon may have renamed a part of an entity's messages just now.
+  -- Nothing is taken if another daemon has just moved some messages to rules with another order.
   SELECT CASE WHEN bool_or(l.rules <> c_rules AND (@schema@.compare_rules(c_rules, l.rules)).orders_differ) THEN NULL
     ELSE array_agg(l.lane) FILTER (WHERE l.rules = c_rules AND l.lane = ANY (p_lanes) AND l.next_at <= c_now) END
   INTO p_lanes FROM @schema@.due_lanes(p_consumer, c_rules) l;
   SELECT coalesce(array_agg(d.at), '{}'), coalesce(array_agg(d.name), '{}') INTO places, names FROM (
     SELECT m.at, t.name FROM unnest(p_turns) t
-    LEFT JOIN LATERAL (SELECT * FROM @schema@.group_limit x WHERE x.consumer = p_consumer AND x.name = t.name OFFSET 0) g ON true,
+    LEFT JOIN LATERAL (SELECT * FROM @schema@.group_limit x WHERE x.consumer = p_consumer AND x.name = t.name @FENCE@) g ON true,
     LATERAL (
       SELECT count(*) + cardinality(array_positions(c_batched, t.name)) AS n FROM @schema@.parked p
       WHERE (p_concurrency > 0 OR g.begun IS NOT NULL) AND p.group_name = t.name AND p.consumer = p_consumer AND
@@ -95,7 +97,7 @@ BEGIN
         CASE WHEN p_concurrency > 0 AND (p_are_calls OR running.n >= p_concurrency) THEN p_concurrency - running.n END,
         CASE WHEN g.free_at > c_now THEN 0 ELSE 1 + floor(
           extract(epoch FROM c_now - @schema@.rate_begins(g.free_at, c_now)) / extract(epoch FROM p_interval))
-        END))::bigint AS n OFFSET 0) room,
+        END))::bigint AS n @FENCE@) room,
     LATERAL (
       SELECT x.at FROM unnest(p_lanes) l (lane), LATERAL (
         SELECT p.ctid AS at, p.next_at, p.id FROM @schema@.parked p
@@ -106,7 +108,7 @@ BEGIN
     LIMIT p_most) d;
 END $$;
 
--- Returns from when a group uses its rate.  Idle time is not saved up, but for a moment, so that a high rate has batches.
+-- Returns from when a group uses its rate.  A group saves up at most 20 ms of idle time, which lets a high rate fill batches.
 CREATE OR REPLACE FUNCTION @schema@.rate_begins(p_free_at timestamptz, p_now timestamptz)
 RETURNS timestamptz LANGUAGE sql STABLE
 RETURN greatest(p_free_at, p_now - interval '20 ms');
@@ -127,7 +129,7 @@ BEGIN
   INSERT INTO @schema@.group_limit (consumer, name, free_at, begun)
   SELECT p_consumer, t.name, @schema@.rate_begins(g.free_at, c_now) + t.n * coalesce(p_interval, '0'), g.begun + t.n
   FROM (SELECT u.name, count(*) AS n FROM unnest(p_found[:p_taken]) u (name) GROUP BY 1) t
-  LEFT JOIN LATERAL (SELECT * FROM @schema@.group_limit x WHERE x.consumer = p_consumer AND x.name = t.name OFFSET 0) g ON true
+  LEFT JOIN LATERAL (SELECT * FROM @schema@.group_limit x WHERE x.consumer = p_consumer AND x.name = t.name @FENCE@) g ON true
   WHERE p_interval IS NOT NULL OR g.begun IS NOT NULL
   ON CONFLICT (name, consumer) DO UPDATE SET free_at = excluded.free_at, begun = excluded.begun;
 
@@ -148,7 +150,8 @@ BEGIN
     HAVING count(*) > 0) d;
 END $$;
 
--- When the batch b ends: a group whose message has had no attempt gets its rate back, unless it has used more or was refused since.
+-- When the batch b ends: a group whose message has had no attempt gets its rate back, unless it has used more or was refused
+-- since.
 CREATE OR REPLACE FUNCTION @schema@.refund_rate(b @schema@.due_batch) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 BEGIN
@@ -168,7 +171,7 @@ BEGIN
   INSERT INTO @schema@.group_turn (at, rules, name, since) SELECT now(), b.rules, g.name, min(g.since) FROM (
     SELECT p.group_name, p.next_at FROM @schema@.parked p WHERE p.id = ANY (b.parked) UNION ALL
     SELECT n, NULL FROM unnest(b.groups) n
-    WHERE (SELECT true FROM @schema@.group_turn t WHERE t.name = n AND t.at >= b.taken_at LIMIT 1)) g (name, since)
+    WHERE (@LOOKUP@ FROM @schema@.group_turn t WHERE t.name = n AND t.at >= b.taken_at LIMIT 1)) g (name, since)
   WHERE g.name IS NOT NULL GROUP BY g.name;
 END $$;
 
@@ -218,7 +221,7 @@ BEGIN
   DELETE FROM @schema@.group_turn x WHERE x.ctid = ANY (ARRAY(
     SELECT t.ctid FROM @schema@.group_turn t
     WHERE t.ctid >= v_pages.first AND t.ctid < v_pages.next AND t.at + c_idle < now() AND (
-      SELECT true FROM @schema@.parked p WHERE p.rules = t.rules AND p.group_name = t.name AND p.state = 'waiting' LIMIT 1)
+      @LOOKUP@ FROM @schema@.parked p WHERE p.rules = t.rules AND p.group_name = t.name AND p.state = 'waiting' LIMIT 1)
       IS NULL
     FOR UPDATE OF t SKIP LOCKED));
   GET DIAGNOSTICS v_turns = ROW_COUNT;

@@ -35,14 +35,14 @@ BEGIN
       p.run_token IS NULL AND p.last_outcome = 'none' AS is_new,
       CASE WHEN NOT p.is_released THEN p.not_before END AS not_before, (
         SELECT @schema@.newer_content(p.id) FROM @schema@.parked o
-        WHERE o.consumer = p.consumer AND o.key = p.key AND o.id + 0 > p.id
+        WHERE o.consumer = p.consumer AND o.key = p.key AND o.id @UNINDEXED_NUMBER@ > p.id
         LIMIT 1) AS newer,
       CASE WHEN p.debounce_until IS NOT NULL AND p.state <> 'unresolved' AND p.rules = r.rules AND
         p.route IS NOT DISTINCT FROM r.route AND (p.token = p.run_token AND p.next_at > c_now) IS NOT TRUE AND
         p.token <> ALL (c_taken) AND
-        (SELECT true FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL AND
-        (SELECT true FROM @schema@.inbox i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL
-      THEN (SELECT true FROM @schema@.parked l WHERE l.ctid = p.ctid FOR UPDATE SKIP LOCKED) IS NOT NULL END AS is_locked
+        (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL AND
+        (@LOOKUP@ FROM @schema@.inbox i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL
+      THEN (@LOOKUP@ FROM @schema@.parked l WHERE l.ctid = p.ctid FOR UPDATE SKIP LOCKED) IS NOT NULL END AS is_locked
     FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ ORDER BY p.place
   LOOP
     EXIT WHEN n.is_locked IS NOT TRUE OR v_is_full;
@@ -94,7 +94,7 @@ CREATE OR REPLACE FUNCTION @schema@.unfold_variants(m @schema@.parked) RETURNS v
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 BEGIN
   PERFORM @schema@.unfold(x) FROM @schema@.parked x
-  WHERE x.consumer = m.consumer AND x.key = m.key AND (x.replaces > 0 OR x.replaced_by + 0 > 0) AND
+  WHERE x.consumer = m.consumer AND x.key = m.key AND (x.replaces > 0 OR x.replaced_by @UNINDEXED_NUMBER@ > 0) AND
     ((x.entity, x.route) IS DISTINCT FROM (m.entity, m.route) OR @schema@.compare_versions(m.version, x.version) < 0);
 END $$;
 
@@ -110,14 +110,14 @@ BEGIN
   WITH RECURSIVE tree AS (
     SELECT w.id AS winner, w.id, w.key, false AS is_folded FROM @schema@.parked w
     WHERE w.consumer = r.consumer AND w.entity = r.entity AND w.place >= r.place AND w.replaces > 0 AND
-      w.replaced_by + 0 IS NULL AND (
-        SELECT true FROM @schema@.parked p
+      w.replaced_by @UNINDEXED_NUMBER@ IS NULL AND (
+        @LOOKUP@ FROM @schema@.parked p
         WHERE p.consumer = r.consumer AND p.entity = r.entity AND p.place > r.place AND p.replaces > 0 LIMIT 1) AND
-      (SELECT true FROM @schema@.in_progress i WHERE i.consumer = w.consumer AND i.key = w.key) IS NULL AND
-      (SELECT true FROM @schema@.inbox i WHERE i.consumer = w.consumer AND i.key = w.key) IS NULL
+      (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = w.consumer AND i.key = w.key) IS NULL AND
+      (@LOOKUP@ FROM @schema@.inbox i WHERE i.consumer = w.consumer AND i.key = w.key) IS NULL
     UNION ALL
     SELECT t.winner, p.id, p.key, (p.key = t.key) IS NOT TRUE
-    FROM tree t, LATERAL (SELECT x.id, x.key FROM @schema@.parked x WHERE x.replaced_by = t.id OFFSET 0) p)
+    FROM tree t, LATERAL (SELECT x.id, x.key FROM @schema@.parked x WHERE x.replaced_by = t.id @FENCE@) p)
   SELECT array_agg(DISTINCT t.winner), array_agg(t.id) INTO v_winners, v_folded FROM tree t WHERE t.is_folded;
   IF v_winners IS NULL OR v_winners = ARRAY[r.id] THEN
     RETURN false;
@@ -166,7 +166,7 @@ DECLARE
   v_row tid;
 BEGIN
   SELECT x.ctid INTO v_row FROM @schema@.parked x
-  WHERE x.id = p_winner AND x.next_at <= clock_timestamp() AND x.rules + 0 = r.rules AND
+  WHERE x.id = p_winner AND x.next_at <= clock_timestamp() AND x.rules @UNINDEXED_NUMBER@ = r.rules AND
     x.group_name IS NOT DISTINCT FROM r.group_name AND x.token <> ALL (@schema@.tokens_in_batches(r.consumer))
   FOR UPDATE SKIP LOCKED;
   RETURN v_row;
@@ -179,7 +179,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS
 BEGIN
   RETURN (
     SELECT x.replaced_by IS NOT NULL AND
-      (SELECT true FROM @schema@.parked l WHERE l.ctid = x.ctid FOR KEY SHARE SKIP LOCKED) IS NULL
+      (@LOOKUP@ FROM @schema@.parked l WHERE l.ctid = x.ctid FOR KEY SHARE SKIP LOCKED) IS NULL
     FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_key LIMIT 1) IS TRUE;
 END $$;
 
@@ -190,6 +190,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @P
 DECLARE
   v_ids bigint[];
 BEGIN
+  -- Each step is materialized, so that insert_key runs exactly once for each key, with its newest content.
   WITH RECURSIVE tree AS (
     SELECT unnest(p_ids) AS id, 1 AS replaces UNION ALL
     SELECT p.id, p.replaces FROM tree t, LATERAL (
@@ -197,7 +198,7 @@ BEGIN
   folded AS MATERIALIZED (
     SELECT p.* FROM tree t, LATERAL (
       SELECT x.id, x.consumer, x.key, x.fingerprint FROM @schema@.parked x
-      WHERE x.id = t.id AND x.debounce_until IS NOT NULL AND (x.key = p_key) IS NOT TRUE OFFSET 0) p WHERE t.id <> ALL (p_ids)),
+      WHERE x.id = t.id AND x.debounce_until IS NOT NULL AND (x.key = p_key) IS NOT TRUE @FENCE@) p WHERE t.id <> ALL (p_ids)),
   newest AS MATERIALIZED (
     SELECT DISTINCT ON (f.key) f.consumer, f.key, @schema@.plain_fingerprint(f.fingerprint) AS fingerprint FROM folded f
     WHERE f.key IS NOT NULL ORDER BY f.key, f.id DESC),
@@ -223,7 +224,7 @@ DECLARE
   v record;
 BEGIN
   SELECT x.consumer, CASE WHEN NOT (x.is_unread OR x.stands_alone) THEN x.key END AS key, x.fingerprint, x.rules, x.replaces
-  INTO r FROM @schema@.parked x WHERE x.id = p_id AND x.state || '' = 'waiting' AND x.token = p_token AND
+  INTO r FROM @schema@.parked x WHERE x.id = p_id AND x.state @UNINDEXED@ = 'waiting' AND x.token = p_token AND
     pg_try_advisory_xact_lock(@schema@.key_lock(x.consumer, x.key)) IS NOT FALSE;
   IF NOT FOUND THEN
     RETURN;
@@ -232,7 +233,7 @@ BEGIN
     array_agg(x.id) FILTER (WHERE @schema@.plain_fingerprint(x.fingerprint) = @schema@.plain_fingerprint(r.fingerprint) AND
       (nullif(x.rules, 0) = r.rules OR NOT @schema@.has_old_key(x.consumer, x.key, x.parked_at))) AS copies
   INTO v FROM @schema@.parked x WHERE x.consumer = r.consumer AND x.key = r.key AND x.id <> p_id AND
-    x.state || '' <> 'discarded' AND NOT (x.is_unread OR x.stands_alone);
+    x.state @UNINDEXED@ <> 'discarded' AND NOT (x.is_unread OR x.stands_alone);
   IF r.replaces > 0 OR v.replaces THEN
     PERFORM FROM @schema@.parked x WHERE x.id = p_id AND x.token = p_token FOR UPDATE;
     RETURN QUERY SELECT NULL::bigint, f FROM @schema@.finish_folded(p_id || v.ids, r.key,
@@ -241,9 +242,10 @@ BEGIN
   RETURN QUERY SELECT d, NULL::bytea FROM @schema@.delete_parked(ARRAY[p_id], p_token) d;
   IF FOUND AND v.ids IS NOT NULL THEN
     RETURN QUERY SELECT d, NULL::bytea FROM @schema@.delete_parked(ARRAY(
-      SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v.copies) AND x.state || '' <> 'discarded' FOR UPDATE)) d;
+      SELECT x.id FROM @schema@.parked x WHERE x.id = ANY (v.copies) AND x.state @UNINDEXED@ <> 'discarded' FOR UPDATE)) d;
     -- Other variants are mismatches now.  They become due, because a delay would hide that and block their entity.
     PERFORM @schema@.postpone_parked(array_agg(x.id), clock_timestamp()) FROM @schema@.parked x
-    WHERE x.id = ANY (v.ids) AND x.next_at > clock_timestamp() AND x.rules + 0 = r.rules AND @schema@.is_by_inbox(x.rules);
+    WHERE x.id = ANY (v.ids) AND x.next_at > clock_timestamp() AND x.rules @UNINDEXED_NUMBER@ = r.rules AND
+      @schema@.is_by_inbox(x.rules);
   END IF;
 END $$;

@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: MIT
 -- These functions decide whether and how a message is parked: before its first attempt, or after one that has not committed.
 
--- The messages that count for parked.max, up to p_most.
+-- Counts the messages that count for parked.max, up to p_most.
 CREATE OR REPLACE FUNCTION @schema@.count_parked(p_consumer integer, p_most bigint) RETURNS bigint
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 BEGIN
@@ -12,8 +12,9 @@ BEGIN
     ORDER BY x.state LIMIT p_most) p);
 END $$;
 
--- Whether a message has other content than the one that was committed under its key.  If another rule has made that
--- fingerprint, p_former decides: the message's fingerprints by the earlier rules.  A later rule is not among them.
+-- Returns whether a message has other content than the one that was committed under its key.  If another rule has made
+-- that fingerprint, p_former decides: it has the message's fingerprints by the earlier rules.  If none of them is comparable, a
+-- later rule has made it, and the content differs if its work was committed after the rules p_rules came into use.
 CREATE OR REPLACE FUNCTION @schema@.is_mismatch(
   p_consumer integer, p_key bytea, p_fingerprint bytea, p_former bytea[], p_rules integer) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
@@ -52,7 +53,7 @@ BEGIN
       SELECT FROM @schema@.read_properties(m.properties) h WHERE h.name = 'inboxd-parked-id'))
   THEN
     PERFORM @schema@.revive(x.id, false) FROM @schema@.parked x
-    WHERE x.id = (SELECT @schema@.newer_content(r.id)) AND x.state || '' = 'failed' AND
+    WHERE x.id = (SELECT @schema@.newer_content(r.id)) AND x.state @UNINDEXED@ = 'failed' AND
       NOT (m.redelivered AND x.last_outcome = 'harmful');
     IF r.not_before IS NULL AND m.not_before IS NOT NULL THEN
       PERFORM @schema@.adopt_time(r, m.not_before);
@@ -71,22 +72,22 @@ CREATE OR REPLACE FUNCTION @schema@.must_stand_alone(m @schema@.parked) RETURNS 
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 BEGIN
   RETURN EXISTS (
-    SELECT FROM @schema@.parked x WHERE x.consumer = m.consumer AND x.key = m.key AND x.state || '' = 'waiting' AND
+    SELECT FROM @schema@.parked x WHERE x.consumer = m.consumer AND x.key = m.key AND x.state @UNINDEXED@ = 'waiting' AND
       (m.reason = 'group' OR m.state IS NULL AND NOT m.redelivered AND x.next_at IS NULL AND x.entity = m.entity AND
         x.id < @schema@.newest_of_key(m.consumer, m.key)) AND
       x.last_outcome = 'none' AND x.not_before IS NULL AND @schema@.plain_fingerprint(x.fingerprint) = m.fingerprint);
 END $$;
 
--- Returns the place that the parked variants of m have in the order of its entity, or NULL.  They share one place, so a correction
--- runs where its original has failed.  Without the inbox, other content may be the next message of the key, which must not pass
--- one that only waits.  p_plain is the fingerprint of m without a digest.
+-- Returns the place that the parked variants of m have in the order of its entity, or NULL.  They share one place, so a
+-- correction runs where its original has failed.  Without the inbox, other content may be the next message of the key, which
+-- must not pass one that only waits.  p_plain is the fingerprint of m without a digest.
 CREATE OR REPLACE FUNCTION @schema@.place_of_variants(m @schema@.parked, p_plain bytea, p_by_inbox boolean, p_preliminary bytea)
 RETURNS bigint LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 BEGIN
   RETURN (
     SELECT min(x.place) FROM unnest(ARRAY[m.key, p_preliminary]) k (key), LATERAL (
       SELECT p.entity, p.state, p.fingerprint, p.place FROM @schema@.parked p
-      WHERE p.consumer = m.consumer AND p.key = k.key OFFSET 0) x
+      WHERE p.consumer = m.consumer AND p.key = k.key @FENCE@) x
     WHERE x.entity = m.entity AND x.state <> 'discarded' AND
       (p_by_inbox OR x.state <> 'waiting' OR @schema@.plain_fingerprint(x.fingerprint) = p_plain));
 END $$;
@@ -164,7 +165,7 @@ BEGIN
 
   -- A retry must still own its row.
   IF m.id IS NOT NULL THEN
-    SELECT * INTO r FROM @schema@.parked x WHERE x.id = m.id AND x.state || '' = 'waiting' AND x.token = m.token FOR UPDATE;
+    SELECT * INTO r FROM @schema@.parked x WHERE x.id = m.id AND x.state @UNINDEXED@ = 'waiting' AND x.token = m.token FOR UPDATE;
     IF NOT FOUND AND (m.reason IS DISTINCT FROM 'broken' OR EXISTS (SELECT FROM @schema@.parked x WHERE x.id = m.id)) THEN
       outcome := 'dropped'; -- But a broken handler may have committed the transaction that deleted the row.
       RETURN;
@@ -266,9 +267,9 @@ DECLARE
 BEGIN
   v_are_new := ARRAY(
     SELECT t.is_locked AND t.key <> '' AND
-      (SELECT true FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
-      (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key LIMIT 1) IS NULL AND
-      (t.other = '' OR (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.other LIMIT 1) IS NULL)
+      (@LOOKUP@ FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
+      (@LOOKUP@ FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key LIMIT 1) IS NULL AND
+      (t.other = '' OR (@LOOKUP@ FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.other LIMIT 1) IS NULL)
     FROM unnest(p_keys, p_preliminaries, v_are_new) t (key, other, is_locked));
   IF p_in_order AND false = ANY (v_are_new) THEN
     v_are_new := v_are_new[:array_position(v_are_new, false)];
@@ -313,7 +314,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITM
 BEGIN
   PERFORM @schema@.postpone_parked(ARRAY(
     SELECT x.id FROM @schema@.parked x
-    WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = 'retry' AND x.next_at > now() AND
+    WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = 'retry' AND x.next_at > now() AND
       x.last_outcome = 'failed' AND x.token IS DISTINCT FROM x.run_token AND x.changed_at > now() - p_ms * interval '1 ms' AND
       (greatest(x.asked_until, x.not_before) > now()) IS NOT TRUE
     ORDER BY x.next_at FOR NO KEY UPDATE SKIP LOCKED), now());

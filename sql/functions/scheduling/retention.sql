@@ -27,7 +27,7 @@ BEGIN
     RETURN;
   END IF;
   SELECT now() - nullif(x.keep_s, 0) * interval '1 second' INTO v_before FROM @schema@.consumer x WHERE x.id = v_consumer;
-  -- With the consumer as a bigint expression, the planner has no index to prefer to the pages.
+  -- The casts to bigint keep the planner from the index of the consumer, so it reads only these pages.
   v_pages := @schema@.some_pages('@schema@.started');
   DELETE FROM @schema@.started x WHERE x.ctid = ANY (ARRAY(
     SELECT s.ctid FROM @schema@.started s
@@ -39,7 +39,7 @@ BEGIN
   DELETE FROM @schema@.in_progress x WHERE x.ctid = ANY (ARRAY(
     SELECT i.ctid FROM @schema@.in_progress i
     WHERE i.ctid >= v_pages.first AND i.ctid < v_pages.next AND i.consumer::bigint = p_consumer AND i.until < v_before AND
-      (SELECT true FROM @schema@.parked p WHERE p.consumer = i.consumer AND p.key = i.key LIMIT 1) IS NULL
+      (@LOOKUP@ FROM @schema@.parked p WHERE p.consumer = i.consumer AND p.key = i.key LIMIT 1) IS NULL
     FOR UPDATE OF i SKIP LOCKED));
   GET DIAGNOSTICS v_deleted = ROW_COUNT;
   v_has_more := v_has_more OR v_deleted >= 500;
@@ -107,7 +107,8 @@ BEGIN
     array_agg(coalesce(@schema@.keys_needed_until(t.id::integer), '-infinity') ORDER BY t.n) AS after INTO v_times
   FROM unnest(p_consumers) WITH ORDINALITY AS t (id, n), LATERAL (
     SELECT (SELECT nullif(c.keep_s, 0) * interval '1 second' FROM @schema@.consumer c WHERE c.id = t.id) AS keep) k;
-  -- The look into parked is no join, so that the rows stay in the order of their pages.
+  -- The lookup in parked is no join, so the rows stay in the order of their pages.  `found` is materialized, so that keys are
+  -- locked only for the rows within its LIMIT.
   WITH found AS MATERIALIZED (
     SELECT x.ctid AS place, x.consumer, x.key,
       (SELECT length(r.data) FROM @schema@.result r WHERE r.consumer = x.consumer AND r.key = x.key) AS size
@@ -115,7 +116,7 @@ BEGIN
     WHERE x.ctid >= v_from AND x.ctid < v_to AND x.at < v_times.before[array_position(p_consumers, x.consumer)] AND
       x.at > v_times.after[array_position(p_consumers, x.consumer)] AND
       (x.at <@ v_times.spared[array_position(p_consumers, x.consumer)]) IS NOT TRUE AND
-      (SELECT true FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key LIMIT 1) IS NULL
+      (@LOOKUP@ FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key LIMIT 1) IS NULL
     LIMIT p_most FOR UPDATE OF x SKIP LOCKED),
   locked AS (
     SELECT f.place, sum(f.size) OVER (ORDER BY f.place) - coalesce(f.size, 0) > 16777216 AS is_left
@@ -131,7 +132,8 @@ BEGIN
   -- A copy may have been parked before its key was locked.  This statement has a younger snapshot, and looks again.
   v_rows := ARRAY(
     SELECT x.ctid FROM @schema@.inbox x WHERE x.ctid = ANY (v_rows) AND
-      (SELECT true FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key LIMIT 1) IS NULL);
+      (@LOOKUP@ FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key LIMIT 1) IS NULL);
+  -- The delete is materialized, so that it runs once, and not for each consumer.
   RETURN QUERY WITH deleted (consumer) AS MATERIALIZED (SELECT * FROM @schema@.delete_keys(p_consumers, v_rows))
   SELECT (SELECT count(*) FROM deleted d WHERE d.consumer = t.id), next_page
   FROM unnest(p_consumers) WITH ORDINALITY AS t (id, n) ORDER BY t.n;

@@ -51,7 +51,8 @@ BEGIN
   rules := -1;
   LOOP
     SELECT x.rules, x.lane, x.next_at INTO v_first FROM @schema@.parked x
-    WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules > parked_lanes.rules ORDER BY x.rules, x.lane, x.next_at LIMIT 1;
+    WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules > parked_lanes.rules
+    ORDER BY x.rules, x.lane, x.next_at LIMIT 1;
     EXIT WHEN NOT FOUND;
     WHILE FOUND LOOP
       rules := v_first.rules;
@@ -59,7 +60,7 @@ BEGIN
       next_at := v_first.next_at;
       RETURN NEXT;
       SELECT x.rules, x.lane, x.next_at INTO v_first FROM @schema@.parked x
-      WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = parked_lanes.rules AND x.lane > parked_lanes.lane
+      WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = parked_lanes.rules AND x.lane > parked_lanes.lane
       ORDER BY x.lane, x.next_at LIMIT 1;
     END LOOP;
   END LOOP;
@@ -139,7 +140,7 @@ DECLARE
 BEGIN
   FOR v_lane IN SELECT l.lane FROM @schema@.parked_lanes(p_consumer) l WHERE l.rules = p_rules LOOP
     RETURN QUERY SELECT x.id, x.next_at, x.body_size FROM @schema@.parked x
-    WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = v_lane AND
+    WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = v_lane AND
       (p_rules <> 0 OR coalesce(x.entry, v_identity) <> ALL (@schema@.other_entries()))
     ORDER BY x.next_at LIMIT p_most;
   END LOOP;
@@ -223,10 +224,10 @@ DECLARE
   v_moved    record;
 BEGIN
   FOR v_moved IN
-    WITH shared AS MATERIALIZED (
+    WITH shared AS MATERIALIZED ( -- The index is read once, and the join below never reaches the table.
       SELECT p.id, p.key, coalesce(p.own_place, p.place) AS arrival, p.admission FROM @schema@.parked p
       WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place BETWEEN r.place AND r.place AND
-        p.rules + 0 = r.rules AND NOT p.is_unread ORDER BY p.place),
+        p.rules @UNINDEXED_NUMBER@ = r.rules AND NOT p.is_unread ORDER BY p.place),
     message AS (SELECT s.key, min(s.arrival) AS arrival, bool_or(s.admission <> 'passed') AS was_refused FROM shared s GROUP BY 1)
     SELECT s.id, g.arrival FROM message g JOIN shared s USING (key)
     WHERE EXISTS (
@@ -258,7 +259,7 @@ BEGIN
     (r.entity, r.route) IS DISTINCT FROM (p_entity, p_route) OR r.rules <> p_rules AND (
       SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) > 1 OR count(*) < 2 OR
         bool_and((u.definition -> 'routes' -> coalesce(r.route, '#') ? 'debounce') = (u.id = r.rules)) AND (
-          SELECT (SELECT true FROM @schema@.in_progress i WHERE i.consumer = w.consumer AND i.key = w.key)
+          SELECT (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = w.consumer AND i.key = w.key)
           FROM @schema@.parked w WHERE w.id = (SELECT @schema@.root_of(r.replaced_by))) IS NULL
       FROM @schema@.rules u WHERE u.id IN (r.rules, p_rules)));
 END $$;
@@ -397,7 +398,7 @@ BEGIN
       SELECT v.waiting + v.delayed + (
         SELECT coalesce(sum(y.unparked), 0)::bigint FROM @schema@.replay y WHERE y.consumer = c.id AND y.stopped_at IS NULL)
         AS waiting
-      FROM @schema@.parked_count_view v WHERE v.consumer = c.name OFFSET 0) n
+      FROM @schema@.parked_count_view v WHERE v.consumer = c.name @FENCE@) n
   WHERE c.name <> ALL (p_own) AND CASE WHEN n.waiting > 0 THEN (
     SELECT bool_or(@schema@.are_rules_in_use(r.id, c_patience_ms)) FROM @schema@.rules r
     WHERE r.consumer = c.id AND array_remove(r.daemons, p_daemon) <> '{}') IS NOT TRUE END

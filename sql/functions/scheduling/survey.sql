@@ -10,15 +10,15 @@ DECLARE
 BEGIN
   IF isfinite(c_floor) THEN
     IF NOT EXISTS (
-      (SELECT FROM @schema@.parked x WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules < p_rules
+      (SELECT FROM @schema@.parked x WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules < p_rules
        ORDER BY x.rules, x.lane LIMIT 1) UNION ALL
-      (SELECT FROM @schema@.parked x WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules > p_rules
+      (SELECT FROM @schema@.parked x WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules > p_rules
        ORDER BY x.rules, x.lane LIMIT 1))
     THEN
       RETURN QUERY SELECT p_rules, l.name, d.next_at FROM unnest('{urgent, retry, awaited, delayed, replay}'::text[]) l (name),
         LATERAL (
           SELECT x.next_at FROM @schema@.parked x
-          WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = l.name AND x.next_at >= c_floor
+          WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = l.name AND x.next_at >= c_floor
           ORDER BY x.next_at LIMIT 1) d;
       RETURN;
     END IF;
@@ -32,7 +32,7 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @
 BEGIN
   RETURN least(
     (SELECT t.at FROM @schema@.group_turn t
-     WHERE t.rules >= 0 AND t.rules = p_rules AND t.at >= @schema@.scan_floor() ORDER BY t.at LIMIT 1),
+     WHERE t.@IN_DUE_INDEX@ AND t.rules = p_rules AND t.at >= @schema@.scan_floor() ORDER BY t.at LIMIT 1),
     (SELECT min(b.until) FROM @schema@.batches_of(p_consumer) b));
 END $$;
 
@@ -60,7 +60,7 @@ BEGIN
   END IF;
   PERFORM CASE WHEN NOT c_only_reads THEN @schema@.feed_replay(r.id) END FROM @schema@.replay r
   WHERE r.consumer = p_consumer AND r.stopped_at IS NULL AND (r.unparked > 0 OR (
-    SELECT true FROM @schema@.parked p WHERE p.replay = r.id ORDER BY p.replay_of LIMIT 1));
+    @LOOKUP@ FROM @schema@.parked p WHERE p.replay = r.id ORDER BY p.replay_of LIMIT 1));
   IF FOUND AND c_only_reads THEN
     RETURN;
   END IF;
@@ -86,7 +86,7 @@ BEGIN
     FROM (SELECT) one LEFT JOIN @schema@.rules r ON r.id = p_rules;
   ELSIF isfinite(@schema@.scan_floor()) THEN -- wake_next gives a message of a group its old time.
     SELECT min(t.at) INTO next_at FROM @schema@.group_turn t
-    WHERE t.rules >= 0 AND t.rules = p_rules AND t.at >= @schema@.scan_floor() AND t.since < @schema@.scan_floor();
+    WHERE t.@IN_DUE_INDEX@ AND t.rules = p_rules AND t.at >= @schema@.scan_floor() AND t.since < @schema@.scan_floor();
   END IF;
 END $$;
 

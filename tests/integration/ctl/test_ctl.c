@@ -108,7 +108,8 @@ START_TEST(several_migrations_at_once_wait_for_each_other)
 		applied += strstr(said, "(0 applied now)") == NULL;
 	}
 	ck_assert_int_eq(applied, 1);
-	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM \"%s\".migration WHERE version > 0", other_schema(&w)),
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM \"%s\".migration WHERE version > 0",
+				 other_schema(&w)),
 		migrations_newest());
 	drop_other(&w);
 	world_end(&w);
@@ -169,7 +170,8 @@ START_TEST(refuses_a_schema_that_does_not_serve_it_or_was_made_otherwise)
 	world_begin(&w, "newer");
 	sql(&w,
 		"INSERT INTO migration (version, name, sha256, program) VALUES (%u, 'x', '', "
-		"'9.8.7')", migrations_newest() + 1);
+		"'9.8.7')",
+		migrations_newest() + 1);
 	EXPECT(0, "changes nothing", ctl(&w, ARGS("migrate")));
 	EXPECT(0, "Nothing to do", ctl(&w, ARGS("migrate", "--print")));
 	EXPECT(EX_CONFIG, "use inboxctl 9.8.7", ctl(&w, ARGS("migrate", "--grant-read", "nobody")));
@@ -191,7 +193,8 @@ START_TEST(functions_are_created_anew_but_never_over_those_of_a_newer_program)
 	const char *const try[] = {"try", "main", "/dev/null", "--body", "--id", "x", NULL};
 	world_begin(&w, "functions");
 	sql(&w,
-		"CREATE OR REPLACE FUNCTION key_lock(p_consumer integer, p_key bytea) RETURNS bigint "
+		"CREATE OR REPLACE FUNCTION key_lock(p_consumer integer, p_key bytea) RETURNS "
+		"bigint "
 		"LANGUAGE sql AS 'SELECT 1::bigint'");
 	EXPECT(0, "created functions and views", ctl(&w, ARGS("migrate")));
 	ck_assert_int_ne(sql_int(&w, "SELECT key_lock(1, 'x')"), 1);
@@ -243,8 +246,10 @@ START_TEST(a_migration_that_fails_leaves_nothing_and_says_where)
 	sql(&w, "CREATE DOMAIN \"%s\".parked_view AS text", schema);
 	EXPECT(EX_CONFIG, "views: type \"parked_view\" already exists",
 		ctl(&w, ARGS("migrate", "--schema", schema)));
-	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM pg_class WHERE relnamespace = '\"%s\"'::regnamespace",
-				 schema),
+	ck_assert_int_eq(
+		sql_int(&w,
+			"SELECT count(*) FROM pg_class WHERE relnamespace = '\"%s\"'::regnamespace",
+			schema),
 		0);
 	sql(&w, "DROP DOMAIN \"%s\".parked_view", schema);
 	EXPECT(0, "applied 0001_tables", ctl(&w, ARGS("migrate", "--schema", schema)));
@@ -261,15 +266,18 @@ START_TEST(a_schema_that_does_not_fit_is_refused_with_the_remedy)
 	EXPECT(0, "done", ctl(&w, try));
 	sql(&w,
 		"CREATE OR REPLACE FUNCTION schema_serves(p_version integer) RETURNS boolean "
-		"LANGUAGE sql AS 'SELECT p_version > %u'", migrations_newest());
+		"LANGUAGE sql AS 'SELECT p_version > %u'",
+		migrations_newest());
 	sql(&w,
 		"INSERT INTO migration (version, name, sha256, program) VALUES (%u, 'x', '', "
-		"'9.8.7')", migrations_newest() + 1);
+		"'9.8.7')",
+		migrations_newest() + 1);
 	EXPECT(EX_CONFIG, "install inboxd 9.8.7 or a later one", ctl(&w, try));
 	sql(&w, "DELETE FROM migration WHERE version > 1");
 	char needs[80];
 	(void)snprintf(needs, sizeof needs,
-		"is at version 1, this program needs %u: run inboxctl migrate", migrations_newest());
+		"is at version 1, this program needs %u: run inboxctl migrate",
+		migrations_newest());
 	EXPECT(EX_CONFIG, needs, ctl(&w, try));
 	sql(&w, "DELETE FROM migration");
 	EXPECT(EX_CONFIG, "wait until the restore has ended", ctl(&w, try));
@@ -372,7 +380,10 @@ START_TEST(grants_are_enough_for_the_daemon_and_no_more_than_that)
 	EXPECT(EX_NOPERM, "permission denied",
 		inboxctl(&w, "run", ARGS("consumers", "accept", "main")));
 	EXPECT(0, "accepted", inboxctl(&w, "operator", ARGS("consumers", "accept", "main")));
+	/* Parked messages name their entry if other consumers share its identity. */
+	sql(&w, "UPDATE parked SET entry = 'main'");
 	EXPECT(0, "renamed", inboxctl(&w, "operator", ARGS("consumers", "rename", "main", "old")));
+	ck_assert_int_eq(sql_int(&w, "SELECT count(entry) FROM parked"), 0);
 	sql(&w, "DELETE FROM parked");
 	EXPECT(0, "removed", inboxctl(&w, "operator", ARGS("consumers", "remove", "old", "--yes")));
 	EXPECT(EX_CONFIG, "does not exist",
@@ -579,21 +590,30 @@ START_TEST(a_file_of_messages_is_a_test)
 	buf_addf(&text,
 		"[{\"message\": {\"properties\": {\"message_id\": \"o-1\"}, \"body\": \"one\"},\n"
 		"  \"queries\": {\"SELECT count(*), true FROM %s.effect\": \"1|t\"}},\n"
-		" {\"message\": {\"properties\": {\"message_id\": \"o-1\"}, \"body\": \"one\"}, \"expect\": \"duplicate\"},\n"
-		" {\"message\": {\"properties\": {\"message_id\": \"o-1\"}, \"body\": \"two\"}, \"expect\": \"mismatch\"},\n"
-		" {\"message\": {\"properties\": {\"message_id\": \"o-2\"}, \"headers\": {\"act\": \"reject\"}}, \"expect\": \"reject\"},\n"
-		" {\"message\": {\"properties\": {\"message_id\": \"o-2\"}, \"headers\": {\"act\": \"sql\"}}, \"expect\": \"parked\"},\n"
-		" {\"message\": {\"properties\": {\"message_id\": \"o-3\"}}, \"queries\": {\"SELECT count(*) FROM %s.effect\": 2}}]",
+		" {\"message\": {\"properties\": {\"message_id\": \"o-1\"}, \"body\": \"one\"}, "
+		"\"expect\": \"duplicate\"},\n"
+		" {\"message\": {\"properties\": {\"message_id\": \"o-1\"}, \"body\": \"two\"}, "
+		"\"expect\": \"mismatch\"},\n"
+		" {\"message\": {\"properties\": {\"message_id\": \"o-2\"}, \"headers\": {\"act\": "
+		"\"reject\"}}, \"expect\": \"reject\"},\n"
+		" {\"message\": {\"properties\": {\"message_id\": \"o-2\"}, \"headers\": {\"act\": "
+		"\"sql\"}}, \"expect\": \"parked\"},\n"
+		" {\"message\": {\"properties\": {\"message_id\": \"o-3\"}}, \"queries\": "
+		"{\"SELECT count(*) FROM %s.effect\": 2}}]",
 		w.name, w.name);
 	const char *file = message_file(&w, buf_str(&text));
 	AUTO(free) char *count = xasprintf("SELECT count(*) FROM %s.effect", w.name);
 	EXPECT(0, "rolled back", ctl(&w, ARGS("try", "main", file)));
-	EXPECT(0, "result       (2) 2", ctl(&w, ARGS("try", "main", file, "--query", count, "--value", "2")));
-	EXPECT(1, "effect: found 2, expected 3", ctl(&w, ARGS("try", "main", file, "--query", count, "--value", "3")));
-	EXPECT(1, "the transaction belongs to inboxd", ctl(&w, ARGS("try", "main", file, "--query", "COMMIT")));
+	EXPECT(0, "result       (2) 2",
+		ctl(&w, ARGS("try", "main", file, "--query", count, "--value", "2")));
+	EXPECT(1, "effect: found 2, expected 3",
+		ctl(&w, ARGS("try", "main", file, "--query", count, "--value", "3")));
+	EXPECT(1, "the transaction belongs to inboxd",
+		ctl(&w, ARGS("try", "main", file, "--query", "COMMIT")));
 	assert_untouched(&w, 0, 0);
 	ck_assert_int_eq(parked(&w, NULL), 0);
-	file = message_file(&w, "{\"properties\": {\"message_id\": \"o-1\"}, \"headers\": {\"act\": \"reject\"}}");
+	file = message_file(&w,
+		"{\"properties\": {\"message_id\": \"o-1\"}, \"headers\": {\"act\": \"reject\"}}");
 	EXPECT(1, "outcome: found reject, expected done", ctl(&w, ARGS("try", "main", file)));
 	EXPECT(0, "outcome      reject", ctl(&w, ARGS("try", "main", file, "--expect", "reject")));
 	world_end(&w);
@@ -623,7 +643,8 @@ START_TEST(a_handler_that_crashes_exits_or_hangs_is_told_of)
 	struct world w;
 	world_begin(&w, "lost");
 	config_main(&w, "%s", "");
-	const char *m = message_file(&w, "{\"properties\": {\"message_id\": \"t-1\"}, \"body\": \"x\"}");
+	const char *m =
+		message_file(&w, "{\"properties\": {\"message_id\": \"t-1\"}, \"body\": \"x\"}");
 	EXPECT(1, "outcome      crashed", ctl(&w, ARGS("try", "main", m, "--header", "act=crash")));
 	EXPECT(1, "with exit code", ctl(&w, ARGS("try", "main", m, "--header", "act=exit")));
 	config_main(&w, "%s", "    handler_timeout: 300ms\n");
@@ -639,20 +660,29 @@ START_TEST(what_a_handler_does_to_the_raw_connection_ends_in_the_trial_too)
 {
 	struct world w;
 	world_begin(&w, "raw");
-	sql(&w, "CREATE TABLE %s.late (n int UNIQUE DEFERRABLE INITIALLY DEFERRED); GRANT ALL ON %s.late TO PUBLIC", w.name, w.name);
+	sql(&w,
+		"CREATE TABLE %s.late (n int UNIQUE DEFERRABLE INITIALLY DEFERRED); GRANT ALL ON "
+		"%s.late TO PUBLIC",
+		w.name, w.name);
 	config_write(&w, "inboxd", "",
 		"  main: {queue: %s, handler: misbehave_conn}\n"
-		"  late:\n    queue: %s\n    handler: sql\n    options: {statement: 'INSERT INTO %s.late VALUES ($1)'}\n"
-		"  there:\n    queue: %s\n    handler: sql\n    options: {statement: 'INSERT INTO %s.late VALUES ($1)'}\n"
+		"  late:\n    queue: %s\n    handler: sql\n    options: {statement: 'INSERT INTO "
+		"%s.late VALUES ($1)'}\n"
+		"  there:\n    queue: %s\n    handler: sql\n    options: {statement: 'INSERT INTO "
+		"%s.late VALUES ($1)'}\n"
 		"    retry: {sqlstates: {23505: done}}\n",
 		w.queue, w.queue, w.name, w.queue, w.name);
 	const char *file = message_file(&w,
-		"[{\"message\": {\"properties\": {\"message_id\": \"a\"}, \"headers\": {\"do\": \"commit\"}}, \"expect\": \"reject\"},\n"
-		" {\"message\": {\"properties\": {\"message_id\": \"b\"}, \"headers\": {\"do\": \"commit\"}}, \"expect\": \"reject\"}]");
-	EXPECT(0, "reason       broken: the handler ended the transaction", ctl(&w, ARGS("try", "main", file)));
+		"[{\"message\": {\"properties\": {\"message_id\": \"a\"}, \"headers\": {\"do\": "
+		"\"commit\"}}, \"expect\": \"reject\"},\n"
+		" {\"message\": {\"properties\": {\"message_id\": \"b\"}, \"headers\": {\"do\": "
+		"\"commit\"}}, \"expect\": \"reject\"}]");
+	EXPECT(0, "reason       broken: the handler ended the transaction",
+		ctl(&w, ARGS("try", "main", file)));
 	file = message_file(&w,
 		"[{\"properties\": {\"message_id\": \"a\"}, \"body\": \"1\"},\n"
-		" {\"message\": {\"properties\": {\"message_id\": \"b\"}, \"body\": \"1\"}, \"expect\": \"reject\"},\n"
+		" {\"message\": {\"properties\": {\"message_id\": \"b\"}, \"body\": \"1\"}, "
+		"\"expect\": \"reject\"},\n"
 		" {\"properties\": {\"message_id\": \"c\"}, \"body\": \"2\"}]");
 	EXPECT(0, "sqlstate     23505", ctl(&w, ARGS("try", "late", file)));
 	EXPECT(1, "outcome: found done, expected reject", ctl(&w, ARGS("try", "there", file)));
@@ -781,7 +811,8 @@ static int check(struct world *w)
 	return code;
 }
 
-static void config_reader(struct world *w, const char *queue, const char *password, const char *more)
+static void config_reader(
+	struct world *w, const char *queue, const char *password, const char *more)
 {
 	char brokers[300];
 	(void)snprintf(brokers, sizeof brokers,
@@ -813,13 +844,16 @@ START_TEST(a_check_with_servers_finds_what_would_keep_a_consumer_from_its_queue)
 	user_permit(w.name, "", "other");
 	config_reader(&w, w.queue, "Secret-1", "");
 	EXPECT(EX_CONFIG, "needs the permission `read`", check(&w));
-	/* With all rights: what is not there is not made, and what is there is as declared or not. */
-	config_write(&w, "inboxd", "", "  main: {queue: %s, handler: effect, topology: {}, options: {table: %s.effect}}\n",
+	/* With all rights: what is not there is not made, and what is there is as declared or not.
+	 */
+	config_write(&w, "inboxd", "",
+		"  main: {queue: %s, handler: effect, topology: {}, options: {table: %s.effect}}\n",
 		absent, w.name);
 	EXPECT(0, "ok, 1 consumer", check(&w));
 	ck_assert_int_eq(queue_state(absent).ready, -1);
 	config_write(&w, "inboxd", "",
-		"  main: {queue: %s, handler: effect, topology: {type: quorum}, options: {table: %s.effect}}\n",
+		"  main: {queue: %s, handler: effect, topology: {type: quorum}, options: {table: "
+		"%s.effect}}\n",
 		w.queue, w.name);
 	EXPECT(EX_CONFIG, "inboxd changes no existing queue", check(&w));
 	config_write(&w, "inboxd", "",
@@ -854,11 +888,13 @@ START_TEST(a_check_tells_a_database_that_refuses_from_one_that_is_away)
 	world_begin(&w, "refusing");
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		(void)snprintf(databases, sizeof databases,
-			"databases: {own: {conninfo: \"host=127.0.0.1 port=%s password=%s %s\", schema: %s}}\n",
+			"databases: {own: {conninfo: \"host=127.0.0.1 port=%s password=%s %s\", "
+			"schema: %s}}\n",
 			environment("INBOXD_TEST_PGPORT"), environment("INBOXD_TEST_PGPASSWORD"),
 			bad[i].conninfo, w.name);
 		config_write(&w, "inboxd", databases,
-			"  main: {queue: %s, handler: effect, database: own, options: {table: %s.effect}}\n",
+			"  main: {queue: %s, handler: effect, database: own, options: {table: "
+			"%s.effect}}\n",
 			w.queue, w.name);
 		EXPECT(bad[i].code, bad[i].said, check(&w));
 		ck_assert_ptr_null(strstr(said, "LOCATION"));
@@ -935,7 +971,9 @@ START_TEST(status_says_why_a_consumer_does_not_consume)
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	config_main(&w, "%s", ""); /* another queue */
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(ctl(&w, ARGS("status")) == 1 && strstr(said, "inboxctl consumers accept main") != NULL, 20);
+	WAIT_FOR(ctl(&w, ARGS("status")) == 1 &&
+			strstr(said, "inboxctl consumers accept main") != NULL,
+		20);
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	world_end(&w);
 }
@@ -952,7 +990,8 @@ START_TEST(answers_questions_about_itself)
 	EXPECT(0, "inboxctl 0.", ctl(&w, ARGS("--version")));
 	EXPECT(EX_USAGE, "did you mean \"migrate\"", ctl(&w, ARGS("migrat")));
 	EXPECT(EX_USAGE, "did you mean \"parked retry\"", ctl(&w, ARGS("retry", "17")));
-	EXPECT(EX_USAGE, "no command \"rety\"; did you mean \"retry\"", ctl(&w, ARGS("parked", "rety", "1")));
+	EXPECT(EX_USAGE, "no command \"rety\"; did you mean \"retry\"",
+		ctl(&w, ARGS("parked", "rety", "1")));
 	EXPECT(1, "no consumer \"ordres\"",
 		ctl(&w, ARGS("parked", "retry", "--consumer", "ordres", "--yes")));
 	EXPECT(EX_USAGE, "a command is missing", ctl(&w, (const char *const[]){NULL}));

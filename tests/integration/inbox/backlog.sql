@@ -4,10 +4,10 @@
 --
 -- A statement that grows has mostly got one of these plans:
 --   a scan of a table whose rows are all alike    @BY_INDEX@ on the function; see src/db/plans.h
---   a partial index that seems to be empty        `state || '' = 'waiting'`, if another index is meant
+--   a partial index that seems to be empty        `state @UNINDEXED@ = 'waiting'`, if another index is meant
 --   the same, for an array that is empty          `id = ANY ((SELECT v_ids)::bigint[])`, which hides that from the planner
 --   another index, and a sort                     @IN_INDEX_ORDER@, and an order that only one index has
---   a join that reads one of its tables whole     a scalar subquery
+--   a join that reads one of its tables whole     @LOOKUP@ or @FENCE@
 
 -- `name` is the function or view that the statement runs.  `grows` says why its work may grow with the backlog, and is
 -- NULL if it must not.  The work may grow up to `bound` rows.
@@ -410,7 +410,6 @@ INSERT INTO cases (name, statement) VALUES
   ('backdate_parked', $$SELECT backdate_parked(p, now(), 1) FROM parked p WHERE id = 1000002$$),
   ('batch_size', $$SELECT batch_size(1, 1, lock_due(1, 1, '{retry}', 20), 20, 5, 100, 100, 1)$$),
   ('choose_lane', $$SELECT choose_lane(p, p, 0) FROM parked p WHERE id = 1000002$$),
-  ('clear_entry', $$SELECT clear_entry(p) FROM parked p WHERE id = 1000002$$),
   ('defer_parked', $$SELECT defer_parked(p, now()) FROM parked p WHERE id = 1000002$$),
   ('fail_parked', $$SELECT fail_parked(p, 'too_large', '') FROM parked p WHERE id = 1000002$$),
   ('finish_duplicate', $$SELECT finish_duplicate(p) FROM parked p WHERE id = 1000002$$),
@@ -446,6 +445,7 @@ INSERT INTO cases (name, statement, bound) VALUES
 INSERT INTO cases (name, statement, grows) VALUES
   ('parked_count_view', $$SELECT * FROM parked_count_view$$, 'it counts all parked messages'),
   ('unsearchable_with', $$SELECT unsearchable_with('{"values": {"order": "7"}}')$$, 'it reads the failed and discarded messages'),
+  ('clear_entry', $$SELECT clear_entry(1, 'c')$$, 'it reads the messages of a consumer that is renamed'),
   ('wake_failed', $$SELECT wake_failed(1, 0, 60000)$$, 'it looks at each retry of the consumer that is not due'),
   ('unserved_consumers', $$SELECT unserved_consumers('d', '{}')$$, 'it counts the messages of other consumers'),
   ('erase_unrelated', $$SELECT erase_unrelated('{"values": {"order": "7"}}', '')$$, 'it looks for the value in the whole outbox'),
