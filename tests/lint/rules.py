@@ -25,6 +25,15 @@ USES = [
      ("src/inbox/claim.c", "src/inbox/notes.c", "src/inbox/part.h", "src/worker/batch/batch.",
       "src/worker/batch/assign_outcomes.c")),
 ]
+# Each rule has what a function in SQL may not contain, and whether it holds for older files, too.
+INTO, NAME = r"\b(?:INTO(?:\s+STRICT)?|FOR)\s+", r"[a-z_]\w*"
+SQL_USES = [
+    ("assigns fields by position: write one assignment for each",
+     rf"{INTO}(?:{NAME}\.\w+\s*,|(?:{NAME}\s*,\s*)+{NAME}\.)", True),
+    ("assigns more than two variables by position: select into a record", rf"{INTO}(?:{NAME}\s*,\s*){{2}}", False),
+    ("has a trick for the planner without its name: see src/db/plans.h",
+     r"\bOFFSET 0\b|\|\| ''(?!')|\w \+ 0\b(?![.]| \*)|\bSELECT true FROM|\brules >= 0|\bSET enable_", False),
+]
 SOURCES = (".c", ".h", ".py", ".js", ".php", ".sql")
 # Before its first comment, a file of PHP has some declarations.
 JOB = re.compile(r'SPDX-License-Identifier.*\n(?:\s*(?:declare\(|namespace |use ).*\n)*\s*(?:/\*|//|--|"""|# )')
@@ -39,6 +48,10 @@ def findings(files, older_files):
         for what, pattern, folder, exceptions in USES:
             if path.startswith(folder) and not path.startswith(exceptions) and re.search(pattern, code):
                 yield f"{path} {what}"
+        code = re.sub(r"(?m)(^|\s)-- .*", "", text) if path.startswith("sql/functions/") else ""
+        for what, pattern, is_for_older in SQL_USES:
+            if (is_for_older or path not in older_files) and re.search(pattern, code):
+                yield f"{path} {what}"
         if not JOB.search(text) and not (path in older_files and re.search(r'SPDX.*\n#include "', text)):
             yield f"{path} does not begin with a comment on its job"
 
@@ -47,7 +60,7 @@ def main():
     os.chdir(Path(__file__).resolve().parents[2])
     new_files, older_files, _ = older.split()
     found = list(findings(new_files + older_files, set(older_files)))
-    print(*found, f"lint-rules: {len(found)} found; see Folders in docs/internals.md", sep="\n")
+    print(*found, f"lint-rules: {len(found)} found; see Folders and The SQL in docs/internals.md", sep="\n")
     return 1 if found else 0
 
 

@@ -4,7 +4,8 @@
 
     tests/lint/sql_calls.py FOLDER
 
-A file uses another one if it calls one of its functions or reads one of its views.
+A file uses another one if it calls one of its functions or reads one of its views.  The script also finds
+functions that a role needs and is not granted.
 """
 import re
 import sys
@@ -22,6 +23,7 @@ OWNERS = {"inbox": ("functions/base/keys.sql", "src/inbox/dedup.c"), "parked": (
 # which may change nearly any column, and the function for release 0.3.0.
 STORES_ROW = re.compile(r"@schema@\.(?:settle|amend)_parked\(")
 COMPOSERS = ("functions/parked/owner.sql", "functions/parked/transitions.sql", "readmit", "debounce")
+FUNCTION = re.compile(r"(?s)CREATE OR REPLACE FUNCTION @schema@\.(\w+)(.*?)(?=\n(?:CREATE|REVOKE|GRANT) |\Z)")
 WRITE = r"\b(?:INSERT\s+INTO|UPDATE|DELETE\s+FROM|MERGE\s+INTO|TRUNCATE)\s+(?:ONLY\s+)?@(?:schema@)?\.%s\b"
 
 
@@ -62,9 +64,20 @@ def findings(files: dict[str, str], programs: dict[str, str]) -> Iterator[str]:
             if not file.endswith(owners) and re.search(WRITE % table, text, re.IGNORECASE):
                 yield f"writer: {file} writes {table}: call a function of {owners[0]}"
     for file, text in files.items():
-        for name, body in re.findall(r"(?s)FUNCTION @schema@\.(\w+)(.*?)(?=CREATE OR REPLACE|\Z)", text):
+        for name, body in FUNCTION.findall(text):
             if file not in COMPOSERS and name not in COMPOSERS and STORES_ROW.search(body):
                 yield f"composer: {name} in {file} composes a row of parked: call a function of {COMPOSERS[1]}"
+
+
+def lacking_grants(files: dict[str, str], role: str, grants: str) -> Iterator[str]:
+    """A function that runs with its caller's rights may only call functions that the role may execute, too."""
+    functions = [function for text in files.values() for function in FUNCTION.findall(text)]
+    granted = set(re.findall(r"@schema@\.(\w+)", "".join(re.findall(r"(?s)GRANT EXECUTE.*?;", grants))))
+    others = {name for name, _ in functions} - granted
+    for name, body in functions:
+        if name in granted and "SECURITY DEFINER" not in body:
+            for called in sorted(others.intersection(re.findall(r"@schema@\.(\w+)\(", body))):
+                yield f"grant: {role} lacks {called}, which {name} calls"
 
 
 def main(folder: Path) -> int:
@@ -73,6 +86,8 @@ def main(folder: Path) -> int:
     programs = {str(path): re.sub(r'"\s*"', "", path.read_text(encoding="utf-8"))
                 for path in sorted(folder.parent.glob("src/**/*.[ch]"))}
     found = list(findings(files, programs))
+    for role in "grants/operator.sql", "grants/read.sql", "grants/client.sql":
+        found += lacking_grants(files, role, (folder / role).read_text(encoding="utf-8"))
     if found:
         print(*found, f"lint-calls: {len(found)} found in {folder}", sep="\n", file=sys.stderr)
         return 1

@@ -3,7 +3,7 @@
 """`make check-lint`: tests/lint/sql_calls.py on small trees."""
 import unittest
 
-from sql_calls import findings
+from sql_calls import findings, lacking_grants
 
 
 def function(name, body=""):
@@ -48,6 +48,15 @@ class SqlCalls(unittest.TestCase):
                 self.assertEqual(kinds({"parked/transitions.sql": function("a", call)}), [])
                 self.assertEqual(kinds({"scheduling/a.sql": function("readmit", call) + function("a")}), [])
                 self.assertEqual(kinds({"scheduling/a.sql": function("readmit") + function("a", call)}), ["composer"])
+
+    def test_a_role_needs_the_functions_that_run_with_its_rights(self):
+        for rights, granted, found in (("", "@schema@.a", ["grant: role lacks b, which a calls"]),
+                                       ("", "@schema@.a, @schema@.b", []),
+                                       ("", "@schema@.b", []),
+                                       ("SECURITY DEFINER", "@schema@.a", [])):
+            with self.subTest(rights=rights, granted=granted):
+                files = {"a.sql": function("a", f"{rights} @schema@.b()") + function("b")}
+                self.assertEqual(list(lacking_grants(files, "role", f"GRANT EXECUTE ON FUNCTION {granted};")), found)
 
 
 if __name__ == "__main__":

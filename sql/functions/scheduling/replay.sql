@@ -16,7 +16,7 @@ RETURNS TABLE (replay_of bigint, token bigint, rules integer, is_untouched boole
 LANGUAGE sql STABLE BEGIN ATOMIC
   SELECT p.replay_of, p.token, p.rules, p.next_at = p.parked_at, p.body_size FROM (
     SELECT x.* FROM unnest((SELECT r.left_behind FROM @schema@.replay r WHERE r.id = p_replay)) b (history), LATERAL (
-      SELECT * FROM @schema@.parked x WHERE x.replay = p_replay AND x.replay_of = b.history OFFSET 0) x
+      SELECT * FROM @schema@.parked x WHERE x.replay = p_replay AND x.replay_of = b.history @FENCE@) x
     UNION ALL (
     SELECT * FROM @schema@.parked x
     WHERE x.replay = p_replay AND x.replay_of >= (SELECT r.scan_from FROM @schema@.replay r WHERE r.id = p_replay)
@@ -34,7 +34,7 @@ DECLARE
 BEGIN
   r.left_behind := ARRAY(
     SELECT b FROM unnest(r.left_behind) b
-    WHERE (SELECT true FROM @schema@.parked p WHERE p.replay = r.id AND p.replay_of = b LIMIT 1)) || ARRAY(
+    WHERE (@LOOKUP@ FROM @schema@.parked p WHERE p.replay = r.id AND p.replay_of = b LIMIT 1)) || ARRAY(
     SELECT p.replay_of FROM @schema@.parked p
     WHERE p.replay = r.id AND p.replay_of >= r.scan_from AND p.replay_of < c_first ORDER BY 1);
   r.scan_from := c_first;
@@ -43,13 +43,13 @@ END $$;
 -- For lock_due: returns the last replay_of in the queue of the consumer's replay that may be taken now.  So the messages run
 -- in their order, in one worker at a time, also if they are stored under different rules.
 CREATE OR REPLACE FUNCTION @schema@.replay_limit(p_consumer integer, p_most integer, OUT replay integer, OUT last bigint)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ SET enable_sort = off AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ @NO_SORT@ AS $$
 DECLARE
   q       record;
   v_rules integer;
 BEGIN
   SELECT r.id INTO replay FROM @schema@.replay r
-  WHERE r.consumer = p_consumer AND r.stopped_at IS NULL AND (SELECT true FROM @schema@.replay_queue(r.id) LIMIT 1);
+  WHERE r.consumer = p_consumer AND r.stopped_at IS NULL AND (@LOOKUP@ FROM @schema@.replay_queue(r.id) LIMIT 1);
   IF FOUND AND pg_try_advisory_xact_lock('@schema@.replay'::regclass::integer, replay) THEN
     FOR q IN SELECT * FROM @schema@.replay_queue(replay_limit.replay) LIMIT p_most LOOP
       EXIT WHEN CASE WHEN last IS NULL THEN q.token = ANY (@schema@.tokens_in_batches(p_consumer)) ELSE q.rules <> v_rules END;
@@ -75,10 +75,10 @@ BEGIN
     RETURN false;
   END IF;
   PERFORM pg_advisory_xact_lock('@schema@.replay'::regclass::integer, p_replay); -- No worker is taking any now.
-  WITH taken AS MATERIALIZED (
+  WITH taken AS MATERIALIZED ( -- The rows are chosen once, so the same ones are listed and deleted.
     SELECT p.id, p.replay_of FROM @schema@.parked p
-    WHERE p.replay = p_replay AND p.state || '' = 'waiting' AND p.attempts = 0 AND p.last_outcome = 'none' AND
-      (SELECT true FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL FOR UPDATE SKIP LOCKED),
+    WHERE p.replay = p_replay AND p.state @UNINDEXED@ = 'waiting' AND p.attempts = 0 AND p.last_outcome = 'none' AND
+      (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL FOR UPDATE SKIP LOCKED),
   listed AS (INSERT INTO @schema@.replay_item SELECT p_replay, t.replay_of FROM taken t)
   SELECT coalesce(array_agg(t.id), '{}') INTO v_rows FROM taken t;
   PERFORM @schema@.delete_parked(v_rows);
@@ -103,6 +103,8 @@ DECLARE
   r          @schema@.replay;
   m          @schema@.parked;
   v_rows     @schema@.parked[] := '{}';
+  v_progress record;
+  v_run      record;
   v_room     integer;
   v_bytes    bigint;
   v_ids      bigint[];
@@ -110,10 +112,10 @@ DECLARE
 BEGIN
   SELECT * INTO r FROM @schema@.replay x WHERE x.id = p_replay AND x.stopped_at IS NULL AND
     (clock_timestamp() - x.fed_at BETWEEN '0' AND '200 ms') IS NOT TRUE FOR NO KEY UPDATE SKIP LOCKED;
-  SELECT v.failed, v.remaining INTO v_room, v_bytes FROM @schema@.replay_view v WHERE v.id = r.id;
-  IF NOT FOUND OR v_bytes = 0 THEN
+  SELECT v.failed, v.remaining INTO v_progress FROM @schema@.replay_view v WHERE v.id = r.id;
+  IF NOT FOUND OR v_progress.remaining = 0 THEN
     RETURN;
-  ELSIF v_room >= r.known_failures + c_failures THEN
+  ELSIF v_progress.failed >= r.known_failures + c_failures THEN
     PERFORM @schema@.stop_replay(p_replay);
     RETURN;
   END IF;
@@ -132,31 +134,46 @@ BEGIN
         ORDER BY 1 LIMIT greatest(v_room, 0)) i) n
     WHERE coalesce(n.before, 0) < v_bytes);
   DELETE FROM @schema@.replay_item i WHERE i.replay = p_replay AND i.history = ANY (v_ids);
-  SELECT r.consumer, 'replay', 'replay', '', p_replay INTO m.consumer, m.reason, m.lane, m.fingerprint, m.replay;
+  m.consumer := r.consumer;
+  m.replay := p_replay;
+  m.reason := 'replay';
+  m.lane := 'replay';
+  m.fingerprint := '';
   SELECT p.entity INTO v_shared FROM @schema@.parked p
   WHERE p.consumer = r.consumer AND p.entity = c_unknown AND @IS_IN_ORDER@ ORDER BY p.place LIMIT 1;
-  FOR m.queue, m.exchange, m.routing_key, m.properties, m.body, m.entity, m.entry, m.route, m.rules, m.group_name, m.terms,
-    m.replay_of, m.original_key IN
-    WITH rules AS MATERIALIZED (
+  FOR v_run IN
+    WITH rules AS MATERIALIZED ( -- The newest rules are found once for each set of rules, and not for each message.
       SELECT u.id, c.queue, nullif(u.entry, c.name) AS entry, u.definition ? 'group' AS has_groups,
         u.definition ? 'version' AS has_versions, (
         SELECT CASE WHEN n.definition - '{routes, max_bytes}'::text[] = u.definition - '{routes, max_bytes}'::text[] AND
           n.definition -> 'routes' ?& ARRAY(SELECT jsonb_object_keys(u.definition -> 'routes')) THEN n.id ELSE u.id END
         FROM @schema@.rules n WHERE n.consumer = u.consumer AND n.entry = u.entry ORDER BY n.since DESC LIMIT 1) AS newest
       FROM @schema@.rules u JOIN @schema@.consumer c ON c.id = u.consumer WHERE c.id = r.consumer)
-    SELECT u.queue, h.exchange, h.routing_key, h.properties, h.body,
+    SELECT h.id, h.key, h.exchange, h.routing_key, h.properties, h.body, h.route, u.queue, u.entry, u.newest AS rules,
       CASE WHEN NOT u.has_versions THEN h.entity
-        WHEN r.runs_stale THEN coalesce(h.entity, CASE WHEN u.has_groups THEN c_unknown END) END,
-      u.entry, h.route, u.newest, CASE WHEN u.has_groups THEN coalesce(h.group_name, '') END,
-      ARRAY(SELECT t FROM unnest(h.terms) t WHERE split_part(t, '=', 1) NOT IN (':build', ':version')), h.id, h.key
+        WHEN r.runs_stale THEN coalesce(h.entity, CASE WHEN u.has_groups THEN c_unknown END) END AS entity,
+      CASE WHEN u.has_groups THEN coalesce(h.group_name, '') END AS group_name,
+      ARRAY(SELECT t FROM unnest(h.terms) t WHERE split_part(t, '=', 1) NOT IN (':build', ':version')) AS terms
     FROM (
       SELECT * FROM @schema@.history x
       WHERE x.id = ANY (v_ids) AND x.erased_at IS NULL AND x.is_withdrawn IS NOT TRUE ORDER BY x.id) h,
-      LATERAL (SELECT * FROM rules x WHERE x.id = h.rules OFFSET 0) u
+      LATERAL (SELECT * FROM rules x WHERE x.id = h.rules @FENCE@) u
   LOOP
-    m.entity := coalesce(v_shared, m.entity);
+    m.key := @schema@.replay_key(p_replay, v_run.id);
+    m.replay_of := v_run.id;
+    m.original_key := v_run.key;
+    m.queue := v_run.queue;
+    m.exchange := v_run.exchange;
+    m.routing_key := v_run.routing_key;
+    m.properties := v_run.properties;
+    m.body := v_run.body;
+    m.entry := v_run.entry;
+    m.route := v_run.route;
+    m.rules := v_run.rules;
+    m.group_name := v_run.group_name;
+    m.terms := v_run.terms;
+    m.entity := coalesce(v_shared, v_run.entity);
     v_shared := CASE m.entity WHEN c_unknown THEN c_unknown END;
-    m.key := @schema@.replay_key(p_replay, m.replay_of);
     m.next_at := r.next_at;
     m.parked_at := r.next_at;
     r.next_at := r.next_at + r.spacing;
