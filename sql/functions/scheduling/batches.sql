@@ -60,7 +60,7 @@ END $$;
 -- with an order may have several messages of an entity.
 CREATE OR REPLACE FUNCTION @schema@.batch_size(p_consumer integer, p_rules integer, p_rows tid[], p_most integer,
   p_attempts_max integer, p_body_max bigint, p_bytes bigint, p_batch bigint) RETURNS integer
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   IF p_rows <> '{}' AND (p_most > 1 OR @schema@.tokens_in_batches(p_consumer) <> '{}') THEN
     RETURN @schema@.count_together(p_rows, p_attempts_max, p_body_max, p_bytes,
