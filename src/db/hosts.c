@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-/* libpq has three lists with commas: host, hostaddr and port.  A single port holds for all hosts.
- */
-#include "db/hosts.h"
+/* Reads and reorders the hosts of a conninfo.  libpq has three lists with commas for them: host,
+ * hostaddr and port.  A single port holds for all hosts. */
+#include "db/internal.h"
 
 #include "base/fd.h"
-#include "db/internal.h"
+#include "base/pg_port.h"
 
 #include <string.h>
 
@@ -24,7 +24,7 @@ static size_t count_elements(const char *list)
 	return n;
 }
 
-/* Counts round the list. */
+/* An index beyond the end continues at the beginning. */
 static struct bytes element_at(const char *list, size_t i)
 {
 	for (i %= count_elements(list); i != 0; i--)
@@ -53,13 +53,16 @@ void db_conn_add_addresses(const struct db_conn *c, struct buf *own, struct buf 
 	PQconninfoOption *options = PQconninfo(c->pg);
 	const char *hosts = value_of(options, "host"), *ports = value_of(options, "port");
 	if (hosts[0] == '\0')
+		hosts = value_of(options, "hostaddr");
+	if (hosts[0] == '\0')
 		hosts = PQhost(c->pg);
-	buf_addf(own, "%s:%s", PQhost(c->pg), PQport(c->pg));
+	buf_addf(own, "%s:%s", PQhost(c->pg), pg_port_of(PQport(c->pg)));
 	buf_add_str(all, buf_str(own));
 	for (size_t i = 0; i < count_elements(hosts); i++) {
-		const struct bytes host = element_at(hosts, i), port = element_at(ports, i);
-		AUTO(free) char *each = xasprintf("%.*s:%.*s", (int)host.size,
-			(const char *)host.data, (int)port.size, (const char *)port.data);
+		const struct bytes host = element_at(hosts, i), given = element_at(ports, i);
+		AUTO(free) char *port = xstrndup((const char *)given.data, given.size);
+		AUTO(free) char *each = xasprintf(
+			"%.*s:%s", (int)host.size, (const char *)host.data, pg_port_of(port));
 		if (strcmp(each, buf_str(own)) != 0)
 			buf_addf(all, ",%s", each);
 	}

@@ -149,6 +149,12 @@ struct db_conn {
 
 /* A file calls only the files below it. */
 
+/* ---- hosts.c --------------------------------------------------------------------------------- */
+
+/* Returns the list `keyword` of the conninfo or the environment, with its first n elements moved to
+ * its end.  Returns NULL if that changes nothing.  The caller frees the result. */
+char *db_rotate_list(const char *conninfo, const char *keyword, uint32_t n);
+
 /* ---- login.c --------------------------------------------------------------------------------- */
 
 /* The `options` that libpq finds in conninfo, in the service it names, or in PGOPTIONS; owned. */

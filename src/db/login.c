@@ -6,7 +6,6 @@
 #include "base/fd.h"
 #include "base/pg_port.h"
 #include "config/service.h"
-#include "db/hosts.h"
 #include "db/migrations.h"
 
 #include <stdio.h>

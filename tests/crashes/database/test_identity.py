@@ -90,6 +90,17 @@ class Identity(unittest.TestCase):
             staging.ctl("database", "adopt", "--moved")
             shop.settle(staging, "c")
 
+    def test_the_addresses_of_all_hosts_are_stored_in_one_form(self):
+        for by_number in False, True:
+            with self.subTest(by_number=by_number):
+                shop = Shop(self, ["c"])
+                disk, port, unused = shop.server.disk, shop.server.port, shop.reserve_port()
+                login = shop.conninfo(host="", hostaddr="127.0.0.1,127.0.0.1", port=f"{port},{unused}") \
+                    if by_number else shop.conninfo(host=f"127.0.0.1,{disk}", port=f"{port},")
+                shop.start(config=shop.write_configuration("listed", login)).wait_until_ready()
+                self.assertEqual([([f"127.0.0.1:{port}", f"127.0.0.1:{unused}" if by_number else f"{disk}:5432"],)],
+                                 shop.sql("SELECT addresses FROM messaging.lineage"))
+
     def test_the_check_needs_the_rights_of_a_login(self):
         shop = Shop(self, ["c"])
         for function in ("pg_postmaster_start_time", "pg_conf_load_time", "pg_relation_filenode"):
