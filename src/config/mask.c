@@ -150,11 +150,6 @@ void mask_file(char *text)
 	mask_text(text, true);
 }
 
-void mask_value(const char *text, struct buf *out)
-{
-	mask_more(text, text, out);
-}
-
 void mask_more(const char *text, const char *hidden, struct buf *out)
 {
 	char *masked = xstrdup(text);

@@ -44,10 +44,8 @@ static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enu
 	if (v == OUTCOME_SET_BACK)
 		tasks_note_set_back(&c->tasks, now_ms);
 	limits_note_outcome(&c->limits, d != NULL ? d->tag : 0, v, now_ms);
-	if (d == NULL || d->state != DELIVERY_RUNNING) {
-		stats_add(c->slot, STATS_dropped_outcomes, 1);
-		return;
-	}
+	if (d == NULL || d->state != DELIVERY_RUNNING)
+		return; /* The outcome may be that of a delivery of an earlier connection. */
 	if (outcome_traits[v].settles) {
 		slow_start_note_settled(&c->limits.slow_start, now_ms);
 		if (c->journal != NULL && v != OUTCOME_IGNORED)

@@ -22,7 +22,6 @@ struct control {
 	uint32_t kind;
 	uint32_t index; /* of the worker, from 0 */
 	uint32_t life;  /* which life of that worker */
-	int32_t pid;
 	int32_t status;      /* CONTROL_GONE: as from waitid: exit code or signal */
 	uint8_t was_killed;  /* by a signal */
 	uint8_t timed_out;   /* by us, because its handler took too long */

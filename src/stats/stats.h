@@ -67,13 +67,10 @@ enum stats_counter {
 	STATS_batch_failures,      /* batches that were rolled back and run again */
 	STATS_delivered,           /* deliveries received */
 	STATS_acked,               /* deliveries acknowledged */
-	STATS_dropped_outcomes,    /* outcomes of deliveries of an earlier connection */
 	STATS_pauses,              /* times that the consumer paused */
 	STATS_connects,            /* connections opened */
 	STATS_restarts,            /* times that the process was started again after a failure */
-	STATS_recycled,            /* times that a worker was replaced: see worker.recycle_after */
 	STATS_near_limit,     /* messages parked before they ran, near the queue's delivery limit */
-	STATS_breaker_opened, /* times that messages parked in a row paused the consumer */
 	STATS_held_back,      /* times that a handler has asked to hold back its consumer */
 	STATS_skipped,        /* offsets of a stream that were gone before they were read */
 	STATS_published,      /* messages of the outbox that the broker has taken */

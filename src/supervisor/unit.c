@@ -371,7 +371,6 @@ static bool log_recycling(struct process *p, const siginfo_t *si)
 		reason = "restart";
 	if (reason == NULL || !is_exit(si, EX_OK) || p->unit->state != UNIT_RUNNING)
 		return false;
-	stats_add(p->slot, STATS_recycled, 1);
 	log_event(L_INFO, "worker_recycled", LS("consumer", p->unit->name),
 		LU("worker", p->spec.index + 1), LI("pid", p->pid), LS("reason", reason),
 		LS("next", "starting again at once"));
@@ -564,10 +563,8 @@ static void start(struct process *p)
 		log_event(L_ERROR, "start_failed", LS("process", p->spec.name),
 			LS("error", err.text), LS("next", next));
 	} else if (is_worker(p)) {
-		const struct control c = {.kind = CONTROL_WORKER,
-			.index = p->spec.index,
-			.life = p->life,
-			.pid = p->pid};
+		const struct control c = {
+			.kind = CONTROL_WORKER, .index = p->spec.index, .life = p->life};
 		FAULT("before-introduction");
 		tell_consumer(u, &c, ends[0]);
 	} else {

@@ -39,13 +39,6 @@ struct history *history_new(void)
 	return xcalloc(1, sizeof(struct history));
 }
 
-void history_free(struct history *h)
-{
-	for (size_t i = 0; h != NULL && i < STATS_SLOTS; i++)
-		free(h->by_slot[i]);
-	free(h);
-}
-
 /* Counters begin at 0 again when a consumer is removed and added. */
 static double growth(uint64_t from, uint64_t to)
 {

@@ -9,8 +9,8 @@
 enum { HISTORY_STEP_MS = 2000, HISTORY_POINTS = 150 };
 
 struct history;
+/* The history lasts as long as the process. */
 struct history *history_new(void);
-void history_free(struct history *h);
 
 /* Adds a point for each consumer, if one is due.  Returns when the next one is. */
 uint64_t history_sample(struct history *h, const struct stats *s, uint64_t now_ms);

@@ -205,7 +205,6 @@ void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_
 			stats_add(t->slot, STATS_group_waiting, 1);
 	} else if (breaker_parked(&t->breaker, tag, now_ms)) {
 		stats_set(t->slot, STATS_broken_since_ms, t->breaker.since_ms);
-		stats_add(t->slot, STATS_breaker_opened, 1);
 		stats_add(t->slot, STATS_pauses, 1);
 		log_event(L_ERROR, "breaker_open", LS("queue", t->config->queue),
 			LU("parked_in_a_row", t->breaker.in_row),

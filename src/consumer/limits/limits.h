@@ -163,8 +163,6 @@ struct pace {
 	uint64_t n_before;           /* Holds n_settled as it was at since_ms. */
 };
 
-/* Returns why this configuration keeps its whole prefetch, or NULL if the prefetch adapts. */
-const char *pace_why_fixed(const struct config_consumer *config);
 void pace_init(struct pace *p, const struct config_consumer *config);
 /* n_settled counts all deliveries that were ever settled.  n_blocked counts the held deliveries
  * that cannot run now, such as copies and busy keys. */

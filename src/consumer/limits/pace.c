@@ -15,7 +15,8 @@ enum {
 	GROWTH = 8,  /* Limits one step, because a few quick duplicates prove little. */
 };
 
-const char *pace_why_fixed(const struct config_consumer *config)
+/* Returns why this configuration keeps its whole prefetch, or NULL if the prefetch adapts. */
+static const char *why_fixed(const struct config_consumer *config)
 {
 	if (!config->is_prefetch_default)
 		return "prefetch is set";
@@ -39,7 +40,7 @@ void pace_init(struct pace *p, const struct config_consumer *config)
 {
 	const uint32_t least = 2 * config_side_by_side(config);
 	const uint32_t first = MAX(least, FIRST);
-	const char *why = pace_why_fixed(config);
+	const char *why = why_fixed(config);
 	*p = (struct pace){
 		.least = (uint16_t)MIN(least, config->prefetch),
 		.first = (uint16_t)MIN(first, config->prefetch),

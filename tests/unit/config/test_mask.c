@@ -8,7 +8,7 @@
 static void check_value(const char *text, const char *expected)
 {
 	struct buf out = {0};
-	mask_value(text, &out);
+	mask_more(text, text, &out);
 	ck_assert_str_eq(buf_str(&out), expected);
 	buf_done(&out);
 }

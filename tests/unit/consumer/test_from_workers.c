@@ -179,7 +179,7 @@ START_TEST(an_outcome_settles_only_a_running_delivery_of_the_same_connection)
 	rig_deliver("a");
 	rig_run(OUTCOME_DONE); /* It names the generation 0. */
 	ck_assert_str_eq(rig_settle(), "");
-	ck_assert_uint_eq(stats_get(c.slot, STATS_dropped_outcomes), 1);
+	ck_assert_uint_eq(c.window.n_held, 1);
 	ck_assert_uint_eq(c.limits.breaker.done_tag, 0);
 	rig_end();
 
@@ -188,7 +188,7 @@ START_TEST(an_outcome_settles_only_a_running_delivery_of_the_same_connection)
 	for (uint64_t tag = 1; tag <= 3; tag++)
 		rig_tell(c.workers.all, rig_outcome(FROM_OUTCOMES, tag, OUTCOME_DONE));
 	ck_assert_str_eq(rig_settle(), "");
-	ck_assert_uint_eq(stats_get(c.slot, STATS_dropped_outcomes), 3);
+	ck_assert_uint_eq(c.window.n_held, 2);
 	rig_end();
 }
 END_TEST

@@ -118,7 +118,8 @@ START_TEST(each_newly_parked_message_is_counted_but_only_failures_open_the_break
 			limits_note_outcome(&t, tag, v, NOW_MS);
 		limits_check_parked(&t, PARKED_NOT_COUNTED);
 		ck_assert_uint_eq(stats_get(&slot, STATS_parked), is_parked ? 3 : 0);
-		ck_assert_uint_eq(stats_get(&slot, STATS_breaker_opened), is_failure);
+		ck_assert_int_eq(limits_strictest(&t, &(struct limit_facts){NOW_MS}).is_tentative,
+			is_failure);
 		ck_assert_uint_eq(stats_get(&slot, STATS_pauses), is_failure);
 	}
 }

@@ -44,7 +44,6 @@ static bool is_same_file(int a, int b)
 static const struct control gone = {.kind = CONTROL_GONE,
 	.index = 3,
 	.life = 77,
-	.pid = 4242,
 	.status = -11,
 	.was_killed = 1,
 	.timed_out = 1,

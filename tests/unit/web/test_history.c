@@ -28,7 +28,6 @@ static void begin(void)
 
 static void end(void)
 {
-	history_free(history);
 	stats_unmap(stats);
 	(void)close(fd);
 }
