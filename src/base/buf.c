@@ -92,6 +92,17 @@ void buf_put_number(struct buf *b, size_t at, uint64_t v, size_t size)
 	memcpy(b->data + at, &v, size);
 }
 
+void buf_add_hex(struct buf *b, struct bytes bytes)
+{
+	static const char digits[] = "0123456789abcdef";
+	uint8_t *to = buf_reserve(b, 2 * bytes.size);
+	for (size_t i = 0; i < bytes.size; i++) {
+		*to++ = (uint8_t)digits[bytes.data[i] >> 4];
+		*to++ = (uint8_t)digits[bytes.data[i] & 15];
+	}
+	b->size += 2 * bytes.size;
+}
+
 void buf_addf(struct buf *b, const char *fmt, ...)
 {
 	va_list ap, again;

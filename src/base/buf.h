@@ -56,6 +56,7 @@ static inline void buf_add_number(struct buf *b, uint64_t v, size_t size)
 void buf_put_number(struct buf *b, size_t at, uint64_t v, size_t size); /* overwrites bytes */
 
 void buf_add_str(struct buf *b, const char *s);
+void buf_add_hex(struct buf *b, struct bytes bytes); /* two lower-case digits for each byte */
 void buf_addf(struct buf *b, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 void buf_consume(struct buf *b, size_t n); /* drops the first n bytes */
 const char *buf_str(struct buf *b); /* NUL-terminates behind size; valid until the next change */

@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/hash.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -23,10 +24,9 @@ struct answer {
 
 static uint64_t hash_of(const char *const *argv)
 {
-	uint64_t hash = UINT64_C(0xcbf29ce484222325);
+	uint64_t hash = HASH_QUICK_START;
 	for (; *argv != NULL; argv++)
-		for (size_t i = 0, n = strlen(*argv); i <= n; i++)
-			hash = (hash ^ (uint8_t)(*argv)[i]) * UINT64_C(0x100000001b3);
+		hash = hash_quick(hash, bytes_of(*argv, strlen(*argv) + 1));
 	return hash;
 }
 

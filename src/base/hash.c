@@ -27,3 +27,10 @@ void hash_sha256(struct bytes data, uint8_t ret[HASH_SIZE])
 {
 	hash_sha256_parts(&data, 1, ret);
 }
+
+uint64_t hash_quick(uint64_t hash, struct bytes data)
+{
+	for (size_t i = 0; i < data.size; i++)
+		hash = (hash ^ data.data[i]) * UINT64_C(0x100000001b3);
+	return hash;
+}

@@ -3,6 +3,7 @@
 #include "config/service.h"
 
 #include "base/fd.h"
+#include "base/hash.h"
 #include "config/credentials.h"
 #include "config/yaml.h"
 
@@ -187,9 +188,7 @@ static uint64_t add_stamp(uint64_t stamp, const char *path)
 		(void)stat(path, &st);
 	const uint64_t facts[] = {1, st.st_ino, (uint64_t)st.st_size, (uint64_t)st.st_ctim.tv_sec,
 		(uint64_t)st.st_ctim.tv_nsec};
-	for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++)
-		stamp = (stamp ^ facts[i]) * UINT64_C(0x100000001b3);
-	return stamp;
+	return hash_quick(stamp, bytes_of(facts, sizeof facts));
 }
 
 enum rc service_read_secret(

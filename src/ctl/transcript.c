@@ -83,8 +83,7 @@ static struct bytes text_of(const struct db_value *v, struct buf *hexadecimal)
 		return bytes_of(v->data, v->size);
 	buf_clear(hexadecimal);
 	buf_add_str(hexadecimal, "\\x");
-	for (size_t i = 0; i < v->size; i++)
-		buf_addf(hexadecimal, "%02x", p[i]);
+	buf_add_hex(hexadecimal, bytes_of(p, v->size));
 	return buf_bytes(hexadecimal);
 }
 

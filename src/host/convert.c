@@ -152,11 +152,8 @@ static bool add_string(struct conversion *c, struct buf *out, struct bytes text)
 
 static void add_hexadecimal(struct buf *out, struct bytes bytes)
 {
-	static const char digits[] = "0123456789abcdef";
 	buf_add_str(out, "\\x");
-	for (size_t i = 0; i < bytes.size; i++)
-		buf_add(out, (const char[]){digits[bytes.data[i] >> 4], digits[bytes.data[i] & 15]},
-			2);
+	buf_add_hex(out, bytes);
 }
 
 /* Turns 2027-01-02 03:04:05+01 into 2027-01-02T03:04:05+01:00.  Infinity, and other styles than

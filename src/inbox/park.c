@@ -57,13 +57,10 @@ static void add_text(struct buf *out, const char *name, const char *value)
 
 static void add_bytes(struct buf *out, const char *name, struct db_value value)
 {
-	const uint8_t *data = value.data;
-	if (data == NULL)
+	if (value.data == NULL)
 		return;
 	buf_addf(out, "\"%s\": \"\\\\x", name);
-	for (size_t i = 0; i < 2 * value.size; i++)
-		buf_add_byte(out,
-			(uint8_t) "0123456789abcdef"[data[i / 2] >> (i % 2 == 0 ? 4 : 0) & 0xf]);
+	buf_add_hex(out, bytes_of(value.data, value.size));
 	buf_add_str(out, "\",");
 }
 

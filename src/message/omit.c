@@ -13,23 +13,9 @@ bool omit_is_possible(const struct source *s)
 
 /* ---- JSON ------------------------------------------------------------------------------------ */
 
-/* Reads the next token of a pointer, and returns the rest.  A pointer ends where it leads into a
- * string, so that the whole string is left out. */
-static const char *read_token(const char *pointer, struct buf *ret)
-{
-	for (pointer++; *pointer != '\0' && *pointer != '/'; pointer++) {
-		if (*pointer != '~')
-			buf_add_byte(ret, (uint8_t)*pointer);
-		else if (pointer[1] == '0' || pointer[1] == '1')
-			buf_add_byte(ret, *++pointer == '0' ? '~' : '/');
-		else
-			return "";
-	}
-	return pointer;
-}
-
 /* Appends the text from *copied to the end of the last value at the pointer, with nulls.  A value
- * that has another shape than the pointer expects, but contains the name, is left out whole. */
+ * that has another shape than the pointer expects, but contains the name, is left out whole.  So is
+ * a string into which the pointer leads. */
 static void add_without(
 	struct buf *out, const uint8_t **copied, const struct json *value, const char *pointer)
 {
@@ -40,7 +26,7 @@ static void add_without(
 		return;
 	}
 	AUTO(buf) struct buf token = {0}, name = {0};
-	const char *rest = read_token(pointer, &token);
+	const char *rest = source_pointer_token(pointer, &token);
 	const bool is_name = strspn(buf_str(&token), "*0123456789") != token.size;
 	if (is_name && value->kind != JSON_OBJECT) {
 		if (memmem(value->raw.data, value->raw.size, token.data, token.size) != NULL)

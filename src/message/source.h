@@ -173,7 +173,8 @@ enum source_result source_body(const struct source *s, const struct source_messa
 /* Returns what is wrong with the pointer of a `json:` source, or NULL. */
 const char *source_json_error(const char *pointer);
 bool source_json_is_nested(const char *pointer);
-/* Puts the first token of a pointer into *ret, and returns the rest of the pointer. */
+/* Puts the first token of a pointer into *ret, and returns the rest of the pointer.  That begins
+ * with "~" if the pointer leads into a string. */
 const char *source_pointer_token(const char *pointer, struct buf *ret);
 /* Returns a hint for invalid JSON that may be in an encoding which the message does not name. */
 const char *source_json_hint(struct bytes text);

@@ -19,8 +19,7 @@ struct buf terms_search_value(const struct source *s, const struct source_messag
 	const char *binary_sources = is_text ? "*protobuf:*bytes" : "*@(protobuf|msgpack):*";
 	if (fnmatch(binary_sources, s->text, FNM_EXTMATCH) != 0)
 		return value;
-	for (size_t i = 0; i < value.size; i++)
-		buf_addf(&digits, "%02x", value.data[i]);
+	buf_add_hex(&digits, buf_bytes(&value));
 	buf_done(&value);
 	return digits;
 }
@@ -37,8 +36,7 @@ void terms_add(struct buf *out, const char *name, struct bytes value)
 		uint8_t hash[HASH_SIZE];
 		hash_sha256(value, hash);
 		buf_add_str(out, "sha256:");
-		for (size_t i = 0; i < sizeof hash; i++)
-			buf_addf(out, "%02x", hash[i]);
+		buf_add_hex(out, bytes_of(hash, sizeof hash));
 		return;
 	}
 	for (const uint8_t *c = value.data; c < value.data + value.size; c++) {
@@ -61,8 +59,7 @@ void terms_add_hashed(struct buf *out, const char *name, struct bytes value)
 	hash_sha256(buf_bytes(&term), hash);
 	buf_done(&term);
 	buf_addf(out, "%s%s=", out->size != 0 ? " " : "", name);
-	for (size_t i = 0; i < HASH_SIZE / 2; i++)
-		buf_addf(out, "%02x", hash[i]);
+	buf_add_hex(out, bytes_of(hash, HASH_SIZE / 2));
 }
 
 /* Any publisher can set these headers, and the database reads them as text. */

@@ -95,31 +95,56 @@ enum rc mq_journal_check(struct mq_conn *mq, const struct config_consumer *c, st
 		: err_ctx(err, "journal");
 }
 
-uint64_t mq_journal_cut_at_s(struct mq_conn *mq, const struct config_consumer *c)
+enum rc mq_journal_await(struct mq_conn *mq, uint32_t wait_ms, enum mq_event_kind kind,
+	struct mq_event *ret, struct err *err)
 {
-	AUTO(free) char *name = mq_journal_name(c);
-	const uint64_t until_ms = clock_ms() + FIRST_PAGE_MS;
-	AUTO(buf) struct buf page = {0};
+	while (mq_journal_wait(mq, clock_ms() + wait_ms, -1, ret, err) == RC_OK) {
+		if (ret->kind == kind)
+			return RC_OK;
+		if (ret->kind == MQ_NONE || ret->kind == MQ_BLOCKED)
+			return err_set(err, RC_UNAVAILABLE, "the broker %s; try again later",
+				ret->kind == MQ_NONE ? "sends nothing" : "has an alarm");
+	}
+	return err->rc;
+}
+
+enum rc mq_journal_read_page(
+	struct mq_conn *mq, uint32_t wait_ms, struct mq_journal_page *page, struct err *err)
+{
 	struct mq_event ev;
 	struct props props;
 	struct field offset = {0};
+	if (mq_journal_await(mq, wait_ms, MQ_DELIVERY, &ev, err) != RC_OK)
+		return err->rc;
+	if (props_decode(ev.properties, &props))
+		(void)props_header(&props, bytes_str("x-stream-offset"), &offset);
+	page->offset = offset.integer;
+	page->tag = ev.tag;
+	buf_clear(&page->bytes);
+	for (const uint64_t size = ev.body_size; page->bytes.size < size;) {
+		if (mq_journal_await(mq, wait_ms, MQ_BODY, &ev, err) != RC_OK)
+			return err->rc;
+		buf_add(&page->bytes, ev.piece.data, ev.piece.size);
+	}
+	return RC_OK;
+}
+
+static void auto_page(struct mq_journal_page *page)
+{
+	buf_done(&page->bytes);
+}
+
+uint64_t mq_journal_cut_at_s(struct mq_conn *mq, const struct config_consumer *c)
+{
+	AUTO(free) char *name = mq_journal_name(c);
+	AUTO(page) struct mq_journal_page page = {0};
 	struct journal_entry entry;
 	struct err ignored;
-	uint64_t size = UINT64_MAX;
-	if (mq_consume_stream(mq, name, 1, 0, &ignored) != RC_OK)
+	if (mq_consume_stream(mq, name, 1, 0, &ignored) != RC_OK ||
+		mq_journal_read_page(mq, FIRST_PAGE_MS, &page, &ignored) != RC_OK ||
+		page.offset == 0)
 		return 0;
-	while (page.size < size) {
-		if (mq_journal_wait(mq, until_ms, -1, &ev, &ignored) != RC_OK || ev.kind == MQ_NONE)
-			return 0;
-		if (ev.kind == MQ_BODY)
-			buf_add(&page, ev.piece.data, ev.piece.size);
-		if (ev.kind == MQ_DELIVERY && props_decode(ev.properties, &props)) {
-			(void)props_header(&props, bytes_str("x-stream-offset"), &offset);
-			size = ev.body_size;
-		}
-	}
-	for (struct reader r = journal_open(buf_bytes(&page));
-		offset.integer != 0 && journal_next(&r, &entry);)
+	for (struct reader r = journal_open(buf_bytes(&page.bytes)); journal_next(&r, &entry);)
 		if (entry.kind != JOURNAL_PIECE)
 			return entry.value / 1000000;
 	return 0;

@@ -25,5 +25,18 @@ uint64_t mq_journal_cut_at_s(struct mq_conn *mq, const struct config_consumer *c
  * event is MQ_NONE.  An event that ends the use of the channel becomes RC_UNAVAILABLE. */
 enum rc mq_journal_wait(struct mq_conn *mq, uint64_t until_ms, int interrupt_fd,
 	struct mq_event *ret, struct err *err) MUST_CHECK;
+/* Skips events until one of this kind comes.  An alarm, or wait_ms without an event, is an error.
+ */
+enum rc mq_journal_await(struct mq_conn *mq, uint32_t wait_ms, enum mq_event_kind kind,
+	struct mq_event *ret, struct err *err) MUST_CHECK;
+
+struct mq_journal_page {
+	struct buf bytes;
+	int64_t offset; /* Says where the page stands in the stream. */
+	uint64_t tag;
+};
+/* Replaces the page by the next one that the broker delivers, and does not acknowledge it. */
+enum rc mq_journal_read_page(struct mq_conn *mq, uint32_t wait_ms, struct mq_journal_page *page,
+	struct err *err) MUST_CHECK;
 
 #endif

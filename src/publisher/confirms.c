@@ -3,22 +3,19 @@
 #include "publisher/confirms.h"
 
 #include "base/buf.h"
+#include "base/hash.h"
 
 #include <stdlib.h>
 
-/* FNV-1a.  With the lengths, "a" and "bc" differ from "ab" and "c". */
+/* With the lengths, "a" and "bc" differ from "ab" and "c". */
 static uint64_t add_bytes(uint64_t hash, struct bytes b)
 {
-	const uint64_t prime = UINT64_C(0x100000001b3);
-	hash = (hash ^ b.size) * prime;
-	for (size_t i = 0; i < b.size; i++)
-		hash = (hash ^ b.data[i]) * prime;
-	return hash;
+	return hash_quick(hash_quick(hash, bytes_of(&b.size, sizeof b.size)), b);
 }
 
 uint64_t confirm_hash(struct bytes exchange, struct bytes routing_key, struct bytes properties)
 {
-	uint64_t hash = add_bytes(UINT64_C(0xcbf29ce484222325), exchange);
+	uint64_t hash = add_bytes(HASH_QUICK_START, exchange);
 	return add_bytes(add_bytes(hash, routing_key), properties);
 }
 

@@ -4,6 +4,7 @@
 #include "supervisor/builds.h"
 
 #include "base/fd.h"
+#include "base/hash.h"
 #include "base/log.h"
 #include "plugin/accepted.h"
 
@@ -18,9 +19,7 @@ static uint64_t add_stamp(uint64_t stamp, const char *path)
 	(void)stat(path, &st);
 	const uint64_t facts[] = {st.st_ino, (uint64_t)st.st_size, (uint64_t)st.st_mtim.tv_sec,
 		(uint64_t)st.st_mtim.tv_nsec};
-	for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++)
-		stamp = (stamp ^ facts[i]) * UINT64_C(0x100000001b3);
-	return stamp;
+	return hash_quick(stamp, bytes_of(facts, sizeof facts));
 }
 
 static uint64_t stamp_of(const struct builds *b, const struct plugin_file *f)

@@ -6,7 +6,6 @@
 #include "base/backoff.h"
 #include "base/clock.h"
 #include "base/fd.h"
-#include "message/props.h"
 #include "mq/journal.h"
 
 #include <inttypes.h>
@@ -25,8 +24,7 @@ struct journal_reader {
 	char *name;
 	struct mq_conn *mq;
 	uint64_t mark;
-	struct buf page;
-	int64_t offset; /* Says where the page stands in the stream. */
+	struct mq_journal_page page;
 	struct reader entries;
 	struct long_body *bodies; /* Lists the bodies whose message is still to come. */
 	struct buf body;          /* Holds the body of the last message, if it came in pieces. */
@@ -41,23 +39,11 @@ static void check(const struct journal_reader *r, enum rc rc, struct err *err)
 	ctl_fail_err(r->ctl, err);
 }
 
-static struct mq_event await_event(const struct journal_reader *r)
-{
-	struct mq_event ev;
-	struct err err;
-	check(r, mq_journal_wait(r->mq, clock_ms() + SILENCE_MS, -1, &ev, &err), &err);
-	if (ev.kind == MQ_NONE || ev.kind == MQ_BLOCKED)
-		check(r,
-			err_set(&err, RC_UNAVAILABLE, "the broker %s; try again later",
-				ev.kind == MQ_NONE ? "sends nothing" : "has an alarm"),
-			&err);
-	return ev;
-}
-
 static struct journal_reader *open_with_mark(struct ctl *ctl, const struct config_consumer *c)
 {
 	AUTO(buf) struct buf page = {0};
 	struct mq_place place;
+	struct mq_event confirm;
 	struct err err;
 	struct journal_reader *r = xmalloc(sizeof *r);
 	*r = (struct journal_reader){.ctl = ctl, .name = mq_journal_name(c), .mark = random_u64()};
@@ -69,8 +55,7 @@ static struct journal_reader *open_with_mark(struct ctl *ctl, const struct confi
 		mq_publish(r->mq, bytes_str(""), bytes_str(r->name), journal_properties(),
 			buf_bytes(&page), &err),
 		&err);
-	while (await_event(r).kind != MQ_CONFIRMED)
-		continue;
+	check(r, mq_journal_await(r->mq, SILENCE_MS, MQ_CONFIRMED, &confirm, &err), &err);
 	return r;
 }
 
@@ -90,7 +75,7 @@ void journal_reader_close(struct journal_reader *r)
 		buf_done(&b->bytes);
 	}
 	mq_conn_close(r->mq, true);
-	buf_done(&r->page);
+	buf_done(&r->page.bytes);
 	buf_done(&r->body);
 	buf_done(&r->holes);
 	free(r->name);
@@ -105,24 +90,10 @@ void journal_reader_wait(struct journal_reader *r)
 
 static void read_page(struct journal_reader *r)
 {
-	struct mq_event ev;
-	struct props props;
-	struct field offset = {0};
 	struct err err;
-	while ((ev = await_event(r)).kind != MQ_DELIVERY)
-		continue;
-	const uint64_t tag = ev.tag, size = ev.body_size;
-	if (props_decode(ev.properties, &props))
-		(void)props_header(&props, bytes_str("x-stream-offset"), &offset);
-	r->offset = offset.integer;
-	buf_clear(&r->page);
-	while (r->page.size < size) {
-		ev = await_event(r);
-		if (ev.kind == MQ_BODY)
-			buf_add(&r->page, ev.piece.data, ev.piece.size);
-	}
-	check(r, mq_ack(r->mq, tag, false, &err), &err);
-	r->entries = journal_open(buf_bytes(&r->page));
+	check(r, mq_journal_read_page(r->mq, SILENCE_MS, &r->page, &err), &err);
+	check(r, mq_ack(r->mq, r->page.tag, false, &err), &err);
+	r->entries = journal_open(buf_bytes(&r->page.bytes));
 }
 
 /* Somebody else may have published to the stream, which must not end a recovery. */
@@ -133,7 +104,7 @@ static struct journal_entry read_entry(struct journal_reader *r)
 		if (r->entries.bad)
 			(void)fprintf(stderr,
 				"%s: skipping offset %" PRId64 ", which is no page of a journal\n",
-				r->name, r->offset);
+				r->name, r->page.offset);
 		read_page(r);
 	}
 	return entry;

@@ -62,8 +62,7 @@ static bool find_fingerprint(
 	body_done(&sm.body);
 	if (!is_good)
 		return found == KEY_NONE;
-	for (size_t i = 0; i < fingerprint.size; i++)
-		buf_addf(ret, "%02x", fingerprint.data[i]);
+	buf_add_hex(ret, buf_bytes(&fingerprint));
 	if (fingerprint.size == 0)
 		buf_add_str(ret, "none");
 	return true;
