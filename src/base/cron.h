@@ -12,8 +12,8 @@ enum { CRON_SECOND, CRON_MINUTE, CRON_HOUR, CRON_DAY, CRON_MONTH, CRON_WEEKDAY, 
 struct cron {
 	uint64_t allowed[CRON_FIELDS]; /* Has a bit for each value.  Day 0 is the month's last. */
 	bool takes_either_day;         /* Day and weekday are both restricted, so one must match. */
-	bool may_be_quartz; /* It has ? or #, and weekdays as numbers, which Quartz counts
-			       otherwise. */
+	/* It has ? or #, and weekdays as numbers, which Quartz counts differently. */
+	bool may_be_quartz;
 };
 
 #define CRON_QUARTZ_WARNING "its weekday 1 is Monday, as in crontab, but Sunday in Quartz"

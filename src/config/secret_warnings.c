@@ -104,8 +104,7 @@ static void warn_of_old_copies(const struct credential *c, struct buf *warnings)
 				(c->given != NULL && have_other_content(c->source, c->given))))
 			buf_addf(warnings,
 				"%s: the running service has %s copy of this credential, and a "
-				"reload "
-				"makes no new one: restart the service\n",
+				"reload makes no new one: restart the service\n",
 				c->source, c->is_late ? "no" : "an older");
 }
 

@@ -239,9 +239,8 @@ static void warn_of_unsearchable(struct erase *e)
 		if (number(res, 0) != 0)
 			(void)fprintf(stderr,
 				"warning: %s parked messages have the value in their text, but "
-				"have no "
-				"search value, and may be damaged: %s\ncheck them with inboxctl "
-				"parked show, and erase them by --key or --text\n",
+				"have no search value, and may be damaged: %s\ncheck them with "
+				"inboxctl parked show, and erase them by --key or --text\n",
 				ctl_text(res, 0, 0), ctl_text(res, 0, 1));
 	}
 }

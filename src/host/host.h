@@ -127,8 +127,8 @@ struct handler_traits {
 	/* It lets no COMMIT through: messages share transactions, and programs use its session.
 	 * Implies uses_conn. */
 	bool holds_transaction;
-	bool may_bypass; /* It runs programs, or links libpq although it does not use our
-			    connection. */
+	/* It runs programs, or links libpq although it does not use our connection. */
+	bool may_bypass;
 };
 
 /* Returns whether a handler calls an endpoint, runs a program, or acts after the commit. */

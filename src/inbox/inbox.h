@@ -344,8 +344,8 @@ enum rc inbox_find_route(struct inbox *x, int64_t parked, const struct config_ro
 struct crash_count {
 	enum park_reason reason;
 	const char *detail;
-	bool follows_failure; /* The message had failed before, so the crash itself does not count.
-			       */
+	/* The message had failed before, so the crash itself does not count. */
+	bool follows_failure;
 	bool is_final;        /* That failure allows no further attempt. */
 };
 

@@ -99,8 +99,8 @@ struct witness {
 	struct sightings seen;
 	struct hole holes[WITNESS_HOLES];
 	char boot[8]; /* Holds the beginning of the kernel's boot id at the last start. */
-	_Atomic bool may_lack_notes; /* The host has gone down under the daemon, and no login has
-					said so. */
+	/* The host has gone down while the daemon ran, and the database is not told yet. */
+	_Atomic bool may_lack_notes;
 };
 
 /* Opens the file `witness.DATABASE` in a directory, or without a directory a memfd.  A file of

@@ -30,8 +30,8 @@ struct tasks {
 	bool has_other_rules; /* Messages that were parked under other rules block all work. */
 	bool has_readmitted;  /* The first round of rereading parked messages is over. */
 	bool was_retry;       /* The last task was a retry, so deliveries are next. */
-	uint32_t
-		futile_ms; /* Delays the next look for retries, after looks that have found none. */
+	/* Delays the next look for retries, after looks that have found none. */
+	uint32_t futile_ms;
 
 	bool parks_all;               /* Deliveries are only parked; see config_parks_all. */
 	uint64_t deliveries_until_ms; /* Until then, deliveries go before retries. */

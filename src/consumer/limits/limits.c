@@ -197,9 +197,8 @@ void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_
 		note_done(t, tag);
 	} else if (!outcome_traits[v].is_failure) {
 		t->breaker.parked += outcome_traits[v].adds_parked;
-		if (tag == 0 ||
-			!config_has_groups(
-				t->config)) /* Then only parked messages test the breaker. */
+		/* With groups, only parked messages test the breaker. */
+		if (tag == 0 || !config_has_groups(t->config))
 			breaker_undecided(&t->breaker);
 		if (v == OUTCOME_QUEUED)
 			stats_add(t->slot, STATS_group_waiting, 1);

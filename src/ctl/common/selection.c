@@ -245,16 +245,14 @@ bool selection_lacks_history(struct selection *s)
 			else if (since != NULL && s->build != NULL && may_match(s, name))
 				(void)fprintf(stderr,
 					"the history of %s begins at %s: messages that were "
-					"handled "
-					"before are missing\n",
+					"handled before are missing\n",
 					name, since);
 		}
 	}
 	if (names.size != 0)
 		(void)fprintf(stderr,
 			"there is no history to search for %s: handled messages are missing, and "
-			"only "
-			"--key finds them.  To keep future ones, set history.keep.\n",
+			"only --key finds them.  To keep future ones, set history.keep.\n",
 			buf_str(&names));
 	return names.size != 0;
 }

@@ -11,8 +11,8 @@ struct selection {
 	const char *consumer, *key, *route, *outcome, *since, *until, *text, *build;
 	uint64_t id, timeout_ms;
 	size_t next_database;
-	struct buf sources; /* Lists those of history.search in JSON, if there are several
-			       databases. */
+	/* Lists the sources of history.search in JSON, if there are several databases. */
+	struct buf sources;
 };
 
 extern const char *const selection_outcomes[];
