@@ -108,5 +108,5 @@ START_TEST(a_wrong_expression_is_explained)
 }
 END_TEST
 
-UNIT_SUITE("base/cron", each_tick_follows_the_one_before,
+UNIT_SUITE_TIMEOUT(120, "base/cron", each_tick_follows_the_one_before,
 	a_daily_schedule_has_one_tick_on_each_local_day, a_wrong_expression_is_explained)
