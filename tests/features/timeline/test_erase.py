@@ -33,7 +33,9 @@ class Erase(Shop):
         self.until("count(*) = 3 AND NOT EXISTS (SELECT FROM messaging.outbox WHERE routing_key = 'mail') "
                    "FROM messaging.history_view WHERE consumer = 'mail'")
         others, rows = self.find("tenant=OTHER"), self.done()
-        self.assertIn("4 will never run, and 3 will never be sent", self.ctl("erase", "tenant=SECRET", status=1).stdout)
+        # While the publisher holds its lease to try a refused message again, rows count as perhaps sent.
+        self.site.wait_for(lambda: "4 will never run, and 3 will never be sent" in
+                           self.ctl("erase", "tenant=SECRET", status=1).stdout)
         planned = self.json("erase", "tenant=SECRET", "--dry-run")
         self.assertTrue(self.is_stored("SECRET"))
         erased = self.json("erase", "tenant=SECRET", "--yes", "--reason", "request 7")
