@@ -58,7 +58,7 @@ static const struct ctl_option options[] = {
 const struct ctl_command ctl_restart = {.name = "restart",
 	.operands = "CONSUMER...",
 	.summary = "Restarts the programs of a consumer, one worker at a time",
-	.details = "\nRun this on each host after the programs' code has changed.  A trial start "
+	.details = "\nRun this on each host after the programs' code has changed.  A test start "
 		   "comes\n"
 		   "first: if it fails, no worker is stopped, and the exit code is 1.  Running\n"
 		   "messages are finished.  The command waits until all workers are ready again.",

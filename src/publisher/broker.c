@@ -98,7 +98,6 @@ void broker_connect(struct publisher *p)
 	p->answered_ms = clock_ms();
 	backoff_reset(&p->mq_backoff);
 	errors_set(&p->errors, PUBLISHER_NO_BROKER, "");
-	stats_add(p->slot, STATS_connects, 1);
 	log_event(L_INFO, "publisher_connected", LS("broker", p->place.address),
 		LS("vhost", p->place.vhost), LS("user", p->place.user));
 }

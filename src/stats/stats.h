@@ -68,7 +68,6 @@ enum stats_counter {
 	STATS_delivered,           /* deliveries received */
 	STATS_acked,               /* deliveries acknowledged */
 	STATS_pauses,              /* times that the consumer paused */
-	STATS_connects,            /* connections opened */
 	STATS_restarts,            /* times that the process was started again after a failure */
 	STATS_near_limit,     /* messages parked before they ran, near the queue's delivery limit */
 	STATS_held_back,      /* times that a handler has asked to hold back its consumer */

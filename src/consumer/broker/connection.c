@@ -142,7 +142,6 @@ static void opened(struct connection *c)
 	watch_begin(&c->watch, c->event, mq_conn_fd(c->mq));
 	if (c->is_reopened)
 		return;
-	stats_add(c->slot, STATS_connects, 1);
 	FAULT("broker-connected");
 	log_event(L_INFO, "connected", LS("broker", c->place.address), LS("vhost", c->place.vhost),
 		LS("user", c->place.user), LU("heartbeat_s", mq_heartbeat_s(c->mq)));

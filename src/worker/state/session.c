@@ -306,7 +306,6 @@ bool session_connect(struct worker *w)
 	struct parked_summary summary = {0};
 	if (prepare(w, &summary, &err) == RC_OK) {
 		s->is_standby_awaited = false;
-		stats_add(w->slot, STATS_connects, 1);
 		FAULT("database-connected");
 		if (w->consumer->stream)
 			REPORT(w, FROM_OFFSET, .position = summary.position);
