@@ -71,6 +71,9 @@ static bool describe_place(const struct host *h, const struct inboxd_tree *node,
 		[TREE_OF_TEXT] = "the JSON text",
 		[TREE_OF_ROWS] = "the result",
 		[TREE_OF_OPTIONS] = "the options"};
+	/* A whole tree is the subject of "is" or "has". */
+	static const char *const singular[sizeof origins / sizeof *origins] = {
+		[TREE_OF_HEADERS] = "the map of headers", [TREE_OF_OPTIONS] = "the map of options"};
 	const struct tree_root *roots = (const void *)h->entry.roots.data;
 	const size_t n = h->entry.roots.size / sizeof *roots;
 	AUTO(buf) struct buf path = {0};
@@ -86,7 +89,9 @@ static bool describe_place(const struct host *h, const struct inboxd_tree *node,
 			buf_addf(&r->stored, "%s of ", buf_str(&path));
 			buf_addf(&r->logged, "%s of ", is_private ? "a value" : buf_str(&path));
 		}
-		add_to_both(r, origins[root.origin]);
+		add_to_both(r,
+			path.size == 0 && singular[root.origin] != NULL ? singular[root.origin]
+									: origins[root.origin]);
 		return true;
 	}
 	add_to_both(r, "a missing value");

@@ -344,7 +344,7 @@ func (in *Context) composite(x any) C.tree {
 		items := in.trees(r.Len(), func(i int) any { return r.Index(i).Interface() })
 		return C.tree{kind: C.INBOXD_OWN_ARRAY, items: items, count: C.uint32_t(r.Len())}
 	}
-	in.misuse("a value cannot be this %T; for JSON, use inboxd.JSON", x)
+	in.misuse("a value of the type %T cannot be sent; for JSON, wrap it in inboxd.JSON{Value: ...}", x)
 	return C.tree{}
 }
 

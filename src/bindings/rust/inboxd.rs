@@ -377,7 +377,8 @@ impl Value {
 pub struct Decimal(pub i64, pub u32);
 
 /// Strings, numbers, `bool`, `Option`, `[u8]` for a bytea, other slices for an array, `Decimal`,
-/// `Node` and `Json` have this trait.
+/// `Node` and `Json` have this trait, also behind a `Box`, `Rc`, `Arc` or `Cow`.  A single `u8` does
+/// not, because a slice of them is a bytea: pass `i16::from(n)`.
 pub trait ToValue {
     fn to_value(&self) -> Result<Value>;
 
@@ -399,7 +400,8 @@ macro_rules! to_value {
         }
     };
 }
-to_value!([] i8, i16, i32, i64, i128, u16, u32, u64, usize, f32, f64: |x| Value::new(Kind::Number as u32, x.to_string()));
+to_value!([] i8, i16, i32, i64, i128, isize, u16, u32, u64, u128, usize, f32, f64:
+    |x| Value::new(Kind::Number as u32, x.to_string()));
 to_value!([] bool: |x| Value::new(Kind::Bool as u32, x.to_string()));
 to_value!([] str, String: |x| Value::new(OWN_TEXT, x.as_bytes()));
 to_value!([] [u8], Vec<u8>: |x| Value::new(Kind::Bytes as u32, x.to_vec()));
@@ -410,15 +412,20 @@ to_value!([] Decimal: |x| Value { scale: x.1, ..Value::new(OWN_DECIMAL, x.0.to_s
 to_value!([] Json: |x| x.0.clone());
 to_value!([] (): |_x| Value::default());
 
-impl<T: ToValue + ?Sized> ToValue for &T {
-    fn to_value(&self) -> Result<Value> {
-        (**self).to_value()
-    }
+macro_rules! pointers {
+    ($($type:ty $(where $bound:ident)?),+) => {$(
+        impl<T: ToValue + ?Sized $(+ $bound)?> ToValue for $type {
+            fn to_value(&self) -> Result<Value> {
+                (**self).to_value()
+            }
 
-    fn as_node(&self) -> Option<Node<'_>> {
-        (**self).as_node()
-    }
+            fn as_node(&self) -> Option<Node<'_>> {
+                (**self).as_node()
+            }
+        }
+    )+};
 }
+pointers!(&T, Box<T>, std::rc::Rc<T>, Arc<T>, std::borrow::Cow<'_, T> where ToOwned);
 
 impl<T: ToValue> ToValue for Option<T> {
     fn to_value(&self) -> Result<Value> {

@@ -64,6 +64,10 @@ class Errors(Author):
                 self.assertEqual(report["outcome"], "reject" if reason else "done", report.get("reason"))
                 self.assertIn(reason or "", report.get("reason", ""))
 
+    def test_of_a_missing_header(self):
+        self.compile(plugin('inboxd_member(inboxd_headers(in), "h");'))
+        self.assertIn('the map of headers has no member "h"', self.attempt({}, "--expect", "reject")["reason"])
+
     def test_of_the_count_of_a_queued_statement(self):
         self.compile(plugin('inboxd_exec(in, "SELECT 1"); inboxd_queue(in, "SELECT 2"); inboxd_affected(in);'))
         self.assertIn("use inboxd_exec", self.attempt({}, "--expect", "reject")["reason"])

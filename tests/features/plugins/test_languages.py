@@ -46,7 +46,8 @@ CASES = [
     ("column", 0, '"b"'),
     ("row", 0, [None]), ("row", 1, [{"a": 1}]), ("row", 2, "2 rows"),
     ("get", "header:h", ["x"]), ("get", "header:other", [None]), ("get", "haeder:h", "haeder:h"),
-    ("option", "limit", [7]), ("option", "token", ["sesame"]), ("option", "limmit", "limmit"),
+    ("option", "limit", [7]), ("option", "token", ["sesame"]),
+    ("option", "limmit", 'the map of options has no member "limmit"'),
     ("count", "things", ["things"]), ("count", "thinks", "thinks"),
     ("reject", 0, "^no 1$"),
 ]
@@ -201,7 +202,8 @@ class Go(Language, Author):
     language = "go"
     catches_faults = True
     own_cases = [("usual", 0, [{"a": "00:01:30", "b": 90 * 10**9, "c": "Ann", "d": None, "e": "192.0.2.1",
-                                "f": {"a": 1}, "g": ["\\x00ff"], "h": 7}]), ("not_utf8", 0, "cannot hold")]
+                                "f": {"a": 1}, "g": ["\\x00ff"], "h": 7}]), ("not_utf8", 0, "cannot hold"),
+                 ("struct", 0, "the type struct .* inboxd.JSON")]
 
     def test_go_vet_finds_nothing(self):
         run(["go", "vet", "./..."], cwd=probe("go").parent, env=environment(), timeout=BUILD_S)
@@ -209,6 +211,7 @@ class Go(Language, Author):
 
 class Rust(Language, Author):
     language = "rust"
+    own_cases = [("usual", "ä", ["ä", "ä", "ä", "ä", [1, 2], -1, 1])]
 
     def test_clippy_finds_nothing(self):
         run(["cargo", "clippy", "--target-dir", self.site.directory / "target", "--", "-D", "warnings"],

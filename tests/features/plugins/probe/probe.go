@@ -56,6 +56,8 @@ func converting(in *inboxd.Context, what string, v inboxd.Node) []any {
 		return []any{query("SELECT $1::interval AS a, $2::bigint AS b, $3::text AS c, $4::text AS d, $5::inet AS e, "+
 			"$6::jsonb AS f, $7::bytea[] AS g, $8::numeric AS h", pause, &pause, name, sql.NullString{},
 			net.IPv4(192, 0, 2, 1), json.RawMessage(`{"a": 1}`), [][2]byte{{0, 255}}, big.NewInt(7))}
+	case "struct":
+		return []any{query("SELECT $1::jsonb", struct{ A int }{1})}
 	case "not_utf8":
 		return []any{"\xff"}
 	}

@@ -73,6 +73,13 @@ fn answer(cx: &Context, what: &str, v: Node) -> Result<Json> {
         "column" => of(cx.query("SELECT 1 AS a", &[])?.item(0)?.optional("b")?),
         "row" => of(cx.query_row("SELECT generate_series(1, $1) AS a", &[&v])?),
         "get" => of(cx.get(v.str()?)?.map(std::str::from_utf8).transpose()?),
+        "usual" => of(String::from_utf8_lossy(v.bytes()?))?
+            .push(Box::<str>::from(v.str()?))?
+            .push(std::rc::Rc::new(v))?
+            .push(std::sync::Arc::<str>::from(v.str()?))?
+            .push(Box::<[i32]>::from([1, 2]))?
+            .push(-1isize)?
+            .push(1u128),
         "option" => of(cx.options().member(v.str()?)?),
         _ => of(v),
     }
