@@ -153,13 +153,15 @@ void service_read_directory(struct config *c)
 bool service_hides_credentials(void)
 {
 	const char *directory = getenv("CREDENTIALS_DIRECTORY");
-	DIR *listing = directory != NULL ? opendir(directory) : NULL;
+	if (directory == NULL)
+		return getenv("MAINPID") != NULL;
+	DIR *listing = opendir(directory);
 	size_t n = 0;
 	while (listing != NULL && readdir(listing) != NULL)
 		n++;
 	if (listing != NULL)
 		(void)closedir(listing);
-	return directory != NULL && n <= 2; /* "." and ".." */
+	return n <= 2; /* "." and ".." */
 }
 
 /* Returns NULL if there is no such credential or file. */

@@ -25,8 +25,8 @@ char *service_credential_file(const char *directory, const char *credential);
 /* Returns the credentials of the configuration's service, in the memory of the configuration. */
 struct credential *service_credentials(const struct config *c);
 
-/* Whether systemd names a directory of credentials in which this process sees nothing.  Older
- * versions hide the content from a sandboxed ExecReload=. */
+/* Whether this is an ExecReload= that sees no credentials.  Older versions of systemd name a
+ * directory, but hide its content.  Version 257 names none, and is known by MAINPID. */
 bool service_hides_credentials(void);
 
 /* Reads the secret that a handler's option names, by an absolute path or as a credential.  err has

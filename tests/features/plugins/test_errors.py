@@ -109,9 +109,10 @@ class Errors(Author):
         self.assertIn("neither a file nor", self.site.ctl("try", "c", self.message({}), status=os.EX_CONFIG).stderr)
         # The first step of `systemctl reload`, from which systemd may hide the credentials; the second one sees them.
         check = [self.site.build.inboxd, "-c", self.site.config, "--check"]
-        hidden = self.site.environment | {"CREDENTIALS_DIRECTORY": str(self.site.directory / "hidden")}
-        run(check, env=hidden)
-        self.assertIn("neither a file nor", run([*check, "--connect"], os.EX_CONFIG, env=hidden).stderr)
+        for variables in {"CREDENTIALS_DIRECTORY": str(self.site.directory / "hidden")}, {"MAINPID": "1"}:
+            hidden = self.site.environment | variables
+            run(check, env=hidden)
+            self.assertIn("neither a file nor", run([*check, "--connect"], os.EX_CONFIG, env=hidden).stderr)
         self.assertIn("neither a file nor", run(check, os.EX_CONFIG, env=self.site.environment).stderr)
 
 
