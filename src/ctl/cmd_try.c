@@ -257,8 +257,8 @@ static void run_message(const struct trying *t, struct run *r, struct try_test *
 		try_test_check_sent(test, r->trial, &r->seen, script, failed);
 	try_test_ask(test, r->trial, script, failed);
 	for (size_t i = 0; test == &t->tests[t->n - 1] && i < t->queries.n; i++)
-		try_ask(r->trial, script, t->queries.items[i].sql, t->queries.items[i].value, false,
-			failed);
+		try_ask(r->trial, script, t->queries.items[i].sql, t->queries.items[i].value,
+			JSON_STRING, failed);
 }
 
 /* Whether all is as expected. */

@@ -20,6 +20,8 @@ void try_start_gdb(const struct ctl *ctl)
 	static const char hint[] =
 		"echo \\nEach run is rolled back.  After a crash, type \"bt\".  "
 		"To stop earlier: \"break FILE:LINE\", then \"run\".\\n"
+		"To stop at an exception or a panic: \"catch throw\", \"break rust_panic\" or "
+		"\"break runtime.gopanic\".\\n"
 		"Breakpoints are reliable only in code that is not optimized.\\n";
 	const char *const front[] = {"gdb", "-q", "-iex", "set debuginfod enabled off", "-ex",
 		"set breakpoint pending on", "-ex", "handle SIGPIPE SIGURG nostop noprint pass",

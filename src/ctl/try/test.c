@@ -173,11 +173,14 @@ static bool is_same(const struct json *a, const struct json *b)
 	return bytes_equal(buf_bytes(&first), buf_bytes(&second));
 }
 
-static bool is_same_number(const char *found, const char *expected)
+/* An object, array or number may be written in any way.  Other values are compared as text. */
+static bool is_expected(const char *found, const char *expected, enum json_kind kind)
 {
-	struct json number;
-	return json_find(bytes_str(found), "", &number) &&
-		is_same(&number, &(struct json){JSON_NUMBER, bytes_str(expected)});
+	struct json value;
+	if (kind != JSON_NUMBER && kind != JSON_OBJECT && kind != JSON_ARRAY)
+		return strcmp(found, expected) == 0;
+	return json_find(bytes_str(found), "", &value) &&
+		is_same(&value, &(struct json){kind, bytes_str(expected)});
 }
 
 /* ---- fixtures and queries -------------------------------------------------------------------- */
@@ -214,7 +217,7 @@ bool try_test_set_up(const struct try_test *test, struct trial *trial, struct bu
 }
 
 void try_ask(struct trial *trial, struct transcript *t, const char *sql, const char *value,
-	bool is_number, struct buf *failed)
+	enum json_kind kind, struct buf *failed)
 {
 	AUTO(buf) struct buf found = {0};
 	struct err err;
@@ -222,9 +225,7 @@ void try_ask(struct trial *trial, struct transcript *t, const char *sql, const c
 	bool is_fine = trial_query(trial, sql, &found, &err) == RC_OK;
 	const char *text = is_fine ? buf_str(&found) : err_words(&err);
 	transcript_result(t, text);
-	if (!is_fine ||
-		(value != NULL &&
-			(is_number ? !is_same_number(text, value) : strcmp(value, text) != 0)))
+	if (!is_fine || (value != NULL && !is_expected(text, value, kind)))
 		try_fail(failed, "%s: found %s%s%s", sql, text, value != NULL ? ", expected " : "",
 			value != NULL ? value : "");
 }
@@ -242,8 +243,7 @@ void try_test_ask(
 			buf_add_byte(&value, e.value.raw.data[0]);
 		else
 			json_text(&e.value, &value);
-		try_ask(trial, t, buf_str(&sql), buf_str(&value), e.value.kind == JSON_NUMBER,
-			failed);
+		try_ask(trial, t, buf_str(&sql), buf_str(&value), e.value.kind, failed);
 	}
 }
 

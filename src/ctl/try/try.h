@@ -55,9 +55,9 @@ void try_test_check_sent(const struct try_test *test, struct trial *trial, struc
 	struct transcript *t, struct buf *failed);
 void try_test_ask(
 	const struct try_test *test, struct trial *trial, struct transcript *t, struct buf *failed);
-/* Runs a query.  If `value` is NULL, any result is right.  A number may be written in any way. */
+/* Runs a query.  If `value` is NULL, any result is right.  `kind` is that of `value`. */
 void try_ask(struct trial *trial, struct transcript *t, const char *sql, const char *value,
-	bool is_number, struct buf *failed);
+	enum json_kind kind, struct buf *failed);
 
 /* ---- plugin.c -------------------------------------------------------------------------------- */
 

@@ -23,6 +23,10 @@ TESTS = [
     *((FAILS, {"queries": {f"SELECT '{number}'": expected}}) for number, expected in (
         ("12", 1200), ("-1", 1), ("0.01", 0.1), ("9007199254740993", 2**53), ("1x", 1), ('"1"', 1), ("1.0", "1"))),
     (HOLDS, {"queries": {"SELECT -0.0::float8": 0, "SELECT 0.050": 0.05}}),
+    (HOLDS, {"queries": {"""SELECT '{"b": [1.0, null], "a": "x"}'::jsonb""": {"a": "x", "b": [1, None]},
+                         "SELECT to_jsonb(ARRAY[1, 2])": [1, 2]}}),
+    *((FAILS, {"queries": {f"SELECT '{found}'": {"a": [1, 2]}}})
+      for found in ('{"a": [2, 1]}', '{"a": [1, 2], "b": 1}', "{1,2}", "[1, 2]")),
     (FAILS, {"sent": []}), (FAILS, {"sent": [OUT, OUT]}), (FAILS, {"sent": [{"body": {"v": 2}}]}),
     (FAILS, {"sent": [{"body": {}}]}), (FAILS, {"sent": [{"routing_key": "in"}]}),
     (FAILS, {"sent": [{"headers": {"h": 1}}]}), (FAILS, {"reason": "no"}),
