@@ -164,6 +164,12 @@ bool service_hides_credentials(void)
 	return n <= 2; /* "." and ".." */
 }
 
+static const char *directory_of(const struct yaml_node *option)
+{
+	const struct diag_file *file = option->place.file;
+	return file != NULL && file->directory[0] != '\0' ? file->directory : ".";
+}
+
 /* Returns NULL if there is no such credential or file. */
 static char *find_secret(struct yaml_pool *pool, const struct yaml_node *option)
 {
@@ -178,8 +184,7 @@ static char *find_secret(struct yaml_pool *pool, const struct yaml_node *option)
 	}
 	if (kept != NULL && kept->source != NULL)
 		return kept->source;
-	const char *home = option->place.file != NULL ? option->place.file->directory : "";
-	char *beside = arena_printf(&pool->memory, "%s/%s", home[0] != '\0' ? home : ".", name);
+	char *beside = arena_printf(&pool->memory, "%s/%s", directory_of(option), name);
 	return access(beside, F_OK) == 0 ? beside : NULL;
 }
 
@@ -205,8 +210,10 @@ enum rc service_read_secret(
 	if (path == NULL)
 		return err_set(err, RC_FATAL,
 			"is neither a file nor a credential of the service\n"
-			"for a credential NAME, write /etc/credstore/inboxd.NAME, add "
-			"LoadCredential=NAME:inboxd.NAME by `systemctl edit inboxd`, and restart");
+			"put the file into %s, or give its absolute path; for a credential NAME, "
+			"write /etc/credstore/inboxd.NAME, add LoadCredential=NAME:inboxd.NAME by "
+			"`systemctl edit inboxd`, and restart",
+			directory_of(option));
 	if (config_read_secrets(path, ret, err) != RC_OK)
 		return err_set(err, RC_FATAL, "cannot be read: %s", err->text);
 	if (strncmp(path, OPEN_FILES, strlen(OPEN_FILES)) != 0)

@@ -106,7 +106,8 @@ class Errors(Author):
         self.compile(plugin("", 'static const struct inboxd_option o[] = {{"token", INBOXD_SECRET, .help = ""}, {0}};',
                             ".options = o"))
         self.configure(options={"token": "token"})
-        self.assertIn("neither a file nor", self.site.ctl("try", "c", self.message({}), status=os.EX_CONFIG).stderr)
+        self.assertRegex(self.site.ctl("try", "c", self.message({}), status=os.EX_CONFIG).stderr,
+                         f"(?s)neither a file nor.*put the file into {self.site.config.parent},")
         # The first step of `systemctl reload`, from which systemd may hide the credentials; the second one sees them.
         check = [self.site.build.inboxd, "-c", self.site.config, "--check"]
         for variables in {"CREDENTIALS_DIRECTORY": str(self.site.directory / "hidden")}, {"MAINPID": "1"}:
