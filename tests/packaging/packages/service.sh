@@ -124,6 +124,7 @@ a_reload_fails_if_the_file_or_a_statement_is_wrong() {
 	for edit in 's/SELECT 1/TABLE missing/' 's/queue:/qeueu:/'; do
 		sed -i "$edit" /etc/inboxd/conf.d/more.yaml
 		exits 1 systemctl reload inboxd
+		within 10 says 'missing|qeueu' journalctl --unit inboxd --lines 10
 	done
 	rm /etc/inboxd/conf.d/more.yaml
 	a_message_has_one_effect
