@@ -36,8 +36,11 @@ START_TEST(each_function_on_the_way_of_a_message_is_in_the_file_that_the_page_na
 	read_whole("docs/internals.md", &page);
 	for (const char *at = buf_str(&page); (at = strstr(at, "\n| `src/")) != NULL; at++) {
 		AUTO(buf) struct buf source = {0};
-		ck_assert_int_eq(sscanf(at, "\n| `%127[^`]` | `%63[^`]` |", path, function), 2);
+		const int n_read = sscanf(at, "\n| `%127[^`]` | `%63[^`]` |", path, function);
+		ck_assert_int_ge(n_read, 1);
 		read_whole(path, &source);
+		if (n_read == 1) /* The table of runners names only files. */
+			continue;
 		ck_assert_msg(is_defined(buf_str(&source), function),
 			"docs/internals.md looks for %s in %s", function, path);
 		n++;
