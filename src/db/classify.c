@@ -101,9 +101,9 @@ struct db_login_failure db_login_failure_of(const char *text)
 
 enum rc db_error_class(const char *state)
 {
-	/* A missing foreign key may still arrive; a limit that one statement ran into
-	 * (temp_file_limit) stops no other. */
-	if (starts_with_any(state, "23503 53400"))
+	/* A missing foreign key may still arrive; an exhausted sequence fails good messages, too; a
+	 * limit that one statement ran into (temp_file_limit) stops no other. */
+	if (starts_with_any(state, "23503 2200H 53400"))
 		return RC_RETRY;
 	/* The server or what it depends on, never the message: connection, resources, operator
 	 * intervention (not a cancelled statement), read-only after a failover, I/O. */
@@ -232,6 +232,7 @@ const char *db_error_name(const char *state)
 		const char *prefixes, *name;
 	} names[] = {
 		{"08", "connection failed"},
+		{"2200H", "sequence is exhausted"},
 		{"22", "invalid value"},
 		{"23502", "value is null"},
 		{"23503", "foreign key violated"},

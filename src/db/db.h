@@ -398,9 +398,9 @@ enum db_cause {
 #define DB_CHAINED_TRIGGER "IBXCH"
 enum db_cause db_error_cause(const char *sqlstate); /* pure */
 
-/* Class of an SQLSTATE: RC_REJECT for data errors (22, 23 but 23503), RC_UNAVAILABLE for what the
- * server or what it depends on lacks (08, 53 but 53400, 57P, 25006, …), RC_RETRY for the rest.
- * Pure. */
+/* Class of an SQLSTATE: RC_REJECT for data errors (22, 23 but 2200H and 23503), RC_UNAVAILABLE for
+ * what the server or what it depends on lacks (08, 53 but 53400, 57P, 25006, …), RC_RETRY for the
+ * rest. Pure. */
 enum rc db_error_class(const char *sqlstate);
 /* The same for an error after which the session lives on.  `source` is the server's function that
  * reported it (may be NULL).  An error that a function raised, or that another server reported,

@@ -28,6 +28,12 @@ START_TEST(a_missing_foreign_key_may_still_arrive)
 }
 END_TEST
 
+START_TEST(an_exhausted_sequence_is_not_the_messages_fault)
+{
+	CLASSES_ARE(RC_RETRY, "2200H");
+}
+END_TEST
+
 START_TEST(a_server_that_lacks_something_is_not_the_messages_fault)
 {
 	CLASSES_ARE(RC_UNAVAILABLE, "08000", "08001", "08003", "08006", "08P01", "53000", "53100",
@@ -135,6 +141,7 @@ END_TEST
 
 UNIT_SUITE("db/classify", a_login_is_refused_for_good_by_what_an_edit_mends,
 	data_errors_reject_the_message, a_missing_foreign_key_may_still_arrive,
+	an_exhausted_sequence_is_not_the_messages_fault,
 	a_server_that_lacks_something_is_not_the_messages_fault, everything_else_is_tried_again,
 	a_statement_that_is_too_greedy_stops_no_other,
 	only_what_the_server_says_of_itself_is_believed_of_it,
