@@ -179,12 +179,12 @@ static bool delays_on_purpose(const struct config_consumer *c)
 }
 
 /* With few entities or groups the breaker never opens, because most messages only wait behind those
- * that fail.  Workers and the status need to know of that. */
+ * that fail.  Nor does it open for a locked table.  Workers and the status need to know of that. */
 static void count_failures(struct limits *t, enum outcome v, uint64_t now_ms)
 {
 	const bool has_failed = t->breaker.in_row != 0;
 	const bool is_stuck = v == OUTCOME_BEHIND && (has_failed || !delays_on_purpose(t->config));
-	if (is_stuck || v == OUTCOME_PARKED || v == OUTCOME_OWN_FAILURE)
+	if (is_stuck || v == OUTCOME_PARKED || v == OUTCOME_OWN_FAILURE || v == OUTCOME_SET_BACK)
 		stats_add(t->slot, STATS_failed_in_row, 1);
 	if (is_stuck || (has_failed && (v == OUTCOME_PARKED || config_has_groups(t->config))))
 		stats_set(t->slot, STATS_failed_at_ms, now_ms);

@@ -86,6 +86,19 @@ class Locks(unittest.TestCase):
                         "consumers": {"bank": bank.consumer}})
         self.others_pass(bank, "account")
 
+    def test_status_fails_while_a_lock_parks_every_message(self):
+        bank = Bank(self, workers=2, handler_timeout="30s").open()
+        holder = bank.connect(application_name="an index")
+        query(holder, "BEGIN; LOCK entry")
+        for _ in range(30):
+            bank.send()
+        bank.wait_for(lambda: bank.count("messaging.parked") == 30, "all messages")
+        await_status(bank, "the last 30 messages were parked")
+        bank.wait_for(lambda: bank.status().code == 1, "the exit code 1", seconds=30, every_s=0.5)
+        self.assertIn("an index", bank.status().text)
+        query(holder, "COMMIT")
+        bank.wait_for(lambda: bank.count("entry") == 30 and bank.status().code == 0, "the end of the incident")
+
     def test_a_locked_table_is_no_wrong_configuration(self):
         bank = Bank(self, handler="sql", options={"statement": "INSERT INTO entry DEFAULT VALUES"},
                     handler_timeout="4s")
