@@ -41,6 +41,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.leave_trace, @schema@.describe_database, @schema@.pending_work, @schema@.adopt_database, @schema@.resolve_gaps,
   @schema@.recovery_facts, @schema@.find_lacking, @schema@.recover_messages, @schema@.recovery_range,
   @schema@.find_lost_causes, @schema@.begin_recovery, @schema@.end_recovery, @schema@.unrecovered_consumers,
+  @schema@.count_stopped_by_gaps,
   @schema@.admission_of, @schema@.damaged_copies, @schema@.is_unsearchable_with, @schema@.unsearchable_with,
   @schema@.read_properties,
   @schema@.retry_message, @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),

@@ -13,6 +13,7 @@ struct identity {
 	struct buf entity; /* The entity is empty without `order`. */
 	const char *route; /* `route` is NULL if the consumer has none for the message. */
 	bool is_ignored;
+	bool is_debounced;
 	enum park_reason refusal; /* PARK_NO_REASON means that the message can run. */
 	struct err why;
 };

@@ -54,7 +54,8 @@ $$;
 -- mismatch    other content had its key, or has corrected it
 -- erased      an operator has erased it
 --
--- A parked message with the same key stands for this one if it has the same content, or is newer.
+-- A parked message with the same key stands for this one if it has the same content.  So does a newer one, unless this
+-- one was done: then the newer one has come too late to correct it.
 CREATE OR REPLACE FUNCTION @schema@.find_lacking(p_name text, p_keys bytea[], p_fingerprints bytea[], p_routes bytea[],
   p_properties bytea[], p_sizes bigint[], p_ats bigint[], p_are_duplicates bigint[], p_exchanges bytea[], p_routing_keys bytea[],
   p_bodies bytea[])
@@ -87,7 +88,7 @@ BEGIN
         @LOOKUP@ FROM @schema@.parked p
         WHERE p.consumer = c_consumer AND p.key = t.key AND NOT @schema@.fingerprints_differ(p.fingerprint, t.fingerprint) AND
           NOT (t.outcome = c_revived AND p.state IN ('failed', 'discarded') AND p.changed_at < x.at) AND (
-          t.outcome = c_duplicate OR p.parked_at > x.at OR
+          t.outcome = c_duplicate OR t.outcome <> c_done AND p.parked_at > x.at OR
           @schema@.message_digest(p.exchange, p.routing_key, p.properties, @schema@.parked_body(p.id)) =
             @schema@.message_digest(t.exchange, t.routing_key, t.properties, t.body))
         LIMIT 1) IS NULL END),
@@ -178,6 +179,7 @@ BEGIN
   UPDATE @schema@.gap_key k SET is_acknowledged = false FROM @schema@.consumer c
   WHERE c.name = p_name AND k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.is_stored AND (
     SELECT bool_and(p.changed_at < k.at) FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key);
+  PERFORM @schema@.supersede_by_lost_calls(p_name);
   UPDATE @schema@.gap g SET recovered = g.recovered || p_name WHERE g.id = ANY (c_gaps) AND p_name <> ALL (g.recovered);
   RETURN true;
 END $$;
@@ -189,6 +191,22 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   WHERE c.queue <> '' AND NOT EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = c.id) AND EXISTS (
     SELECT FROM @schema@.gap g
     WHERE g.resolved_at IS NULL AND NOT (g.is_settled AND g.has_all_keys) AND c.name <> ALL (g.recovered))
+$$;
+
+-- Counts the messages of unresolved gaps that need an operator: they have stopped, or will when they arrive again.  A message
+-- may have stopped only after the recovery, so the verdicts do not tell.  A recovered row has the time of its first arrival.
+CREATE OR REPLACE FUNCTION @schema@.count_stopped_by_gaps() RETURNS bigint
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  SELECT count(*) FROM (
+    SELECT p.consumer, p.key FROM @schema@.gap g JOIN @schema@.parked p ON p.parked_at BETWEEN g.since AND g.found_at
+    WHERE g.resolved_at IS NULL AND p.state IN ('failed', 'mismatch', 'unresolved')
+    UNION
+    SELECT c.id, k.key FROM @schema@.gap g JOIN @schema@.gap_key k ON k.gap = g.id JOIN @schema@.consumer c ON c.name = k.consumer
+    WHERE g.resolved_at IS NULL AND coalesce((
+      SELECT bool_or(p.state IN ('failed', 'mismatch', 'unresolved')) FROM @schema@.parked p
+      WHERE p.consumer = c.id AND p.key = k.key), k.outside IS NOT NULL AND
+      @schema@.outside_of(c.id, NULL) IN ('call', 'program') AND
+      (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = c.id AND i.key = k.key AND i.effect = 'unknown'))) s
 $$;
 
 -- Parks messages with the verdicts of find_lacking, in their order, and ahead of those that were parked after the gap.
@@ -291,4 +309,4 @@ END $$;
 
 REVOKE ALL ON FUNCTION
   @schema@.recovery_facts, @schema@.recovery_range, @schema@.find_lacking, @schema@.find_lost_causes, @schema@.begin_recovery,
-  @schema@.recover_messages, @schema@.end_recovery, @schema@.unrecovered_consumers FROM PUBLIC;
+  @schema@.recover_messages, @schema@.end_recovery, @schema@.unrecovered_consumers, @schema@.count_stopped_by_gaps FROM PUBLIC;

@@ -59,7 +59,7 @@ BEGIN
       PERFORM @schema@.adopt_time(r, m.not_before);
     END IF;
     PERFORM @schema@.revive(r.id, false);
-    RETURN CASE m.reason WHEN 'not_before' THEN 'parked' ELSE 'revived' END;
+    RETURN 'revived'; -- Also if it is delayed: only this outcome lets a recovery start the message again.
   END IF;
   PERFORM pg_logical_emit_message(true, 'inboxd', '');
   RETURN CASE WHEN r.state = 'discarded' AND m.rules <> 0 THEN 'discarded' ELSE 'present' END;

@@ -99,21 +99,26 @@ static bool end_recovery(struct recover *r, const struct part *p)
 	return ctl_text(res, 0, 0)[0] == 't';
 }
 
-enum { GAPS, LOST, UNKNOWN, HELD, ACTIONS };
+enum { GAPS, LOST, UNKNOWN, HELD, ACTIONS, DOUBTS, STOPPED };
 
-/* A message that was lost before its acknowledgement is in no journal, but comes from its queue. */
-static struct db_result *await_state(struct ctl *ctl)
+/* A message that was lost before its acknowledgement is in no journal, but comes from its queue.
+ * The place of a follow-up counts as stopped until its cause has sent it again. */
+static struct db_result *await_state(struct ctl *ctl, bool has_follow_ups)
 {
 	static const char sql[] =
 		"SELECT pg_catalog.count(*), (SELECT pg_catalog.count(*) FROM @.lost_view), "
 		"@.unrecovered_consumers(), (SELECT pg_catalog.count(*) FROM @.timeout_view WHERE "
 		"is_held), "
-		"pg_catalog.sum(actions) FROM @.gap_view WHERE resolved_at IS NULL";
+		"pg_catalog.sum(actions), (SELECT pg_catalog.count(*) FROM @.action_view a WHERE "
+		"a.action = 'doubt' AND a.at >= pg_catalog.min(g.found_at)), "
+		"@.count_stopped_by_gaps() FROM @.gap_view g WHERE resolved_at IS NULL";
 	int64_t fewest = INT64_MAX;
 	for (uint64_t until_ms = 0;; (void)poll(NULL, 0, WAIT_MS)) {
 		struct db_result *res = ctl_query(ctl, sql, 0, NULL, false);
-		if (ctl_integer(res, 0, LOST) < fewest) {
-			fewest = ctl_integer(res, 0, LOST);
+		const int64_t left = ctl_integer(res, 0, LOST) +
+			(has_follow_ups ? ctl_integer(res, 0, STOPPED) : 0);
+		if (left < fewest) {
+			fewest = left;
 			until_ms = clock_ms() + QUIET_MS;
 		}
 		if (fewest == 0 || clock_ms() >= until_ms)
@@ -125,8 +130,9 @@ static struct db_result *await_state(struct ctl *ctl)
 /* The gap closes by itself only if nothing of it is left to decide. */
 static int conclude(struct ctl *ctl, bool is_whole, const uint64_t *sums)
 {
-	AUTO(result) struct db_result *res = await_state(ctl);
-	const uint64_t n_stopped = sums[VERDICT_UNRESOLVED] + sums[VERDICT_FAILED];
+	AUTO(result) struct db_result *res = await_state(ctl, sums[VERDICT_FOLLOWS] != 0);
+	const uint64_t n_stopped = MAX(sums[VERDICT_UNRESOLVED] + sums[VERDICT_FAILED],
+		(uint64_t)ctl_integer(res, 0, STOPPED));
 	if (ctl_integer(res, 0, LOST) != 0)
 		ctl_fail(ctl, CTL_NO,
 			"%s lost messages have not come back: see inboxctl database lost, and give "
@@ -146,12 +152,18 @@ static int conclude(struct ctl *ctl, bool is_whole, const uint64_t *sums)
 				stderr);
 		return EX_OK;
 	}
+	if (ctl_integer(res, 0, DOUBTS) != 0)
+		(void)fputs("cancelled timeouts may have been sent in the gap: check those that "
+			    "inboxctl actions lists as doubt, and run inboxctl database resolve\n",
+			stderr);
 	if (ctl_integer(res, 0, HELD) + ctl_integer(res, 0, ACTIONS) != 0) {
 		(void)fprintf(stderr, "the gap stays open, because %s: see inboxctl database\n",
 			ctl_integer(res, 0, HELD) != 0 ? "timeouts are held"
 						       : "commands of operators are lost");
 		return EX_OK;
 	}
+	if (ctl_integer(res, 0, DOUBTS) != 0)
+		return EX_OK;
 	db_result_free(ctl_commit(ctl, "SELECT @.resolve_gaps(NULL)", 0, NULL));
 	if (n_stopped + sums[VERDICT_ERASED] != 0)
 		(void)fprintf(stderr,

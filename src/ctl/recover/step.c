@@ -165,7 +165,8 @@ void step_find_causes(struct ctl *ctl, struct step *s, const struct part *p)
 }
 
 /* With versions, a parked message usually holds nobody back.  But one that was done must not be
- * passed, or it would be stale.  A timeout is sent again too late to keep its place. */
+ * passed, or it would be stale.  A debounced one is superseded by its entity.  A timeout is sent
+ * again too late to keep its place. */
 static struct bytes entity_to_hold(
 	const struct config_consumer *consumer, const struct candidate *c)
 {
@@ -175,7 +176,8 @@ static struct bytes entity_to_hold(
 		c->outcome <= JOURNAL_WAS_DONE && (c->verdict == VERDICT_RUN || follows);
 	const bool is_late = follows && props_decode(c->id.message.properties, &props) &&
 		resend_is_timeout(&props);
-	return (consumer->order.version.text == NULL || may_have_run) && !is_late
+	const bool is_debounced = c->id.is_debounced && c->verdict <= VERDICT_UNRESOLVED;
+	return (consumer->order.version.text == NULL || may_have_run || is_debounced) && !is_late
 		? buf_bytes(&c->id.entity)
 		: bytes_of(NULL, 0);
 }

@@ -165,6 +165,24 @@ class Recover(Case):
                              shop.sql("SELECT name, is_held FROM messaging.timeout_view ORDER BY 1"))
             shop.sql("SELECT messaging.set_timeout('remind 0', '1 hour', '', 'reminders', '')")
 
+    def test_the_cancellation_of_a_timeout_that_may_have_been_sent_is_named(self):
+        shop = Shop(self, ["c"])
+        shop.consumers = {"receipts": booking(
+            "receipts", "SELECT messaging.cancel_timeout('remind ' || $1::integer)",
+            queue="receipts", topology={"bindings": [{"exchange": "load"}]}, journal="1d")}
+        self.start(shop).daemon.stop()
+        shop.sql("SELECT messaging.set_timeout('remind ' || n, n * interval '1 hour', '', 'reminders', n::text) "
+                 "FROM generate_series(0, 1) n")
+        shop.server.cut_replication()
+        shop.daemon = shop.start()
+        shop.daemon.wait_for(lambda: shop.queued("reminders") == 1, "the reminder")
+        self.deliver(shop, range(2))
+        self.fail_over(shop)
+        self.assertIn("cancelled timeouts may have been sent", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual([('the cancelled timeout "remind 0" may have been sent in the gap',)],
+                         shop.sql("SELECT detail FROM messaging.action_view WHERE action = 'doubt'"))
+        self.assertTrue(shop.has_gap())
+
     def test_a_follow_up_that_is_sent_again_keeps_its_place_in_the_order(self):
         shop = Shop(self, ["order"], journal="1d")
         shop.consumers["order"]["topology"] = {}
@@ -244,6 +262,66 @@ class Recover(Case):
         shop.daemon.wait_for(lambda: shop.sql(
             "SELECT DISTINCT ON (key) key, round(extract(epoch FROM not_before - now()) / 3600) "
             "FROM messaging.parked_view ORDER BY key, id DESC") == [("1", 2), ("2", 3)], "the newest times")
+
+    def test_a_lost_copy_that_had_restarted_a_discarded_payment_comes_back(self):
+        shop, at = self.begin("payments"), int(time.time()) + 3600
+        for number in (1, 2):
+            send(shop.channel, number, "", "payments", at=at)
+        shop.settle(shop.daemon, "payments")
+        shop.ctl("parked", "discard", "--state", "delayed", "--yes")
+        shop.server.cut_replication()
+        send(shop.channel, 1, "", "payments", at=at)
+        shop.settle(shop.daemon, "payments")
+        before = self.parked(shop)
+        self.assertEqual(["delayed", "discarded"], [row[1] for row in before])
+        self.fail_over(shop)
+        shop.ctl("recover", "--yes")
+        self.assertEqual(before, self.parked(shop))
+
+    def test_a_late_correction_does_not_replace_a_lost_message_that_was_done(self):
+        shop = Shop(self, ["history"], journal="1d", not_before="json:/at", fingerprint="json:/id")
+        self.start(shop).server.cut_replication()
+        send(shop.channel, 1, at=int(time.time()) - 3600)
+        shop.settle(shop.daemon, "history")
+        self.fail_over(shop)
+        send(shop.channel, 1, at=int(time.time()) + 3600)
+        shop.settle(shop.daemon, "history")
+        shop.ctl("recover", "--yes")
+        self.assertEqual([1], shop.effects("history"))
+        shop.daemon.wait_for(lambda: not self.parked(shop), "the end of the duplicate")
+
+    def test_a_message_that_a_lost_call_has_superseded_does_not_run(self):
+        for n_kept, version in ((0, {}), (2, {"version": "json:/id"}), (4, {})):
+            with self.subTest(n_kept=n_kept):
+                shop = self.begin("http", order={"entity": "json:/account", **version},
+                                  debounce={"quiet": "1h", "max_wait": "1h"})
+                numbers = [ACCOUNTS * n for n in range(4)]
+                self.deliver(shop, numbers[:n_kept])
+                shop.server.cut_replication()
+                self.deliver(shop, numbers[n_kept:])
+                shop.sql("UPDATE messaging.parked SET next_at = now(), debounce_until = now()")
+                shop.daemon.wait_for(lambda: not self.parked(shop), "the call")
+                self.fail_over(shop)
+                self.assertIn("1 messages wait for you", shop.ctl("recover", "--yes").stderr)
+                self.assertEqual([], [row for row in self.parked(shop) if row[1] in ("waiting", "delayed")])
+                self.deliver(shop, numbers[:-1])
+                self.assertEqual(["discarded"] * 3, [row[1] for row in self.parked(shop) if row[1] != "unresolved"])
+                self.assertEqual((numbers[-1:], {numbers[-1]}), (shop.calls["http"], shop.unresolved("http")))
+                shop.daemon.kill()
+
+    def test_the_report_counts_what_has_stopped_after_it_came_back(self):
+        shop = Shop(self, ["http"], journal="1d")
+        shop.consumers["http"]["topology"] = {}
+        shop.consumers["cause"] = booking(
+            "cause", "SELECT messaging.publish('', 'http', json_build_object('id', $1::integer)::text)",
+            queue="cause", topology={"bindings": [{"exchange": "load"}]})
+        self.start(shop).server.cut_replication()
+        self.deliver(shop, [1, 2])
+        shop.daemon.wait_for(lambda: len(shop.calls["http"]) == 2, "the follow-ups")
+        shop.settle(shop.daemon, "http")
+        self.fail_over(shop)
+        shop.sql("ALTER TABLE effects ADD CHECK (number <> 2)")
+        self.assertIn("3 messages wait for you", shop.ctl("recover", "--yes").stderr)  # One cause, and both calls.
 
     def test_without_a_journal_a_lost_correction_holds_its_message_until_the_gap_is_resolved(self):
         shop = self.begin("payments", journal="off")
