@@ -397,6 +397,8 @@ class Daemons(Case):
         shop.daemon = shop.start(config=shop.config)
 
     def lose_host(self, shop, numbers):
+        if not numbers:  # A tick of the schedule after the cut would be a lost commit.
+            shop.daemon.kill()
         shop.server.cut_replication()
         self.deliver(shop, numbers)
         shop.daemon.kill()
