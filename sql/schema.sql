@@ -201,6 +201,8 @@ CREATE TABLE gap_key (
   outside         text,
   -- a lost commit has parked a delivery, or has handled it without the inbox
   is_stored       boolean NOT NULL DEFAULT false,
+  -- a lost commit had the inbox row of the key
+  is_done         boolean NOT NULL DEFAULT false,
   PRIMARY KEY (gap, consumer, key),
   CHECK (outside IN ('call', 'program'))
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);

@@ -7,6 +7,8 @@
 #include "base/clock.h"
 #include "base/fd.h"
 
+#include <stdlib.h>
+
 static void list_plan(const struct recover *r)
 {
 	AUTO(table) struct table t = {0};
@@ -62,6 +64,31 @@ static void show_plan(const struct recover *r, uint64_t *sums)
 			(void)fprintf(stderr, "%s\n", notes[v]);
 }
 
+static int by_first_loss(const void *a, const void *b)
+{
+	const struct part *p = a, *q = b;
+	if (p->first_us != q->first_us)
+		return p->first_us < q->first_us ? -1 : 1;
+	return strcmp(p->consumer->name, q->consumer->name);
+}
+
+/* Queues keep no order between them, but a handler may still expect what usually came first.  After
+ * this, the plan no longer points to the right parts. */
+static void order_parts(struct recover *r)
+{
+	AUTO(buf) struct buf names = {0};
+	size_t n = 0;
+	qsort(r->parts, r->n_parts, sizeof *r->parts, by_first_loss);
+	for (const struct part *p = r->parts; p < r->parts + r->n_parts; p++)
+		if (p->is_chosen && p->first_us != 0)
+			buf_addf(&names, "%s%s", n++ != 0 ? ", " : "", p->consumer->name);
+	if (n > 1)
+		(void)fprintf(stderr,
+			"The consumers are recovered one after the other: %s.  If a handler needs "
+			"the work of a later one, first run inboxctl recover CONSUMER for that.\n",
+			buf_str(&names));
+}
+
 static int recover(struct ctl *ctl)
 {
 	struct recover *r = (struct recover *)ctl;
@@ -72,6 +99,7 @@ static int recover(struct ctl *ctl)
 	range_choose_parts(r);
 	recover_make_plan(r, s);
 	show_plan(r, sums);
+	order_parts(r);
 	if (!r->dry_run && plan_count_lacking(sums) != 0 && !r->yes && !ctl_says_yes(""))
 		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
 	const int code = r->dry_run ? EX_OK : recover_run_plan(r, s, sums);

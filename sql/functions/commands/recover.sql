@@ -55,7 +55,7 @@ $$;
 -- erased      an operator has erased it
 --
 -- A parked message with the same key stands for this one if it has the same content.  So does a newer one, unless this
--- one was done: then the newer one has come too late to correct it.
+-- one was done, at once or after its parking: then the newer one has come too late to correct it.
 CREATE OR REPLACE FUNCTION @schema@.find_lacking(p_name text, p_keys bytea[], p_fingerprints bytea[], p_routes bytea[],
   p_properties bytea[], p_sizes bigint[], p_ats bigint[], p_are_duplicates bigint[], p_exchanges bytea[], p_routing_keys bytea[],
   p_bodies bytea[])
@@ -74,11 +74,14 @@ DECLARE
 BEGIN
   -- Both steps are materialized, so that actions are read only for lacking messages, and once for each.
   RETURN QUERY WITH lacking AS MATERIALIZED (
-    SELECT t.o, t.key, t.route, t.outcome, x.at, i.at AS taken_at
+    SELECT t.o, t.key, t.route, t.outcome, x.at, x.was_done, i.at AS taken_at
     FROM unnest(p_keys, p_fingerprints, p_routes, p_properties, p_sizes, p_ats, p_are_duplicates, p_exchanges, p_routing_keys,
         p_bodies)
       WITH ORDINALITY t (key, fingerprint, route, properties, size, at_us, outcome, exchange, routing_key, body, o)
-    CROSS JOIN LATERAL (SELECT 'epoch'::timestamptz + t.at_us * interval '1 us') x (at)
+    CROSS JOIN LATERAL (
+      SELECT 'epoch'::timestamptz + t.at_us * interval '1 us' AS at, t.outcome = c_done OR (
+        @LOOKUP@ FROM @schema@.gap_key k
+        WHERE k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.key = t.key AND k.is_done LIMIT 1) IS TRUE AS was_done) x
     LEFT JOIN LATERAL (SELECT * FROM @schema@.inbox k WHERE k.consumer = c_consumer AND k.key = t.key @FENCE@) i ON true
     WHERE CASE WHEN t.key = '' THEN NOT EXISTS (
         SELECT FROM @schema@.parked p
@@ -88,7 +91,7 @@ BEGIN
         @LOOKUP@ FROM @schema@.parked p
         WHERE p.consumer = c_consumer AND p.key = t.key AND NOT @schema@.fingerprints_differ(p.fingerprint, t.fingerprint) AND
           NOT (t.outcome = c_revived AND p.state IN ('failed', 'discarded') AND p.changed_at < x.at) AND (
-          t.outcome = c_duplicate OR t.outcome <> c_done AND p.parked_at > x.at OR
+          t.outcome = c_duplicate OR NOT x.was_done AND p.parked_at > x.at OR
           @schema@.message_digest(p.exchange, p.routing_key, p.properties, @schema@.parked_body(p.id)) =
             @schema@.message_digest(t.exchange, t.routing_key, t.properties, t.body))
         LIMIT 1) IS NULL END),
@@ -105,7 +108,7 @@ BEGIN
     WHEN l.is_erased THEN 'erased'
     WHEN l.key = '' THEN 'failed'
     WHEN l.outcome = c_mismatch OR l.taken_at < l.at OR l.outcome = c_failed AND l.taken_at IS NOT NULL OR
-      l.outcome > c_done AND (
+      l.outcome > c_done AND NOT l.was_done AND (
       @LOOKUP@ FROM @schema@.parked p
       WHERE p.consumer = c_consumer AND p.key = l.key AND p.parked_at > l.at AND p.state @UNINDEXED@ <> 'mismatch' LIMIT 1) AND
       NOT EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = c_consumer AND i.key = l.key)

@@ -265,12 +265,13 @@ BEGIN
     SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
     WHERE n.n IN (SELECT unnest(v_lost.notes))),
   named AS (
-    INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, is_stored, outside)
-    SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind <> c_call), bool_or(x.kind = c_stored),
+    INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, is_stored, is_done, outside)
+    SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind <> c_call), bool_or(x.kind = c_stored), bool_or(x.kind = c_done),
       min('call') FILTER (WHERE x.kind = c_call)
     FROM lost x WHERE x.key <> '' GROUP BY x.name, x.key
     ON CONFLICT (gap, consumer, key) DO UPDATE
     SET is_acknowledged = k.is_acknowledged OR excluded.is_acknowledged, is_stored = k.is_stored OR excluded.is_stored,
+      is_done = k.is_done OR excluded.is_done,
         outside = coalesce(k.outside, excluded.outside))
   UPDATE @schema@.gap g
   SET messages = g.messages + (

@@ -28,6 +28,7 @@ struct part {
 	bool is_rekeyed, has_gap;
 	bool is_chosen; /* Other journals are read only for the causes of messages. */
 	bool is_read, is_covered;
+	uint64_t first_us; /* Holds the time of its oldest message that runs again, or 0. */
 	uint64_t n_read, n_damaged, lacking[VERDICT_NONE];
 };
 

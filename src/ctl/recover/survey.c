@@ -91,7 +91,11 @@ void recover_make_plan(struct recover *r, struct step *s)
 			if (!p->is_read && strcmp(p->consumer->identity, d->cause_consumer) == 0)
 				read_part(r, p, s);
 	plan_decide(&r->plan);
-	for (const struct lacking *d = r->plan.first; d != NULL; d = d->next)
+	for (const struct lacking *d = r->plan.first; d != NULL; d = d->next) {
+		struct part *p = &r->parts[(const struct part *)d->part - r->parts];
 		if (d->verdict != VERDICT_NONE)
-			r->parts[(const struct part *)d->part - r->parts].lacking[d->verdict]++;
+			p->lacking[d->verdict]++;
+		if (d->verdict == VERDICT_RUN && p->first_us == 0)
+			p->first_us = d->at_us;
+	}
 }

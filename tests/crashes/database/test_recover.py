@@ -282,13 +282,28 @@ class Recover(Case):
         shop = Shop(self, ["history"], journal="1d", not_before="json:/at", fingerprint="json:/id")
         self.start(shop).server.cut_replication()
         send(shop.channel, 1, at=int(time.time()) - 3600)
+        send(shop.channel, 2, at=int(time.time()) + 3)  # The journal knows only that it was parked.
+        shop.daemon.wait_for(lambda: len(shop.effects("history")) == 2, "both messages")
         shop.settle(shop.daemon, "history")
         self.fail_over(shop)
-        send(shop.channel, 1, at=int(time.time()) + 3600)
+        for number in (1, 2):
+            send(shop.channel, number, at=int(time.time()) + 3600)
         shop.settle(shop.daemon, "history")
         shop.ctl("recover", "--yes")
-        self.assertEqual([1], shop.effects("history"))
-        shop.daemon.wait_for(lambda: not self.parked(shop), "the end of the duplicate")
+        self.assertEqual([1, 2], sorted(shop.effects("history")))
+        shop.daemon.wait_for(lambda: not self.parked(shop), "the end of the duplicates")
+
+    def test_consumers_are_recovered_by_the_age_of_their_loss(self):
+        shop = Shop(self, ["c"])
+        shop.consumers = {name: booking(name, *more, queue=name, topology={}, journal="1d") for name, *more in (
+            ("paid", "DELETE FROM effects WHERE work = 'placed' AND number = $1::integer"), ("placed",))}
+        self.start(shop).server.cut_replication()
+        for name in ("placed", "paid"):
+            send(shop.channel, 1, "", name)
+            shop.settle(shop.daemon, name)
+        self.fail_over(shop)
+        self.assertIn("one after the other: placed, paid.", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual(([], [1]), (shop.effects("placed"), shop.effects("paid")))
 
     def test_a_message_that_a_lost_call_has_superseded_does_not_run(self):
         for n_kept, version in ((0, {}), (2, {"version": "json:/id"}), (4, {})):
