@@ -33,7 +33,8 @@ install_and_start() {
 	systemctl start inboxd
 }
 
-# author LANGUAGE NAME SOURCE CRASH: version 2 has the line CRASH, which ends it for the customer bob.
+# author LANGUAGE NAME SOURCE CRASH [STOP]: version 2 has the line CRASH, which ends it for the customer bob.
+# The command STOP makes gdb stop at an exception or a panic.
 author() {
 	local name=$2 source=$2/$3 began=$SECONDS line id
 	quietly as_author inboxctl init "$1" "$name"
@@ -55,6 +56,7 @@ author() {
 	id=$(parked_id "$name-2")
 	says "#[0-9]+ .*$3:$line" inboxctl parked show "$id"
 	says "Breakpoint 1, " inboxctl try --parked "$id" --gdb <<<"break ${3##*/}:$line"$'\nrun\nkill\nquit'
+	says '\(gdb\) #0 ' inboxctl try --parked "$id" --gdb <<<"${5-}"$'\nrun\nbt\nkill\nquit'
 
 	quietly inboxctl rollback "$name"
 	quietly inboxctl parked retry --consumer "$name" --build 2.0.0 --yes
@@ -64,9 +66,9 @@ author() {
 }
 
 a_plugin_in_c() { author c in_c in_c.c 'if (name[0] == 98) *(volatile int *)inboxd_state(in) = 1;'; }
-a_plugin_in_cxx() { author c++ in_cxx in_cxx.cc 'if (name == "bob") throw std::range_error("bob");'; }
-a_plugin_in_rust() { author rust in_rust src/lib.rs 'assert!(name != "bob");'; }
-a_plugin_in_go() { author go in_go main.go 'if name == "bob" { panic(name) }'; }
+a_plugin_in_cxx() { author c++ in_cxx in_cxx.cc 'if (name == "bob") throw std::range_error("bob");' 'catch throw'; }
+a_plugin_in_rust() { author rust in_rust src/lib.rs 'assert!(name != "bob");' 'break rust_panic'; }
+a_plugin_in_go() { author go in_go main.go 'if name == "bob" { panic(name) }' 'break runtime.gopanic'; }
 
 a_refused_file_survives_a_restart() {
 	echo broken >/usr/lib/inboxd/handlers/in_c.so
