@@ -469,7 +469,7 @@ check-image:
 
 # ---- help ------------------------------------------------------------------------------------
 define HELP_KINDS
-  demo                a plugin and two other handlers get messages with duplicates, and book each once
+  demo                a plugin and two other handlers get duplicates, and book each message once
   check               the tests that every change must pass, within five minutes on two cores
   check-slow          the tests that check leaves out, because they wait long or need much data
   check-all           all tests at their full size, for hours; ends with a list of the results
