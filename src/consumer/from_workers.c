@@ -209,6 +209,7 @@ static void take_notice(
 		break;
 	case FROM_DELAYED:
 		limits_note_delayed(&c->limits, m->delayed, now_ms);
+		status_note_delayed(&c->status, m->delayed, p->since_us, now_ms);
 		break;
 	case FROM_SUMMARY:
 		note_answer(c, p, m, now_ms);

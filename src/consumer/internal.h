@@ -29,6 +29,7 @@ struct status {
 	uint64_t waiting_since_ms; /* Since then messages wait, and none was done; 0: none waits. */
 	uint64_t usual_ms;         /* Holds the duration of the last task that was done. */
 	bool is_failing;           /* Then only work that is done counts as progress. */
+	uint64_t blocked_until_ms; /* Until then the consumer counts as failing. */
 	uint64_t slow_log_at_ms, summary_at_ms;
 	uint32_t late_s; /* Says how overdue the oldest due message was at summary_at_ms. */
 };
@@ -49,9 +50,13 @@ static inline void status_note_progress(struct status *r, uint64_t since_us, uin
 {
 	if (since_us != 0 || !r->is_failing)
 		r->waiting_since_ms = 0;
+	if (since_us != 0)
+		r->blocked_until_ms = 0;
 	if (since_us != 0 && since_us / 1000 <= now_ms)
 		r->usual_ms = now_ms - since_us / 1000;
 }
+/* Notes the outcome of a message that had waited for its time or its group. */
+void status_note_delayed(struct status *r, enum outcome v, uint64_t since_us, uint64_t now_ms);
 void status_note_summary(struct status *r, uint8_t flags, uint32_t late_s, uint64_t now_ms);
 
 /* ---- consumer.c ------------------------------------------------------------------------------ */

@@ -91,8 +91,9 @@ static void watch_stall(
 	const uint64_t usual_ms = MIN(4 * r->usual_ms, timeout_ms);
 	const uint64_t least_ms = MAX(timeout_ms / 3, STALLED_LEAST_MS);
 	const uint64_t shown = stats_get(r->slot, STATS_state);
-	r->is_failing = stats_is_failing(r->slot) &&
-		stats_get(r->slot, STATS_failed_in_row) >= r->config->breaker_failures;
+	r->is_failing = state->now_ms < r->blocked_until_ms ||
+		(stats_is_failing(r->slot) &&
+			stats_get(r->slot, STATS_failed_in_row) >= r->config->breaker_failures);
 	if ((shown != CONSUMER_CONSUMING && shown != CONSUMER_NO_WORKER) ||
 		!(r->is_failing || are_waiting(r, state, f->n_queued)))
 		r->waiting_since_ms = 0;
@@ -101,6 +102,17 @@ static void watch_stall(
 	const uint64_t for_ms = r->waiting_since_ms != 0 ? state->now_ms - r->waiting_since_ms : 0;
 	const bool is_stalled = shown == CONSUMER_CONSUMING && for_ms >= MAX(usual_ms, least_ms);
 	stats_set(r->slot, STATS_stalled_s, is_stalled ? for_ms / 1000 : 0);
+}
+
+/* Behind a lock such messages are given back without a failure, while new ones are parked as usual.
+ * The next attempt ends after the longest backoff, and takes about as long as this one. */
+void status_note_delayed(struct status *r, enum outcome v, uint64_t since_us, uint64_t now_ms)
+{
+	const uint64_t took_ms = now_ms - MIN(since_us / 1000, now_ms);
+	if (v == OUTCOME_BUSY)
+		r->blocked_until_ms = now_ms + RETRY_BUSY_CAP_MS + 2 * took_ms;
+	else if (outcome_traits[v].settles)
+		r->blocked_until_ms = 0;
 }
 
 void status_note_summary(struct status *r, uint8_t flags, uint32_t late_s, uint64_t now_ms)

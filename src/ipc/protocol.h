@@ -103,6 +103,8 @@ struct delivery_ref {
 /* How long a message waits after so many sessions were lost while it ran alone.  The first loss may
  * have any cause, so it costs no time. */
 uint64_t loss_delay_ms(uint32_t losses);
+/* A parked message that was busy, or has waited too long for a lock, waits at most so long. */
+enum { RETRY_BUSY_CAP_MS = 30000 };
 
 /* Why a message is parked, and the text in the table `parked`.  The consumer gives the reasons up
  * to PARK_TIMED_OUT; the functions in sql/ have a few of their own. */

@@ -10,13 +10,12 @@ enum {
 	/* A retry that was busy, or waited too long for a lock, is delayed.  The delay grows with
 	 * each such retry, so that many of them use no more of the worker's time than one. */
 	BUSY_MS = 500,
-	BUSY_CAP_MS = 30000,
 };
 
 static uint64_t busy_delay_ms(struct worker *w)
 {
 	uint64_t delay_ms = (uint64_t)BUSY_MS * ++w->busy_retries;
-	return delay_ms < BUSY_CAP_MS ? delay_ms : BUSY_CAP_MS;
+	return delay_ms < RETRY_BUSY_CAP_MS ? delay_ms : RETRY_BUSY_CAP_MS;
 }
 
 void retry_end(struct worker *w, const struct job *job, struct pending_retry *ret)

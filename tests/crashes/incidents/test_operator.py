@@ -93,11 +93,26 @@ class Locks(unittest.TestCase):
         for _ in range(30):
             bank.send()
         bank.wait_for(lambda: bank.count("messaging.parked") == 30, "all messages")
-        await_status(bank, "the last 30 messages were parked")
         bank.wait_for(lambda: bank.status().code == 1, "the exit code 1", seconds=30, every_s=0.5)
         self.assertIn("an index", bank.status().text)
         query(holder, "COMMIT")
         bank.wait_for(lambda: bank.count("entry") == 30 and bank.status().code == 0, "the end of the incident")
+
+    def test_status_fails_while_a_lock_stops_the_messages_that_wait_on_purpose(self):
+        for options in ({"group": {"by": "json:/account"}},
+                        {"order": {"entity": "json:/account"}, "debounce": {"quiet": "10ms"}}):
+            with self.subTest(options):
+                bank = Bank(self, handler_timeout="30s", **options).open()
+                holder = bank.connect(application_name="an index")
+                query(holder, "BEGIN; LOCK entry")
+
+                def is_named(bank=bank):
+                    bank.send()
+                    status = bank.status()
+                    return status.code == 1 and "an index" in status.text
+                bank.wait_for(is_named, "the exit code 1", seconds=60, every_s=0.5)
+                query(holder, "COMMIT")
+                bank.wait_for(lambda bank=bank: bank.count("entry") > 0 and bank.status().code == 0, "the end")
 
     def test_a_locked_table_is_no_wrong_configuration(self):
         bank = Bank(self, handler="sql", options={"statement": "INSERT INTO entry DEFAULT VALUES"},
