@@ -123,16 +123,22 @@ enum rc handlers_load(const struct config_consumer *c, struct handler_copies *co
 	return RC_OK;
 }
 
+bool handlers_have_calls(const struct handlers *h, const struct config_consumer *c)
+{
+	for (size_t i = 0; i < c->n_routes; i++)
+		if (c->routes[i]->owns_plugin &&
+			h->places[c->routes[i]->plugin].traits->has_perform)
+			return true;
+	return false;
+}
+
 bool handlers_check_concurrency(
 	const struct handlers *h, const struct config_consumer *c, struct buf *errors)
 {
 	struct rlimit files = {.rlim_max = RLIM_INFINITY};
-	bool has_calls = false;
 	if (!config_is_concurrent(c))
 		return true;
-	for (size_t i = 0; i < c->n_routes; i++)
-		has_calls |= c->routes[i]->owns_plugin &&
-			h->places[c->routes[i]->plugin].traits->has_perform;
+	const bool has_calls = handlers_have_calls(h, c);
 	(void)getrlimit(RLIMIT_NOFILE, &files);
 	if (!has_calls)
 		config_error(c->origin, "concurrency", 0,

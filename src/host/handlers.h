@@ -45,6 +45,9 @@ struct handlers {
 /* Loads the copies, and creates the hosts.  Call handlers_done even after an error. */
 enum rc handlers_load(const struct config_consumer *c, struct handler_copies *copies,
 	struct handlers *ret, struct err *err) MUST_CHECK;
+/* Returns whether the handler of any route has perform.  host_check must have run for all routes.
+ */
+bool handlers_have_calls(const struct handlers *h, const struct config_consumer *c);
 /* Adds an error if the consumer has `concurrency` but no route uses it, or if this process may not
  * open enough files for it.  host_check must have run for all routes. */
 bool handlers_check_concurrency(

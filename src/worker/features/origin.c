@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* A shovel replaces the routing key with the name of the queue.  If the key rule reads the routing
- * key, that gives a message another key, and its copy would run again. */
+/* Refuses a message whose key rule needs a routing key that was lost on the way.
+ *
+ * A shovel replaces the routing key with the name of the queue.  That gives a message another key,
+ * and its copy would run again. */
 #include "worker/features/stages.h"
 
 enum { LOOK_EVERY_MS = 1000 };

@@ -596,15 +596,9 @@ static inline const struct handler_traits *traits_of(const struct worker *w, con
 	return job->has_handler ? w->handlers.places[job->route->plugin].traits : &none;
 }
 
-/* Returns whether the handler of any route has perform. */
 static inline bool worker_has_calls(const struct worker *w)
 {
-	const struct config_consumer *c = w->consumer;
-	for (size_t i = 0; i < c->n_routes; i++)
-		if (!c->routes[i]->is_ignored &&
-			w->handlers.places[c->routes[i]->plugin].traits->has_perform)
-			return true;
-	return false;
+	return handlers_have_calls(&w->handlers, w->consumer);
 }
 
 /* ---- plugins.c ------------------------------------------------------------------------------- */
