@@ -30,7 +30,7 @@ BEGIN
   PERFORM FROM @schema@.replay x WHERE x.consumer = m.consumer ORDER BY x.id FOR NO KEY UPDATE; -- This waits for feed_replay.
   v_rows := ARRAY(
     SELECT p.id FROM (
-      SELECT * FROM @schema@.parked x WHERE x.terms @> ARRAY[@schema@.term(':key', @schema@.key_text(m.key))] OFFSET 0) p
+      SELECT * FROM @schema@.parked x WHERE x.terms @> ARRAY[@schema@.term(':key', @schema@.key_text(m.key))] @FENCE@) p
     WHERE p.consumer = m.consumer AND p.replay IS NOT NULL AND p.state <> 'discarded');
   IF EXISTS (SELECT FROM unnest(v_rows) t (id) WHERE @schema@.lock_for('discard', t.id) IS NOT NULL) THEN
     RETURN 'a replay runs it at this moment: try again';
@@ -52,7 +52,8 @@ DECLARE
   n     record;
   v_ids bigint[] := '{}';
 BEGIN
-  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id AND x.debounce_until IS NOT NULL AND x.replaced_by + 0 IS NULL;
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id AND x.debounce_until IS NOT NULL AND
+    x.replaced_by @UNINDEXED_NUMBER@ IS NULL;
   FOR n IN
     SELECT p.id, p.place, p.version, p.debounce_until IS NOT NULL AND p.route IS NOT DISTINCT FROM r.route AND
       (SELECT true FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL AS may_fold
@@ -85,7 +86,7 @@ BEGIN
   END IF;
   l := @schema@.lock_attempt(m.consumer, m.key);
   SELECT x.id, x.state, x.entity INTO p FROM @schema@.parked x
-  WHERE x.consumer = m.consumer AND x.key = m.key AND x.state || '' <> 'mismatch'
+  WHERE x.consumer = m.consumer AND x.key = m.key AND x.state @UNINDEXED@ <> 'mismatch'
   ORDER BY x.state <> 'failed' LIMIT 1;
   IF NOT l.is_locked OR (l.attempt).effect NOT IN ('denied', 'failed') THEN
     IF p.id IS NOT NULL THEN

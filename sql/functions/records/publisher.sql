@@ -327,7 +327,7 @@ BEGIN
     UPDATE @schema@.outbox o
     SET attempts = o.attempts + 1, error = v_error,
         next_at = clock_timestamp() +
-          least(300, 2 ^ least(o.attempts, 9)) * (0.8 @UNINDEXED_NUMBER@.4 * random()) * interval '1 second'
+          least(300, 2 ^ least(o.attempts, 9)) * (0.8 + 0.4 * random()) * interval '1 second'
     WHERE o.id = v_id RETURNING o.broker, o.routing_key INTO r;
     IF v_error LIKE '541 %' AND r.routing_key LIKE 'amq.rabbitmq.reply-to.%' THEN
       DELETE FROM @schema@.outbox o WHERE o.is_answer AND o.routing_key = r.routing_key AND o.id = ANY (v_id || ARRAY(
