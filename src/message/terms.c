@@ -77,12 +77,21 @@ static bool read_sender(const struct props *props, struct field *ret)
 	return read_text(props, "inboxd-consumer", ret) && !read_text(props, "inboxd-queue", &f);
 }
 
+/* Another service may have copied the headers into a message of its own.  A follow-up of 0.4.0 has
+ * no header that could show that. */
+static bool has_own_headers(const struct props *props)
+{
+	struct field id;
+	return !props_header(props, bytes_str("inboxd-id"), &id) || id.kind == FIELD_ABSENT ||
+		bytes_equal(id.content, props->value[PROP_MESSAGE_ID]);
+}
+
 bool terms_find_cause(struct bytes properties, struct bytes *ret_consumer, struct bytes *ret_key)
 {
 	struct props props;
 	struct field consumer, key;
 	if (!props_decode(properties, &props) || !read_sender(&props, &consumer) ||
-		!read_text(&props, "inboxd-key", &key))
+		!read_text(&props, "inboxd-key", &key) || !has_own_headers(&props))
 		return false;
 	*ret_consumer = consumer.content;
 	*ret_key = key.content;

@@ -1,8 +1,9 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: messages to be published.
 
--- The properties of a message that has a cause (src/message/cause.h).  Its own properties and headers win.  Its id is
--- derived from the cause and p_which, and has the form of a UUID of version 8.
+-- The properties of a message that has a cause (src/message/cause.h).  Its own properties and headers win, but not
+-- over those that name the cause.  Its id is derived from the cause and p_which, and has the form of a UUID of version 8.  The
+-- header inboxd-id repeats the id, so that a recovery can tell the message from one into which its headers were copied.
 --
 -- The header inboxd-about passes search values down a chain of messages, so that erase needs no record of its links.  A value
 -- of the cause replaces an inherited one with the same name.
@@ -20,9 +21,10 @@ BEGIN
         SELECT t FROM string_to_table(p_cause #>> '{headers, inboxd-about}', ' ') t
         WHERE strpos(' ' || (p_cause ->> 'terms'), ' ' || split_part(t, '=', 1) || '=') = 0), ' ')));
   END IF;
-  RETURN jsonb_build_object('message_id', coalesce(v_id, gen_random_uuid()), 'delivery_mode', 2) || p_own ||
-    jsonb_build_object('headers', coalesce(p_cause -> 'headers', '{}') || coalesce(p_own -> 'headers', '{}') ||
-      coalesce(p_cause -> 'resend', '{}'));
+  p_own := jsonb_build_object('message_id', coalesce(v_id, gen_random_uuid()), 'delivery_mode', 2) || p_own;
+  RETURN p_own || jsonb_build_object('headers', coalesce(p_cause -> 'headers', '{}') ||
+    (coalesce(p_own -> 'headers', '{}') - '{inboxd-consumer, inboxd-key, inboxd-cause}'::text[]) ||
+    coalesce(p_cause -> 'resend', '{}') || jsonb_build_object('inboxd-id', coalesce(p_own ->> 'message_id', '')));
 END $$;
 
 -- Returns the value for outbox.cause_terms.

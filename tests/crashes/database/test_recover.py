@@ -324,6 +324,39 @@ class Recover(Case):
                 self.assertEqual((numbers[-1:], {numbers[-1]}), (shop.calls["http"], shop.unresolved("http")))
                 shop.daemon.kill()
 
+    def test_a_message_that_a_lost_transaction_has_superseded_does_not_run(self):
+        shop = self.begin("order", debounce={"quiet": "1h", "max_wait": "1h"})
+        shop.server.cut_replication()
+        for first in (0, 3):
+            self.deliver(shop, [ACCOUNTS * n for n in range(first, first + 3)])
+            shop.sql("UPDATE messaging.parked SET next_at = now(), debounce_until = now()")
+            shop.daemon.wait_for(lambda: not self.parked(shop), "the newest message")
+        done = shop.effects("order")
+        self.fail_over(shop)
+        self.assertIn("all lost messages are back", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual([[2 * ACCOUNTS, 5 * ACCOUNTS]] * 2, [done, shop.effects("order")])
+
+    def test_a_message_with_the_copied_headers_of_a_follow_up_comes_back(self):
+        """Another service answers a follow-up with its headers, directly and through the outbox."""
+        shop = Shop(self, ["payments"], journal="1d")
+        shop.declare("elsewhere")
+        shop.consumers = {
+            "cause": booking("cause", "SELECT messaging.publish('', 'elsewhere', $1::integer::text)",
+                             queue="cause", journal="1d", topology={"bindings": [{"exchange": "load"}]}),
+            "answers": booking("answers", "SELECT", queue="answers", journal="1d", topology={})}
+        self.start(shop).server.cut_replication()
+        self.deliver(shop, [1])
+        shop.daemon.wait_for(lambda: shop.queued("elsewhere") == 1, "the follow-up")
+        (_, sent, _), = shop.take("elsewhere")
+        shop.publish("answers", {"id": 2}, message_id="2", headers=sent.headers)
+        shop.sql("""SELECT messaging.publish('', 'answers', '{"id": 3}', %s::jsonb)""",
+                 json.dumps({"headers": sent.headers}))
+        shop.daemon.wait_for(lambda: len(shop.effects("answers")) == 2, "the answers")
+        shop.settle(shop.daemon, "answers")
+        self.fail_over(shop)
+        shop.ctl("recover", "--yes")
+        self.assertEqual(([1], [2, 3]), (shop.effects("cause"), sorted(shop.effects("answers"))))
+
     def test_the_report_counts_what_has_stopped_after_it_came_back(self):
         shop = Shop(self, ["http"], journal="1d")
         shop.consumers["http"]["topology"] = {}
