@@ -182,7 +182,7 @@ BEGIN
   UPDATE @schema@.gap_key k SET is_acknowledged = false FROM @schema@.consumer c
   WHERE c.name = p_name AND k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.is_stored AND (
     SELECT bool_and(p.changed_at < k.at) FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key);
-  PERFORM @schema@.supersede_by_lost_calls(p_name);
+  PERFORM @schema@.supersede_by_lost_runs(p_name);
   UPDATE @schema@.gap g SET recovered = g.recovered || p_name WHERE g.id = ANY (c_gaps) AND p_name <> ALL (g.recovered);
   RETURN true;
 END $$;

@@ -138,29 +138,38 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_I
       k.outside IS NOT NULL)
 $$;
 
--- Discards the debounced messages that a call or a program of a gap has superseded, and commits their keys.  They have not run,
--- although a newer message of their entity and route has.  If they ran now, they would bring back an older state outside.
-CREATE OR REPLACE FUNCTION @schema@.supersede_by_lost_calls(p_name text) RETURNS void
+-- Discards the debounced messages that were superseded in a gap, and commits their keys.  They have not run, although a newer
+-- message of their entity and route has.  Only complete notes can tell that.
+CREATE OR REPLACE FUNCTION @schema@.supersede_by_lost_runs(p_name text) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
-  r record;
+  c_consumer CONSTANT integer := (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_name);
+  g          record;
+  r          record;
 BEGIN
+  SELECT array_agg(x.id) AS ids, bool_and(x.is_settled AND x.has_all_calls) AS knows_calls,
+    bool_and(x.is_settled AND x.has_all_keys) AS knows_keys
+  INTO g FROM @schema@.gap x WHERE x.resolved_at IS NULL;
   FOR r IN
     WITH newest AS MATERIALIZED (
-      SELECT n.consumer, n.entity, n.route, max(n.place) AS place
-      FROM @schema@.gap g JOIN @schema@.gap_key k ON k.gap = g.id AND k.consumer = p_name, LATERAL (
-        SELECT x.consumer, x.entity, x.route, x.place FROM @schema@.consumer c JOIN @schema@.parked x ON x.consumer = c.id
-        WHERE c.name = p_name AND x.key = k.key @FENCE@) n
-      WHERE g.resolved_at IS NULL AND g.has_all_calls AND k.outside IS NOT NULL GROUP BY n.consumer, n.entity, n.route)
-    SELECT p.id, p.consumer, p.key, p.fingerprint FROM newest n JOIN @schema@.parked p
-      ON p.consumer = n.consumer AND p.entity = n.entity AND p.place < n.place AND @IS_IN_ORDER@
-    WHERE p.state @UNINDEXED@ = 'waiting' AND p.route IS NOT DISTINCT FROM n.route AND
-      (p.debounce_until IS NOT NULL OR p.rules = 0 AND EXISTS (
-        SELECT FROM @schema@.rules u
-        WHERE u.consumer = p.consumer AND u.definition -> 'routes' -> coalesce(p.route, '#') ? 'debounce')) AND
-      (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL AND
-      NOT @schema@.ran_in_gap(p_name, p.key)
-    ORDER BY p.id DESC FOR UPDATE OF p
+      SELECT n.entity, n.route, max(n.place) AS place FROM @schema@.gap_key k, LATERAL (
+        SELECT x.entity, x.route, x.place FROM @schema@.parked x WHERE x.consumer = c_consumer AND x.key = k.key @FENCE@) n
+      WHERE k.gap = ANY (g.ids) AND k.consumer = p_name AND
+        (g.knows_calls AND k.outside IS NOT NULL OR g.knows_keys AND k.is_done)
+      GROUP BY n.entity, n.route)
+    SELECT o.* FROM newest n, LATERAL (
+      SELECT p.id, p.consumer, p.key, p.fingerprint FROM @schema@.parked p
+      WHERE p.consumer = c_consumer AND p.entity = n.entity AND p.place < n.place AND @IS_IN_ORDER@ AND
+        p.state @UNINDEXED@ = 'waiting' AND p.route IS NOT DISTINCT FROM n.route AND
+        (p.debounce_until IS NOT NULL OR p.rules = 0 AND EXISTS (
+          SELECT FROM @schema@.rules u
+          WHERE u.consumer = p.consumer AND u.definition -> 'routes' -> coalesce(p.route, '#') ? 'debounce')) AND
+        (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL AND
+        (@LOOKUP@ FROM @schema@.gap_key k
+          WHERE k.gap = ANY (g.ids) AND k.consumer = p_name AND k.key = p.key AND k.is_done LIMIT 1) IS NULL AND
+        NOT @schema@.ran_in_gap(p_name, p.key)
+      FOR UPDATE OF p) o
+    ORDER BY o.id DESC
   LOOP
     PERFORM @schema@.insert_key(r.consumer, r.key, @schema@.plain_fingerprint(r.fingerprint)) WHERE r.key IS NOT NULL;
     PERFORM @schema@.stop_parked(ARRAY[r.id], 'discarded', 'superseded',
@@ -406,7 +415,7 @@ BEGIN
   WHERE p.state IN ('waiting', 'failed') AND p.changed_at < g.found_at AND (p.replaced_by IS NULL OR p.key IS NULL) AND
     NOT (g.has_all_calls AND p.key IS NOT NULL AND (p.rules = 0 OR @schema@.is_by_inbox(p.rules))) AND
     (g.has_early_run OR (p.next_at > CASE WHEN c_have_all THEN g.until ELSE g.found_at END) IS NOT TRUE OR p.token = p.run_token);
-  PERFORM @schema@.supersede_by_lost_calls(c.name) FROM @schema@.consumer c;
+  PERFORM @schema@.supersede_by_lost_runs(c.name) FROM @schema@.consumer c;
   UPDATE @schema@.consumer c
   SET paused_at = clock_timestamp(), paused_by = 'inboxd', pause_reason = 'the database has lost commits, so the stream would '
     'repeat calls; see inboxctl database, and move the offset or resume'

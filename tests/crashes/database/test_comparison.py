@@ -23,6 +23,7 @@ FIXED = {
     "the_host_dies_with_the_primary": "start; spare; entry 1; cut; entry 2; order 3; failover vanish; recover",
     "a_daemon_was_retired": "start; spare; cut; pay 1; pay 2; failover; recover",
     "a_postponement_is_lost": "start; pay 1; cut; pay 1 hours=2; failover; hour; recover",
+    "a_draft_was_superseded": "start; price 1; cut; price 2; price 3; failover; recover; price 4",
     "a_customer_was_erased": "start; order 1; cut; order 2; erase 1; erase 2; failover; recover",
     "an_order_had_failed": "start; cut; close; order 1; order 2; open; retry 2; failover; recover"}
 
@@ -56,6 +57,8 @@ class Generator(random.Random):
                             stamp=self.randrange(2))
             case "entry":
                 return step(verb, self.new(), account=self.choice("xxy"))
+            case "price":
+                return step(verb, self.new())
             case "pay" | "correct":
                 return step("pay", self.new(self.payments) if verb == "pay" else self.choice(self.payments),
                             hours=self.choice([1, 1, 2]), amount=self.randrange(100))
@@ -66,11 +69,11 @@ class Generator(random.Random):
     def steps(self) -> list[Step]:
         messages = {"order": 8, "copy": 6, "entry": 7, "pay": 4, "correct": 5, "receipt": 2}
         firm = {"close": 1, "open": 3, "fire": 3}
-        commands = {"erase": 2, "retry": 1, "discard": 1, "hour": 1}
+        commands = {"erase": 2, "retry": 1, "discard": 1, "hour": 1, "price": 3}
         fate = self.choice(["", "", "", "", "vanish", "replace"])
-        # Nobody knows of the commands and the simulated hours that only a vanished daemon has seen.
+        # Nobody knows of the commands, simulated hours and superseded drafts that only a vanished daemon has seen.
         in_gap = messages | firm | ({} if fate else commands | {"kill": 1})
-        steps = [step("start", version=self.choice(["no", "yes"]))]
+        steps = [step("start", version=self.choice(["no", "yes"]), group=self.choice(["no", "yes"]))]
         steps += [self.next_step(messages | firm | commands | {"spare": 3, "replace": 2})
                   for _ in range(self.randint(0, 8))]
         steps += [step("cut"), *(self.next_step(in_gap) for _ in range(self.randint(1, 12)))]

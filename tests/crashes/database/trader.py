@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: MIT
 """Runs a history in a small trading firm, undisturbed or with a loss of commits.  Steps are separated by semicolons.
 
-start version=yes|no        the first step; with "yes", the ledger has order.version
+start version=V group=G     the first step; with "yes", the ledger has order.version, and invoices have groups
 order N amount=A stamp=S    books an order, publishes its serial number for an invoice, and sets a timeout for a fee
 receipt N                   cancels that timeout
 entry N account=A           goes into the ledger, which keeps the order of each account
 pay N hours=H amount=A      calls a bank after so many hours; a later one with the same N corrects it
+price N                     a draft and then the price of the one article arrive, and debounce supersedes the draft
 close | open                while the firm is closed, orders fail
 fire                        all timeouts become due
 hour                        the payments of the first hour become due
@@ -31,6 +32,7 @@ CREATE TABLE orders (serial bigserial, id integer, amount integer, stamp integer
 CREATE TABLE invoices (id integer, serial bigint);
 CREATE TABLE fees (id integer);
 CREATE TABLE ledger (place bigserial, id integer, account text);
+CREATE TABLE prices (place bigserial, id integer, is_draft boolean);
 CREATE TABLE firm (is_open boolean);
 INSERT INTO firm VALUES (true);
 CREATE FUNCTION book(id integer, amount integer, stamp integer) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
@@ -46,6 +48,7 @@ FACTS = {"order": "SELECT id, amount, stamp FROM orders",
          "invoice": "SELECT i.id, i.serial IN (SELECT o.serial FROM orders o WHERE o.id = i.id) FROM invoices i",
          "fee": "SELECT id FROM fees",
          "entry and its predecessor": "SELECT id, lag(id) OVER (PARTITION BY account ORDER BY place) FROM ledger",
+         "price and its predecessor": "SELECT id, is_draft, lag(id) OVER (ORDER BY place) FROM prices",
          "stored address": "SELECT DISTINCT substring(encode(body, 'escape') FROM 'street (\\d+)')::integer FROM ("
                            "SELECT body FROM messaging.history UNION ALL SELECT body FROM messaging.parked) b "
                            "WHERE position('street' IN body) > 0"}
@@ -131,18 +134,21 @@ class Trader(Shop):
         self.daemon.wait_for(lambda: len(self.consumers) == sum(
             each["state"] == "consuming" or is_held(each) for each in self.status()["consumers"]), "consumers")
 
-    def do_start(self, version: str = "no") -> None:
+    def do_start(self, version: str = "no", group: str = "no") -> None:
         self.sql(SCHEMA)
         self.defaults = {"journal": "1d", "topology": {"type": "classic"}}
         consumers = {
             "orders": statement("SELECT book($1, $2, $3)", "id", "amount", "stamp", outbox=True,
                                 fingerprint=["json:/amount"],
                                 history={"keep": "1d", "search": {"customer": "json:/id"}}),
-            "invoices": statement("INSERT INTO invoices VALUES ($1, $2)", "id", "serial"),
+            "invoices": statement("INSERT INTO invoices VALUES ($1, $2)", "id", "serial",
+                                  **({"group": {"by": "json:/id"}} if group == "yes" else {})),
             "fees": statement("INSERT INTO fees VALUES ($1)", "id"),
             "receipts": statement("SELECT messaging.cancel_timeout('fee ' || $1::integer)", "id"),
             "ledger": statement("INSERT INTO ledger VALUES (DEFAULT, $1, $2)", "id", "account", order={
                 "entity": "json:/account", **({"version": "json:/id"} if version == "yes" else {})}),
+            "prices": statement("INSERT INTO prices VALUES (DEFAULT, $1, $2)", "id", "is_draft",
+                                order={"entity": "json:/article"}, debounce={"quiet": "1h"}),
             "payments": self.consumers["payments"] | {"fingerprint": "json:/id"}}
         self.consumers = {name: options | {"queue": name, "workers": 1} for name, options in consumers.items()}
         self.others = [self.server.add_standby()] if self.is_disturbed else []
@@ -209,6 +215,13 @@ class Trader(Shop):
 
     def do_pay(self, number: int, hours: int = 1, amount: int = 10) -> None:
         self.send("payments", number, at=self.now + 3600 * hours, amount=amount)
+
+    def do_price(self, number: int) -> None:
+        self.publish("prices", {"id": number, "article": 1, "is_draft": True}, message_id=f"draft {number}")
+        self.send("prices", number, article=1, is_draft=False)
+        self.daemon.wait_for(lambda: self.count("messaging.parked WHERE debounce_until IS NOT NULL") == 2, "both")
+        self.rest()
+        self.sql("UPDATE messaging.parked SET next_at = now(), debounce_until = now() WHERE debounce_until IS NOT NULL")
 
     def do_close(self, is_trading: bool = False) -> None:
         self.is_trading = is_trading
