@@ -138,7 +138,7 @@ CREATE OR REPLACE VIEW @schema@.lost_view AS
     NOT (k.is_stored AND EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = c.id)) AND (
       SELECT true FROM @schema@.parked p
       WHERE p.consumer = c.id AND p.key = k.key AND (p.changed_at >= k.at OR p.state = 'waiting' AND NOT k.is_stored)
-      LIMIT 1) IS NULL;
+      ORDER BY p.fingerprint LIMIT 1) IS NULL; -- The order chooses the index parked_key.
 
 -- Lists handled messages without their content.  Operators also have timeline_view, and the table history.
 CREATE OR REPLACE VIEW @schema@.history_view AS

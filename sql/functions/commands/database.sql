@@ -40,7 +40,11 @@ BEGIN
   ON CONFLICT (consumer, entry) DO NOTHING;
   UPDATE @schema@.consumer SET cluster = NULL, places = NULL;
   UPDATE @schema@.consumer_entry SET cluster = NULL, places = NULL;
-  PERFORM @schema@.stop_parked(array_agg(p.id), 'discarded') FROM @schema@.parked p WHERE p.state <> 'discarded';
+  PERFORM @schema@.stop_parked(array_agg(p.id), 'discarded') FROM @schema@.parked p
+  WHERE p.state <> 'discarded' AND p.entity IS NULL;
+  -- Each of the others looks for its successor, and would pass all rows that are discarded in the same statement.
+  PERFORM @schema@.stop_parked(ARRAY[p.id], 'discarded') FROM (
+    SELECT x.id FROM @schema@.parked x WHERE x.state <> 'discarded' ORDER BY x.place) p;
   UPDATE @schema@.replay r SET unparked = 0 WHERE r.unparked > 0;
   UPDATE @schema@.gap g SET resolved_at = clock_timestamp(), is_settled = true WHERE g.resolved_at IS NULL;
   UPDATE @schema@.rules SET daemons = '{}', asked_at = NULL;

@@ -9,8 +9,8 @@
 --   another index, and a sort                     @IN_INDEX_ORDER@, and an order that only one index has
 --   a join that reads one of its tables whole     @LOOKUP@ or @FENCE@
 
--- `name` is the function or view that the statement runs.  `grows` says why its work may grow with the backlog, and is
--- NULL if it must not.  The work may grow up to `bound` rows.
+-- `name` is the function or view that the statement runs.  `grows` says why its work may grow in proportion to the backlog,
+-- and is NULL if it must not grow at all.  The work may grow up to `bound` rows.
 CREATE TEMP TABLE cases (name text, statement text, grows text, bound integer);
 INSERT INTO cases (name, statement) VALUES
   ('accept_consumer', $$SELECT accept_consumer('c', NULL, NULL, '/', 'q', 'id', 'body', 60)$$),
@@ -298,7 +298,6 @@ INSERT INTO cases (name, statement) VALUES
   ('end_roll_call', $$SELECT end_roll_call()$$),
   ('enter_database', $$SELECT enter_database(now(), now(), 'a:1', '{a:1}')$$),
   ('find_lacking', $$SELECT find_lacking('c', '{new}', '{""}', '{""}', '{""}', '{0}', '{0}', '{0}', '{""}', '{""}', '{""}')$$),
-  ('count_stopped_by_gaps', $$SELECT count_stopped_by_gaps()$$),
   ('find_lost_causes', $$SELECT find_lost_causes('c', '{new}', '{0}', '{c}', '{cause}')$$),
   ('held_by_gap', $$SELECT held_by_gap('c', true, false), held_by_gap('d', true, true)$$),
   ('note_journal', $$SELECT note_journal(1, 60)$$),
@@ -306,7 +305,6 @@ INSERT INTO cases (name, statement) VALUES
   ('note_standby', $$SELECT note_standby(7, 'on')$$),
   ('recovery_range', $$SELECT recovery_range('c')$$),
   ('sign_off', $$SELECT sign_off(7)$$),
-  ('supersede_by_lost_calls', $$SELECT supersede_by_lost_calls('c')$$),
   ('timeout_seed', $$SELECT note_journal(1, 60),
     timeout_seed('{"seed": "s", "headers": {"inboxd-consumer": "c", "inboxd-key": "7"}}')$$),
   ('unrecovered_consumers', $$SELECT unrecovered_consumers()$$),
@@ -465,6 +463,8 @@ INSERT INTO cases (name, statement, grows) VALUES
   ('restore_doubts', $$SELECT restore_doubts(1)$$, 'it reads the keys of the gaps, when a consumer is first registered'),
   ('lost_view', $$SELECT * FROM lost_view$$, 'it lists the keys of the gaps'),
   ('end_recovery', $$SELECT end_recovery('c', true)$$, 'it reads the keys of the gaps, once for a recovery'),
+  ('supersede_by_lost_runs', $$SELECT supersede_by_lost_runs('c')$$, 'it reads the keys of the gaps, twice for a recovery'),
+  ('count_stopped_by_gaps', $$SELECT count_stopped_by_gaps()$$, 'it reads the keys of the gaps, once for a recovery'),
   ('recovery_facts', $$SELECT recovery_facts('c')$$, 'it counts the messages that wait for their first attempt'),
   ('work_view', $$SELECT * FROM work_view$$, 'it counts the due messages'),
   ('group_view', $$SELECT * FROM group_view$$, 'it counts the messages that wait for their groups'),
@@ -599,10 +599,10 @@ EXCEPTION WHEN SQLSTATE 'TEST0' THEN
   RETURN (v_plan #>> '{0, Plan, Shared Hit Blocks}')::bigint + (v_plan #>> '{0, Plan, Shared Read Blocks}')::bigint;
 END $$;
 
-CREATE TEMP TABLE measured (name text, statement text, situation text, n integer, buffers bigint);
+CREATE TEMP TABLE measured (name text, statement text, may_grow boolean, situation text, n integer, buffers bigint);
 
 -- A statement runs twice, because the first time also reads the catalog.
-CREATE FUNCTION pg_temp.measure(p_situation text, p_rows integer, p_fewest integer, p_modes text[])
+CREATE FUNCTION pg_temp.measure(p_situation text, p_rows integer, p_fewest integer, p_modes text[], p_may_grow boolean)
 RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
   v_mode text;
@@ -610,9 +610,9 @@ BEGIN
   FOREACH v_mode IN ARRAY p_modes LOOP
     PERFORM set_config('plan_cache_mode', format('force_%s_plan', v_mode), true);
     INSERT INTO measured
-    SELECT c.name, c.statement, p_situation || ', ' || v_mode || ' plans', p_rows,
+    SELECT c.name, c.statement, p_may_grow, p_situation || ', ' || v_mode || ' plans', p_rows,
       least(pg_temp.buffers(c.statement), pg_temp.buffers(c.statement))
-    FROM cases c WHERE c.grows IS NULL AND coalesce(c.bound, 0) <= p_fewest;
+    FROM cases c WHERE (c.grows IS NOT NULL) = p_may_grow AND coalesce(c.bound, 0) <= p_fewest;
   END LOOP;
 END $$;
 
@@ -621,9 +621,9 @@ CREATE TEMP VIEW grown AS
   SELECT DISTINCT ON (a.statement)
     format('%s: %s buffers with %s rows, %s with %s (%s)', left(a.statement, 60), a.buffers, a.n, b.buffers, b.n, a.situation)
   FROM measured a JOIN measured b ON (b.statement, b.situation) = (a.statement, a.situation) AND b.n > a.n
-  WHERE b.buffers > 2 * a.buffers + 20 AND
-    -- A view has no planner settings, so this one may sort the messages of an entity to name the first.
-    NOT (a.name = 'parked_view' AND a.situation LIKE 'ordered, seems empty%')
+  WHERE b.buffers > 2 * (a.buffers + 10) * CASE WHEN a.may_grow THEN b.n / a.n ELSE 1 END AND
+    -- A view has no planner settings, so these may sort the messages of an entity to name the first.
+    NOT (a.name IN ('parked_view', 'parked_group_view') AND a.situation LIKE 'ordered, seems empty%')
   ORDER BY a.statement, b.buffers DESC;
 
 DO $$

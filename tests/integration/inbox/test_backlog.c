@@ -39,35 +39,51 @@ START_TEST(each_function_and_view_has_a_case)
 }
 END_TEST
 
+static void measure(const char *shape, const char *statistics, int size, int small, bool may_grow)
+{
+	sql(&w, "SELECT pg_temp.measure('%s, %s', %d, %d, '%s', '%d')", shape, statistics, size,
+		small, sized(0, 1) == 0 ? "{generic}" : "{custom, generic}", may_grow);
+}
+
 /* Before ANALYZE the statistics are those of the shape before, or none. */
-START_TEST(no_statement_reads_more_in_a_larger_backlog)
+static void compare(int small, int large, bool may_grow)
 {
 	static const char *const shapes[] = {
 		"due", "refused", "one key", "old", "ordered", "delayed"};
 	static const char analyze[] =
 		"ANALYZE consumer, inbox, result, entity, action, started, witness, gap_key, "
 		"in_progress, parked, parked_chunk, outbox, outbox_lease, outbox_delayed";
-	const int sizes[] = {sized(1500, 10000), sized(7500, 100000)};
-	const char *plans = sized(0, 1) == 0 ? "{generic}" : "{custom, generic}";
-	begin("backlog");
+	const int sizes[] = {small, large};
 	for (size_t i = 0; i < 2; i++) {
 		sql(&w, "SELECT pg_temp.forget_statistics()");
 		for (size_t k = 0; k < sizeof shapes / sizeof shapes[0]; k++) {
 			sql(&w, "SELECT pg_temp.fill('%s', %d)", shapes[k], sizes[i]);
-			sql(&w, "SELECT pg_temp.measure('%s, old statistics', %d, %d, '%s')",
-				shapes[k], sizes[i], sizes[0], plans);
+			measure(shapes[k], "old statistics", sizes[i], small, may_grow);
 			sql(&w, "%s", analyze);
-			sql(&w, "SELECT pg_temp.measure('%s, analyzed', %d, %d, '%s')", shapes[k],
-				sizes[i], sizes[0], plans);
+			measure(shapes[k], "analyzed", sizes[i], small, may_grow);
 			sql(&w, "SELECT pg_temp.seem_empty()");
-			sql(&w, "SELECT pg_temp.measure('%s, seems empty', %d, %d, '%s')",
-				shapes[k], sizes[i], sizes[0], plans);
+			measure(shapes[k], "seems empty", sizes[i], small, may_grow);
 		}
 	}
 	is_empty("grown");
+}
+
+START_TEST(no_statement_reads_more_in_a_larger_backlog)
+{
+	begin("backlog");
+	compare(sized(1500, 10000), sized(7500, 100000), false);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_statement_about_all_rows_grows_no_faster_than_they)
+{
+	begin("linear");
+	compare(sized(400, 1000), sized(2000, 5000), true);
 	world_end(&w);
 }
 END_TEST
 
 UNIT_SUITE_TIMEOUT(900, "integration/backlog", each_function_and_view_has_a_case,
-	SLOW(no_statement_reads_more_in_a_larger_backlog))
+	SLOW(no_statement_reads_more_in_a_larger_backlog),
+	SLOW(a_statement_about_all_rows_grows_no_faster_than_they))
