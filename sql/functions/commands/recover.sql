@@ -3,8 +3,8 @@
 -- them like retries.  The keys make that safe to repeat, so a recovery has no state of its own.
 
 -- Returns what the command must know before it reads a journal.  Times are in seconds since 1970.  `waiting` counts the
--- parked messages that have had no attempt yet.  It is 0 if all of them are behind a message that has failed, or wait
--- for the end of the recovery.
+-- parked messages that have had no attempt yet, but not those that have arrived after the gap.  It is 0 if all of them are
+-- behind a message that has failed, or wait for the end of the recovery.
 CREATE OR REPLACE FUNCTION @schema@.recovery_facts(p_name text, OUT key_form smallint, OUT key_rule text,
   OUT fingerprint_rule text, OUT gap_s bigint, OUT found_s bigint, OUT kept_s bigint, OUT rekeyed_s bigint, OUT waiting bigint,
   OUT is_ready boolean)
@@ -26,7 +26,7 @@ BEGIN
     SELECT FROM @schema@.rules r WHERE r.consumer = c.id AND r.daemons <> '{}' AND r.definition ? 'entity')) = 0 THEN
     SELECT CASE WHEN bool_or(p.next_at IS NOT NULL) THEN count(*) ELSE 0 END INTO waiting FROM @schema@.parked p
     WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('urgent', 'retry') AND
-      (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token);
+      (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token) AND (p.parked_at > to_timestamp(found_s)) IS NOT TRUE;
   END IF;
   is_ready := @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL AND
     NOT EXISTS (SELECT FROM @schema@.original_queue);

@@ -123,7 +123,8 @@ class Failover(Case):
 
     def test_to_a_lagging_standby_with_a_journal(self):
         shop = self.lose_commits(journal="1d")
-        self.judge(shop, may_lose=True, repair=lambda: shop.ctl("recover", "--yes", status=None))
+        # Each of the consumers may need five seconds to notice its messages.
+        self.judge(shop, may_lose=True, repair=lambda: shop.ctl("recover", "--yes", status=None, timeout=300))
 
     def test_behind_a_pooler_that_keeps_the_sessions(self):
         shop = Shop(self, set(KINDS) - {"at_end"})

@@ -94,6 +94,18 @@ class Recover(Case):
         shop.daemon.wait_until_ready()
         self.assertIn("nothing to recover", shop.ctl("recover").stderr)
 
+    def test_the_command_does_not_wait_for_newer_messages(self):
+        shop = self.begin("order")
+        shop.server.cut_replication()
+        self.deliver(shop, range(10))
+        self.fail_over(shop)
+        shop.sql("ALTER TABLE effects ALTER filler SET DEFAULT pg_sleep(0.5)::text")
+        for number in range(10, 2000):
+            send(shop.channel, number)
+        shop.ctl("recover", "--yes", timeout=90)
+        self.assertLessEqual(set(range(10)), set(shop.effects("order")))
+        self.assertIn("behind", [reason for _, _, reason in self.parked(shop)])
+
     def test_without_an_order_few_messages_wait_at_a_time(self):
         shop = self.begin("c", parked={"max": 200})
         shop.server.cut_replication()
