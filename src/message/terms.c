@@ -82,7 +82,7 @@ static bool read_sender(const struct props *props, struct field *ret)
 static bool has_own_headers(const struct props *props)
 {
 	struct field id;
-	return !props_header(props, bytes_str("inboxd-id"), &id) || id.kind == FIELD_ABSENT ||
+	return !props_header(props, bytes_str("inboxd-sent-as"), &id) || id.kind == FIELD_ABSENT ||
 		bytes_equal(id.content, props->value[PROP_MESSAGE_ID]);
 }
 

@@ -3,7 +3,7 @@
 
 -- The properties of a message that has a cause (src/message/cause.h).  Its own properties and headers win, but not
 -- over those that name the cause.  Its id is derived from the cause and p_which, and has the form of a UUID of version 8.  The
--- header inboxd-id repeats the id, so that a recovery can tell the message from one into which its headers were copied.
+-- header inboxd-sent-as repeats the id, so that a recovery can tell the message from one into which its headers were copied.
 --
 -- The header inboxd-about passes search values down a chain of messages, so that erase needs no record of its links.  A value
 -- of the cause replaces an inherited one with the same name.
@@ -24,7 +24,7 @@ BEGIN
   p_own := jsonb_build_object('message_id', coalesce(v_id, gen_random_uuid()), 'delivery_mode', 2) || p_own;
   RETURN p_own || jsonb_build_object('headers', coalesce(p_cause -> 'headers', '{}') ||
     (coalesce(p_own -> 'headers', '{}') - '{inboxd-consumer, inboxd-key, inboxd-cause}'::text[]) ||
-    coalesce(p_cause -> 'resend', '{}') || jsonb_build_object('inboxd-id', coalesce(p_own ->> 'message_id', '')));
+    coalesce(p_cause -> 'resend', '{}') || jsonb_build_object('inboxd-sent-as', coalesce(p_own ->> 'message_id', '')));
 END $$;
 
 -- Returns the value for outbox.cause_terms.

@@ -20,7 +20,7 @@ PROPERTIES = ("correlation_id", "reply_to", "expiration", "message_id", "type", 
 OWN_ID, REPLACED = "inboxd-id", "inboxd-replaced"
 # A message that the adapter has put back into its queue has its original delivery_info in the header REQUEUED.
 REQUEUED = "inboxd-requeued"
-OF_INBOXD = ("inboxd-consumer", "inboxd-key", "inboxd-id", "inboxd-resend", "inboxd-entity")
+OF_INBOXD = ("inboxd-consumer", "inboxd-key", "inboxd-sent-as", "inboxd-resend", "inboxd-entity")
 # Celery copies the headers of a message to its retry, but the headers in NOT_COPIED belong to one message only.
 NOT_COPIED = frozenset([*OF_INBOXD, OWN_ID, REPLACED, REQUEUED])
 SEND_HELD = "inboxd.send_held"
