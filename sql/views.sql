@@ -167,9 +167,11 @@ CREATE OR REPLACE VIEW @schema@.replay_view AS
     FROM (
       -- OFFSET 0 forces one lookup for each message.  With = ANY, the planner may scan the whole replay instead.
       SELECT x.* FROM unnest(r.left_behind) b (history), LATERAL (
-        SELECT * FROM @schema@.parked x WHERE x.replay = r.id AND x.replay_of = b.history OFFSET 0) x
+        SELECT x.state, x.next_at, x.last_outcome, x.crashes FROM @schema@.parked x
+        WHERE x.replay = r.id AND x.replay_of = b.history OFFSET 0) x
       UNION ALL
-      SELECT * FROM @schema@.parked x WHERE x.replay = r.id AND x.replay_of >= r.scan_from) p) n;
+      SELECT x.state, x.next_at, x.last_outcome, x.crashes FROM @schema@.parked x
+      WHERE x.replay = r.id AND x.replay_of >= r.scan_from) p) n;
 
 -- What the janitor measures for metrics.  `queued` are those of the `delayed` messages that do not wait for a time.
 CREATE OR REPLACE VIEW @schema@.parked_count_view AS

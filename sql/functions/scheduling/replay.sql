@@ -16,9 +16,11 @@ RETURNS TABLE (replay_of bigint, token bigint, rules integer, is_untouched boole
 LANGUAGE sql STABLE BEGIN ATOMIC
   SELECT p.replay_of, p.token, p.rules, p.next_at = p.parked_at, p.body_size FROM (
     SELECT x.* FROM unnest((SELECT r.left_behind FROM @schema@.replay r WHERE r.id = p_replay)) b (history), LATERAL (
-      SELECT * FROM @schema@.parked x WHERE x.replay = p_replay AND x.replay_of = b.history @FENCE@) x
+      SELECT x.replay_of, x.token, x.rules, x.next_at, x.parked_at, x.body_size, x.last_outcome, x.crashes
+      FROM @schema@.parked x WHERE x.replay = p_replay AND x.replay_of = b.history @FENCE@) x
     UNION ALL (
-    SELECT * FROM @schema@.parked x
+    SELECT x.replay_of, x.token, x.rules, x.next_at, x.parked_at, x.body_size, x.last_outcome, x.crashes
+    FROM @schema@.parked x
     WHERE x.replay = p_replay AND x.replay_of >= (SELECT r.scan_from FROM @schema@.replay r WHERE r.id = p_replay)
     ORDER BY x.replay_of)) p
   WHERE p.next_at IS NOT NULL AND (p.last_outcome = 'none' OR p.crashes > 0);
