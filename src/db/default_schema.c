@@ -17,7 +17,11 @@
 /* Columns are tested, because other programs may also have tables named migration and inbox. */
 #define HAS_INBOX(schema) \
 	"(" HAS(schema, "migration", "sha256") " AND " HAS(schema, "inbox", "fingerprint") ")"
-#define MARK "CREATE OR REPLACE VIEW " OLD ".is_default AS SELECT true AS is_default;"
+/* These statements of PL/pgSQL give the view to the owner of the tables, whoever runs them. */
+#define MARK                                                                                 \
+	"CREATE OR REPLACE VIEW " OLD ".is_default AS SELECT true AS is_default;\n"          \
+	"  EXECUTE 'ALTER VIEW " OLD ".is_default OWNER TO ' || (SELECT relowner::regrole\n" \
+	"    FROM pg_catalog.pg_class WHERE oid = '" OLD ".migration'::regclass);"
 
 enum fact { HAS_OLD, HAS_NEW, IS_MARKED, OLD_IS_FIRST, FACT_COUNT };
 
@@ -124,7 +128,7 @@ enum rc db_schema_choose(
 		return err->rc;
 	if (is_default) {
 		ret->name = OLD;
-		ret->script = facts[IS_MARKED] ? NULL : MARK "\n";
+		ret->script = facts[IS_MARKED] ? NULL : "DO $$ BEGIN " MARK " END $$;\n";
 	}
 	return !is_default && given == NULL && facts[OLD_IS_FIRST] ? check_old_is_over(c, ret, err)
 								   : RC_OK;

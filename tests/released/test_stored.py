@@ -139,8 +139,9 @@ class Migration(Base):
             harness.query(connection, f"ALTER SCHEMA {site.schema} OWNER TO CURRENT_USER;"
                                       f"GRANT USAGE ON SCHEMA {site.schema} TO {site.name}")
         site.migrate("--conninfo", admin)
-        self.assertEqual(site.sql(f"SELECT relowner::regrole::text {TABLES} UNION SELECT proowner::regrole::text "
-                                  "FROM pg_proc WHERE pronamespace = '@'::regnamespace"), [(site.name,)])
+        owners = site.sql(f"SELECT relname, relowner::regrole::text {TABLES} UNION SELECT proname, "
+                          "proowner::regrole::text FROM pg_proc WHERE pronamespace = '@'::regnamespace")
+        self.assertEqual([], [name for name, owner in owners if owner != site.name])
 
     def test_another_role_is_sent_to_the_owner(self):
         site = self.restored()
