@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Tests what Celery's own worker has no counterpart for: init, the check, and several programs that restart."""
+import contextlib
 import os
 import signal
 import socket
@@ -157,11 +158,19 @@ def listen(sender, **_):
                 found += children(pid)
             return [pid for pid in found if run(["cat", f"/proc/{pid}/comm"], None).stdout == "inboxd-template\n"]
 
+        def nodes():
+            """The template also adopts the children of a killed node, but these lead no process group."""
+            found = set()
+            for pid in children(template):
+                with contextlib.suppress(ProcessLookupError):
+                    found |= {pid} & {os.getpgid(pid)}
+            return found
+
         template, = daemon.wait_for(templates)
         for victim in *daemon.programs(), *daemon.pids("worker"):
-            nodes = set(daemon.wait_for(lambda: len(children(template)) == 3 and children(template)))
+            before = daemon.wait_for(lambda: len(found := nodes()) == 3 and found)
             os.kill(victim, signal.SIGKILL)
-            daemon.wait_for(lambda: len(nodes ^ set(children(template))) == 2)
+            daemon.wait_for(lambda: len(found := nodes()) == 3 and len(before - found) == 1)
         self.assertEqual(loads.read_text(), "1\n")
         self.stage.ctl("restart", "app")
         template, = daemon.wait_for(lambda: template not in templates() and templates())
