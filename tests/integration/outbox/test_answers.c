@@ -353,6 +353,29 @@ START_TEST(the_broker_outlasts_a_reset_and_a_result_set_by_sql_is_the_answer)
 }
 END_TEST
 
+START_TEST(a_handler_cannot_name_another_cause)
+{
+	begin("cause");
+	ask("k", "x", next, "c");
+	publish_confirm(&w);
+	start("sql",
+		"    outbox: true\n    options:\n      statement: >-\n"
+		"        SELECT publish('', '%s', 'copy', '{\"headers\": {\"own\": \"kept\",\n"
+		"        \"inboxd-key\": \"x\", \"inboxd-consumer\": \"x\",\n"
+		"        \"inboxd-cause\": \"x\", \"inboxd-sent-as\": \"x\"}}')\n",
+		next);
+	amqp_message_t m = caused_by("k", "copy");
+	is_text(message_header(&m, "own")->value.bytes, "kept");
+	is_text(message_header(&m, "inboxd-consumer")->value.bytes, "main");
+	ck_assert_ptr_null(message_header(&m, "inboxd-cause"));
+	const amqp_bytes_t sent_as = message_header(&m, "inboxd-sent-as")->value.bytes;
+	ck_assert_uint_eq(sent_as.len, m.properties.message_id.len);
+	ck_assert_mem_eq(sent_as.bytes, m.properties.message_id.bytes, sent_as.len);
+	amqp_destroy_message(&m);
+	end();
+}
+END_TEST
+
 START_TEST(messages_that_no_publisher_takes_are_warned_of)
 {
 	begin("unserved");
@@ -374,4 +397,4 @@ UNIT_SUITE_TIMEOUT(180, "integration/answers",
 	direct_reply_to_gets_its_answer,
 	shadow_gives_other_content_other_ids_and_work_that_fails_publishes_nothing,
 	the_broker_outlasts_a_reset_and_a_result_set_by_sql_is_the_answer,
-	messages_that_no_publisher_takes_are_warned_of)
+	a_handler_cannot_name_another_cause, messages_that_no_publisher_takes_are_warned_of)
