@@ -348,7 +348,7 @@ BEGIN
   PERFORM @schema@.delete_parked(ARRAY(
     SELECT x.id FROM @schema@.parked x WHERE x.id = ANY ((SELECT v_parked)::bigint[]) AND x.state @UNINDEXED@ = 'discarded'
     FOR UPDATE));
-  -- A vacuum may have given a place to another row meanwhile.  "+ 0" keeps the planner from the consumer's whole index.
+  -- A vacuum may have given a place to another row meanwhile.  The consumer's index would read all of its entities.
   DELETE FROM @schema@.entity x WHERE x.ctid = ANY (v_entity) AND x.consumer @UNINDEXED_NUMBER@ = c.id;
   keys := (SELECT count(*) FROM @schema@.delete_keys(ARRAY[c.id], v_inbox));
   from_key := coalesce(v_keys[cardinality(v_keys)], from_key);

@@ -10,7 +10,10 @@ CREATE OR REPLACE FUNCTION @schema@.recovery_facts(p_name text, OUT key_form sma
   OUT is_ready boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
-  c @schema@.consumer;
+  -- Recovered messages have no later place.  Their times are from the clocks of the daemons, and so cannot tell them apart.
+  c_last_place CONSTANT bigint := (
+    SELECT g.first_place + g.places FROM @schema@.gap g WHERE g.resolved_at IS NULL ORDER BY g.id LIMIT 1);
+  c            @schema@.consumer;
 BEGIN
   SELECT * INTO c FROM @schema@.consumer x WHERE x.name = p_name;
   key_form := c.key_form;
@@ -26,7 +29,7 @@ BEGIN
     SELECT FROM @schema@.rules r WHERE r.consumer = c.id AND r.daemons <> '{}' AND r.definition ? 'entity')) = 0 THEN
     SELECT CASE WHEN bool_or(p.next_at IS NOT NULL) THEN count(*) ELSE 0 END INTO waiting FROM @schema@.parked p
     WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('urgent', 'retry') AND
-      (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token) AND (p.parked_at > to_timestamp(found_s)) IS NOT TRUE;
+      (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token) AND (p.place > c_last_place) IS NOT TRUE;
   END IF;
   is_ready := @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL AND
     NOT EXISTS (SELECT FROM @schema@.original_queue);

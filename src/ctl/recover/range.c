@@ -79,6 +79,16 @@ static void await_reports(struct ctl *ctl, const struct config_consumer *c)
 	}
 }
 
+/* Returns how far this host's clock is ahead.  One second may be the time of the question. */
+static int64_t measure_clock(struct ctl *ctl)
+{
+	AUTO(result) struct db_result *res = ctl_query(ctl,
+		"SELECT pg_catalog.floor(extract(epoch FROM pg_catalog.clock_timestamp()))::bigint",
+		0, NULL, false);
+	const int64_t ahead_s = time(NULL) - ctl_integer(res, 0, 0);
+	return ahead_s < -1 || ahead_s > 1 ? ahead_s : 0;
+}
+
 /* Without a gap, the whole journal is read, because no daemon may be left that knows of a loss. */
 void range_find(struct recover *r, struct part *p)
 {
@@ -92,8 +102,10 @@ void range_find(struct recover *r, struct part *p)
 	p->known_s = MAX(ctl_integer(facts, 0, KEPT), ctl_integer(facts, 0, REKEYED));
 	p->is_rekeyed = ctl_integer(facts, 0, REKEYED) > ctl_integer(facts, 0, KEPT);
 	if (p->has_gap) {
-		p->needed_s = p->since_s = ctl_integer(facts, 0, GAP);
-		p->until_s = ctl_integer(facts, 0, FOUND);
+		/* The gap has the database's time, and the journal that of the daemons. */
+		const int64_t ahead_s = measure_clock(ctl);
+		p->needed_s = p->since_s = ctl_integer(facts, 0, GAP) + MIN(ahead_s, 0);
+		p->until_s = ctl_integer(facts, 0, FOUND) + MAX(ahead_s, 0);
 		p->from_s = MIN(p->since_s, MAX(p->since_s - MARGIN_S, p->known_s));
 	} else {
 		const int64_t oldest_s = MAX(time(NULL) - (int64_t)c->journal_s, p->known_s);

@@ -95,7 +95,35 @@ class Recover(Case):
         self.assertIn("nothing to recover", shop.ctl("recover").stderr)
 
     def test_the_command_does_not_wait_for_newer_messages(self):
-        shop = self.begin("order")
+        self.recover_before_a_backlog(self.begin("order"))
+
+    def test_the_command_waits_for_lost_messages_although_the_clock_of_the_database_is_behind(self):
+        self.recover_before_a_backlog(self.begin_with_clock(-120, "order"))
+
+    def test_all_messages_come_back_although_the_clocks_differ(self):
+        for seconds in (-120, 900):
+            shop = self.begin_with_clock(seconds, "c")
+            shop.publish("c", "kept", message_id="1")
+            shop.settle(shop.daemon, "c")
+            shop.server.cut_replication()
+            shop.publish("c", "other content", message_id="1")
+            shop.publish("c", "without a key")
+            shop.publish("c", "lost", message_id="2")
+            shop.daemon.wait_for(lambda: shop.count("effect") == 2 and len(self.parked(shop)) == 2)
+            shop.settle(shop.daemon, "c")
+            self.fail_over(shop)
+            shop.ctl("recover", "--yes", status=None)  # The new journal may seem to begin too late.
+            shop.daemon.wait_for(lambda: shop.count("effect") == 2, "the lost message")
+            self.assertEqual(["failed", "mismatch"], sorted(row[1] for row in self.parked(shop)), seconds)
+            shop.daemon.stop()
+
+    def begin_with_clock(self, seconds, kind):
+        shop = Shop(self, (kind,), journal="1d")
+        shop.server.step_clock(seconds)
+        self.start(shop).others[0].step_clock(seconds)
+        return shop
+
+    def recover_before_a_backlog(self, shop):
         shop.server.cut_replication()
         self.deliver(shop, range(10))
         self.fail_over(shop)
