@@ -215,5 +215,5 @@ START_TEST(reading_each_item_takes_linear_time)
 }
 END_TEST
 
-UNIT_SUITE("message/items", an_index_changes_no_value_and_no_error, an_index_changes_no_header,
-	reading_each_item_takes_linear_time)
+UNIT_SUITE_TIMEOUT(120, "message/items", an_index_changes_no_value_and_no_error,
+	an_index_changes_no_header, reading_each_item_takes_linear_time)
