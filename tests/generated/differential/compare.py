@@ -37,9 +37,8 @@ def compare(case, result, direct):
     """Raises the first Difference between the Result of inboxd and the database `direct`.  Returns the refusals."""
     direct.start_over(case.schema)
     if case.setup.is_sql:
-        errors = run_statements(case, result, direct)
+        compare_errors(result, run_statements(case, direct))
         compare_tables(result.rows, direct.rows())
-        compare_errors(result, errors)
         check_sharing(case, result)
         return []
     check_journal(case, result)
@@ -119,16 +118,14 @@ def replay_uncommitted(program, operations, run, direct):
                          "program had committed a part of it, and the same process has done later messages")
 
 
-def run_statements(case, result, direct):
+def run_statements(case, direct):
     """Gives each message a transaction and a fresh session.  Returns the SQLSTATE of each, or None."""
     program, errors = Program(direct.socket_path, direct.login, case.startups), []
     try:
-        for message, failure in zip(case.messages, result.failures):
+        for message in case.messages:
             direct.change(message.change)
             answers = program.run([("query", 0, "BEGIN", ""), *operations_of(message.work)], stops_at_error=True)
-            if failure and not errors_in(answers[-1]):
-                answers.append(program.query(0, "SET CONSTRAINTS ALL IMMEDIATE", ""))
-            answers.append(program.query(0, "ROLLBACK" if failure else "COMMIT", ""))
+            answers.append(program.query(0, "COMMIT", ""))
             errors.append(next((error for answer in answers for error in errors_in(answer)), None))
             program.query(0, "DISCARD ALL", "")
     finally:
