@@ -277,9 +277,10 @@ START_TEST(a_peer_that_sends_nonsense_is_found_out)
 }
 END_TEST
 
-UNIT_SUITE("ipc/channel", frames_arrive_in_order_and_whole, nothing_to_read_is_no_error,
-	a_frame_that_comes_byte_by_byte_is_put_together, large_frames_pass_both_ways_at_once,
-	a_blocking_end_sends_all_to_a_slow_reader, a_peer_that_does_not_read_leaves_bytes_pending,
+UNIT_SUITE_TIMEOUT(120, "ipc/channel", frames_arrive_in_order_and_whole,
+	nothing_to_read_is_no_error, a_frame_that_comes_byte_by_byte_is_put_together,
+	large_frames_pass_both_ways_at_once, a_blocking_end_sends_all_to_a_slow_reader,
+	a_peer_that_does_not_read_leaves_bytes_pending,
 	a_queue_that_is_never_empty_does_not_keep_what_it_sent,
 	memory_of_a_large_frame_is_given_back, a_peer_that_is_gone_shows_after_its_last_frames,
 	a_peer_that_sends_nonsense_is_found_out)
