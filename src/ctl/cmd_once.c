@@ -212,8 +212,9 @@ static const char *objection(const struct sockets *s)
 	if (!can_commit(s))
 		return "the session or its transaction has ended";
 	if (relay_is_stopped(s->relay))
-		return "the job asked for a higher isolation level after it had written: set "
-		       "default_transaction_isolation, for example in PGOPTIONS" REMEDY;
+		return "the job asked for a higher isolation level after it had written, "
+		       "or had made a lock or a cursor: set default_transaction_isolation, for "
+		       "example in PGOPTIONS" REMEDY;
 	if (report->has_left_open)
 		return "the job left a transaction open in which it had written";
 	return report->has_left_failed

@@ -69,7 +69,7 @@ def of_levels(setup, work):
     for step in steps:
         asked = {level for level in range(len(LEVELS)) if f"level{level}" in step.tags}
         rises_after_write |= has_written and any(level > default for level in asked)
-        has_written |= bool(step.tags & {"write", "lock"})
+        has_written |= bool(step.tags & {"write", "lock"}) or "WITH HOLD" in (step.sql or "")
         levels |= asked
     tags = {tag for step in steps for tag in step.tags}
     # Any thread may be the first to write.
@@ -79,7 +79,7 @@ def of_levels(setup, work):
         "LOCK TABLE or a session's advisory lock above READ COMMITTED":
             max(levels) > 0 and bool(tags & {"table_lock", "session_lock"}),
         "locks in a message that mixes isolation levels": len(levels) > 1 and "lock" in tags,
-        "a higher isolation level after a write, under once": setup.mode == "once" and rises_after_write,
+        "a higher isolation level after a write, a lock or a held cursor, under once": setup.mode == "once" and rises_after_write,
     }
     return {reason for reason, applies in found.items() if applies}
 
