@@ -79,7 +79,8 @@ def of_levels(setup, work):
         "LOCK TABLE or a session's advisory lock above READ COMMITTED":
             max(levels) > 0 and bool(tags & {"table_lock", "session_lock"}),
         "locks in a message that mixes isolation levels": len(levels) > 1 and "lock" in tags,
-        "a higher isolation level after a write, a lock or a held cursor, under once": setup.mode == "once" and rises_after_write,
+        "a higher isolation level after a write, a lock or a held cursor, under once":
+            setup.mode == "once" and rises_after_write,
     }
     return {reason for reason, applies in found.items() if applies}
 
