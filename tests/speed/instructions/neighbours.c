@@ -309,7 +309,7 @@ static void run_consumer(void)
 	must(channel_pair(SOCK_SEQPACKET | SOCK_NONBLOCK, control, &run.err), "control");
 	must(channel_pair(SOCK_STREAM, ends, &run.err), "channel");
 	start("consumer", CONFIG_FOR_CONSUMER, control[1], NULL);
-	const struct control worker = {.kind = CONTROL_WORKER, .life = 1, .pid = getpid()};
+	const struct control worker = {.kind = CONTROL_WORKER, .life = 1};
 	const struct control drain = {.kind = CONTROL_DRAIN, .timeout_ms = 10000};
 	must(control_send(control[0], &worker, ends[1], &run.err), "worker");
 	(void)close(ends[1]);
