@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "config/route.h"
+#include "ctl/common/server_clock.h"
 #include "ctl/doctor/lineage.h"
 #include "ctl/doctor/size.h"
 #include "db/migrate.h"
@@ -14,7 +15,7 @@
 
 #include <inttypes.h>
 
-enum { STATEMENT_MS = 10000, CLOCK_DIFFERENCE_MS = 2000 };
+enum { STATEMENT_MS = 10000 };
 
 struct visit {
 	struct findings *f;
@@ -213,22 +214,17 @@ static void check_settings(const struct visit *v)
 	}
 }
 
-/* The server has read its clock at some moment between question and answer. */
 static void check_clock(const struct visit *v)
 {
-	int64_t asked_ms = (int64_t)clock_unix_us() / 1000;
-	AUTO(result) struct db_result *res = query(v, "clock",
-		"SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint", 0, NULL);
-	int64_t answered_ms = (int64_t)clock_unix_us() / 1000;
-	int64_t server_ms = res != NULL ? db_result_int(res, 0, 0) : asked_ms;
-	bool is_ahead = server_ms > answered_ms;
-	int64_t difference_ms = is_ahead ? server_ms - answered_ms : asked_ms - server_ms;
-	if (difference_ms >= CLOCK_DIFFERENCE_MS)
+	const uint64_t asked_us = clock_unix_us();
+	AUTO(result) struct db_result *res = query(v, "clock", SERVER_CLOCK_SQL, 0, NULL);
+	const int64_t ahead_s =
+		res != NULL ? server_clock_ahead_s(db_result_int(res, 0, 0), asked_us) : 0;
+	if (ahead_s != 0)
 		findings_add(v->f, FINDING_WARNING, "clock",
 			"its clock is %s %s this host's; from 5 minutes on, nothing old is "
 			"deleted" FINDING_NEXT "synchronize both clocks by NTP",
-			DURATION((difference_ms + 500) / 1000 * 1000),
-			is_ahead ? "ahead of" : "behind");
+			DURATION(llabs(ahead_s) * 1000), ahead_s > 0 ? "ahead of" : "behind");
 }
 
 static void check_snapshot(const struct visit *v)

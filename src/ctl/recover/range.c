@@ -4,7 +4,9 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "check/findings.h"
 #include "config/route_keys.h"
+#include "ctl/common/server_clock.h"
 #include "inbox/registration.h"
 
 #include <poll.h>
@@ -79,14 +81,19 @@ static void await_reports(struct ctl *ctl, const struct config_consumer *c)
 	}
 }
 
-/* Returns how far this host's clock is ahead.  One second may be the time of the question. */
-static int64_t measure_clock(struct ctl *ctl)
+/* find_lacking compares the times of a journal with those of parked rows and of actions. */
+static void compare_clocks(struct recover *r)
 {
-	AUTO(result) struct db_result *res = ctl_query(ctl,
-		"SELECT pg_catalog.floor(extract(epoch FROM pg_catalog.clock_timestamp()))::bigint",
-		0, NULL, false);
-	const int64_t ahead_s = time(NULL) - ctl_integer(res, 0, 0);
-	return ahead_s < -1 || ahead_s > 1 ? ahead_s : 0;
+	const uint64_t asked_us = clock_unix_us();
+	AUTO(result) struct db_result *res = ctl_query(&r->ctl, SERVER_CLOCK_SQL, 0, NULL, false);
+	r->server_ahead_s = server_clock_ahead_s(ctl_integer(res, 0, 0), asked_us);
+	if (r->server_ahead_s != 0)
+		(void)fprintf(stderr,
+			"warning: the database's clock is %s %s this host's, so what happened to "
+			"one key within that time may be taken in the wrong order: check the list "
+			"of --dry-run against inboxctl actions and inboxctl parked\n",
+			DURATION(llabs(r->server_ahead_s) * 1000),
+			r->server_ahead_s > 0 ? "ahead of" : "behind");
 }
 
 /* Without a gap, the whole journal is read, because no daemon may be left that knows of a loss. */
@@ -103,9 +110,8 @@ void range_find(struct recover *r, struct part *p)
 	p->is_rekeyed = ctl_integer(facts, 0, REKEYED) > ctl_integer(facts, 0, KEPT);
 	if (p->has_gap) {
 		/* The gap has the database's time, and the journal that of the daemons. */
-		const int64_t ahead_s = measure_clock(ctl);
-		p->needed_s = p->since_s = ctl_integer(facts, 0, GAP) + MIN(ahead_s, 0);
-		p->until_s = ctl_integer(facts, 0, FOUND) + MAX(ahead_s, 0);
+		p->needed_s = p->since_s = ctl_integer(facts, 0, GAP) - MAX(r->server_ahead_s, 0);
+		p->until_s = ctl_integer(facts, 0, FOUND) - MIN(r->server_ahead_s, 0);
 		p->from_s = MIN(p->since_s, MAX(p->since_s - MARGIN_S, p->known_s));
 	} else {
 		const int64_t oldest_s = MAX(time(NULL) - (int64_t)c->journal_s, p->known_s);
@@ -151,6 +157,7 @@ void range_choose_parts(struct recover *r)
 			"bring messages back: see inboxctl database lost",
 			named != NULL ? "no such consumer" : "no consumer", database->name);
 	await_reports(ctl, r->parts[0].consumer);
+	compare_clocks(r);
 }
 
 uint64_t recover_count_waiting(struct ctl *ctl, const struct config_consumer *c)

@@ -37,6 +37,7 @@ struct recover {
 	const char *since;
 	bool yes, dry_run;
 
+	int64_t server_ahead_s; /* Says how far the database's clock is ahead of ours. */
 	struct part *parts;
 	size_t n_parts;
 	struct plan plan;

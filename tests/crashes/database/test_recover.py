@@ -92,7 +92,9 @@ class Recover(Case):
             own = [number for number in effects if number % ACCOUNTS == account]
             self.assertEqual(sorted(own), own)
         shop.daemon.wait_until_ready()
-        self.assertIn("nothing to recover", shop.ctl("recover").stderr)
+        said = shop.ctl("recover").stderr
+        self.assertIn("nothing to recover", said)
+        self.assertNotIn("warning", said)
 
     def test_the_command_does_not_wait_for_newer_messages(self):
         self.recover_before_a_backlog(self.begin("order"))
@@ -112,7 +114,8 @@ class Recover(Case):
             shop.daemon.wait_for(lambda: shop.count("effect") == 2 and len(self.parked(shop)) == 2)
             shop.settle(shop.daemon, "c")
             self.fail_over(shop)
-            shop.ctl("recover", "--yes", status=None)  # The new journal may seem to begin too late.
+            said = shop.ctl("recover", "--yes", status=None).stderr  # The new journal may seem to begin too late.
+            self.assertRegex(said, f"warning: the database's clock is .* {'ahead of' if seconds > 0 else 'behind'} this")
             shop.daemon.wait_for(lambda: shop.count("effect") == 2, "the lost message")
             self.assertEqual(["failed", "mismatch"], sorted(row[1] for row in self.parked(shop)), seconds)
             shop.daemon.stop()
