@@ -213,8 +213,8 @@ static const char *objection(const struct sockets *s)
 		return "the session or its transaction has ended";
 	if (relay_is_stopped(s->relay))
 		return "the job asked for a higher isolation level after it had written, "
-		       "or had made a lock or a cursor: set default_transaction_isolation, for "
-		       "example in PGOPTIONS" REMEDY;
+		       "taken a lock or declared a cursor WITH HOLD: set "
+		       "default_transaction_isolation, for example in PGOPTIONS" REMEDY;
 	if (report->has_left_open)
 		return "the job left a transaction open in which it had written";
 	return report->has_left_failed

@@ -139,6 +139,22 @@ static bool is_refused(const char *script)
 	return code != 0;
 }
 
+#define THEN_RAISES "; BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT 1; TABLE effect; COMMIT;"
+
+START_TEST(a_job_may_raise_its_isolation_level_until_it_has_something_to_lose)
+{
+	static const char *const refused[] = {"CREATE TABLE written ()" THEN_RAISES,
+		"DECLARE c CURSOR WITH HOLD FOR SELECT 1" THEN_RAISES};
+	begin("level", "");
+	ck_assert(!is_refused("TABLE effect" THEN_RAISES));
+	for (size_t i = 0; i < sizeof refused / sizeof refused[0]; i++)
+		ck_assert_msg(is_refused(refused[i]) &&
+				strstr(said, "written, taken a lock or declared a cursor") != NULL,
+			"%s: %.2000s", refused[i], said);
+	world_end(&w);
+}
+END_TEST
+
 /* A row of `later` has statements that a deferred trigger executes. */
 #define LATER(handler)                                                                          \
 	"CREATE TABLE later (code text); CREATE TABLE parent (id int PRIMARY KEY); "            \
@@ -325,6 +341,7 @@ UNIT_SUITE_TIMEOUT(120, "integration/at_end",
 	SLOW(a_long_running_program_cleans_up_after_a_deadlock),
 	SLOW(a_clean_up_that_hangs_is_ended),
 	a_refused_program_cleans_up_and_its_reason_names_real_commits,
+	a_job_may_raise_its_isolation_level_until_it_has_something_to_lose,
 	only_deferred_work_that_runs_too_early_is_refused,
 	the_last_commit_leaves_triggers_that_may_chain_to_postgresql,
 	a_batch_is_given_up_for_a_chain_of_deferred_triggers,
