@@ -52,8 +52,9 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--keep-going", action="store_true", help="go on after violations, and group them by rule")
     parser.add_argument("--examples", type=int, default=1, help="the number of histories shown for each rule (1)")
     parser.add_argument("--shrink", type=int, default=240, metavar="SECONDS", help="for each that is shown (240)")
-    parser.add_argument("--lanes", type=int, default=min(12 * len(os.sched_getaffinity(0)), 48),
-                        help="histories that run side by side (twelve for each processor)")
+    # With more lanes, a program may need longer to start than its handler_timeout allows.
+    parser.add_argument("--lanes", type=int, default=min(6 * len(os.sched_getaffinity(0)), 48),
+                        help="histories that run side by side (six for each processor)")
     return parser.parse_args()
 
 
