@@ -27,6 +27,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.remark, @schema@.revive, @schema@.settle_parked, @schema@.stop_parked, @schema@.postpone_parked, @schema@.winner_of,
   @schema@.hasten_parked, @schema@.undo_discard, @schema@.clear_entry,
   @schema@.root_of, @schema@.folded_into, @schema@.keeps_its_turn, @schema@.discard_message, @schema@.is_by_inbox,
+  @schema@.release_group, @schema@.lock_winner_for_retry,
   @schema@.copies_of, @schema@.contents_up_to, @schema@.newer_content, @schema@.newest_of_key, @schema@.plain_fingerprint,
   @schema@.allow_repetition, @schema@.lock_attempt, @schema@.close_attempt, @schema@.cancel_timeout,
   @schema@.term, @schema@.term_value, @schema@.term_values, @schema@.terms_of, @schema@.names_of, @schema@.timeline_row,

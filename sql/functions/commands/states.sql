@@ -134,6 +134,45 @@ BEGIN
     ORDER BY x.next_at LIMIT 1)) IS TRUE;
 END $$;
 
+-- Ends the time for which a handler has held back the group of a message.
+CREATE OR REPLACE FUNCTION @schema@.release_group(p_id bigint) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  r record;
+BEGIN
+  SELECT x.consumer, x.rules, x.group_name INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  IF r.group_name IS NULL THEN
+    RETURN;
+  END IF;
+  UPDATE @schema@.group_limit g SET free_at = clock_timestamp()
+  WHERE g.consumer = r.consumer AND g.name = r.group_name AND g.begun = 0 AND g.free_at > clock_timestamp();
+  IF FOUND THEN
+    INSERT INTO @schema@.group_turn (at, rules, name) VALUES (clock_timestamp(), r.rules, r.group_name);
+    PERFORM @schema@.remark('its group is no longer held back');
+  END IF;
+END $$;
+
+-- Locks a row that runs in place of a retried one, and returns whether it is to be retried, too.  What only a retry of its own
+-- can allow leaves it unchanged, or begin_command would skip that retry in a selection that has both rows.
+CREATE OR REPLACE FUNCTION @schema@.lock_winner_for_retry(p_id bigint, p_may_be_early boolean) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  r record;
+BEGIN
+  SELECT x.consumer, x.key, x.state, x.lane, x.not_before, x.is_released INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  IF r.state = 'waiting' AND r.lane = 'urgent' THEN
+    RETURN false;
+  ELSIF r.state = 'waiting' AND r.not_before > clock_timestamp() AND NOT (r.is_released OR p_may_be_early) THEN
+    PERFORM @schema@.remark('its time has not come, so it is delayed');
+    RETURN false;
+  ELSIF r.state = 'failed' AND
+    EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect = 'failed') THEN
+    PERFORM @schema@.remark('that has committed work, and runs again only if it is selected, too');
+    RETURN false;
+  END IF;
+  RETURN @schema@.lock_for('retry', p_id) IS NULL;
+END $$;
+
 -- Makes a message due, so that a daemon takes it within seconds.  A failed message gets all its attempts again.  For an
 -- unresolved message, the handler is asked again whether the effect has happened.
 --
@@ -169,14 +208,6 @@ BEGIN
   THEN
     RETURN 'its program was interrupted after a commit: use resolve again or resolve done';
   END IF;
-  IF r.group_name IS NOT NULL THEN
-    UPDATE @schema@.group_limit g SET free_at = clock_timestamp()
-    WHERE g.consumer = r.consumer AND g.name = r.group_name AND g.begun = 0 AND g.free_at > clock_timestamp();
-    IF FOUND THEN
-      INSERT INTO @schema@.group_turn (at, rules, name) VALUES (clock_timestamp(), r.rules, r.group_name);
-      PERFORM @schema@.remark('its group is no longer held back');
-    END IF;
-  END IF;
   IF r.state = 'failed' THEN
     PERFORM @schema@.allow_repetition(r.consumer, r.key);
   END IF;
@@ -188,9 +219,8 @@ BEGIN
   p_may_be_early := p_may_be_early AND r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') AND
     (SELECT x.key = r.key FROM @schema@.parked x WHERE x.id = v_newest) IS NOT FALSE;
   FOREACH v_id IN ARRAY ARRAY[v_newest, p_id] LOOP
-    CONTINUE WHEN v_id IS NULL OR v_id <> p_id AND (
-      (SELECT x.state = 'waiting' AND x.lane = 'urgent' FROM @schema@.parked x WHERE x.id = v_id) OR
-      @schema@.lock_for('retry', v_id) IS NOT NULL);
+    CONTINUE WHEN v_id IS NULL OR v_id <> p_id AND NOT @schema@.lock_winner_for_retry(v_id, p_may_be_early);
+    PERFORM @schema@.release_group(v_id);
     IF v_id = p_id AND r.replaced_by IS NOT NULL AND r.state = 'waiting' THEN
       NULL; -- It sleeps on, and keeps its lane, so that it does not count for parked.max.
     ELSIF @schema@.keeps_its_turn(v_id) THEN
