@@ -140,6 +140,8 @@ END $$;
 -- them has replaced p_winner, that link is cut, so links never form a circle.
 CREATE OR REPLACE FUNCTION @schema@.replace_parked(p_ids bigint[], p_winner bigint, p_at timestamptz) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_next bigint;
 BEGIN
   PERFORM @schema@.separate_parked(ARRAY[p_winner]) WHERE @schema@.root_of(p_winner) = ANY (p_ids);
   WITH lost AS (
@@ -153,7 +155,13 @@ BEGIN
       CASE WHEN w.lane = 'delayed' AND bool_or(l.lane <> 'delayed') THEN 'awaited' ELSE w.lane END,
       CASE WHEN w.state = 'waiting' AND w.replaced_by IS NULL THEN coalesce(p_at, w.next_at, clock_timestamp()) END
     FROM lost l)
-  WHERE w.id = p_winner AND p_ids <> '{}';
+  WHERE w.id = p_winner AND p_ids <> '{}'
+  RETURNING w.replaced_by INTO v_next;
+  IF v_next IS NOT NULL THEN -- The row that runs for p_winner may sleep behind one of those that have left the order.
+    v_next := @schema@.root_of(v_next);
+    PERFORM @schema@.postpone_parked(ARRAY[x.id], clock_timestamp()) FROM @schema@.parked x
+    WHERE x.id = v_next AND x.next_at IS NULL;
+  END IF;
 END $$;
 
 -- Undoes replace_parked.

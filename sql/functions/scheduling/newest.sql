@@ -74,7 +74,8 @@ BEGIN
     END IF;
     v_ids := v_ids || n.id;
   END LOOP;
-  v_ids := v_ids || ARRAY(SELECT t.id FROM unnest(v_older, v_newer) t (id, newer) WHERE t.newer IN (SELECT unnest(v_ids)));
+  v_ids := v_ids || ARRAY( -- The newer variant may have been folded before.
+    SELECT t.id FROM unnest(v_older, v_newer) t (id, newer) WHERE @schema@.root_of(t.newer) IN (SELECT unnest(v_ids)));
   IF r.id <> ALL (v_ids) THEN
     RETURN NULL;
   END IF;

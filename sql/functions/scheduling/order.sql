@@ -34,13 +34,15 @@ BEGIN
 END $$;
 
 -- Lets a waiting message sleep behind an older one of its stored entity.  Returns false if there is none.  A debounced message
--- looks again while it may yet replace the only one before it.
+-- looks again while it may yet replace those before it.  It never replaces one that has committed work or an unanswered call.
 CREATE OR REPLACE FUNCTION @schema@.wait_behind(r @schema@.parked) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
   c_may_replace CONSTANT boolean[] := ARRAY(
     SELECT r.debounce_until IS NOT NULL AND p.debounce_until IS NOT NULL AND p.state = 'waiting' AND
-      p.route IS NOT DISTINCT FROM r.route
+      p.route IS NOT DISTINCT FROM r.route AND (
+        SELECT i.committed_at IS NOT NULL OR i.was_unknown FROM @schema@.in_progress i
+        WHERE i.consumer = p.consumer AND i.key = p.key) IS NOT TRUE
     FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place < r.place
     ORDER BY p.place LIMIT 2);
 BEGIN
