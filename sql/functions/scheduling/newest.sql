@@ -7,6 +7,7 @@
 -- Folds the debounced messages at the head of r's entity into the newest of them, and returns its id.  The series ends before a
 -- message of another route, or one that runs or may have had an effect.  Returns NULL if r is not in it.  The winner is due
 -- when the entity is quiet, at the earliest deadline, or when it stands for c_most messages, which share its transaction.
+-- Returns 0 if the series may go on in a row that is locked, so that nothing runs in this turn.
 --
 -- Under same_version: skip, later messages with the winner's version stay behind it, so that a worker skips and reports them.
 CREATE OR REPLACE FUNCTION @schema@.fold_entity(r @schema@.parked) RETURNS bigint
@@ -83,8 +84,9 @@ BEGIN
     ELSE least(greatest(v_quiet, r.next_at), v_until) END;
   PERFORM @schema@.replace_parked(array_remove(v_ids, w.id), w.id, CASE WHEN w.is_new THEN greatest(v_quiet, w.not_before) END);
   IF NOT n.is_locked THEN -- Another worker looks at a newer message just now.
-    PERFORM @schema@.postpone_parked(ARRAY[w.id], greatest(p.next_at, c_now + random() * interval '50 ms' + '10 ms'))
+    PERFORM @schema@.postpone_parked(ARRAY[w.id], greatest(p.next_at, clock_timestamp() + random() * interval '50 ms' + '10 ms'))
     FROM @schema@.parked p WHERE p.id = w.id AND p.next_at IS NOT NULL;
+    RETURN 0;
   END IF;
   RETURN w.id;
 END $$;

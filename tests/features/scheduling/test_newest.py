@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Tests what a message inherits from those that it replaces, and what is no replacement."""
+import contextlib
 import http.client
 import itertools
 import json
@@ -47,6 +48,21 @@ class Newest(Case):
         self.assertIn("has replaced runs now", self.site.ctl("parked", "discard", "3").stderr)
         self.drained()
         self.assertEqual((self.done(), self.site.count("messaging.inbox")), (["a:2"], 2))
+
+    def test_an_older_message_does_not_run_while_the_newest_is_locked_however_slow_the_server_is(self):
+        self.start(order=ORDER, debounce={"quiet": "1h"})
+        self.send("a", [1, 2])
+        self.stored()
+        self.site.sql("CREATE SEQUENCE looks; CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql "
+                      "SECURITY DEFINER AS $$ BEGIN PERFORM pg_sleep(0.1), nextval('public.looks'); RETURN NULL; END $$; "
+                      "CREATE TRIGGER slow AFTER UPDATE ON messaging.parked FOR EACH ROW EXECUTE FUNCTION slow()")
+        with contextlib.closing(self.site.connect()) as other:
+            other.cursor().execute("BEGIN; SELECT FROM messaging.parked WHERE id = 2 FOR UPDATE")
+            self.site.sql("UPDATE messaging.parked SET next_at = now() WHERE id = 1")
+            self.until("(SELECT last_value > 4 FROM looks) OR EXISTS (TABLE t)")
+        self.come_due()
+        self.drained()
+        self.assertEqual(self.done(), ["a:2"])
 
     def test_the_database_compares_versions_as_the_daemon_does(self):
         chance = random.Random(1)
