@@ -122,8 +122,8 @@ def may_be_interrupted(record: Record, run: Run) -> bool:
                     not any(row.next_at for row in each.rows if row.content.message == message)), math.inf)
     name = "" if run.content.lacks_key else rf"\b{run.content.name}[ab]?\b.*"
     log = record.log(run.begun)
-    # On a machine that is so slow, another worker may find the interruption before its own worker has logged it.
-    was_found = "(handler_timeout)" in log and bool(re.search("event=interrupted .*" + name, log))
+    # On a machine that is so slow, the log may have only the interruption: a busy key is not parked with its reason.
+    was_found = "(handler_timeout)" in record.log(0) and bool(re.search("event=interrupted .*" + name, log))
     return (run.answer == "killed" or bool(re.search(name + TIMEOUT, log)) or was_found or
             any(time < settled and record.after(time).begun > run.begun for time in record.kills))
 
@@ -484,7 +484,10 @@ def records_match_effects(record: Record) -> Iterator[Violation]:
     for content in (effect.content for effect in effects(record) if not is_partial(effect)):
         if not is_recorded(content, settings[0]):
             continue
-        verbs = "forget age discard" if unknown_since(record, content) < math.inf else "forget age"
+        # The key waits behind an older message that an operator has restored while the program ran.
+        has_waited = any(row.content == content and row.is_behind for run in record.runs(content) if run.is_real
+                         for each in record.snapshots if each.begun > run.ended for row in each.rows)
+        verbs = "forget age discard" if has_waited or unknown_since(record, content) < math.inf else "forget age"
         if not {key_of(content, each) for each in settings} & {*record.keys} and not record.commands_on(content, verbs):
             yield Violation("{} is booked, but its key is not in the inbox", content)
     done = completed(record) + [content for content in record.contents.values()
