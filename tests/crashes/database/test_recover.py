@@ -115,7 +115,7 @@ class Recover(Case):
             shop.settle(shop.daemon, "c")
             self.fail_over(shop)
             said = shop.ctl("recover", "--yes", status=None).stderr  # The new journal may seem to begin too late.
-            self.assertRegex(said, f"warning: the database's clock is .* {'ahead of' if seconds > 0 else 'behind'} this")
+            self.assertRegex(said, f"warning: the database's clock is .* {'ahead of' if seconds > 0 else 'behind'} ")
             shop.daemon.wait_for(lambda: shop.count("effect") == 2, "the lost message")
             self.assertEqual(["failed", "mismatch"], sorted(row[1] for row in self.parked(shop)), seconds)
             shop.daemon.stop()

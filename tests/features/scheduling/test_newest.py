@@ -54,7 +54,8 @@ class Newest(Case):
         self.send("a", [1, 2])
         self.stored()
         self.site.sql("CREATE SEQUENCE looks; CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql "
-                      "SECURITY DEFINER AS $$ BEGIN PERFORM pg_sleep(0.1), nextval('public.looks'); RETURN NULL; END $$; "
+                      "SECURITY DEFINER AS $$ "
+                      "BEGIN PERFORM pg_sleep(0.1), nextval('public.looks'); RETURN NULL; END $$; "
                       "CREATE TRIGGER slow AFTER UPDATE ON messaging.parked FOR EACH ROW EXECUTE FUNCTION slow()")
         with contextlib.closing(self.site.connect()) as other:
             other.cursor().execute("BEGIN; SELECT FROM messaging.parked WHERE id = 2 FOR UPDATE")

@@ -78,6 +78,8 @@ INSERT INTO cases (name, statement) VALUES
   ('joined_rows', $$SELECT joined_rows('effect'::regclass, 'effect', '$1', '{25}')$$),
   ('keep_keys', $$SELECT keep_keys('job', '1 day')$$),
   ('keeps_its_turn', $$SELECT keeps_its_turn(1), keeps_its_turn(1000002)$$),
+  ('lock_winner_for_retry', $$SELECT lock_winner_for_retry(1, false), lock_winner_for_retry(1000002, true)$$),
+  ('release_group', $$SELECT release_group(1), release_group(1000002)$$),
   ('key_lock', $$SELECT key_lock(1, 'k')$$),
   ('lock_entities', $$SELECT lock_entities(1, '{e, new}', '{1, 2}', 'rule', NULL)$$),
   ('lock_entities', $$SELECT lock_entities(1, '{e}', '{1}', 'rule', 1000002)$$),
