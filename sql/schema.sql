@@ -203,6 +203,10 @@ CREATE TABLE gap_key (
   is_stored       boolean NOT NULL DEFAULT false,
   -- a lost commit had the inbox row of the key
   is_done         boolean NOT NULL DEFAULT false,
+  -- the time of the last lost commit with the key
+  last_at         timestamptz,
+  -- the time of the last one in which its parked message has failed for good
+  failed_at       timestamptz,
   PRIMARY KEY (gap, consumer, key),
   CHECK (outside IN ('call', 'program'))
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);

@@ -19,7 +19,9 @@ COMMENT ON COLUMN @schema@.gap.corrected IS 'the consumers with a waiting messag
 COMMENT ON COLUMN @schema@.gap.recovered IS 'the consumers whose lost messages inboxctl recover has parked, all of them';
 
 ALTER TABLE @schema@.gap_key ADD COLUMN is_stored boolean NOT NULL DEFAULT false,
-  ADD COLUMN is_done boolean NOT NULL DEFAULT false;
+  ADD COLUMN is_done boolean NOT NULL DEFAULT false, ADD COLUMN last_at timestamptz, ADD COLUMN failed_at timestamptz;
+COMMENT ON COLUMN @schema@.gap_key.last_at IS 'the time of the last lost commit with the key';
+COMMENT ON COLUMN @schema@.gap_key.failed_at IS 'the time of the last one in which its parked message has failed for good';
 COMMENT ON COLUMN @schema@.gap_key.is_done IS 'a lost commit had the inbox row of the key';
 COMMENT ON COLUMN @schema@.gap_key.is_stored IS 'a lost commit has parked a delivery, or has handled it without the inbox';
 COMMENT ON COLUMN @schema@.gap_key.is_acknowledged IS 'a message is lost; false again if inboxctl recover has accounted for it';

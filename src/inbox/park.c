@@ -190,9 +190,13 @@ enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *
 	struct park_rows *ret_rows, struct err *err)
 {
 	const bool is_delivery = park->parked == 0;
+	const bool is_last = !is_delivery && park->state == PARK_STATE_FAILED;
+	const enum inbox_end end = is_delivery || is_last ? END_PROVEN : END_SAFE;
 	FAULT("before-park");
-	if (run_park(x, park, is_delivery ? END_PROVEN : END_SAFE, ret, ret_rows, err) != RC_OK)
+	if (run_park(x, park, end, ret, ret_rows, err) != RC_OK)
 		return err->rc;
+	if (is_last && *ret == PARK_PARKED) /* No journal knows of this. */
+		inbox_note_key(x, NOTE_FAILED, park->key);
 	/* A stream has rolled back if it answers that the message is present. */
 	if (is_delivery && *ret != PARK_BUSY && *ret != PARK_AGAIN &&
 		(park->offsets.to == 0 || *ret != PARK_PRESENT))

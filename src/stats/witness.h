@@ -12,7 +12,8 @@
 
 /* The numbers are stored, and sql/functions/lineage/gaps.sql explains them. */
 enum note_kind {
-	NOTE_DONE = 1,
+	NOTE_FAILED, /* The last attempt of a parked message has failed. */
+	NOTE_DONE,
 	NOTE_STORED,
 	NOTE_PUBLISHED,
 	/* The following kinds have a ring of their own, so that a backlog does not displace them.

@@ -54,6 +54,7 @@ $$;
 -- unresolved  its call or its program may have had an effect
 -- failed      an operator must decide: it has no key, was a duplicate of a key that may have expired, was kept from running by
 --             an action that is lost, or other content has taken its key since
+-- refused     it was parked, and a later attempt has failed for good
 -- mismatch    other content had its key, or has corrected it
 -- erased      an operator has erased it
 --
@@ -121,6 +122,10 @@ BEGIN
       (c_knows_all AND l.is_noted) IS NOT TRUE OR (
       SELECT i.effect = 'unknown' FROM @schema@.in_progress i WHERE i.consumer = c_consumer AND i.key = l.key))
       THEN 'unresolved'
+    WHEN NOT l.was_done AND (
+      SELECT max(k.failed_at) = max(k.last_at) FROM @schema@.gap_key k
+      WHERE k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.key = l.key)
+      THEN 'refused'
     ELSE 'run' END
   FROM judged l WHERE l.is_forgotten IS NOT TRUE AND (l.is_erased AND l.taken_at IS NOT NULL) IS NOT TRUE ORDER BY l.o;
 END $$;

@@ -230,8 +230,9 @@ $$;
 -- key, in which an empty key stands for a message without one.  Times are in microseconds since 2000.  The kinds are those
 -- of enum note_kind:
 --
+-- 0 failed     a parked message has failed for good, and p_rows has the proof
 -- 1 done       the key is in the inbox
--- 2 stored     a message was acknowledged, and p_rows has the proof
+-- 2 stored     a message was acknowledged, with the same proof
 -- 3 published  a publisher has taken messages, with the same proof
 -- 4 call       a lease was taken until p_untils, with the same proof
 -- 5 trace      the daemon has seen the trace p_rows
@@ -241,6 +242,7 @@ CREATE OR REPLACE FUNCTION @schema@.check_notes(p_daemon bigint, p_kinds bigint[
   p_keys bytea[], p_rows bigint[], p_ats bigint[], p_untils bigint[])
 RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
+  c_failed CONSTANT integer := 0;
   c_done   CONSTANT integer := 1;
   c_stored CONSTANT integer := 2;
   c_call   CONSTANT integer := 4;
@@ -274,14 +276,14 @@ BEGIN
     SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
     WHERE n.n IN (SELECT unnest(v_lost.notes))),
   named AS (
-    INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, is_stored, is_done, outside)
-    SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind <> c_call), bool_or(x.kind = c_stored), bool_or(x.kind = c_done),
-      min('call') FILTER (WHERE x.kind = c_call)
+    INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, is_stored, is_done, outside, last_at, failed_at)
+    SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind IN (c_done, c_stored)), bool_or(x.kind = c_stored),
+      bool_or(x.kind = c_done), min('call') FILTER (WHERE x.kind = c_call), max(x.at), max(x.at) FILTER (WHERE x.kind = c_failed)
     FROM lost x WHERE x.key <> '' GROUP BY x.name, x.key
     ON CONFLICT (gap, consumer, key) DO UPDATE
     SET is_acknowledged = k.is_acknowledged OR excluded.is_acknowledged, is_stored = k.is_stored OR excluded.is_stored,
-      is_done = k.is_done OR excluded.is_done,
-        outside = coalesce(k.outside, excluded.outside))
+      is_done = k.is_done OR excluded.is_done, outside = coalesce(k.outside, excluded.outside),
+      last_at = greatest(k.last_at, excluded.last_at), failed_at = greatest(k.failed_at, excluded.failed_at))
   UPDATE @schema@.gap g
   SET messages = g.messages + (
       SELECT count(DISTINCT (x.name, x.key)) FILTER (WHERE x.key <> '') + count(*) FILTER (WHERE x.key = '') FROM lost x
@@ -386,6 +388,20 @@ BEGIN
   RETURN 0;
 END $$;
 
+-- Fails the waiting messages that have failed for good in a gap.  Another attempt might succeed, although the sender has got a
+-- dead letter.  A key with a lost delivery is left to the recovery.
+CREATE OR REPLACE FUNCTION @schema@.repeat_failures(p_gap integer) RETURNS void
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  PERFORM @schema@.stop_parked(array_agg(p.id), 'failed', 'recovered',
+    'it had failed before the database lost that: retry it to see why')
+  FROM @schema@.gap_key k JOIN @schema@.consumer c ON c.name = k.consumer, LATERAL (
+    SELECT x.id FROM @schema@.parked x
+    WHERE x.consumer = c.id AND x.key = k.key AND x.state @UNINDEXED@ = 'waiting' AND x.changed_at < k.failed_at @FENCE@) p
+  WHERE k.gap = p_gap AND k.failed_at = k.last_at AND NOT k.is_stored
+  HAVING count(*) > 0;
+END $$;
+
 -- A daemon says what its notes of the current gap have left out, because newer notes have overwritten older ones.
 CREATE OR REPLACE FUNCTION @schema@.end_report(p_has_all_keys boolean, p_has_all_calls boolean, p_has_early_run boolean)
 RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -394,6 +410,7 @@ BEGIN
   SET has_all_keys = g.has_all_keys AND p_has_all_keys, has_all_calls = g.has_all_calls AND p_has_all_calls,
       has_early_run = g.has_early_run OR p_has_early_run, is_settled = false
   WHERE g.id = @schema@.current_gap();
+  PERFORM @schema@.repeat_failures(@schema@.current_gap());
 END $$;
 
 -- Runs when all daemons have reported, or had the time to.  Unless their notes name every call of the gap, it holds each

@@ -25,6 +25,8 @@ FIXED = {
     "a_postponement_is_lost": "start; pay 1; cut; pay 1 hours=2; failover; hour; recover",
     "a_draft_was_superseded": "start; price 1; cut; price 2; price 3; failover; recover; price 4",
     "a_customer_was_erased": "start; order 1; cut; order 2; erase 1; erase 2; failover; recover",
+    "a_correction_had_failed": "start; close; order 1; cut; order 1 stamp=1; order 2; order 2; failover; recover",
+    "a_receipt_overtakes_its_order": "start; cut; order 1; order 2; failover; receipt 1; recover",
     "an_order_had_failed": "start; cut; close; order 1; order 2; open; retry 2; failover; recover"}
 
 
@@ -37,6 +39,7 @@ class Generator(random.Random):
         self.orders: list[int] = []
         self.waiting: list[int] = []  # The timeouts of these orders have not fired.
         self.payments: list[int] = []
+        self.is_closed = self.has_vanished = False
 
     def new(self, *lists: list[int]) -> int:
         self.number += 1
@@ -47,6 +50,8 @@ class Generator(random.Random):
     def next_step(self, weights: dict[str, int]) -> Step:
         needs = {"copy": self.orders, "erase": self.orders, "retry": self.orders, "receipt": self.waiting,
                  "correct": self.payments, "discard": self.payments}
+        if self.is_closed and self.has_vanished:  # Only the daemon knows that a parked copy has failed.
+            needs["copy"] = []
         weights = {verb: weight for verb, weight in weights.items() if needs.get(verb, True)}
         verb, = self.choices(list(weights), list(weights.values()))
         match verb:
@@ -64,6 +69,8 @@ class Generator(random.Random):
                             hours=self.choice([1, 1, 2]), amount=self.randrange(100))
             case "fire":
                 self.waiting.clear()
+            case "close" | "open":
+                self.is_closed = verb == "close"
         return step(verb, self.choice(needs[verb])) if verb in needs else step(verb)
 
     def steps(self) -> list[Step]:
@@ -76,11 +83,15 @@ class Generator(random.Random):
         steps = [step("start", version=self.choice(["no", "yes"]), group=self.choice(["no", "yes"]))]
         steps += [self.next_step(messages | firm | commands | {"spare": 3, "replace": 2})
                   for _ in range(self.randint(0, 8))]
+        self.has_vanished, first = bool(fate), len(steps)
         steps += [step("cut"), *(self.next_step(in_gap) for _ in range(self.randint(1, 12)))]
         steps += [step("replace")] * (fate == "replace") + [step("failover", *["vanish"] * (fate == "vanish"))]
         self.amounts = [5555]  # A copy with the same amount would rightly take the place of a lost order.
         steps += [self.next_step(messages | {"entry": 15, "kill": 1}) for _ in range(self.randint(0, 4))]
-        return steps + [step("hour")] * self.randrange(2) + [step("recover"), self.next_step(messages)]
+        steps += [step("hour")] * self.randrange(2)
+        if step("hour") in steps[first:]:  # A simulated hour has not passed for a payment that comes back.
+            del messages["correct"]
+        return steps + [step("recover"), self.next_step(messages)]
 
 
 def touched_by(steps: list[Step]) -> set[int]:
@@ -109,7 +120,8 @@ class Comparison(unittest.TestCase):
                   if ("stored address",) in facts and ("stored address",) not in wanted.facts.get(number, [])]
         wrong += [f"{number} needs a person, although the loss has not touched it"
                   for number in found.named - touched_by(steps)]
-        wrong += [f"{key} of {consumer} has stopped in silence" for consumer, key in found.stopped - wanted.stopped
+        wrong += [f"{key} of {consumer} has stopped in silence"
+                  for consumer, key in found.stopped - wanted.stopped - wanted.mismatches
                   if not key.isdigit() or int(key) not in found.named]
         self.assertEqual([], wrong, f"LOSSES_HISTORY='{text_of(steps)}'")
 

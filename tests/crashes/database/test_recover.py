@@ -306,6 +306,21 @@ class Recover(Case):
             "SELECT DISTINCT ON (key) key, round(extract(epoch FROM not_before - now()) / 3600) "
             "FROM messaging.parked_view ORDER BY key, id DESC") == [("1", 2), ("2", 3)], "the newest times")
 
+    def test_a_waiting_message_whose_failure_is_lost_does_not_run_again(self):
+        shop = self.begin("history", not_before="json:/at")
+        for number in 1, 2:
+            send(shop.channel, number, at=int(time.time()) + 3600)
+        shop.settle(shop.daemon, "history")
+        shop.server.cut_replication()
+        shop.sql("ALTER TABLE effects ADD CHECK (false)")
+        shop.sql("UPDATE messaging.parked SET next_at = now(), is_released = true WHERE key = '1'")
+        shop.daemon.wait_for(lambda: "failed" in [state for _, state, _ in self.parked(shop)], "the failure")
+        shop.daemon.stop()
+        shop.fail_over()
+        shop.daemon = shop.start()
+        shop.daemon.wait_for(shop.has_gap, "the gap")
+        self.assertEqual([("1", "failed", "recovered"), ("2", "delayed", "not_before")], self.parked(shop))
+
     def test_a_lost_copy_that_had_restarted_a_discarded_payment_comes_back(self):
         shop, at = self.begin("payments"), int(time.time()) + 3600
         for number in (1, 2):

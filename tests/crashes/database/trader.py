@@ -53,12 +53,14 @@ FACTS = {"order": "SELECT id, amount, stamp FROM orders",
                            "SELECT body FROM messaging.history UNION ALL SELECT body FROM messaging.parked) b "
                            "WHERE position('street' IN body) > 0"}
 STOPPED = "SELECT consumer, key, state FROM messaging.parked_view WHERE state IN ('failed', 'unresolved')"
+MISMATCHES = "SELECT consumer, key FROM messaging.parked_view WHERE state = 'mismatch'"
 
 
 @dataclass
 class Result:
     facts: dict[int, list] = field(default_factory=dict)  # Has what the tables and the bank know of each subject.
     stopped: set[tuple[str, str]] = field(default_factory=set)  # Has the messages that have needed a person.
+    mismatches: set[tuple[str, str]] = field(default_factory=set)  # These need a person, too.
     named: set[int] = field(default_factory=set)  # Has the subjects about which inboxd has asked the operator.
     complaints: list[str] = field(default_factory=list)
 
@@ -82,6 +84,8 @@ class Trader(Shop):
         self.phase, self.is_trading, self.has_vanished = "whole", True, False
         self.commands: list[tuple[str, int]] = []  # The operator remembers the commands of the gap.
         self.paid: list[tuple[int, int]] = []
+        self.orders: dict[int, str] = {}  # Has the phase in which each order was first sent.
+        self.receipts: set[int] = set()
 
     def write_configuration(self, name: str = "", conninfo=None, **more):
         return super().write_configuration(name or self.host, conninfo, schedules=None, **more)
@@ -100,6 +104,7 @@ class Trader(Shop):
         self.do_fire()
         self.rest()
         self.resolve_calls()
+        self.result.mismatches = set(self.sql(MISMATCHES))
         facts = [(name, row) for name, text in FACTS.items() for row in self.sql(text)]
         for name, (number, *values) in sorted(facts + [("payment", row) for row in self.paid], key=repr):
             self.result.facts.setdefault(number, []).append((name, *values))
@@ -205,9 +210,11 @@ class Trader(Shop):
         self.publish(queue, {"id": number, **fields}, message_id=str(number))
 
     def do_order(self, number: int, amount: int = 10, stamp: int = 0) -> None:
+        self.orders.setdefault(number, self.phase)
         self.send("orders", number, amount=amount, stamp=stamp, address=f"street {number}")
 
     def do_receipt(self, number: int) -> None:
+        self.receipts.add(number)
         self.send("receipts", number)
 
     def do_entry(self, number: int, account: str = "x") -> None:
@@ -277,6 +284,14 @@ class Trader(Shop):
                     "WHERE key = %s AND state = 'unresolved'", is_paid, key), "the end of a lease")
         self.rest()
 
+    def cancel_obsolete_timeouts(self) -> None:
+        """inboxd holds the timeout of a lost order whose receipt has run first.  No other one may need the operator."""
+        self.rest()
+        for number in self.receipts:
+            if self.orders[number] == "cut":
+                self.sql("SELECT messaging.cancel_timeout(name) FROM messaging.timeout_view "
+                         "WHERE is_held AND name = %s", f"fee {number}")
+
     def do_recover(self) -> None:
         self.do_open()
         if not self.is_disturbed:
@@ -293,6 +308,7 @@ class Trader(Shop):
         done = self.ctl("recover", "--yes", status=None)
         if done.returncode:
             self.result.complaints.append(f"recover has failed: {done.stderr}")
+        self.cancel_obsolete_timeouts()
         self.ctl("database", "resolve", "--timeouts", "send", "--yes", status=None)
         self.rest()
         for verb, number in commands:

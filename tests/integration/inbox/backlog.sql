@@ -343,6 +343,7 @@ INSERT INTO cases (name, statement) VALUES
   ('note_sweep', $$SELECT note_sweep()$$),
   ('outside_of', $$SELECT outside_of(1, 'r')$$),
   ('ran_in_gap', $$SELECT ran_in_gap('c', 'new')$$),
+  ('repeat_failures', $$SELECT repeat_failures(1)$$),
   ('read_notes', $$SELECT read_notes('{1}', '{1}', '{c}', '{k}', '{0}', '{0}', '{0}')$$),
   ('recover_messages', $$SELECT recover_messages('c', 'c', 'q', '{new}', '{""}', '{""}', '{""}', '{0}', '{0}', '{run}', '{""}',
     '{""}', '{e}', '{""}', '{""}', '{""}')$$),

@@ -162,13 +162,16 @@ static void add_notes(struct buf *out, struct process *p)
 	(void)witness_read(p->witness, RING_MESSAGES, p->tick, &notes);
 	p->tick = witness_tick(p->witness);
 	for (size_t at = 0; (note = notes_next(&notes, &at)) != NULL;) {
-		buf_add_str(out, note->kind == NOTE_DONE ? "noted" : "stored");
+		buf_add_str(out,
+			note->kind == NOTE_DONE             ? "noted"
+				: note->kind == NOTE_FAILED ? "failure"
+							    : "stored");
 		for (struct reader r = reader_of(note_keys(note)); reader_left(&r) != 0;) {
 			buf_add_str(out, r.p == note_keys(note).data ? "=" : ",");
 			key_text(short_decode(&r), out);
 		}
 		buf_add_str(out, note->kind == NOTE_DONE && note->at_us < OLD_US ? "(old) " : " ");
-		if (note->kind == NOTE_STORED &&
+		if (note->kind != NOTE_DONE &&
 			*tables_ask("SELECT 1 FROM witness WHERE tick = %" PRId64, note->proof) !=
 				'1')
 			script_fail("a commit is noted without its proof");
