@@ -387,8 +387,10 @@ def older_messages_first(record: Record) -> Iterator[Violation]:
         is_ordered = "none" not in entities and not any(is_ignored(older, each) for each in settings)
         is_settled = (any(each.message == older.message for each in completed(record, time)) or
                       any(not row.is_open for row in record.after(time).rows_of(older)))
-        # A message that debounce replaces stays parked until the commit.
-        is_replaced = older.kind == content.kind and any(each.is_debounced for each in settings)
+        # A message that debounce replaces stays parked until the commit, and its older contents a little longer.
+        kinds = {each.content.kind for each in record.arrivals
+                 if each.content.message == older.message and record.first_sent(older) <= each.begun < time}
+        is_replaced = content.kind in kinds and any(each.is_debounced for each in settings)
         if is_replaced and record.commands_on(older, "restore", time):
             continue
         is_pending = record.after(time).is_open(older) and not is_replaced or any(
