@@ -60,8 +60,9 @@ BEGIN
   messages := 0;
   unconfirmed := 0;
   FOREACH v_table IN ARRAY '{outbox_delayed, outbox}'::text[] LOOP -- A message moves in this order, so none is missed.
+    -- The subqueries hide from the planner that the arrays may be empty, for which it would choose any index.
     FOR r IN EXECUTE format($sql$
-      WITH o AS (%s FROM @schema@.%I x WHERE x.history = ANY ($1) OR x.id = ANY ($2) %s)
+      WITH o AS (%s FROM @schema@.%I x WHERE x.history = ANY ((SELECT $1)::bigint[]) OR x.id = ANY ((SELECT $2)::bigint[]) %s)
       SELECT $3 AND (EXISTS (SELECT FROM @schema@.outbox_lease l WHERE l.broker = o.broker) OR
         to_jsonb(o) ->> 'error' LIKE 'no confirm%%') AS may_be_sent, count(*), array_agg(o.history) AS records
       FROM o GROUP BY 1 $sql$,

@@ -3,7 +3,7 @@
 
 -- Returns whether other content has taken a key: its work is committed, or it is parked and not discarded.
 CREATE OR REPLACE FUNCTION @schema@.is_key_taken(p_consumer integer, p_key bytea, p_fingerprint bytea) RETURNS boolean
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ AS $$
   SELECT EXISTS (
     SELECT FROM @schema@.inbox x
     WHERE x.consumer = p_consumer AND x.key = p_key AND @schema@.fingerprints_differ(x.fingerprint, p_fingerprint)

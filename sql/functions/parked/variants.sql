@@ -21,7 +21,7 @@ $$;
 CREATE OR REPLACE FUNCTION @schema@.stored_fingerprint(
   p_consumer integer, p_key bytea, p_fingerprint bytea, p_exchange bytea, p_routing_key bytea, p_properties bytea,
   p_body bytea, p_except bigint) RETURNS bytea
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ AS $$
 DECLARE
   r        @schema@.parked;
   v_digest bytea;

@@ -178,7 +178,7 @@ END $$;
 -- Returns whether a worker may be committing this key just now, with the work of a newer message.  Such a worker has locked the
 -- row of the replaced message, and not its key: see finish_folded.
 CREATE OR REPLACE FUNCTION @schema@.is_being_superseded(p_consumer integer, p_key bytea) RETURNS boolean
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 BEGIN
   RETURN (
     SELECT x.replaced_by IS NOT NULL AND

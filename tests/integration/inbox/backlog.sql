@@ -7,6 +7,7 @@
 --   a partial index that seems to be empty        `state @UNINDEXED@ = 'waiting'`, if another index is meant
 --   the same, for an array that is empty          `id = ANY ((SELECT v_ids)::bigint[])`, which hides that from the planner
 --   another index, and a sort                     @IN_INDEX_ORDER@, and an order that only one index has
+--   a bitmap of all matches, for a LIMIT          @NO_BITMAP@
 --   a join that reads one of its tables whole     @LOOKUP@ or @FENCE@
 
 -- `name` is the function or view that the statement runs.  `grows` says why its work may grow in proportion to the backlog,
@@ -340,6 +341,7 @@ INSERT INTO cases (name, statement) VALUES
   ('mend_times', $$SELECT mend_times()$$),
   ('misdated_within', $$SELECT misdated_within('1 day')$$),
   ('note_misdated', $$SELECT note_misdated(now(), now())$$),
+  ('next_gap', $$SELECT next_gap()$$),
   ('note_sweep', $$SELECT note_sweep()$$),
   ('outside_of', $$SELECT outside_of(1, 'r')$$),
   ('ran_in_gap', $$SELECT ran_in_gap('c', 'new')$$),
@@ -626,7 +628,8 @@ CREATE TEMP VIEW grown AS
   FROM measured a JOIN measured b ON (b.statement, b.situation) = (a.statement, a.situation) AND b.n > a.n
   WHERE b.buffers > 2 * (a.buffers + 10) * CASE WHEN a.may_grow THEN b.n / a.n ELSE 1 END AND
     -- A view has no planner settings, so these may sort the messages of an entity to name the first.
-    NOT (a.name IN ('parked_view', 'parked_group_view') AND a.situation LIKE 'ordered, seems empty%')
+    NOT (a.name IN ('parked_view', 'parked_group_view') AND a.situation LIKE 'ordered, seems empty%') AND
+    NOT (a.name = 'size_view' AND a.situation LIKE '%seems empty%') -- For the same reason, it may build a bitmap of the outbox.
   ORDER BY a.statement, b.buffers DESC;
 
 DO $$
