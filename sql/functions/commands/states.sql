@@ -167,7 +167,7 @@ BEGIN
     RETURN false;
   ELSIF r.state = 'failed' AND
     EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect = 'failed') THEN
-    PERFORM @schema@.remark('that has committed work, and runs again only if it is selected, too');
+    PERFORM @schema@.remark('the newer message has committed work: select it, too, to repeat its program');
     RETURN false;
   END IF;
   RETURN @schema@.lock_for('retry', p_id) IS NULL;
