@@ -54,6 +54,13 @@ BEGIN
   RETURN (SELECT max(g.id) FROM @schema@.gap g WHERE g.incarnation = (SELECT @schema@.incarnation()) AND g.resolved_at IS NULL);
 END $$;
 
+-- Returns the id that the next gap will have.
+CREATE OR REPLACE FUNCTION @schema@.next_gap() RETURNS integer
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN (SELECT coalesce(max(g.id), 0) + 1 FROM @schema@.gap g);
+END $$;
+
 -- ---- what may have happened
 
 -- Returns what a route does outside the database, by the newest rules that know it (src/inbox/history.c), or NULL.
@@ -204,9 +211,9 @@ BEGIN
   PERFORM @schema@.doubt_key(i.consumer, i.key, 'program', i.began_at, p_last, true)
   FROM @schema@.in_progress i WHERE i.backend IS NOT NULL AND i.key < '\xfd';
   INSERT INTO @schema@.gap (id, incarnation, since, until, timeouts, first_place)
-  SELECT coalesce(max(g.id), 0) + 1, @schema@.incarnation(), c_since, p_last, v_held,
-    setval('@schema@.parked_token', nextval('@schema@.parked_token') + c_places) - c_places
-  FROM @schema@.gap g RETURNING id INTO v_gap;
+  VALUES (@schema@.next_gap(), @schema@.incarnation(), c_since, p_last, v_held,
+    setval('@schema@.parked_token', nextval('@schema@.parked_token') + c_places) - c_places)
+  RETURNING id INTO v_gap;
   RETURN v_gap;
 END $$;
 

@@ -26,7 +26,10 @@ BEGIN
   DELETE FROM @schema@.witness w WHERE w.daemon = ANY (ARRAY(SELECT g.id FROM gone g));
   DELETE FROM @schema@.gap_key x WHERE x.ctid = ANY (ARRAY(
     SELECT k.ctid FROM @schema@.gap_key k
-    WHERE k.gap = ANY (ARRAY(SELECT g.id FROM @schema@.gap g WHERE g.resolved_at < now() - interval '31 days')) LIMIT c_most));
+    WHERE k.gap = ANY (ARRAY(
+      SELECT g.id FROM @schema@.gap g WHERE g.resolved_at < now() - interval '31 days' UNION ALL
+      SELECT @schema@.next_gap() WHERE @schema@.have_all_reported())) -- cancel_timeout has expected a gap in vain.
+    LIMIT c_most));
   GET DIAGNOSTICS v_rows = ROW_COUNT;
   has_more := has_more OR v_rows = c_most;
 END $$;

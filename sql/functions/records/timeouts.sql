@@ -44,12 +44,17 @@ END $$;
 -- Cancels a timeout, and returns whether one was waiting.  During a gap, the message that sets the timeout may be lost, and
 -- come back later.  So the name is noted, and set_timeout then holds the timeout for an operator.  A held timeout that was due in
 -- the gap may have been sent.  Then neither answer is certain, so that is recorded for the operator.
+--
+-- Both also hold for a gap that is not found yet, because a daemon has still to report.
 CREATE OR REPLACE FUNCTION @schema@.cancel_timeout(name text) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_is_doubted  CONSTANT boolean := EXISTS (
-    SELECT FROM @schema@.gap g WHERE g.resolved_at IS NULL AND
-      g.found_at >= (SELECT d.held_due_at FROM @schema@.outbox_delayed d WHERE d.name = cancel_timeout.name COLLATE "C"));
+    SELECT FROM @schema@.outbox_delayed d WHERE d.name = cancel_timeout.name COLLATE "C" AND (
+      d.held_due_at <= (SELECT max(g.found_at) FROM @schema@.gap g WHERE g.resolved_at IS NULL) OR
+      d.due_at <= (SELECT l.awaited_since FROM @schema@.lineage l)));
+  c_gaps        CONSTANT integer[] := coalesce((SELECT array_agg(g.id) FROM @schema@.gap g WHERE g.resolved_at IS NULL),
+    CASE WHEN NOT @schema@.have_all_reported() THEN ARRAY[@schema@.next_gap()] END);
   c_was_waiting CONSTANT boolean := @schema@.delete_timeout(name);
 BEGIN
   IF c_is_doubted AND c_was_waiting AND NOT @schema@.current_cause() ? 'withholds' THEN
@@ -57,8 +62,8 @@ BEGIN
       p_detail => format('the cancelled timeout "%s" may have been sent in the gap', name));
   END IF;
   INSERT INTO @schema@.gap_key (gap, consumer, key, at, is_acknowledged)
-  SELECT g.id, '', convert_to(name, 'UTF8'), now(), false FROM @schema@.gap g
-  WHERE g.resolved_at IS NULL AND NOT @schema@.current_cause() ? 'withholds' ON CONFLICT (gap, consumer, key) DO NOTHING;
+  SELECT g.id, '', convert_to(name, 'UTF8'), now(), false FROM unnest(c_gaps) g (id)
+  WHERE NOT @schema@.current_cause() ? 'withholds' ON CONFLICT (gap, consumer, key) DO NOTHING;
   RETURN c_was_waiting;
 END $$;
 

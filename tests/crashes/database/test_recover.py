@@ -226,6 +226,21 @@ class Recover(Case):
                          shop.sql("SELECT detail FROM messaging.action_view WHERE action = 'doubt'"))
         self.assertTrue(shop.has_gap())
 
+    def test_cancellations_are_noted_until_all_daemons_have_reported(self):
+        shop = self.begin("c")
+        shop.daemon.stop()
+        shop.sql("SELECT messaging.set_timeout('remind ' || n, n * interval '1 hour', '', 'reminders', n::text) "
+                 "FROM generate_series(0, 1) n")
+        shop.sql("INSERT INTO messaging.daemon VALUES (7, 'silent', 0, 1, 0, now());"
+                 "UPDATE messaging.lineage SET awaited_since = now()")
+        shop.sql("SELECT messaging.cancel_timeout('remind ' || n) FROM generate_series(0, 1) n")
+        self.assertEqual([('the cancelled timeout "remind 0" may have been sent in the gap',)],
+                         shop.sql("SELECT detail FROM messaging.action_view WHERE action = 'doubt'"))
+        for names in 2, 0:
+            shop.sql("SELECT messaging.forget_witnesses()")
+            self.assertEqual(names, shop.count("messaging.gap_key"))
+            shop.sql("UPDATE messaging.daemon SET left_at = now()")
+
     def test_a_follow_up_that_is_sent_again_keeps_its_place_in_the_order(self):
         shop = Shop(self, ["order"], journal="1d")
         shop.consumers["order"]["topology"] = {}
@@ -313,7 +328,8 @@ class Recover(Case):
         shop.settle(shop.daemon, "history")
         shop.server.cut_replication()
         shop.sql("ALTER TABLE effects ADD CHECK (false)")
-        shop.sql("UPDATE messaging.parked SET next_at = now(), is_released = true WHERE key = '1'")
+        shop.sql("UPDATE messaging.parked SET next_at = now(), is_released = true "
+                 "WHERE id = (SELECT id FROM messaging.parked_view WHERE key = '1')")
         shop.daemon.wait_for(lambda: "failed" in [state for _, state, _ in self.parked(shop)], "the failure")
         shop.daemon.stop()
         shop.fail_over()
