@@ -293,14 +293,13 @@ BEGIN
       0, 0, true, NULL, NULL);
     EXIT WHEN v_parked.outcome = 'busy';
     v_done := v_done + 1;
-    IF v_parked.outcome = 'present' AND m.verdict IN ('run', 'unresolved') AND EXISTS (
-      SELECT FROM @schema@.parked p
-      WHERE p.id = v_parked.id AND p.state @UNINDEXED@ IN ('failed', 'discarded') AND p.changed_at < m.at)
-    THEN -- This copy had started the message again.
-      PERFORM @schema@.revive(v_parked.id, false);
-      v_parked.outcome := 'parked';
+    IF v_parked.outcome = 'present' AND m.verdict IN ('run', 'unresolved') THEN -- It may have started the message again.
+      r.state := NULL; -- as for a delivery that has not run yet
+      v_parked.outcome := (
+        SELECT @schema@.meet_copy(r, p) FROM @schema@.parked p
+        WHERE p.id = v_parked.id AND p.state @UNINDEXED@ IN ('failed', 'discarded') AND p.changed_at < m.at);
     END IF;
-    CONTINUE WHEN v_parked.outcome NOT IN ('parked', 'unresolved', 'mismatch');
+    CONTINUE WHEN (v_parked.outcome IN ('parked', 'revived', 'unresolved', 'mismatch')) IS NOT TRUE;
     SELECT * INTO r FROM @schema@.parked p WHERE p.id = v_parked.id;
     DELETE FROM @schema@.outbox o WHERE m.verdict = 'follows' AND o.parked = r.id; -- It needs no dead letter.
     PERFORM @schema@.backdate_parked(r, m.at,

@@ -26,6 +26,8 @@ FIXED = {
     "a_draft_was_superseded": "start; price 1; cut; price 2; price 3; failover; recover; price 4",
     "a_customer_was_erased": "start; order 1; cut; order 2; erase 1; erase 2; failover; recover",
     "a_correction_had_failed": "start; close; order 1; cut; order 1 stamp=1; order 2; order 2; failover; recover",
+    "a_copy_had_restarted_a_correction":
+        "start; close; order 1; order 1 amount=9999; cut; open; order 1; failover; recover",
     "a_receipt_overtakes_its_order": "start; cut; order 1; order 2; failover; receipt 1; recover",
     "a_receipt_comes_before_the_gap_is_found": "start; cut; order 1; replace; failover; receipt 1; recover",
     "an_order_had_failed": "start; cut; close; order 1; order 2; open; retry 2; failover; recover"}
