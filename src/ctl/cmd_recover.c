@@ -64,6 +64,21 @@ static void show_plan(const struct recover *r, uint64_t *sums)
 			(void)fprintf(stderr, "%s\n", notes[v]);
 }
 
+/* Only the notes of the daemons name lost commands, and a loss without a gap has no notes. */
+static void warn_of_unknown_commands(struct ctl *ctl, bool has_loss)
+{
+	AUTO(result) struct db_result *res = ctl_query(ctl,
+		"SELECT pg_catalog.bool_and(is_settled AND has_all_calls) FROM @.gap "
+		"WHERE resolved_at IS NULL",
+		0, NULL, false);
+	const char *are_known = ctl_text(res, 0, 0);
+	if (are_known != NULL ? are_known[0] == 'f' : has_loss)
+		(void)fputs("The daemons have not reported the whole gap, so inboxctl actions may "
+			    "lack lost commands.  Repeat a discard, edit or mark of that time now, "
+			    "and an erase after the recovery.\n",
+			stderr);
+}
+
 static int by_first_loss(const void *a, const void *b)
 {
 	const struct part *p = a, *q = b;
@@ -100,6 +115,7 @@ static int recover(struct ctl *ctl)
 	recover_make_plan(r, s);
 	show_plan(r, sums);
 	order_parts(r);
+	warn_of_unknown_commands(ctl, plan_count_lacking(sums) != 0);
 	if (!r->dry_run && plan_count_lacking(sums) != 0 && !r->yes && !ctl_says_yes(""))
 		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
 	const int code = r->dry_run ? EX_OK : recover_run_plan(r, s, sums);

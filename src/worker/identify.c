@@ -18,6 +18,7 @@ void identify(const struct config_consumer *c, enum key_form form, const struct 
 	admit_read(w, &jobs, 0, &refusal);
 	*ret = (struct identity){.message = job.item.message,
 		.route = job.has_handler ? job.route->name : NULL,
+		.not_before_ms = job.not_before_ms,
 		.is_debounced = job.route->debounce.quiet_ms != 0,
 		.is_ignored = job.route->is_ignored && refusal.reason == PARK_NO_REASON,
 		.refusal = refusal.reason};

@@ -10,8 +10,9 @@ struct identity {
 	struct message message; /* Has the first exchange and routing key, and borrows its bytes. */
 	struct buf key;         /* The key is empty if the message has none. */
 	struct buf fingerprint;
-	struct buf entity; /* The entity is empty without `order`. */
-	const char *route; /* `route` is NULL if the consumer has none for the message. */
+	struct buf entity;      /* The entity is empty without `order`. */
+	const char *route;      /* `route` is NULL if the consumer has none for the message. */
+	uint64_t not_before_ms; /* Holds a Unix time, or 0. */
 	bool is_ignored;
 	bool is_debounced;
 	enum park_reason refusal; /* PARK_NO_REASON means that the message can run. */

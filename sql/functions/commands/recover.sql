@@ -54,7 +54,7 @@ $$;
 -- unresolved  its call or its program may have had an effect
 -- failed      an operator must decide: it has no key, was a duplicate of a key that may have expired, was kept from running by
 --             an action that is lost, or other content has taken its key since
--- refused     it was parked, and a later attempt has failed for good
+-- refused     it had failed for good, and comes back so; src/ctl/recover/plan.h finds this for a first attempt
 -- mismatch    other content had its key, or has corrected it
 -- erased      an operator has erased it
 --
@@ -224,7 +224,7 @@ $$;
 -- They have no rules, so a daemon reads them before they run.  p_reasons says why no daemon could run a message, or is
 -- empty.  An erased message only takes its key, as erase_parked does.  There are two more verdicts:
 --
--- refused  it had failed, and comes back so
+-- waited   it runs again, but was parked in the gap, and has become due there
 -- follows  its cause will send it again, so it only ceases to be missed; with an entity, a failed row keeps its place for that
 --
 -- Returns how many of the first messages are dealt with.  That is fewer than all if a worker has locked a key.
@@ -293,7 +293,7 @@ BEGIN
       0, 0, true, NULL, NULL);
     EXIT WHEN v_parked.outcome = 'busy';
     v_done := v_done + 1;
-    IF v_parked.outcome = 'present' AND m.verdict IN ('run', 'unresolved') THEN -- It may have started the message again.
+    IF v_parked.outcome = 'present' AND m.verdict IN ('run', 'waited', 'unresolved') THEN -- It may have started the message again.
       r.state := NULL; -- as for a delivery that has not run yet
       v_parked.outcome := (
         SELECT @schema@.meet_copy(r, p) FROM @schema@.parked p
@@ -308,7 +308,9 @@ BEGIN
     SELECT v_parked.id, i, substr(m.body, i * c_piece + 1, c_piece) FROM generate_series(0, (length(m.body) - 1) / c_piece) i
     WHERE m.reason = 'too_large' AND m.key IS NULL;
     PERFORM @schema@.doubt_parked(v_parked.id)
-    WHERE m.verdict = 'unresolved' OR m.verdict = 'run' AND (g.is_settled AND g.has_all_calls) IS NOT TRUE;
+    WHERE m.verdict = 'unresolved' OR m.verdict IN ('run', 'waited') AND (g.is_settled AND g.has_all_calls) IS NOT TRUE;
+    PERFORM @schema@.doubt_outcomes(ARRAY[v_parked.id])
+    WHERE m.verdict = 'waited' AND (g.is_settled AND g.has_all_keys) IS NOT TRUE;
     PERFORM @schema@.wait_behind(p) FROM @schema@.parked p
     WHERE m.entity IS NOT NULL AND m.reason IS NULL AND p.id = v_parked.id AND p.state @UNINDEXED@ = 'waiting';
   END LOOP;

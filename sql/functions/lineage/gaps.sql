@@ -409,6 +409,16 @@ BEGIN
   HAVING count(*) > 0;
 END $$;
 
+-- Names waiting messages that may have had their turn in a gap whose notes are not complete.  No journal knows what became of
+-- them.  They run all the same, because most of them were done.
+CREATE OR REPLACE FUNCTION @schema@.doubt_outcomes(p_ids bigint[]) RETURNS void
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  INSERT INTO @schema@.action (person, action, consumer, key, parked, detail)
+  SELECT 'inboxd', 'doubt', p.consumer, p.key, p.id, 'it runs again, but may have failed for good or been superseded in the gap'
+  FROM @schema@.parked p WHERE p.id = ANY (p_ids) AND p.state @UNINDEXED@ = 'waiting' ORDER BY p.id;
+END $$;
+
 -- A daemon says what its notes of the current gap have left out, because newer notes have overwritten older ones.
 CREATE OR REPLACE FUNCTION @schema@.end_report(p_has_all_keys boolean, p_has_all_calls boolean, p_has_early_run boolean)
 RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -422,7 +432,7 @@ END $$;
 
 -- Runs when all daemons have reported, or had the time to.  Unless their notes name every call of the gap, it holds each
 -- parked message that may have run, and pauses the streams whose calls would be repeated.  Notes never name a message
--- without a protected key.
+-- without a protected key.  A late report settles the gap again.
 CREATE OR REPLACE FUNCTION @schema@.settle_gap(p_gap integer) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 DECLARE
@@ -440,6 +450,13 @@ BEGIN
     NOT (g.has_all_calls AND p.key IS NOT NULL AND (p.rules = 0 OR @schema@.is_by_inbox(p.rules))) AND
     (g.has_early_run OR (p.next_at > CASE WHEN c_have_all THEN g.until ELSE g.found_at END) IS NOT TRUE OR p.token = p.run_token);
   PERFORM @schema@.supersede_by_lost_runs(c.name) FROM @schema@.consumer c;
+  PERFORM @schema@.doubt_outcomes(ARRAY(
+    SELECT p.id FROM @schema@.parked p
+    WHERE p.state = 'waiting' AND p.place <= g.first_place AND p.parked_at < g.found_at AND p.replaced_by IS NULL AND
+      (p.next_at > g.found_at) IS NOT TRUE
+    EXCEPT
+    SELECT a.parked FROM @schema@.action a WHERE a.action = 'doubt' AND a.at >= g.found_at))
+  WHERE NOT g.has_all_keys;
   UPDATE @schema@.consumer c
   SET paused_at = clock_timestamp(), paused_by = 'inboxd', pause_reason = 'the database has lost commits, so the stream would '
     'repeat calls; see inboxctl database, and move the offset or resume'

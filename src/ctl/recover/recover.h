@@ -83,8 +83,8 @@ void step_judge(struct ctl *ctl, struct step *s, const struct part *p);
 /* Marks the follow-ups among these whose causes are lost, or may be. */
 void step_find_causes(struct ctl *ctl, struct step *s, const struct part *p);
 /* Parks candidates by their verdicts.  Returns how many of the first ones are dealt with. */
-size_t step_park(struct ctl *ctl, const struct config_consumer *consumer,
-	const struct candidate *const *list, size_t n);
+size_t step_park(
+	struct ctl *ctl, const struct part *p, const struct candidate *const *list, size_t n);
 void step_clear(struct step *s);
 
 /* ---- survey.c, run.c ------------------------------------------------------------------------- */

@@ -58,7 +58,7 @@ static void recover_part(struct recover *r, struct part *p, struct step *s)
 		}
 		for (size_t at = 0; at < n;) {
 			await_daemons(r, p, room, reader);
-			const size_t n_done = step_park(&r->ctl, c, list + at, MIN(n - at, room));
+			const size_t n_done = step_park(&r->ctl, p, list + at, MIN(n - at, room));
 			at += n_done;
 			r->n_parked += n_done;
 			if (n_done == 0) {
@@ -153,8 +153,9 @@ static int conclude(struct ctl *ctl, bool is_whole, const uint64_t *sums)
 		return EX_OK;
 	}
 	if (ctl_integer(res, 0, DOUBTS) != 0)
-		(void)fputs("cancelled timeouts may have been sent in the gap: check those that "
-			    "inboxctl actions lists as doubt, and run inboxctl database resolve\n",
+		(void)fputs("cancelled timeouts may have been sent in the gap, or parked messages "
+			    "may have ended otherwise: check those that inboxctl actions lists as "
+			    "doubt, and run inboxctl database resolve\n",
 			stderr);
 	if (ctl_integer(res, 0, HELD) + ctl_integer(res, 0, ACTIONS) != 0) {
 		(void)fprintf(stderr, "the gap stays open, because %s: see inboxctl database\n",

@@ -6,6 +6,9 @@
 #include "message/resend.h"
 #include "message/terms.h"
 
+#include <sys/param.h>
+#include <time.h>
+
 enum { STEP_BYTES = 16 << 20 };
 
 void step_clear(struct step *s)
@@ -182,16 +185,24 @@ static struct bytes entity_to_hold(
 		: bytes_of(NULL, 0);
 }
 
-size_t step_park(struct ctl *ctl, const struct config_consumer *consumer,
-	const struct candidate *const *list, size_t n)
+static const char *verdict_to_park(const struct part *p, const struct candidate *c)
 {
+	const bool has_waited = c->verdict == VERDICT_RUN && c->outcome >= JOURNAL_WAS_PARKED &&
+		(int64_t)(c->id.not_before_ms / 1000) <= MIN(p->until_s, time(NULL));
+	return has_waited ? "waited" : verdict_names[c->verdict];
+}
+
+size_t step_park(
+	struct ctl *ctl, const struct part *p, const struct candidate *const *list, size_t n)
+{
+	const struct config_consumer *consumer = p->consumer;
 	AUTO(arrays) struct arrays a = {.n_values = 3,
 		.values = {value_text(consumer->identity), value_text(consumer->name),
 			value_text(consumer->queue)}};
 	for (size_t i = 0; i < n; i++) {
 		const struct identity *id = &list[i]->id;
 		const bool is_refused = id->refusal != PARK_NO_REASON;
-		const struct bytes values[] = {bytes_str(verdict_names[list[i]->verdict]),
+		const struct bytes values[] = {bytes_str(verdict_to_park(p, list[i])),
 			bytes_str(is_refused ? park_reason_name(id->refusal) : ""),
 			bytes_str(is_refused ? id->why.text : ""),
 			entity_to_hold(consumer, list[i]), id->message.exchange,

@@ -26,6 +26,8 @@ FIXED = {
     "a_draft_was_superseded": "start; price 1; cut; price 2; price 3; failover; recover; price 4",
     "a_customer_was_erased": "start; order 1; cut; order 2; erase 1; erase 2; failover; recover",
     "a_correction_had_failed": "start; close; order 1; cut; order 1 stamp=1; order 2; order 2; failover; recover",
+    "only_a_vanished_daemon_knows_outcomes":
+        "start; close; order 1; cut; order 1 stamp=1; price 2; pay 3; failover vanish; recover",
     "a_copy_had_restarted_a_correction":
         "start; close; order 1; order 1 amount=9999; cut; open; order 1; failover; recover",
     "a_receipt_overtakes_its_order": "start; cut; order 1; order 2; failover; receipt 1; recover",
@@ -42,7 +44,6 @@ class Generator(random.Random):
         self.orders: list[int] = []
         self.waiting: list[int] = []  # The timeouts of these orders have not fired.
         self.payments: list[int] = []
-        self.is_closed = self.has_vanished = False
 
     def new(self, *lists: list[int]) -> int:
         self.number += 1
@@ -53,8 +54,6 @@ class Generator(random.Random):
     def next_step(self, weights: dict[str, int]) -> Step:
         needs = {"copy": self.orders, "erase": self.orders, "retry": self.orders, "receipt": self.waiting,
                  "correct": self.payments, "discard": self.payments}
-        if self.is_closed and self.has_vanished:  # Only the daemon knows that a parked copy has failed.
-            needs["copy"] = []
         weights = {verb: weight for verb, weight in weights.items() if needs.get(verb, True)}
         verb, = self.choices(list(weights), list(weights.values()))
         match verb:
@@ -72,21 +71,19 @@ class Generator(random.Random):
                             hours=self.choice([1, 1, 2]), amount=self.randrange(100))
             case "fire":
                 self.waiting.clear()
-            case "close" | "open":
-                self.is_closed = verb == "close"
         return step(verb, self.choice(needs[verb])) if verb in needs else step(verb)
 
     def steps(self) -> list[Step]:
         messages = {"order": 8, "copy": 6, "entry": 7, "pay": 4, "correct": 5, "receipt": 2}
         firm = {"close": 1, "open": 3, "fire": 3}
-        commands = {"erase": 2, "retry": 1, "discard": 1, "hour": 1, "price": 3}
+        commands = {"erase": 2, "retry": 1, "discard": 1, "hour": 1}
         fate = self.choice(["", "", "", "", "vanish", "replace"])
-        # Nobody knows of the commands, simulated hours and superseded drafts that only a vanished daemon has seen.
-        in_gap = messages | firm | ({} if fate else commands | {"kill": 1})
+        # Nobody knows of the commands and simulated hours that only a vanished daemon has seen.
+        in_gap = messages | firm | {"price": 3} | ({} if fate else commands | {"kill": 1})
         steps = [step("start", version=self.choice(["no", "yes"]), group=self.choice(["no", "yes"]))]
-        steps += [self.next_step(messages | firm | commands | {"spare": 3, "replace": 2})
+        steps += [self.next_step(messages | firm | commands | {"price": 3, "spare": 3, "replace": 2})
                   for _ in range(self.randint(0, 8))]
-        self.has_vanished, first = bool(fate), len(steps)
+        first = len(steps)
         steps += [step("cut"), *(self.next_step(in_gap) for _ in range(self.randint(1, 12)))]
         steps += [step("replace")] * (fate == "replace") + [step("failover", *["vanish"] * (fate == "vanish"))]
         self.amounts = [5555]  # A copy with the same amount would rightly take the place of a lost order.

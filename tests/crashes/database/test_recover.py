@@ -555,6 +555,38 @@ class Daemons(Case):
         shop.daemon.wait_for(lambda: not shop.count("messaging.gap_view WHERE resolved_at IS NULL"), "its end")
         self.assertEqual(0, shop.count("messaging.timeout_view WHERE is_held"))
 
+    def test_messages_whose_outcome_only_a_vanished_daemon_knows_are_named(self):
+        shop = self.begin("history", not_before="json:/at")
+
+        def postpone(number, seconds):
+            send(shop.channel, number, at=int(time.time()) + seconds)
+            shop.daemon.wait_for(lambda: shop.count(f"messaging.parked_view WHERE key = '{number}'"), "its row")
+        postpone(1, 3600)
+        postpone(2, 3600)
+        shop.ctl("pause", "history")
+        shop.sql("UPDATE messaging.parked SET next_at = now(), is_released = true "
+                 "WHERE id = (SELECT id FROM messaging.parked_view WHERE key = '1')")
+        shop.server.cut_replication()
+        shop.ctl("resume", "history")
+        postpone(3, 4)
+        postpone(4, 3600)
+        send(shop.channel, 5, at=0)
+        shop.daemon.wait_for(lambda: sorted(shop.effects("history")) == [1, 3, 5], "the due messages")
+        shop.settle(shop.daemon, "history")
+        shop.daemon.kill()
+        shop.fail_over()
+        self.start_pod(shop, "new")
+        shop.daemon.wait_for(shop.has_gap, "the gap")
+        shop.ctl("resume", "history")
+        for _ in range(2):
+            said = shop.ctl("recover", "--yes").stderr
+            self.assertIn("may lack lost commands", said)
+            self.assertIn("parked messages may have ended otherwise", said)
+            self.assertEqual([("1",), ("3",)], shop.sql(
+                "SELECT key FROM messaging.action_view WHERE action = 'doubt' ORDER BY key"))
+            shop.sql("SELECT messaging.settle_gap(1)")
+        shop.daemon.wait_for(lambda: sorted(shop.effects("history")) == [1, 3, 5], "the due messages")
+
     def test_that_gap_also_closes_after_a_second_failover(self):
         shop = self.begin("c")
         self.lose_host(shop, [])

@@ -54,6 +54,7 @@ FACTS = {"order": "SELECT id, amount, stamp FROM orders",
                            "WHERE position('street' IN body) > 0"}
 STOPPED = "SELECT consumer, key, state FROM messaging.parked_view WHERE state IN ('failed', 'unresolved')"
 MISMATCHES = "SELECT consumer, key FROM messaging.parked_view WHERE state = 'mismatch'"
+DOUBTS = "SELECT key FROM messaging.action_view WHERE action = 'doubt' AND key IS NOT NULL"
 
 
 @dataclass
@@ -308,6 +309,7 @@ class Trader(Shop):
         done = self.ctl("recover", "--yes", status=None)
         if done.returncode:
             self.result.complaints.append(f"recover has failed: {done.stderr}")
+        self.result.named |= {int(key.removeprefix("draft ")) for key, in self.sql(DOUBTS)}
         self.cancel_obsolete_timeouts()
         self.ctl("database", "resolve", "--timeouts", "send", "--yes", status=None)
         self.rest()

@@ -347,6 +347,7 @@ INSERT INTO cases (name, statement) VALUES
   ('read_notes', $$SELECT read_notes('{1}', '{1}', '{c}', '{k}', '{0}', '{0}', '{0}')$$),
   ('recover_messages', $$SELECT recover_messages('c', 'c', 'q', '{new}', '{""}', '{""}', '{""}', '{0}', '{0}', '{run}', '{""}',
     '{""}', '{e}', '{""}', '{""}', '{""}')$$),
+  ('doubt_outcomes', $$SELECT doubt_outcomes('{1}')$$),
   ('server_identity', $$SELECT server_identity()$$),
   ('take_over', $$SELECT take_over(NULL)$$),
   ('watch_lineage', $$SELECT watch_lineage()$$),
