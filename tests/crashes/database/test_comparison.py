@@ -7,6 +7,7 @@ import os
 import random
 import sys
 import unittest
+from collections import Counter
 
 from harness import ROOT
 from trader import Trader
@@ -104,6 +105,11 @@ def touched_by(steps: list[Step]) -> set[int]:
     return touched
 
 
+def effect_of(fact: tuple) -> tuple:
+    """Returns what may happen only once, also to a subject that inboxd has named.  A price may have a draft."""
+    return fact[:2] if fact[0].startswith("price") else fact[:1]
+
+
 class Comparison(unittest.TestCase):
     maxDiff = None
 
@@ -116,6 +122,8 @@ class Comparison(unittest.TestCase):
             f"{number}: {found.facts.get(number)} in place of {wanted.facts.get(number)}"
             for number in sorted({*wanted.facts, *found.facts} - found.named)
             if wanted.facts.get(number) != found.facts.get(number)]
+        wrong += [f"{number}: {fact} has happened twice" for number, facts in found.facts.items()
+                  for fact, count in Counter(map(effect_of, facts)).items() if count > 1]
         wrong += [f"{number}: the erased address is back" for number, facts in found.facts.items()
                   if ("stored address",) in facts and ("stored address",) not in wanted.facts.get(number, [])]
         wrong += [f"{number} needs a person, although the loss has not touched it"
