@@ -224,7 +224,7 @@ $$;
 -- They have no rules, so a daemon reads them before they run.  p_reasons says why no daemon could run a message, or is
 -- empty.  An erased message only takes its key, as erase_parked does.  There are two more verdicts:
 --
--- waited   it runs again, but was parked in the gap, and has become due there
+-- waited   is `run` for a message that was parked in the gap, and has become due there
 -- follows  its cause will send it again, so it only ceases to be missed; with an entity, a failed row keeps its place for that
 --
 -- Returns how many of the first messages are dealt with.  That is fewer than all if a worker has locked a key.
@@ -245,7 +245,8 @@ BEGIN
   PERFORM set_config('inboxd.entry', coalesce(nullif(p_entry, p_name), ''), true);
   FOR m IN
     SELECT nullif(t.key, '') AS key, t.fingerprint, nullif(convert_from(t.route, 'UTF8'), '') AS route, t.properties, t.size,
-      'epoch'::timestamptz + t.at_us * interval '1 us' AS at, t.verdict, nullif(convert_from(t.reason, 'UTF8'), '') AS reason,
+      'epoch'::timestamptz + t.at_us * interval '1 us' AS at, coalesce(nullif(t.verdict, 'waited'), 'run') AS verdict,
+      t.verdict = 'waited' AS has_waited, nullif(convert_from(t.reason, 'UTF8'), '') AS reason,
       convert_from(t.detail, 'UTF8') AS detail, nullif(t.entity, '') AS entity, t.exchange, t.routing_key, t.body
     FROM unnest(p_keys, p_fingerprints, p_routes, p_properties, p_sizes, p_ats, p_verdicts, p_reasons, p_details, p_entities,
         p_exchanges, p_routing_keys, p_bodies)
@@ -293,7 +294,7 @@ BEGIN
       0, 0, true, NULL, NULL);
     EXIT WHEN v_parked.outcome = 'busy';
     v_done := v_done + 1;
-    IF v_parked.outcome = 'present' AND m.verdict IN ('run', 'waited', 'unresolved') THEN -- It may have started the message again.
+    IF v_parked.outcome = 'present' AND m.verdict IN ('run', 'unresolved') THEN -- It may have started the message again.
       r.state := NULL; -- as for a delivery that has not run yet
       v_parked.outcome := (
         SELECT @schema@.meet_copy(r, p) FROM @schema@.parked p
@@ -308,9 +309,8 @@ BEGIN
     SELECT v_parked.id, i, substr(m.body, i * c_piece + 1, c_piece) FROM generate_series(0, (length(m.body) - 1) / c_piece) i
     WHERE m.reason = 'too_large' AND m.key IS NULL;
     PERFORM @schema@.doubt_parked(v_parked.id)
-    WHERE m.verdict = 'unresolved' OR m.verdict IN ('run', 'waited') AND (g.is_settled AND g.has_all_calls) IS NOT TRUE;
-    PERFORM @schema@.doubt_outcomes(ARRAY[v_parked.id])
-    WHERE m.verdict = 'waited' AND (g.is_settled AND g.has_all_keys) IS NOT TRUE;
+    WHERE m.verdict = 'unresolved' OR m.verdict = 'run' AND (g.is_settled AND g.has_all_calls) IS NOT TRUE;
+    PERFORM @schema@.doubt_outcomes(ARRAY[v_parked.id]) WHERE m.has_waited AND (g.is_settled AND g.has_all_keys) IS NOT TRUE;
     PERFORM @schema@.wait_behind(p) FROM @schema@.parked p
     WHERE m.entity IS NOT NULL AND m.reason IS NULL AND p.id = v_parked.id AND p.state @UNINDEXED@ = 'waiting';
   END LOOP;

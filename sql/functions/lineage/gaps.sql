@@ -438,22 +438,24 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 DECLARE
   c_have_all CONSTANT boolean := @schema@.have_all_reported();
   g          @schema@.gap;
+  v_due_by   timestamptz; -- A message that is due later has had no turn in the gap.
 BEGIN
   UPDATE @schema@.gap x
   SET is_settled = true, has_all_keys = x.has_all_keys AND c_have_all, has_all_calls = x.has_all_calls AND c_have_all
   WHERE x.id = p_gap RETURNING * INTO g;
+  v_due_by := CASE WHEN g.has_early_run THEN 'infinity' WHEN c_have_all THEN g.until ELSE g.found_at END;
   PERFORM @schema@.doubt_parked(p.id) FROM @schema@.parked p JOIN (
     SELECT DISTINCT x.consumer, x.route, x.rules FROM @schema@.parked x) r
     ON (r.consumer, coalesce(r.route, ''), r.rules) = (p.consumer, coalesce(p.route, ''), p.rules) AND
       @schema@.outside_of(r.consumer, r.route) IS NOT NULL
   WHERE p.state IN ('waiting', 'failed') AND p.changed_at < g.found_at AND (p.replaced_by IS NULL OR p.key IS NULL) AND
     NOT (g.has_all_calls AND p.key IS NOT NULL AND (p.rules = 0 OR @schema@.is_by_inbox(p.rules))) AND
-    (g.has_early_run OR (p.next_at > CASE WHEN c_have_all THEN g.until ELSE g.found_at END) IS NOT TRUE OR p.token = p.run_token);
+    ((p.next_at > v_due_by) IS NOT TRUE OR p.token = p.run_token);
   PERFORM @schema@.supersede_by_lost_runs(c.name) FROM @schema@.consumer c;
   PERFORM @schema@.doubt_outcomes(ARRAY(
     SELECT p.id FROM @schema@.parked p
     WHERE p.state = 'waiting' AND p.place <= g.first_place AND p.parked_at < g.found_at AND p.replaced_by IS NULL AND
-      (p.next_at > g.found_at) IS NOT TRUE
+      ((p.next_at > v_due_by) IS NOT TRUE OR p.token = p.run_token)
     EXCEPT
     SELECT a.parked FROM @schema@.action a WHERE a.action = 'doubt' AND a.at >= g.found_at))
   WHERE NOT g.has_all_keys;
@@ -473,30 +475,30 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   UPDATE @schema@.consumer c SET journal_s = p_journal_s WHERE c.id = p_consumer AND coalesce(c.journal_s, 0) < p_journal_s
 $$;
 
--- Returns which work of a consumer depends on messages that are lost, or may be.  Without a journal, only a known loss counts.
+-- Returns which work of a consumer depends on messages that are lost, or may be.  Without a journal, nothing can bring back an
+-- unknown loss, so such work waits only for the reports of the daemons.
 --
 -- 0  none
--- 1  its parked messages, because the correction of one may be lost
+-- 1  its parked messages, because the correction or the outcome of one may be lost
 -- 2  all, because the lost messages come first in its order
 CREATE OR REPLACE FUNCTION @schema@.held_by_gap(p_name text, p_has_journal boolean, p_has_order boolean) RETURNS integer
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
   g record;
 BEGIN
-  SELECT bool_or(p_name = ANY (x.corrected)) AS is_corrected, bool_or(NOT (x.is_settled AND x.has_all_keys)) AS is_unknown,
+  SELECT bool_or(p_name = ANY (x.corrected)) AS is_corrected,
+    bool_or(NOT x.is_settled OR p_has_journal AND NOT x.has_all_keys) AS is_unknown,
     bool_or((@LOOKUP@ FROM @schema@.gap_key k WHERE k.gap = x.id AND k.consumer = p_name ORDER BY k.key LIMIT 1)) AS has_lost,
     min(x.found_at) AS found_at
   INTO g FROM @schema@.gap x WHERE x.resolved_at IS NULL AND p_name <> ALL (x.recovered);
-  IF p_has_journal THEN
-    g.is_unknown := g.is_unknown OR @schema@.awaits_reports();
-    IF p_has_order AND (g.is_unknown OR g.has_lost) THEN
-      RETURN 2;
-    ELSIF g.is_unknown AND EXISTS (
-      SELECT FROM @schema@.consumer c JOIN @schema@.parked p ON p.consumer = c.id
-      WHERE c.name = p_name AND p.@IN_DUE_INDEX@ AND p.state @UNINDEXED@ = 'waiting' AND
-        p.parked_at < coalesce(g.found_at, 'infinity')) THEN
-      RETURN 1;
-    END IF;
+  g.is_unknown := g.is_unknown OR @schema@.awaits_reports();
+  IF p_has_journal AND p_has_order AND (g.is_unknown OR g.has_lost) THEN
+    RETURN 2;
+  ELSIF g.is_unknown AND EXISTS (
+    SELECT FROM @schema@.consumer c JOIN @schema@.parked p ON p.consumer = c.id
+    WHERE c.name = p_name AND p.@IN_DUE_INDEX@ AND p.state @UNINDEXED@ = 'waiting' AND
+      p.parked_at < coalesce(g.found_at, 'infinity')) THEN
+    RETURN 1;
   END IF;
   RETURN (g.is_corrected IS TRUE)::integer;
 END $$;

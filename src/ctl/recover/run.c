@@ -154,7 +154,7 @@ static int conclude(struct ctl *ctl, bool is_whole, const uint64_t *sums)
 	}
 	if (ctl_integer(res, 0, DOUBTS) != 0)
 		(void)fputs("cancelled timeouts may have been sent in the gap, or parked messages "
-			    "may have ended otherwise: check those that inboxctl actions lists as "
+			    "may have failed there: check those that inboxctl actions lists as "
 			    "doubt, and run inboxctl database resolve\n",
 			stderr);
 	if (ctl_integer(res, 0, HELD) + ctl_integer(res, 0, ACTIONS) != 0) {

@@ -555,21 +555,40 @@ class Daemons(Case):
         shop.daemon.wait_for(lambda: not shop.count("messaging.gap_view WHERE resolved_at IS NULL"), "its end")
         self.assertEqual(0, shop.count("messaging.timeout_view WHERE is_held"))
 
+    def postpone(self, shop, number, seconds):
+        send(shop.channel, number, at=int(time.time()) + seconds)
+        shop.daemon.wait_for(lambda: shop.count(f"messaging.parked_view WHERE key = '{number}'"), "its row")
+
+    def make_due(self, shop, number):
+        shop.sql("UPDATE messaging.parked SET next_at = now(), is_released = true "
+                 "WHERE id = (SELECT id FROM messaging.parked_view WHERE key = %s)", str(number))
+
+    def doubts(self, shop):
+        return sorted(int(key) for key, in shop.sql("SELECT key FROM messaging.action_view WHERE action = 'doubt'"))
+
+    def test_without_a_journal_a_due_message_is_named_before_it_runs_again(self):
+        shop = self.start(Shop(self, ["history"], not_before="json:/at"))
+        self.postpone(shop, 1, 3600)
+        self.postpone(shop, 2, 3600)
+        shop.daemon.kill()
+        self.make_due(shop, 1)
+        self.lose_host(shop, [])
+        self.start_pod(shop, "new")
+        shop.daemon.wait_for(lambda: shop.effects("history") == [1], "the due message")
+        self.assertEqual([1], self.doubts(shop))
+        shop.sql("SELECT messaging.end_report(true, true, p_has_early_run => true), messaging.settle_gap(1)")
+        self.assertEqual([1, 2], self.doubts(shop))
+
     def test_messages_whose_outcome_only_a_vanished_daemon_knows_are_named(self):
         shop = self.begin("history", not_before="json:/at")
-
-        def postpone(number, seconds):
-            send(shop.channel, number, at=int(time.time()) + seconds)
-            shop.daemon.wait_for(lambda: shop.count(f"messaging.parked_view WHERE key = '{number}'"), "its row")
-        postpone(1, 3600)
-        postpone(2, 3600)
+        self.postpone(shop, 1, 3600)
+        self.postpone(shop, 2, 3600)
         shop.ctl("pause", "history")
-        shop.sql("UPDATE messaging.parked SET next_at = now(), is_released = true "
-                 "WHERE id = (SELECT id FROM messaging.parked_view WHERE key = '1')")
+        self.make_due(shop, 1)
         shop.server.cut_replication()
         shop.ctl("resume", "history")
-        postpone(3, 4)
-        postpone(4, 3600)
+        self.postpone(shop, 3, 4)
+        self.postpone(shop, 4, 3600)
         send(shop.channel, 5, at=0)
         shop.daemon.wait_for(lambda: sorted(shop.effects("history")) == [1, 3, 5], "the due messages")
         shop.settle(shop.daemon, "history")
@@ -581,9 +600,8 @@ class Daemons(Case):
         for _ in range(2):
             said = shop.ctl("recover", "--yes").stderr
             self.assertIn("may lack lost commands", said)
-            self.assertIn("parked messages may have ended otherwise", said)
-            self.assertEqual([("1",), ("3",)], shop.sql(
-                "SELECT key FROM messaging.action_view WHERE action = 'doubt' ORDER BY key"))
+            self.assertIn("parked messages may have failed there", said)
+            self.assertEqual([1, 3], self.doubts(shop))
             shop.sql("SELECT messaging.settle_gap(1)")
         shop.daemon.wait_for(lambda: sorted(shop.effects("history")) == [1, 3, 5], "the due messages")
 
