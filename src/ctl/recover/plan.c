@@ -137,22 +137,33 @@ static bool is_ambiguous(const struct plan_key *k, const struct lacking *winner)
 	return false;
 }
 
+/* A copy comes back only if it is the winner, or the first delivery of its key. */
+static void drop_copies(const struct plan_key *k, const struct lacking *winner)
+{
+	for (struct plan_entry *e = k->entries; e != NULL; e = e->next) {
+		struct lacking *d = &e->delivery;
+		if (d != winner && d->verdict < VERDICT_ERASED && is_copy(d) && e != k->entries)
+			d->verdict = VERDICT_NONE;
+	}
+}
+
 /* A content that has lost is not parked to wait, because it could run before the winner is parked.
  * With an order nothing runs meanwhile, and the winner needs the place of the first content. */
 static void decide_key(const struct plan_key *k)
 {
 	struct lacking *committed = find_committed(k), *winner = find_winner(k, committed);
 	const bool must_ask = committed == NULL && winner != NULL && is_ambiguous(k, winner);
-	if (winner != NULL && winner->verdict == VERDICT_RUN && committed == NULL &&
+	drop_copies(k, winner);
+	if (winner == NULL)
+		return;
+	if (winner->verdict == VERDICT_RUN && committed == NULL &&
 		winner->outcome == JOURNAL_WAS_FAILED)
 		winner->verdict = VERDICT_REFUSED;
-	bool holds_place = winner != NULL && winner->is_ordered && winner->verdict == VERDICT_RUN;
+	bool holds_place = winner->is_ordered && winner->verdict == VERDICT_RUN;
 	for (struct plan_entry *e = k->entries; e != NULL; e = e->next) {
 		struct lacking *d = &e->delivery;
 		holds_place &= d != winner;
-		if (d != winner && d->verdict < VERDICT_ERASED && is_copy(d) && e != k->entries)
-			d->verdict = VERDICT_NONE;
-		else if (may_win(d) && must_ask)
+		if (may_win(d) && must_ask)
 			d->verdict = VERDICT_FAILED;
 		else if (may_win(d) && d != winner && !(holds_place && !is_copy(d)))
 			d->verdict = bytes_equal(d->fingerprint, winner->fingerprint)
