@@ -38,26 +38,25 @@ static void add_to_plan(struct recover *r, const struct part *p, const struct ca
 			.part = p});
 }
 
-/* Returns whether the journal has all deliveries that may be lost, and otherwise says why not. */
+/* Returns whether the journal has all deliveries that may be lost, or prints all reasons. */
 static bool covers_gap(const struct part *p, int64_t begins_s, uint64_t hole_s)
 {
 	const char *name = p->consumer->name;
-	if (begins_s > p->needed_s + START_S || p->since_s > p->needed_s)
+	const bool is_short = begins_s > p->needed_s + START_S || p->since_s > p->needed_s;
+	if (is_short)
 		(void)fprintf(stderr,
 			"%s: %s reaches back only to %s, and commits may be lost from %s on\n",
 			name, p->since_s > p->needed_s ? "--since" : "the journal",
 			clock_text((uint64_t)MAX(begins_s, p->since_s)).s,
 			clock_text((uint64_t)p->needed_s).s);
-	else if (hole_s != 0)
+	if (hole_s != 0)
 		(void)fprintf(stderr,
 			"%s: the journal lacks messages from an alarm of the broker at %s\n", name,
 			clock_text(hole_s).s);
-	else if (p->n_damaged != 0)
+	if (p->n_damaged != 0)
 		(void)fprintf(stderr, "%s: %" PRIu64 " long bodies are not whole in the journal\n",
 			name, p->n_damaged);
-	else
-		return true;
-	return false;
+	return !is_short && hole_s == 0 && p->n_damaged == 0;
 }
 
 static void read_part(struct recover *r, struct part *p, struct step *s)

@@ -702,8 +702,9 @@ class Alarm(Case):
         for prefetch_bytes, restarts in (("64MiB", False), ("64MiB", True), ("1MiB", False)):
             is_whole = (prefetch_bytes, restarts) == ("64MiB", False)
             shop = self.begin("c", prefetch_bytes=prefetch_bytes, max_message_bytes="100kB")
+            self.deliver(shop, [0])  # Now the journal has begun.
             shop.daemon.stop()
-            for number in range(150):
+            for number in range(1, 150):
                 send(shop.channel, number, filler="x" * 20000)
             self.set_alarm(True)
             shop.daemon = shop.start()
@@ -718,6 +719,8 @@ class Alarm(Case):
             done = shop.ctl("recover", "--json", status=0 if is_whole else 1)
             self.assertEqual((is_whole, is_whole),
                              (json.loads(done.stdout)[0]["read"] == 151, "alarm of the broker" not in done.stderr))
+        shop.sql("UPDATE messaging.consumer SET registered_at = now() - interval '1 hour'")
+        self.assertRegex(shop.ctl("recover", status=1).stderr, "(?s)reaches back only.*alarm of the broker")
 
 
 class Journal(Case):
