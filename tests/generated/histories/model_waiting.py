@@ -18,6 +18,12 @@ def first_sent(record: Record, content: Content) -> float:
     return min(map(record.first_sent, contents_of(record, content)))
 
 
+def failed_messages(record: Record) -> set[int]:
+    """The failed attempts of the handler sql are rolled back, so only their parked rows show them."""
+    return ({call.content.message for call in record.calls if call.answer != 200} |
+            {row.content.message for each in record.snapshots for row in each.rows if row.reason == "sql_error"})
+
+
 def is_at_rest(snapshot: Snapshot) -> bool:
     return not snapshot.queued and all(not row.next_at or row.next_at > snapshot.ended + 600 for row in snapshot.rows)
 
@@ -41,7 +47,7 @@ def debounce_folds_only_neighbours(record: Record) -> Iterator[Violation]:
                 yield Violation("{} is skipped, although no newer version is booked", content)
             later = [each for each in done if each.version >= content.version]
             if (len(later) == 1 and later[0].version == content.version and model.is_undisturbed(record) and
-                    not record.commands and all(call.answer == 200 for call in record.calls) and
+                    not record.commands and not failed_messages(record) and
                     not record.due_at[content] and record.first_sent(content) < first_sent(record, later[0])):
                 yield Violation("{} is skipped for {}, which came later with the same version", content, later[0])
             continue
@@ -61,8 +67,7 @@ def turns_are_kept(record: Record) -> Iterator[Violation]:
             record.has_step("restart age rename strand leave standby move retry")):
         return
 
-    # The failed attempts of the handler sql are rolled back, so they are not among the calls.
-    failed = {row.content.message for each in record.snapshots for row in each.rows if row.reason == "sql_error"}
+    failed = failed_messages(record)
 
     def has_a_turn(content: Content) -> bool:
         return (content.message not in failed and
