@@ -61,9 +61,9 @@ struct limit limit_of_gap(const struct pause *p, const struct limit_facts *f)
 			"inboxctl database, and run inboxctl recover"};
 	} else if ((p->flags & SUMMARY_GAP_HOLDS_PARKED) != 0) {
 		l.reason = (struct limit_reason){CONSUMER_HELD_BACK,
-			"parked messages wait, because the database may have lost a correction of "
-			"one: run inboxctl recover, or without a journal inboxctl database "
-			"resolve"};
+			"the database may have lost a correction or outcome of parked messages: "
+			"if this lasts a minute, run inboxctl recover, or without a journal "
+			"inboxctl database resolve"};
 	}
 	l.holds_retries = l.reason.text != NULL;
 	if (f->workers.ready == 0) /* The outage must not be hidden. */

@@ -154,8 +154,8 @@ static int conclude(struct ctl *ctl, bool is_whole, const uint64_t *sums)
 	}
 	if (ctl_integer(res, 0, DOUBTS) != 0)
 		(void)fputs("cancelled timeouts may have been sent in the gap, or parked messages "
-			    "may have failed there: check those that inboxctl actions lists as "
-			    "doubt, and run inboxctl database resolve\n",
+			    "may have failed or been superseded there: check those that inboxctl "
+			    "actions lists as doubt, and run inboxctl database resolve\n",
 			stderr);
 	if (ctl_integer(res, 0, HELD) + ctl_integer(res, 0, ACTIONS) != 0) {
 		(void)fprintf(stderr, "the gap stays open, because %s: see inboxctl database\n",

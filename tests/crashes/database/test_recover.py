@@ -600,7 +600,7 @@ class Daemons(Case):
         for _ in range(2):
             said = shop.ctl("recover", "--yes").stderr
             self.assertIn("may lack lost commands", said)
-            self.assertIn("parked messages may have failed there", said)
+            self.assertIn("parked messages may have failed or been superseded there", said)
             self.assertEqual([1, 3], self.doubts(shop))
             shop.sql("SELECT messaging.settle_gap(1)")
         shop.daemon.wait_for(lambda: sorted(shop.effects("history")) == [1, 3, 5], "the due messages")
