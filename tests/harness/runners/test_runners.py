@@ -121,6 +121,13 @@ class Ci(Scratch):
         self.assertEqual(self.finish(self.start("check: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
         self.assertEqual(self.ran(), ["lint-new", *self.TARGETS])
 
+    def test_the_end_repeats_what_failed(self):
+        self.finish(self.start("check: ; @echo the cause >&2; false\ncheck-slow: ; @echo all is well\n", ".ci/run"))
+        progress, _, end = self.said.partition(f"=== make {self.TARGETS[-1]}: passed")
+        self.assertRegex(progress, r"(?s)the cause\n.*=== make check: FAILED.*all is well")
+        self.assertIn("the cause", end)
+        self.assertNotIn("all is well", end)
+
     def test_each_commit_has_the_next_turn(self):
         git = ["git", "-C", self.tree, "-c", "user.name=test", "-c", "user.email=test@example.com"]
         run([*git, "init"])
