@@ -579,6 +579,25 @@ class Daemons(Case):
         shop.sql("SELECT messaging.end_report(true, true, p_has_early_run => true), messaging.settle_gap(1)")
         self.assertEqual([1, 2], self.doubts(shop))
 
+    def test_only_messages_that_may_have_had_their_turn_are_named(self):
+        shop = self.start(Shop(self, ["history"], not_before="json:/at"))
+        for number in 1, 2, 3:
+            self.postpone(shop, number, 3600)
+        self.lose_host(shop, [])
+        self.start_pod(shop, "new")
+        shop.daemon.wait_for(lambda: shop.count("messaging.gap WHERE is_settled"), "the end of the reports")
+        shop.daemon.stop()
+        self.assertEqual([], self.doubts(shop))
+        shop.sql("UPDATE messaging.gap SET since = found_at - interval '3 min', until = found_at - interval '2 min'")
+        for number, change in ((1, "run_token = token"), (2, "next_at = g.until"),
+                               (3, "next_at = g.until + interval '1 s'")):
+            shop.sql(f"UPDATE messaging.parked p SET {change} FROM messaging.gap g "
+                     "WHERE p.id = (SELECT id FROM messaging.parked_view WHERE key = %s)", str(number))
+        # Once all daemons have reported, the end of the gap is known.
+        for left_at, named in ("now()", [1, 2]), ("NULL", [1, 2, 3]):
+            shop.sql(f"UPDATE messaging.daemon SET left_at = {left_at}; SELECT messaging.settle_gap(1)")
+            self.assertEqual(named, self.doubts(shop))
+
     def test_messages_whose_outcome_only_a_vanished_daemon_knows_are_named(self):
         shop = self.begin("history", not_before="json:/at")
         self.postpone(shop, 1, 3600)
