@@ -438,7 +438,9 @@ START_TEST(the_call_of_a_retry_is_in_flight_until_its_outcome)
 		const struct worker_process *p = c.workers.all;
 		rig_tell(p, (struct notice){FROM_RETRY_BEGUN, .retry_call = {{7, 8}}});
 		EXPECT(p->calls.n_retries == 1);
+		c.status.waiting_since_ms = 1;
 		rig_tell(p, (struct notice){FROM_RETRY_CALL, .retry_call = {{7, 8}, v}});
+		EXPECT(c.status.waiting_since_ms == 0);
 		EXPECT(p->calls.n == 0 && !c.limits.backpressure.awaits_answer);
 		EXPECT((stats_get(c.slot, STATS_processed_at_s) != 0) == (v == OUTCOME_DONE));
 		EXPECT((c.tasks.crashes != NULL) == (v == OUTCOME_CRASHED));
