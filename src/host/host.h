@@ -143,6 +143,8 @@ static inline const char *handler_why_no_series(
 {
 	if (t->has_after_commit)
 		return "the handler has after_commit";
+	if (c->stream) /* Its offset shows what is committed. */
+		return NULL;
 	return c->dedup == DEDUP_NONE || c->dedup == DEDUP_SHADOW ? "duplicates would run" : NULL;
 }
 
