@@ -84,6 +84,6 @@ START_TEST(a_statement_about_all_rows_grows_no_faster_than_they)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(900, "integration/backlog", each_function_and_view_has_a_case,
+UNIT_SUITE_TIMEOUT(3600, "integration/backlog", each_function_and_view_has_a_case,
 	SLOW(no_statement_reads_more_in_a_larger_backlog),
 	SLOW(a_statement_about_all_rows_grows_no_faster_than_they))

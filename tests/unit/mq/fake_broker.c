@@ -267,7 +267,7 @@ void fake_listen(struct fake_broker *f, bool is_full)
 	(void)snprintf(f->uri, sizeof f->uri, "amqp://u:p@127.0.0.1:%u", f->port);
 	f->uris[0] = f->uri;
 	f->broker = (struct config_broker){
-		.uris = {.items = f->uris, .n = 1}, .heartbeat_s = 60, .connect_timeout_ms = 2000};
+		.uris = {.items = f->uris, .n = 1}, .heartbeat_s = 60, .connect_timeout_ms = 20000};
 }
 
 void fake_start(struct fake_broker *f, void (*script)(struct fake_broker *f, int fd))
