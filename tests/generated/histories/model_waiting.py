@@ -34,6 +34,11 @@ def debounce_folds_only_neighbours(record: Record) -> Iterator[Violation]:
     if others or not settings.is_debounced or record.has_step("mark age") or settings.outbox == "yes":
         return
 
+    def is_newer(winner: Content, content: Content) -> bool:
+        """Without a key, each copy is a new message."""
+        arrival = record.arrivals_of(winner)[-1 if model.key_of(winner, settings) is None else 0]
+        return arrival.begun > record.first_sent(content)
+
     def is_between(call: Call, content: Content, winner: Content) -> bool:
         return (call.content.account == content.account and call.content.kind != content.kind and
                 record.first_sent(content) < first_sent(record, call.content) and
@@ -51,7 +56,7 @@ def debounce_folds_only_neighbours(record: Record) -> Iterator[Violation]:
                     not record.due_at[content] and record.first_sent(content) < first_sent(record, later[0])):
                 yield Violation("{} is skipped for {}, which came later with the same version", content, later[0])
             continue
-        winners = [each for each in done if record.first_sent(each) > record.first_sent(content)]
+        winners = [each for each in done if is_newer(each, content)]
         if not winners:
             yield Violation("{} is skipped, although no newer message is booked", content)
         for call in model.effects(record) if winners and settings.route != "none" else ():
