@@ -98,6 +98,20 @@ static void check_zero(struct findings *f, const char *option, const struct sour
 			option, s->text);
 }
 
+static void check_copies_under_debounce(struct findings *f, const struct config_consumer *c)
+{
+	bool debounces_keyless = false;
+	for (size_t i = 0; i < c->n_routes; i++)
+		debounces_keyless |= !c->routes[i]->is_ignored &&
+			c->routes[i]->debounce.quiet_ms != 0 &&
+			c->routes[i]->key.on_missing == ON_MISSING_KEY_PROCESS;
+	if (debounces_keyless && c->order_version == NULL)
+		findings_add(f, FINDING_WARNING, "configuration",
+			"debounce cannot recognize a late copy of a message without a key, so that "
+			"copy would supersede newer messages" FINDING_NEXT
+			"set order.version, or on_missing_key: park");
+}
+
 /* A wrong value of these sources makes a message pass for a duplicate, or for a stale one. */
 static void check_deciding_sources(struct findings *f, const struct config *config)
 {
@@ -113,6 +127,7 @@ static void check_deciding_sources(struct findings *f, const struct config *conf
 			check_zero(f, "key", &c->defaults.key.sources[n]);
 		check_zero(f, "order.entity", &c->order.entity);
 		check_zero(f, "order.version", &c->order.version);
+		check_copies_under_debounce(f, c);
 	}
 	findings_about(f, NULL, NULL);
 }

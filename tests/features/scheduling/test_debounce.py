@@ -136,6 +136,18 @@ class Debounce(Case):
                 checked = run([self.site.build.inboxd, "--check", "-c", self.configure(**options)], 78)
                 self.assertIn(error, checked.stderr)
 
+    def test_a_copy_that_could_supersede_newer_messages_draws_a_warning(self):
+        keyless, off = {"on_missing_key": "process"}, {"debounce": {"quiet": "off"}}
+        for warns, options, routes in (
+                (1, keyless, None), (0, {}, None), (0, {"on_missing_key": "body"}, None), (0, keyless | off, None),
+                (0, keyless | {"order": {"entity": "json:/tenant", "version": "json:/n"}}, None),
+                (1, keyless, {"a": {}, "b": {}}), (1, {}, {"a": {}, "b": keyless}), (0, {}, {"a": keyless | off}),
+                (1, keyless | off, {"a": {"debounce": {"quiet": "1s"}}}), (0, keyless, {"a": off, "b": "ignore"})):
+            with self.subTest(options=options, routes=routes):
+                config = self.configure(**options, **({"route": "routing_key", "routes": routes} if routes else {}))
+                said = run([self.site.build.inboxd, "--check", "-c", config]).stderr
+                self.assertEqual(said.count("would supersede newer messages"), warns, said)
+
 
 class SentAgain(Case):
     """The handler of a message with `next` sends one for that entity, with the same version and an hour's delay."""
