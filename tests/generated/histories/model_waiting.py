@@ -52,7 +52,7 @@ def debounce_folds_only_neighbours(record: Record) -> Iterator[Violation]:
                 yield Violation("{} is skipped, although no newer version is booked", content)
             later = [each for each in done if each.version >= content.version]
             if (len(later) == 1 and later[0].version == content.version and model.is_undisturbed(record) and
-                    not record.commands and not failed_messages(record) and
+                    not record.commands and not failed_messages(record) & {content.message, later[0].message} and
                     not record.due_at[content] and record.first_sent(content) < first_sent(record, later[0])):
                 yield Violation("{} is skipped for {}, which came later with the same version", content, later[0])
             continue
