@@ -64,7 +64,8 @@ static void check_limit(struct findings *f, const struct config_consumer *c, str
 	const struct mq_place *at)
 {
 	struct mq_limit limit;
-	mq_limit_read(mq, at, c, &limit);
+	struct err ignored;
+	mq_limit_read(mq, at, c, &limit, &ignored);
 	if (limit.risk[0] != '\0')
 		findings_add(f, FINDING_WARNING, "delivery_limit", "%s" FINDING_NEXT "%s",
 			limit.risk, limit.remedy);

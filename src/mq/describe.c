@@ -78,9 +78,8 @@ static void add_json(struct buf *out, const struct settings *s)
 
 /* A declaration without a type gets the default of its virtual host, so no refusal may have named
  * the type yet. */
-static void learn_type(struct mq_conn *c, const char *queue, struct settings *s)
+static void learn_type(struct mq_conn *c, const char *queue, struct settings *s, struct err *err)
 {
-	struct err ignored;
 	for (size_t i = 0; i < s->n; i++)
 		if (strcmp(s->arguments[i].name, MQ_QUEUE_TYPE) == 0)
 			return;
@@ -89,7 +88,7 @@ static void learn_type(struct mq_conn *c, const char *queue, struct settings *s)
 	s->arguments[s->n++] = (struct config_argument){.name = UNCONST(MQ_QUEUE_TYPE),
 		.kind = ARGUMENT_STRING,
 		.string = UNCONST("classic")};
-	(void)declare(c, queue, s, false, &ignored);
+	(void)declare(c, queue, s, false, err);
 	s->n--;
 	if (c->refusal_code != 0 && c->refusal.cause == MQ_CAUSE_QUEUE_TYPE)
 		(void)learn(s, c->refusal.text);
@@ -103,7 +102,9 @@ enum rc mq_describe_queue(struct mq_conn *c, const char *queue, struct buf *out,
 	for (int i = 0; i < ARGUMENTS_MAX; i++) {
 		if (declare(c, queue, &s, false, err) == RC_OK ||
 			(c->refusal_code != 0 && c->refusal.cause == MQ_CAUSE_LEADER_LOCATOR)) {
-			learn_type(c, queue, &s);
+			learn_type(c, queue, &s, err);
+			if (c->is_lost)
+				return err->rc;
 			add_json(out, &s);
 			return RC_OK;
 		}

@@ -86,24 +86,36 @@ static bool may_have_limit(const char *type, struct bytes queue, unsigned versio
 	return type != NULL ? strcmp(type, "quorum") == 0 : version >= 4;
 }
 
+/* Returns false if the queue is missing or the connection is lost, and another attempt may show
+ * more. The questions need several new channels, and the broker counts a closed one a moment
+ * longer.  So with a limit of channels, another attempt would end in the same way. */
+static bool ask_queue(struct mq_conn *c, const char *queue, struct buf *ret, struct mq_limit *limit,
+	struct err *err)
+{
+	const enum rc rc = mq_describe_queue(c, queue, ret, err);
+	if (!c->is_channel_open && !c->is_lost)
+		(void)!mq_channel_reopen(c, err);
+	if (c->is_lost && c->refusal.code == AMQP_NOT_ALLOWED) {
+		limit->is_lasting = true;
+	} else if (c->is_lost || rc == RC_REJECT) {
+		limit->is_lasting = false;
+		return false;
+	}
+	return true;
+}
+
 void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
-	const struct config_consumer *consumer, struct mq_limit *ret)
+	const struct config_consumer *consumer, struct mq_limit *ret, struct err *err)
 {
 	AUTO(buf) struct buf json = {0};
-	struct err why, ignored;
+	struct err why;
 	const char *type = consumer->stream ? "stream" : consumer->topology.type;
 	const bool is_read = ask_management(consumer, &json, &why);
 	*ret = (struct mq_limit){.deliveries = mq_limit_assumed(consumer),
 		.is_lasting = consumer->broker->management == NULL};
-	if (json.size == 0 && type == NULL && ret->deliveries < MQ_LIMIT_FAR) {
-		const enum rc rc = mq_describe_queue(c, consumer->queue, &json, &ignored);
-		if (!c->is_channel_open && !c->is_lost)
-			(void)!mq_channel_reopen(c, &ignored);
-		if (rc == RC_REJECT || c->is_lost) {
-			ret->is_lasting = false;
-			return;
-		}
-	}
+	if (json.size == 0 && type == NULL && ret->deliveries < MQ_LIMIT_FAR &&
+		!ask_queue(c, consumer->queue, &json, ret, err))
+		return;
 	const struct bytes queue = buf_bytes(&json);
 	if (!may_have_limit(type, queue, place->version))
 		return;

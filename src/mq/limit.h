@@ -25,8 +25,8 @@ uint32_t mq_limit_assumed(const struct config_consumer *consumer);
 uint32_t mq_limit_of(struct bytes queue, unsigned version);
 
 /* Asks the management API if there is one, and otherwise the queue.  Not while consuming.  The
- * channel is open afterwards, unless the connection is lost. */
+ * channel is open afterwards, unless the connection is lost; then err says why. */
 void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
-	const struct config_consumer *consumer, struct mq_limit *ret);
+	const struct config_consumer *consumer, struct mq_limit *ret, struct err *err);
 
 #endif

@@ -37,6 +37,12 @@ static enum rc declare(struct opening *o)
 	return mq_declare(o->mq, config->queue, &config->topology, &o->err);
 }
 
+static enum rc read_limit(struct opening *o)
+{
+	mq_limit_read(o->mq, &o->place, o->config, &o->limit, &o->err);
+	return mq_is_lost(o->mq) ? err_ctx(&o->err, "reading the delivery limit") : RC_OK;
+}
+
 static void *run(void *arg)
 {
 	struct opening *o = arg;
@@ -44,16 +50,17 @@ static void *run(void *arg)
 	AUTO(free) char *name = xasprintf("inboxd %s", config->name);
 	o->rc = mq_conn_open(
 		config->broker, o->request.which, name, o->stop_fd, &o->mq, &o->place, &o->err);
-	if (o->rc == RC_OK && config->topology.declare) {
-		o->is_declaring = true;
+	const bool is_open = o->rc == RC_OK;
+	if (is_open && config->topology.declare) {
 		o->rc = declare(o);
-		if (o->rc != RC_OK)
-			mq_conn_close(o->mq, true);
+		o->is_declaring = o->rc != RC_OK;
 	}
 	o->has_limit = o->rc == RC_OK && o->request.reads_limit &&
 		(o->place.version != 3 || o->request.is_not_classic);
 	if (o->has_limit)
-		mq_limit_read(o->mq, &o->place, config, &o->limit);
+		o->rc = read_limit(o);
+	if (is_open && o->rc != RC_OK)
+		mq_conn_close(o->mq, true);
 	(void)eventfd_write(o->finished_fd, 1);
 	return NULL;
 }

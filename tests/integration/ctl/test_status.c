@@ -203,7 +203,7 @@ START_TEST(a_user_with_one_channel_consumes_without_the_depth)
 	int connects = log_lines(&d, "event=connected");
 	bool has_consumer = queue_state(w.queue).consumers == 1;
 	queue_delete(&w, w.queue);
-	WAIT_FOR(log_lines(&d, "530 NOT_ALLOWED") != 0, 30);
+	WAIT_FOR(log_lines(&d, "closed by the broker: 530 NOT_ALLOWED") != 0, 30);
 	/* RabbitMQ 3.10 may move a consumer to a queue that is back at once, and deliver nothing. */
 	WAIT_FOR(!has_consumer || log_lines(&d, "event=connected") > connects, 30);
 	queue_declare(&w, w.queue, NULL);

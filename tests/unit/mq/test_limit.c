@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/* Tests which delivery limit follows from the management API's description of a queue. */
+/* Tests which delivery limit follows from the broker's description of a queue. */
 #include "mq/limit.h"
 
+#include "fake_broker.h"
 #include "unit.h"
+
+#include "base/fd.h"
+
+#include <string.h>
 
 #define QUORUM(members) "{\"type\": \"quorum\"" members "}"
 #define ARGUMENT(n) ", \"arguments\": {\"x-delivery-limit\": " #n "}"
@@ -32,4 +37,64 @@ START_TEST(the_lowest_limit_holds)
 }
 END_TEST
 
-UNIT_SUITE("mq/limit", the_lowest_limit_holds)
+static size_t n_allowed; /* The broker closes the connection after so many new channels. */
+static uint16_t closing_code;
+
+static void answer(int fd, uint32_t question, struct buf *frames)
+{
+	fake_await(fd, question);
+	fake_send(fd, frames);
+	frames->size = 0;
+}
+
+static void describe_script(struct fake_broker *f, int fd)
+{
+	static const char *const refusals[] = {
+		"PRECONDITION_FAILED - invalid arg 'x-queue-leader-locator'",
+		"PRECONDITION_FAILED - inequivalent arg 'x-queue-type' but current is 'quorum'"};
+	AUTO(buf) struct buf out = {0};
+	fake_accept(f, fd);
+	add_method(&out, 1, METHOD(50, 11), bytes_of("\1q\0\0\0\0\0\0\0\0", 10));
+	answer(fd, METHOD(50, 10), &out);
+	for (size_t i = 0; i <= n_allowed; i++) {
+		add_close(&out, 1, 406, refusals[i]);
+		answer(fd, METHOD(50, 10), &out);
+		if (i < n_allowed)
+			add_method(&out, 1, METHOD(20, 11), bytes_of("\0\0\0", 4));
+		else
+			add_close(&out, 0, closing_code, "no more channels");
+		answer(fd, METHOD(20, 10), &out);
+	}
+	fake_await(fd, METHOD(10, 51));
+}
+
+START_TEST(a_limit_of_channels_ends_the_questions_and_leaves_the_assumed_limit)
+{
+	for (size_t i = 0; i < 4; i++) {
+		const bool is_limited = i < 2;
+		struct fake_broker f;
+		struct mq_conn *c;
+		struct mq_place place;
+		struct mq_limit limit;
+		struct err err = {0};
+		n_allowed = i % 2;
+		closing_code = is_limited ? 530 : 320;
+		fake_start(&f, describe_script);
+		const struct config_consumer consumer = {
+			.broker = &f.broker, .queue = UNCONST("q")};
+		ck_assert_int_eq(mq_conn_open(&f.broker, 0, "test", -1, &c, &place, &err), RC_OK);
+		place.version = 4;
+		mq_limit_read(c, &place, &consumer, &limit, &err);
+		ck_assert(mq_is_lost(c) && strstr(err.text, "no more channels") != NULL);
+		ck_assert_int_eq(err.rc, RC_UNAVAILABLE);
+		ck_assert_uint_eq(limit.deliveries, MQ_LIMIT_ASSUMED);
+		ck_assert_int_eq(limit.is_lasting, is_limited);
+		ck_assert_int_eq(limit.risk[0] != '\0', is_limited);
+		mq_conn_close(c, false);
+		fake_stop(&f);
+	}
+}
+END_TEST
+
+UNIT_SUITE("mq/limit", the_lowest_limit_holds,
+	a_limit_of_channels_ends_the_questions_and_leaves_the_assumed_limit)
