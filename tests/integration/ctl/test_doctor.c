@@ -141,7 +141,9 @@ START_TEST(policies_and_bindings_are_read_from_the_management_api)
 			  "<<\"amq.topic\">>}, {<<\"dead-letter-routing-key\">>, "
 			  "<<\"a.b.dead\">>}], 0, <<\"queues\">>, <<\"test\">>)",
 		w.queue);
-	EXPECT("warning broker", "needs the tag management");
+	/* On RabbitMQ 4, a queue of unknown type may have a delivery limit. */
+	const bool is_old = strncmp(broker_eval("rabbit_misc:version()"), "\"3.", 3) == 0;
+	EXPECT(is_old ? "warning broker" : IN_REACH ", warning broker", "needs the tag management");
 	ck_assert_ptr_nonnull(strstr(said, "lacks the permission `configure`"));
 	(void)broker_eval("rabbit_auth_backend_internal:set_tags(<<\"reader\">>, [management], "
 			  "<<\"test\">>)");
