@@ -628,6 +628,8 @@ CREATE TEMP VIEW grown AS
     format('%s: %s buffers with %s rows, %s with %s (%s)', left(a.statement, 60), a.buffers, a.n, b.buffers, b.n, a.situation)
   FROM measured a JOIN measured b ON (b.statement, b.situation) = (a.statement, a.situation) AND b.n > a.n
   WHERE b.buffers > 2 * (a.buffers + 10) * CASE WHEN a.may_grow THEN b.n / a.n ELSE 1 END AND
+    -- Undone statements leave dead rows, which a bitmap scan reads and an index scan skips.  Either plan is linear.
+    NOT (a.may_grow AND b.buffers <= b.n) AND
     -- A view has no planner settings, so these may sort the messages of an entity to name the first.
     NOT (a.name IN ('parked_view', 'parked_group_view') AND a.situation LIKE 'ordered, seems empty%') AND
     NOT (a.name = 'size_view' AND a.situation LIKE '%seems empty%') -- For the same reason, it may build a bitmap of the outbox.
