@@ -286,11 +286,12 @@ void due_detach(struct due *d, struct buf *ret)
  * stop has not registered the consumer. */
 enum rc inbox_end_batch(struct inbox *x, int64_t batch, struct array *alone, struct err *err)
 {
+	struct db_value ids = value_text(NULL);
+	if (alone != NULL)
+		ids = array_value(alone);
 	inbox_send(x, END_QUICK,
 		"SELECT @.end_batch(id, $2, $3) FROM @.consumer WHERE name = $1::text",
-		VALUES(value_text(x->consumer->identity), VALUE_INT(batch),
-			alone != NULL ? array_value(alone) : value_text(NULL)),
-		NULL);
+		VALUES(value_text(x->consumer->identity), VALUE_INT(batch), ids), NULL);
 	return inbox_wait(x, "ending a batch of parked messages", err);
 }
 
