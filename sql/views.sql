@@ -76,7 +76,7 @@ CREATE OR REPLACE VIEW @schema@.parked_group_view AS
   GROUP BY 1, 2, 3, 4, 5, 10;
 
 -- The error of a message that could not be published may quote its properties.  Readers see the whole text only of
--- errors that name nothing but the destination.
+-- errors that name nothing but the destination.  OFFSET 0 keeps the subquery one index lookup for each row.
 CREATE OR REPLACE VIEW @schema@.outbox_view AS
   SELECT o.id, o.broker, o.exchange, coalesce(o.routing_key, encode(p.routing_key, 'escape')) AS routing_key,
          c.name AS consumer, o.parked, o.order_key, o.attempts, o.next_at,

@@ -1,7 +1,5 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: the order of an entity's messages, and the offsets of streams.
---
--- `state || ''` and `x BETWEEN a AND a` leave the planner only one index; see tests/integration/inbox/backlog.sql.
 
 -- Locks the entities of a transaction, and returns a row for each.  The second statement has a younger snapshot, so it
 -- sees what was committed before a lock was free.  p_rule NULL: messages have no versions.  For retries, p_parked has all
