@@ -35,7 +35,7 @@ static const char *expand_variable(
 			variable, variable);
 	if (!utf8_is_valid(bytes_str(value)))
 		return arena_printf(&pool->memory,
-			"environment variable %s is not UTF-8\nset it to a text in UTF-8",
+			"environment variable %s is not UTF-8\nset it to a string in UTF-8",
 			variable);
 	buf_add_str(out, value);
 	used->items = arena_grow(&pool->memory, used->items, used->n);

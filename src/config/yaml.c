@@ -155,7 +155,7 @@ static struct yaml_node *take_scalar(struct parsing *p, struct place place)
 			node->kind = NODE_NULL;
 	if (strlen(text) != p->event.data.scalar.length)
 		node->is_broken = !diag_add(p->diags, node->place,
-			"a text cannot contain a NUL character\n"
+			"a string cannot contain a NUL character\n"
 			"remove the \"\\0\"");
 	return node;
 }
@@ -170,12 +170,12 @@ static void take_anchor_and_tag(struct parsing *p, struct yaml_node *node)
 	if (node->anchor != NULL && node->kind == NODE_NULL && node->text[0] == '\0')
 		node->is_broken = !diag_add(p->diags, place,
 			"this anchor has no value\n"
-			"a text that begins with \"&\" must be quoted");
+			"a string that begins with \"&\" must be quoted");
 	if (p->event.data.scalar.tag != NULL)
 		diag_add(p->diags, place,
 			"tags (\"!…\") are not read\n"
 			"leave it out: a value is read as its option asks; "
-			"a text that begins with \"!\" must be quoted");
+			"a string that begins with \"!\" must be quoted");
 }
 
 static int by_text(const void *a, const void *b)
@@ -218,14 +218,14 @@ static struct yaml_node *take_key(struct parsing *p)
 	bool is_missing = key->kind == NODE_NULL && key->text[0] == '\0' && !key->is_broken;
 	if (key->alias != NULL)
 		diag_add(p->diags, key->place,
-			"a key must be a text, not an alias\nwrite the name out");
+			"a key must be a string, not an alias\nwrite the name out");
 	else if (is_missing)
 		diag_add(p->diags, key->place,
 			"a key is missing before the colon\n"
 			"write \"name: value\"");
 	else if (key->kind != NODE_NULL)
 		diag_add(p->diags, key->place,
-			"a key must be a text, not a %s\nwrite \"name: value\"",
+			"a key must be a string, not a %s\nwrite \"name: value\"",
 			key->kind == NODE_LIST ? "list" : "map");
 	key->kind = NODE_SCALAR;
 	key->alias = NULL;

@@ -33,7 +33,7 @@ static const struct inboxd_tree *parse(
 {
 	struct host *h = call->host;
 	const size_t most = most_nodes(h);
-	const char *what = origin == TREE_OF_BODY ? "the body" : "a text";
+	const char *what = origin == TREE_OF_BODY ? "the body" : "a string";
 	size_t room = most - h->entry.n_nodes;
 	const struct inboxd_tree *tree =
 		tree_parse(text, &h->entry.arena, &h->entry.scratch, &room);

@@ -120,7 +120,7 @@ static bool unpack(struct conversion *c, const struct inboxd_tree *v, struct inb
 	const struct inboxd_tree *parsed =
 		tree_parse(bytes_of_value(ret->text), c->memory, &scratch, &room);
 	if (parsed == NULL)
-		return refuse(c, "a text is not JSON, or is nested too deeply");
+		return refuse(c, "a string is not JSON, or is nested too deeply");
 	*ret = *parsed;
 	return true;
 }

@@ -39,7 +39,7 @@ static enum rc decode(const struct place *place, const char *what, const char *b
 				"broker URI, character %zu: the %s is longer than %zu bytes",
 				(size_t)(p - place->text) + 1, what, size - 1);
 		if (c <= ' ' || c == 0x7f)
-			return bad(place, p, "blanks and control characters are written as %XX");
+			return bad(place, p, "spaces and control characters are written as %XX");
 		if (c == '%') {
 			int high = end - p > 2 ? hex_value((uint8_t)p[1]) : -1;
 			int low = high >= 0 ? hex_value((uint8_t)p[2]) : -1;

@@ -87,7 +87,7 @@ enum stream_problem stream_check_mark(struct stream *s, struct bytes message, bo
 void stream_expect_mark(struct stream *s, const struct connection *connection, uint64_t now_ms)
 {
 	static const char text[] = "the stream does not have the last message that was committed: "
-				   "it is empty, or it was made anew";
+				   "it is empty, or it was recreated";
 	if (s->awaited_mark == 0 || s->is_silent || connection->consuming_since_ms == 0 ||
 		now_ms <
 			connection->received_at_ms + connection->config->broker->connect_timeout_ms)
@@ -140,8 +140,8 @@ static void leave_replaced(const struct stream *s, struct connection *connection
 {
 	connection_close(connection, AGAIN_MS);
 	(void)snprintf(connection->error, sizeof connection->error, "%s",
-		"the stream does not have the last message that was committed: if it was made "
-		"anew, see stream_replaced in inboxd-trouble(7)");
+		"the stream does not have the last message that was committed: if it was "
+		"recreated, see stream_replaced in inboxd-trouble(7)");
 	stats_set_error(s->slot, "%s", connection->error);
 	log_event(L_ERROR, "stream_replaced", LS("queue", s->queue),
 		LU("stored_offset", s->stored.offset), LS("error", connection->error),

@@ -247,7 +247,7 @@ void try_database_run(const struct ctl *ctl, const struct config_database *datab
 	struct db_conn *db = log_in(ctl, database);
 	struct err err;
 	if (!text_decode(content, &script) || memchr(script.data, '\0', script.size) != NULL)
-		ctl_fail(ctl, EX_DATAERR, "%s is not a text", path);
+		ctl_fail(ctl, EX_DATAERR, "%s is not a text file", path);
 	drop_psql_lines(&script);
 	drop_dumped_schema(&script, schema);
 	if (script_run(db, "RESET search_path; SET default_transaction_read_only = off", "", &quiet,

@@ -92,7 +92,7 @@ static bool has_interpreter(const char *path, char ret_error[COMMAND_ERROR_MAX])
 	size_t size = read_first_line(path, line);
 	if (size < 2 || line[0] != '#' || line[1] != '!') {
 		if (is_text(line, size))
-			SAY("%s is a text without an interpreter: its first line must be as in "
+			SAY("%s is a script without an interpreter: its first line must be as in "
 			    "#!/usr/bin/python3",
 				path);
 		return !is_text(line, size);

@@ -333,11 +333,10 @@ static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 			? "the program is restarted, because a message has failed with "
 			  "uncommitted writes, a running statement or a lost session"
 			: x->life == LIFE_RETIRED
-			? "the program has ended well between messages, and is started anew"
-			: "the program is started anew, because a rollback has undone what it had "
+			? "the program has exited normally between messages, and is restarted"
+			: "the program is restarted, because a rollback has undone what it had "
 			  "committed: a message has failed, perhaps in its batch, has met the "
-			  "locks "
-			  "of others, or needs another isolation level");
+			  "locks of others, or needs another isolation level");
 	sockets_drop_connections(&x->sockets);
 	program_end_input(&x->program);
 	/* A framework may have error reports to send at its end, but a message may be waiting. */

@@ -82,7 +82,7 @@ static void add_key(
 	struct curl_slist **list, const struct inboxd_host *host, struct inboxd_call *call)
 {
 	static const char what[] =
-		"Inboxd-Key: the key has a control character, a blank at an end, "
+		"Inboxd-Key: the key has a control character, a space at an end, "
 		"or more than 4 KiB, and does not fit a header as it came";
 	struct inboxd_value key = host->key_value(call), text = host->key(call);
 	const char *question = host->option(call, "reconcile/url").data;

@@ -145,7 +145,7 @@ bool template_fill(const struct inboxd_host *host, struct inboxd_call *call, con
 	if (kind == TEMPLATE_URL || !is_trimmed(out, from, to))
 		return true;
 	return refuse(host, call,
-		xasprintf("%s: a server would remove the blank at an end of the value; put quotes "
+		xasprintf("%s: a server would remove the space at an end of the value; put quotes "
 			  "around the placeholder, or put it into the URL",
 			option));
 }

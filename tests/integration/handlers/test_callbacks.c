@@ -78,7 +78,7 @@ static void a_savepoint_undoes_only_its_own_errors(void)
 	EXPECT(HANDLE("SAVEPOINT s; error 22012; reject; ROLLBACK TO s"),
 		"retry@0 reject" INVALID RAISED);
 	EXPECT(HANDLE("SAVEPOINT s; error 22012; parse {; ROLLBACK TO s"),
-		"retry@0 reject(a text is not JSON*");
+		"retry@0 reject(a string is not JSON*");
 	EXPECT(HANDLE("SAVEPOINT s; write | ROLLBACK TO s"),
 		"retry@1 done reject(there is no savepoint*");
 	EXPECT(HANDLE("SAVEPOINT s; full x; ROLLBACK TO s"), "unavailable(53100/*)");

@@ -268,7 +268,7 @@ START_TEST(a_program_may_end_well_between_messages)
 		daemon_start_main(&w, &d);
 		all_once(&w, 4);
 		WAIT_FOR(log_lines(&d, "has started") == 5, 30);
-		ck_assert_int_eq(log_lines(&d, "has ended well"), 4);
+		ck_assert_int_eq(log_lines(&d, "has exited normally"), 4);
 		ck_assert_int_eq(log_lines(&d, "level=warning"), 0);
 		end();
 	}

@@ -97,7 +97,8 @@ START_TEST(tells_the_syntax_errors_of_all_files_and_nothing_that_follows_from_th
 	load(&f,
 		"inboxd.yaml:1:12: this list is not closed, or lacks a comma\n"
 		"  consumers: [a\n             ^\n"
-		"  hint: write [a, b]; a text with a comma, colon, bracket or ${NAME} inside must "
+		"  hint: write [a, b]; a string with a comma, colon, bracket or ${NAME} inside "
+		"must "
 		"be "
 		"quoted\n"
 		"conf.d/a.yaml:1:4: this quote is never closed\n  a: 'x\n     ^\n"

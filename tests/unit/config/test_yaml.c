@@ -122,10 +122,10 @@ END_TEST
 START_TEST(refuses_keys_that_are_no_text)
 {
 	expect("[a, b]: 1\n",
-		"f:1:1: a key must be a text, not a list\n  [a, b]: 1\n  ^\n"
+		"f:1:1: a key must be a string, not a list\n  [a, b]: 1\n  ^\n"
 		"  hint: write \"name: value\"\n");
 	expect("? {a: b}\n: 1\n",
-		"f:1:3: a key must be a text, not a map\n  ? {a: b}\n    ^\n"
+		"f:1:3: a key must be a string, not a map\n  ? {a: b}\n    ^\n"
 		"  hint: write \"name: value\"\n");
 }
 END_TEST
@@ -215,7 +215,7 @@ END_TEST
 START_TEST(refuses_a_nul_that_is_written_as_an_escape)
 {
 	expect("a: \"x\\0y\"\n",
-		"f:1:4: a text cannot contain a NUL character\n  a: \"x\\0y\"\n     ^\n"
+		"f:1:4: a string cannot contain a NUL character\n  a: \"x\\0y\"\n     ^\n"
 		"  hint: remove the \"\\0\"\n");
 }
 END_TEST
@@ -243,7 +243,7 @@ START_TEST(says_in_plain_words_what_the_syntax_lacks)
 		{"a: @x\n", 1, 4, "a value cannot begin with this character"},
 		{"a: `x\n", 1, 4, "a value cannot begin with this character"},
 		{"a: %x\n", 1, 4, "a value cannot begin with this character"},
-		{"a: *\n", 1, 5, "a text cannot begin with \"*\" or \"&\""},
+		{"a: *\n", 1, 5, "a string cannot begin with \"*\" or \"&\""},
 		{"a: !x!y z\n", 1, 4, "tags are not read"},
 		{"a: 1\nb\nc: 2\n", 3, 1, "the name before this place has no colon"},
 		{"a:\n\tb: 1\n", 2, 1, "a tab cannot indent"},

@@ -57,7 +57,7 @@ START_TEST(a_script_needs_an_interpreter_that_is_there)
 		{"#!/usr/bin/env no-such-program\n", "there is no program \"no-such-program\""},
 		{"#!/nowhere/python3 -u\n", "/nowhere/python3: there is no such program"},
 		{"#!/bin/sh\r\n", "carriage return"},
-		{"echo\n", "a text without an interpreter"},
+		{"echo\n", "a script without an interpreter"},
 	};
 	for (size_t i = 0; i < sizeof scripts / sizeof scripts[0]; i++) {
 		const char *path = write_file(scripts[i].text, 0700);

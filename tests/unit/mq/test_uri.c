@@ -141,8 +141,8 @@ START_TEST(a_wrong_escape_is_refused_with_its_place)
 	refused("amqp://u:p%@localhost", "%25");
 	refused("amqp://u:p%4@localhost", "%25");
 	refused("amqp://localhost/%00", "NUL");
-	refused("amqp://local host/", "blanks");
-	refused("amqp://localhost/a\n", "blanks");
+	refused("amqp://local host/", "spaces");
+	refused("amqp://localhost/a\n", "spaces");
 }
 END_TEST
 
