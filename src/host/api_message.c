@@ -46,11 +46,12 @@ static struct inboxd_value refuse(struct inboxd_call *call, const char *source, 
 struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 {
 	struct err err;
+	if (source == NULL)
+		source = "";
 	if (!call_has_message(call))
 		return refuse(
 			call, source, "there is no message here; in handle_batch use batch_item");
-	const struct cached_text *s =
-		cache_source(&call->host->cache, source != NULL ? source : "");
+	const struct cached_text *s = cache_source(&call->host->cache, source);
 	if (s->error != NULL) {
 		(void)call_misuse(call, "get: %s", s->error);
 		return inboxd_null();

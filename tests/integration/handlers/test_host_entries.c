@@ -32,7 +32,7 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
  * enum place. */
 /* clang-format off */
 #define CALLS(X) \
-	X(get,             "0001010", THERE(h->get(c, "message_id"))) \
+	X(get,             "0001010", THERE(h->get(c, "message_id")) || THERE(h->get(c, NULL))) \
 	X(body,            "0001010", THERE(h->body(c))) \
 	X(header_kind,     "0003030", h->header_kind(c, "n")) \
 	X(header_int,      "0001010", h->header_int(c, "n", &integer)) \
