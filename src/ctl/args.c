@@ -88,12 +88,10 @@ static int find_abbreviated(
 }
 
 /* Adds the abbreviations that late options would make ambiguous, behind the end of `longs`. */
-static void keep_abbreviations(
-	const struct ctl_option **options, int count, struct option *longs, struct arena *memory)
+static void keep_abbreviations(const struct ctl_option **options, int count, struct option *longs,
+	int n_longs, struct arena *memory)
 {
-	struct option *end = longs;
-	while (end->name != NULL)
-		end++;
+	struct option *end = longs + n_longs;
 	for (int i = 0; i < count; i++) {
 		for (size_t n = 1; options[i]->is_late && n < strlen(options[i]->name); n++) {
 			const int k = find_abbreviated(options, count, options[i]->name, n);
@@ -114,8 +112,8 @@ void ctl_take_options(struct ctl *ctl, int argc, char **argv)
 	char shorts[2 * CTL_OPTIONS_MAX + 2] = "+";
 	size_t n_shorts = 1;
 	struct err err;
-	int id, n = (int)ctl_list_options(ctl->command, options);
-	for (int i = 0, n_longs = n; i < n; i++) {
+	int id, n = (int)ctl_list_options(ctl->command, options), n_longs = n;
+	for (int i = 0; i < n; i++) {
 		const struct ctl_option *o = options[i];
 		longs[i] = (struct option){.name = o->name,
 			.has_arg = o->argument != NULL,
@@ -129,7 +127,7 @@ void ctl_take_options(struct ctl *ctl, int argc, char **argv)
 		if (o->letter != 0 && o->argument != NULL)
 			shorts[n_shorts++] = ':';
 	}
-	keep_abbreviations(options, n, longs, &memory);
+	keep_abbreviations(options, n, longs, n_longs, &memory);
 	while ((id = getopt_long(argc, argv, shorts + !ctl->command->takes_command, longs, NULL)) !=
 		-1) {
 		int i = 0;

@@ -286,7 +286,7 @@ enum rc handler_copy_read(const struct handler_file *file, const char *name,
 enum rc handler_copy_take(const struct string_list *directories, const char *name,
 	const char *runtime_directory, struct handler_copy *ret, struct err *err)
 {
-	struct handler_file file;
+	struct handler_file file = {.path = ""};
 	if (handler_find(directories, name, &file, err) != RC_OK)
 		return err->rc;
 	return handler_copy_read(

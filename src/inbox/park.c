@@ -316,7 +316,7 @@ enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum
 enum rc inbox_park_begin(
 	struct inbox *x, const struct park *park, struct park_pieces *ret, struct err *err)
 {
-	enum park_outcome outcome;
+	enum park_outcome outcome = PARK_BUSY;
 	struct park_rows rows = {0};
 	ret->seq = 0;
 	if (run_park(x, park, END_LATER, &outcome, &rows, err) != RC_OK)

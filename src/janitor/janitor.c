@@ -86,7 +86,7 @@ static void sign_off_if_ended(const struct janitor *j)
 	struct lineage l = {j->lineage.witness, j->stats, j->database, LINEAGE_JANITOR};
 	struct db_conn *db = NULL;
 	struct err err;
-	if (!l.witness->seen.has_ended)
+	if (!own_witness->seen.has_ended)
 		return;
 	if (log_in(j, &l, &db, &err) != RC_OK || lineage_sign_off(&l, db, &err) != RC_OK)
 		log_event(L_INFO, "not_signed_off", LS("database", j->database->name),

@@ -260,7 +260,7 @@ static const struct {
 
 static const char *const unfit_properties[PROP_COUNT] = {
 	[PROP_TIMESTAMP] = BY_CLOCK,
-	[PROP_CORRELATION_ID] = BY_CONVERSATION,
+	[PROP_CORRELATION_ID] = (BY_CONVERSATION),
 	[PROP_DELIVERY_MODE] = "says how a message is stored, not which one it is",
 	[PROP_PRIORITY] = "says how urgent a message is, not which one it is",
 	[PROP_EXPIRATION] = "is taken away by the broker when it dead-letters a message",

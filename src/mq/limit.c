@@ -87,7 +87,7 @@ static bool may_have_limit(const char *type, struct bytes queue, unsigned versio
 }
 
 /* Returns false if the queue is missing or the connection is lost, and another attempt may show
- * more. The questions need several new channels, and the broker counts a closed one a moment
+ * more.  The questions need several new channels, and the broker counts a closed one a moment
  * longer.  So with a limit of channels, another attempt would end in the same way. */
 static bool ask_queue(struct mq_conn *c, const char *queue, struct buf *ret, struct mq_limit *limit,
 	struct err *err)

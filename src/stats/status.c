@@ -12,8 +12,6 @@
 #include "base/table.h"
 #include "stats/warnings.h"
 
-#include <time.h>
-
 enum { SLOW_MS = 2000, FRESH_S = 15, RECENT_S = 3600, LATE_S = 60 };
 
 /* A consumer together with its workers. */
