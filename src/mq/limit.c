@@ -96,7 +96,7 @@ static bool ask_queue(struct mq_conn *c, const char *queue, struct buf *ret, str
 	if (!c->is_channel_open && !c->is_lost)
 		(void)!mq_channel_reopen(c, err);
 	if (c->is_lost && c->refusal.code == AMQP_NOT_ALLOWED) {
-		limit->is_lasting = true;
+		limit->lacks_channels = true;
 	} else if (c->is_lost || rc == RC_REJECT) {
 		limit->is_lasting = false;
 		return false;
@@ -105,15 +105,17 @@ static bool ask_queue(struct mq_conn *c, const char *queue, struct buf *ret, str
 }
 
 void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
-	const struct config_consumer *consumer, struct mq_limit *ret, struct err *err)
+	const struct config_consumer *consumer, bool lacks_channels, struct mq_limit *ret,
+	struct err *err)
 {
 	AUTO(buf) struct buf json = {0};
 	struct err why;
 	const char *type = consumer->stream ? "stream" : consumer->topology.type;
 	const bool is_read = ask_management(consumer, &json, &why);
 	*ret = (struct mq_limit){.deliveries = mq_limit_assumed(consumer),
-		.is_lasting = consumer->broker->management == NULL};
-	if (json.size == 0 && type == NULL && ret->deliveries < MQ_LIMIT_FAR &&
+		.is_lasting = consumer->broker->management == NULL,
+		.lacks_channels = lacks_channels};
+	if (json.size == 0 && type == NULL && ret->deliveries < MQ_LIMIT_FAR && !lacks_channels &&
 		!ask_queue(c, consumer->queue, &json, ret, err))
 		return;
 	const struct bytes queue = buf_bytes(&json);

@@ -14,6 +14,7 @@ enum {
 struct mq_limit {
 	uint32_t deliveries; /* inboxd relies on so many. */
 	bool is_lasting;     /* Asking again would show no more. */
+	bool lacks_channels; /* The questions to the queue exceed the user's limit of channels. */
 	char risk[800];      /* Says how messages may be dropped, and is empty if they cannot. */
 	char remedy[3072];
 };
@@ -24,9 +25,11 @@ uint32_t mq_limit_assumed(const struct config_consumer *consumer);
 /* Returns the limit that a description of mq_describe_queue's form shows, or MQ_LIMIT_NONE. */
 uint32_t mq_limit_of(struct bytes queue, unsigned version);
 
-/* Asks the management API if there is one, and otherwise the queue.  Not while consuming.  The
- * channel is open afterwards, unless the connection is lost; then err says why. */
+/* Asks the management API if there is one, and otherwise the queue, unless an earlier result had
+ * lacks_channels.  Not while consuming.  The channel is open afterwards, unless the connection is
+ * lost; then err says why. */
 void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
-	const struct config_consumer *consumer, struct mq_limit *ret, struct err *err);
+	const struct config_consumer *consumer, bool lacks_channels, struct mq_limit *ret,
+	struct err *err);
 
 #endif

@@ -49,15 +49,15 @@ static void answer(int fd, uint32_t question, struct buf *frames)
 
 static void describe_script(struct fake_broker *f, int fd)
 {
-	static const char *const refusals[] = {
-		"PRECONDITION_FAILED - invalid arg 'x-queue-leader-locator'",
-		"PRECONDITION_FAILED - inequivalent arg 'x-queue-type' but current is 'quorum'"};
+	static const char locator[] = "PRECONDITION_FAILED - invalid arg 'x-queue-leader-locator'";
+	static const char type[] =
+		"PRECONDITION_FAILED - inequivalent arg 'x-queue-type' but current is 'quorum'";
 	AUTO(buf) struct buf out = {0};
 	fake_accept(f, fd);
 	add_method(&out, 1, METHOD(50, 11), bytes_of("\1q\0\0\0\0\0\0\0\0", 10));
 	answer(fd, METHOD(50, 10), &out);
 	for (size_t i = 0; i <= n_allowed; i++) {
-		add_close(&out, 1, 406, refusals[i]);
+		add_close(&out, 1, 406, i == 0 ? locator : type);
 		answer(fd, METHOD(50, 10), &out);
 		if (i < n_allowed)
 			add_method(&out, 1, METHOD(20, 11), bytes_of("\0\0\0", 4));
@@ -84,7 +84,7 @@ START_TEST(a_limit_of_channels_ends_the_questions_and_leaves_the_assumed_limit)
 			.broker = &f.broker, .queue = UNCONST("q")};
 		ck_assert_int_eq(mq_conn_open(&f.broker, 0, "test", -1, &c, &place, &err), RC_OK);
 		place.version = 4;
-		mq_limit_read(c, &place, &consumer, &limit, &err);
+		mq_limit_read(c, &place, &consumer, false, &limit, &err);
 		ck_assert(mq_is_lost(c) && strstr(err.text, "no more channels") != NULL);
 		ck_assert_int_eq(err.rc, RC_UNAVAILABLE);
 		ck_assert_uint_eq(limit.deliveries, MQ_LIMIT_ASSUMED);
@@ -96,5 +96,32 @@ START_TEST(a_limit_of_channels_ends_the_questions_and_leaves_the_assumed_limit)
 }
 END_TEST
 
+/* The second reading has no connection, so it cannot ask the queue. */
+START_TEST(a_limit_of_channels_does_not_end_the_questions_to_the_management_api)
+{
+	struct fake_broker f;
+	struct mq_conn *c;
+	struct mq_place place;
+	struct mq_limit first, second;
+	struct err err = {0};
+	n_allowed = 0;
+	closing_code = 530;
+	fake_start(&f, describe_script);
+	struct config_broker broker = f.broker;
+	broker.management = UNCONST("http://[no address");
+	const struct config_consumer consumer = {.broker = &broker, .queue = UNCONST("q")};
+	ck_assert_int_eq(mq_conn_open(&broker, 0, "test", -1, &c, &place, &err), RC_OK);
+	place.version = 4;
+	mq_limit_read(c, &place, &consumer, false, &first, &err);
+	mq_conn_close(c, false);
+	ck_assert(first.lacks_channels && !first.is_lasting);
+	mq_limit_read(NULL, &place, &consumer, first.lacks_channels, &second, &err);
+	ck_assert(second.lacks_channels && !second.is_lasting && second.risk[0] != '\0');
+	ck_assert_str_eq(second.risk, first.risk);
+	fake_stop(&f);
+}
+END_TEST
+
 UNIT_SUITE("mq/limit", the_lowest_limit_holds,
-	a_limit_of_channels_ends_the_questions_and_leaves_the_assumed_limit)
+	a_limit_of_channels_ends_the_questions_and_leaves_the_assumed_limit,
+	a_limit_of_channels_does_not_end_the_questions_to_the_management_api)
