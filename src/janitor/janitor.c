@@ -460,10 +460,12 @@ static enum rc find_abandoned(struct janitor *j, struct db_conn *db, struct err 
 	for (size_t i = 0; i < j->config->n_consumers; i++)
 		if (j->config->consumers[i]->database == j->database)
 			buf_addf(&own, "%s ", j->config->consumers[i]->identity);
-	if (db_exec(db, db_sql(db, sql),
-		    VALUES(inbox_host_name(), value_bytea(bytes_str(j->stats->config)),
-			    value_text(buf_str(&own))),
-		    true, &res, err) != RC_OK)
+	db_queue_begin(db); /* The question to another daemon is a write. */
+	db_queue(db, db_sql(db, sql),
+		VALUES(inbox_host_name(), value_bytea(bytes_str(j->stats->config)),
+			value_text(buf_str(&own))),
+		true, &res);
+	if (db_exec(db, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
 		return err->rc;
 	for (size_t i = 0; i < db_result_rows(res); i++) {
 		n += (uint64_t)db_result_int(res, i, 1);

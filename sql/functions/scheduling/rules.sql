@@ -388,6 +388,7 @@ BEGIN
 END $$;
 
 -- Returns the consumers whose messages wait although no daemon runs them.  p_daemon asks, and runs only the consumers p_own.
+-- A daemon does not answer during a long job, so it is asked only if no session has its name, as behind a pooler.
 CREATE OR REPLACE FUNCTION @schema@.unserved_consumers(p_daemon text, p_own text[]) RETURNS TABLE (name text, waiting bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
@@ -400,7 +401,11 @@ BEGIN
         AS waiting
       FROM @schema@.parked_count_view v WHERE v.consumer = c.name @FENCE@) n
   WHERE c.name <> ALL (p_own) AND CASE WHEN n.waiting > 0 THEN (
-    SELECT bool_or(@schema@.are_rules_in_use(r.id, c_patience_ms)) FROM @schema@.rules r
-    WHERE r.consumer = c.id AND array_remove(r.daemons, p_daemon) <> '{}') IS NOT TRUE END
+    SELECT bool_or(CASE
+      WHEN EXISTS (
+        SELECT FROM pg_stat_activity a
+        WHERE a.datname = current_database() AND a.application_name = left('inboxd ' || r.entry, 63)) THEN true
+      ELSE @schema@.are_rules_in_use(r.id, c_patience_ms) END)
+    FROM @schema@.rules r WHERE r.consumer = c.id AND array_remove(r.daemons, p_daemon) <> '{}') IS NOT TRUE END
   ORDER BY 1;
 END $$;

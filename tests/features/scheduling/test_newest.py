@@ -4,7 +4,10 @@ import contextlib
 import http.client
 import itertools
 import json
+import os
 import random
+import re
+import signal
 
 import pika
 
@@ -327,6 +330,34 @@ class Backlog(Case):
         self.daemon.wait_for(lambda: "event=backlog_abandoned" in self.daemon.log())
         self.assertRegex(self.site.ctl("metrics").stdout, r"inboxd_abandoned_messages\S* 3")
         self.assertIn('"c" has 3 parked messages that wait', self.site.ctl("doctor", status=1).stdout)
+
+    def test_the_backlog_of_another_daemon_is_watched_and_does_not_stop_the_retention(self):
+        owner = self.start()
+        self.send("a", range(4))
+        self.until("EXISTS (TABLE t)")
+        self.stored()
+        self.site.declare("other")
+        config = self.site.configure({"consumers": {"d": {"queue": "other", "handler": "sql", "options": SQL}}},
+                                     name="other", role=self.role)
+        self.site.start(config=config).wait_until_ready().stop()
+
+        def warns():
+            """The janitor sweeps at the start.  Afterwards, its question seems an hour old."""
+            self.site.sql("INSERT INTO messaging.inbox (consumer, key, fingerprint, at) "
+                          "SELECT id, 'old', '', '2001-01-01' FROM messaging.consumer WHERE name = 'd'")
+            other = self.site.start(config=config)
+            other.wait_for(lambda: re.search("event=(keys_forgotten|retention_failed)", other.log()), "a sweep")
+            other.stop()
+            self.assertNotIn("retention_failed", other.log())
+            self.site.sql("UPDATE messaging.rules SET asked_at = asked_at - interval '1 hour'")
+            return "event=backlog_abandoned" in other.log()
+
+        os.kill(owner.pids("consumer c")[0], signal.SIGSTOP)  # It answers no question, as during a long job.
+        self.assertEqual([warns(), warns()], [False, False])
+        owner.kill()
+        self.site.wait_for(lambda: not self.site.count(
+            "pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd c'"))
+        self.assertEqual([warns(), warns()], [False, True])
 
     def test_the_status_page_shows_no_group_to_strangers(self):
         port = self.site.reserve_port()
