@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/scalar.h"
+#include "ctl/common/daemon.h"
 #include "ctl/rehearse/report.h"
 
 #include <errno.h>
@@ -85,6 +86,7 @@ static void prepare_sides(struct rehearsal *r)
 	r->selection.consumer = c->name;
 	if (handler_copies_take(ctl->config, c, &present->copies, &err) != RC_OK)
 		ctl_fail(ctl, ctl_exit_code(&err), "%s: %s", ctl->config->path, err_words(&err));
+	daemon_warn_of_other_builds(ctl, c, &present->copies, NULL);
 	if ((r->new_handler != NULL ? copy_with_new_handler(r, config, &err)
 				    : handler_copies_take(
 					      config, new->consumer, &new->copies, &err)) != RC_OK)

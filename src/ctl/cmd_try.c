@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/json.h"
+#include "ctl/common/daemon.h"
 #include "ctl/transcript.h"
 #include "ctl/try/try.h"
 #include "plugin/tools.h"
@@ -434,6 +435,7 @@ static void read_all(struct trying *t)
 		replaced = try_copy_build(ctl, t->consumer, t->build, &copy);
 	}
 	try_copy_all(ctl, t->consumer, replaced, &copy, &t->copies);
+	daemon_warn_of_other_builds(ctl, t->consumer, &t->copies, replaced);
 	for (size_t i = 0; i < t->n; i++)
 		complete(t, i);
 }

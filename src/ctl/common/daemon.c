@@ -132,3 +132,27 @@ char *daemon_find_store(struct ctl *ctl)
 	AUTO(free) char *state = xasprintf("/var/lib/%s", service);
 	return accepted_store(state);
 }
+
+void daemon_warn_of_other_builds(struct ctl *ctl, const struct config_consumer *c,
+	const struct handler_copies *copies, const char *chosen)
+{
+	struct daemon_place place = {ctl->config->runtime_directory, .is_configured = true};
+	struct err ignored;
+	AUTO(free) char *path = xasprintf("%s/stats", place.directory);
+	if (access(path, R_OK) != 0) /* The command itself needs no daemon. */
+		return;
+	struct stats *running = daemon_map_counters(ctl, &place, &ignored);
+	for (size_t i = 0; running != NULL && i < c->n_routes; i++) {
+		const struct config_route *route = c->routes[i];
+		if (!route->owns_file || (chosen != NULL && strcmp(route->handler, chosen) == 0))
+			continue;
+		const struct stats_build *b = stats_build_find(running, c->name, route->handler);
+		const char *installed = copies->each[route->file].build.s;
+		if (b != NULL && strcmp(b->id, installed) != 0)
+			(void)fprintf(stderr,
+				"warning: this command uses the installed %s.so, build %s, but "
+				"inboxd runs build %.12s; inboxctl status says why\n",
+				route->handler, installed, b->id);
+	}
+	stats_unmap(running);
+}

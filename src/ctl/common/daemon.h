@@ -4,6 +4,7 @@
 #define INBOXD_CTL_COMMON_DAEMON_H
 
 #include "ctl/ctl.h"
+#include "host/handlers.h"
 #include "stats/stats.h"
 
 struct daemon_place {
@@ -27,5 +28,10 @@ int daemon_connect(const struct ctl *ctl, const char *directory);
 /* Returns the directory in which inboxd keeps builds, also if it is stopped.  The caller frees it.
  */
 char *daemon_find_store(struct ctl *ctl);
+
+/* Warns of each plugin of which the daemon runs another build than the copy, as after a rollback.
+ * `chosen` is the handler whose file the user has named, or NULL. */
+void daemon_warn_of_other_builds(struct ctl *ctl, const struct config_consumer *c,
+	const struct handler_copies *copies, const char *chosen);
 
 #endif

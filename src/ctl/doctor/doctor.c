@@ -145,6 +145,17 @@ static void check_commit(struct findings *f, const struct config_consumer *c)
 			c->workers);
 }
 
+/* It is no warning, because a deployment may run doctor between installation and reload. */
+static void check_builds(struct findings *f, const struct stats *s, const char *consumer)
+{
+	for (const struct stats_build *b = s->build; b < s->build + STATS_BUILDS; b++)
+		if (stats_build_is_of(b, consumer) && atomic_load(&b->state) == BUILD_OUTDATED)
+			findings_add(f, FINDING_NOTE, "handler",
+				"%.63s.so or one of its libraries has changed, and is not "
+				"loaded" FINDING_NEXT "reload the service",
+				b->handler);
+}
+
 /* Only the counters of the daemon that runs with this configuration know it. */
 static void check_counters(struct findings *f, const struct config *config)
 {
@@ -166,6 +177,7 @@ static void check_counters(struct findings *f, const struct config *config)
 		if (n != 0)
 			findings_add(f, FINDING_WARNING, "stream",
 				STATS_WITHHELD FINDING_NEXT STATS_WITHHELD_NEXT, n);
+		check_builds(f, s, c->name);
 	}
 	stats_unmap(s);
 }

@@ -124,6 +124,32 @@ class Known(Builds):
         fourth = self.release(booking(4, "4"))
         self.assertEqual((self.booked(), self.shown()), (4, [(fourth, "4", "current")]))
 
+    def test_commands_say_if_the_installed_file_is_not_what_runs(self):
+        first = self.ship(booking(1, "1"))
+        self.start()
+        self.send()
+        file = self.handlers / "p.so"
+
+        def named():
+            said = [self.attempt({}, *options)["stderr"] for options in ([], ["--build", "1"], ["--handler", file])]
+            said.append(self.site.ctl("rehearse", "--consumer", "c", "--new-handler", file).stderr)
+            return [re.findall(r"warning: .* build (\w+).* build (\w+)", text) for text in said]
+
+        def is_reload_advised():
+            return "is not loaded" in self.site.ctl("doctor", status=None).stdout
+
+        self.assertEqual((named(), is_reload_advised()), ([[]] * 4, False))
+        second = self.ship(booking(2, "2"))
+        warned = [[(second, first)], [], [], [(second, first)]]
+        self.assertEqual(named(), warned)
+        self.daemon.wait_for(is_reload_advised)
+        self.release(booking(2, "2"))
+        self.assertEqual((named(), is_reload_advised()), ([[]] * 4, False))
+        self.site.ctl("rollback", "p")
+        self.assertEqual((named(), is_reload_advised()), (warned, False))
+        self.daemon.stop()
+        self.assertEqual(named(), [[]] * 4)
+
     def test_a_second_rollback_skips_the_build_of_the_first(self):
         self.ship(booking(1, "1"))
         self.start()
