@@ -135,7 +135,10 @@ void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 	else
 		(void)snprintf(ret->risk, sizeof ret->risk,
 			"queue \"%s\" may drop a message after a few restarts; inboxd assumes the "
-			"delivery limit %u, because it cannot read policies: %.300s",
-			consumer->queue, ret->deliveries, why.text);
+			"delivery limit %u, because it cannot read policies: %.300s%s",
+			consumer->queue, ret->deliveries, why.text,
+			ret->lacks_channels
+				? "; max-channels is too low to ask for the queue's type"
+				: "");
 	advise(place->vhost, consumer, is_read, ret);
 }

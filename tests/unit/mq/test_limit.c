@@ -90,6 +90,7 @@ START_TEST(a_limit_of_channels_ends_the_questions_and_leaves_the_assumed_limit)
 		ck_assert_uint_eq(limit.deliveries, MQ_LIMIT_ASSUMED);
 		ck_assert_int_eq(limit.is_lasting, is_limited);
 		ck_assert_int_eq(limit.risk[0] != '\0', is_limited);
+		ck_assert_int_eq(strstr(limit.risk, "max-channels") != NULL, is_limited);
 		mq_conn_close(c, false);
 		fake_stop(&f);
 	}
