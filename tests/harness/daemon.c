@@ -241,13 +241,19 @@ int64_t cpu_ms(const struct daemon *d)
 
 void stays_calm(const struct daemon *d, int seconds)
 {
+	stays_calm_but(d, seconds, 0);
+}
+
+void stays_calm_but(const struct daemon *d, int seconds, int more_lines)
+{
 	int lines = log_lines(d, "");
 	int64_t cpu = cpu_ms(d);
 	sleep_ms(1000 * seconds);
 	cpu = cpu_ms(d) - cpu;
 	lines = log_lines(d, "") - lines;
 	ck_assert_msg(cpu < seconds * 100, "%d ms of CPU in %d s", (int)cpu, seconds);
-	ck_assert_msg(lines < 10 + seconds / 4, "%d log lines in %d s", lines, seconds);
+	ck_assert_msg(
+		lines < 10 + seconds / 4 + more_lines, "%d log lines in %d s", lines, seconds);
 }
 
 int open_files(pid_t pid)

@@ -287,6 +287,8 @@ int64_t cpu_ms(const struct daemon *d);
 /* Looks at the daemon for so long and fails the test unless it is quiet: below 10 % of a core, and
  * at a rate of fewer than 15 log lines a minute (of which it may have logged 10 at once). */
 void stays_calm(const struct daemon *d, int seconds);
+/* Does the same, but allows more lines, for faults that happen meanwhile. */
+void stays_calm_but(const struct daemon *d, int seconds, int more_lines);
 
 /* Runs a program to its end, output to DIR/FILE; fails the test unless it exits with 0. */
 void run_program(struct world *w, const char *file, const char *const argv[]);

@@ -51,7 +51,7 @@ START_TEST(a_pause_holds_for_every_daemon_and_over_a_restart)
 	world_begin(&w, "pause");
 	expect(1, "no consumer \"main\"", ARGS("pause", "main"));
 	config_write(&w, "other", "",
-		"  main: {queue: %s, workers: 2, prefetch: 30, handler: effect, "
+		"  main: {queue: %s, workers: 2, prefetch: 10, handler: effect, "
 		"options: {table: %s.effect}}\n",
 		w.queue, w.name);
 	daemon_start_main(&w, &d);
@@ -65,7 +65,7 @@ START_TEST(a_pause_holds_for_every_daemon_and_over_a_restart)
 	publish_many(&w, w.queue, "m", 30);
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(is_paused("inboxd") && shows("other", "in_flight", "30"), 20);
+	WAIT_FOR(is_paused("inboxd") && shows("other", "in_flight", "10"), 20);
 	ck_assert_int_eq(daemon_stop(&other), 0);
 	daemon_start(&w, "other", &other);
 	WAIT_FOR(is_paused("other") && shows("inboxd", "queued", "30"), 20);

@@ -124,7 +124,7 @@ static void check_that_sessions_end(
 	publish_many(&w, w.queue, "behind", 10);
 	daemon_start_main(&w, &d);
 	WAIT_FOR(postgres_log_lines(sign) > before, 30);
-	stays_calm(&d, 10);
+	stays_calm_but(&d, 10, 3 * most); /* Both workers and the janitor may log each end. */
 	publish_many(&w, w.queue, "later", 10);
 	WAIT_FOR(log_lines(&d, "reason=crashed") == 1 && is_settled(w.queue), 120);
 	int ends = postgres_log_lines(sign) - before;
@@ -458,9 +458,11 @@ START_TEST(a_lock_that_lasts_longer_than_all_attempts_costs_none)
 	struct daemon d;
 	char lock[128];
 	world_begin(&w, "locked");
-	config_main(&w, "%s",
-		"    handler_timeout: 500ms\n    retry: {immediate: 0, delays: [1h]}\n    workers: "
-		"2\n");
+	/* Only some lock timeouts of retries are warnings. */
+	config_write(&w, "inboxd", "log: {level: debug}\n",
+		"  main: {queue: %s, handler: effect, options: {table: %s.effect}, workers: 2,\n"
+		"    handler_timeout: 500ms, retry: {immediate: 0, delays: [1h]}}\n",
+		w.queue, w.name);
 	daemon_start_main(&w, &d);
 	publish(&w, w.queue, &(struct msg){.id = "old", .act = "retry:1"});
 	publish_confirm(&w);
@@ -470,7 +472,8 @@ START_TEST(a_lock_that_lasts_longer_than_all_attempts_costs_none)
 	PQclear(PQexec(migration, lock));
 	sql(&w, "SELECT parked_retry(id) FROM parked");
 	publish_many(&w, w.queue, "new", 1);
-	WAIT_FOR(log_lines(&d, "key=old") >= 4 && log_lines(&d, "key=new0") >= 3, 30);
+	WAIT_FOR(log_lines(&d, "lock_timeout role=worker consumer=main key=old") >= 3, 30);
+	WAIT_FOR(log_lines(&d, "lock_timeout role=worker consumer=main key=new0") >= 3, 30);
 	ck_assert_int_eq(parked(&w, "retry"), 1);
 	PQfinish(migration);
 	all_once(&w, 2);
