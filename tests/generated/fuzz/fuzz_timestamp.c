@@ -6,6 +6,7 @@
 #include "base/buf.h"
 #include "base/timestamp.h"
 
+#include <stdlib.h>
 #include <time.h>
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -17,7 +18,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!timestamp_parse(buf_str(&text), &m))
 		return 0;
 	assert(m.nanoseconds < 1000000000);
-	assert(m.seconds > -INT64_C(300000000000) && m.seconds < INT64_C(300000000000));
+	assert(llabs(m.seconds) <= INT64_C(1000000000000)); /* /Date(N)/ may have 15 digits. */
 	(void)gmtime_r(&(time_t){m.seconds}, &tm);
 	if (tm.tm_year + 1900 < 0 || tm.tm_year + 1900 > 9999)
 		return 0;
