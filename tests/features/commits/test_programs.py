@@ -117,7 +117,8 @@ class Outcomes(Case):
     def test_interrupted_retry_repeats_kills_and_timeouts_but_no_failure(self):
         self.start(interrupted="retry", handler_timeout="4s")
         ends = ["killed", "worker_killed", "hangs", "error"]
-        self.handle(**{end: f"commit()\nif attempt == 1: end('{end}')" for end in ends})
+        for end in ends:  # The death of a worker that holds several messages does not count as an attempt.
+            self.handle(**{end: f"commit()\nif attempt == 1: end('{end}')"})
         self.assertEqual([self.fate(key) for key in ends], [*[("done", ["1", "2"])] * 3, ("failed+", ["1"])])
         self.assertEqual(self.daemon.log().count("event=interrupted"), 3)
 
