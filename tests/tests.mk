@@ -317,6 +317,14 @@ check-differential:
 	$(PYTHON_RUN) $(NO_DISK) --set autovacuum_naptime=10s $(B) tests/generated/differential/main.py \
 	  --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
 
+# Runs backlogs beside a neighbour, under inboxd and under a plain consumer.  The tests mostly wait, so many run at once.
+.PHONY: check-neighbours
+check-neighbours: export INBOXD_TEST_LANES ?= 24
+check-neighbours:
+	$(call prepare,harness,all)
+	$(PYTHON_RUN) $(NO_DISK) --set max_connections=800 --set track_commit_timestamp=on $(B) \
+	  tests/generated/differential/neighbours $(SUITES)
+
 # Runs the test suites of other projects, directly and with real commits under inboxd.
 SUITES_OPTIONS ?=
 check-suites:
@@ -525,6 +533,8 @@ Parts of check-crashes
 Parts of check-generated
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
                       a quarter of an hour; check runs the first 100
+  check-neighbours    backlogs beside locks, migrations, limits and bad messages give the same tables as under a plain
+                      consumer, in the same order and nearly as soon; five minutes with the default timers
   check-histories     histories of messages, failures, operators and configurations, checked by a reference model;
                       a quarter of an hour; check runs the fixed ones and four generated ones
   check-model         the protocol's models, state by state, in a quarter of an hour; CHECKS=PATTERN for some
@@ -596,6 +606,8 @@ with the variables
   FOOTPRINT_OPTIONS=  of check-footprint, such as --verbose; --help lists them
   HISTORIES_SEED=0 HISTORIES_COUNT=1000   the first seed of check-histories, and the number of generated histories
   LOSSES_SEED=0 LOSSES_COUNT=6   the same for the histories with lost commits in check-database
+  NEIGHBOURS_SEED=0 NEIGHBOURS_COUNT=30   the same for the generated cases of check-neighbours
+  INBOXD_TEST_CHECKOUT=   another built checkout, whose programs check-neighbours and check-incidents test
   HISTORIES_OPTIONS=  such as --keep-going; --help lists them, and explains the steps
   HISTORY=            a seed, or steps: check-histories runs only this history
   QUICK=              1: bench and bench-all measure only the main ratios
