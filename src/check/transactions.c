@@ -4,15 +4,11 @@
 
 #include "base/catalog.h"
 #include "base/fd.h"
-#include "config/scalar.h"
-#include "config/yaml.h"
 #include "db/grants.h"
-#include "host/join.h"
 
 #include <stdio.h>
 
 #define EACH "a transaction for each message"
-#define UNLESS_JOINED EACH " by default, unless messages only queue a plain INSERT"
 
 /* One route, whose handler is open and chosen in its host. */
 struct visit {
@@ -25,6 +21,7 @@ struct visit {
 
 /* ---- without batches ------------------------------------------------------------------------- */
 
+/* Returns NULL for a plugin that only lacks INBOXD_JOIN_INSERTS. */
 static const char *why_never_shared(const struct visit *v)
 {
 	const struct handler_traits *traits = host_traits(v->host);
@@ -36,73 +33,36 @@ static const char *why_never_shared(const struct visit *v)
 		return "the isolation level is above READ COMMITTED";
 	if (v->route->batch_asked == 0 && traits->holds_transaction)
 		return "a program gets batches only by batch.max";
-	return "batch.max is 1";
+	return v->route->batch_max == 1 ? "batch.max is 1" : NULL;
 }
 
-/* Returns whether the handler sql executes its only statement at once, and does not queue it. */
-static bool waits_for_result(const struct config_route *route)
+/* A plugin need not declare its statements, and may use any of them for a message. */
+static void explain_none(const struct visit *v)
 {
-	const struct yaml_node *result = yaml_find(route->options, "result");
-	const struct yaml_node *list = yaml_find(route->options, "statements");
-	const struct yaml_node *outcome =
-		list != NULL && list->n != 0 ? yaml_find(list->items[0], "on_no_rows") : NULL;
-	bool is_on;
-	if (outcome == NULL)
-		outcome = yaml_find(route->options, "on_no_rows");
-	return route->consumer->dedup == DEDUP_OWN_KEY ||
-		(result != NULL && result->kind == NODE_SCALAR &&
-			scalar_boolean(result->text, &is_on) && is_on) ||
-		(outcome != NULL && !bytes_match(bytes_str(outcome->text), "done"));
-}
-
-/* Sets *ret to what keeps a statement from sharing a transaction by default, or to NULL. */
-static enum rc find_obstacle(struct db_conn *db, const char *sql, const char **ret, struct err *err)
-{
-	struct joined j = {0};
-	const enum rc rc = joined_ask(&j, db, sql, err);
-	if (!j.is_plain)
-		*ret = "the statement is no plain INSERT";
-	else if (j.many == NULL)
-		*ret = "the table or its types allow no joined INSERT";
+	const char *why = why_never_shared(v);
+	if (why != NULL)
+		buf_addf(v->line, EACH ", because %s", why);
+	else if ((why = host_why_not_joined(v->host, v->route)) != NULL)
+		buf_addf(v->line, EACH " by default, because %s", why);
 	else
-		*ret = j.is_timeless ? NULL : "the table may use now() or the transaction's id";
-	joined_done(&j);
-	return rc;
+		buf_add_str(v->line,
+			EACH " by default; if most messages only queue a plain INSERT, the flag "
+			     "INBOXD_JOIN_INSERTS makes the plugin faster");
 }
 
-static enum rc explain_sql(const struct visit *v, struct err *err)
+static void explain_joins(const struct visit *v)
 {
-	const struct string_list *statements = host_declared(v->host, v->route);
-	const char *obstacle = NULL;
-	if (waits_for_result(v->route))
-		obstacle = "the handler needs the statement's result";
-	else if (statements->n != 1)
-		obstacle = "there are several statements";
-	else if (find_obstacle(v->db, statements->items[0], &obstacle, err) != RC_OK)
-		return err->rc;
-	if (obstacle != NULL)
-		buf_addf(v->line, EACH " by default, because %s", obstacle);
+	const char *why = host_why_not_joined(v->host, v->route);
+	if (why != NULL)
+		buf_addf(v->line, EACH " by default, because %s", why);
+	else if (host_traits(v->host)->has_perform)
+		buf_add_str(v->line,
+			"shared transactions after the outside calls, unless a message needs more "
+			"than one joined INSERT");
 	else
 		buf_add_str(v->line,
 			"shared transactions for joined INSERTs, which use neither now() nor the "
 			"transaction's id");
-	return RC_OK;
-}
-
-/* A plugin need not declare its statements, and may use any of them for a message. */
-static enum rc explain_plugin(const struct visit *v, struct err *err)
-{
-	const struct string_list *statements = host_declared(v->host, v->route);
-	const char *obstacle = NULL;
-	for (size_t i = 0; i < statements->n && (i == 0 || obstacle != NULL); i++)
-		if (find_obstacle(v->db, statements->items[i], &obstacle, err) != RC_OK)
-			return err->rc;
-	if (obstacle == NULL)
-		buf_add_str(v->line, UNLESS_JOINED);
-	else
-		buf_addf(v->line, EACH " that runs a declared statement, because %s",
-			statements->n == 1 ? obstacle : "none is a joined INSERT without now()");
-	return RC_OK;
 }
 
 /* ---- with batches ---------------------------------------------------------------------------- */
@@ -122,11 +82,6 @@ static enum rc warn_of_time(const struct visit *v, struct err *err)
 
 static enum rc explain_batches(const struct visit *v, struct err *err)
 {
-	const char *why_alone = host_why_alone(v->host);
-	if (why_alone != NULL) {
-		buf_addf(v->line, EACH " except for joined INSERTs, because %s", why_alone);
-		return RC_OK;
-	}
 	buf_addf(v->line, "batches of up to %u messages in a transaction, because of %s",
 		v->route->batch_max, v->route->batch_asked != 0 ? "batch.max" : "handle_batch");
 	if (!host_traits(v->host)->has_perform)
@@ -138,18 +93,14 @@ static enum rc explain_batches(const struct visit *v, struct err *err)
 
 static enum rc explain_rule(const struct visit *v, enum sharing_rule rule, struct err *err)
 {
-	if (rule == SHARING_ALL)
-		return explain_batches(v, err);
 	if (rule == SHARING_NONE)
-		buf_addf(v->line, EACH ", because %s", why_never_shared(v));
-	else if (host_traits(v->host)->has_perform)
-		buf_add_str(v->line,
-			"shared transactions after the outside calls, unless a message needs more "
-			"than one joined INSERT");
-	else if (strcmp(v->route->handler, "sql") == 0)
-		return explain_sql(v, err);
+		explain_none(v);
+	else if (host_why_alone(v->host) != NULL)
+		buf_addf(v->line, EACH ", because %s", host_why_alone(v->host));
+	else if (rule == SHARING_JOINS)
+		explain_joins(v);
 	else
-		return explain_plugin(v, err);
+		return explain_batches(v, err);
 	return RC_OK;
 }
 

@@ -597,6 +597,7 @@ static int32_t handle_batch(const struct inboxd_host *host, struct inboxd_call *
 }
 
 INBOXD_HANDLER(.version = "1",
-	.flags = INBOXD_BATCH_IN_ORDER | INBOXD_BATCH_IF_ASKED | INBOXD_USER_FORMS, .check = check,
-	.open = open_session, .handle = handle, .handle_batch = handle_batch,
+	.flags = INBOXD_BATCH_IN_ORDER | INBOXD_BATCH_IF_ASKED | INBOXD_USER_FORMS |
+		INBOXD_JOIN_INSERTS,
+	.check = check, .open = open_session, .handle = handle, .handle_batch = handle_batch,
 	.close = close_session, .options = options)

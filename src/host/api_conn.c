@@ -23,7 +23,7 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 			"the raw connection is not available between copy_begin and copy_end");
 		return NULL;
 	}
-	if (h->raw.lent != NULL || h->raw.has_left_transaction || sharing_exclude(call))
+	if (h->raw.lent != NULL || h->raw.has_left_transaction)
 		return h->raw.lent;
 	session_switch_to(call);
 	if (queue_run(call, NULL) != INBOXD_DONE)

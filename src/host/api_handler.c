@@ -135,10 +135,6 @@ void lend_log(struct inboxd_call *call, int32_t level, const char *text)
 						    : (enum log_level)level;
 	AUTO(buf) struct buf key = {0};
 	struct field trace = {.kind = FIELD_ABSENT};
-	/* A message that is excluded from its batch runs again alone.  inboxd has refused its
-	 * statement, so what the handler logs about that is no real error. */
-	if (call->is_excluded)
-		l = L_DEBUG;
 	if (!log_enabled(l))
 		return;
 	(void)props_header(&call->item->message->props, bytes_str("traceparent"), &trace);

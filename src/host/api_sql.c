@@ -32,7 +32,7 @@ static bool may_queue(struct inboxd_call *call, const char *what)
 /* Switches the session to the call.  Returns false if the handler may not use the session now. */
 static bool may_execute(struct inboxd_call *call, const char *what)
 {
-	if (!may_queue(call, what) || sharing_exclude(call))
+	if (!may_queue(call, what))
 		return false;
 	join_buffer_send(call->host, call->index);
 	session_switch_to(call);
@@ -50,11 +50,8 @@ static int32_t check_statement(struct inboxd_call *call, const char *function, c
 	if (sql == NULL || (a->texts == NULL && a->values == NULL && a->n != 0))
 		return call_misuse(call, "%s: %s is NULL", function, sql == NULL ? "sql" : "args");
 	/* Buffered rows are sent first, because a full cache is about to drop their statement. */
-	if (cache_is_full(&h->cache)) {
-		if (sharing_exclude(call))
-			return INBOXD_REJECT;
+	if (cache_is_full(&h->cache))
 		join_buffer_send(h, call->index);
-	}
 	struct cached_text *cached = *ret = cache_statement(h, sql);
 	const struct statement *s = &cached->statement;
 	if (s->error != NULL)
@@ -141,8 +138,6 @@ static int32_t send_statement(struct inboxd_call *call, struct sending *s)
 	struct host *h = call->host;
 	struct cached_text *cached = s->cached;
 	struct err err;
-	if (sharing_exclude(call))
-		return INBOXD_REJECT;
 	join_buffer_send(h, call->index);
 	const bool is_only_insert = join_buffer_is_only_insert(call, cached);
 	session_switch_to(call);

@@ -104,17 +104,13 @@ static enum rc fail_by_result(struct inboxd_call *call, int32_t result, struct e
 	return entry_fail_call(call, HOST_BROKEN, "", err);
 }
 
-/* Decides the outcome of handle.  Returns RC_RETRY unless the message is done or excluded. */
+/* Decides the outcome of handle.  Returns RC_RETRY unless the message is done. */
 static enum rc decide_one(struct inboxd_call *call, int32_t result, struct err *err)
 {
 	struct host *h = call->host;
 	if (has_left_transaction(h)) {
 		(void)err_set(&call->item->err, RC_RETRY, "the handler ended the transaction");
 		return entry_fail_call(call, HOST_BROKEN, "", err);
-	}
-	if (call->is_excluded && !h->queue.failure.is_set) {
-		join_buffer_drop(call);
-		return RC_OK;
 	}
 	/* retry.sqlstates maps the error to done, and the handler has returned exec's result. */
 	bool is_already_done = h->queue.failure.is_set && h->queue.failure.err.rc == RC_OK &&

@@ -59,10 +59,7 @@ void host_add(
 	while (h->n_plugins < n)
 		h->plugins[h->n_plugins++] = NULL;
 	struct plugin *p = h->plugins[n - 1] = xcalloc(1, sizeof *p);
-	*p = (struct plugin){.handler = handler,
-		.table = &host_table,
-		.route = route,
-		.n_alone = ALONE_AT_FIRST};
+	*p = (struct plugin){.handler = handler, .table = &host_table, .route = route};
 	choose_route(h, route);
 	first_abi_adapt(h);
 	p->traits = traits_of(p->handler, route->consumer);
@@ -212,7 +209,7 @@ static int32_t prepare_statements(const struct inboxd_host *host, struct inboxd_
 	(void)host;
 	for (const char *const *sql = h->plugin->handler->statements; *sql != NULL; sql++) {
 		time_use_declare(h, *sql);
-		const char *wrong = statement_parse(*sql).error;
+		const char *wrong = cache_statement(h, *sql)->statement.error;
 		const enum rc rc =
 			wrong == NULL ? db_validate(h->db, *sql, NULL, 0, &n, &err) : RC_FATAL;
 		if (rc == RC_UNAVAILABLE)
@@ -236,7 +233,9 @@ static enum rc open_plugin(struct host *h, struct buf *errors, struct err *err)
 	p->is_open = true;
 	p->data.state = NULL;
 	p->previous = INBOXD_COMMITTED;
-	return run_setup(h, ENTRY_OPEN, p->handler->open, errors, err);
+	if (run_setup(h, ENTRY_OPEN, p->handler->open, errors, err) != RC_OK)
+		return err->rc;
+	return joinable_examine(h, err);
 }
 
 enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct err *err)
@@ -302,17 +301,22 @@ void host_close(struct host *h)
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
+/* A batch ends early if a message leaves session state that db_queue_clean cannot undo, or does
+ * more than SHARING_JOINS lets others follow. */
+static bool is_batch_over(const struct host *h)
+{
+	return h->use.is_dirty || h->calls.has_ended_batch ||
+		(h->calls.how.only_joins && h->use.last_user != SIZE_MAX);
+}
+
 static enum rc handle_each(struct host *h, struct err *err)
 {
 	enum rc rc;
 	size_t i = 0;
-	/* The batch ends early if a message leaves session state that db_queue_clean cannot
-	 * undo. */
 	do {
 		choose_route(h, route_of(h, i));
 		rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->handle, &h->calls.each[i], err);
-	} while (++i < h->calls.n && rc == RC_OK && !h->use.is_dirty && !h->calls.has_ended_batch &&
-		entry_announce(h));
+	} while (++i < h->calls.n && rc == RC_OK && !is_batch_over(h) && entry_announce(h));
 	if (rc == RC_OK)
 		join_buffer_sift(h);
 	return rc;
@@ -339,8 +343,7 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 	h->calls.how = *how;
 	if (how->follows_calls)
 		pass_on_effects(items, n);
-	if (n > 1 && how->only_joins)
-		sharing_restrict(&h->sharing);
+	h->calls.how.only_joins &= n > 1;
 	if (!h->plugin->traits.uses_conn)
 		db_guard_begin(h->db);
 	join_buffer_enable(h);

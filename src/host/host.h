@@ -267,7 +267,8 @@ enum rc host_collect_results(struct host *h, struct host_report *ret, struct err
 enum sharing_rule {
 	SHARING_NONE,
 	/* Those that only queue joined INSERTs which use neither its time nor its id.  A message
-	 * that wants more ends the batch with HOST_NOT_RUN. */
+	 * that does more runs as usual, and is the last one: the rest get HOST_NOT_RUN.  So at most
+	 * one message uses the time or the id, and no row shows that others have shared them. */
 	SHARING_JOINS,
 	SHARING_ALL,
 };
@@ -275,22 +276,23 @@ enum sharing_rule {
 /* Returns the most that a route's handler, options and isolation level allow. */
 enum sharing_rule host_sharing_allowed(
 	const struct host *h, const struct config_route *route, bool follows_calls);
-/* Returns the rule for its next messages, by the catalog and by what the last ones have done. */
+/* Returns the rule for its next messages, by what is known of the catalog. */
 enum sharing_rule host_sharing(
 	const struct host *h, const struct config_route *route, bool follows_calls);
-/* Why SHARING_ALL is not possible, by what is known of the catalog; NULL: it is. */
+/* Why no messages can share a transaction, by what is known of the catalog; NULL: they can. */
 const char *host_why_alone(const struct host *h);
-/* Returns whether messages have a transaction each only because batch.max is not set. */
-bool host_could_batch(const struct host *h, const struct config_route *route);
+/* Returns why the statements that an open handler has declared cannot be joined, or NULL. */
+const char *host_why_not_joined(const struct host *h, const struct config_route *route);
+/* Returns what would let the messages of a route share transactions.  Only people act on that. */
+enum sharing_hint { HINT_NONE, HINT_BATCH_MAX, HINT_JOIN_INSERTS }; /* STATS_could_batch */
+enum sharing_hint host_hint(const struct host *h, const struct config_route *route);
 /* Whether the last transaction had several messages and has failed with this error because it does
  * not wait long for a lock.  No message is to blame. */
 bool host_has_given_up(const struct host *h, const struct err *err);
 
-/* Returns the statements that an open handler lists in `statements`, or has prepared in `open`. */
-const struct string_list *host_declared(const struct host *h, const struct config_route *route);
-/* Finds the next use of the transaction's time or id by these, or by statements that have run under
- * SHARING_ALL.  *ret is borrowed, quotes no message, and is NULL if there is no new one.  Outside a
- * transaction, with nothing queued. */
+/* Finds the next use of the transaction's time or id by the statements that an open handler has
+ * declared, or that have run under SHARING_ALL.  *ret is borrowed, quotes no message, and is NULL
+ * if there is no new one.  Outside a transaction, with nothing queued. */
 enum rc host_next_time_use(struct host *h, const struct config_route *route, const char **ret,
 	struct err *err) MUST_CHECK;
 #define HOST_TIME_USE "%s, which is the same for all messages of a batch"

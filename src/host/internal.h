@@ -32,7 +32,6 @@ struct inboxd_call {
 	bool is_own_mark;       /* the handler knows: it called retry or reject */
 	bool has_own_reason;    /* likewise: no later error replaces it in item->err */
 	bool is_final;          /* it is rejected, and nothing replaces the mark or the reason */
-	bool is_excluded;       /* See sharing_exclude. */
 	bool is_unknown;        /* the handler called unknown */
 	int32_t returned;       /* by the last entry */
 	size_t statements;      /* executed or queued for it */
@@ -236,7 +235,6 @@ struct sharing {
 
 	/* Of the transaction. */
 	bool is_on, checks_constraints;
-	bool only_joins;   /* See SHARING_JOINS. */
 	bool is_one_user;  /* its messages count as one, with no cleaning between them */
 	bool is_over;      /* the last entry has returned */
 	enum db_wait wait; /* of the handler's own statements */
@@ -252,10 +250,6 @@ struct first_abi {
 	struct inboxd_host table;
 	bool has_free_options; /* no table describes them, and none is refused */
 };
-
-/* So many messages in a row must only queue joined INSERTs, before SHARING_JOINS applies: in a new
- * worker, and after a message that did more. */
-enum { ALONE_AT_FIRST = 8, ALONE_AFTER_OTHER = 1000 };
 
 /* See time_use.c. */
 struct time_use {
@@ -277,10 +271,12 @@ struct plugin {
 	struct arena memory;
 	bool has_doubt;    /* call_doubt has logged a line */
 	size_t n_deferred; /* calls that are not collected yet */
-	uint32_t n_alone;  /* Counts down the messages until SHARING_JOINS applies. */
 	bool is_open;      /* close is due */
 	bool has_run;      /* in this transaction */
 	int32_t previous;  /* INBOXD_COMMITTED and following */
+
+	const char *why_not_joined; /* See joinable.c. */
+	bool has_only_inserted;     /* Its last message could have been joined: see host_hint. */
 };
 
 /* Describes the attempt while handle runs with real commits; each text may be NULL. */
@@ -483,8 +479,6 @@ void join_buffer_enable(struct host *h);
 /* Returns whether a statement that the call is about to execute is a plain INSERT, and the only
  * statement of its batch so far.  No rows may be buffered. */
 bool join_buffer_is_only_insert(struct inboxd_call *call, struct cached_text *statement);
-/* Forgets the rows and publications of the last call. */
-void join_buffer_drop(const struct inboxd_call *call);
 /* Returns the types for which the values of a row are converted, if the row may be joined.
  * Otherwise NULL. */
 const struct buf *join_buffer_types(struct inboxd_call *call, struct cached_text *statement);
@@ -495,8 +489,7 @@ bool join_buffer_has_all(const struct inboxd_call *call);
 /* Queues the statements for all rows and publications.  next: the index of the call that needs the
  * session; SIZE_MAX: none does. */
 void join_buffer_send(struct host *h, size_t next);
-/* After the last entry: sends the rest, and notes whether a single message could have shared its
- * transaction. */
+/* After the last entry: sends the rest. */
 void join_buffer_finish(struct host *h);
 /* Returns whether join_buffer_sift is due in this transaction.  Then handle must be called, because
  * a row of handle_batch may hold the work of several messages. */
@@ -599,7 +592,7 @@ void queue_trace_result(struct host *h, const struct db_result *result, const st
 bool time_use_matters(const struct host *h);
 /* Keeps a statement for host_next_time_use. */
 void time_use_note(struct host *h, const char *sql);
-/* Also keeps it for host_declared.  Does nothing unless the handler is being opened. */
+/* Also keeps it in `declared`.  Does nothing unless the handler is being opened. */
 void time_use_declare(struct host *h, const char *sql);
 void time_use_done(struct time_use *t);
 
@@ -607,11 +600,6 @@ void time_use_done(struct time_use *t);
 
 /* Before each transaction's first entry. */
 void sharing_begin(struct host *h);
-/* After that: applies SHARING_JOINS. */
-void sharing_restrict(struct sharing *s);
-/* A call needs the session for itself.  Returns true if it must leave its batch for that: its
- * statements are refused, and the message runs again in a transaction of its own. */
-bool sharing_exclude(struct inboxd_call *call);
 /* For each new text of a statement; returns what it may catch. */
 enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code);
 /* Whether a statement that catches so much may run in this transaction. */
@@ -630,6 +618,11 @@ bool sharing_queue_check(struct host *h);
 bool sharing_allows_batch(const struct host *h);
 /* Prevents batches for a while if chained deferred triggers have caused this error. */
 void sharing_note_error(struct sharing *s, const struct err *err);
+
+/* ---- joinable.c ------------------------------------------------------------------------------ */
+
+/* After open: asks the server which of the handler's declared statements can be joined. */
+enum rc joinable_examine(struct host *h, struct err *err) MUST_CHECK;
 
 /* ---- api_common.c ---------------------------------------------------------------------------- */
 

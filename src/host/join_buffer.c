@@ -46,8 +46,8 @@ void join_buffer_reset(struct join_buffer *buffer)
 void join_buffer_enable(struct host *h)
 {
 	struct join_buffer *buffer = &h->join;
-	if ((h->calls.how.is_one_by_one && !h->sharing.only_joins) || h->plugin->traits.uses_conn ||
-		h->hooks.trace != NULL)
+	if ((h->calls.how.is_one_by_one && !h->calls.how.only_joins) ||
+		h->plugin->traits.uses_conn || h->hooks.trace != NULL)
 		return;
 	if (db_isolation(h->db) != DB_READ_COMMITTED)
 		return; /* The transaction's snapshot would hide an ALTER TABLE from the join. */
@@ -113,7 +113,7 @@ static void ask_now(struct host *h, struct cached_text *statement)
 static bool takes(const struct host *h, const struct joined *j, const struct join_row *rows,
 	size_t n, size_t each)
 {
-	return h->sharing.only_joins ? j->is_timeless : joined_takes(j, rows, n, each);
+	return h->calls.how.only_joins ? j->is_timeless : joined_takes(j, rows, n, each);
 }
 
 /* rc is the result of queueing the joined statements. */
@@ -209,11 +209,6 @@ static void send_singly(struct host *h, size_t begin, size_t end)
 {
 	const struct join_buffer *buffer = &h->join;
 	struct err err;
-	if (begin < end && h->sharing.only_joins) {
-		(void)err_set(&err, RC_RETRY, "the INSERTs of a batch cannot be joined any more");
-		queue_note_failure(h, h->calls.n, &err, true);
-		return;
-	}
 	for (size_t i = begin; i < end; i++) {
 		const struct join_row *row = &buffer->rows.items[i];
 		struct cached_text *statement = buffer->buckets[row->bucket];
@@ -232,7 +227,7 @@ static void send_singly(struct host *h, size_t begin, size_t end)
  * to find out whether the next messages can share a transaction. */
 static bool is_worth_joining(const struct host *h, size_t each)
 {
-	return each > 1 || h->sharing.only_joins ||
+	return each > 1 || h->calls.how.only_joins ||
 		(is_frequent(&h->join) &&
 			(h->consumer->database->prepared_statements ||
 				must_ask(h, &h->join.buckets[0]->joined)));
@@ -244,6 +239,7 @@ void join_buffer_send(struct host *h, size_t next)
 {
 	struct join_buffer *buffer = &h->join;
 	size_t n = buffer->rows.n;
+	struct err err;
 	if (!host_has_waiting(h))
 		return;
 	if (h->hooks.before_sending != NULL)
@@ -254,7 +250,12 @@ void join_buffer_send(struct host *h, size_t next)
 	bool may_pay = n != 0 && is_worth_joining(h, each);
 	const bool are_sent = buffer->n_buckets > 1 ? n != 0 && send_buckets(h, n)
 						    : may_pay && send_joined(h, n, each);
-	send_singly(h, are_sent ? n : 0, n);
+	if (!are_sent && n != 0 && h->calls.how.only_joins) {
+		(void)err_set(&err, RC_RETRY, "the INSERTs of a batch cannot be joined any more");
+		queue_note_failure(h, h->calls.n, &err, true);
+	} else if (!are_sent) {
+		send_singly(h, 0, n);
+	}
 	publications_send_others(h, next);
 	send_singly(h, n, buffer->rows.n);
 	join_rows_clear(&buffer->rows);
@@ -266,12 +267,7 @@ void join_buffer_finish(struct host *h)
 	const bool has_used_session = h->use.last_user != SIZE_MAX;
 	const struct joined *j = h->join.rows.n != 0 ? &h->join.buckets[0]->joined : NULL;
 	join_buffer_send(h, SIZE_MAX);
-	if (h->calls.n != 1)
-		return;
-	if (!has_used_session && (j == NULL || j->is_timeless))
-		h->plugin->n_alone -= h->plugin->n_alone != 0;
-	else if (h->join.is_on && (has_used_session || j->asked_ms != 0))
-		h->plugin->n_alone = ALONE_AFTER_OTHER;
+	h->plugin->has_only_inserted = !has_used_session && j != NULL && j->is_timeless;
 }
 
 /* ---- leaving out the messages whose rows fail ------------------------------------------------ */
@@ -454,19 +450,16 @@ static bool has_rows_of(const struct join_buffer *buffer, size_t owner)
 	return buffer->rows.n != 0 && buffer->rows.items[buffer->rows.n - 1].owner == owner;
 }
 
-/* Applies SHARING_JOINS.  All work of a message stays in the buffer until its entry has returned,
- * so that it can still be dropped.  Therefore room is made in front of its first row. */
+/* Applies SHARING_JOINS.  Room is made in front of a message's first row, because a row that does
+ * not fit would end the batch. */
 static bool admit(
 	struct inboxd_call *call, struct cached_text *statement, const struct join_row *row)
 {
 	struct host *h = call->host;
-	const struct join_rows *rows = &h->join.rows;
-	const bool has_rows = has_rows_of(&h->join, call->index);
-	if (h->publications.owner == call->index ||
-		(has_rows && h->join.buckets[rows->items[rows->n - 1].bucket] != statement))
-		return false;
-	if (!has_rows && rows->size > JOIN_MOST_BYTES / 2)
+	if (h->join.rows.size > JOIN_MOST_BYTES / 2 && !has_rows_of(&h->join, call->index))
 		join_buffer_send(h, call->index);
+	if (h->use.last_user == call->index)
+		return false;
 	ask_now(h, statement);
 	return joined_is_timeless(&statement->joined, row);
 }
@@ -485,7 +478,7 @@ bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, st
 	struct host *h = call->host;
 	struct join_buffer *buffer = &h->join;
 	if (!may_be_plain(call, statement) ||
-		(h->sharing.only_joins && !admit(call, statement, &row)))
+		(h->calls.how.only_joins && !admit(call, statement, &row)))
 		return false;
 	make_way(call, statement);
 	if (h->queue.failure.is_set || (buffer->rows.n == 0 && h->use.last_user == call->index))
@@ -499,15 +492,6 @@ bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, st
 	return join_rows_add(&buffer->rows, row);
 }
 
-void join_buffer_drop(const struct inboxd_call *call)
-{
-	struct host *h = call->host;
-	while (has_rows_of(&h->join, call->index))
-		h->join.rows.n--;
-	if (h->publications.owner == call->index)
-		h->publications.json.size = h->publications.owner_at;
-}
-
 bool join_buffer_has_all(const struct inboxd_call *call)
 {
 	struct host *h = call->host;
@@ -519,7 +503,7 @@ bool join_buffer_has_all(const struct inboxd_call *call)
 		return true;
 	/* A rare INSERT is not worth a join.  If its message is alone, joining ends for this
 	 * transaction. */
-	if (!is_frequent(buffer) && !h->sharing.only_joins) {
+	if (!is_frequent(buffer) && !h->calls.how.only_joins) {
 		h->join.is_on = h->calls.n > 1;
 		return false;
 	}

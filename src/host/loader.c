@@ -378,7 +378,8 @@ static enum rc copy_entries(
 		return err_set(
 			err, RC_FATAL, "its inboxd_handler has no `handle`, which is required");
 	const uint64_t known = INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION | INBOXD_BATCH_IN_ORDER |
-		INBOXD_USER_FORMS | INBOXD_PUBLISHES | INBOXD_BATCH_IF_ASKED | INBOXD_NEEDS_VALUES;
+		INBOXD_USER_FORMS | INBOXD_PUBLISHES | INBOXD_BATCH_IF_ASKED | INBOXD_NEEDS_VALUES |
+		INBOXD_JOIN_INSERTS;
 	if ((h.flags & ~known) != 0)
 		return err_set(err, RC_FATAL,
 			"its flags 0x%llx ask for something that this inboxd (ABI %u.%u) does not "

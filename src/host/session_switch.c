@@ -101,8 +101,7 @@ static void pass_session(struct host *h, size_t user)
 		db_queue_forget_numbers(h->db);
 	if (s->is_on)
 		db_queue_handler_limits(h->db, wait);
-	/* A joined INSERT has the same result if its constraints stay immediate. */
-	if (is_checked && !s->is_over && !s->only_joins)
+	if (is_checked && !s->is_over)
 		db_queue_initial_constraints(h->db);
 	queue_note_owner(h, h->calls.n);
 	h->use.last_user = user;

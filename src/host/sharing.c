@@ -2,8 +2,7 @@
 /* Decides which messages share a transaction.  Apart from its time and id, they get the results
  * that they would get alone, and keep nobody waiting.
  *
- * Unless batches were asked for, only joined INSERTs share.  The last messages suggest whether the
- * next ones are such, but each statement is checked before it is sent.
+ * A handler may ask for joined INSERTs instead of batches: see SHARING_JOINS.
  *
  * Deferred constraints are checked whenever the session passes from one message to the next.  If
  * a deferred trigger sets off deferred work there, the batch is given up.
@@ -53,31 +52,33 @@ enum sharing_rule host_sharing_allowed(
 	if (route->batch_asked != 0 ||
 		(p->traits.has_batch && (p->handler->flags & INBOXD_BATCH_IF_ASKED) == 0))
 		return SHARING_ALL;
-	return p->traits.uses_conn && !p->traits.has_perform ? SHARING_NONE : SHARING_JOINS;
-}
-
-/* A handler that asks what has become of its transactions gets no SHARING_JOINS, because it may
- * remember the rows of a message that is then excluded from the batch. */
-enum sharing_rule host_sharing(
-	const struct host *h, const struct config_route *route, bool follows_calls)
-{
-	const enum sharing_rule allowed = host_sharing_allowed(h, route, follows_calls);
-	if (allowed == SHARING_NONE || h->db == NULL)
-		return SHARING_NONE;
-	if (allowed == SHARING_ALL && host_why_alone(h) == NULL)
-		return SHARING_ALL;
-	return h->plugins[route->plugin]->n_alone == 0 && !h->transactions.is_watched
+	return (p->handler->flags & INBOXD_JOIN_INSERTS) != 0 &&
+			(!p->traits.uses_conn || p->traits.has_perform)
 		? SHARING_JOINS
 		: SHARING_NONE;
 }
 
-bool host_could_batch(const struct host *h, const struct config_route *route)
+enum sharing_rule host_sharing(
+	const struct host *h, const struct config_route *route, bool follows_calls)
 {
-	const struct handler_traits *traits = &h->plugins[route->plugin]->traits;
-	return route->batch_asked == 0 && route->commit != COMMIT_REAL && !traits->has_perform &&
-		traits->uses_conn == traits->holds_transaction &&
-		host_isolation(h) == DB_READ_COMMITTED && host_why_alone(h) == NULL &&
-		host_sharing(h, route, false) == SHARING_NONE;
+	const enum sharing_rule allowed = host_sharing_allowed(h, route, follows_calls);
+	if (allowed == SHARING_NONE || h->db == NULL || host_why_alone(h) != NULL)
+		return SHARING_NONE;
+	return allowed == SHARING_ALL || host_why_not_joined(h, route) == NULL ? allowed
+									       : SHARING_NONE;
+}
+
+enum sharing_hint host_hint(const struct host *h, const struct config_route *route)
+{
+	const struct plugin *p = h->plugins[route->plugin];
+	if (route->batch_asked != 0 || route->commit == COMMIT_REAL || p->traits.has_perform ||
+		p->traits.uses_conn != p->traits.holds_transaction ||
+		host_isolation(h) != DB_READ_COMMITTED || host_why_alone(h) != NULL ||
+		host_sharing(h, route, false) != SHARING_NONE)
+		return HINT_NONE;
+	return p->has_only_inserted && (p->handler->flags & INBOXD_JOIN_INSERTS) == 0
+		? HINT_JOIN_INSERTS
+		: HINT_BATCH_MAX;
 }
 
 void sharing_begin(struct host *h)
@@ -94,24 +95,6 @@ void sharing_begin(struct host *h)
 		return;
 	s->checks_constraints = db_catalog(h->db)->has_deferrable;
 	s->wait = waits[catching_of(h)];
-}
-
-/* Joined INSERTs call no function of a user, so nothing can catch the end of their wait. */
-void sharing_restrict(struct sharing *s)
-{
-	s->only_joins = true;
-	s->wait = DB_WAIT_SHORT;
-}
-
-bool sharing_exclude(struct inboxd_call *call)
-{
-	struct host *h = call->host;
-	if (!h->sharing.only_joins)
-		return false;
-	call_refuse_finally(call, "the message runs again, in a transaction of its own");
-	call->is_excluded = h->calls.has_ended_batch = true;
-	h->plugin->n_alone = ALONE_AFTER_OTHER;
-	return true;
 }
 
 /* ---- lock waits ------------------------------------------------------------------------------ */
@@ -150,7 +133,7 @@ enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code)
 
 bool sharing_allows(const struct sharing *s, enum db_catching catching)
 {
-	return s->wait == DB_WAIT_FULL || s->only_joins ||
+	return s->wait == DB_WAIT_FULL ||
 		catching <= (s->wait == DB_WAIT_SHORT ? DB_CATCHES_NOTHING : DB_CATCHES_LOCK);
 }
 
@@ -202,6 +185,6 @@ void sharing_note_error(struct sharing *s, const struct err *err)
 
 bool sharing_allows_batch(const struct host *h)
 {
-	return !h->sharing.only_joins &&
+	return !h->calls.how.only_joins &&
 		(!h->sharing.interleaves || !h->sharing.checks_constraints);
 }

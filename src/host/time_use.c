@@ -87,11 +87,6 @@ bool time_use_matters(const struct host *h)
 	return !is_outside_transaction(h) && host_sharing_allowed(h, h->route, true) == SHARING_ALL;
 }
 
-const struct string_list *host_declared(const struct host *h, const struct config_route *route)
-{
-	return &h->plugins[route->plugin]->time_use.declared;
-}
-
 enum rc host_next_time_use(
 	struct host *h, const struct config_route *route, const char **ret, struct err *err)
 {

@@ -124,7 +124,7 @@ enum stats_counter {
 	STATS_opening,       /* enum handler_opening */
 	STATS_secrets,       /* a worker's result of config_secrets_stamp */
 	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
-	STATS_could_batch,   /* 1: batch.max would let a worker's last messages share a commit */
+	STATS_could_batch,   /* 1: batch.max would let messages share a commit; 2: also a flag */
 	STATS_backlog_grows, /* 1: the queue grows, although nothing holds the consumer back */
 	STATS_stalled_s, /* for how long messages have waited while none was done; 0: not long */
 	STATS_failed_in_row, /* deliveries since the last success that failed, or wait behind one */

@@ -20,7 +20,7 @@ struct consumer {
 	const struct stats_slot *failed; /* the slot with the last error */
 	enum consumer_state state;
 	unsigned workers, workers_alive;
-	bool could_batch;
+	bool could_batch, could_join;
 	bool has_crashed; /* and the last error is fresh */
 	const char *lock; /* that a worker waits for; NULL: none is known */
 	uint64_t error_at_s, n_unprotected;
@@ -61,6 +61,8 @@ static void advise_stalled(struct consumer *c)
 			"means the handler",
 			c->slot->name);
 }
+
+#define JOIN_HINT "the plugin only inserts, so it is faster with the flag INBOXD_JOIN_INSERTS"
 
 static void advise_consuming(struct consumer *c)
 {
@@ -120,13 +122,17 @@ static void advise_consuming(struct consumer *c)
 	} else if (c->could_batch && stats_get(c->slot, STATS_backlog_grows) != 0) {
 		SAY(c->reason,
 			"backlog: the queue grows, and each message has its own transaction");
-		SAY(c->next,
-			"raise workers, or set batch.max; the messages of a batch share now(), the "
-			"transaction's id and their locks");
+		SAY(c->next, "%s",
+			c->could_join ? JOIN_HINT
+				      : "raise workers, or set batch.max; the messages of a batch "
+					"share now(), the "
+					"transaction's id and their locks");
 	} else if (stats_get(c->slot, STATS_parked) != 0) {
 		SAY(c->next,
 			"see why messages are parked: inboxctl parked list --consumer %s --group",
 			c->slot->name);
+	} else if (c->could_join) {
+		SAY(c->next, JOIN_HINT);
 	}
 }
 
@@ -193,6 +199,7 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 		if (other != slot && other->trouble[0] != '\0')
 			c.lock = other->trouble;
 		c.could_batch |= stats_get(other, STATS_could_batch) != 0;
+		c.could_join |= stats_get(other, STATS_could_batch) > 1;
 		if (stats_get(other, STATS_error_at_s) > c.error_at_s) {
 			c.error_at_s = stats_get(other, STATS_error_at_s);
 			c.failed = other;

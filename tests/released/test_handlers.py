@@ -388,6 +388,12 @@ class SecondHeader(Handlers):
             self.add(f"blames_{header.name}", header, SOURCES / "blames.c")
         self.assert_one_effect_each()
 
+    def test_a_handler_that_asks_for_joins_may_query(self):
+        for header in headers_for(SOURCES / "joins.c", SECOND):
+            if "INBOXD_JOIN_INSERTS" in header.macros:
+                self.add(f"joins_{header.name}", header, SOURCES / "joins.c")
+        self.assert_one_effect_each()
+
     def test_values_are_converted(self):
         for header in headers_for(SOURCES / "values.c", SECOND):
             self.add(f"values_{header.name}", header, SOURCES / "values.c", outbox=True)

@@ -701,6 +701,9 @@ type Plugin struct {
 	Concurrent bool              // It allows the option `concurrency`, for a Perform that uses Background.
 
 	Check, Open, Handle, Perform, Reconcile, AfterCommit, Close func(*Context) error
+
+	// Messages that only queue plain INSERTs share a transaction: see INBOXD_JOIN_INSERTS in inboxd/handler.h.
+	JoinInserts bool
 }
 
 var registered Plugin
@@ -779,7 +782,8 @@ func inboxdDescribe(h *C.struct_inboxd_handler) (offered C.unsigned) {
 	for name, help := range p.Counters {
 		counters = append(counters, C.struct_inboxd_counter{name: C.CString(name), help: C.CString(help)})
 	}
-	h.version, h.flags = textOrNil(p.Version), C.uint64_t(flag(p.Publishes, C.INBOXD_PUBLISHES)|C.INBOXD_NEEDS_VALUES)
+	h.version, h.flags = textOrNil(p.Version), C.uint64_t(flag(p.Publishes, C.INBOXD_PUBLISHES)|
+		flag(p.JoinInserts, C.INBOXD_JOIN_INSERTS)|C.INBOXD_NEEDS_VALUES)
 	h.options, h.statements, h.counters = &options[0], &statements[0], &counters[:1][0]
 	for i, callback := range callbacks() {
 		offered |= C.unsigned(flag(callback != nil, 1<<i))

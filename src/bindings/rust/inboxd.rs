@@ -906,6 +906,11 @@ impl Plugin {
     pub fn publishes(self) -> Plugin {
         Plugin { flags: self.flags | 16, ..self }
     }
+
+    /// Messages that only queue plain INSERTs share a transaction: see `INBOXD_JOIN_INSERTS` in inboxd/handler.h.
+    pub fn join_inserts(self) -> Plugin {
+        Plugin { flags: self.flags | 128, ..self }
+    }
 }
 
 static PLUGIN: AtomicPtr<Plugin> = AtomicPtr::new(null_mut());
@@ -969,7 +974,7 @@ fn offer<const WHICH: usize>(plugin: &Plugin) -> abi::Callback {
 #[allow(non_upper_case_globals)]
 static mut inboxd_handler: abi::Handler = abi::Handler {
     abi_major: 1,
-    abi_minor: 12,
+    abi_minor: 13,
     size: std::mem::size_of::<abi::Handler>(),
     version: null(),
     flags: 0,

@@ -194,6 +194,7 @@ static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
 	free(x);
 }
 
-INBOXD_HANDLER(.flags = INBOXD_HOLDS_TRANSACTION, .options = options_table, .check = options_check,
-	.open = open_all, .handle = handle, .idle = idle, .close = close_all, .perform = perform,
-	.reconcile = reconcile, .resume = resume, .collect = collect)
+INBOXD_HANDLER(.flags = INBOXD_HOLDS_TRANSACTION | INBOXD_JOIN_INSERTS, .options = options_table,
+	.check = options_check, .open = open_all, .handle = handle, .idle = idle,
+	.close = close_all, .perform = perform, .reconcile = reconcile, .resume = resume,
+	.collect = collect)

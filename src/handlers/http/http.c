@@ -436,5 +436,6 @@ static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
 	free(s);
 }
 
-INBOXD_HANDLER(.check = check, .open = open_all, .handle = handle, .close = close_all,
-	.options = options, .perform = perform, .reconcile = reconcile, .collect = collect)
+INBOXD_HANDLER(.flags = INBOXD_JOIN_INSERTS, .check = check, .open = open_all, .handle = handle,
+	.close = close_all, .options = options, .perform = perform, .reconcile = reconcile,
+	.collect = collect)

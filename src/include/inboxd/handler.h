@@ -62,6 +62,7 @@
  *      be right fails the message; for a handler of an older header it causes a warning.
  * 1.12 INBOXD_BATCH_IF_ASKED and blame_handler.  Values that are converted by their types: read,
  *      execute and the functions beside them.
+ * 1.13 INBOXD_JOIN_INSERTS.
  *
  * struct inboxd_host shows which version has added each function.
  */
@@ -81,7 +82,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 12
+#define INBOXD_ABI_MINOR 13
 
 struct inboxd_call;   /* one run of a callback, for a message or a batch */
 struct inboxd_rows;   /* the result of a statement */
@@ -388,8 +389,8 @@ typedef int32_t inboxd_exec_fn(struct inboxd_call *call, const char *sql, uint32
 
 /* The same without waiting and without a result: the statement is sent together with those that
  * follow and with COMMIT, which saves a round trip.  Its error comes later and fails this message
- * all the same.  The same plain INSERT of several messages becomes one statement: see
- * inboxd-handler(7), Joined statements. */
+ * all the same.  With INBOXD_JOIN_INSERTS, the same plain INSERT of several messages becomes one
+ * statement. */
 typedef int32_t inboxd_queue_fn(
 	struct inboxd_call *call, const char *sql, uint32_t n, const struct inboxd_value *args);
 
@@ -928,6 +929,12 @@ enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
 /* flags: the handler calls the functions of 1.12 without INBOXD_HAS, so an older inboxd must refuse
  * it. */
 #define INBOXD_NEEDS_VALUES UINT64_C(64)
+
+/* flags: messages that only queue plain INSERTs share a transaction, and their INSERTs become one
+ * statement, if the rows cannot show that.  A message that does more, or whose INSERT uses now(),
+ * runs as usual and is the last one of its transaction.  Its statements can then fail because of an
+ * earlier message's row, and it runs again.  See inboxd-handler(7), Joined statements. */
+#define INBOXD_JOIN_INSERTS UINT64_C(128)
 
 /*
  * A handler.  check and open return INBOXD_DONE, or INBOXD_REJECT if the configuration must be

@@ -38,7 +38,7 @@ struct inboxd_plugin {
 	const struct inboxd_option *options; /* Each list ends with {0}. */
 	const char *const *statements;       /* Each start, check and reload prepares these. */
 	const struct inboxd_counter *counters; /* inboxd_count takes their names. */
-	uint64_t flags;                        /* INBOXD_PUBLISHES requires `outbox: true`. */
+	uint64_t flags;                        /* See INBOXD_PUBLISHES and INBOXD_JOIN_INSERTS. */
 	inboxd_callback *check;                /* It checks the options, without a database. */
 	inboxd_callback *open, *close;         /* They run after a connect, and before its end. */
 	inboxd_callback *perform, *reconcile;  /* They make and look up an outside call. */

@@ -844,6 +844,11 @@ class Plugin
 	{
 		return flags_ |= INBOXD_PUBLISHES, *this;
 	}
+	/* Messages that only queue plain INSERTs share a transaction: see INBOXD_JOIN_INSERTS. */
+	Plugin &join_inserts()
+	{
+		return flags_ |= INBOXD_JOIN_INSERTS, *this;
+	}
 	/* Allows the option `concurrency`, for a perform that uses background. */
 	Plugin &concurrent()
 	{

@@ -17,15 +17,16 @@ enum {
 
 bool batch_may_share(const struct worker *w, const struct config_route *route, bool follows_calls)
 {
-	return host_sharing_allowed(w->host, route, follows_calls) == SHARING_ALL ||
-		host_sharing(w->host, route, follows_calls) != SHARING_NONE;
+	const enum sharing_rule rule = host_sharing_allowed(w->host, route, follows_calls);
+	return rule == SHARING_ALL ||
+		(rule == SHARING_JOINS && host_why_not_joined(w->host, route) == NULL);
 }
 
 static void note_reason(struct worker *w, const char *why)
 {
 	if (why != NULL && why != w->size.why_alone)
 		log_event(L_INFO, "not_batched", LS("reason", why),
-			LS("next", "only joined INSERTs share a transaction"));
+			LS("next", "each message has its own transaction"));
 	w->size.why_alone = why;
 }
 
@@ -51,13 +52,14 @@ void batch_refresh(struct worker *w, bool may_share)
 {
 	struct db_conn *db = w->session.db;
 	struct err err;
-	stats_set(w->slot, STATS_could_batch, db != NULL && host_could_batch(w->host, w->route));
+	stats_set(
+		w->slot, STATS_could_batch, db != NULL ? host_hint(w->host, w->route) : HINT_NONE);
 	if (db == NULL || w->traits->holds_transaction)
 		return;
 	if (db_catalog_refresh(db, may_share ? CATALOG_FRESH_MS : SINGLE_FRESH_MS, &err) != RC_OK ||
 		db_guard_refresh(db, &err) != RC_OK)
 		session_lost(w, &err);
-	else if (may_share && host_sharing_allowed(w->host, w->route, true) == SHARING_ALL)
+	else if (may_share && host_sharing_allowed(w->host, w->route, true) != SHARING_NONE)
 		note_reason(w, host_why_alone(w->host));
 	if (!w->trial.is_on && host_sharing(w->host, w->route, true) == SHARING_ALL)
 		warn_of_time(w);

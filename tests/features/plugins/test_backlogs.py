@@ -11,10 +11,10 @@ class Backlogs(Author):
             self.sent += 1
             self.site.publish("c", json.dumps({"account": self.sent % 3, "n": self.sent}), message_id=f"m{self.sent}")
 
-    def drain(self, schema, code, count=300, **options):
+    def drain(self, schema, code, count=300, flags=0, **options):
         self.site.sql(schema)
         self.compile(plugin('const int64_t account = inboxd_int(inboxd_body(in), "account"), '
-                            'n = inboxd_int(inboxd_body(in), "n");' + code))
+                            'n = inboxd_int(inboxd_body(in), "n");' + code, more=f".flags = {flags}"))
         self.configure(**options)
         self.fill(count)
         self.start()
@@ -34,6 +34,41 @@ class Backlogs(Author):
                    'inboxd_queue(in, "INSERT INTO status VALUES ($1, $2) ON CONFLICT DO NOTHING", account, n);',
                    workers=1)
         self.assertEqual(self.site.value("SELECT array_agg(n ORDER BY at) FROM status"), list(range(1, 301)))
+
+    def check_cached_lookup(self, flags):
+        """The plugin reads a factor when it first meets a sensor, and keeps it whatever the query has returned."""
+        self.drain("CREATE TABLE reading (n bigint, value bigint)",
+                   """static int64_t factors[9];
+                      static bool are_known[9];
+                      if (!are_known[n / 150])
+                          factors[n / 150] = inboxd_int(inboxd_query_row(in, "SELECT 2 + $1 AS f", n / 150), "f");
+                      are_known[n / 150] = true;
+                      inboxd_queue(in, "INSERT INTO reading VALUES ($1, $2)", n, n * factors[n / 150]);""",
+                   600, flags, workers=1)
+        self.assertEqual(self.site.value("SELECT count(*) FROM reading WHERE value = n * (2 + n / 150)"), 600)
+        return self.site.value("SELECT count(DISTINCT xmin::text) FROM reading")
+
+    def test_a_cached_lookup_is_right_and_status_names_the_flag(self):
+        self.assertEqual(self.check_cached_lookup(0), 600)
+        for _ in range(2):  # The last message of the backlog has run a query.
+            self.fill(1)
+            self.site.settle(self.daemon, "c")
+        status, = self.json("status")["consumers"]
+        self.assertIn("INBOXD_JOIN_INSERTS", status["next"])
+        self.assertFalse(status["reason"])
+
+    def test_a_cached_lookup_is_right_among_joined_inserts(self):
+        self.assertLess(self.check_cached_lookup("INBOXD_JOIN_INSERTS"), 300)
+        self.assertFalse(self.json("status")["consumers"][0]["next"])
+
+    def test_the_flag_gives_no_two_messages_the_same_time(self):
+        self.drain("CREATE TABLE plain (n int); CREATE TABLE timed (n int, at timestamptz DEFAULT now())",
+                   """inboxd_queue(in, "INSERT INTO plain VALUES ($1)", n);
+                      if (n % 50 < 3) inboxd_queue(in, "INSERT INTO timed VALUES ($1)", n);""",
+                   flags="INBOXD_JOIN_INSERTS", workers=1)
+        self.assertEqual(self.site.sql("SELECT array_agg(n ORDER BY at), count(DISTINCT at) FROM timed"),
+                         [([n for n in range(1, 301) if n % 50 < 3], 18)])
+        self.assertLess(self.site.value("SELECT count(DISTINCT xmin::text) FROM plain"), 300)
 
     def test_column_types_change_under_load(self):
         """Each row records its column's type and value at the time of its INSERT."""

@@ -60,9 +60,10 @@ def sql(statement, **options):
     return {"handler": "sql", "options": {"statement": statement, **options}}
 
 
-def declaring(*statements):
+def declaring(*statements, flags=0):
     texts = "".join(f'"{statement}", ' for statement in statements)
-    return plugin("", f"static const char *const texts[] = {{{texts}NULL}};", ".statements = texts")
+    return plugin("", f"static const char *const texts[] = {{{texts}NULL}};",
+                  f".statements = texts, .flags = {flags}")
 
 
 class Case(Author):
@@ -91,6 +92,8 @@ class Explanations(Case):
         self.compile(plugin(""))
         self.compile(declaring(TIMED, "SELECT 1"), name="never")
         self.compile(declaring(TIMED, PLAIN, "SELECT 1"), name="perhaps")
+        self.compile(declaring(TIMED, PLAIN, flags="INBOXD_JOIN_INSERTS"), name="joining")
+        self.compile(declaring(TIMED, flags="INBOXD_JOIN_INSERTS"), name="in_vain")
         self.compile(plugin("", more=".handle_batch = handle"), name="batched")
         program = {"handler": "exec", "options": {"command": ["/bin/true"]}}
         cases = [
@@ -104,9 +107,11 @@ class Explanations(Case):
             (sql(TIMED) | {"batch": {"max": 1}}, "batch.max is 1"),
             (sql(PLAIN) | BATCH, "up to 50 .* because of batch.max"),
             ({"handler": "batched"}, "up to 100 .* because of handle_batch"),
-            ({"handler": "p"}, "unless messages only queue"),
-            ({"handler": "perhaps"}, "unless messages only queue"),
-            ({"handler": "never"}, "none is a joined INSERT"),
+            ({"handler": "p"}, "each message by default; .* the flag INBOXD_JOIN_INSERTS"),
+            ({"handler": "perhaps"}, "each message by default; .* the flag INBOXD_JOIN_INSERTS"),
+            ({"handler": "never"}, "because no declared statement is a joined INSERT"),
+            ({"handler": "joining"}, "shared transactions for joined INSERTs"),
+            ({"handler": "in_vain"}, "each message by default, because the table may use now"),
             (program | {"commit": "at_end"}, "a program gets batches only by batch.max"),
             (program | {"commit": "real"}, "the program's own transactions"),
             ({"handler": "http", "options": {"url": f"http://127.0.0.1:{self.site.reserve_port()}/"}},

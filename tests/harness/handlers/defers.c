@@ -93,4 +93,5 @@ static const struct inboxd_option options[] = {
 	{.name = NULL}};
 
 INBOXD_HANDLER(.options = options, .open = open_timer, .handle = handle, .idle = idle,
-	.close = close_timer, .perform = perform, .reconcile = reconcile, .collect = collect)
+	.close = close_timer, .perform = perform, .reconcile = reconcile, .collect = collect,
+	.flags = INBOXD_JOIN_INSERTS)

@@ -65,4 +65,4 @@ static int handle(inboxd_context *in)
 
 static const struct inboxd_option options[] = {{.name = "obstacle", .type = INBOXD_TEXT}, {0}};
 
-INBOXD_PLUGIN(.version = "1", .handle = handle, .options = options)
+INBOXD_PLUGIN(.version = "1", .handle = handle, .options = options, .flags = INBOXD_JOIN_INSERTS)

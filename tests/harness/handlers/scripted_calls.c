@@ -15,4 +15,5 @@ static int32_t reconcile(host_t *host, struct inboxd_call *call)
 	return steps.data != NULL ? take_all(host, call, steps) : host->again(call);
 }
 
-INBOXD_HANDLER(.handle = handle, .perform = perform, .reconcile = reconcile, .collect = perform)
+INBOXD_HANDLER(.handle = handle, .perform = perform, .reconcile = reconcile, .collect = perform,
+	.flags = INBOXD_JOIN_INSERTS)

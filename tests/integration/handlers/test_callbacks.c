@@ -330,13 +330,16 @@ static void note_traits(void)
 static void traits_follow_from_callbacks_and_flags(void)
 {
 	EXPECT(TRAITS("", .handle_batch = take_steps), "shares batches handle_batch");
-	EXPECT(TRAITS(ORDERED, .handle_batch = take_steps), "shares joins");
+	EXPECT(TRAITS(ORDERED, .handle_batch = take_steps), "shares");
+	EXPECT(TRAITS("", .flags = INBOXD_JOIN_INSERTS), "shares joins");
 	EXPECT(TRAITS("", .handle_batch = take_steps, .flags = INBOXD_BATCH_IF_ASKED),
-		"shares joins handle_batch");
+		"shares handle_batch");
 	EXPECT(TRAITS("batch: {max: 2}", .flags = INBOXD_BATCH_IF_ASKED), "shares batches");
 	EXPECT(TRAITS("batch: {max: 2}", .flags = INBOXD_USES_CONN), "shares conn");
 	EXPECT(TRAITS("batch: {max: 1}", .after_commit = take_steps), "shares after_commit");
-	EXPECT(TRAITS("", .perform = take_steps, .reconcile = take_steps),
+	EXPECT(TRAITS("", .perform = take_steps, .reconcile = take_steps), "shares reconcile");
+	EXPECT(TRAITS("", .perform = take_steps, .reconcile = take_steps,
+		       .flags = INBOXD_JOIN_INSERTS),
 		"shares joins_after_calls reconcile");
 	EXPECT(TRAITS("", .flags = INBOXD_USES_CONN), "shares conn");
 	EXPECT(TRAITS("", .flags = INBOXD_HOLDS_TRANSACTION), "apart conn holds");
@@ -345,7 +348,7 @@ static void traits_follow_from_callbacks_and_flags(void)
 	steps_open("");
 	HANDLE("serializable");
 	EXPECT(note_traits(), "apart conn holds");
-	EXPECT(TRAITS("", .idle = take_steps), "apart joins");
+	EXPECT(TRAITS("", .idle = take_steps), "apart");
 	/* The first layout ends with close, in the place of idle. */
 	ck_assert(host_can_share(&(struct inboxd_handler){
 		.size = offsetof(struct inboxd_handler, close), .idle = take_steps}));

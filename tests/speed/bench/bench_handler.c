@@ -34,4 +34,4 @@ static const struct inboxd_option options[] = {
 	{.name = NULL},
 };
 
-INBOXD_HANDLER(.handle = handle, .options = options)
+INBOXD_HANDLER(.flags = INBOXD_JOIN_INSERTS, .handle = handle, .options = options)

@@ -8,4 +8,4 @@ static int handle(inboxd_context *in)
 	return inboxd_exec(in, "INSERT INTO orders VALUES ($1, $2)", inboxd_int(order, "id"),
 		inboxd_string(order, "total"));
 }
-INBOXD_PLUGIN(.handle = handle)
+INBOXD_PLUGIN(.handle = handle, .flags = INBOXD_JOIN_INSERTS)
