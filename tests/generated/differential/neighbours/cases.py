@@ -9,7 +9,7 @@ MODES = {"one": {}, "four": {"workers": 4}, "order": {"workers": 4, "order": {"e
 # Four workers without `order` keep the order of two updates only if these are far apart: by so many messages, each of
 # which takes so long.  That leaves a worker more than a second to fall behind.
 FAR_APART, PACE_S = 200, 0.02
-LOCKED_ROWS = 5  # That is more than there are workers.
+LOCKED_ROWS = 8  # That is more than there are workers.  Other rows lie between them.
 
 TABLES = ("state", "entry", "audit", "purchase", "line", "note")  # These are compared, and so is the table done.
 SCHEMA = f"""
@@ -28,12 +28,14 @@ GRANT ALL ON done_place_seq TO PUBLIC;
 """
 TRIGGER = """CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN {}; RETURN NULL; END $$;
 CREATE TRIGGER audit AFTER INSERT ON entry FOR EACH ROW EXECUTE FUNCTION audit();"""
-UNUSED = "CREATE FUNCTION unused() RETURNS void LANGUAGE plpgsql AS $$ BEGIN {}; END $$;"
+# Nobody calls this function.  Extensions such as pg_partman have similar ones.
+UNUSED = """CREATE FUNCTION unused() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN NULL; EXCEPTION WHEN query_canceled THEN NULL; END $$;"""
 
 # Each condition catches these limits of a role.  A plain consumer loses rows then, too, so no case has such a pair.
 CATCHES = {"OTHERS": ["lock_timeout"], "lock_not_available": ["lock_timeout"], "query_canceled": ["statement_timeout"]}
 CODES = {"lock_not_available": "55P03", "query_canceled": "57014"}
-CATCHERS = [*itertools.product(("trigger", "block", "unused"), CATCHES), *(("savepoint", name) for name in CODES)]
+CATCHERS = [*itertools.product(("trigger", "block"), CATCHES), *(("savepoint", name) for name in CODES)]
 LIMITS = {"statement_timeout": "2s", "lock_timeout": "1s", "idle_in_transaction_session_timeout": "2s",
           "idle_session_timeout": "2s", "transaction_timeout": "3s"}
 
@@ -105,7 +107,7 @@ class Hold(NamedTuple):
 
 
 def lock_rows(seconds, count=LOCKED_ROWS):
-    return Hold(f"BEGIN; UPDATE state SET updates = updates + 100 WHERE id BETWEEN 5 AND {4 + count}", seconds)
+    return Hold(f"BEGIN; UPDATE state SET updates = updates + 100 WHERE id % 2 = 1 AND id < {2 * count}", seconds)
 
 
 def lock_table(seconds, table="entry"):
@@ -152,6 +154,7 @@ class Case:
     rounds: list
     catcher: tuple = (None, None)  # It says where an exception is caught, and the condition.
     limits: tuple = ()
+    has_unused_catcher: bool = False
     sets_role: bool = False
     publishes: bool = False
     queues: bool = True  # The plugin does not wait for the INSERT into the table entry.
@@ -164,7 +167,7 @@ class Case:
         self.pace_s = self.pace_s or (PACE_S if self.mode == "four" else 0)
 
     def __str__(self):
-        lines = [f"mode {self.mode}, catcher {self.catcher}, limits {self.limits}, sets a role: {self.sets_role}"]
+        lines = [", ".join(f"{name}={value}" for name, value in vars(self).items() if value and name != "rounds")]
         for number, each in enumerate(self.rounds, 1):
             runs = [f"{len(list(run))} times {message.steps}" for message, run in itertools.groupby(each.extra)]
             lines += [f"round {number}: {hold.begin}; after {hold.seconds} s {hold.end}" for hold in each.holds]
@@ -176,9 +179,8 @@ class Case:
 
     def schema(self):
         insert = "INSERT INTO audit VALUES (NEW.n)"
-        functions = {None: TRIGGER.format(insert), "trigger": TRIGGER.format(self.catching(insert)),
-                     "unused": TRIGGER.format(insert) + UNUSED.format(self.catching("NULL"))}
-        return SCHEMA + functions.get(self.catcher[0], "")
+        triggers = {None: TRIGGER.format(insert), "trigger": TRIGGER.format(self.catching(insert))}
+        return SCHEMA + triggers.get(self.catcher[0], "") + (UNUSED if self.has_unused_catcher else "")
 
     def steps_of_update(self, n, row, role):
         place, condition = self.catcher
@@ -221,7 +223,8 @@ FIXED = {
     "block_catches_lock": beside(create_index(17), catcher=("block", "lock_not_available")),
     "savepoint_catches_lock": beside(create_index(17), catcher=("savepoint", "lock_not_available")),
     "savepoint_catches_cancel": beside(create_index(8), catcher=("savepoint", "query_canceled")),
-    "unused_function_catches_cancel": beside(lock_rows(17), catcher=("unused", "query_canceled")),
+    "trigger_and_unused_function": beside(create_index(35), catcher=("trigger", "OTHERS"), has_unused_catcher=True),
+    "rows_and_unused_function": beside(lock_rows(25), has_unused_catcher=True),
     "one_row_is_locked": beside(lock_rows(20, count=1)),
     "rows_are_locked_for_long": beside(lock_rows(40)),
     "three_tables_are_locked_in_turn": beside(lock_table(12, "state"), lock_table(24), lock_table(36, "audit"),
@@ -266,4 +269,4 @@ def generated(seed):
         quiet_s = 3 if "idle_session_timeout" in limits and number == 1 else 0
         rounds.append(Round([hold], sum(draw.sample(runs, draw.randint(0, 2)), []), quiet_s))
     return Case([*MODES][seed % len(MODES)], rounds, catcher, tuple(limits), sets_role=draw.random() < 0.3,
-                queues=draw.random() < 0.5)
+                queues=draw.random() < 0.5, has_unused_catcher=draw.random() < 0.2)
