@@ -13,7 +13,7 @@ import yaml
 
 from names_options import SECTIONS, SHIPPED_HANDLERS
 from harness import run
-from release import HERE, releases
+from release import HERE, extended_by, is_whole, position, releases
 
 
 def of(folder):
@@ -72,17 +72,18 @@ def used(config):
 def unused(folder, names):
     """Returns the options among names, and their words, that no configuration in the folder uses."""
     options = {name for name in names if name.startswith("option ")}
-    words = {name for name in names if name.startswith("word ") and f"option {name.split()[1]}" in options}
+    known = options.union(*((each / "names.txt").read_text().splitlines() for each in extended_by(folder)))
+    words = {name for name in names if name.startswith("word ") and f"option {name.split()[1]}" in known}
     return sorted((options | words).difference(*map(used, of(folder))))
 
 
 def record(build, names, out):
-    """Writes out/configs/ from the configurations of this release and of earlier ones, and new ones.
+    """Writes out/configs/ from the configurations of this release, and new ones in new-configs/ beside this file.
 
-    New ones lie in new-configs/ beside this file.
+    A whole recording also has those of earlier releases.
     """
-    position = int((out / "position").read_text())
-    earlier = [folder for folder in releases() if int((folder / "position").read_text()) <= position and of(folder)]
+    earlier = [folder for folder in releases()
+               if position(folder) == position(out) or (is_whole(out) and position(folder) < position(out))]
     new = HERE / "new-configs"
     for source in (*(folder / "configs" for folder in earlier), new):
         if source.is_dir() and source != out / "configs":

@@ -5,9 +5,11 @@ import json
 import time
 
 import harness
+import release
 import witness
 from record_commits import Commits
 from record_history import History
+from record_origins import Origins
 from record_scheduling import Scheduling
 from recorder import DEFAULTS, Recorder
 from witness import Message
@@ -31,6 +33,8 @@ KEYS = {
     "body": ({"key": "body"}, {"body": []}),
     "missing": ({"key": "header:a", "on_missing_key": "body"}, {"given": ["k-1"], "body": []}),
 }
+# These kinds of rows are newer than the last whole recording.  Each has the last migration that it needs.
+ADDED = [(Origins, 18)]
 FINGERPRINTS = {"body": "body", "fields": ["header:amount", "header:absent"], "none": "none"}
 
 
@@ -353,14 +357,17 @@ class Rows(Recorder):
             self.daemon.wait_for(lambda: len(self.sql("SELECT FROM @.stream WHERE queue LIKE 'from%'")) == 2)
 
 
-class Recording(Commits, Scheduling, History, Rows):
+class Recording(Origins, Commits, Scheduling, History, Rows):
     """Stores all kinds of rows in one schema."""
 
 
 def record(build, out):
     with witness.Site("record") as site:
         recording = Recording(build, site)
-        # The leases of Rows must be young at the end, and no janitor may run after the gap in the counts.
-        recording.store(Commits, Scheduling, History, Rows)
-        recording.leave_a_gap_in_the_counts()
+        if release.is_whole(out):
+            # The leases of Rows must be young at the end, and no janitor may run after the gap in the counts.
+            recording.store(Commits, Scheduling, History, Rows)
+            recording.leave_a_gap_in_the_counts()
+        else:
+            recording.store(*(kind for kind, migration in ADDED if release.adds_migration(out, migration)))
         recording.write(out)

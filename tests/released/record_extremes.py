@@ -14,6 +14,7 @@ import pika
 import psycopg2
 
 import extremes
+import release
 import witness
 from recorder import Recorder
 from witness import Message, sized, table
@@ -298,6 +299,8 @@ class Extremes(Recorder):
 
 
 def record(build, out):
+    if not release.is_whole(out):
+        return
     out /= extremes.FOLDER
     out.mkdir()
     with witness.Site("extremes") as site:

@@ -3,7 +3,8 @@
 
 lost/   the database after the loss, which no daemon has seen yet; it also has schedules
 gap/    the same when the release has reported the gap
-copy/   the same as an adopted copy
+copy/   the same as an adopted copy; only in a whole recording
+recovered/   the same after `inboxctl recover`; only in the others
 
 Each has the witness file of that moment.  The pages of the journals are beside them.
 """
@@ -12,11 +13,13 @@ import gzip
 import json
 
 import lineage_files
+import release
 import witness
 from record_commits import REAL
 from recorder import Recorder
 from witness import Message
 
+LAST_MIGRATION = 19  # This migration has last changed what is stored of a loss.
 SCHEDULES = {missed: {"cron": "0 * * * *", "time_zone": "Europe/Berlin", "missed": missed, "routing_key": "ticks"}
              for missed in ("all", "last")}
 
@@ -92,11 +95,18 @@ class Loss(Recorder):
         journals = {f"{queue}.journal": list(self.pages(f"{queue}.journal")) for queue in self.consumers}
         (out / "journals.json.gz").write_bytes(gzip.compress(json.dumps(journals).encode(), mtime=0))
 
-        self.ctl("database", "adopt", "--copy", "--force", "--yes")
-        self.write_state(out / "copy")
+        if release.is_whole(out.parent):
+            self.ctl("database", "adopt", "--copy", "--force", "--yes")
+            self.write_state(out / "copy")
+        else:
+            with self.running(*self.consumers):
+                self.ctl("recover", "--yes")
+            self.write_state(out / "recovered")
 
 
 def record(build, out):
+    if not release.adds_migration(out, LAST_MIGRATION):
+        return
     with witness.Site("lineage") as site:
         if (loss := Loss(build, site)).has_table("lineage"):
             loss.record(out / "lineage")

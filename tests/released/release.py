@@ -14,6 +14,8 @@ IS_QUICK = os.environ.get("INBOXD_TEST_QUICK") == "1"
 TURN = int(os.environ.get("INBOXD_TEST_TURN") or 0)
 # Quick runs with so many successive values of INBOXD_TEST_TURN cover all tests of the older releases.
 TURNS = 4
+# Later releases record only what is new in them.
+LAST_WHOLE = RECORDINGS / "4996dae"
 
 
 def releases():
@@ -21,7 +23,26 @@ def releases():
 
     Its file `position` has the number of commits up to that one, so the order is known without the history.
     """
-    return sorted(RECORDINGS.iterdir(), key=lambda folder: int((folder / "position").read_text()))
+    return sorted(RECORDINGS.iterdir(), key=position)
+
+
+def position(folder):
+    return int((folder / "position").read_text())
+
+
+def is_whole(folder):
+    return position(folder) <= position(LAST_WHOLE)
+
+
+def extended_by(folder):
+    """Returns the earlier folders whose content this one does not repeat."""
+    return [each for each in releases() if position(LAST_WHOLE) <= position(each) < position(folder)]
+
+
+def adds_migration(folder, number):
+    """Returns whether the folder is to have the rows that this migration has introduced."""
+    return not any(git("ls-tree", "--name-only", each.name, "sql/migrations/").stdout.count(f"/{number:04}_")
+                   for each in extended_by(folder))
 
 
 def has_turn(number):

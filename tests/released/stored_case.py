@@ -22,6 +22,12 @@ def in_each_turn(test):
     return test
 
 
+def for_each_recording(test):
+    """Marks a test that needs no particular rows.  Without this or `needs`, a test runs for whole recordings only."""
+    test.fact = "at"
+    return test
+
+
 def only_for_older_releases(test):
     test.is_for_older_releases = True
     return test
@@ -38,13 +44,15 @@ def queues(messages):
 class Base:
     """cases() gives this class the folder of a release."""
     folder = None
-    has_old_daemon = False  # the daemon is that of the release, as during a rolling upgrade
-    runs_with_its_daemon = False  # the tests of the last release also run with has_old_daemon
+    has_old_daemon = False  # the daemon is that of the last release, as during a rolling upgrade
+    runs_with_its_daemon = False  # the tests of what the last release can store also run with has_old_daemon
     maxDiff = 4000
 
+    def daemon_build(self):
+        return release.built(release.releases()[-1].name) if self.has_old_daemon else None
+
     def restored(self, age="0"):
-        site = self.enterContext(stored.Site(self.folder, release.built(self.folder.name) if self.has_old_daemon
-                                             else None))
+        site = self.enterContext(stored.Site(self.folder, self.daemon_build()))
         site.restore(age)
         return site
 
@@ -86,14 +94,17 @@ class Base:
 def cases(*groups):
     """Returns the tests of these subclasses of Base, in one class for each of them and each release.
 
-    A quick run has all tests of the last release with the present daemon, and the others in turn.
+    A quick run has all tests of the last whole recording and of later ones with the present daemon, and the others
+    in turn.
     """
     suite, numbers = unittest.TestSuite(), itertools.count()
     for folder in release.releases():
-        facts, is_last = stored.facts_of(folder), folder == release.releases()[-1]
+        facts = {*stored.facts_of(folder), *(["whole"] if release.is_whole(folder) else []),
+                 *(f"lineage/{state.name}" for state in folder.glob("lineage/*/"))}
+        is_last = release.position(folder) >= release.position(release.LAST_WHOLE)
         for group in groups:
             tests = {name: test for name, test in vars(group).items()
-                     if name.startswith("test_") and getattr(test, "fact", "at") in facts}
+                     if name.startswith("test_") and getattr(test, "fact", "whole") in facts}
             chosen = [name for name, test in tests.items()
                       if (not hasattr(test, "is_for_older_releases") if is_last else
                           hasattr(test, "is_in_each_turn") or release.has_turn(next(numbers)))]

@@ -97,7 +97,8 @@ class Conformance(Adapters):
 
 
 def load_tests(_loader, _tests, _pattern):
-    commits = [folder.name for folder in releases() if "variable handshake INBOXD_PROTOCOL" in names.read(folder)]
+    commits = [folder.name for folder in releases()
+               if "variable handshake INBOXD_PROTOCOL" in names.of_release(folder)]
     assert commits[0] == FIRST
     cases = []
     for commit in commits:

@@ -471,7 +471,7 @@ class Examples(Handlers):
         """`kinds` maps each handler to its kind.  Message 7 is wrong for ledger and bulk."""
         for name, kind in kinds.items():
             self.use(name, kind)
-        for script in sorted(RECORDINGS.glob("*/examples/*.sql")):
+        for script in sorted(path for kind in ("ledger", "bulk") for path in RECORDINGS.glob(f"*/examples/{kind}.sql")):
             self.site.sql(script.read_text())
         self.install()
         bodies = {"ledger": lambda name, i: json.dumps({"order": f"{name} {i}", "customer": name, "lines": [
@@ -499,6 +499,17 @@ class Examples(Handlers):
                     rows = self.site.sql("SELECT id, data FROM effect WHERE consumer = %s", name)
                     self.assertCountEqual(rows, [(str(i), bodies[kind](name, i)) for i in range(20)])
 
+    def try_wholesale(self, handlers):
+        """This example brings its own tests."""
+        for name in handlers:
+            example = RECORDINGS / name.split("_")[1] / "examples"
+            with Site("wholesale") as site:
+                site.sql((example / "wholesale.sql").read_text())
+                site.configure({"handlers": {"directory": self.handlers},
+                                "consumers": {"sales": {"queue": "sales", "handler": name}}})
+                site.ctl("migrate")
+                site.ctl("try", "sales", example / "wholesale.json")
+
     def test_sources_work_with_their_header_and_with_the_present_one(self):
         kinds = {}
         for header in RELEASED:
@@ -507,8 +518,9 @@ class Examples(Handlers):
                     name = f"{source.stem}_{header.name}_{used.name}"
                     used.compile_handler(self.handlers / f"{name}.so", "-D_GNU_SOURCE", source)
                     kinds[name] = source.stem
-        self.assertLessEqual({"ledger", "bulk", "sql"}, set(kinds.values()))
-        self.run_examples(kinds)
+        self.assertLessEqual({"ledger", "bulk", "sql", "wholesale"}, set(kinds.values()))
+        self.try_wholesale(name for name, kind in kinds.items() if kind == "wholesale")
+        self.run_examples({name: kind for name, kind in kinds.items() if kind != "wholesale"})
 
     def test_sources_that_compiled_as_cxx_still_do(self):
         compiled = []

@@ -19,7 +19,7 @@ import harness
 import release
 import stored
 import witness
-from stored_case import Base, cases, in_each_turn, names, needs, queues
+from stored_case import Base, cases, for_each_recording, in_each_turn, names, needs, queues
 from witness import Message
 
 # The migration of the first release was replaced by another one with the same number, so no file has its checksum.
@@ -28,8 +28,9 @@ FIRST_MIGRATION = "0001_inboxd"
 # large body, expired rows, a wrong clock, a standby, or a rare course of a gap or a replay.  replay.skipped is unused.
 NOT_RECORDED = """consumer.cluster consumer_entry.cluster outbox_lease.broker outbox_lease.token outbox_lease.until
     parked_chunk.seq original_queue.cluster lineage.swept_at lineage.pruned lineage.misdated lineage.misdated_at
-    lineage.drop_after lineage.drop_asked_at gap.has_early_run gap.places replay.skipped replay.known_failures
-    replay_count.duplicates""".split()
+    lineage.drop_after lineage.drop_asked_at gap.has_early_run replay.skipped replay.known_failures
+    replay_count.duplicates daemon.is_synchronous daemon.former_seen_at daemon.asked_at lineage.awaited_since
+    gap.is_presumed gap.corrected gap_key.failed_at""".split()
 
 # Each statement describes one kind of object in the schema @.
 TABLES = "FROM pg_class c WHERE c.relnamespace = '@'::regnamespace"
@@ -98,6 +99,7 @@ class Migration(Base):
                     role = "operator" if statement.endswith(("timeline_view", "search_view")) else "read"
                     self.assertEqual(len(site.ask(role, statement)), len(rows))
 
+    @for_each_recording
     def test_no_table_is_rewritten_and_no_key_or_delayed_message_is_updated(self):
         site = self.restored()
         delayed = "parked p WHERE reason = 'not_before' AND to_jsonb(p) ->> 'entity' IS NULL"
@@ -113,6 +115,7 @@ class Migration(Base):
         for index, in site.sql("SELECT indexrelid FROM pg_index WHERE indrelid = '@.inbox'::regclass"):
             self.assertIn(index, files_before, "an index of the inbox was built")
 
+    @for_each_recording
     def test_the_schema_and_the_rights_are_those_of_a_fresh_one(self):
         site, fresh = self.restored(), self.enterContext(stored.Site(self.folder))
         granted = {kind: {right[:2] for right in rights(site, kind)} for kind, role in site.role_of.items()
@@ -196,6 +199,7 @@ class Migration(Base):
         self.assertGreater(len(taken), len(messages) // 2)
         self.assertEqual(taken, sorted(set(taken)))  # Different consumers have parked theirs side by side.
 
+    @for_each_recording
     def test_a_second_migrate_changes_nothing(self):
         site = self.migrated()
         before = site.dump("--exclude-table-data", "*.migration"), site.sql("SELECT version, sha256 FROM @.migration")
@@ -203,6 +207,7 @@ class Migration(Base):
         self.assert_same_dump(site.dump("--exclude-table-data", "*.migration"), before[0])
         self.assertCountEqual(site.sql("SELECT version, sha256 FROM @.migration"), before[1])
 
+    @for_each_recording
     def test_the_printed_script_does_the_same(self):
         site, printed = self.restored(None), self.restored(None)
         site.migrate()
@@ -783,15 +788,17 @@ class Recording(unittest.TestCase):
 
     def test_the_last_release_has_stored_a_value_in_each_column(self):
         """If a column has no value, the modules record*.py lack a kind of row."""
-        last = release.releases()[-1]
-        sites = [self.enterContext(stored.Site(folder)) for folder in (last, *last.glob("lineage/*/"))]
-        for site in sites:
-            site.restore(None)
-        columns = site.sql(f"SELECT relname, attname FROM (SELECT oid, relname {TABLES} AND relkind = 'r' AND "
-                           "relpersistence = 'p' AND oid NOT IN (SELECT inhrelid FROM pg_inherits)) c "
-                           "JOIN pg_attribute ON attrelid = c.oid AND attnum > 0")
-        self.assertCountEqual([f"{table}.{column}" for table, column in columns if not any(site.count(
-            f"@.{table} WHERE {column}::text NOT IN ('', '0', 'false', '{{}}')") for site in sites)], NOT_RECORDED)
+        last, with_value = release.releases()[-1], set()
+        recordings = *release.extended_by(last), last
+        for folder in (part for each in recordings for part in (each, *each.glob("lineage/*/"))):
+            with stored.Site(folder) as site:
+                site.restore(None)
+                columns = site.sql(f"SELECT relname, attname FROM (SELECT oid, relname {TABLES} AND relkind = 'r' AND "
+                                   "relpersistence = 'p' AND oid NOT IN (SELECT inhrelid FROM pg_inherits)) c "
+                                   "JOIN pg_attribute ON attrelid = c.oid AND attnum > 0")
+                with_value |= {(table, column) for table, column in columns
+                               if site.count(f"@.{table} WHERE {column}::text NOT IN ('', '0', 'false', '{{}}')")}
+        self.assertCountEqual(map(".".join, set(columns) - with_value), NOT_RECORDED)
 
 
 def load_tests(_loader, suite, _pattern):

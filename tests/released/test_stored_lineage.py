@@ -17,8 +17,7 @@ class Lineage(Base):
     runs_with_its_daemon = True
 
     def upgraded(self, state, age="2 hours"):
-        site = self.enterContext(stored.Site(self.folder / "lineage" / state,
-                                             release.built(self.folder.name) if self.has_old_daemon else None))
+        site = self.enterContext(stored.Site(self.folder / "lineage" / state, self.daemon_build()))
         site.restore(age)
         directory = site.options["state_directory"] = site.directory / "state"
         directory.mkdir()
@@ -40,7 +39,7 @@ class Lineage(Base):
         self.assertEqual(self.states(site, *QUEUES), {"orders.discarded": "failed"})
         site.operate("database", status=1)
 
-    @needs("lineage")
+    @needs("lineage/gap")
     def test_the_witness_file_names_the_lost_messages_calls_and_actions(self):
         site = self.upgraded("lost")
         daemons = site.sql("SELECT id FROM @.daemon")
@@ -48,7 +47,7 @@ class Lineage(Base):
         self.assert_gap(site)
         self.assertEqual((site.sql("SELECT id FROM @.daemon"), site.effects()), (daemons, []))
 
-    @needs("lineage")
+    @needs("lineage/gap")
     def test_an_open_gap_holds_calls_and_timeouts_until_an_operator_decides(self):
         site = self.upgraded("gap")
         site.collect("reminders")
@@ -63,19 +62,31 @@ class Lineage(Base):
         site.operate("database", "resolve", "--timeouts", "send", "--yes")
         daemon.wait_for(lambda: site.take("reminders"), "the timeout")
 
-    @needs("lineage")
+    @needs("lineage/gap")
     def test_the_journal_brings_back_each_lost_message_once(self):
         site = self.upgraded("gap")
         daemon = site.run(QUEUES)
         daemon.wait_for(lambda: "event=commits_lost" in daemon.log(), "the report")
+        # 0.4.0 has not stored that a lost message had failed, so that one runs again.
+        failed = {key: "failed" for key in ["orders.failed"] if not release.is_whole(self.folder)}
         for _ in range(2):
             site.operate("recover", "--yes")
-            self.assert_effects(site, site.apart("lost")[:3])
+            self.assert_effects(site, [message for message in site.apart("lost")[:3] if message.name not in failed])
         self.assertEqual(self.states(site, *QUEUES),
-                         {"orders.discarded": "failed", "calls.1": "unresolved", "real.1": "unresolved"})
+                         {"orders.discarded": "failed", "calls.1": "unresolved", "real.1": "unresolved", **failed})
         self.assertEqual(site.count("@.lost_view"), 0)
 
-    @needs("lineage")
+    @needs("lineage/recovered")
+    def test_what_was_recovered_does_not_run_again(self):
+        site = self.upgraded("recovered")
+        daemon = site.run(QUEUES)
+        daemon.wait_for(lambda: "event=commits_lost" in daemon.log(), "the report")
+        site.operate("recover", "--yes")
+        site.send(*site.apart("lost")[:2], Message("orders", "new"))
+        site.settle(daemon, *QUEUES)
+        self.assertEqual((site.effects(), site.count("@.lost_view")), (["new"], 0))
+
+    @needs("lineage/copy")
     def test_an_adopted_copy_leaves_the_queues_of_the_original_alone(self):
         site = self.upgraded("copy")
         self.assertEqual(site.show("database", status=None)[0]["state"], "adopted copy")
@@ -84,7 +95,7 @@ class Lineage(Base):
         daemon.wait_for(lambda: "the queue is that of the original" in daemon.log(), "the refusal")
         self.assertEqual((site.effects(), site.queued("orders")), ([], 1))
 
-    @needs("lineage")
+    @needs("lineage/copy")
     def test_schedules_go_on_after_their_last_tick(self):
         site = self.upgraded("gap", "5 hours")
         site.options["schedules"] = site.facts["schedules"]

@@ -267,7 +267,7 @@ class Features(unittest.TestCase):
 
     def test_groups_debounce_real_commits_timeouts_and_the_history_go_on(self):
         for folder in release.releases():
-            if "option consumer.history" in names.read(folder) and release.may_build(folder.name):
+            if "option consumer.history" in names.of_release(folder) and release.may_build(folder.name):
                 with self.subTest(folder.name):
                     self.roll(release.built(folder.name))
 

@@ -1,0 +1,602 @@
+/* SPDX-License-Identifier: MIT */
+/* The handler that needs no C: it runs one statement, or several, for each message.  The manual
+ * page inboxd-handler(7) describes its options. */
+#include <inboxd/handler.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+enum { MOST_PARAMETERS = 1024 };
+
+/* How a value becomes a parameter.  While inboxd runs, ALTER TABLE may change a column between the
+ * types of FORM_STRING and bytea: they hold characters, or bytes, as they are. */
+enum form { FORM_TEXT, FORM_STRING, FORM_BYTEA };
+
+/* Whether a parameter has dates that the server reads month first only by default.  In a row type,
+ * what looks like a date may belong to another column. */
+enum dates { DATES_NONE, DATES_ONLY, DATES_IN_ROW };
+
+/* With `dedup: own_key`: the first statement has touched no row.  It is no result of an entry. */
+enum { KEY_TAKEN = INBOXD_REJECT + 1 };
+
+struct statement {
+	const char *text;
+	char path[64]; /* of its text in the options */
+	struct parameter {
+		const char *source;
+		enum form form;
+		enum dates dates;
+	} * parameters;
+	uint32_t n; /* sources; once prepared: parameters that it takes */
+	int has_own_sources;
+	int64_t on_no_rows; /* INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT or KEY_TAKEN */
+	int has_result;     /* its first value is the result of the message */
+};
+
+struct text {
+	char *data; /* with a NUL behind it */
+	size_t size;
+};
+
+/* A message to publish after the statements. */
+struct publication {
+	const char *exchange, *routing_key;
+	const char *body;       /* a source */
+	struct text properties; /* JSON */
+};
+
+struct sql {
+	struct publication *publications;
+	uint32_t n_publications;
+	struct statement *statements; /* n, and behind them `compare` if there is one */
+	uint32_t n, n_with_compare;
+	uint32_t parameters; /* of all statements together */
+	int can_queue;       /* there are only statements, and nobody waits for their results */
+	struct inboxd_value *args;
+};
+
+static int is_queued(const struct statement *st)
+{
+	return st->on_no_rows == INBOXD_DONE && !st->has_result;
+}
+
+static void *allocate(size_t n, size_t size)
+{
+	void *p = calloc(n != 0 ? n : 1, size);
+	if (p == NULL)
+		abort();
+	return p;
+}
+
+static void add_text(struct text *t, const char *text)
+{
+	size_t size = strlen(text);
+	t->data = realloc(t->data, t->size + size + 1);
+	if (t->data == NULL)
+		abort();
+	memcpy(t->data + t->size, text, size + 1);
+	t->size += size;
+}
+
+/* ---- options ------------------------------------------------------------------------- */
+
+#define TEXT_HELP "an SQL statement, such as INSERT INTO orders VALUES ($1)"
+#define SOURCES_HELP "the sources of $1, $2, and so on"
+#define ON_NO_ROWS_HELP "the outcome if a statement affects no row"
+
+/* In the order of INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT. */
+static const char *const outcomes[] = {"done", "retry", "reject", NULL};
+
+/* What one of several says for itself; the rest is that of the options as a whole. */
+static const struct inboxd_option own[] = {
+	{"statement", INBOXD_STATEMENT, INBOXD_REQUIRED, .help = TEXT_HELP},
+	{"parameters", INBOXD_SOURCE, INBOXD_LIST, .help = SOURCES_HELP},
+	{"on_no_rows", INBOXD_WORD, .words = outcomes, .help = ON_NO_ROWS_HELP},
+	{.name = NULL},
+};
+static const struct inboxd_option comparison[] = {
+	{"statement", INBOXD_STATEMENT, INBOXD_REQUIRED,
+		.help = "a query that returns true or false"},
+	{"parameters", INBOXD_SOURCE, INBOXD_LIST, .help = SOURCES_HELP},
+	{.name = NULL},
+};
+static const struct inboxd_option publication[] = {
+	{"exchange", INBOXD_TEXT, .max = 255, .def = "\"\"",
+		.help = "the exchange; \"\" is the default exchange"},
+	{"routing_key", INBOXD_TEXT, INBOXD_REQUIRED, .max = 255, .help = "the routing key"},
+	{"body", INBOXD_SOURCE, .def = "body", .help = "the source of the body"},
+	{"content_type", INBOXD_TEXT, .max = 255, .help = "the property content_type"},
+	{"type", INBOXD_TEXT, .max = 255, .help = "the property type"},
+	{"delay", INBOXD_DURATION, .max = UINT64_C(3650) * 86400000,
+		.help = "how long after the work the message is published"},
+	{"mandatory", INBOXD_BOOLEAN, .help = "false: the message needs no subscriber"},
+	{.name = NULL},
+};
+static const struct inboxd_option options[] = {
+	{"statement", INBOXD_STATEMENT, .help = TEXT_HELP},
+	{"statements", INBOXD_OPTIONS, INBOXD_LIST, .options = own,
+		.help = "several statements, in this order"},
+	{"parameters", INBOXD_SOURCE, INBOXD_LIST, .def = "body", .help = SOURCES_HELP},
+	{"on_no_rows", INBOXD_WORD, .words = outcomes, .def = "done", .help = ON_NO_ROWS_HELP},
+	{"compare", INBOXD_OPTIONS, .options = comparison,
+		.help = "for own_key: whether the existing row has the same content"},
+	{"result", INBOXD_BOOLEAN, .def = "false",
+		.help = "the first value that the last statement returns is the message's result"},
+	{"publish", INBOXD_OPTIONS, INBOXD_LIST, .options = publication,
+		.help = "messages to publish after the commit"},
+	{.name = NULL},
+};
+
+static int has_own_key(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	return host->consumer_option(call, "dedup") == INBOXD_DEDUP_OWN_KEY;
+}
+
+/* The number of rows of the first statement decides.  CALL has none, and the SELECT of a function
+ * always has one. */
+static int32_t check_own_key(
+	const struct inboxd_host *host, struct inboxd_call *call, const char *first)
+{
+	static const char *const verbs[] = {"INSERT", "UPDATE", "MERGE", "WITH"};
+	const char *text = host->option(call, first).data;
+	if (host->option_number(call, "result") == 1 && host->option_count(call, "compare") == 0)
+		return host->bad_option(call, "result",
+			"with `dedup: own_key` it needs compare, whose second column is the result "
+			"of a duplicate");
+	text += strspn(text, " \t\r\n");
+	for (size_t i = 0; i < sizeof verbs / sizeof verbs[0]; i++)
+		if (strncasecmp(text, verbs[i], strlen(verbs[i])) == 0)
+			return INBOXD_DONE;
+	return host->bad_option(call, first,
+		"with `dedup: own_key` it must begin with INSERT, UPDATE, MERGE or WITH, and touch "
+		"no row for a duplicate");
+}
+
+static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	int has_one = host->option_count(call, "statement") != 0;
+	int has_list = host->option_count(call, "statements") != 0;
+	if (has_one && has_list)
+		return host->bad_option(call, "", "statement and statements exclude each other");
+	if (!has_one && !has_list)
+		return host->bad_option(
+			call, "", "the sql handler needs a statement, or a list of statements");
+	if (host->option_count(call, "compare") != 0 && !has_own_key(host, call))
+		return host->bad_option(
+			call, "compare", "it needs `dedup: own_key` for the consumer");
+	if (host->option_count(call, "publish") != 0 && host->consumer_option(call, "outbox") != 1)
+		return host->bad_option(
+			call, "publish", "the consumer has `outbox: false`: remove one of the two");
+	if (has_own_key(host, call))
+		return check_own_key(host, call, has_one ? "statement" : "statements/0/statement");
+	return INBOXD_DONE;
+}
+
+/* prefix: "", "compare/" or "statements/3/". */
+static void read_statement(const struct inboxd_host *host, struct inboxd_call *call,
+	const char *prefix, struct statement *st)
+{
+	char path[64], sources[48];
+	(void)snprintf(st->path, sizeof st->path, "%sstatement", prefix);
+	st->text = host->option(call, st->path).data;
+	(void)snprintf(sources, sizeof sources, "%sparameters", prefix);
+	st->has_own_sources = host->option_count(call, sources) != 0;
+	if (!st->has_own_sources)
+		(void)snprintf(sources, sizeof sources, "parameters");
+	st->n = host->option_count(call, sources);
+	st->parameters = allocate(st->n, sizeof *st->parameters);
+	for (uint32_t i = 0; i < st->n; i++) {
+		(void)snprintf(path, sizeof path, "%s/%u", sources, (unsigned)i);
+		st->parameters[i].source = host->option(call, path).data;
+	}
+	(void)snprintf(path, sizeof path, "%son_no_rows", prefix);
+	st->on_no_rows = strcmp(prefix, "compare/") != 0 ? host->option_number(call, path) : -1;
+	if (st->on_no_rows < 0)
+		st->on_no_rows = host->option_number(call, "on_no_rows");
+}
+
+static const char *publication_option(
+	const struct inboxd_host *host, struct inboxd_call *call, uint32_t i, const char *name)
+{
+	char path[64];
+	(void)snprintf(path, sizeof path, "publish/%u/%s", (unsigned)i, name);
+	return host->option(call, path).data;
+}
+
+static void add_json_member(struct text *t, const char *name, const char *value)
+{
+	char piece[32];
+	if (value == NULL)
+		return;
+	(void)snprintf(piece, sizeof piece, "%s\"%s\": \"", t->size > 1 ? ", " : "", name);
+	add_text(t, piece);
+	for (const unsigned char *p = (const unsigned char *)value; *p != '\0'; p++) {
+		(void)snprintf(piece, sizeof piece,
+			*p < ' ' || *p == '"' || *p == '\\' ? "\\u%04x" : "%c", *p);
+		add_text(t, piece);
+	}
+	add_text(t, "\"");
+}
+
+static void add_delay(const struct inboxd_host *host, struct inboxd_call *call, uint32_t i,
+	struct text *properties)
+{
+	char text[64];
+	(void)snprintf(text, sizeof text, "publish/%u/delay", (unsigned)i);
+	const long long ms = host->option_number(call, text);
+	(void)snprintf(text, sizeof text, "%lld.%03lld seconds", ms / 1000, ms % 1000);
+	add_json_member(properties, "delay", ms > 0 ? text : NULL);
+}
+
+static void add_mandatory(const struct inboxd_host *host, struct inboxd_call *call, uint32_t i,
+	struct text *properties)
+{
+	char path[64];
+	(void)snprintf(path, sizeof path, "publish/%u/mandatory", (unsigned)i);
+	const int64_t value = host->option_number(call, path);
+	if (value < 0)
+		return;
+	add_text(properties, properties->size > 1 ? ", " : "");
+	add_text(properties, value == 1 ? "\"mandatory\": true" : "\"mandatory\": false");
+}
+
+static void read_publications(
+	const struct inboxd_host *host, struct inboxd_call *call, struct sql *s)
+{
+	s->n_publications = host->option_count(call, "publish");
+	s->publications = allocate(s->n_publications, sizeof *s->publications);
+	for (uint32_t i = 0; i < s->n_publications; i++) {
+		struct publication *p = &s->publications[i];
+		p->exchange = publication_option(host, call, i, "exchange");
+		p->routing_key = publication_option(host, call, i, "routing_key");
+		p->body = publication_option(host, call, i, "body");
+		add_text(&p->properties, "{");
+		add_json_member(&p->properties, "content_type",
+			publication_option(host, call, i, "content_type"));
+		add_json_member(&p->properties, "type", publication_option(host, call, i, "type"));
+		add_delay(host, call, i, &p->properties);
+		add_mandatory(host, call, i, &p->properties);
+		add_text(&p->properties, "}");
+	}
+}
+
+/* ---- on a connection ----------------------------------------------------------------- */
+
+/* Sources and parameters must agree, but for those that are shared, and the default. */
+static int32_t match_parameters(const struct inboxd_host *host, struct inboxd_call *call,
+	struct statement *st, uint32_t taken)
+{
+	char text[200];
+	int is_default = st->n == 1 && strcmp(st->parameters[0].source, "body") == 0;
+	if (taken == st->n || (taken < st->n && (!st->has_own_sources || is_default))) {
+		st->n = taken;
+		return INBOXD_DONE;
+	}
+	if (st->n == 1 && taken > 1) /* also "json:/id, json:/total", which lacks its brackets */
+		(void)snprintf(text, sizeof text,
+			"the statement takes %u parameters: name their sources, as in parameters: "
+			"[json:/id, json:/total]",
+			(unsigned)taken);
+	else
+		(void)snprintf(text, sizeof text,
+			"the statement takes %u parameters, %u sources are given", (unsigned)taken,
+			(unsigned)st->n);
+	return host->bad_option(call, st->path, text);
+}
+
+static enum form form_of(uint32_t type)
+{
+	enum { BYTEA = 17, TEXT = 25, JSON = 114, CHAR = 1042, VARCHAR = 1043 };
+	if (type == TEXT || type == JSON || type == CHAR || type == VARCHAR)
+		return FORM_STRING;
+	return type == BYTEA ? FORM_BYTEA : FORM_TEXT;
+}
+
+/* Only a bytea can hold the body as it was sent. */
+static void set_type(struct parameter *p, uint32_t type)
+{
+	p->form = form_of(type);
+	if (p->form != FORM_BYTEA &&
+		(strcmp(p->source, "body") == 0 || strcmp(p->source, "required:body") == 0))
+		p->source = "decoded_body";
+}
+
+/* Looks into domains, arrays, ranges and rows.  initdb writes MDY into the configuration file, so
+ * there it is not the user's choice. */
+static int32_t find_dates(
+	const struct inboxd_host *host, struct inboxd_call *call, uint32_t type, enum dates *ret)
+{
+	enum { DATE = 1082, NUMERIC = 1700, UUID = 2950, JSONB = 3802 };
+	static const char query[] =
+		"WITH RECURSIVE part (id, in_row) AS (SELECT $1::pg_catalog.oid, false UNION "
+		"SELECT inside.id, p.in_row OR t.typtype = 'c' "
+		"FROM part p JOIN pg_catalog.pg_type t ON t.oid = p.id, LATERAL ("
+		"VALUES (t.typbasetype), (t.typelem) UNION ALL "
+		"SELECT rngsubtype FROM pg_catalog.pg_range "
+		"WHERE t.oid IN (rngtypid, rngmultitypid) UNION ALL "
+		"SELECT atttypid FROM pg_catalog.pg_attribute WHERE attrelid = t.typrelid"
+		") inside (id)) "
+		"SELECT p.in_row FROM part p, pg_catalog.pg_settings s "
+		"WHERE p.id IN (1082, 1114, 1184) " /* date, timestamp, timestamptz */
+		"AND s.name = 'DateStyle' AND s.setting LIKE '%MDY' "
+		"AND s.source IN ('default', 'configuration file')";
+	struct inboxd_rows *rows;
+	char number[16];
+	if (type < DATE || type == NUMERIC || type == UUID || type == JSONB)
+		return INBOXD_DONE; /* the usual types need no query */
+	(void)snprintf(number, sizeof number, "%u", (unsigned)type);
+	const struct inboxd_value arg = inboxd_text(number);
+	int32_t result = host->exec(call, query, 1, &arg, &rows);
+	if (result == INBOXD_DONE && host->rows_count(rows) != 0)
+		*ret = inboxd_is(host->rows_value(rows, 0, 0), "t") ? DATES_IN_ROW : DATES_ONLY;
+	return result;
+}
+
+static int32_t prepare(
+	const struct inboxd_host *host, struct inboxd_call *call, struct statement *st)
+{
+	uint32_t types[MOST_PARAMETERS], taken = MOST_PARAMETERS;
+	int32_t result = host->prepare(call, st->text, st->path, types, &taken);
+	if (result != INBOXD_DONE)
+		return result;
+	if (taken > MOST_PARAMETERS)
+		return host->bad_option(call, st->path, "it has more than 1024 parameters");
+	result = match_parameters(host, call, st, taken);
+	for (uint32_t i = 0; result == INBOXD_DONE && i < st->n; i++) {
+		set_type(&st->parameters[i], types[i]);
+		result = find_dates(host, call, types[i], &st->parameters[i].dates);
+	}
+	return result;
+}
+
+static int32_t open_session(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	int32_t result = INBOXD_DONE;
+	char prefix[32];
+	uint32_t several = host->option_count(call, "statements");
+	struct sql *s = allocate(1, sizeof *s);
+	s->n = several != 0 ? several : 1;
+	s->n_with_compare = s->n + (host->option_count(call, "compare") != 0);
+	s->statements = allocate(s->n_with_compare, sizeof *s->statements);
+	host->set_state(call, s);
+	read_publications(host, call, s);
+	s->statements[s->n - 1].has_result = host->option_number(call, "result") == 1;
+	s->can_queue = s->n_publications == 0;
+	for (uint32_t i = 0; i < s->n_with_compare; i++) {
+		struct statement *st = &s->statements[i];
+		(void)snprintf(prefix, sizeof prefix, "statements/%u/", (unsigned)i);
+		read_statement(host, call, i == s->n ? "compare/" : several != 0 ? prefix : "", st);
+		if (i == 0 && has_own_key(host, call))
+			st->on_no_rows = KEY_TAKEN;
+		int32_t this_result = prepare(host, call, st);
+		if (this_result != INBOXD_DONE)
+			result = this_result;
+		s->parameters += st->n;
+		s->can_queue = s->can_queue && is_queued(st);
+	}
+	s->args = allocate(s->parameters, sizeof *s->args);
+	return result;
+}
+
+static void close_session(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	struct sql *s = host->state(call);
+	for (uint32_t i = 0; i < s->n_with_compare; i++)
+		free(s->statements[i].parameters);
+	for (uint32_t i = 0; i < s->n_publications; i++)
+		free(s->publications[i].properties.data);
+	free(s->publications);
+	free(s->statements);
+	free(s->args);
+	free(s);
+}
+
+/* ---- messages ------------------------------------------------------------------------ */
+
+static int has_byte(struct inboxd_value v, char byte)
+{
+	return v.size != 0 && memchr(v.data, byte, v.size) != NULL;
+}
+
+#define DIGITS "0123456789"
+#define BETWEEN_DATES ",{}[]()" /* of an array, a range or a row */
+
+/* If the text begins with two different numbers from 1 to 12 and a year: the character behind the
+ * first number.  Otherwise NUL. */
+static char swappable_by(const char *text)
+{
+	const char *p = text;
+	long number[2];
+	for (int i = 0; i < 2; i++) {
+		const size_t n = strspn(p, DIGITS);
+		number[i] = n == 1 || n == 2 ? strtol(p, NULL, 10) : 0;
+		if (number[i] < 1 || number[i] > 12)
+			return '\0';
+		p += n + strspn(p + n, "./-_, \t");
+	}
+	const size_t of_year = strspn(p, DIGITS);
+	if (number[0] == number[1] || of_year == 0 || p[of_year] == ':')
+		return '\0';
+	return text[strspn(text, DIGITS)];
+}
+
+/* The same for any date in a value; a dot counts before other characters. */
+static char find_swappable(const char *p)
+{
+	char found = '\0';
+	while (found != '.' && (p = strpbrk(p, DIGITS)) != NULL) {
+		const char by = swappable_by(p);
+		if (by != '\0')
+			found = by;
+		/* The time may stand in front of the date. */
+		p += strcspn(p, p[strspn(p, DIGITS)] == ':' ? " " BETWEEN_DATES : BETWEEN_DATES);
+	}
+	return found;
+}
+
+/* Who writes dots nearly always means the day first.  With other separators both are common. */
+static void check_dates(const struct inboxd_host *host, struct inboxd_call *call,
+	const struct parameter *p, const char *value)
+{
+	char reason[400];
+	const char by = find_swappable(value);
+	const int is_refused = by == '.' && p->dates == DATES_ONLY;
+	if (by == '\0')
+		return;
+	(void)snprintf(reason, sizeof reason,
+		"%.100s has a date whose day and month can be swapped%s: state the order with "
+		"ALTER ROLE ... SET datestyle = 'ISO, DMY' or 'ISO, MDY', and restart inboxd",
+		p->source, is_refused ? "" : ", and was read with the month first");
+	if (is_refused)
+		(void)host->reject(call, reason);
+	else
+		host->warn(call, reason);
+}
+
+/* The values of all statements' parameters, one behind the other. */
+static void take_values(
+	const struct inboxd_host *host, struct inboxd_call *call, const struct sql *s)
+{
+	struct inboxd_value *arg = s->args;
+	for (uint32_t i = 0; i < s->n_with_compare; i++) {
+		const struct statement *st = &s->statements[i];
+		for (uint32_t k = 0; k < st->n; k++) {
+			struct inboxd_value v = host->get(call, st->parameters[k].source);
+			if (st->parameters[k].dates != DATES_NONE && v.data != NULL)
+				check_dates(host, call, &st->parameters[k], v.data);
+			/* A string that a bytea would read in another way. */
+			int is_odd = st->parameters[k].form == FORM_STRING &&
+				(has_byte(v, '\\') || has_byte(v, '\0'));
+			*arg++ = st->parameters[k].form == FORM_BYTEA || is_odd
+				? host->bytea(call, v)
+				: v;
+		}
+	}
+}
+
+static int32_t set_result(
+	const struct inboxd_host *host, struct inboxd_call *call, struct inboxd_value v)
+{
+	return v.data != NULL ? host->set_result(call, v.data, v.size, NULL) : INBOXD_DONE;
+}
+
+static int32_t run(const struct inboxd_host *host, struct inboxd_call *call,
+	const struct statement *st, const struct inboxd_value *args)
+{
+	struct inboxd_rows *rows;
+	char reason[128];
+	if (is_queued(st))
+		return host->queue(call, st->text, st->n, args);
+	int32_t result = host->exec(call, st->text, st->n, args, &rows);
+	if (result != INBOXD_DONE)
+		return result;
+	if (st->on_no_rows == INBOXD_DONE || host->rows_affected(rows) != 0)
+		return st->has_result ? set_result(host, call, host->rows_value(rows, 0, 0))
+				      : INBOXD_DONE;
+	if (st->on_no_rows == KEY_TAKEN)
+		return KEY_TAKEN;
+	(void)snprintf(reason, sizeof reason, "%s touched no row", st->path);
+	return st->on_no_rows == INBOXD_RETRY ? host->retry(call, reason, 0)
+					      : host->reject(call, reason);
+}
+
+/* The message's own row is there already.  This statement has a younger snapshot than the INSERT,
+ * so it also sees a row whose commit the INSERT has waited for. */
+static int32_t compare(
+	const struct inboxd_host *host, struct inboxd_call *call, const struct sql *s)
+{
+	const struct statement *st = &s->statements[s->n];
+	struct inboxd_rows *rows;
+	if (s->n_with_compare == s->n)
+		return host->duplicate(call);
+	int32_t result = host->exec(call, st->text, st->n, s->args + s->parameters - st->n, &rows);
+	if (result != INBOXD_DONE)
+		return result;
+	struct inboxd_value is_same = host->rows_value(rows, 0, 0);
+	if (host->rows_count(rows) != 1 || (!inboxd_is(is_same, "t") && !inboxd_is(is_same, "f")))
+		return host->reject(call,
+			"the first statement touched no row, and compare did not return one row "
+			"with true or false");
+	if (inboxd_is(is_same, "f"))
+		return host->mismatch(call);
+	(void)host->duplicate(call);
+	if (!s->statements[s->n - 1].has_result)
+		return INBOXD_DONE;
+	if (host->rows_columns(rows) < 2)
+		return host->reject(
+			call, "compare needs a second column: the result of a duplicate");
+	return set_result(host, call, host->rows_value(rows, 0, 1));
+}
+
+/* A body that is passed on as it came needs its label, too. */
+static int32_t publish_labelled(const struct inboxd_host *host, struct inboxd_call *call,
+	const struct publication *p, struct inboxd_value body)
+{
+	const char *compression = host->body_label(call, "compression").data;
+	const char *charset = host->body_label(call, "charset").data;
+	struct text properties = {0};
+	char label[128];
+	(void)snprintf(label, sizeof label, "%s%s%s", compression != NULL ? compression : "",
+		compression != NULL && charset != NULL ? ", " : "", charset != NULL ? charset : "");
+	add_text(&properties, p->properties.data);
+	properties.size--; /* its closing brace */
+	add_json_member(&properties, "content_encoding", label[0] != '\0' ? label : NULL);
+	add_text(&properties, "}");
+	int32_t result =
+		host->publish(call, p->exchange, p->routing_key, body, properties.data, NULL);
+	free(properties.data);
+	return result;
+}
+
+static int32_t publish(
+	const struct inboxd_host *host, struct inboxd_call *call, const struct publication *p)
+{
+	char reason[320];
+	struct inboxd_value body = host->get(call, p->body);
+	if (body.data != NULL && strcmp(p->body, "body") == 0)
+		return publish_labelled(host, call, p, body);
+	if (body.data != NULL)
+		return host->publish(
+			call, p->exchange, p->routing_key, body, p->properties.data, NULL);
+	(void)snprintf(reason, sizeof reason, "the body to publish is missing: %s", p->body);
+	return host->reject(call, host->is_failed(call) ? NULL : reason);
+}
+
+static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	const struct sql *s = host->state(call);
+	const struct inboxd_value *args = s->args;
+	int32_t result = INBOXD_DONE;
+	take_values(host, call, s);
+	/* get has refused a value: nothing is written for this message, so that the others of its
+	 * batch can commit. */
+	if (host->is_failed(call))
+		return host->reject(call, NULL);
+	for (uint32_t i = 0; result == INBOXD_DONE && i < s->n; i++) {
+		result = run(host, call, &s->statements[i], args);
+		args += s->statements[i].n;
+	}
+	for (uint32_t i = 0; result == INBOXD_DONE && i < s->n_publications; i++)
+		result = publish(host, call, &s->publications[i]);
+	return result == KEY_TAKEN ? compare(host, call, s) : result;
+}
+
+static int32_t handle_batch(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	const struct sql *s = host->state(call);
+	int32_t result = INBOXD_DONE;
+	for (uint32_t i = 0; result == INBOXD_DONE && i < host->batch_size(call); i++) {
+		struct inboxd_call *item = host->batch_item(call, i);
+		result = handle(host, item);
+		/* If all statements are queued, only a refused value fails a message here. */
+		if (s->can_queue && result == INBOXD_REJECT && host->is_failed(item))
+			result = INBOXD_DONE;
+	}
+	return result;
+}
+
+INBOXD_HANDLER(.version = "1",
+	.flags = INBOXD_BATCH_IN_ORDER | INBOXD_BATCH_IF_ASKED | INBOXD_USER_FORMS, .check = check,
+	.open = open_session, .handle = handle, .handle_batch = handle_batch,
+	.close = close_session, .options = options)

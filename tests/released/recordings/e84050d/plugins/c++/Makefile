@@ -1,0 +1,19 @@
+# For sanitizers: make -B test CXXFLAGS='-g -fsanitize=address,undefined'
+CXXFLAGS = -O2 -g -Wall -Wextra
+
+orders.so: orders.cc
+	$(CXX) -std=c++17 $(CXXFLAGS) $$(pkg-config --cflags inboxd) -shared -fPIC -Wl,-z,defs -o $@ $^ $(LDFLAGS) $(LDLIBS)
+
+# Starts a private PostgreSQL, and needs neither a broker nor root.
+TRY = inboxctl -c inboxd.yaml try --handler orders.so --setup schema.sql orders test.json
+test: orders.so
+	$(TRY)
+
+debug: orders.so
+	$(TRY) --gdb
+
+# Reload the service afterwards.
+install: orders.so
+	install -m 644 orders.so $(DESTDIR)$$(pkg-config --variable=handlerdir inboxd)/
+
+.PHONY: test debug install

@@ -1,0 +1,3 @@
+module example.invalid/plugin
+
+go 1.19
