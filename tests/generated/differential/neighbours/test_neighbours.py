@@ -9,7 +9,9 @@ import cases
 from harness import Site, administer
 from sides import Inboxd, Plain, has_setting, tested_build
 
-SLACK_S = 10  # A good message may wait so much longer than under the plain consumer, and more on a loaded machine.
+# A good message may wait so much longer than under the plain consumer, and more on a loaded machine.  Only inboxd
+# stores and retries bad messages, so each of them adds its work.
+SLACK_S, PARKING_S = 10, 0.02
 SPARE_LOGINS = 20  # Beyond these, a worker may log in once for each second of a neighbour, to look at the lock.
 
 
@@ -54,7 +56,7 @@ def differences(name, case, backlogs, inboxd, plain):
 
     plain_s = {n: seconds for n, _, seconds in theirs}
     longer_s = {n: seconds - plain_s[n] for n, _, seconds in ours if n in good}
-    bound_s = SLACK_S * (1 + max(inboxd.overload, plain.overload))
+    bound_s = (SLACK_S + PARKING_S * len(bad)) * (1 + max(inboxd.overload, plain.overload))
     if slow := [n for n in longer_s if longer_s[n] > bound_s]:
         yield (f"delay: {len(slow)} good messages have waited up to {max(longer_s.values()):.0f} s longer, where "
                f"{bound_s:.0f} s are allowed, such as {sorted(slow)[:5]}")
