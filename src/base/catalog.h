@@ -53,7 +53,4 @@ static inline uint64_t catalog_valid_us(uint64_t took_us, uint64_t fresh_ms)
 /* The other triggers are those of foreign keys, and of unique and exclusion constraints. */
 #define CATALOG_IS_USER_TRIGGER "tgfoid >= 16384"
 
-/* Lists the conditions by which an exception handler can catch statement_timeout. */
-#define CATALOG_CANCEL_CONDITIONS "query_canceled|operator_intervention|57014|57000"
-
 #endif

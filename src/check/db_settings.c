@@ -14,8 +14,6 @@ static const char *advice_for(const char *name)
 		{"intervalstyle", forms},
 		{"bytea_output", forms},
 		{"extra_float_digits", forms},
-		{"statement_timeout", limits},
-		{"lock_timeout", limits},
 		{"idle_in_transaction_session_timeout", limits},
 		{"standard_conforming_strings", "write strings with backslash escapes as E'...'"},
 		{"synchronous_commit",

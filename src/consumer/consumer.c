@@ -17,7 +17,8 @@
 enum {
 	STEP_EVERY_MS = 1000,
 	WAIT_LOG_EVERY_MS = 60000,
-	OUTCOME_MS = 15000, /* Gives a worker time to end a late program and to store the outcome. */
+	OUTCOME_MS =
+		15000, /* Gives a worker time to end a late program and to store the outcome. */
 };
 
 /* The last program of a batch begins within batch.time. */
@@ -246,14 +247,15 @@ static void end(struct consumer *c)
 	watch_end(&c->control);
 	workers_done(&c->workers);
 	tasks_done(&c->tasks);
+	limits_done(&c->limits);
 	window_done(&c->window);
 	receive_done(&c->incoming.receive);
 	c->event = sd_event_unref(c->event);
 	(void)close(c->control_fd);
 }
 
-int consumer_main(const struct config_consumer *config, int control_fd, struct stats_slot *slot,
-	struct witness *witness)
+int consumer_main(const struct config_consumer *config, int control_fd, struct stats *stats,
+	struct stats_slot *slot, struct witness *witness)
 {
 	struct consumer c = {
 		.config = config,
@@ -270,6 +272,7 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.status = {.config = config, .slot = slot},
 	};
 	begin(&c, witness);
+	limits_watch_routes(&c.limits, stats);
 	const int code = run(&c);
 	deliveries_give_back(&c, clock_ms());
 	deliveries_forget_if_lost(&c);

@@ -10,8 +10,8 @@
 
 /* Runs until the supervisor asks it to stop, or is gone.  Returns the exit code; closes control_fd.
  */
-int consumer_main(const struct config_consumer *config, int control_fd, struct stats_slot *slot,
-	struct witness *witness);
+int consumer_main(const struct config_consumer *config, int control_fd, struct stats *stats,
+	struct stats_slot *slot, struct witness *witness);
 
 /* A program with `commit: real` cannot be rolled back, so it is allowed to finish.  Returns how
  * much longer a drain may take for that, or 0 if the consumer has no such route. */

@@ -43,6 +43,7 @@ static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enu
 		c->tasks.has_older_retry = true;
 	if (v == OUTCOME_SET_BACK)
 		tasks_note_set_back(&c->tasks, now_ms);
+	c->limits.breaker.crashes += v == OUTCOME_PARKED && d != NULL && d->crashes != 0;
 	limits_note_outcome(&c->limits, d != NULL ? d->tag : 0, v, now_ms);
 	if (d == NULL || d->state != DELIVERY_RUNNING)
 		return; /* The outcome may be that of a delivery of an earlier connection. */
@@ -129,6 +130,18 @@ static void note_outcomes(
 	workers_end_task(p);
 }
 
+static void note_unstarted(
+	struct consumer *c, struct worker_process *p, const struct notice *m, uint64_t now_ms)
+{
+	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0;) {
+		struct delivery_ref ref;
+		enum parked_as as;
+		(void)outcome_entry_decode(&r, &ref, &as);
+		if (workers_remove_item(p, &ref))
+			note_outcome(c, &ref, OUTCOME_AGAIN, as, NULL, now_ms);
+	}
+}
+
 static void note_summary(struct consumer *c, const struct summary *s, uint64_t now_ms)
 {
 	if (s->parked == PARKED_UNKNOWN)
@@ -182,6 +195,9 @@ static void take_notice(
 	case FROM_OUTCOMES:
 	case FROM_CALLS:
 		note_outcomes(c, p, m, now_ms);
+		break;
+	case FROM_UNSTARTED:
+		note_unstarted(c, p, m, now_ms);
 		break;
 	case FROM_CALLING:
 		workers_end_task(p);

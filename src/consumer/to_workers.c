@@ -90,7 +90,11 @@ uint64_t to_workers_give_tasks(struct consumer *c, uint64_t now_ms)
 		else if (workers_is_free(p) && p->calls.n == 0)
 			workers_dismiss(p);
 	}
-	if (workers_count(&c->workers).free == 0)
-		return next;
-	return earlier(next, tasks_next_ms(&c->tasks, now_ms));
+	const bool has_free = workers_count(&c->workers).free != 0;
+	/* The last worker to come to a lock loses nothing if it queues for that lock again. */
+	stats_set(c->slot, STATS_needed_worker,
+		!has_free && tasks_need_worker(&c->tasks, &c->window, now_ms)
+			? workers_latest(&c->workers)->index + 1
+			: 0);
+	return has_free ? earlier(next, tasks_next_ms(&c->tasks, now_ms)) : next;
 }

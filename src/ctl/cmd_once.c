@@ -378,7 +378,7 @@ static bool claim(struct once *o)
 			VALUES(value_text(o->consumer), value_text(o->key),
 				value_text(o->fingerprint)),
 			false, &o->claimed);
-		db_queue_handler_limits(db, DB_WAIT_FULL);
+		db_queue_handler_limits(db);
 		if (db_exec(db, guard, 0, NULL, false, NULL, &err) == RC_OK)
 			return ctl_text(o->claimed, 0, 0)[0] == 't';
 		/* Another start has committed the key, and the snapshot is older than that. */

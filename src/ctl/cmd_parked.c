@@ -527,7 +527,7 @@ static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too
 	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
 	"daemon_crashed", "interrupted", "redelivered", "unknown", "behind", "edited", "sent_again",
 	"held_back", "not_before", "no_route", "superseded", "group", "debounce", "replay",
-	"locked", NULL};
+	"locked", "breaker", NULL};
 
 #define TO(member) offsetof(struct parked, member)
 #define SELECTING "list retry discard restore resolve"

@@ -46,7 +46,7 @@ static enum rc read_triggers(struct db_conn *c, bool reads_functions, struct err
 		return RC_OK;
 	const char *catches = known->catches_violations ? "true" : "false";
 	const struct db_value args[] = {{.data = reads_functions ? NULL : catches},
-		{.data = known->catching != DB_CATCHES_NOTHING ? "true" : "false"}};
+		{.data = known->catches_errors ? "true" : "false"}};
 	db_queue_own_limits(c);
 	if (db_exec(c, watched_triggers, 2, args, true, &res, err) != RC_OK)
 		return err->rc;
@@ -90,7 +90,7 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 		buf_addf(&known->set_immediate, "SET CONSTRAINTS %s IMMEDIATE",
 			db_result_text(res, 0, 4));
 	if (has_new_functions)
-		known->catching = (enum db_catching)db_result_int(res, 0, 5);
+		known->catches_errors = db_result_int(res, 0, 5) != 0;
 	(void)snprintf(known->functions, sizeof known->functions, "%s", db_result_text(res, 0, 6));
 	if (read_triggers(c, reads_functions, err) != RC_OK ||
 		(has_new_functions && read_may_prepare(c, err) != RC_OK))

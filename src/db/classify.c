@@ -186,11 +186,6 @@ bool db_error_is_missing_object(const char *state)
 	return starts_with_any(state, "42P01 42703 42883 42704 3F000 42501");
 }
 
-bool db_error_may_be_about_data(const char *state)
-{
-	return starts_with_any(state, "23503 P0");
-}
-
 bool db_error_is_handlers_loss(const char *state)
 {
 	/* A server becomes read-only (25006) only in a failover, and ends an idle (25P03) or long
@@ -216,13 +211,6 @@ bool db_error_is_duplicate_statement(const char *state)
 bool db_error_is_time_limit(const char *state)
 {
 	return starts_with_any(state, "55P03 57014");
-}
-
-bool db_error_ends_short_wait(const struct err *err, enum db_wait wait)
-{
-	if (wait == DB_WAIT_FULL || err->is_raised)
-		return false;
-	return starts_with_any(err->sqlstate, wait == DB_WAIT_SHORT ? "55P03" : "55P03 57014");
 }
 
 const char *db_error_name(const char *state)

@@ -2,10 +2,14 @@
 /* Opens and closes a session, and tells what is known of it. */
 #include "db/internal.h"
 
+#include "base/backoff.h"
 #include "base/clock.h"
 #include "base/fd.h"
 #include "db/default_schema.h"
 #include "db/migrations.h"
+
+#include <inttypes.h>
+#include <stdio.h>
 
 enum { OLDEST_SERVER = 14 };
 
@@ -52,6 +56,8 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 	c->limits = limits;
 	c->leaves_names = limits.is_for_programs;
 	c->transaction = 1;
+	(void)snprintf(c->mark_key, sizeof c->mark_key, "%" PRIu64, random_u64() >> 1);
+	(void)snprintf(c->gate_key, sizeof c->gate_key, "%" PRIu64, random_u64() >> 1);
 	const char *given = c->given_options = db_given_options(database->conninfo);
 	if (db_log_in(c, database, application_name, given, err) != RC_OK ||
 		check_session(c, err) != RC_OK) {
@@ -86,6 +92,7 @@ void db_conn_close(struct db_conn *c)
 		return;
 	db_forget_statements(c);
 	PQfinish(c->pg);
+	db_conn_close(c->onlooker);
 	free(c->schema_name);
 	db_forget_password(c);
 	free(c->given_options);

@@ -29,8 +29,7 @@ enum rc db_check_conninfo(const struct config_database *database, struct err *er
 /* Time limits that the server enforces; 0: none.  Behind a pooler they hold inside our transactions
  * only. */
 struct db_limits {
-	uint32_t statement_ms; /* for one statement; half of it for each lock, so that a lock has
-				  its own error */
+	uint32_t statement_ms; /* for one of our own statements, and half of it for each lock */
 	uint32_t idle_ms;      /* for a transaction between two statements */
 	/* Programs use this session.  Values have the forms, and notices the level, that the role
 	 * has by default, and db_conn_reset keeps what programs have prepared by the protocol. */
@@ -40,7 +39,6 @@ struct db_limits {
 	bool is_for_handlers;
 	bool has_user_forms; /* values have the forms that the user has set, as for programs */
 	bool has_both_forms; /* but some handlers need db_queue_plain_forms */
-	uint32_t handler_ms; /* like statement_ms, for handlers; the user's limits may be shorter */
 	bool is_bare;        /* the session has only the user's settings, and is not READ ONLY */
 	/* db_conn_open returns RC_FATAL also when the server refuses until somebody changes
 	 * something (password, role, database, rights).  It connects twice to find that out. */
@@ -48,7 +46,7 @@ struct db_limits {
 	bool is_for_trial;        /* db_conn_try will follow */
 	bool has_no_client_check; /* db_conn_open finds that out: the server refuses the setting */
 	uint32_t first_host;      /* so many hosts of the conninfo are tried last */
-	const char *broker; /* the default of the SQL function publish; may be NULL */
+	const char *broker;       /* the default of the SQL function publish; may be NULL */
 };
 
 /* Whether a pooler has dropped `options` that the user has given in the conninfo. */
@@ -62,38 +60,49 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 void db_conn_close(struct db_conn *c);
 
 /* The session is given up when an answer takes a few seconds longer than the limit for a statement;
- * 0: never.  COPY and the raw connection have no such limit. */
+ * 0: never.  The raw connection has no such limit. */
 void db_conn_patience(struct db_conn *c, uint32_t statement_ms);
-/* on_silence is asked first: true waits as long again.  It is also called with is_early after
- * DB_EARLY_MS, so that the reason can be named; then true asks for another such call.  on_wait is
- * called when each wait begins and ends. */
-enum { DB_EARLY_MS = 3000 };
-void db_conn_on_silence(struct db_conn *c, bool (*on_silence)(void *arg, bool is_early),
-	void (*on_wait)(void *arg, bool is_waiting), void *arg);
 
-/* For on_silence: how long the present wait has lasted. */
-uint64_t db_waited_ms(const struct db_conn *c);
-/* Lets the first early call come after first_ms, unless that is 0.  Ends db_has_cancelled. */
-void db_expect_locks(struct db_conn *c, uint32_t first_ms);
+/* Gets the time that the session has waited for the server since the last call, and whether the
+ * server has answered then.  Returns after how much further waiting it must be called again. */
+typedef uint32_t db_watcher(void *arg, uint32_t waited_ms, bool is_answered);
+/* From now on the watcher decides how long the session waits, in place of db_conn_patience. */
+void db_conn_watch(struct db_conn *c, db_watcher *watcher, void *arg);
+/* Calls the watcher for the borrower of the raw connection.  Returns UINT32_MAX without one. */
+uint32_t db_note_wait(struct db_conn *c, uint32_t waited_ms, bool is_answered);
+/* Shuts the connection down, so that the present wait ends with a lost session. */
+void db_give_up(struct db_conn *c, uint32_t waited_ms);
 
-/* Looks from a second session at one that does not answer.  It takes about twice connect_timeout_ms
- * for each address of the server, and the time of the name lookup.  Behind a pooler the session
- * cannot be identified: any waiting session of this user counts. */
+/* ---- the look from a second session: see inspect.c ------------------------------------------- */
+
 enum db_seen {
-	DB_SEEN_NOTHING, /* the server does not answer either */
-	DB_SEEN_OTHER,   /* it answers; the session does something else, or is gone */
-	DB_SEEN_STANDBY, /* the session's COMMIT waits for a synchronous standby */
-	DB_SEEN_LOCK, /* it waits for a lock, and *ret is the session that all waiters wait for */
+	DB_SEEN_NOTHING, /* There is no second session, and err says why. */
+	DB_SEEN_IDLE,    /* The session runs no statement, or cannot be found. */
+	DB_SEEN_RUNNING,
+	DB_SEEN_STANDBY, /* Its COMMIT waits for a synchronous standby. */
+	DB_SEEN_LOCK, /* It waits for a lock, and *ret is the session that all waiters wait for. */
 };
 struct db_holder {
 	char transaction[48]; /* Identifies the holder's present transaction. */
 	char name[200];       /* Is for people. */
 };
-/* If the holder is of another application, and its transaction stands between two blanks in
- * to_cancel, the waiting statement fails as after lock_timeout. */
+/* Opens the second session in advance, so that the next look is quick. */
+void db_look_begin(const struct config_database *database, struct db_conn *c);
+/* Finds out what a session is doing.  That can take about twice connect_timeout_ms for each address
+ * of the server, and the time of the name lookup.  db_look_end must follow. */
 enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
-	const char *to_cancel, struct db_holder *ret);
-bool db_has_cancelled(const struct db_conn *c);
+	struct db_holder *ret, struct err *err);
+void db_look_end(struct db_conn *c);
+
+/* Says why inboxd has cancelled a statement of the present transaction. */
+enum db_interruption { DB_NOT_INTERRUPTED, DB_INTERRUPTED_LOCK, DB_INTERRUPTED_TIME };
+/* After db_look_at: cancels the running statement, so that its transaction cannot commit even if
+ * some code catches the error.  Returns false if it is too late for that. */
+bool db_interrupt(struct db_conn *c, enum db_interruption why);
+enum db_interruption db_interruption(const struct db_conn *c);
+/* The key of the advisory lock that a transaction must get, in shared mode, in front of its COMMIT.
+ */
+const char *db_gate_key(const struct db_conn *c);
 
 /* A server may not notice that the connection of a session has ended, and then keeps its locks. */
 struct db_orphan {
@@ -109,6 +118,8 @@ void db_end_orphan(struct db_conn *c, struct db_orphan orphan);
 enum rc db_is_set_read_only(
 	const struct config_database *database, bool *ret, struct err *err) MUST_CHECK;
 
+/* ---- settings and cleaning ------------------------------------------------------------------- */
+
 /* Removes everything that handlers left in the session.  Outside a transaction, with nothing
  * queued. */
 enum rc db_conn_reset(struct db_conn *c, struct err *err) MUST_CHECK;
@@ -119,14 +130,6 @@ bool db_keeps_state(const struct db_conn *c);
 /* The program may have changed role or time limits.  From now on our transactions begin with our
  * own. */
 void db_conn_changed_limits(struct db_conn *c);
-/* How long a handler's statement waits for a lock.  A short wait ends well before deadlock_timeout.
- */
-enum db_wait {
-	DB_WAIT_FULL,
-	DB_WAIT_SHORT,           /* by lock_timeout, with SQLSTATE 55P03 */
-	DB_WAIT_SHORT_STATEMENT, /* by statement_timeout, with 57014, also if it does not wait */
-	DB_WAITS,
-};
 
 bool db_is_check(const struct db_conn *c);
 bool db_is_for_trial(const struct db_conn *c);
@@ -136,17 +139,16 @@ bool db_has_other_forms(const struct db_conn *c);
 /* Queues the plain ones, until the transaction ends or the session is cleaned. */
 void db_queue_plain_forms(struct db_conn *c);
 
-/* Queues, unless they hold already, the limits for the handler's statements until the transaction
- * ends, or the role and the limits that a program has set. */
-void db_queue_handler_limits(struct db_conn *c, enum db_wait wait);
+/* Queues, unless they hold already, the user's limits until the transaction ends, or the role and
+ * the limits that a program has set.  inboxd gives a handler's statements no limit of its own,
+ * because SQL could catch that error. */
+void db_queue_handler_limits(struct db_conn *c);
 /* The same for our own statements.  Outside a transaction they hold until the next Sync. */
 void db_queue_own_limits(struct db_conn *c);
 /* Around our own statements between the handler's last one and COMMIT: the user's lock_timeout does
  * not hold for them, but again for deferred triggers. */
 void db_queue_suspend_lock_limit(struct db_conn *c);
 void db_queue_resume_lock_limit(struct db_conn *c);
-/* Whether an error may come from a limit that is only there because of this kind of wait.  Pure. */
-bool db_error_ends_short_wait(const struct err *err, enum db_wait wait);
 
 /* Calls `found` for each setting that the user has made, and that has another value for a handler
  * in a session with these limits.  It opens a session of its own. */
@@ -157,8 +159,8 @@ enum rc db_find_overrides(const struct config_database *database, struct db_limi
 /* Queues, between two messages of one transaction, what undoes a handler's settings, role,
  * temporary tables, cursors and values of sequences (see struct db_catalog).  Functions may change
  * them unseen, so it is always done.  Prepared statements and LISTEN are undone once a session has
- * had some.  Then the handler's limits hold, with this wait. */
-void db_queue_clean(struct db_conn *c, enum db_wait wait);
+ * had some.  Then the handler's limits hold. */
+void db_queue_clean(struct db_conn *c);
 /* After the last message of several: fails the transaction if a function has prepared a statement
  * that db_queue_clean did not remove.  From then on it does. */
 void db_queue_check_names(struct db_conn *c);
@@ -191,6 +193,8 @@ void db_conn_add_addresses(const struct db_conn *c, struct buf *own, struct buf 
  * login. */
 struct pg_conn *db_open_for_program(
 	struct db_conn *c, const struct config_database *database, const char *const *parameters);
+
+/* ---- statements and transactions ------------------------------------------------------------- */
 
 /* Queues one statement; nothing waits.  The server parses each text once per session (unless
  * prepared_statements is off).  `sql` need not outlive the call.  If the statement succeeds, *ret
@@ -308,6 +312,8 @@ enum rc db_copy_end(struct db_conn *c, struct err *err) MUST_CHECK;
  * session is lost. */
 struct pg_conn *db_raw_begin(struct db_conn *c);
 enum rc db_raw_end(struct db_conn *c, struct err *err) MUST_CHECK;
+/* Until db_raw_end, a thread calls the watcher while the borrower waits in libpq. */
+void db_raw_watch(struct db_conn *c);
 /* The borrower saw the session end; sqlstate: the server's last error, or "". */
 void db_raw_lost(struct db_conn *c, const char *sqlstate);
 
@@ -321,13 +327,6 @@ enum db_tx_state db_tx_state(const struct db_conn *c);
 
 /* ---- the catalog: see catalog.c -------------------------------------------------------------- */
 
-/* Which errors of a time limit some code in the server may catch. */
-enum db_catching {
-	DB_CATCHES_NOTHING,
-	DB_CATCHES_LOCK, /* of lock_timeout, as WHEN OTHERS does */
-	DB_CATCHES_ALL,  /* also of statement_timeout */
-};
-
 /* All is false and empty until the server was asked. */
 struct db_catalog {
 	bool has_cached_sequences; /* with CACHE above 1; then no sequence is discarded */
@@ -335,7 +334,7 @@ struct db_catalog {
 	bool has_deferred;         /* some of them are INITIALLY DEFERRED */
 	bool is_ambiguous;         /* and the others cannot be named apart from them */
 	struct buf set_immediate;  /* the statement that names the others; empty: there are none */
-	enum db_catching catching; /* by its functions */
+	bool catches_errors;       /* one of its functions may catch any error */
 	bool may_prepare;          /* one of them may leave a prepared statement behind */
 	char functions[64];        /* stands for the versions of those that were read */
 	uint64_t asked_us, took_us;
@@ -418,12 +417,11 @@ bool db_error_is_refusal(const char *sqlstate);       /* at login: waiting does 
 bool db_error_is_serialization(const char *sqlstate); /* 40001, 40P01, …: run again at once */
 #define DB_CONNECTION_FAILURE "08006"
 #define DB_LOCK_NOT_AVAILABLE "55P03"
+#define DB_QUERY_CANCELED "57014"
 bool db_error_is_snapshot_conflict(const char *sqlstate); /* 40001, but no deadlock */
 bool db_error_is_full_disk(const char *sqlstate);
 /* A table, column, function, type, schema or privilege is missing. */
 bool db_error_is_missing_object(const char *state);
-/* A foreign key is violated, or PL/pgSQL has raised an error. */
-bool db_error_may_be_about_data(const char *state);
 bool db_error_is_lock_timeout(const char *sqlstate);
 bool db_error_is_cancel(const char *sqlstate); /* by statement_timeout, or by somebody */
 /* A shutdown, the crash of another session, or an operator has ended this session. */
@@ -435,7 +433,7 @@ bool db_error_may_be_about_types(const char *sqlstate);
 /* A bad value or a violated constraint.  A joined INSERT divides by zero for another reason. */
 bool db_error_is_about_row(const char *sqlstate);
 bool db_error_is_duplicate_statement(const char *sqlstate); /* a prepared one */
-bool db_error_is_time_limit(const char *sqlstate);    /* of a statement, or of a wait for a lock */
+bool db_error_is_time_limit(const char *sqlstate); /* of a statement, or of a wait for a lock */
 bool db_error_is_division_by_zero(const char *sqlstate);
 bool db_error_is_invalid_statement(const char *sqlstate); /* its syntax, names, types or rights */
 

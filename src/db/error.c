@@ -73,7 +73,7 @@ enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err)
 	const char *source = PQresultErrorField(res, PG_DIAG_SOURCE_FUNCTION);
 	if (state == NULL || text == NULL)
 		return db_lost(c, err);
-	if (c->has_cancelled && db_error_is_cancel(state)) {
+	if (c->interruption == DB_INTERRUPTED_LOCK && db_error_is_cancel(state)) {
 		state = DB_LOCK_NOT_AVAILABLE;
 		text = "inboxd has cancelled the wait for a lock";
 	}

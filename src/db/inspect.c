@@ -1,5 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Opens a second session to find what a session waits for, or which settings inboxd overrides. */
+/* Opens a second session to find what a session waits for, and to end that wait; or to find which
+ * settings inboxd overrides.
+ *
+ * SQL can catch a cancellation, and COMMIT is often on its way already.  So a transaction takes an
+ * advisory lock in front of its COMMIT, the gate, and the second session takes that lock before it
+ * cancels.  Whoever comes second fails.
+ *
+ * Behind a pooler, each transaction marks the server's process by another advisory lock. */
 #include "db/internal.h"
 
 #include "base/clock.h"
@@ -8,74 +15,137 @@
 
 #include <inttypes.h>
 
-/* Any role may read these columns of other sessions.  A prepared transaction has the pid 0. */
+/* Finds the session by its pid $1, or else by its mark $2. */
+#define WHERE_IS_SESSION                                                                     \
+	" FROM pg_stat_activity WHERE usename = session_user AND pid = coalesce("            \
+	"nullif($1::integer, 0), (SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND " \
+	"objsubid = 1 AND classid::bigint << 32 | objid::bigint = $2::bigint LIMIT 1))"
+
+/* A COMMIT has released its mark when it waits for a standby, but then all others wait, too. */
+static const char activity_sql[] =
+	"SELECT (SELECT pid" WHERE_IS_SESSION " AND state NOT LIKE 'idle%'), "
+	"EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND "
+	"usename = session_user AND $1::integer IN (0, pid))";
+
+/* Any role may read these columns of other sessions.  A prepared transaction has the pid 0.  In a
+ * deadlock all sessions wait, and any of them is named. */
 static const char holder_sql[] =
-	"WITH RECURSIVE chain (pid) AS (SELECT $1::integer UNION "
-	"SELECT next FROM chain, pg_catalog.unnest(pg_catalog.pg_blocking_pids(pid)) AS next), "
-	"holder AS MATERIALIZED (SELECT pid, pg_catalog.concat(pid, ':', ("
-	"SELECT virtualtransaction FROM pg_catalog.pg_locks l WHERE l.pid = chain.pid LIMIT 1)) "
-	"AS id FROM chain WHERE pid <> $1 AND pg_catalog.pg_blocking_pids(pid) = '{}' "
-	"ORDER BY pid LIMIT 1) "
-	"SELECT id, CASE pid WHEN 0 THEN 'a prepared transaction' ELSE pg_catalog.format("
-	"'session %s (role %s, application \"%s\")', pid, usename, application_name) END, "
-	"CASE WHEN pg_catalog.strpos($2, pg_catalog.concat(' ', id, ' ')) > 0 AND "
-	"application_name IS DISTINCT FROM "
-	"(SELECT application_name FROM pg_catalog.pg_stat_activity WHERE pid = $1) "
-	"THEN pg_catalog.pg_cancel_backend($1) END "
-	"FROM holder LEFT JOIN pg_catalog.pg_stat_activity USING (pid)";
+	"WITH RECURSIVE chain (pid) AS (SELECT unnest(pg_blocking_pids($1::integer)) UNION "
+	"SELECT unnest(pg_blocking_pids(pid)) FROM chain) "
+	"SELECT concat(pid, ':', (SELECT virtualtransaction FROM pg_locks l "
+	"WHERE l.pid = holder.pid LIMIT 1)), CASE pid WHEN 0 THEN 'a prepared transaction' ELSE "
+	"format('session %s (role %s, application \"%s\")', pid, usename, application_name) END "
+	"FROM (SELECT pid FROM chain WHERE pid <> $1::integer "
+	"ORDER BY pg_blocking_pids(pid) <> '{}', pid LIMIT 1) holder "
+	"LEFT JOIN pg_stat_activity USING (pid)";
+
+static const char cancel_sql[] =
+	"SELECT CASE WHEN $3::bigint IS NULL OR pg_try_advisory_xact_lock($3::bigint) "
+	"THEN pg_cancel_backend(pid) END" WHERE_IS_SESSION;
 
 /* A session belongs to the role of its login, which ALTER ROLE ... SET role hides. */
 static enum rc exec_as_login(struct db_conn *c, const char *sql, size_t n,
-	const struct db_value *args, struct db_result **ret)
+	const struct db_value *args, struct db_result **ret, struct err *err)
+{
+	db_queue_once(c,
+		"SELECT pg_catalog.set_config('role', 'none', true), "
+		"pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true)",
+		NULL);
+	return db_exec(c, sql, n, args, false, ret, err);
+}
+
+/* The numbers of processes mean nothing on another server of the conninfo. */
+static bool is_same_server(const struct db_conn *a, const struct db_conn *b)
+{
+	return strcmp(PQhost(a->pg), PQhost(b->pg)) == 0 &&
+		strcmp(PQport(a->pg), PQport(b->pg)) == 0;
+}
+
+static enum rc open_onlooker(
+	const struct config_database *database, struct db_conn *c, struct err *err)
+{
+	const struct db_limits limits = {.first_host = c->limits.first_host};
+	struct config_database same = *database;
+	same.schema = c->schema_name; /* Looking for it could wait for the same lock. */
+	if (c->onlooker != NULL && db_conn_is_alive(c->onlooker, false))
+		return RC_OK;
+	db_conn_close(c->onlooker);
+	c->onlooker = NULL;
+	if (db_conn_open(&same, "inboxd", limits, &c->onlooker, err) != RC_OK)
+		return err->rc;
+	c->onlooker->patience_ms = database->connect_timeout_ms;
+	return RC_OK;
+}
+
+void db_look_begin(const struct config_database *database, struct db_conn *c)
 {
 	struct err ignored;
-	db_queue_once(c, "SELECT pg_catalog.set_config('role', 'none', true)", NULL);
-	return db_exec(c, sql, n, args, false, ret, &ignored);
-}
-
-static bool find_holder(
-	struct db_conn *other, struct db_conn *c, const char *to_cancel, struct db_holder *ret)
-{
-	AUTO(result) struct db_result *rows = NULL;
-	AUTO(free) char *pid = xasprintf("%d", db_conn_backend(c));
-	const struct db_value args[] = {{.data = pid}, {.data = to_cancel}};
-	if (db_conn_backend(c) == 0 || exec_as_login(other, holder_sql, 2, args, &rows) != RC_OK ||
-		db_result_rows(rows) == 0)
-		return false;
-	utf8_clean(db_result_value(rows, 0, 0), ret->transaction, sizeof ret->transaction);
-	utf8_clean(db_result_value(rows, 0, 1), ret->name, sizeof ret->name);
-	c->has_cancelled |= db_result_text(rows, 0, 2) != NULL;
-	return true;
-}
-
-bool db_has_cancelled(const struct db_conn *c)
-{
-	return c->has_cancelled;
+	(void)open_onlooker(database, c, &ignored);
 }
 
 enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
-	const char *to_cancel, struct db_holder *ret)
+	struct db_holder *ret, struct err *err)
 {
-	AUTO(free) char *sql =
-		xasprintf("SELECT 1 FROM pg_catalog.pg_stat_activity WHERE wait_event = 'SyncRep' "
-			  "AND usename = current_user AND %d IN (0, pid) LIMIT 1",
-			db_conn_backend(c));
-	AUTO(result) struct db_result *rows = NULL;
-	struct db_conn *other = NULL;
-	struct err ignored;
-	enum db_seen seen = DB_SEEN_NOTHING;
+	AUTO(result) struct db_result *activity = NULL, *holder = NULL;
+	AUTO(free) char *backend = xasprintf("%d", c->backend);
+	const struct db_value session[] = {{.data = backend}, {.data = c->mark_key}};
+	if (open_onlooker(database, c, err) != RC_OK)
+		return DB_SEEN_NOTHING;
+	if (!is_same_server(c, c->onlooker)) {
+		(void)err_set(err, RC_UNAVAILABLE, "a new session reaches another server");
+		return DB_SEEN_NOTHING;
+	}
+	if (exec_as_login(c->onlooker, activity_sql, 2, session, &activity, err) != RC_OK)
+		return DB_SEEN_NOTHING;
+	const struct db_value pid = {.data = db_result_text(activity, 0, 0)};
+	if (pid.data != NULL &&
+		exec_as_login(c->onlooker, holder_sql, 1, &pid, &holder, err) != RC_OK)
+		return DB_SEEN_NOTHING;
+	if (holder != NULL && db_result_rows(holder) != 0) {
+		utf8_clean(
+			db_result_value(holder, 0, 0), ret->transaction, sizeof ret->transaction);
+		utf8_clean(db_result_value(holder, 0, 1), ret->name, sizeof ret->name);
+		return DB_SEEN_LOCK;
+	}
+	if (c->is_committing && db_result_text(activity, 0, 1)[0] == 't')
+		return DB_SEEN_STANDBY;
+	return pid.data != NULL ? DB_SEEN_RUNNING : DB_SEEN_IDLE;
+}
 
-	struct config_database same = *database;
-	same.schema = c->schema_name; /* Looking for it could wait for the same lock. */
-	if (db_conn_open(&same, "inboxd", (struct db_limits){0}, &other, &ignored) != RC_OK)
-		return seen;
-	other->patience_ms = database->connect_timeout_ms;
-	if (exec_as_login(other, sql, 0, NULL, &rows) == RC_OK)
-		seen = db_result_rows(rows) != 0 ? DB_SEEN_STANDBY : DB_SEEN_OTHER;
-	if (seen == DB_SEEN_OTHER && find_holder(other, c, to_cancel, ret))
-		seen = DB_SEEN_LOCK;
-	db_conn_close(other);
-	return seen;
+/* A second session that holds the gate stays until db_sync_end. */
+void db_look_end(struct db_conn *c)
+{
+	if (c->onlooker != NULL && c->onlooker->is_inside)
+		return;
+	db_conn_close(c->onlooker);
+	c->onlooker = NULL;
+}
+
+/* A COMMIT that is not sent yet needs no gate, because db_queue_commit asks c->interruption. */
+bool db_interrupt(struct db_conn *c, enum db_interruption why)
+{
+	AUTO(result) struct db_result *res = NULL;
+	AUTO(free) char *backend = xasprintf("%d", c->backend);
+	const struct db_value args[] = {{.data = backend}, {.data = c->mark_key},
+		{.data = c->is_committing ? c->gate_key : NULL}};
+	struct err ignored;
+	if (c->is_committing && !c->onlooker->is_inside)
+		db_queue_begin(c->onlooker);
+	if (exec_as_login(c->onlooker, cancel_sql, 3, args, &res, &ignored) != RC_OK ||
+		db_result_text(res, 0, 0) == NULL)
+		return false;
+	c->interruption = why;
+	return true;
+}
+
+enum db_interruption db_interruption(const struct db_conn *c)
+{
+	return c->interruption;
+}
+
+const char *db_gate_key(const struct db_conn *c)
+{
+	return c->gate_key;
 }
 
 struct db_orphan db_orphan_of(const struct db_conn *c)
@@ -96,8 +166,9 @@ void db_end_orphan(struct db_conn *c, struct db_orphan orphan)
 	AUTO(free) char *pid = xasprintf("%d", orphan.backend);
 	AUTO(free) char *age_ms = xasprintf("%" PRIu64, clock_ms() - orphan.opened_ms);
 	const struct db_value args[] = {{.data = pid}, {.data = age_ms}};
+	struct err ignored;
 	if (orphan.backend != 0)
-		(void)exec_as_login(c, sql, 2, args, NULL);
+		(void)exec_as_login(c, sql, 2, args, NULL, &ignored);
 }
 
 enum rc db_is_set_read_only(const struct config_database *database, bool *ret, struct err *err)

@@ -99,19 +99,20 @@ struct db_conn {
 	bool keep_statements;
 	bool has_lost_ours, has_lost_theirs; /* a pooler in session mode has dropped the options */
 	struct buf settings; /* behind a pooler: the statement that gives them to a transaction */
-	struct db_setter own, handlers[DB_WAITS];
+	struct db_setter own, handlers;
 	struct db_times session; /* between transactions */
 	struct buf restore;      /* gives the session our settings after RESET ALL */
 	struct db_times times;   /* that we have set last in this transaction */
 
 	bool is_lost;
 	int backend; /* libpq forgets it with the connection */
-	uint64_t opened_ms, waiting_since_ms;
-	uint32_t first_look_ms; /* see db_expect_locks */
-	bool has_cancelled;     /* see db_look_at */
-	bool is_given_up;       /* by us: the server did not answer */
-	bool is_dismissed;      /* by the server, with all other sessions */
-	bool is_unsafe;         /* COMMIT did not wait for the standbys */
+	uint64_t opened_ms;
+	char mark_key[24], gate_key[24]; /* of advisory locks: see inspect.c */
+	struct db_conn *onlooker;        /* the second session of a look; may be NULL */
+	enum db_interruption interruption;
+	bool is_given_up;  /* by us: the server did not answer */
+	bool is_dismissed; /* by the server, with all other sessions */
+	bool is_unsafe;    /* COMMIT did not wait for the standbys */
 
 	bool is_used;            /* by a handler, since the session was cleaned */
 	bool keeps_deferred;     /* See db_conn_keep_deferred. */
@@ -142,9 +143,9 @@ struct db_conn {
 
 	uint32_t patience_ms; /* see db_conn_patience */
 	bool is_committing;   /* COMMIT is among what is awaited */
-	bool (*on_silence)(void *arg, bool is_early);
-	void (*on_wait)(void *arg, bool is_waiting);
-	void *on_silence_arg;
+	db_watcher *watcher;
+	void *watcher_arg;
+	struct db_raw_watch *raw_watch; /* see db_raw_watch; may be NULL */
 };
 
 /* A file calls only the files below it. */
@@ -181,9 +182,9 @@ void db_queue_own_settings(struct db_conn *c);
 /* Queues RESET ALL and RESET ROLE, and then our settings: for the session, or for the handler's
  * statements in this transaction. */
 void db_queue_reset_session(struct db_conn *c, enum db_awaited kind);
-void db_queue_reset_for_handler(struct db_conn *c, enum db_wait wait);
+void db_queue_reset_for_handler(struct db_conn *c);
 /* Does the usual work of db_queue_clean in one statement. */
-void db_queue_clean_at_once(struct db_conn *c, enum db_wait wait);
+void db_queue_clean_at_once(struct db_conn *c);
 /* Queues that statement.  If it fails for a lack of rights, cleans_in_steps is set. */
 void db_queue_cleaning(struct db_conn *c, const char *sql);
 /* db_find_overrides in a session with is_bare. */
@@ -223,8 +224,9 @@ void db_forget_statements(struct db_conn *c);
 /* The next result, as PQgetResult has it, waited for as long as patience lasts; NULL also when the
  * session was given up, which the next call of anything will find lost. */
 PGresult *db_answer(struct db_conn *c);
-/* Until all that was queued is on its way; false: the session is lost. */
-bool db_wait_sent(struct db_conn *c);
+/* Notes that so many bytes were queued.  When many have piled up, it waits until they are on their
+ * way.  False: the session is lost. */
+bool db_limit_unsent(struct db_conn *c, size_t size);
 
 /* ---- error.c --------------------------------------------------------------------------------- */
 

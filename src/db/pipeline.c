@@ -11,8 +11,6 @@
 
 /* Beyond so many texts a handler is making them up; further ones are parsed each time. */
 enum { MOST_STATEMENTS = 256 };
-/* Nobody reads answers while statements are queued: so much may pile up on our side. */
-enum { MOST_UNSENT = 1 << 20 };
 
 /* A struct db_result is a PGresult. */
 static PGresult *pg_result(const struct db_result *r)
@@ -154,6 +152,7 @@ static void queue(struct db_conn *c, struct db_pending p, const char *sql, bool 
 	const char *values[DB_PARAMETERS_MAX];
 	int lengths[DB_PARAMETERS_MAX];
 	int formats[DB_PARAMETERS_MAX];
+	size_t size = 0;
 	const char *name = prepare(c, sql, is_handlers);
 
 	assert(n <= DB_PARAMETERS_MAX);
@@ -163,17 +162,14 @@ static void queue(struct db_conn *c, struct db_pending p, const char *sql, bool 
 		values[i] = args[i].data;
 		lengths[i] = (int)args[i].size;
 		formats[i] = args[i].binary;
-		c->unsent += args[i].size;
+		size += args[i].size;
 	}
 	int sent = name != NULL
 		? PQsendQueryPrepared(c->pg, name, (int)n, values, lengths, formats, binary_result)
 		: PQsendQueryParams(
 			  c->pg, sql, (int)n, NULL, values, lengths, formats, binary_result);
 	await(c, sent, p);
-	if (c->unsent >= MOST_UNSENT) {
-		c->unsent = 0;
-		c->is_lost = c->is_lost || !db_wait_sent(c);
-	}
+	c->is_lost = c->is_lost || !db_limit_unsent(c, size);
 }
 
 void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql)
@@ -428,6 +424,10 @@ enum rc db_sync_end(struct db_conn *c, struct err *err)
 {
 	enum rc rc = take_until(c, AWAIT_SYNC, NULL, err);
 	c->is_committing = false;
+	if (c->onlooker != NULL && c->onlooker->is_inside) { /* It has held the gate. */
+		db_conn_close(c->onlooker);
+		c->onlooker = NULL;
+	}
 	c->idle_since_us = c->is_inside ? 0 : clock_us();
 	return rc;
 }

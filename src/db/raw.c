@@ -2,10 +2,72 @@
 /* What cannot run inside a pipeline: COPY, and the raw connection lent to a handler. */
 #include "db/internal.h"
 
+#include "base/clock.h"
+#include "base/fd.h"
+
 #include <assert.h>
+#include <pthread.h>
+#include <semaphore.h>
+#include <signal.h>
 
 enum { COPY_PIECE = 1 << 20 };
 enum { MOST_LEFT_OVER = 100000 }; /* statements that a handler leaves unfetched in a pipeline */
+
+/* ---- the waits of a borrower ----------------------------------------------------------------- */
+
+enum { WATCH_EVERY_MS = 20 };
+
+struct db_raw_watch {
+	pthread_t thread;
+	sem_t end;
+};
+
+/* The thread reads one field of libpq, which may be out of date.  Then it looks in vain. */
+static void *watch(void *arg)
+{
+	struct db_conn *c = arg;
+	for (uint64_t noted_ms = clock_ms();;) {
+		const uint64_t until_ms = clock_ms() + WATCH_EVERY_MS;
+		const struct timespec until = {
+			(time_t)(until_ms / 1000), (long)(until_ms % 1000) * 1000000};
+		if (sem_clockwait(&c->raw_watch->end, CLOCK_MONOTONIC, &until) == 0)
+			break;
+		const uint64_t now_ms = clock_ms();
+		const bool waits = PQtransactionStatus(c->pg) == PQTRANS_ACTIVE;
+		(void)db_note_wait(c, waits ? (uint32_t)(now_ms - noted_ms) : 0, !waits);
+		noted_ms = now_ms;
+	}
+	(void)db_note_wait(c, 0, true);
+	return NULL;
+}
+
+void db_raw_watch(struct db_conn *c)
+{
+	sigset_t all, former;
+	if (c->watcher == NULL)
+		return;
+	c->raw_watch = xmalloc(sizeof *c->raw_watch);
+	(void)sem_init(&c->raw_watch->end, 0, 0);
+	(void)sigfillset(&all);
+	(void)pthread_sigmask(SIG_SETMASK, &all, &former);
+	if (pthread_create(&c->raw_watch->thread, NULL, watch, c) != 0) {
+		free(c->raw_watch);
+		c->raw_watch = NULL;
+	}
+	(void)pthread_sigmask(SIG_SETMASK, &former, NULL);
+}
+
+static void end_watch(struct db_conn *c)
+{
+	if (c->raw_watch == NULL)
+		return;
+	(void)sem_post(&c->raw_watch->end);
+	(void)pthread_join(c->raw_watch->thread, NULL);
+	free(c->raw_watch);
+	c->raw_watch = NULL;
+}
+
+/* ---- the raw connection ---------------------------------------------------------------------- */
 
 /* Drops all results that are still to come, whatever state the handler left the connection in. */
 static void drain(struct db_conn *c)
@@ -47,13 +109,14 @@ struct pg_conn *db_raw_begin(struct db_conn *c)
 
 enum rc db_raw_end(struct db_conn *c, struct err *err)
 {
-	if (c->is_lost)
-		return db_lost(c, err);
-	if (PQpipelineStatus(c->pg) != PQ_PIPELINE_OFF)
-		(void)PQpipelineSync(c->pg);
-	(void)PQsetnonblocking(c->pg, 0);
-	drain(c);
-	if (PQstatus(c->pg) != CONNECTION_OK)
+	if (!c->is_lost) {
+		if (PQpipelineStatus(c->pg) != PQ_PIPELINE_OFF)
+			(void)PQpipelineSync(c->pg);
+		(void)PQsetnonblocking(c->pg, 0);
+		drain(c);
+	}
+	end_watch(c);
+	if (c->is_lost || PQstatus(c->pg) != CONNECTION_OK)
 		return db_lost(c, err);
 	if (PQpipelineStatus(c->pg) == PQ_PIPELINE_OFF &&
 		(PQsetnonblocking(c->pg, 1) != 0 || PQenterPipelineMode(c->pg) != 1))
@@ -66,12 +129,15 @@ enum rc db_raw_end_after(struct db_conn *c, enum rc rc, struct err *err)
 	return c->is_lost || db_raw_end(c, err) == RC_OK ? rc : err->rc;
 }
 
+/* ---- COPY ------------------------------------------------------------------------------------ */
+
 enum rc db_copy_begin(struct db_conn *c, const char *sql, struct err *err)
 {
-	if (db_raw_begin(c) == NULL)
-		return db_lost(c, err);
 	/* The extended protocol takes one statement only, so no COMMIT can follow the COPY. */
-	PGresult *res = PQexecParams(c->pg, sql, 0, NULL, NULL, NULL, NULL, 0);
+	if (db_raw_begin(c) == NULL || PQsetnonblocking(c->pg, 1) != 0 ||
+		PQsendQueryParams(c->pg, sql, 0, NULL, NULL, NULL, NULL, 0) != 1)
+		return db_lost(c, err);
+	PGresult *res = db_answer(c);
 	enum rc rc = RC_OK;
 	if (PQresultStatus(res) == PGRES_FATAL_ERROR)
 		rc = db_failure(c, res, err);
@@ -85,7 +151,8 @@ enum rc db_copy_data(struct db_conn *c, struct bytes data, struct err *err)
 {
 	for (size_t at = 0, n; at < data.size; at += n) {
 		n = data.size - at < COPY_PIECE ? data.size - at : COPY_PIECE;
-		if (PQputCopyData(c->pg, (const char *)data.data + at, (int)n) != 1)
+		if (PQputCopyData(c->pg, (const char *)data.data + at, (int)n) != 1 ||
+			!db_limit_unsent(c, n))
 			return db_lost(c, err);
 	}
 	return RC_OK;
@@ -95,7 +162,7 @@ enum rc db_copy_end(struct db_conn *c, struct err *err)
 {
 	if (PQputCopyEnd(c->pg, NULL) != 1)
 		return db_lost(c, err);
-	PGresult *res = PQgetResult(c->pg);
+	PGresult *res = db_answer(c);
 	enum rc rc = PQresultStatus(res) == PGRES_COMMAND_OK ? RC_OK : db_failure(c, res, err);
 	PQclear(res);
 	return db_raw_end_after(c, rc, err);

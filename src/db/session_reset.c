@@ -36,17 +36,17 @@ static void queue_undo(struct db_conn *c, enum db_awaited kind)
 	db_queue_as(c, kind, deallocate);
 }
 
-void db_queue_clean(struct db_conn *c, enum db_wait wait)
+void db_queue_clean(struct db_conn *c)
 {
 	if (c->keeps_state)
 		return;
 	c->is_used = true; /* The session needs our settings again after the transaction. */
 	if (!c->leaves_names && !c->cleans_in_steps) {
-		db_queue_clean_at_once(c, wait);
+		db_queue_clean_at_once(c);
 		return;
 	}
 	db_queue_as(c, AWAIT_QUERY, "RESET SESSION AUTHORIZATION");
-	db_queue_reset_for_handler(c, wait);
+	db_queue_reset_for_handler(c);
 	queue_undo(c, AWAIT_QUERY);
 }
 

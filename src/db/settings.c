@@ -10,8 +10,6 @@
 
 #include <stdio.h>
 
-enum { SHORT_WAIT_PART = 5 }; /* The short lock timeout is deadlock_timeout / SHORT_WAIT_PART. */
-
 static bool is_for_handlers(struct db_limits limits)
 {
 	return limits.is_for_handlers || limits.is_for_programs;
@@ -145,33 +143,19 @@ static void make_setter(const struct db_conn *c, struct db_times times, struct d
 	buf_add_str(&ret->restore, SET_END);
 }
 
-static struct db_times times_for_handlers(struct db_limits limits, struct db_times user)
-{
-	struct db_times ours =
-		times_of(is_for_handlers(limits) ? limits.handler_ms : limits.statement_ms);
-	return (struct db_times){
-		shorter(ours.statement_ms, user.statement_ms), shorter(ours.lock_ms, user.lock_ms)};
-}
-
 static void make_statements(struct db_conn *c)
 {
-	const struct db_times full = times_for_handlers(c->limits, c->user.times);
-	struct db_times by_lock = full, by_statement = full;
-	uint32_t short_ms = (c->user.deadlock_ms + SHORT_WAIT_PART - 1) / SHORT_WAIT_PART;
-	by_lock.lock_ms = shorter(full.lock_ms, short_ms);
-	if (by_lock.lock_ms != full.lock_ms)
-		by_statement.statement_ms = shorter(full.statement_ms, short_ms);
-	make_setter(c, times_of(c->limits.statement_ms), &c->own);
-	make_setter(c, full, &c->handlers[DB_WAIT_FULL]);
-	make_setter(c, by_lock, &c->handlers[DB_WAIT_SHORT]);
-	make_setter(c, by_statement, &c->handlers[DB_WAIT_SHORT_STATEMENT]);
+	const struct db_times own = times_of(c->limits.statement_ms);
+	make_setter(c, own, &c->own);
+	make_setter(c, is_for_handlers(c->limits) ? c->user.times : own, &c->handlers);
 
 	buf_add_str(&c->settings, SET_BEGIN);
 	each_setting(c->limits, c->own.times, add_call, &c->settings);
+	buf_addf(&c->settings, ", pg_catalog.pg_advisory_xact_lock_shared(%s)", c->mark_key);
 	buf_add_str(&c->settings, SET_END);
 
 	/* Programs also use the session between transactions. */
-	c->session = c->limits.is_for_programs ? full : c->own.times;
+	c->session = c->limits.is_for_programs ? c->handlers.times : c->own.times;
 	buf_add_str(&c->restore, SET_BEGIN RESET_ROLE);
 	if (c->keep_statements) { /* A transaction pooler would pass the settings to others. */
 		add_lost_options(&c->restore, c);
@@ -356,8 +340,7 @@ static void setter_done(struct db_setter *s)
 void db_settings_done(struct db_conn *c)
 {
 	setter_done(&c->own);
-	for (size_t i = 0; i < DB_WAITS; i++)
-		setter_done(&c->handlers[i]);
+	setter_done(&c->handlers);
 	buf_done(&c->settings);
 	buf_done(&c->restore);
 }
@@ -418,7 +401,7 @@ void db_queue_own_settings(struct db_conn *c)
 		db_queue_as(c, AWAIT_QUERY, "SET LOCAL role TO DEFAULT");
 }
 
-void db_queue_handler_limits(struct db_conn *c, enum db_wait wait)
+void db_queue_handler_limits(struct db_conn *c)
 {
 	static const char restore[] =
 		"SELECT pg_catalog.set_config(name, "
@@ -427,13 +410,7 @@ void db_queue_handler_limits(struct db_conn *c, enum db_wait wait)
 	if (c->keeps_state && c->has_changed_limits)
 		db_queue_as(c, AWAIT_QUERY, restore);
 	else
-		queue_times(c, &c->handlers[wait]);
-}
-
-static bool has_user_lock_limit(const struct db_conn *c)
-{
-	return c->user.times.lock_ms != 0 &&
-		c->handlers[DB_WAIT_FULL].times.lock_ms == c->user.times.lock_ms;
+		queue_times(c, &c->handlers);
 }
 
 void db_queue_suspend_lock_limit(struct db_conn *c)
@@ -441,14 +418,9 @@ void db_queue_suspend_lock_limit(struct db_conn *c)
 	static const char sql[] =
 		SET_BEGIN ", pg_catalog.set_config('inboxd.lock_timeout', "
 			  "pg_catalog.current_setting('lock_timeout'), true), "
-			  "pg_catalog.set_config('lock_timeout', $1, true)" SET_END;
-	char ms[16];
-	if (!has_user_lock_limit(c))
-		return;
-	/* A batch of several messages keeps its short lock timeout for every statement. */
-	bool is_short = !times_equal(c->times, c->handlers[DB_WAIT_FULL].times);
-	(void)snprintf(ms, sizeof ms, "%u", is_short ? c->times.lock_ms : c->own.times.lock_ms);
-	db_queue(c, sql, 1, &(struct db_value){.data = ms}, false, NULL);
+			  "pg_catalog.set_config('lock_timeout', '0', true)" SET_END;
+	if (c->user.times.lock_ms != 0)
+		db_queue_as(c, AWAIT_QUERY, sql);
 }
 
 void db_queue_resume_lock_limit(struct db_conn *c)
@@ -456,7 +428,7 @@ void db_queue_resume_lock_limit(struct db_conn *c)
 	static const char sql[] =
 		SET_BEGIN ", pg_catalog.set_config('lock_timeout', "
 			  "pg_catalog.current_setting('inboxd.lock_timeout'), true)" SET_END;
-	if (has_user_lock_limit(c))
+	if (c->user.times.lock_ms != 0)
 		db_queue_as(c, AWAIT_QUERY, sql);
 }
 
@@ -467,16 +439,16 @@ void db_queue_reset_session(struct db_conn *c, enum db_awaited kind)
 	queue_own_times_outside(c, kind);
 }
 
-void db_queue_reset_for_handler(struct db_conn *c, enum db_wait wait)
+void db_queue_reset_for_handler(struct db_conn *c)
 {
 	db_queue_as(c, AWAIT_QUERY, "RESET ALL");
-	db_queue_as(c, AWAIT_QUERY, buf_str(&c->handlers[wait].restore));
-	c->times = c->handlers[wait].times;
+	db_queue_as(c, AWAIT_QUERY, buf_str(&c->handlers.restore));
+	c->times = c->handlers.times;
 }
 
-void db_queue_clean_at_once(struct db_conn *c, enum db_wait wait)
+void db_queue_clean_at_once(struct db_conn *c)
 {
-	struct db_setter *to = &c->handlers[wait];
+	struct db_setter *to = &c->handlers;
 	if (to->clean.size == 0) /* PostgreSQL evaluates the arguments of concat in their order. */
 		buf_addf(&to->clean, SET_BEGIN ", %s.reset_session($1)%s", buf_str(&c->schema),
 			buf_str(&to->restore) + strlen(SET_BEGIN));
@@ -525,7 +497,7 @@ enum rc db_compare_settings(struct db_conn *bare, const struct config_database *
 	struct err *err)
 {
 	struct comparison x = {.db = bare, .found = found, .arg = arg, .rc = RC_OK, .err = err};
-	each_setting(limits, times_for_handlers(limits, bare->user.times), compare, &x);
+	each_setting(limits, bare->user.times, compare, &x);
 	compare(&x, &(struct setting){"synchronous_commit", database->synchronous_commit});
 	return x.rc;
 }

@@ -73,6 +73,7 @@ void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
 	c->transaction++;
 	c->is_inside = true;
 	c->isolation = level;
+	c->interruption = DB_NOT_INTERRUPTED;
 	if (!is_held)
 		db_queue_as(c, AWAIT_QUERY, begin[c->trial != NULL ? c->trial_isolation : level]);
 	if (c->trial != NULL)
@@ -109,6 +110,8 @@ static void queue_commit(struct db_conn *c)
 	 * lastval() and currval() have here. */
 	if (!c->keep_statements)
 		db_queue_forget_numbers(c);
+	if (c->interruption != DB_NOT_INTERRUPTED) /* Some code has caught the cancellation. */
+		db_queue_as(c, AWAIT_QUERY, "SELECT pg_catalog.int4div(1, 0)");
 	c->is_committing = c->trial == NULL;
 	c->is_inside = false;
 	db_queue_as(c, AWAIT_COMMIT,

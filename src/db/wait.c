@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 
+#include <limits.h>
 #include <openssl/ssl.h>
 #include <poll.h>
 #include <sys/param.h>
@@ -12,8 +13,8 @@
 
 enum {
 	MARGIN_MS = 3000, /* so that the server's own limit ends the statement first */
-	AGAIN_MS = 1000,  /* between two early looks */
 	GSS_POLL_MS = 50,
+	MOST_UNSENT = 1 << 20, /* Nobody reads answers while so many bytes are queued. */
 };
 
 void db_conn_patience(struct db_conn *c, uint32_t statement_ms)
@@ -21,98 +22,81 @@ void db_conn_patience(struct db_conn *c, uint32_t statement_ms)
 	c->patience_ms = statement_ms != 0 ? statement_ms + MARGIN_MS : 0;
 }
 
-void db_conn_on_silence(struct db_conn *c, bool (*on_silence)(void *arg, bool is_early),
-	void (*on_wait)(void *arg, bool is_waiting), void *arg)
+void db_conn_watch(struct db_conn *c, db_watcher *watcher, void *arg)
 {
-	c->on_silence = on_silence;
-	c->on_wait = on_wait;
-	c->on_silence_arg = arg;
+	c->watcher = watcher;
+	c->watcher_arg = arg;
 }
 
-/* Waits until the server says or takes something, or until_ms.  True: it did. */
-static bool poll_server(const struct db_conn *c, bool has_unsent, uint64_t until_ms)
+uint32_t db_note_wait(struct db_conn *c, uint32_t waited_ms, bool is_answered)
+{
+	return c->watcher != NULL ? c->watcher(c->watcher_arg, waited_ms, is_answered) : UINT32_MAX;
+}
+
+void db_give_up(struct db_conn *c, uint32_t waited_ms)
+{
+	c->patience_ms = waited_ms;
+	c->is_lost = c->is_given_up = true;
+	(void)shutdown(PQsocket(c->pg), SHUT_RDWR);
+}
+
+/* Waits until the server says or takes something, but at most for left_ms. */
+static void poll_server(const struct db_conn *c, bool has_unsent, uint32_t left_ms)
 {
 	struct pollfd fd = {
 		.fd = PQsocket(c->pg), .events = (short)(POLLIN | (has_unsent ? POLLOUT : 0))};
-	int left_ms = clock_left_ms(until_ms);
 	/* Bytes that are decrypted already make no socket readable.  GSS does not tell whether it
 	 * has some. */
 	SSL *ssl = PQsslStruct(c->pg, "OpenSSL");
-	if (ssl != NULL && SSL_pending(ssl) > 0)
-		return true;
-	if (PQgssEncInUse(c->pg))
-		left_ms = GSS_POLL_MS;
-	else if (c->patience_ms == 0)
-		left_ms = -1;
-	if (c->on_wait != NULL)
-		c->on_wait(c->on_silence_arg, true);
-	int ready = poll(&fd, 1, left_ms);
-	if (c->on_wait != NULL)
-		c->on_wait(c->on_silence_arg, false);
-	return ready != 0;
+	if (ssl == NULL || SSL_pending(ssl) == 0)
+		(void)poll(&fd, 1, (int)MIN(left_ms, PQgssEncInUse(c->pg) ? GSS_POLL_MS : INT_MAX));
 }
 
-uint64_t db_waited_ms(const struct db_conn *c)
+/* Returns how long a session without a watcher may still wait, or gives it up. */
+static uint32_t patience_left_ms(struct db_conn *c, uint64_t waited_ms)
 {
-	return clock_ms() - c->waiting_since_ms;
-}
-
-void db_expect_locks(struct db_conn *c, uint32_t first_ms)
-{
-	c->first_look_ms = first_ms;
-	c->has_cancelled = false;
-}
-
-/* Behind a pooler only a wait for a standby can be seen. */
-static uint64_t first_look_at_ms(const struct db_conn *c)
-{
-	if (c->on_silence == NULL || c->patience_ms <= 4 * DB_EARLY_MS ||
-		!(c->is_committing || c->keep_statements))
-		return UINT64_MAX;
-	return c->waiting_since_ms + (c->first_look_ms != 0 ? c->first_look_ms : DB_EARLY_MS);
-}
-
-/* Returns the time of the next look. */
-static uint64_t look_early(struct db_conn *c)
-{
-	if (!c->on_silence(c->on_silence_arg, true))
-		return UINT64_MAX;
-	const uint64_t again_ms = clock_ms() + AGAIN_MS;
-	return MAX(again_ms, c->waiting_since_ms + DB_EARLY_MS);
+	if (c->patience_ms == 0)
+		return UINT32_MAX;
+	if (waited_ms < c->patience_ms)
+		return c->patience_ms - (uint32_t)waited_ms;
+	db_give_up(c, c->patience_ms);
+	return 0;
 }
 
 /* Until all that was queued is sent, or until a result is there.  False: the session was given up,
  * or nothing can be sent any more. */
 static bool wait_until(struct db_conn *c, bool just_send)
 {
-	uint64_t since_ms = c->waiting_since_ms = clock_ms();
-	uint64_t look_at_ms = first_look_at_ms(c);
-	for (;;) {
-		int unsent = PQflush(c->pg);
+	uint64_t since_ms = 0, noted_ms = 0;
+	bool is_readable = true;
+	while (is_readable) {
+		const int unsent = PQflush(c->pg);
 		/* libpq reports errors with the next result. */
 		if (unsent < 0 || (just_send ? unsent == 0 : PQisBusy(c->pg) == 0))
-			return true;
-		uint64_t until_ms = MIN(look_at_ms, since_ms + c->patience_ms);
-		if (!poll_server(c, unsent > 0, until_ms) && c->patience_ms != 0 &&
-			clock_ms() >= until_ms) {
-			if (until_ms == look_at_ms) {
-				look_at_ms = look_early(c);
-			} else if (c->on_silence != NULL &&
-				c->on_silence(c->on_silence_arg, false)) {
-				since_ms = clock_ms();
-			} else {
-				c->is_lost = c->is_given_up = true;
-				(void)shutdown(PQsocket(c->pg), SHUT_RDWR);
-				return false;
-			}
-		}
-		if (PQconsumeInput(c->pg) != 1)
-			return !just_send;
+			break;
+		const uint64_t now_ms = clock_ms();
+		if (since_ms == 0)
+			since_ms = noted_ms = now_ms;
+		const uint32_t left_ms = c->watcher != NULL
+			? db_note_wait(c, (uint32_t)(now_ms - noted_ms), false)
+			: patience_left_ms(c, now_ms - since_ms);
+		if (c->is_given_up)
+			break;
+		noted_ms = now_ms;
+		poll_server(c, unsent > 0, left_ms);
+		is_readable = PQconsumeInput(c->pg) == 1;
 	}
+	if (since_ms != 0)
+		(void)db_note_wait(c, (uint32_t)(clock_ms() - noted_ms), true);
+	return !c->is_given_up && (is_readable || !just_send);
 }
 
-bool db_wait_sent(struct db_conn *c)
+bool db_limit_unsent(struct db_conn *c, size_t size)
 {
+	c->unsent += size;
+	if (c->unsent < MOST_UNSENT)
+		return true;
+	c->unsent = 0;
 	return wait_until(c, true);
 }
 

@@ -29,6 +29,8 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 	if (queue_run(call, NULL) != INBOXD_DONE)
 		return NULL;
 	h->raw.lent = db_raw_begin(h->db);
+	if (h->raw.lent != NULL && !h->raw.is_reported)
+		db_raw_watch(h->db);
 	call->statements++;
 	/* A program's session is only cleaned, as between any two messages.  A full reset would
 	 * remove the state that the program keeps in it. */
@@ -49,9 +51,10 @@ bool conn_take_back(struct inboxd_call *call)
 	struct err err;
 	if (h->raw.lent == NULL)
 		return true;
-	h->raw.lent = NULL;
 	parameters_doubt_types(h);
-	if (db_raw_end(h->db, &err) != RC_OK) {
+	const enum rc rc = db_raw_end(h->db, &err);
+	h->raw.lent = NULL;
+	if (rc != RC_OK) {
 		(void)queue_fail_call(call, &err);
 		return false;
 	}

@@ -44,7 +44,6 @@ static int32_t check_statement(struct inboxd_call *call, const char *function, c
 	const struct arguments *a, struct cached_text **ret)
 {
 	struct host *h = call->host;
-	struct err err;
 	if (!may_queue(call, function))
 		return INBOXD_REJECT;
 	if (sql == NULL || (a->texts == NULL && a->values == NULL && a->n != 0))
@@ -71,13 +70,6 @@ static int32_t check_statement(struct inboxd_call *call, const char *function, c
 	if (s->verb == SQL_VERB_SAVEPOINT && h->queue.failure.is_set &&
 		db_tx_state(h->db) == DB_TX_OPEN)
 		return outcome_of(h->queue.failure.err.rc);
-	if (cached->catching != DB_CATCHES_NOTHING &&
-		!sharing_allows(&h->sharing, cached->catching)) {
-		(void)err_set(
-			&err, RC_RETRY, "the statement may catch the cancellation of a lock wait");
-		queue_note_failure(h, call->index, &err, true);
-		return queue_fail_call(call, &err);
-	}
 	return INBOXD_DONE;
 }
 

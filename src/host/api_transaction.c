@@ -27,7 +27,6 @@ struct db_limits host_limits(const struct host *h, uint32_t own_ms)
 		.is_for_handlers = true,
 		.has_user_forms = has_user_forms,
 		.has_both_forms = has_user_forms && has_plain_forms,
-		.handler_ms = c->handler_timeout_ms,
 		.broker = c->broker_name};
 }
 
@@ -69,14 +68,39 @@ int32_t lend_is_batched(struct inboxd_call *call)
 	return call->host->entry.kind == ENTRY_HANDLE && call->host->calls.n > 1;
 }
 
-/* Programs get a longer limit than other handlers: they cannot tell lock waits from slow SQL. */
+/* This limit is for a handler that cannot tell a wait for a lock from slow SQL. */
 uint32_t lend_short_wait(struct inboxd_call *call)
 {
 	struct host *h = call->host;
 	if (!lend_is_batched(call) || !h->plugin->traits.holds_transaction)
 		return 0;
-	h->sharing.has_own_wait = true;
 	return call->index != 0 ? (db_harmless_wait_ms(h->db) + 1) / 2 : 0;
+}
+
+uint32_t lend_waited(struct inboxd_call *call, uint32_t waited_ms, int32_t is_answered)
+{
+	struct host *h = call->host;
+	h->raw.is_reported = true;
+	if (h->raw.lent == NULL)
+		return UINT32_MAX;
+	const enum db_interruption before = db_interruption(h->db);
+	const uint32_t next_ms = db_note_wait(h->db, waited_ms, is_answered != 0);
+	return db_interruption(h->db) != before ? 0 : next_ms;
+}
+
+bool host_reports_waits(const struct host *h)
+{
+	return h->raw.lent != NULL && h->raw.is_reported;
+}
+
+bool host_has_lease(const struct host *h)
+{
+	return h->entry.lease_until_ms != 0;
+}
+
+void host_extend_time(struct host *h, uint64_t more_ms)
+{
+	h->entry.until_ms += more_ms;
 }
 
 void host_note_end(struct host *h, bool is_committed)

@@ -38,6 +38,7 @@ struct host_item {
 	bool is_duplicate, is_mismatch; /* as the handler says, by its own key */
 	bool is_again;       /* with HOST_RETRY: reconcile says that the effect has not happened */
 	bool is_repeated;    /* with HOST_RETRY: the handler has called repeat */
+	bool is_lock_wait;   /* with HOST_RETRY: the worker has seen that a lock was the cause */
 	bool is_held_back;   /* with HOST_RETRY: the handler has called hold_back */
 	bool spares_breaker; /* The handler has called spare_breaker. */
 	bool blames_handler; /* The handler has called blame_handler. */
@@ -303,6 +304,12 @@ enum rc host_next_time_use(struct host *h, const struct config_route *route, con
 struct db_limits host_limits(const struct host *h, uint32_t own_ms);
 /* The level for the handler's next transaction: what it has asked for, or the session's default. */
 enum db_isolation host_isolation(const struct host *h);
+/* Whether the running callback has the raw connection, and polls its socket itself. */
+bool host_reports_waits(const struct host *h);
+/* Whether it must end before its lease does. */
+bool host_has_lease(const struct host *h);
+/* Adds to the time that the running callback has left. */
+void host_extend_time(struct host *h, uint64_t more_ms);
 /* After each transaction in which the handler ran. */
 void host_note_end(struct host *h, bool is_committed);
 

@@ -141,6 +141,7 @@ struct described {
 struct raw_conn {
 	struct pg_conn *lent;      /* while the handler has it; or NULL */
 	bool has_left_transaction; /* or, outside one, has left one open */
+	bool is_reported;          /* The handler reports its waits by lend_waited. */
 };
 
 enum { JOIN_BUCKETS = 32 };
@@ -175,8 +176,7 @@ struct cached_text {
 
 	struct statement statement;
 	bool is_insert;
-	bool is_noted; /* time_use_note has had it. */
-	enum db_catching catching;
+	bool is_noted;        /* time_use_note has had it. */
 	struct buf types;     /* uint32_t for each parameter, as `prepare` has found them */
 	struct buf described; /* The same, as parameters_types has found them in this epoch. */
 	uint64_t described_in;
@@ -229,16 +229,13 @@ struct statement_queue {
 /* See sharing.c. */
 struct sharing {
 	/* What was learnt of the handler. */
-	enum db_catching catching; /* by its own statements */
-	bool interleaves;          /* handle_batch does not finish one message before the next */
-	uint64_t alone_until_ms;   /* Chained deferred triggers prevent batches until this time. */
+	bool interleaves;        /* handle_batch does not finish one message before the next */
+	uint64_t alone_until_ms; /* Chained deferred triggers prevent batches until this time. */
 
 	/* Of the transaction. */
 	bool is_on, checks_constraints;
-	bool is_one_user;  /* its messages count as one, with no cleaning between them */
-	bool is_over;      /* the last entry has returned */
-	enum db_wait wait; /* of the handler's own statements */
-	bool has_own_wait; /* the handler keeps them short itself */
+	bool is_one_user; /* its messages count as one, with no cleaning between them */
+	bool is_over;     /* the last entry has returned */
 	bool has_unchecked;
 	size_t unchecked;                 /* index of the call whose work that is */
 	size_t used_below, checked_below; /* indexes of calls */
@@ -425,7 +422,8 @@ void first_abi_adapt(struct host *h);
 	X(set_timeout) X(cancel_timeout) \
 	X(alloc) X(json_tree) X(rows_tree) X(option_tree) X(unexpected) X(misuse) X(sqlstate) \
 	X(count) X(backtrace) X(blame_handler) \
-	X(header_tree) X(read) X(execute) X(json_text) X(publish_value) X(set_result_value)
+	X(header_tree) X(read) X(execute) X(json_text) X(publish_value) X(set_result_value) \
+	X(waited)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)
@@ -600,12 +598,6 @@ void time_use_done(struct time_use *t);
 
 /* Before each transaction's first entry. */
 void sharing_begin(struct host *h);
-/* For each new text of a statement; returns what it may catch. */
-enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code);
-/* Whether a statement that catches so much may run in this transaction. */
-bool sharing_allows(const struct sharing *s, enum db_catching catching);
-/* How long the statements of a user may wait.  is_joined: they call no function of a user. */
-enum db_wait sharing_wait(const struct sharing *s, bool is_joined);
 
 /* The session has passed to the call with this index.  owner: whom a failed check is charged to.
  * False: the call's earlier work was checked before it was complete, so the transaction must fail.

@@ -89,7 +89,7 @@ static bool begin_joined(struct host *h, struct cached_text *statement)
 	if (queue_run(&h->calls.whole, NULL) != INBOXD_DONE)
 		return false;
 	const enum rc rc = joined_ask(&statement->joined, h->db, statement->text, &err);
-	db_queue_handler_limits(h->db, sharing_wait(&h->sharing, true));
+	db_queue_handler_limits(h->db);
 	queue_note_owner(h, h->calls.n);
 	if (rc != RC_OK) {
 		h->queue.joined_ms = h->join.now_ms;

@@ -148,7 +148,8 @@ AT(host, execute, 776);
 AT(host, json_text, 784);
 AT(host, publish_value, 792);
 AT(host, set_result_value, 800);
-SIZE(host, 808);
+AT(host, waited, 808);
+SIZE(host, 816);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

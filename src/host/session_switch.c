@@ -86,21 +86,18 @@ void session_switch_set_cause(struct inboxd_call *call, const char *occasion, ui
 static void pass_session(struct host *h, size_t user)
 {
 	const struct sharing *s = &h->sharing;
-	enum db_wait wait = sharing_wait(s, user == SIZE_MAX || s->is_over);
 	bool is_checked = s->checks_constraints && sharing_queue_check(h);
 	if (is_checked)
 		queue_note_owner(h, s->unchecked);
 	if (h->use.last_user != SIZE_MAX && !h->sharing.is_one_user) {
 		h->use.is_shared = true;
 		if (h->use.only_insert == NULL)
-			db_queue_clean(h->db, wait);
+			db_queue_clean(h->db);
 		else if (h->use.has_used_sequences)
 			db_note_numbers(h->db);
 	}
 	if (user != SIZE_MAX)
 		db_queue_forget_numbers(h->db);
-	if (s->is_on)
-		db_queue_handler_limits(h->db, wait);
 	if (is_checked && !s->is_over)
 		db_queue_initial_constraints(h->db);
 	queue_note_owner(h, h->calls.n);

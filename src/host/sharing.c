@@ -7,23 +7,12 @@
  * Deferred constraints are checked whenever the session passes from one message to the next.  If
  * a deferred trigger sets off deferred work there, the batch is given up.
  *
- * A wait for a lock is short, because the transaction holds the rows of other messages meanwhile.
- * Then the transaction fails, and the message waits alone.  No code may catch that error, or the
- * message would have another result than in a transaction of its own.
- *
- * A handler that holds the transaction does all this itself: see short_wait. */
-#include "base/catalog.h"
+ * A handler that holds the transaction checks its constraints itself. */
 #include "base/clock.h"
 #include "base/fd.h"
 #include "host/internal.h"
 
 enum { CHAINED_ALONE_MS = 60000 };
-
-static enum db_catching catching_of(const struct host *h)
-{
-	enum db_catching by_functions = db_catalog(h->db)->catching;
-	return by_functions > h->sharing.catching ? by_functions : h->sharing.catching;
-}
 
 const char *host_why_alone(const struct host *h)
 {
@@ -35,9 +24,6 @@ const char *host_why_alone(const struct host *h)
 	if (h->sharing.alone_until_ms != 0 && clock_ms() < h->sharing.alone_until_ms)
 		return "a deferred trigger has written to a table with deferred triggers or "
 		       "constraints, which only a commit runs in the right order";
-	if (catching_of(h) == DB_CATCHES_ALL)
-		return "a function or a DO block may catch query_canceled, so a lock wait cannot "
-		       "be cancelled";
 	return NULL;
 }
 
@@ -83,71 +69,18 @@ enum sharing_hint host_hint(const struct host *h, const struct config_route *rou
 
 void sharing_begin(struct host *h)
 {
-	static const enum db_wait waits[] = {[DB_CATCHES_NOTHING] = DB_WAIT_SHORT,
-		[DB_CATCHES_LOCK] = DB_WAIT_SHORT_STATEMENT,
-		[DB_CATCHES_ALL] = DB_WAIT_FULL};
 	struct sharing *s = &h->sharing;
-	*s = (struct sharing){.catching = s->catching,
-		.interleaves = s->interleaves,
+	*s = (struct sharing){.interleaves = s->interleaves,
 		.alone_until_ms = s->alone_until_ms,
 		.is_on = h->calls.n > 1 && !h->plugin->traits.holds_transaction};
-	if (!s->is_on)
-		return;
-	s->checks_constraints = db_catalog(h->db)->has_deferrable;
-	s->wait = waits[catching_of(h)];
+	s->checks_constraints = s->is_on && db_catalog(h->db)->has_deferrable;
 }
 
-/* ---- lock waits ------------------------------------------------------------------------------ */
-
-/* Returns whether sql contains one of the words, which are separated by "|".  Case is ignored. */
-static bool has_any(const char *sql, const char *words)
-{
-	for (size_t n; *words != '\0'; words += n + (words[n] == '|')) {
-		n = strcspn(words, "|");
-		AUTO(free) char *word = xstrndup(words, n);
-		if (strcasestr(sql, word) != NULL)
-			return true;
-	}
-	return false;
-}
-
-/* The code in a statement may be quoted or escaped, unlike the sources that catalog_facts reads.
- * So a word counts wherever it stands, and any exception handler may catch lock_timeout. */
-static enum db_catching catching_in(const char *sql)
-{
-	const char *exception = strcasestr(sql, "exception");
-	const char *when = exception != NULL ? strcasestr(exception, "when") : NULL;
-	if (has_any(sql, "plpython|plperl|pltcl|plv8|pllua") ||
-		(when != NULL && has_any(when, CATALOG_CANCEL_CONDITIONS)))
-		return DB_CATCHES_ALL;
-	return when != NULL ? DB_CATCHES_LOCK : DB_CATCHES_NOTHING;
-}
-
-enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code)
-{
-	enum db_catching catching = has_code ? catching_in(sql) : DB_CATCHES_NOTHING;
-	if (catching > h->sharing.catching)
-		h->sharing.catching = catching;
-	return catching;
-}
-
-bool sharing_allows(const struct sharing *s, enum db_catching catching)
-{
-	return s->wait == DB_WAIT_FULL ||
-		catching <= (s->wait == DB_WAIT_SHORT ? DB_CATCHES_NOTHING : DB_CATCHES_LOCK);
-}
-
-enum db_wait sharing_wait(const struct sharing *s, bool is_joined)
-{
-	return is_joined && s->wait != DB_WAIT_FULL ? DB_WAIT_SHORT : s->wait;
-}
-
+/* In a batch even NOWAIT may fail only because another batch holds its locks for so long. */
 bool host_has_given_up(const struct host *h, const struct err *err)
 {
-	const struct sharing *s = &h->sharing;
-	const bool is_short = s->has_own_wait || (h->db != NULL && db_has_cancelled(h->db));
-	return db_error_ends_short_wait(err, is_short ? DB_WAIT_SHORT : s->wait) ||
-		db_error_cause(err->sqlstate) == DB_CAUSE_CHAINED_TRIGGER;
+	return db_error_cause(err->sqlstate) == DB_CAUSE_CHAINED_TRIGGER ||
+		(h->calls.n > 1 && !err->is_raised && db_error_is_lock_timeout(err->sqlstate));
 }
 
 /* ---- deferred constraints -------------------------------------------------------------------- */

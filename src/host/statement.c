@@ -54,7 +54,6 @@ struct statement statement_parse(const char *sql)
 	s.error = rules[s.verb].error;
 	s.leaves_state = rules[s.verb].leaves_state;
 	sql_name(first.words[0], s.name);
-	s.has_code = strcmp(s.name, "do") == 0 || strcmp(s.name, "create") == 0;
 	s.is_write = strcmp(s.name, "insert") == 0 || strcmp(s.name, "update") == 0 ||
 		strcmp(s.name, "delete") == 0;
 	s.parameters = s.verb == SQL_VERB_PREPARE || strcmp(s.name, "create") == 0

@@ -9,7 +9,6 @@
 struct statement {
 	enum sql_verb verb;
 	const char *error;  /* why exec and queue refuse it; NULL: they do not */
-	bool has_code;      /* DO or CREATE, which may bring code that catches errors */
 	bool is_write;      /* INSERT, UPDATE or DELETE */
 	bool leaves_state;  /* in the session: db_conn_reset undoes it, db_queue_clean does not */
 	int64_t parameters; /* the highest $n; -1: some $n may belong to code that it defines */

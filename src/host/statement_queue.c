@@ -20,8 +20,9 @@ void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_f
 {
 	struct failure *f = &h->queue.failure;
 	sharing_note_error(&h->sharing, err);
-	/* A batch has given up its short lock wait.  No savepoint or option may hide that error. */
-	if (host_has_given_up(h, err))
+	/* No savepoint or option may hide an error that inboxd or the batch has caused. */
+	if (host_has_given_up(h, err) ||
+		(h->db != NULL && db_interruption(h->db) != DB_NOT_INTERRUPTED))
 		is_final = true;
 	/* The option retry.sqlstates classifies the error, if there is a live session. */
 	else if (err->sqlstate[0] != '\0' && h->db != NULL && db_tx_state(h->db) != DB_TX_LOST)

@@ -80,7 +80,6 @@ struct cached_text *cache_statement(struct host *h, const char *sql)
 		return cached;
 	if (find_or_add(&h->cache.statements, sql, &cached)) {
 		cached->statement = statement_parse(sql);
-		cached->catching = sharing_learn(h, sql, cached->statement.has_code);
 		cached->is_insert = strncasecmp(sql + strspn(sql, " \t\r\n"), "insert", 6) == 0;
 	}
 	h->cache.last_statement = cached;

@@ -34,7 +34,7 @@ static void queue_claim(struct inbox *x, struct tx *tx, struct results *ret)
 	for (size_t i = 0; x->parts[i] != NULL; i++)
 		if (x->parts[i]->queue_claim != NULL)
 			x->parts[i]->queue_claim(x, tx, &ret->of_part[i]);
-	db_queue_handler_limits(x->db, DB_WAIT_FULL);
+	db_queue_handler_limits(x->db);
 	FAULT("claim-queued");
 }
 
@@ -75,7 +75,6 @@ enum rc inbox_begin(struct inbox *x, struct tx *tx, struct err *err)
 	for (const struct tx_part *const *p = x->parts; *p != NULL; p++)
 		if ((*p)->after_claim != NULL && (*p)->after_claim(x, tx, err) != RC_OK)
 			return err->rc;
-	inbox_expect_handler(x);
 	return RC_OK;
 }
 
@@ -87,12 +86,13 @@ void inbox_cancel(struct inbox *x, struct tx *tx)
 
 /* ---- commit ---------------------------------------------------------------------------------- */
 
-/* Fails unless the transaction that claimed is still open; then PostgreSQL does not execute
- * the COMMIT behind it.  Functions instead of operators, because this runs in the search
- * path and the role that the handler has left. */
+/* Fails unless the transaction that claimed is still open, and db_interrupt has not cancelled one
+ * of its statements.  Then PostgreSQL does not execute the COMMIT behind it.  Functions instead of
+ * operators, because this runs in the search path and the role that the handler has left. */
 static const char gate_sql[] =
-	"SELECT pg_catalog.int4div(1, pg_catalog.numeric_eq(extract(epoch FROM "
-	"pg_catalog.now()), $1)::integer), pg_catalog.clock_timestamp(), "
+	"SELECT pg_catalog.int4div(1, (pg_catalog.numeric_eq(extract(epoch FROM "
+	"pg_catalog.now()), $1) AND pg_catalog.pg_try_advisory_xact_lock_shared($4))::integer), "
+	"pg_catalog.clock_timestamp(), "
 	"pg_catalog.set_config('synchronous_commit', $2, true), "
 	"pg_catalog.set_config('statement_timeout', '0', true), "
 	"pg_catalog.set_config('client_min_messages', 'warning', true), "
@@ -104,7 +104,9 @@ static const char handler_role_sql[] = "SELECT pg_catalog.set_config('role', "
 
 void inbox_queue_gate(struct db_conn *db, const char *began_at, const char *level, const char *role)
 {
-	db_queue(db, gate_sql, VALUES(value_text(began_at), value_text(level), value_text(role)),
+	db_queue(db, gate_sql,
+		VALUES(value_text(began_at), value_text(level), value_text(role),
+			value_text(db_gate_key(db))),
 		true, NULL);
 }
 
@@ -141,7 +143,8 @@ static enum rc read_gate(struct inbox *x, struct tx *tx, struct err *err)
 		tx->work_us = (uint64_t)(db_result_int(res, 0, 1) - tx->sign.now_us);
 		return RC_OK;
 	}
-	tx->was_ended = db_error_is_division_by_zero(err->sqlstate);
+	tx->was_ended = db_error_is_division_by_zero(err->sqlstate) &&
+		db_interruption(x->db) == DB_NOT_INTERRUPTED;
 	return err->rc == RC_UNAVAILABLE ? RC_UNAVAILABLE : (err->rc = RC_RETRY);
 }
 
@@ -150,7 +153,7 @@ static enum rc read_gate(struct inbox *x, struct tx *tx, struct err *err)
 static void read_next(struct inbox *x, struct tx *next, const struct results *r)
 {
 	if (db_tx_state(x->db) != DB_TX_OPEN || db_is_used(x->db) ||
-		early_lock_is_refused(&r->begin)) {
+		db_interruption(x->db) != DB_NOT_INTERRUPTED || early_lock_is_refused(&r->begin)) {
 		early_lock_abandon(x, &r->begin);
 		return;
 	}
@@ -178,7 +181,6 @@ enum rc inbox_commit(struct inbox *x, struct tx *tx, enum rc (*before)(void *arg
 		rc = db_sync_end(x->db, err);
 	else
 		(void)!db_sync_end(x->db, &ignored);
-	inbox_expect_own(x);
 	/* COMMIT may have reached the server, and nobody knows whether it was executed. */
 	if (rc == RC_UNAVAILABLE || rc == RC_UNKNOWN)
 		return err->rc = RC_UNKNOWN;

@@ -9,11 +9,12 @@
 #include "inbox/sql.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 /* A statement of ours takes milliseconds; one that takes longer waits for something that does not
  * come. */
-enum { OWN_LIMIT_MS = 10000, OWN_PATIENCE_MS = 60000 };
+enum { OWN_LIMIT_MS = 10000, OWN_LIMIT_MOST_MS = 60000 };
 
 void inbox_init(struct inbox *x, struct db_conn *db, const struct config_consumer *consumer)
 {
@@ -140,23 +141,11 @@ enum rc inbox_probe(struct inbox *x, struct err *err)
 
 uint32_t inbox_statement_limit_ms(const struct config_consumer *c)
 {
-	return c->handler_timeout_ms > OWN_LIMIT_MS ? c->handler_timeout_ms : OWN_LIMIT_MS;
-}
-
-void inbox_expect_own(struct inbox *x)
-{
-	uint32_t limit_ms = inbox_statement_limit_ms(x->consumer);
-	db_conn_patience(x->db, limit_ms < OWN_PATIENCE_MS ? limit_ms : OWN_PATIENCE_MS);
-}
-
-void inbox_expect_handler(struct inbox *x)
-{
-	db_conn_patience(x->db, x->consumer->handler_timeout_ms);
+	return MIN(MAX(c->handler_timeout_ms, OWN_LIMIT_MS), OWN_LIMIT_MOST_MS);
 }
 
 enum rc inbox_rollback(struct inbox *x, struct err *err)
 {
-	inbox_expect_own(x);
 	db_queue_rollback(x->db);
 	return db_run(x->db, err);
 }

@@ -54,10 +54,6 @@ enum rc inbox_ran_in_gap(struct inbox *x, struct bytes key, bool *ret, struct er
 
 /* How long one of our own statements may take; handler_timeout may be too short for them. */
 uint32_t inbox_statement_limit_ms(const struct config_consumer *consumer);
-/* How long the session waits for answers from now on: to our own statements, or to those of a
- * handler and its COMMIT. */
-void inbox_expect_own(struct inbox *x);
-void inbox_expect_handler(struct inbox *x);
 
 /* Whether the database has room: writes something and rolls it back. */
 enum rc inbox_probe(struct inbox *x, struct err *err) MUST_CHECK;
@@ -346,7 +342,7 @@ struct crash_count {
 	const char *detail;
 	/* The message had failed before, so the crash itself does not count. */
 	bool follows_failure;
-	bool is_final;        /* That failure allows no further attempt. */
+	bool is_final; /* That failure allows no further attempt. */
 };
 
 /* Counts, once, that a worker died while it ran this retry.  PARK_BUSY: ask again later. */

@@ -128,6 +128,7 @@ static bool notice_fields(struct codec *c, struct notice *m)
 		return true;
 	case FROM_OUTCOMES:
 	case FROM_CALLS:
+	case FROM_UNSTARTED:
 		NUMBER(c, m->outcomes.n);
 		NUMBER(c, m->outcomes.next_due_ms);
 		wish(c, &m->outcomes.wish);

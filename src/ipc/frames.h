@@ -76,7 +76,7 @@ struct notice {
 			uint64_t next_due_ms;
 			struct batch_wish wish;
 			struct bytes entries;
-		} outcomes; /* FROM_OUTCOMES, FROM_CALLS */
+		} outcomes; /* FROM_OUTCOMES, FROM_CALLS, FROM_UNSTARTED */
 		struct {
 			struct retry_ref retry;
 			enum lane lane;

@@ -13,7 +13,7 @@ struct outcome_traits {
 	bool is_duplicate;     /* An earlier copy of the message was done or parked. */
 	bool waits_for_flush;  /* The commit may be asynchronous, and the ack must wait for it. */
 	bool adds_parked;      /* One more message counts towards parked.max. */
-	bool is_failure;       /* The message has failed, which counts for the breaker. */
+	bool is_failure;       /* The message has failed, which may pause the queue. */
 	bool skips_handler;    /* No handler ran, so the message does not count against `rate`. */
 	bool fails_batch;      /* The message has failed its batch, so batches become smaller. */
 	bool is_conflict;      /* The batch had a conflict with another transaction. */
@@ -29,7 +29,9 @@ struct outcome_traits {
 	X(OUTCOME_DONE, "processed", .settles = 1, .waits_for_flush = 1, .is_key_done = 1) \
 	/* The message has failed, and is parked. */ \
 	X(OUTCOME_PARKED, "parked", .settles = 1, .adds_parked = 1, .is_failure = 1) \
-	/* The same, but other messages need not fail for that reason. */ \
+	/* The same, but the message itself is invalid. */ \
+	X(OUTCOME_INVALID, "parked", .settles = 1, .adds_parked = 1, .is_failure = 1) \
+	/* The message has failed and is parked, but that counts for no breaker. */ \
 	X(OUTCOME_OWN_FAILURE, "parked", .settles = 1, .adds_parked = 1) \
 	/* The work was committed before. */ \
 	X(OUTCOME_DUPLICATE, "duplicate", .settles = 1, .waits_for_flush = 1, .is_key_done = 1, \
@@ -55,7 +57,7 @@ struct outcome_traits {
 	X(OUTCOME_PARKED_DUE, "parked", .settles = 1, .adds_parked = 1) \
 	/* Another transaction holds the key, so the message runs later. */ \
 	X(OUTCOME_BUSY, NULL, .is_no_attempt = 1) \
-	/* A statement has waited too long for a lock.  The message keeps its place. */ \
+	/* A lock or a migration is in the way.  The message keeps its place. */ \
 	X(OUTCOME_LOCKED, NULL, .is_no_attempt = 1) \
 	/* Parked messages of the entity are running, so the message runs later.  Others pass it. */ \
 	X(OUTCOME_FOLLOWS, NULL, .is_no_attempt = 1, .skips_handler = 1) \

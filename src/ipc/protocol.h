@@ -64,6 +64,7 @@ enum notice_type {
 	FROM_DELAYED,    /* the outcome of a delayed message, as of a delivery; before its answer */
 	FROM_RETRY_BEGUN, /* a retry goes on as a call; before the answer OUTCOME_CALLING */
 	FROM_GROUP_HELD,  /* in place of FROM_HELD_BACK: one group is held back */
+	FROM_UNSTARTED,   /* as FROM_OUTCOMES and before it, for items that it will not have */
 };
 
 enum summary_flag {
@@ -125,6 +126,7 @@ enum { RETRY_BUSY_CAP_MS = 30000 };
 	X(PARK_UNKNOWN, "unknown")               \
 	X(PARK_HELD_BACK, "held_back")           \
 	X(PARK_LOCKED, "locked")                 \
+	X(PARK_BREAKER, "breaker")               \
 	X(PARK_BEHIND, "behind")                 \
 	X(PARK_NOT_BEFORE, "not_before")         \
 	X(PARK_GROUP, "group")                   \

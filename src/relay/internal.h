@@ -94,7 +94,6 @@ struct relay {
 	enum isolation isolation; /* of the session, by default */
 	struct relay_loan loan;   /* the relay lowers its patience */
 	uint64_t now_ms;
-	uint64_t server_active_ms; /* when something last went to the server, or came from it */
 	bool is_lent;   /* from relay_begin until the session can be given back */
 	bool is_ending; /* since relay_end */
 	bool is_open;   /* between messages: the relay has begun a transaction of its own */
@@ -127,8 +126,8 @@ struct relay {
 	struct queue awaited; /* of struct awaited */
 	size_t n_answered;    /* messages that have left awaited */
 	struct last_failure failed;
-	bool is_synced;       /* the last message was a Sync or a Query */
-	bool is_flushed;      /* a Flush was sent behind the last message */
+	bool is_synced;  /* the last message was a Sync or a Query */
+	bool is_flushed; /* a Flush was sent behind the last message */
 
 	struct relay_client *clients;       /* utlist */
 	struct relay_client *turn;          /* the only one whose messages go to the server now */

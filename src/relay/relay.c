@@ -280,8 +280,6 @@ void relay_tick(struct relay *r, uint64_t now_ms)
 		fail_message(r,
 			"the program uses one connection while it has not read more than 64 MiB "
 			"of a result on another one: read that by a cursor, or into a file first");
-	if (conflict_deadline_ms(r) <= now_ms)
-		conflict_give_up(r);
 	if (is_due)
 		run(r);
 }
@@ -290,8 +288,6 @@ uint64_t relay_deadline_ms(const struct relay *r)
 {
 	const struct relay_client *c;
 	uint64_t first_ms = stalled_until_ms(r);
-	if (conflict_deadline_ms(r) < first_ms)
-		first_ms = conflict_deadline_ms(r);
 	DL_FOREACH (r->clients, c) {
 		if (c->waits_until_ms != 0 && c->waits_until_ms < first_ms && server_has_turn(c) &&
 			!server_is_awaited(r))
@@ -426,8 +422,6 @@ void relay_wrote(struct relay *r, struct relay_client *c, size_t n)
 	queue_take(c != NULL ? &c->out : &r->out, n);
 	if (c != NULL)
 		c->active_ms = r->now_ms;
-	else
-		r->server_active_ms = r->now_ms;
 	run(r);
 }
 

@@ -109,10 +109,7 @@ struct relay_loan {
 	/* The caller runs the message again if its level is higher than asked for, or after a
 	 * conflict about locks: see session/conflict.c. */
 	bool may_repeat;
-	bool is_batched;  /* so others may hold locks for as long as their batches take */
-	uint32_t lock_ms; /* the lock_timeout that the caller has set; 0: none */
-	/* How long the server may be silent, as the transaction has other messages; 0: for ever. */
-	uint32_t short_wait_ms;
+	bool is_batched; /* so others may hold locks for as long as their batches take */
 	/* How long a connection waits for the idle transaction of another one, before it is let in
 	 * beside it.  See the report, too. */
 	uint32_t patience_ms;
@@ -139,6 +136,10 @@ bool relay_is_quiet(const struct relay *r);
  * isolation level. */
 bool relay_is_stopped(const struct relay *r);
 
+bool relay_awaits_server(const struct relay *r);
+/* The caller has cancelled a statement that waited for a lock.  That fails the message. */
+void relay_give_up_wait(struct relay *r);
+
 /* Lets a stopped program run its clean-up: its connections lose the session for good, and all their
  * statements but ROLLBACK fail.  End the program after RELAY_UNWIND_MS, and before relay_end. */
 void relay_unwind(struct relay *r);
@@ -163,11 +164,11 @@ struct relay_report {
 	enum relay_state state;
 	/* Why the whole message must fail, and what to change: with RELAY_FAILED and RELAY_LOST. */
 	const char *reason;
-	char sqlstate[6];     /* of the error that ended transaction or session, or "" */
+	char sqlstate[6];       /* of the error that ended transaction or session, or "" */
 	enum relay_cause cause; /* of the same error */
-	char last_error[6];   /* SQLSTATE of the last statement that failed; "" if another one
-				 succeeded later */
-	char routine[64];     /* of the server, which has reported that error; or "" */
+	char last_error[6];     /* SQLSTATE of the last statement that failed; "" if another one
+				   succeeded later */
+	char routine[64];       /* of the server, which has reported that error; or "" */
 	char outage[6]; /* SQLSTATE of an error that shows an outage, whatever followed; or "" */
 	bool is_error_raised; /* by a function, which may name any SQLSTATE */
 	bool is_error_last;   /* nothing followed that error, not even a ROLLBACK */

@@ -12,6 +12,13 @@ struct stats_route *stats_route_find(struct stats *s, const char *consumer, cons
 	return NULL;
 }
 
+struct stats_breaker *stats_breaker_find(
+	struct stats *s, struct stats_slot *consumer, const char *name)
+{
+	struct stats_route *r = name != NULL ? stats_route_find(s, consumer->name, name) : NULL;
+	return r != NULL ? &r->breaker : &consumer->breaker;
+}
+
 static bool is_among(struct bytes names, const char *name)
 {
 	for (size_t at = 0; at < names.size; at += strlen((const char *)names.data + at) + 1)
@@ -30,6 +37,7 @@ static void take(struct stats *s, const char *consumer, const char *name)
 	if (r == s->route + STATS_ROUTES)
 		return;
 	memset(r->counter, 0, sizeof r->counter);
+	r->breaker = (struct stats_breaker){0};
 	(void)snprintf(r->consumer, sizeof r->consumer, "%s", consumer);
 	(void)snprintf(r->name, sizeof r->name, "%s", name);
 	atomic_store(&r->is_taken, true);

@@ -122,6 +122,7 @@ struct stats_slot *stats_slot_take(
 			stats_warning_release(w);
 	memset(slot->counter, 0, sizeof slot->counter);
 	memset(slot->histogram, 0, sizeof slot->histogram);
+	slot->breaker = (struct stats_breaker){0};
 	stats_set(slot, STATS_state_since_s, (uint64_t)time(NULL));
 	slot->trouble[0] = slot->error[0] = slot->groups[0] = '\0';
 	memset(slot->name, 0, sizeof slot->name);

@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 21
+#define STATS_VERSION 22
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
@@ -128,8 +128,9 @@ enum stats_counter {
 	STATS_backlog_grows, /* 1: the queue grows, although nothing holds the consumer back */
 	STATS_stalled_s, /* for how long messages have waited while none was done; 0: not long */
 	STATS_failed_in_row, /* deliveries since the last success that failed, or wait behind one */
-	STATS_failed_at_ms,  /* monotonic time of the last that hints at a broken handler */
-	STATS_broken_since_ms, /* that of the first, if the breaker is open; otherwise 0 */
+	STATS_broken_since_ms, /* monotonic time of the first, if they have paused the queue; or 0
+				*/
+	STATS_needed_worker,   /* number, from 1, of a worker that should end its wait for a lock */
 	STATS_running_tag,     /* of the only delivery to which the handler's time limit applies */
 	STATS_can_store,  /* 1: the database has passed inbox_probe_parking, and not failed since */
 	STATS_small_gaps, /* offsets of a stream that were not delivered, but may be no messages */
@@ -191,7 +192,7 @@ enum consumer_state {
 	CONSUMER_CONSUMING,
 	CONSUMER_NO_WORKER,    /* no worker can work */
 	CONSUMER_PARKED_FULL,  /* parked.max is reached */
-	CONSUMER_BREAKER_OPEN, /* one message at a time is tried */
+	CONSUMER_BREAKER_OPEN, /* that of a route, or the queue is paused for failures */
 	CONSUMER_HELD_BACK,    /* the other side of the handler is busy */
 	CONSUMER_PAUSING,      /* by an operator, but some work still runs */
 	CONSUMER_PAUSED_BY_OPERATOR,
@@ -217,6 +218,23 @@ struct stats_distribution {
 	_Atomic uint64_t bucket[STATS_BUCKETS + 1];
 };
 
+/* The circuit breaker of a route: see worker/features/breaker.c.  Times are monotonic. */
+struct stats_breaker {
+	_Atomic uint64_t in_row; /* Counts the messages that have failed since the last success. */
+	/* Also counts those that wait behind such a message, or belong to a failing group. */
+	_Atomic uint64_t signs;
+	_Atomic uint64_t since_ms, sign_at_ms; /* of the first and of the last of these */
+	_Atomic uint64_t try_at_ms;            /* No outside call is made before. */
+	_Atomic uint64_t shown_until_ms;       /* If no message fails until then, none waits. */
+	_Atomic uint64_t missing_since_ms, missing_at_ms; /* See worker/features/conflict.c. */
+};
+enum { STATS_BREAKER_FAILURES = 10 };
+
+static inline bool stats_breaker_is_open(const struct stats_breaker *b)
+{
+	return b->in_row >= STATS_BREAKER_FAILURES;
+}
+
 struct stats_slot {
 	_Atomic uint32_t role;
 	_Atomic int32_t pid;
@@ -226,6 +244,7 @@ struct stats_slot {
 	_Atomic uint32_t index;    /* of the worker */
 	_Atomic uint64_t counter[STATS_COUNT];
 	struct stats_distribution histogram[STATS_HISTOGRAM_COUNT];
+	struct stats_breaker breaker; /* of a consumer's routes that have no struct stats_route */
 	char trouble[STATS_TEXT_MAX]; /* why the process cannot do its work now; "": it can */
 	char error[STATS_TEXT_MAX];   /* the last one, also when it is over */
 	char groups[STATS_TEXT_MAX];  /* a consumer's groups that wait longest, by the janitor */
@@ -236,6 +255,7 @@ struct stats_route {
 	_Atomic bool is_taken;
 	char consumer[64], name[256]; /* written before that */
 	_Atomic uint64_t counter[STATS_ROUTE_COUNT];
+	struct stats_breaker breaker;
 };
 
 /* Says why a consumer runs this build of a plugin. */
@@ -320,6 +340,9 @@ void stats_add_all(struct stats_slot *slot, const struct stats_slot *other);
 void stats_routes_set(struct stats *s, const char *consumer, struct bytes names);
 /* NULL: there was no room for it. */
 struct stats_route *stats_route_find(struct stats *s, const char *consumer, const char *name);
+/* `name` is NULL for a consumer without routes. */
+struct stats_breaker *stats_breaker_find(
+	struct stats *s, struct stats_slot *consumer, const char *name);
 static inline bool stats_route_is_of(const struct stats_route *r, const char *consumer)
 {
 	return atomic_load(&r->is_taken) && strcmp(r->consumer, consumer) == 0;

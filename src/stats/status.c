@@ -30,6 +30,7 @@ struct consumer {
 /* ---- what is wrong, and what to do ----------------------------------------------------------- */
 
 #define SAY(text_, ...) (void)snprintf((text_), sizeof(text_), __VA_ARGS__)
+#define LOCK_NEXT "let that session finish, or end it by pg_terminate_backend"
 
 static void advise_failing(struct consumer *c)
 {
@@ -54,7 +55,7 @@ static void advise_stalled(struct consumer *c)
 	SAY(c->reason, "stalled: no message was done for %" PRIu64 " s; %.400s",
 		stats_get(c->slot, STATS_stalled_s), cause);
 	if (c->lock != NULL)
-		SAY(c->next, "let that session finish, or end it by pg_terminate_backend");
+		SAY(c->next, LOCK_NEXT);
 	else
 		SAY(c->next,
 			"see what \"inboxd %s\" waits for in pg_stat_activity; idle in transaction "
@@ -86,6 +87,9 @@ static void advise_consuming(struct consumer *c)
 				  "status, or give all daemons the same one"
 				: "raise workers, concurrency or rate; see inboxctl parked --state "
 				  "late, and retry those that must go first");
+	} else if (batch_ms >= SLOW_MS && c->lock != NULL) {
+		SAY(c->reason, "slow: for %" PRIu64 " s, %.400s", batch_ms / 1000, c->lock);
+		SAY(c->next, LOCK_NEXT);
 	} else if (batch_ms >= SLOW_MS && stats_get(c->slot, STATS_in_flight) != 0) {
 		SAY(c->reason, "slow: a batch takes %" PRIu64 " s or more", batch_ms / 1000);
 		SAY(c->next,

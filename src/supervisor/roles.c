@@ -30,7 +30,7 @@ static struct witness *take_witness(void)
 
 static int run_consumer(const struct role_start *s)
 {
-	return consumer_main(s->consumer, ROLE_CHANNEL_FD, s->slot, take_witness());
+	return consumer_main(s->consumer, ROLE_CHANNEL_FD, s->stats, s->slot, take_witness());
 }
 
 static struct spans spans_of(const struct role_start *s)

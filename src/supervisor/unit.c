@@ -27,7 +27,7 @@ enum {
 	LIVED_LONG_MS = 5000,
 	BAD_CONFIGURATION_MS = 30000,
 	AFTER_WORK_MS = 100, /* before a worker that crashed over a message is started again */
-	KILL_GRACE_MS = 300, /* over handler_timeout: the server cancels the statement first */
+	KILL_GRACE_MS = 300, /* over handler_timeout */
 	WATCH_EVERY_MS = 500,
 	OUTPUT_EVERY_MS = 2,   /* while a worker writes more than its pipe holds */
 	REPORT_MS = 5000,      /* for finding the lines of a backtrace */

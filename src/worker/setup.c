@@ -15,7 +15,7 @@ static enum rc check_handlers(struct worker *w, struct buf *errors)
 		process_check_enter(w);
 		rc = host_check(w->host, errors);
 		process_check_require(w);
-		deadline_clear(w->slot);
+		waits_end(w);
 	}
 	return rc == RC_OK && !handlers_check_concurrency(&w->handlers, c, errors) ? RC_FATAL : rc;
 }
@@ -35,7 +35,7 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	channel_init(&w->report.channel, channel_fd);
 	process_check_enter(w); /* A plugin's constructor may hang. */
 	const enum rc loaded = handlers_load(consumer, copies, &w->handlers, err);
-	deadline_clear(slot);
+	waits_end(w);
 	if (loaded != RC_OK)
 		return loaded;
 	for (size_t i = 0; i < w->handlers.n_hosts; i++)

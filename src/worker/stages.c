@@ -93,6 +93,7 @@ STAGES(admit_stage, admit) = {
 
 STAGES(frame_stage, before_run) = {
 	{delay_before_run, may_delay},
+	{breaker_before_run, worker_has_calls},
 };
 
 STAGES(tx_stage, before_claim) = {

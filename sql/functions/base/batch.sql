@@ -38,7 +38,7 @@ BEGIN
   SELECT coalesce(max(CASE
       WHEN l.lanname NOT IN ('plpgsql', 'sql') THEN CASE WHEN f.source ~ '\m(except|catch|eval|try|x?pcall|rescue)\M' THEN 2 END
       WHEN strpos(f.source, 'exception') = 0 OR strpos(f.source, 'when') = 0 THEN 0
-      WHEN f.source ~ (v_when || '(@CATALOG_CANCEL_CONDITIONS@)\M') THEN 2
+      WHEN f.source ~ (v_when || '(query_canceled|operator_intervention|57014|57000)\M') THEN 2
       WHEN f.source ~ (v_when || '(others|lock_not_available|object_not_in_prerequisite_state|55p03|55000)\M') THEN 1
     END), 0)
   INTO catching

@@ -308,14 +308,15 @@ BEGIN
   RETURN QUERY SELECT unnest(array_positions(v_are_new, true))::bigint, NULL::bytea;
 END $$;
 
--- Ends the backoff of the messages that have failed in the last p_ms, because their handler may work again.
+-- Ends the backoff of the messages that have failed or were held in the last p_ms, because their handler may work again.
 CREATE OR REPLACE FUNCTION @schema@.wake_failed(p_consumer integer, p_rules integer, p_ms bigint) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ AS $$
 BEGIN
   PERFORM @schema@.postpone_parked(ARRAY(
     SELECT x.id FROM @schema@.parked x
     WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = 'retry' AND x.next_at > now() AND
-      x.last_outcome = 'failed' AND x.token IS DISTINCT FROM x.run_token AND x.changed_at > now() - p_ms * interval '1 ms' AND
+      x.last_outcome IN ('failed', 'none') AND x.token IS DISTINCT FROM x.run_token AND
+      x.changed_at > now() - p_ms * interval '1 ms' AND
       (greatest(x.asked_until, x.not_before) > now()) IS NOT TRUE
     ORDER BY x.next_at FOR NO KEY UPDATE SKIP LOCKED), now());
 END $$;

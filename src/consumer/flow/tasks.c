@@ -9,7 +9,8 @@ enum {
 	SUMMARY_EVERY_MS = 2000, /* Operators and other daemons change the database, too. */
 	SUMMARY_IDLE_MS = 3700,  /* Applies without work, parked messages or a pause. */
 	SUMMARY_STALE_MS = 4000, /* A summary older than SUMMARY_STALE_MS blocks new work. */
-	EXPECTED_MS = 25,        /* The broker needs a moment to replace a full batch. */
+	SUMMARY_OVERDUE_MS = 15000,
+	EXPECTED_MS = 25, /* The broker needs a moment to replace a full batch. */
 };
 
 static const struct assignment nothing = {.task = TASK_NONE};
@@ -35,15 +36,17 @@ void tasks_done(struct tasks *s)
 
 /* ---- deliveries ------------------------------------------------------------------------------ */
 
-/* With one worker the queue's order is kept: an older message that waits to run again is first. */
+/* With one worker the queue's order is kept: an older message that waits to run again is first.
+ * Of several workers, one stays free for each older message that has met a lock. */
 static bool may_run(const struct tasks *s, const struct task_facts *f, const struct delivery *d)
 {
 	if (s->parks_all)
 		return f->limit.deliveries >= ALLOW_WAITING;
 	if (f->limit.deliveries != ALLOW_ALL || (f->has_calls && (d->flags & ITEM_SOLO) != 0))
 		return false;
-	return config_side_by_side(s->config) != 1 ||
-		!(s->has_older_retry || window_is_held_up(f->window, d));
+	if (config_side_by_side(s->config) != 1)
+		return window_count_locked(f->window, d) < MAX(f->workers.free, 1);
+	return !(s->has_older_retry || window_is_held_up(f->window, d));
 }
 
 /* A message that killed its worker, or that the queue would soon drop, is only parked.  Neither an
@@ -187,6 +190,13 @@ static bool needs_summary(const struct tasks *s, const struct task_facts *f)
 	bool must_readmit = s->readmit_at_ms != 0 && f->now_ms >= s->readmit_at_ms;
 	return !f->is_draining && (age_ms >= summary_every_ms(s) || must_readmit || f->must_wake) &&
 		(age_ms >= SUMMARY_STALE_MS || f->workers.summarizing == 0);
+}
+
+bool tasks_need_worker(const struct tasks *s, const struct window *w, uint64_t now_ms)
+{
+	const struct delivery *d = w->ready;
+	return now_ms - s->last_summary_ms >= SUMMARY_OVERDUE_MS ||
+		(d != NULL && (d->flags & ITEM_NEAR_LIMIT) != 0);
 }
 
 struct assignment tasks_next(struct tasks *s, const struct task_facts *f)

@@ -5,9 +5,11 @@
 #include "base/fd.h"
 
 #include <assert.h>
+#include <sys/param.h>
 #include <utlist.h>
 
 enum { BUSY_FIRST_MS = 10, BUSY_CAP_MS = 5000, BUSY_HOLDS_UP_MS = 12000, BUSY_OFTEN = 7 };
+enum { LOCKED_CAP_MS = 1000 }; /* Later messages wait meanwhile. */
 enum {
 	ACK_HOLD_MS = 100,
 	ACKS_PER_MS = 16, /* single ones that a broker takes, roughly */
@@ -332,6 +334,11 @@ static bool is_busy(enum outcome v)
 	return v == OUTCOME_BUSY || v == OUTCOME_FOLLOWS || v == OUTCOME_LOCKED;
 }
 
+static bool is_locked(const struct delivery *d)
+{
+	return d->busy_times != 0 && d->busy_outcome == OUTCOME_LOCKED && !d->must_park;
+}
+
 static bool holds_up(const struct delivery *d)
 {
 	if (d->losses != 0 || d->busy_times == 0 || d->must_park)
@@ -370,6 +377,24 @@ bool window_is_held_up(const struct window *w, const struct delivery *d)
 	return false;
 }
 
+size_t window_count_locked(const struct window *w, const struct delivery *d)
+{
+	const struct delivery *other;
+	size_t n = 0;
+	DL_FOREACH (w->waiting, other)
+		n += is_locked(other) && other->tag < d->tag;
+	return n;
+}
+
+/* One of them has got its lock, so later messages would soon pass the others. */
+static void end_locked_waits(struct window *w)
+{
+	struct delivery *other;
+	DL_FOREACH (w->waiting, other)
+		if (is_locked(other))
+			other->wait_until_ms = 0;
+}
+
 /* The message ended its worker or its session. */
 static void charge_crash(
 	struct window *w, struct delivery *d, enum park_reason reason, const char *detail)
@@ -394,7 +419,7 @@ static void offer_again(
 {
 	if (d->may_run_again && v != OUTCOME_AGAIN)
 		d->must_park = d->may_run_again = false;
-	if (outcome_traits[v].fails_batch || v == OUTCOME_SINGLED_OUT) {
+	if (outcome_traits[v].fails_batch || v == OUTCOME_SINGLED_OUT || v == OUTCOME_LOCKED) {
 		d->flags |= ITEM_ALONE;
 	} else if (outcome_traits[v].is_conflict) {
 		if (d->had_conflict) /* the second time the message itself may be the cause */
@@ -412,7 +437,8 @@ static void offer_again(
 			d->busy_since_ms = busy_since_ms(w, now_ms);
 		if (d->busy_times == BUSY_OFTEN)
 			d->flags |= ITEM_OFTEN_BUSY;
-		wait_until(w, d, now_ms + window_busy_delay_ms(d->busy_times));
+		const uint64_t delay_ms = window_busy_delay_ms(d->busy_times);
+		wait_until(w, d, now_ms + (is_locked(d) ? MIN(delay_ms, LOCKED_CAP_MS) : delay_ms));
 	} else if (v == OUTCOME_LOST) {
 		run_later(w, d, now_ms);
 	} else if (v == OUTCOME_CRASHED) {
@@ -427,6 +453,8 @@ size_t window_outcome(
 {
 	const struct outcome_traits *traits = &outcome_traits[v];
 	stopped_running(w, d);
+	if (traits->settles && is_locked(d))
+		end_locked_waits(w);
 	if (!is_busy(v))
 		d->busy_times = 0;
 	if (!traits->settles) {

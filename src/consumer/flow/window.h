@@ -157,6 +157,9 @@ bool window_has_near_limit(const struct window *w);
  * for as long as a server needs to notice that the session of a dead worker has ended. */
 bool window_is_held_up(const struct window *w, const struct delivery *d);
 
+/* How many older deliveries wait to run again because of a lock. */
+size_t window_count_locked(const struct window *w, const struct delivery *d);
+
 /* Ends the waits that are over; returns when the next one ends, UINT64_MAX if there is none. */
 uint64_t window_wake(struct window *w, uint64_t now_ms);
 

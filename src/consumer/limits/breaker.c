@@ -11,7 +11,8 @@ bool breaker_parked(struct breaker *b, uint64_t tag, uint64_t now_ms)
 		return false;
 	if (b->in_row == 0)
 		b->since_ms = now_ms;
-	bool opens = !b->is_open && ++b->in_row >= b->limit;
+	bool opens = !b->is_open &&
+		(++b->in_row >= b->limit || (b->crash_limit != 0 && b->crashes >= b->crash_limit));
 	b->is_open = b->is_open || opens;
 	if (opens || b->is_trying)
 		b->try_at_ms = now_ms + b->pause_ms;
@@ -23,7 +24,8 @@ bool breaker_succeeded(struct breaker *b, uint64_t tag)
 {
 	bool closes = b->is_open;
 	b->done_tag = tag > b->done_tag ? tag : b->done_tag;
-	b->in_row = 0;
+	b->in_row = b->crashes = 0;
+	b->crash_limit = b->crash_limit != 0 ? BREAKER_CRASHES : 0;
 	b->is_open = b->is_trying = false;
 	return closes;
 }

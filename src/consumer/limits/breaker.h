@@ -1,16 +1,26 @@
 /* SPDX-License-Identifier: MIT */
 /* Stops the consumer before a handler that fails everything moves the whole queue into the table
- * `parked`.  After breaker.failures messages parked in a row, one message at a time is tried, until
- * one is done.  With parked.max messages parked, none is tried.  Pure. */
+ * `parked`.  After so many failures or crashes in a row, one message at a time is tried, until one
+ * is done.  With parked.max messages parked, none is tried.  Pure.
+ *
+ * The workers keep the breakers of the routes: see worker/features/breaker.c. */
 #ifndef INBOXD_CONSUMER_LIMITS_BREAKER_H
 #define INBOXD_CONSUMER_LIMITS_BREAKER_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
+/* These hold for `breaker.failures: auto`.  A crash costs a new process and a new session. */
+enum {
+	BREAKER_FAILURES = 1000,
+	BREAKER_CRASHES = 100,
+	BREAKER_FIRST_CRASHES = 10, /* before the first success of the present builds */
+};
+
 struct breaker {
-	uint32_t limit;    /* breaker.failures */
-	uint64_t pause_ms; /* between tries while it is open */
+	uint32_t limit;                /* of failures in a row */
+	uint32_t crash_limit, crashes; /* So many of them open it, too, unless the limit is 0. */
+	uint64_t pause_ms;             /* between tries while it is open */
 	uint32_t in_row;
 	uint64_t since_ms; /* of the first of those */
 	uint64_t done_tag; /* the highest tag of a delivery that was done; 0: none */

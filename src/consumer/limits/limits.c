@@ -2,6 +2,7 @@
 /* Finds the strictest of all limits, and logs and counts the changes of their causes. */
 #include "consumer/limits/limits.h"
 
+#include "base/fd.h"
 #include "base/log.h"
 
 #include <stdio.h>
@@ -13,11 +14,13 @@ enum { SEVERAL_GROUPS = 3 };
 void limits_init(struct limits *t, const struct config_consumer *config, struct stats_slot *slot,
 	uint64_t now_ms)
 {
+	const bool is_auto = config->breaker_failures == 0;
 	*t = (struct limits){
 		.config = config,
 		.slot = slot,
 		.pause = {.queue = config->queue, .slot = slot},
-		.breaker = {.limit = config_breaker_failures(config),
+		.breaker = {.limit = is_auto ? BREAKER_FAILURES : config->breaker_failures,
+			.crash_limit = is_auto ? BREAKER_FIRST_CRASHES : 0,
 			.pause_ms = config->breaker_pause_ms,
 			.max_parked = config->parked_max},
 		.backpressure = {.n_workers = config_side_by_side(config),
@@ -36,6 +39,93 @@ void limits_init(struct limits *t, const struct config_consumer *config, struct 
 	rate_limit_init(&t->rate_limit, config->rate);
 	pace_init(&t->pace, config);
 }
+
+void limits_done(struct limits *t)
+{
+	free(t->routes);
+}
+
+/* ---- the breakers of the routes -------------------------------------------------------------- */
+
+static void wake_retries(struct limits *t, uint64_t since_ms)
+{
+	t->wake_since_ms = t->wake_since_ms != 0 ? MIN(t->wake_since_ms, since_ms) : since_ms;
+}
+
+static void try_routes_now(struct limits *t)
+{
+	for (size_t i = 0; t->routes != NULL && i < t->config->n_routes; i++) {
+		struct stats_breaker *b = t->routes[i].breaker;
+		b->try_at_ms = 0;
+		if (stats_breaker_is_open(b))
+			wake_retries(t, b->since_ms);
+	}
+}
+
+/* They stay open over a reload, which may not have fixed anything. */
+void limits_watch_routes(struct limits *t, struct stats *stats)
+{
+	if (t->config->breaker_failures != 0)
+		return;
+	t->routes = xcalloc(t->config->n_routes, sizeof *t->routes);
+	for (size_t i = 0; i < t->config->n_routes; i++)
+		t->routes[i].breaker =
+			stats_breaker_find(stats, t->slot, t->config->routes[i]->name);
+	try_routes_now(t);
+}
+
+static void note_route(struct limits *t, struct route_watch *r, const char *name)
+{
+	const bool is_open = stats_breaker_is_open(r->breaker);
+	if (is_open == (r->open_since_ms != 0))
+		return;
+	if (is_open) {
+		log_event(L_WARNING, "breaker_open", LS("queue", t->config->queue),
+			LS("route", name),
+			LS("next", "failures do not count as attempts until a message is done"));
+	} else {
+		log_event(
+			L_INFO, "breaker_closed", LS("queue", t->config->queue), LS("route", name));
+		wake_retries(t, r->open_since_ms);
+	}
+	r->open_since_ms = is_open ? r->breaker->since_ms : 0;
+}
+
+static void update_routes(struct limits *t, uint64_t now_ms)
+{
+	AUTO(buf) struct buf names = {0};
+	size_t n = 0;
+	for (size_t i = 0; t->routes != NULL && i < t->config->n_routes; i++) {
+		const char *name = t->config->routes[i]->name;
+		note_route(t, &t->routes[i], name);
+		if (t->routes[i].open_since_ms == 0 ||
+			now_ms >= t->routes[i].breaker->shown_until_ms)
+			continue;
+		if (name != NULL)
+			buf_addf(&names, "%s \"%s\"", n == 0 ? "" : ",", name);
+		n++;
+	}
+	t->open_routes[0] = '\0';
+	if (n != 0)
+		(void)snprintf(t->open_routes, sizeof t->open_routes,
+			"the messages%s%.300s fail one after another, and wait without using "
+			"attempts",
+			names.size == 0  ? ""
+				: n == 1 ? " of the route"
+					 : " of the routes",
+			buf_str(&names));
+}
+
+/* It limits nothing here, because only a worker knows the route of a message. */
+static struct limit limit_of_routes(const struct limits *t, const struct limit_facts *f)
+{
+	struct limit l = NO_LIMIT;
+	if (t->open_routes[0] != '\0' && f->is_open)
+		l.reason = (struct limit_reason){CONSUMER_BREAKER_OPEN, t->open_routes};
+	return l;
+}
+
+/* ---- the other limits ------------------------------------------------------------------------ */
 
 /* While the breaker is open, the consumer asks for one message at a time, so that the other
  * messages are not redelivered again and again.  A stream counts no deliveries.  The first attempt
@@ -109,6 +199,7 @@ struct limit limits_strictest(const struct limits *t, const struct limit_facts *
 		limit_of_slow_start(&t->slow_start, f),
 		limit_of_backpressure(&t->backpressure, f),
 		limit_of_groups(t),
+		limit_of_routes(t, f),
 		limit_of_rate(&t->rate_limit, f),
 		limit_of_concurrency(t->config, f),
 		limit_of_pace(&t->pace, f),
@@ -138,6 +229,7 @@ struct limit limits_strictest(const struct limits *t, const struct limit_facts *
 enum pause_action limits_update(struct limits *t, const struct limit_facts *f, bool is_draining)
 {
 	slow_start_update(&t->slow_start, f);
+	update_routes(t, f->now_ms);
 	/* A drain does not cancel the consumer: the next single active consumer would begin before
 	 * the queue has our messages back.  Closing the connection does both at once. */
 	const enum pause_action action =
@@ -153,15 +245,16 @@ static void note_done(struct limits *t, uint64_t tag)
 		return;
 	log_event(L_INFO, "breaker_closed", LS("queue", t->config->queue));
 	stats_set(t->slot, STATS_broken_since_ms, 0);
-	t->wake_since_ms = t->breaker.since_ms;
+	wake_retries(t, t->breaker.since_ms);
 }
 
 void limits_try_now(struct limits *t)
 {
+	try_routes_now(t);
 	if (!t->breaker.is_open)
 		return;
 	t->breaker.try_at_ms = 0;
-	t->wake_since_ms = t->breaker.since_ms;
+	wake_retries(t, t->breaker.since_ms);
 }
 
 void limits_note_delivery_task(struct limits *t)
@@ -178,21 +271,20 @@ static bool delays_on_purpose(const struct config_consumer *c)
 	return false;
 }
 
-/* With few entities or groups the breaker never opens, because most messages only wait behind those
- * that fail.  Nor does it open for a locked table.  Workers and the status need to know of that. */
-static void count_failures(struct limits *t, enum outcome v, uint64_t now_ms)
+/* The status also calls a consumer failing whose messages only wait behind those that fail, or
+ * meet a locked table. */
+static void count_failures(struct limits *t, enum outcome v)
 {
-	const bool has_failed = t->breaker.in_row != 0;
-	const bool is_stuck = v == OUTCOME_BEHIND && (has_failed || !delays_on_purpose(t->config));
-	if (is_stuck || v == OUTCOME_PARKED || v == OUTCOME_OWN_FAILURE || v == OUTCOME_SET_BACK)
+	const bool is_stuck =
+		v == OUTCOME_BEHIND && (t->breaker.in_row != 0 || !delays_on_purpose(t->config));
+	if (is_stuck || outcome_traits[v].is_failure || v == OUTCOME_OWN_FAILURE ||
+		v == OUTCOME_SET_BACK)
 		stats_add(t->slot, STATS_failed_in_row, 1);
-	if (is_stuck || (has_failed && (v == OUTCOME_PARKED || config_has_groups(t->config))))
-		stats_set(t->slot, STATS_failed_at_ms, now_ms);
 }
 
 void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_t now_ms)
 {
-	count_failures(t, v, now_ms);
+	count_failures(t, v);
 	if (v == OUTCOME_DONE) {
 		note_done(t, tag);
 	} else if (!outcome_traits[v].is_failure) {
@@ -217,6 +309,7 @@ void limits_note_delayed(struct limits *t, enum outcome v, uint64_t now_ms)
 	const uint64_t n_waiting = stats_get(t->slot, STATS_group_waiting);
 	if (n_waiting != 0 && outcome_traits[v].settles)
 		stats_set(t->slot, STATS_group_waiting, n_waiting - 1);
+	t->breaker.crashes += v == OUTCOME_CRASHED;
 	limits_note_outcome(t, 0, v == OUTCOME_CRASHED ? OUTCOME_PARKED : v, now_ms);
 	limits_check_parked(t, PARKED_NOT_COUNTED);
 }
@@ -229,7 +322,8 @@ void limits_note_answer(struct limits *t, bool is_retry, enum outcome v, uint64_
 		t->refused_groups = 0;
 		stats_set(t->slot, STATS_failed_in_row, 0);
 	}
-	if (v == OUTCOME_DONE && t->breaker.is_open) /* The handler works again. */
+	/* For a number in breaker.failures, only a delivery ends a row of failures. */
+	if (v == OUTCOME_DONE && (t->breaker.is_open || t->config->breaker_failures == 0))
 		note_done(t, 0);
 }
 

@@ -200,11 +200,19 @@ struct limit limit_of_outage(const struct pause *p, const struct limit_facts *f)
 
 /* ---- limits.c -------------------------------------------------------------------------------- */
 
+/* Holds what the consumer has last seen of the circuit breaker of a route. */
+struct route_watch {
+	struct stats_breaker *breaker;
+	uint64_t open_since_ms; /* Is 0 while the breaker is closed. */
+};
+
 struct limits {
 	const struct config_consumer *config;
 	struct stats_slot *slot;
 	struct pause pause;
 	struct breaker breaker;
+	struct route_watch *routes;       /* Is owned, and NULL before limits_watch_routes. */
+	char open_routes[STATS_TEXT_MAX]; /* Names them for the status, or is empty. */
 	struct backpressure backpressure;
 	struct slow_start slow_start;
 	struct rate_limit rate_limit;
@@ -217,6 +225,8 @@ struct limits {
 
 void limits_init(struct limits *t, const struct config_consumer *config, struct stats_slot *slot,
 	uint64_t now_ms);
+void limits_watch_routes(struct limits *t, struct stats *stats);
+void limits_done(struct limits *t);
 /* Advances the slow start and the pause.  The loop calls this function once in each step. */
 enum pause_action limits_update(struct limits *t, const struct limit_facts *f, bool is_draining);
 

@@ -116,6 +116,16 @@ uint64_t workers_longest_task_us(const struct workers *w, uint64_t now_us)
 	return now_us - since_us;
 }
 
+const struct worker_process *workers_latest(const struct workers *w)
+{
+	const struct worker_process *latest = w->all;
+	for (const struct worker_process *p = w->all; p < w->all + w->n; p++)
+		if (p->task != TASK_NONE &&
+			(latest->task == TASK_NONE || p->since_us > latest->since_us))
+			latest = p;
+	return latest;
+}
+
 const char *workers_trouble(const struct workers *w)
 {
 	for (uint32_t i = 0; i < w->n; i++)
@@ -270,6 +280,18 @@ void workers_add_item(struct worker_process *p, const struct item *item, struct 
 	p->deliveries[p->n_deliveries++] = item->ref;
 	if (p->task == TASK_CALLS)
 		in_flight_add(&p->calls, &item->ref, encoded.size, p->since_us);
+}
+
+bool workers_remove_item(struct worker_process *p, const struct delivery_ref *ref)
+{
+	for (size_t i = p->n_deliveries; i-- != 0;) {
+		if (p->deliveries[i].tag != ref->tag ||
+			p->deliveries[i].generation != ref->generation)
+			continue;
+		p->deliveries[i] = p->deliveries[--p->n_deliveries];
+		return true;
+	}
+	return false;
 }
 
 void workers_end_batch(struct worker_process *p)

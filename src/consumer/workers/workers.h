@@ -103,6 +103,9 @@ struct worker_process *workers_find(struct workers *w, uint32_t index, uint32_t 
 /* Ends a worker that is free.  The supervisor starts another one. */
 void workers_dismiss(struct worker_process *p);
 
+/* Returns the worker whose task has begun last. */
+const struct worker_process *workers_latest(const struct workers *w);
+
 /* Ready, and without a task. */
 bool workers_is_free(const struct worker_process *p);
 
@@ -160,6 +163,8 @@ void workers_send_origin(struct worker_process *p, uint32_t number, const struct
 void workers_begin_batch(struct worker_process *p, enum task task);
 void workers_add_item(struct worker_process *p, const struct item *item, struct bytes encoded);
 void workers_end_batch(struct worker_process *p);
+/* Takes a delivery out of the task.  Returns false if the task does not have it. */
+bool workers_remove_item(struct worker_process *p, const struct delivery_ref *ref);
 
 /* The body of a large message is not in encoded: frames TO_PARK_PIECE and TO_PARK_END follow. */
 void workers_park(struct worker_process *p, const struct item *item, struct bytes encoded,

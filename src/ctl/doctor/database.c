@@ -240,20 +240,12 @@ static void check_snapshot(const struct visit *v)
 
 static void check_time_limits(const struct visit *v, const struct config_consumer *c)
 {
-	static const char sql[] = "SELECT max(setting::bigint) FILTER (WHERE name = "
-				  "'deadlock_timeout'), max(setting::bigint) FILTER (WHERE name = "
-				  "'transaction_timeout') FROM pg_settings WHERE unit = 'ms' AND "
-				  "vartype = 'integer'";
+	static const char sql[] = "SELECT max(setting::bigint) FROM pg_settings "
+				  "WHERE name = 'transaction_timeout' AND vartype = 'integer'";
 	AUTO(result) struct db_result *res = query(v, "time_limits", sql, 0, NULL);
 	if (res == NULL)
 		return;
-	int64_t deadlock_ms = db_result_int(res, 0, 0), transaction_ms = db_result_int(res, 0, 1);
-	if (deadlock_ms >= c->handler_timeout_ms / 2)
-		findings_add(v->f, FINDING_WARNING, "time_limits",
-			"the server looks for deadlocks after %s, but a wait for a lock ends after "
-			"half of handler_timeout (%s), so none is found" FINDING_NEXT
-			"raise handler_timeout, or lower deadlock_timeout",
-			DURATION(deadlock_ms), DURATION(c->handler_timeout_ms));
+	int64_t transaction_ms = db_result_int(res, 0, 0);
 	if (transaction_ms != 0 && transaction_ms <= c->handler_timeout_ms + c->batch_time_ms)
 		findings_add(v->f, FINDING_WARNING, "time_limits",
 			"the server ends a session whose transaction takes %s, but handler_timeout "

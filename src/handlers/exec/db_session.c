@@ -18,7 +18,6 @@ enum {
 	WATCH_MOST_MS = 100,
 	WATCH_PART = 8,
 	PATIENCE_PART = 8, /* A long wait for another connection is handler_timeout / 8. */
-	LOCK_PART = 2,     /* The worker's lock_timeout is handler_timeout / 2. */
 };
 
 static void trace(void *arg, struct bytes statement, struct bytes outcome)
@@ -50,10 +49,9 @@ void exec_take_session(struct exec *x, PGconn *conn)
 	x->loan.may_repeat = !x->is_outside && x->life != LIFE_AFTER_COMMIT;
 	struct relay_loan loan = x->loan;
 	loan.is_batched = x->host->is_batched(x->call) != 0;
-	loan.lock_ms = (uint32_t)(x->limit_ms / LOCK_PART);
-	loan.short_wait_ms = loan.may_repeat ? x->host->short_wait(x->call) : 0;
 	loan.patience_ms = patience_of(x);
 	sockets_take(&x->sockets, conn, &loan);
+	x->look_in_ms = x->host->waited(x->call, 0, true);
 	x->is_over = false;
 	x->unwinds_until_ms = 0;
 }
@@ -111,10 +109,6 @@ static bool unwind(struct exec *x, uint64_t until_ms)
 		/* The end of its input tells an adapter not to report the failure to anybody. */
 		if (x->handshake != HANDSHAKE_NONE)
 			program_end_input(&x->program);
-		/* A statement that waits behind others of its batch must not become a deadlock. */
-		if (relay_report(x->sockets.relay)->cause == RELAY_NO_LOCK &&
-			!relay_is_quiet(x->sockets.relay))
-			sockets_cancel(&x->sockets);
 		relay_unwind(x->sockets.relay);
 		return true;
 	}
@@ -125,9 +119,10 @@ static bool unwind(struct exec *x, uint64_t until_ms)
 
 bool exec_serve(struct exec *x, uint64_t until_ms)
 {
-	uint64_t watch_ms = watch_program(x);
+	const uint64_t watch_ms = watch_program(x), former_ms = x->until_ms;
 	if (!x->has_ended && !x->is_over)
 		(void)exec_move(x, watch_ms < until_ms ? watch_ms : until_ms);
+	until_ms += x->until_ms - former_ms; /* A wait for a lock does not count. */
 	x->is_over = !x->is_real && (x->sockets.is_lost || relay_is_stopped(x->sockets.relay));
 	if (x->is_over && !x->has_ended && !x->sockets.is_lost &&
 		relay_report(x->sockets.relay)->state <= RELAY_FAILED)
@@ -146,14 +141,15 @@ static bool is_broken(const struct exec *x)
 static bool finish_statements(struct exec *x, bool is_good)
 {
 	struct relay *relay = x->sockets.relay;
-	uint64_t until_ms = is_good ? x->until_ms : clock_ms() + CANCEL_AFTER_MS;
+	const uint64_t cancel_ms = clock_ms() + CANCEL_AFTER_MS;
+	const uint64_t *until_ms = is_good ? &x->until_ms : &cancel_ms; /* Locks move the first. */
 	bool has_more = true; /* The sockets may hold more data. */
-	while (!is_broken(x) && (has_more || !relay_is_quiet(relay)) && clock_ms() < until_ms)
-		has_more = exec_move(x, relay_is_quiet(relay) ? 0 : until_ms);
+	while (!is_broken(x) && (has_more || !relay_is_quiet(relay)) && clock_ms() < *until_ms)
+		has_more = exec_move(x, relay_is_quiet(relay) ? 0 : *until_ms);
 	if (x->program.pid == 0)
 		sockets_drop_connections(&x->sockets);
-	while (!is_broken(x) && !relay_is_quiet(relay) && clock_ms() < until_ms)
-		(void)exec_move(x, until_ms);
+	while (!is_broken(x) && !relay_is_quiet(relay) && clock_ms() < *until_ms)
+		(void)exec_move(x, *until_ms);
 	if (!is_broken(x) && !relay_is_quiet(relay))
 		sockets_cancel(&x->sockets);
 	return is_broken(x) || (!has_more && relay_is_quiet(relay));

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
 
 enum {
 	INPUT_FD = 1, /* The names that end with _FD are indexes into exec.fds. */
@@ -66,11 +67,22 @@ static int wait_for_some(struct exec *x, size_t n, int timeout)
 	return n_ready;
 }
 
+/* The host finds out whether the session waits for a lock, and may end that wait. */
+static void note_wait(struct exec *x, uint64_t since_ms, bool is_answered)
+{
+	x->look_in_ms = x->host->waited(x->call, (uint32_t)(clock_ms() - since_ms), is_answered);
+	if (x->look_in_ms == 0)
+		relay_give_up_wait(x->sockets.relay);
+	if (!is_answered)
+		x->until_ms = MAX(x->until_ms, clock_ms() + x->host->time_left(x->call));
+}
+
 bool exec_move(struct exec *x, uint64_t until_ms)
 {
 	const struct program *p = &x->program;
 	uint64_t now_ms = clock_ms(), due_ms = sockets_deadline_ms(&x->sockets);
-	until_ms = due_ms < until_ms ? due_ms : until_ms;
+	const bool awaits = x->sockets.conn != NULL && relay_awaits_server(x->sockets.relay);
+	until_ms = MIN(MIN(until_ms, due_ms), awaits ? now_ms + x->look_in_ms : UINT64_MAX);
 	int timeout = until_ms <= now_ms      ? 0
 		: until_ms - now_ms > INT_MAX ? INT_MAX
 					      : (int)(until_ms - now_ms);
@@ -84,6 +96,8 @@ bool exec_move(struct exec *x, uint64_t until_ms)
 	size_t n = OWN_FDS + sockets_poll(&x->sockets, x->fds + OWN_FDS);
 	bool is_pending = sockets_has_pending(&x->sockets);
 	int n_ready = wait_for_some(x, n, is_pending ? 0 : timeout);
+	if (awaits)
+		note_wait(x, now_ms, is_pending || x->fds[SERVER_FD].revents != 0);
 	is_pending = is_pending || (n_ready <= 0 && due_ms <= clock_ms());
 	if (n_ready <= 0 && !is_pending)
 		return false;

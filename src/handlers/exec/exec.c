@@ -21,6 +21,7 @@ static struct exec *enter(const struct inboxd_host *host, struct inboxd_call *ca
 	x->call = x->output.call = call;
 	x->limit_ms = host->time_left(call);
 	x->until_ms = clock_ms() + x->limit_ms;
+	x->look_in_ms = host->waited(call, 0, true);
 	return x;
 }
 

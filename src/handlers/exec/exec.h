@@ -37,8 +37,9 @@ struct exec {
 	/* Of the entry that runs. */
 	const struct inboxd_host *host;
 	struct inboxd_call *call;
-	uint64_t limit_ms; /* how long the entry may take */
-	uint64_t until_ms; /* when it must have returned, by clock_ms */
+	uint64_t limit_ms;   /* how long the entry may take */
+	uint64_t until_ms;   /* when it must have returned, by clock_ms */
+	uint32_t look_in_ms; /* the last result of the host's function `waited` */
 
 	bool is_long_running, has_result, is_outside; /* options */
 	bool is_checking;                             /* no message will come */

@@ -62,7 +62,7 @@
  *      be right fails the message; for a handler of an older header it causes a warning.
  * 1.12 INBOXD_BATCH_IF_ASKED and blame_handler.  Values that are converted by their types: read,
  *      execute and the functions beside them.
- * 1.13 INBOXD_JOIN_INSERTS.
+ * 1.13 INBOXD_JOIN_INSERTS and waited.
  *
  * struct inboxd_host shows which version has added each function.
  */
@@ -647,9 +647,17 @@ typedef int32_t inboxd_is_batched_fn(struct inboxd_call *call);
 /* In handle, with INBOXD_HOLDS_TRANSACTION: for how many milliseconds a statement may wait, because
  * the transaction holds the locks of earlier messages; 0: it holds none.  After that, cancel it and
  * return what failed returns for "55P03".  Then the messages in front commit and this one runs
- * alone, which costs no attempt.  Once a message of a batch has called this function, that holds
- * for each 55P03 of its transaction. */
+ * alone, which costs no attempt.  A handler that calls waited does not need this function. */
 typedef uint32_t inboxd_short_wait_fn(struct inboxd_call *call);
+
+/* For a handler that polls the socket of the raw connection itself: reports that it has waited so
+ * much longer for the server, and whether the server has answered then.  Meanwhile inboxd may look
+ * what the session waits for; a wait for a lock is added to time_left.  Returns after how much
+ * further waiting it must be called again.  0 says that inboxd has cancelled the statement, and the
+ * message will run again: return what failed returns for "55P03".
+ *
+ * Call it once before conn.  Otherwise a thread of inboxd watches the waits inside libpq. */
+typedef uint32_t inboxd_waited_fn(struct inboxd_call *call, uint32_t waited_ms, int32_t is_answered);
 
 /* The level of the open transaction (INBOXD_READ_COMMITTED and following).  In open and idle: that
  * of the next one. */
@@ -883,6 +891,8 @@ struct inboxd_host {
 	inboxd_json_text_fn *json_text;
 	inboxd_publish_value_fn *publish_value;
 	inboxd_set_result_value_fn *set_result_value;
+	/* 1.13 */
+	inboxd_waited_fn *waited;
 };
 
 enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
@@ -903,11 +913,9 @@ enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
  * In its sessions datestyle, intervalstyle, extra_float_digits, bytea_output and
  * client_min_messages are those of the database and the role.  inboxd sets
  * default_transaction_read_only = on (the transaction of handle may write),
- * standard_conforming_strings = on, client_encoding = UTF8, client_connection_check_interval,
- * idle_in_transaction_session_timeout, statement_timeout = handler_timeout and half of that as
- * lock_timeout; where the user has set shorter limits, those hold.  The session has them from open
- * on.  Between the messages of one transaction, inboxd neither checks deferred constraints nor
- * shortens waits for locks. */
+ * standard_conforming_strings = on, client_encoding = UTF8, client_connection_check_interval
+ * and idle_in_transaction_session_timeout.  The session has them from open on.  Between the
+ * messages of one transaction, inboxd does not check deferred constraints. */
 #define INBOXD_HOLDS_TRANSACTION UINT64_C(2)
 
 /* flags: handle_batch has the same effect as handle for each message in turn.  Without this flag it

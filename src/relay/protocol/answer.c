@@ -474,7 +474,6 @@ void answer_read(struct relay *r)
 		if (next == WIRE_MESSAGE)
 			wire_took(&r->in, &m);
 	}
-	r->server_active_ms = r->now_ms;
 	if (r->turn != NULL)
 		r->turn->active_ms = r->now_ms;
 }

@@ -9,7 +9,6 @@ size_t server_begin(struct relay *r, uint8_t type, enum audience audience)
 	buf_add(&r->awaited.buf, &a, sizeof a);
 	r->is_synced = type == 'S' || type == 'Q' || type == 'F';
 	r->is_flushed = false;
-	r->server_active_ms = r->now_ms;
 	return wire_begin(&r->out.buf, type);
 }
 

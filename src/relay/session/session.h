@@ -471,10 +471,4 @@ void lock_table_judge(struct relay *r, const struct lock_counts *now);
 /* Returns whether the server's latest error is a conflict that the program must not see. */
 bool conflict_fails_message(const struct relay *r, struct relay_error e);
 
-/* Returns the time at which the wait for the server exceeds short_wait_ms, or UINT64_MAX if that
- * limit does not apply. */
-uint64_t conflict_deadline_ms(const struct relay *r);
-/* Fails the message after conflict_deadline_ms.  The caller cancels the statement. */
-void conflict_give_up(struct relay *r);
-
 #endif

@@ -222,10 +222,15 @@ static void conclude_lost(struct batch *b, const struct tx_result *t)
 	bool was_dismissed = w->session.db != NULL && db_was_dismissed(w->session.db);
 	session_lost(w, err);
 	if (t->n_runnable > 1)
-		set_outcomes(b, OUTCOME_ALONE);
+		set_outcomes(b, t->was_at_lock ? OUTCOME_BLOCKED : OUTCOME_ALONE);
 	if (t->n_runnable != 1 || was_dismissed)
 		return;
 	struct job *job = b->first;
+	if (t->was_at_lock && job->wait_ms == 0) { /* No message is to blame for that wait. */
+		(void)session_connect(w);
+		conflict_conclude_lock(w, job, err, true);
+		return;
+	}
 	bool is_over = job->item.losses >= outcome_losses_believed(named);
 	job->outcome = OUTCOME_LOST;
 	if (err->sqlstate[0] != '\0' && !db_error_is_intervention(err->sqlstate)) {

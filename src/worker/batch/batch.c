@@ -96,7 +96,7 @@ static bool are_good(struct job **jobs, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
 		if (!outcome_traits[jobs[i]->outcome].settles ||
-			outcome_traits[jobs[i]->outcome].is_failure || jobs[i]->is_suspended)
+			jobs[i]->outcome == OUTCOME_PARKED || jobs[i]->is_suspended)
 			return false;
 	return true;
 }
@@ -104,7 +104,7 @@ static bool are_good(struct job **jobs, size_t n)
 /* If the handler has changed this process, the next messages run in another worker. */
 static bool goes_on(const struct batch *b)
 {
-	return !b->is_last && are_good(b->jobs, b->n);
+	return !b->is_last && !b->w->has_returned && are_good(b->jobs, b->n);
 }
 
 /* Looks for the keys of a series at once, so that its duplicates need no transaction each. */
@@ -227,7 +227,7 @@ void batch_run_jobs(struct worker *w, struct job **jobs, size_t n)
 {
 	const uint64_t until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
 	assert(n != 0);
-	w->has_held_back = false;
+	w->has_held_back = w->has_returned = false;
 	for (;;) {
 		struct series s = first_series(w, jobs, n);
 		s.until_us = until_us;
@@ -237,8 +237,8 @@ void batch_run_jobs(struct worker *w, struct job **jobs, size_t n)
 			return;
 		jobs += s.n;
 		n -= s.n;
-		if (n == 0 || !are_good(s.jobs, s.n) || w->has_held_back || w->process.is_changed ||
-			clock_us() >= until_us)
+		if (n == 0 || !are_good(s.jobs, s.n) || w->has_held_back || w->has_returned ||
+			w->process.is_changed || clock_us() >= until_us)
 			return;
 	}
 }
@@ -292,12 +292,20 @@ void batch_run(struct worker *w, const struct command *m)
 	FAULT("batch-read");
 	RUN_STAGES(w, before_run, jobs, n_prepared);
 	redelivered_begin(w, jobs, n_prepared);
+	w->waits.frame_end = jobs + n;
 	batch_run_jobs(w, jobs, n_prepared);
+	w->waits.frame_end = NULL;
 	redelivered_end(w, jobs, n_prepared);
 	adapt(w, jobs, n);
-	answer_outcomes(w, jobs, n);
+	size_t n_kept = 0;
 	for (size_t i = 0; i < n; i++)
-		job_done(jobs[i]);
+		if (!room[i].is_returned)
+			jobs[n_kept++] = &room[i];
+	for (size_t i = 0; i < n_prepared; i++)
+		breaker_note(w, &room[i]);
+	answer_outcomes(w, jobs, n_kept);
+	for (size_t i = 0; i < n; i++)
+		job_done(&room[i]);
 }
 
 void batch_run_together(struct worker *w, const struct runner *runner, struct job **jobs, size_t n,

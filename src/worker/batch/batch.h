@@ -9,6 +9,7 @@
 /* Remembers what the earlier tries of a batch have led to. */
 struct tries {
 	uint32_t repeats;
+	uint32_t look_ms;         /* Is not 0 after STEP_WATCH; see waits_begin. */
 	bool is_performing_again; /* The last step was STEP_PERFORM_AGAIN. */
 	bool is_one_by_one;
 	bool is_cut;      /* The last step has left only the messages in front of a failed one. */
@@ -47,6 +48,8 @@ struct tx_result {
 	bool was_outdated; /* A table has changed under the prepared statements. */
 	bool was_ended;    /* A handler has ended the transaction. */
 	bool has_given_up; /* The batch had several messages, and gave up a wait for a lock. */
+	bool was_at_lock;  /* The last look at the session has seen a wait for a lock. */
+	uint32_t look_ms;  /* Unless 0, a look after so long would have explained the failure. */
 	bool is_isolated;  /* The next try would be above READ COMMITTED. */
 	bool must_wait;    /* The runner allows no other try now. */
 };
@@ -138,6 +141,7 @@ enum step {
 	STEP_STOP,   /* No other try follows. */
 	STEP_REPEAT, /* The batch runs again after a conflict, or as the handler has asked. */
 	STEP_PERFORM_AGAIN, /* The message runs again, because reconcile has found no effect. */
+	STEP_WATCH,         /* The message runs again, to see whether it waits for a lock. */
 	STEP_MARK_DONE,     /* The first message's work exists, so only its key is committed. */
 	STEP_CUT,           /* Only the messages in front of the failed one run again now. */
 	STEP_CUT_BLOCKED,   /* The batch is cut in front of a message that waited for a lock. */

@@ -77,6 +77,8 @@ static enum step step_of(
 		return before->repeats + 1 < MOST_TRIES ? STEP_REPEAT : STEP_STOP;
 	if (is_already_done(route, t))
 		return STEP_MARK_DONE;
+	if (t->look_ms != 0 && before->look_ms == 0)
+		return STEP_WATCH;
 	if (can_cut(t))
 		return STEP_CUT;
 	if (is_shared_failure(t) && !before->is_one_by_one)
@@ -164,6 +166,9 @@ bool step_take(struct batch *b, enum step step, const struct tx_result *t)
 		b->tries.repeats++;
 		return session_clean(b->w);
 	case STEP_PERFORM_AGAIN:
+		return session_clean(b->w);
+	case STEP_WATCH:
+		b->tries.look_ms = t->look_ms;
 		return session_clean(b->w);
 	case STEP_ONE_BY_ONE:
 		b->tries.is_one_by_one = true;

@@ -99,13 +99,9 @@ static void collect_runnable(struct running *r)
 
 static void set_deadline(const struct running *r, uint64_t now_ms, bool is_shared)
 {
-	const struct worker *w = r->w;
-	uint64_t until_ms = now_ms + w->consumer->handler_timeout_ms + (is_shared ? SHARED_MS : 0);
-	if (r->b->tx.next != NULL) /* The claim of the next batch shares the round trip. */
-		until_ms += inbox_statement_limit_ms(w->consumer);
-	if (w->traits->holds_transaction) /* The handler needs time to end its program. */
-		until_ms += PROGRAM_MS;
-	deadline_set(w->slot, until_ms);
+	struct worker *w = r->w;
+	waits_set_limit(w, now_ms + w->consumer->handler_timeout_ms + (is_shared ? SHARED_MS : 0),
+		w->traits->holds_transaction ? PROGRAM_MS : 0);
 }
 
 /* Tells the supervisor whose time is running.  In a batch that is unknown, because the statements
@@ -174,7 +170,11 @@ static enum rc call_handler(struct running *r)
 	r->until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
 	w->leaving.handled += t->n_runnable;
 	stats_set(w->slot, STATS_handler_ran, 1);
-	waits_begin(w, t->n_runnable == 1 && conflict_may_cancel(w, b->first));
+	const enum lock_rule rule =
+		t->n_runnable > 1 ? LOCK_GIVE_UP : conflict_lock_rule(w, b->first);
+	waits_begin(w, rule, b->tries.look_ms);
+	if (rule == LOCK_KEEP_PLACE && w->consumer->workers > 1 && w->waits.frame_end != NULL)
+		w->waits.rest = b->jobs + b->n;
 	FAULT("before-handler");
 	const enum rc rc = b->runner->call(b, &how, t);
 	stats_set(w->slot, STATS_running_tag, 0);
@@ -199,6 +199,8 @@ static enum rc handle(struct running *r)
 	if (r->t->n_runnable == 0)
 		return RC_OK;
 	enum rc rc = call_handler(r);
+	if (rc == RC_OK && db_interruption(r->w->session.db) != DB_NOT_INTERRUPTED)
+		rc = RC_RETRY; /* Some code has caught the cancellation. */
 	if (rc != RC_OK) /* After a success, the process is restored while the server commits. */
 		restore_process(r);
 	b->is_last |= hold_back_announce(r->w, b->jobs, b->n);
@@ -250,7 +252,7 @@ static enum rc commit(struct running *r)
 	RUN_STAGES(r->w, before_commit, r->b->jobs, r->b->n, &r->b->tx);
 	choose_next(r->b, &r->t->report);
 	enum rc rc = inbox_commit(r->w->session.inbox, &r->b->tx, collect_results, r, &r->t->err);
-	deadline_clear(r->w->slot);
+	waits_end(r->w);
 	if (rc == RC_UNKNOWN && r->is_lost_inside)
 		rc = r->t->err.rc = RC_UNAVAILABLE;
 	return rc;
@@ -259,11 +261,49 @@ static enum rc commit(struct running *r)
 static void roll_back(struct worker *w)
 {
 	struct err ignored;
-	deadline_clear(w->slot);
 	if (db_queued(w->session.db) != 0)
 		(void)!db_run(w->session.db, &ignored);
+	waits_end(w);
 	if (db_tx_state(w->session.db) != DB_TX_NONE)
 		(void)!inbox_rollback(w->session.inbox, &ignored);
+}
+
+/* After a cancellation by inboxd, it does not matter what the handler has made of it. */
+static enum rc fail_interrupted(struct running *r, enum db_interruption why)
+{
+	struct tx_result *t = r->t;
+	const bool is_lock = why == DB_INTERRUPTED_LOCK;
+	(void)err_set(&t->err, RC_RETRY, "inboxd has cancelled %s",
+		is_lock ? "the wait for a lock" : "a statement at the end of handler_timeout");
+	memcpy(t->err.sqlstate, is_lock ? DB_LOCK_NOT_AVAILABLE : DB_QUERY_CANCELED,
+		sizeof t->err.sqlstate);
+	t->report.suspects_join = false;
+	struct host_item *item = &r->b->items[0];
+	if (t->n_runnable > 1 || item->outcome == HOST_BROKEN)
+		return RC_RETRY;
+	const bool is_final = !is_lock &&
+		db_error_class_of(item->route, DB_QUERY_CANCELED, RC_RETRY) == RC_REJECT;
+	t->report.failed = 0;
+	item->outcome = is_final ? HOST_REJECT : HOST_RETRY;
+	item->is_lock_wait = is_lock;
+	item->err = t->err;
+	return RC_RETRY;
+}
+
+/* The user's statement_timeout has ended a statement, or an operator has.  Only a look can say
+ * whether that was a wait for a lock. */
+static void explain_cancel(struct running *r)
+{
+	struct tx_result *t = r->t;
+	struct host_item *item = &r->b->items[0];
+	const struct waited *waited = &r->w->waits.waited;
+	const struct err *err = item->outcome == HOST_DONE ? &t->err : &item->err;
+	if (t->n_runnable != 1 || item->outcome == HOST_REJECT ||
+		!db_error_is_time_limit(err->sqlstate) || !outcome_is_unruled(item->route, err))
+		return;
+	item->is_lock_wait = waited->has_met_lock;
+	if (db_error_is_cancel(err->sqlstate) && !waited->has_met_lock && !waited->is_longest_seen)
+		t->look_ms = waited->longest_ms / 2 + 1;
 }
 
 /* A wrong value can make a handler fail in any way, so the guard is asked after each failure. */
@@ -327,7 +367,13 @@ static enum rc run_transaction(struct running *r)
 		rc = commit(r);
 	else
 		roll_back(w);
-	w->waits.may_cancel = false;
+	if ((rc == RC_RETRY || rc == RC_REJECT) && r->t->n_runnable != 0) {
+		const enum db_interruption why = db_interruption(w->session.db);
+		if (why != DB_NOT_INTERRUPTED)
+			rc = fail_interrupted(r, why);
+		else
+			explain_cancel(r);
+	}
 	if (rc == RC_RETRY || rc == RC_REJECT)
 		excuse_if_outdated(r);
 	count(r, rc == RC_OK, begun_us);
@@ -348,6 +394,7 @@ static void describe_failure(struct running *r)
 	const struct host_item *culprit = tx_result_culprit(t);
 	t->was_ended = r->b->tx.was_ended || (culprit != NULL && culprit->outcome == HOST_BROKEN);
 	t->has_given_up = t->n_runnable > 1 && host_has_given_up(r->w->host, &t->err);
+	t->was_at_lock = t->n_runnable != 0 && r->w->waits.waited.is_at_lock;
 	t->is_isolated = host_isolation(r->w->host) != DB_READ_COMMITTED;
 }
 

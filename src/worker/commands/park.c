@@ -33,7 +33,7 @@ static struct park read_request(
 /* Decides as the dead worker would have, if its handler had returned after the failure. */
 static void conclude_failure(struct worker *w, struct job *job, const struct crash_texts *report)
 {
-	enum { OUTAGES_BELIEVED = 5, LONG_US = 1000000 };
+	enum { OUTAGES_BELIEVED = 5 };
 	struct host_item item = host_item_of_failure(&report->failure);
 	if (report->failure.rc == RC_UNAVAILABLE && job->item.losses < OUTAGES_BELIEVED) {
 		job_offer_again(job, OUTCOME_LOST);
@@ -43,7 +43,8 @@ static void conclude_failure(struct worker *w, struct job *job, const struct cra
 	job->run = &item;
 	job->attempts = 1u + job->item.crashes;
 	job->stored_entity = buf_bytes(&job->own_entity.name);
-	w->size.work_us = LONG_US; /* Even a short wait for a lock has cost a worker. */
+	/* Even a short wait for a lock has cost a worker. */
+	item.is_lock_wait = outcome_is_lock_wait(job->route, &item);
 	conclude_failed(w, job);
 	job->run = NULL;
 }
@@ -78,6 +79,7 @@ void park_request_run(struct worker *w, const struct command *m)
 		conclude_failure(w, job, &report);
 	else
 		parking_store(w, job, &park);
+	breaker_note(w, job);
 	earlier_commits_sweep(w);
 	/* Each crash is counted once, however often the parking has to be repeated. */
 	const bool is_first = outcome_traits[job->outcome].is_failure ||

@@ -104,7 +104,7 @@ bool readmit_taken(struct worker *w, const struct due *due, struct job **jobs, s
 		buf_clear(&ret->fingerprint);
 		buf_add(&ret->fingerprint, due->fingerprint.data, due->fingerprint.size);
 	}
-	return admit_decide(w, &ret, 0, &refusal);
+	return admit_decide(w, &ret, 0, &refusal) && !breaker_holds(w, jobs, i);
 }
 
 /* A parked message that is too large or unreadable keeps its values under the current rules. */

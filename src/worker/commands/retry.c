@@ -31,6 +31,7 @@ static void announce(struct worker *w, const struct due_list *list)
 static enum outcome finish(struct worker *w, struct job *job)
 {
 	hold_back_store(w, job);
+	breaker_note(w, job);
 	job_end(&w->jobs, job);
 	return report_retry(w, job);
 }
@@ -213,8 +214,7 @@ static bool is_excused(const struct config_route *route, const struct err *failu
 {
 	const char *state = failure->sqlstate;
 	return failure->rc == RC_UNAVAILABLE ||
-		(failure->rc == RC_RETRY && !failure->is_raised &&
-			db_error_class_of(route, state, RC_UNKNOWN) == RC_UNKNOWN &&
+		(failure->rc == RC_RETRY && outcome_is_unruled(route, failure) &&
 			(db_error_is_lock_timeout(state) || db_error_is_serialization(state) ||
 				db_error_is_missing_object(state)));
 }

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* Lets a message run again without counting an attempt: at another isolation level, after a
- * conflict with other transactions, or after a long wait for a lock. */
+ * conflict with other transactions, after a wait for a lock, or during a migration. */
 #include "worker/features/features.h"
 
-/* A shorter wait, as with NOWAIT, costs the other messages little. */
-enum { LONG_WAIT_US = 1000000, LOCKED_MS = 1000 };
+enum { LOCKED_MS = 1000 }; /* A message that is parked for a lock is due again after this. */
 
 enum rc conflict_choose_level(struct worker *w, struct err *err)
 {
@@ -21,9 +20,8 @@ enum rc conflict_choose_level(struct worker *w, struct err *err)
 static bool is_free(const struct config_route *route, const struct host_item *item)
 {
 	const struct err *err = &item->err;
-	bool is_serialization_failure = db_error_is_snapshot_conflict(err->sqlstate) &&
-		!err->is_raised &&
-		db_error_class_of(route, err->sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
+	bool is_serialization_failure =
+		db_error_is_snapshot_conflict(err->sqlstate) && outcome_is_unruled(route, err);
 	return item->outcome == HOST_RETRY && (item->is_repeated || is_serialization_failure);
 }
 
@@ -39,18 +37,19 @@ void conflict_postpone(struct worker *w, struct job *job, const struct err *err)
 	job_offer_again(job, OUTCOME_BUSY);
 }
 
-/* A single worker keeps the queue's order, also for messages parked near the delivery limit. */
-static bool keeps_place(const struct config_consumer *c, const struct job *job)
+/* Without `order`, nothing but its place in the queue keeps a message ahead of later ones.  A
+ * message that was parked near the delivery limit still has that place.  Calls in flight cannot
+ * wait for their worker. */
+static bool keeps_place(const struct worker *w, const struct job *job)
 {
-	return config_side_by_side(c) == 1 && (c->stream || !config_is_ordered(c)) &&
-		(job->row.id == 0 || job->is_in_queue_order);
+	const struct config_consumer *c = w->consumer;
+	return (c->stream || !config_is_ordered(c)) && !config_is_concurrent(c) &&
+		!w->trial.is_on && (job->row.id == 0 || job->is_in_queue_order);
 }
 
-bool conflict_may_cancel(const struct worker *w, const struct job *job)
+enum lock_rule conflict_lock_rule(const struct worker *w, const struct job *job)
 {
-	return !keeps_place(w->consumer, job) && !w->traits->uses_conn && !w->traits->has_perform &&
-		!w->trial.is_on &&
-		db_error_class_of(job->route, DB_LOCK_NOT_AVAILABLE, RC_UNKNOWN) == RC_UNKNOWN;
+	return keeps_place(w, job) ? LOCK_KEEP_PLACE : LOCK_LET_PASS;
 }
 
 /* In the database the message takes up neither a worker nor the prefetch. */
@@ -66,26 +65,42 @@ static void park_locked(struct worker *w, struct job *job)
 	parking_refine(job, OUTCOME_SET_BACK);
 }
 
-static void note_lock_timeout(struct worker *w, struct job *job)
+void conflict_conclude_lock(struct worker *w, struct job *job, const struct err *err, bool was_long)
 {
 	/* When many retries wait for a lock, only a few warnings are logged. */
 	bool is_warning = job->row.id == 0 || (w->busy_retries & (w->busy_retries + 1)) == 0;
 	job_log(is_warning ? L_WARNING : L_DEBUG, "lock_timeout", job,
-		"the message is run again, and this does not count as an attempt",
-		job->run->err.text);
+		"the message is run again, and this does not count as an attempt", err->text);
 	if (w->slot->trouble[0] == '\0') /* Otherwise the error names the holder. */
 		stats_set_error(
 			w->slot, "a statement waited too long for a lock; it is tried again");
-	const bool was_long = w->size.work_us >= LONG_WAIT_US ||
-		(job->item.flags & ITEM_OFTEN_BUSY) != 0 ||
-		(w->session.db != NULL && db_has_cancelled(w->session.db));
-	const bool is_plain = !w->trial.is_on && job->call == NULL;
-	if (is_plain && keeps_place(w->consumer, job) && (was_long || job->row.id == 0))
+	was_long = was_long || (job->item.flags & ITEM_OFTEN_BUSY) != 0;
+	if (keeps_place(w, job) && (was_long || job->row.id == 0))
 		job_offer_again(job, OUTCOME_LOCKED);
-	else if (is_plain && was_long && job->row.id == 0)
+	else if (was_long && job->row.id == 0 && job->call == NULL && !w->trial.is_on)
 		park_locked(w, job);
 	else
 		job_offer_again(job, OUTCOME_BUSY);
+}
+
+/* A migration may leave a table missing for a moment, as between two RENAMEs.  If it stays missing,
+ * the messages of the route are parked, and do not wait again while that goes on. */
+static bool may_be_migration(const struct worker *w, const struct job *job)
+{
+	enum { MOMENT_MS = 5000, NEXT_TRY_MS = 2000, OVER_MS = 60000 };
+	struct stats_breaker *b = job_breaker(&w->jobs, job->route);
+	if (b == NULL)
+		return false;
+	const uint64_t now_ms = clock_ms(), last_ms = b->missing_at_ms;
+	const bool was_moment = last_ms < b->missing_since_ms + MOMENT_MS;
+	if (now_ms > last_ms + (was_moment ? NEXT_TRY_MS : OVER_MS)) {
+		b->missing_since_ms = now_ms;
+		job_log(L_WARNING, "object_missing", job,
+			"the message keeps its place for some seconds", job->run->err.text);
+		stats_set_error(w->slot, "%s", job->run->err.text);
+	}
+	b->missing_at_ms = now_ms;
+	return now_ms < b->missing_since_ms + MOMENT_MS;
 }
 
 bool conflict_conclude(struct worker *w, struct job *job)
@@ -95,7 +110,10 @@ bool conflict_conclude(struct worker *w, struct job *job)
 	if (is_free(job->route, job->run))
 		conflict_postpone(w, job, &job->run->err);
 	else if (outcome_is_lock_wait(job->route, job->run))
-		note_lock_timeout(w, job);
+		conflict_conclude_lock(w, job, &job->run->err, job->run->is_lock_wait);
+	else if (outcome_misses_object(job->route, job->run) && keeps_place(w, job) &&
+		job->row.id == 0 && may_be_migration(w, job))
+		job_offer_again(job, OUTCOME_LOCKED);
 	else
 		return false;
 	return true;

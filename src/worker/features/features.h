@@ -8,6 +8,14 @@
 
 /* ---- breaker.c ------------------------------------------------------------------------------- */
 
+/* Counts a job that has its final outcome for the breaker of its route. */
+void breaker_note(const struct worker *w, const struct job *job);
+/* Notes a failure that does not open the breaker, but may be a sign of a broken handler. */
+void breaker_note_sign(const struct worker *w, const struct config_route *route);
+/* Notes that a service is busy.  Returns true if that holds back only the job's route. */
+bool breaker_takes_refusal(const struct worker *w, const struct job *job, uint64_t least_ms);
+/* Returns true if jobs[i] may not make its outside call now.  It is then left out. */
+bool breaker_holds(struct worker *w, struct job **jobs, size_t i);
 /* Returns whether other messages fail, too, so that the crash of a retry does not count. */
 bool breaker_excuses_crash(const struct worker *w, const struct config_route *route);
 /* Changes the outcome of a parked failure that says nothing about the handler. */
@@ -66,8 +74,11 @@ enum rc conflict_choose_level(struct worker *w, struct err *err) MUST_CHECK;
 /* Gives a job that has failed alone its outcome, if other transactions were the cause.  Returns
  * false if the failure counts as an attempt. */
 bool conflict_conclude(struct worker *w, struct job *job);
-/* Returns whether the job, which runs alone, should give up a lasting wait for a lock. */
-bool conflict_may_cancel(const struct worker *w, const struct job *job);
+/* Does the same for a job that has not got a lock.  was_long says that it has waited for that. */
+void conflict_conclude_lock(
+	struct worker *w, struct job *job, const struct err *err, bool was_long);
+/* Returns how a job that runs alone waits for a lock. */
+enum lock_rule conflict_lock_rule(const struct worker *w, const struct job *job);
 /* Lets the consumer offer a message again later, after repeated transaction conflicts. */
 void conflict_postpone(struct worker *w, struct job *job, const struct err *err);
 

@@ -18,9 +18,10 @@ bool hold_back_announce(struct worker *w, struct job **jobs, size_t n)
 		return false;
 	w->has_held_back = true;
 	if (!config_has_groups(w->consumer) || w->trial.is_on) {
-		REPORT(w, FROM_HELD_BACK,
-			.held_back = {
-				hold->least_ms, jobs[0]->was_refused, bytes_str(hold->reason)});
+		if (!breaker_takes_refusal(w, jobs[0], hold->least_ms))
+			REPORT(w, FROM_HELD_BACK,
+				.held_back = {hold->least_ms, jobs[0]->was_refused,
+					bytes_str(hold->reason)});
 		return true;
 	}
 	JOBS_EACH (job, jobs, n) {
@@ -63,10 +64,11 @@ static void store_refusal(struct worker *w, struct job *job)
 }
 
 /* Works as the breaker of the job's group.  Only the first failure in a row counts for the breaker
- * of the consumer, which therefore opens if many groups fail. */
+ * of the route, which therefore opens if many groups fail. */
 static void count_failure(struct worker *w, struct job *job)
 {
-	const bool has_failed = job->outcome == OUTCOME_PARKED && job->lane >= LANE_AWAITED;
+	const bool has_failed =
+		job->outcome == OUTCOME_PARKED && job->lane >= LANE_AWAITED && !job->is_held;
 	if (w->session.db == NULL || (!has_failed && job->outcome != OUTCOME_DONE))
 		return;
 	AUTO(buf) struct buf group = {0};
@@ -81,8 +83,10 @@ static void count_failure(struct worker *w, struct job *job)
 		return;
 	}
 	*g = (struct failing_group){id, g->id == id ? g->in_row + 1 : 1};
-	if (g->in_row > 1)
+	if (g->in_row > 1) {
 		parking_refine(job, OUTCOME_OWN_FAILURE);
+		breaker_note_sign(w, job->route);
+	}
 	if (g->in_row >= config_breaker_failures(w->consumer))
 		(void)hold_group(w, buf_bytes(&group), w->consumer->breaker_pause_ms,
 			"its messages were parked one after another");

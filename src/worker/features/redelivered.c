@@ -19,9 +19,7 @@ enum {
 
 bool consumer_is_stopping(const struct worker *w)
 {
-	const struct stats_slot *slot =
-		stats_slot_find(w->stats, STATS_CONSUMER, w->consumer->name, 0);
-	return slot != NULL && stats_get(slot, STATS_state) == CONSUMER_DRAINING;
+	return consumer_gauge(w, STATS_state) == CONSUMER_DRAINING;
 }
 
 static bool wait_a_little(const struct worker *w, uint64_t until_ms)

@@ -9,6 +9,7 @@
 /* ---- breaker.c ------------------------------------------------------------------------------- */
 
 /* Saves the attempt of a message that has failed, if its handler is broken. */
+frame_stage breaker_before_run;
 park_stage breaker_at_failure;
 
 /* ---- delay.c --------------------------------------------------------------------------------- */

@@ -391,6 +391,7 @@ static void answer_all(struct worker *w)
 			calls_put(&all->to_answer, job);
 			continue;
 		}
+		breaker_note(w, job);
 		job_end(&w->jobs, job);
 		if (job->row.id != 0) {
 			const enum outcome outcome = report_retry(w, job);

@@ -129,7 +129,7 @@ static enum rc run_program(struct worker *w, struct job *job, struct real_run *r
 	lease_fill_item(job);
 	w->leaving.handled++;
 	stats_set(w->slot, STATS_handler_ran, 1);
-	deadline_set(w->slot, begun_us / 1000 + w->consumer->handler_timeout_ms + PROGRAM_MS);
+	waits_set_limit(w, begun_us / 1000 + w->consumer->handler_timeout_ms, PROGRAM_MS);
 	const uint32_t shown_at = job_show(w, job, 1, begun_us);
 	if (is_recorded(w, job))
 		inbox_note_key(w->session.inbox, NOTE_STARTED, job->item.key);
@@ -138,7 +138,7 @@ static enum rc run_program(struct worker *w, struct job *job, struct real_run *r
 		job->lease->token, &r->ending, err);
 	FAULT("program-ended");
 	activity_remove(w->activity, shown_at);
-	deadline_clear(w->slot);
+	waits_end(w);
 	host_choose(w->host, w->route);
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	job_read_item(job, false);

@@ -13,6 +13,7 @@
 void job_context_count(struct job_context *context, struct stats *stats)
 {
 	const struct config_consumer *c = context->consumer;
+	context->consumer_slot = stats_slot_find(stats, STATS_CONSUMER, c->name, 0);
 	if (!config_has_routes(c))
 		return;
 	context->counters = xcalloc(c->n_routes + 1, sizeof(struct stats_route *));
@@ -29,16 +30,30 @@ void job_context_done(struct job_context *context)
 	free(context->counters);
 }
 
+static struct stats_route *stats_of(
+	const struct job_context *context, const struct config_route *route)
+{
+	if (context->counters == NULL)
+		return NULL;
+	return context->counters[route->name != NULL ? route->index : route->consumer->n_routes];
+}
+
 void job_count(const struct job_context *context, const struct config_route *route,
 	enum stats_counter counter)
 {
+	struct stats_route *r = counter < STATS_ROUTE_COUNT ? stats_of(context, route) : NULL;
 	stats_add(context->slot, counter, 1);
-	if (context->counters == NULL || counter >= STATS_ROUTE_COUNT)
-		return;
-	struct stats_route *r =
-		context->counters[route->name != NULL ? route->index : route->consumer->n_routes];
 	if (r != NULL)
 		atomic_fetch_add(&r->counter[counter], 1);
+}
+
+struct stats_breaker *job_breaker(
+	const struct job_context *context, const struct config_route *route)
+{
+	struct stats_route *r = stats_of(context, route);
+	if (r != NULL)
+		return &r->breaker;
+	return context->consumer_slot != NULL ? &context->consumer_slot->breaker : NULL;
 }
 
 enum key_result job_find_key(

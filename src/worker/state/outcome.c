@@ -17,11 +17,24 @@ enum park_reason outcome_reason_of(const struct host_item *item)
 	return item->outcome == HOST_REJECT ? PARK_REJECTED : PARK_RETRY;
 }
 
+bool outcome_is_unruled(const struct config_route *route, const struct err *err)
+{
+	return !err->is_raised && db_error_class_of(route, err->sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
+}
+
 bool outcome_is_lock_wait(const struct config_route *route, const struct host_item *item)
 {
-	return item->outcome == HOST_RETRY && db_error_is_lock_timeout(item->err.sqlstate) &&
-		!item->err.is_raised &&
-		db_error_class_of(route, item->err.sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
+	return item->outcome == HOST_RETRY &&
+		(item->is_lock_wait ||
+			(db_error_is_lock_timeout(item->err.sqlstate) &&
+				outcome_is_unruled(route, &item->err)));
+}
+
+bool outcome_misses_object(const struct config_route *route, const struct host_item *item)
+{
+	return item->outcome == HOST_RETRY && route->n_retry_delays != 0 &&
+		db_error_is_missing_object(item->err.sqlstate) &&
+		outcome_is_unruled(route, &item->err);
 }
 
 void outcome_dispose(const struct config_route *route, const struct host_item *item,

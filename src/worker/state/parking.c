@@ -20,8 +20,8 @@ static enum log_level level_of(const struct park *park)
 {
 	if (park->state == PARK_STATE_FAILED)
 		return L_WARNING;
-	/* After a lost connection there may be thousands of these. */
-	return park->reason == PARK_REDELIVERED ? L_DEBUG : L_INFO;
+	/* There may be thousands of these. */
+	return park->reason == PARK_REDELIVERED || park->reason == PARK_BREAKER ? L_DEBUG : L_INFO;
 }
 
 static void log_parked(const struct worker *w, enum log_level level, const char *event,
@@ -38,7 +38,8 @@ static void note_error(struct worker *w, const struct job *job, const struct par
 	bool is_crash = park->reason == PARK_CRASHED || park->reason == PARK_TIMED_OUT;
 	const char *state = park_state_name(park->state), *reason = park_reason_name(park->reason);
 	bool has_sqlstate = park->sqlstate != NULL && park->sqlstate[0] != '\0';
-	if (park->reason == PARK_REDELIVERED || park->reason == PARK_LOCKED)
+	if (park->reason == PARK_REDELIVERED || park->reason == PARK_LOCKED ||
+		park->reason == PARK_BREAKER)
 		return;
 	span_fail(job->span, bytes_str(has_sqlstate ? park->sqlstate : reason));
 	if (has_sqlstate)
@@ -127,10 +128,10 @@ static enum outcome conclude_delayed(
 	return park->reason == PARK_GROUP ? OUTCOME_QUEUED : OUTCOME_DELAYED;
 }
 
-/* With `breaker.failures: auto`, bad data does not count as a broken handler. */
+/* With `breaker.failures: auto`, bad data does not open the breaker of its route. */
 enum outcome parking_outcome_of_bad_data(const struct worker *w)
 {
-	return w->consumer->breaker_failures == 0 && !w->trial.is_on ? OUTCOME_OWN_FAILURE
+	return w->consumer->breaker_failures == 0 && !w->trial.is_on ? OUTCOME_INVALID
 								     : OUTCOME_PARKED;
 }
 

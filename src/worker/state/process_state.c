@@ -200,11 +200,11 @@ void process_check_restore(struct worker *w)
 
 void process_check_enter(struct worker *w)
 {
-	deadline_set(w->slot, clock_ms() + w->consumer->handler_timeout_ms + SERVER_MS);
+	waits_set_limit(w, clock_ms() + w->consumer->handler_timeout_ms, SERVER_MS);
 }
 
 void process_check_leave(struct worker *w)
 {
 	process_check_restore(w);
-	deadline_clear(w->slot);
+	waits_end(w);
 }

@@ -5,6 +5,7 @@
 #include "worker/state/state.h"
 
 #include "base/fault.h"
+#include "base/fd.h"
 #include "base/proc.h"
 #include "base/threads.h"
 
@@ -95,6 +96,26 @@ void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n
 		outcome_entry_encode(
 			&w->report.channel.out, &job->item.ref, job->outcome, job->parked_as);
 	channel_end(&w->report.channel, at);
+}
+
+/* A message whose attempt was counted in advance stays, because redelivered_end takes that back. */
+void report_rest_unstarted(struct worker *w)
+{
+	struct waits *t = &w->waits;
+	if (t->rest == NULL || t->rest == t->frame_end)
+		return;
+	AUTO(free) struct job **unstarted =
+		xcalloc((size_t)(t->frame_end - t->rest), sizeof *t->rest);
+	size_t n = 0;
+	for (; t->rest < t->frame_end; t->rest++) {
+		struct job *job = *t->rest;
+		job->is_returned = job->outcome == OUTCOME_AGAIN && job->started.size == 0;
+		if (job->is_returned)
+			unstarted[n++] = job;
+	}
+	w->has_returned = true;
+	report_outcomes(w, FROM_UNSTARTED, unstarted, n);
+	(void)!channel_flush(&w->report.channel);
 }
 
 void answer_outcomes(struct worker *w, struct job **jobs, size_t n)

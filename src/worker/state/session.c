@@ -43,7 +43,7 @@ static void disconnect(struct worker *w)
 		use(w, i);
 		process_check_enter(w);
 		host_close(w->host);
-		deadline_clear(w->slot);
+		waits_end(w);
 		process_state_set_session(&w->process.state, -1);
 		db_conn_close(s->db);
 		s->db = s->inbox->db = NULL;
@@ -120,6 +120,7 @@ static enum rc open_handler(struct worker *w, struct err *err)
 {
 	AUTO(buf) struct buf errors = {0};
 	process_check_enter(w);
+	waits_begin(w, LOCK_LET_PASS, 0); /* The worker reports the lock, and tries again. */
 	enum rc rc = host_open(w->host, w->session.db, &errors, err);
 	process_check_leave(w);
 	if (rc == RC_FATAL)
@@ -177,7 +178,7 @@ static enum rc log_in(struct worker *w, struct err *err)
 	const struct config_consumer *c = w->consumer;
 	struct session *s = &w->session;
 	AUTO(free) char *name = xasprintf("inboxd %s", c->name);
-	struct db_limits limits = host_limits(w->host, inbox_statement_limit_ms(c));
+	struct db_limits limits = host_limits(w->host, 0); /* waits.c enforces the limits. */
 	limits.is_for_trial = w->trial.is_on;
 	limits.first_host = s->lineage.first_host;
 	if (db_conn_open(c->database, name, limits, &s->db, err) != RC_OK)
@@ -185,7 +186,6 @@ static enum rc log_in(struct worker *w, struct err *err)
 	process_state_set_session(&w->process.state, db_conn_fd(s->db));
 	inbox_init(s->inbox, s->db, c);
 	waits_watch(w, s->db);
-	inbox_expect_own(s->inbox);
 	return inbox_check_schema(s->inbox, err);
 }
 

@@ -17,6 +17,7 @@
 #include "stats/activity.h"
 #include "stats/stats.h"
 #include "worker/state/stages.h"
+#include "worker/state/waits.h"
 
 #include <signal.h>
 #include <sys/resource.h>
@@ -55,6 +56,7 @@ struct job_context {
 	bool has_first_form; /* The database has keys and fingerprints of KEY_FORM_FIRST. */
 	struct fingerprint_rules former;
 	struct stats_slot *slot;
+	struct stats_slot *consumer_slot; /* NULL outside the daemon. */
 	struct stats_route **counters; /* Holds counters per route, then for unrouted messages. */
 	struct buf scratch;
 	struct spans spans;
@@ -143,6 +145,8 @@ struct job {
 	struct host_item *run; /* `run` is NULL if the handler does not run for the job. */
 	enum turn turn;
 	bool is_left_out;       /* The job does not run, or not again, so its outcome is final. */
+	bool is_held;           /* It does not run, because the breaker of its route is open. */
+	bool is_returned;       /* The consumer has got it back before the end of its frame. */
 	bool is_in_queue_order; /* It was parked near the delivery limit, and has not run yet. */
 	bool seems_done;        /* The inbox had the key a moment ago.  Only the claim decides. */
 	bool is_already_done;   /* The work exists, so only the inbox row is written. */
@@ -254,6 +258,9 @@ struct park job_to_park(const struct job *job);
 /* Counts an outcome for the worker and for the route. */
 void job_count(const struct job_context *context, const struct config_route *route,
 	enum stats_counter counter);
+/* Returns NULL outside the daemon. */
+struct stats_breaker *job_breaker(
+	const struct job_context *context, const struct config_route *route);
 /* job_log and worker_log log an event with the key, the ids and the traceparent of a message. */
 void job_log(enum log_level level, const char *event, const struct job *job, const char *reason,
 	const char *detail);
@@ -277,9 +284,14 @@ void outcome_dispose(const struct config_route *route, const struct host_item *i
 void outcome_dispose_crash(
 	const struct config_route *route, uint32_t attempts, uint32_t random, struct park *park);
 enum park_reason outcome_reason_of(const struct host_item *item);
-/* Returns whether a statement waited too long for a lock, perhaps because of a migration.  That
- * does not count as an attempt, unless retry.sqlstates has a rule for it. */
+/* Returns whether the server itself has reported an error, and retry.sqlstates does not name it. */
+bool outcome_is_unruled(const struct config_route *route, const struct err *err);
+/* Returns whether a statement has not got a lock.  That does not count as an attempt, unless
+ * retry.sqlstates has a rule for the server's error. */
 bool outcome_is_lock_wait(const struct config_route *route, const struct host_item *item);
+/* Returns whether a table, column, function, type, schema or privilege is missing, as during a
+ * migration, and the route lets its messages wait for that. */
+bool outcome_misses_object(const struct config_route *route, const struct host_item *item);
 /* Returns how often the session may be lost while the same message runs alone, before the message
  * is blamed.  This holds even if other messages succeed: the server may lack room for the tables of
  * this handler only, which no probe of ours finds. */
@@ -324,6 +336,8 @@ void parking_note_unresolved(struct worker *w, const struct config_route *route)
 
 /* Reports the outcomes of deliveries in a frame FROM_OUTCOMES or FROM_CALLS. */
 void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n);
+/* Gives the deliveries behind one that waits for a lock back to the consumer, for other workers. */
+void report_rest_unstarted(struct worker *w);
 /* Ends the jobs of a command, and answers it with their outcomes. */
 void answer_outcomes(struct worker *w, struct job **jobs, size_t n);
 struct batch_wish report_wish_of(const struct worker *w);
@@ -378,43 +392,6 @@ void process_check_restore(struct worker *w);
  * They set its time limit, and restore the process state afterwards. */
 void process_check_enter(struct worker *w);
 void process_check_leave(struct worker *w);
-
-/* PROGRAM_MS and SERVER_MS extend a worker's deadline beyond handler_timeout. */
-enum {
-	PROGRAM_MS = 5000, /* Gives a handler time to end its program. */
-	SERVER_MS = 5000,  /* Gives the server time to cancel a statement that takes too long. */
-};
-
-/* The supervisor ends this process at until_ms, unless that is 0. */
-static inline void deadline_set(struct stats_slot *slot, uint64_t until_ms)
-{
-	stats_set(slot, STATS_handler_until_ms, until_ms);
-}
-
-static inline void deadline_clear(struct stats_slot *slot)
-{
-	deadline_set(slot, 0);
-}
-
-/* ---- waits.c --------------------------------------------------------------------------------- */
-
-enum { KNOWN_HOLDERS = 8 };
-
-struct waits {
-	bool may_cancel;  /* The running handler may be made to give up its wait for a lock. */
-	uint64_t seen_ms; /* Says when a lock was last in the way, or is 0 if that is long ago. */
-	struct known_holder {
-		char transaction[sizeof((struct db_holder *)NULL)->transaction];
-		uint64_t since_ms;
-	} holders[KNOWN_HOLDERS]; /* Is a ring of the last transactions that were in the way. */
-	uint32_t n_holders;
-};
-
-void waits_watch(struct worker *w, struct db_conn *db);
-/* Must precede each call of a handler in a transaction. */
-void waits_begin(struct worker *w, bool may_cancel);
-/* Takes the lock out of the status. */
-void waits_forget_lock(struct worker *w);
 
 /* ---- session.c ------------------------------------------------------------------------------- */
 
@@ -559,6 +536,7 @@ struct worker {
 	} retry;
 	struct waits waits;
 	bool has_held_back; /* A handler has called hold_back during this command. */
+	bool has_returned;  /* report_rest_unstarted has ended the frame. */
 	struct failing_group failing_groups[FAILING_GROUPS];
 	bool has_outbox_rows;   /* The current command may have written to the outbox. */
 	bool has_counted;       /* This worker has counted attempts of redelivered messages. */
@@ -594,6 +572,12 @@ static inline const struct handler_traits *traits_of(const struct worker *w, con
 {
 	static const struct handler_traits none;
 	return job->has_handler ? w->handlers.places[job->route->plugin].traits : &none;
+}
+
+/* Returns a value of the consumer's process, or 0 if there is none. */
+static inline uint64_t consumer_gauge(const struct worker *w, enum stats_counter gauge)
+{
+	return w->jobs.consumer_slot != NULL ? stats_get(w->jobs.consumer_slot, gauge) : 0;
 }
 
 static inline bool worker_has_calls(const struct worker *w)

@@ -1,129 +1,264 @@
 /* SPDX-License-Identifier: MIT */
-/* Finds out why a session does not answer: a lock, a standby, or a server that is away.
+/* Finds out why a session does not answer, and enforces the time limits of a worker's statements.
  *
- * If other messages could run meanwhile, a wait for a lock is cancelled once the same transaction
- * has been in the way for a second.  A short lock_timeout would be simpler, but WHEN OTHERS catches
- * it, and it would also end the waits for a row that is merely busy. */
+ * The server gets no limit from inboxd, because SQL can catch the error of a limit and go on, and
+ * because statement_timeout cannot tell a lock from slow work.  Instead the worker looks at its
+ * session from a second one: after a second, then less often, and when the time is over.
+ *
+ *   - A lock or a standby is in the way.  That is not the handler's time.  The wait for a lock goes
+ *     on unless the lock_rule ends it.
+ *   - The statement is at work, and the time is over.  It is cancelled.
+ *   - There is no second session, and the time is over.  Nobody is blamed: that is an outage.
+ *
+ * db_interrupt is the only way to cancel, and its transaction never commits.  Where it is too late
+ * for that, the session is given up. */
 #include "worker/state/state.h"
 
 #include "base/fd.h"
 
+#include <sys/param.h>
+
 enum {
+	FIRST_LOOK_MS = 1000,
+	LOOK_EVERY_MOST_MS = 4000,
+	QUICK_LOOK_MS = 100,  /* applies while one message after another meets a lock */
+	SILENT_LEAST_MS = 20, /* A shorter wait would be over before the look. */
 	LASTING_MS = 1000,
-	REMEMBERED_MS = 40000, /* Exceeds the longest delay of a retry that has met a lock. */
-	QUICK_LOOK_MS = 100,
+	STANDBY_MS = 3000, /* A longer wait for a standby is reported as an outage. */
+	RETURN_MS = 1000,  /* A handler whose time is over may take so long to return. */
+	BATCH_PART = 5,    /* A batch waits for a fifth of the time that harms nobody. */
 };
 
-void waits_begin(struct worker *w, bool may_cancel)
+/* ---- the time limit -------------------------------------------------------------------------- */
+
+/* The supervisor ends the worker at this time.  During a wait the worker acts first. */
+static void set_deadline(const struct worker *w, bool is_waiting)
+{
+	const struct waits *t = &w->waits;
+	stats_set(w->slot, STATS_handler_until_ms,
+		t->until_ms != 0 ? t->until_ms + t->margin_ms + (is_waiting ? SERVER_MS : 0) : 0);
+}
+
+static void restart_looks(struct waits *t, uint32_t first_ms)
+{
+	t->unseen_ms = t->prepaid_ms = 0;
+	t->every_ms = MIN(FIRST_LOOK_MS, first_ms);
+}
+
+void waits_set_limit(struct worker *w, uint64_t until_ms, uint32_t margin_ms)
 {
 	struct waits *t = &w->waits;
-	t->may_cancel = may_cancel;
-	if (t->seen_ms == 0)
-		return;
-	if (clock_ms() >= t->seen_ms + REMEMBERED_MS)
-		t->seen_ms = 0;
-	db_expect_locks(w->session.db, may_cancel && t->seen_ms != 0 ? QUICK_LOOK_MS : 0);
+	if (t->until_ms == 0)
+		restart_looks(t, w->consumer->handler_timeout_ms / 4);
+	t->until_ms = until_ms;
+	t->margin_ms = margin_ms;
+	t->is_late = false;
+	set_deadline(w, false);
 }
+
+void waits_begin(struct worker *w, enum lock_rule rule, uint32_t look_ms)
+{
+	struct waits *t = &w->waits;
+	t->rule = rule;
+	t->waited = (struct waited){0};
+	t->quick_ms = look_ms != 0     ? look_ms
+		: rule == LOCK_GIVE_UP ? db_harmless_wait_ms(w->session.db) / BATCH_PART + 1
+		: rule == LOCK_LET_PASS && t->expects_lock ? QUICK_LOOK_MS
+							   : 0;
+	t->quick_look_ms = t->quick_ms;
+	if (look_ms != 0)
+		db_look_begin(w->consumer->database, w->session.db);
+}
+
+void waits_end(struct worker *w)
+{
+	struct waits *t = &w->waits;
+	waits_set_limit(w, 0, 0);
+	t->rule = LOCK_WAIT;
+	t->quick_ms = t->quick_look_ms = 0;
+	t->rest = NULL;
+	restart_looks(t, FIRST_LOOK_MS);
+	if (w->session.db != NULL)
+		db_look_end(w->session.db);
+}
+
+/* Adds the time since the last look, and in advance the time until the next one. */
+static void excuse_wait(struct worker *w)
+{
+	struct waits *t = &w->waits;
+	const uint32_t more_ms = t->unseen_ms - MIN(t->prepaid_ms, t->unseen_ms) + t->every_ms;
+	t->prepaid_ms = t->every_ms;
+	if (t->until_ms == 0 || host_has_lease(w->host))
+		return;
+	t->until_ms += more_ms;
+	host_extend_time(w->host, more_ms);
+}
+
+/* ---- locks ----------------------------------------------------------------------------------- */
 
 void waits_forget_lock(struct worker *w)
 {
 	w->slot->trouble[0] = '\0';
 }
 
-static void add_lasting(const struct waits *t, struct buf *out)
-{
-	buf_add_byte(out, ' ');
-	for (const struct known_holder *h = t->holders; h < t->holders + KNOWN_HOLDERS; h++)
-		if (h->since_ms != 0 && clock_ms() >= h->since_ms + LASTING_MS)
-			buf_addf(out, "%s ", h->transaction);
-}
-
-static void note_holder(struct worker *w, const struct db_holder *holder)
+/* Returns for how long this transaction is known to be in the way. */
+static uint64_t note_holder(struct worker *w, const struct db_holder *holder)
 {
 	struct waits *t = &w->waits;
 	AUTO(free) char *text = xasprintf("a statement waits for a lock of %s", holder->name);
 	stats_set_trouble(w->slot, text);
 	stats_set_error(w->slot, "%s", text);
-	t->seen_ms = clock_ms();
 	for (const struct known_holder *h = t->holders; h < t->holders + KNOWN_HOLDERS; h++)
 		if (strcmp(h->transaction, holder->transaction) == 0)
-			return;
+			return clock_ms() - h->since_ms;
 	struct known_holder *h = &t->holders[t->n_holders++ % KNOWN_HOLDERS];
-	h->since_ms = t->seen_ms;
+	h->since_ms = clock_ms();
 	memcpy(h->transaction, holder->transaction, sizeof h->transaction);
 	log_event(L_INFO, "lock_wait", LS("holder", holder->name));
+	return 0;
 }
 
-static bool report_standby(struct worker *w)
+/* Our own statements cannot wait for ever, and neither can a call whose lease runs out. */
+static bool must_end_wait(struct worker *w, const struct db_holder *holder)
+{
+	const struct waits *t = &w->waits;
+	if (t->rule == LOCK_GIVE_UP) /* That is routine, and nothing to report. */
+		return true;
+	const uint64_t holder_ms = note_holder(w, holder);
+	if (t->until_ms == 0)
+		return t->locked_ms >= inbox_statement_limit_ms(w->consumer) / 2;
+	if (host_has_lease(w->host))
+		return t->locked_ms >= w->consumer->handler_timeout_ms / 2;
+	return (t->rule == LOCK_LET_PASS && holder_ms >= LASTING_MS) ||
+		(t->rule != LOCK_WAIT &&
+			consumer_gauge(w, STATS_needed_worker) == w->slot->index + 1);
+}
+
+static void meet_lock(struct worker *w, const struct db_holder *holder)
+{
+	struct waits *t = &w->waits;
+	t->locked_ms += t->unseen_ms;
+	if (t->rule == LOCK_LET_PASS)
+		t->every_ms = LASTING_MS;
+	excuse_wait(w);
+	if (!must_end_wait(w, holder))
+		report_rest_unstarted(w);
+	else if (!db_interrupt(w->session.db, DB_INTERRUPTED_LOCK))
+		db_give_up(w->session.db, t->silent_ms);
+}
+
+/* ---- looks ----------------------------------------------------------------------------------- */
+
+static void meet_standby(struct worker *w)
 {
 	static const struct err awaited = {.rc = RC_UNAVAILABLE,
 		.text = "COMMIT waits for a synchronous standby (synchronous_standby_names)"};
-	if (!w->session.is_standby_awaited)
+	excuse_wait(w);
+	if (!w->session.is_standby_awaited && w->waits.silent_ms >= STANDBY_MS) {
 		report_down(w, &awaited);
-	w->session.is_standby_awaited = true;
-	return channel_flush(&w->report.channel) == RC_OK;
+		w->session.is_standby_awaited = true;
+	}
+	if (channel_flush(&w->report.channel) != RC_OK)
+		db_give_up(w->session.db, w->waits.silent_ms);
 }
 
-/* The time of the look is not the handler's.  Returns whether to look again. */
-static bool look_early(struct worker *w, uint64_t handler_until_ms)
+/* A handler that runs a program ends its statement itself.  So does the supervisor, at the latest.
+ */
+static void end_late_wait(struct worker *w, const struct err *why_unseen)
 {
-	AUTO(buf) struct buf lasting = {0};
-	struct db_holder holder;
-	const uint64_t begun_ms = clock_ms();
-	const bool is_quick = db_waited_ms(w->session.db) < DB_EARLY_MS;
-	const bool may_cancel =
-		w->waits.may_cancel && handler_until_ms != 0 && host_why_alone(w->host) == NULL;
-	if (may_cancel)
-		add_lasting(&w->waits, &lasting);
-	const enum db_seen seen =
-		db_look_at(w->consumer->database, w->session.db, buf_str(&lasting), &holder);
-	if (seen == DB_SEEN_STANDBY && !is_quick)
-		(void)report_standby(w);
-	else if (handler_until_ms != 0)
-		deadline_set(w->slot, handler_until_ms + clock_ms() - begun_ms);
-	if (seen == DB_SEEN_LOCK)
-		note_holder(w, &holder);
-	return is_quick || (seen == DB_SEEN_LOCK && may_cancel);
+	struct waits *t = &w->waits;
+	if (t->seen == DB_SEEN_NOTHING) {
+		log_event(L_WARNING, "session_not_seen", LS("error", why_unseen->text),
+			LS("next", "giving up the session, which does not count as an attempt"));
+		w->session.is_server_silent = true;
+	}
+	if (t->seen == DB_SEEN_NOTHING || t->until_ms == 0) {
+		db_give_up(w->session.db, t->silent_ms);
+		return;
+	}
+	t->is_late = true;
+	if (!host_reports_waits(w->host) && db_interrupt(w->session.db, DB_INTERRUPTED_TIME))
+		t->until_ms = clock_ms() + RETURN_MS;
 }
 
-/* The session has not answered in time.  Another session is opened to see why:
- *   - COMMIT waits for a standby.  This is an outage, and no handler is to blame: wait on.
- *   - The server does not answer there either.  This is an outage, too: give the session up.
- *   - The server runs a statement.  If it is a handler's, the supervisor will end this process. */
-static bool on_silence(void *arg, bool is_early)
+/* Returns the time until the limit of the handler, or else of our own statement. */
+static uint32_t time_left_ms(const struct worker *w)
+{
+	const struct waits *t = &w->waits;
+	if (t->until_ms != 0)
+		return t->is_late ? UINT32_MAX : (uint32_t)clock_left_ms(t->until_ms);
+	const uint32_t limit_ms = inbox_statement_limit_ms(w->consumer);
+	return t->seen == DB_SEEN_STANDBY ? UINT32_MAX : limit_ms - MIN(t->silent_ms, limit_ms);
+}
+
+static void look(struct worker *w)
+{
+	struct waits *t = &w->waits;
+	struct db_holder holder;
+	struct err err;
+	const uint64_t begun_ms = clock_ms();
+	const bool is_over = time_left_ms(w) == 0;
+	stats_set(w->slot, STATS_handler_until_ms, 0);
+	t->seen = db_look_at(w->consumer->database, w->session.db, &holder, &err);
+	t->expects_lock = t->seen == DB_SEEN_LOCK;
+	if (t->until_ms != 0) {
+		t->until_ms += clock_ms() - begun_ms; /* The look is not the handler's time. */
+		t->waited.is_at_lock = t->seen == DB_SEEN_LOCK;
+		t->waited.has_met_lock |= t->seen == DB_SEEN_LOCK;
+	}
+	if (t->unseen_ms >= t->every_ms)
+		t->every_ms = MIN(2 * MAX(t->every_ms, SILENT_LEAST_MS), LOOK_EVERY_MOST_MS);
+	if (t->seen == DB_SEEN_LOCK)
+		meet_lock(w, &holder);
+	else if (t->seen == DB_SEEN_STANDBY)
+		meet_standby(w);
+	else
+		t->prepaid_ms = t->locked_ms = 0;
+	if (is_over && t->prepaid_ms == 0)
+		end_late_wait(w, &err);
+	t->unseen_ms = 0;
+	t->quick_look_ms = t->quick_ms != 0 ? MAX(t->quick_ms, 2 * t->silent_ms) : 0;
+	db_look_end(w->session.db);
+}
+
+static uint32_t next_look_ms(const struct worker *w)
+{
+	const struct waits *t = &w->waits;
+	uint32_t left_ms = MIN(t->every_ms - MIN(t->unseen_ms, t->every_ms), time_left_ms(w));
+	if (t->quick_look_ms != 0)
+		left_ms = MIN(left_ms, t->quick_look_ms - MIN(t->silent_ms, t->quick_look_ms));
+	const uint32_t unlooked_ms = MIN(t->silent_ms, t->unseen_ms);
+	return MAX(left_ms, SILENT_LEAST_MS - MIN(unlooked_ms, SILENT_LEAST_MS));
+}
+
+static void note_answer(struct worker *w)
+{
+	struct waits *t = &w->waits;
+	if (t->until_ms == 0) {
+		restart_looks(t, FIRST_LOOK_MS);
+	} else if (t->silent_ms > t->waited.longest_ms) {
+		t->waited.longest_ms = t->silent_ms;
+		t->waited.is_longest_seen = t->seen == DB_SEEN_RUNNING;
+	}
+	t->silent_ms = t->locked_ms = 0;
+	t->quick_look_ms = t->quick_ms;
+	t->seen = DB_SEEN_NOTHING;
+}
+
+static uint32_t watch(void *arg, uint32_t waited_ms, bool is_answered)
 {
 	struct worker *w = arg;
-	struct db_holder ignored;
-	const uint64_t handler_until_ms = stats_get(w->slot, STATS_handler_until_ms);
-	deadline_clear(w->slot);
-	if (is_early)
-		return look_early(w, handler_until_ms);
-	switch (db_look_at(w->consumer->database, w->session.db, "", &ignored)) {
-	case DB_SEEN_STANDBY:
-		return report_standby(w);
-	case DB_SEEN_LOCK:
-	case DB_SEEN_OTHER:
-		deadline_set(w->slot, handler_until_ms);
-		return handler_until_ms != 0;
-	case DB_SEEN_NOTHING:
-		w->session.is_server_silent = true;
-		break;
-	}
-	return false;
-}
-
-/* Extends the deadline during a wait for the server, which enforces the limit of a statement
- * itself.  So on_silence runs before the supervisor acts, and a silent server is not blamed on the
- * handler. */
-static void on_wait(void *arg, bool is_waiting)
-{
-	const struct worker *w = arg;
-	const uint64_t until_ms = stats_get(w->slot, STATS_handler_until_ms);
-	if (until_ms != 0)
-		deadline_set(w->slot, is_waiting ? until_ms + SERVER_MS : until_ms - SERVER_MS);
+	w->waits.silent_ms += waited_ms;
+	w->waits.unseen_ms += waited_ms;
+	if (is_answered)
+		note_answer(w);
+	else if (next_look_ms(w) == 0)
+		look(w);
+	set_deadline(w, !is_answered);
+	return next_look_ms(w);
 }
 
 void waits_watch(struct worker *w, struct db_conn *db)
 {
-	db_conn_on_silence(db, on_silence, on_wait, w);
+	db_conn_watch(db, watch, w);
 }

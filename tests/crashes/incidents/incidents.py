@@ -66,7 +66,7 @@ def always_crashes(bank):
 
 
 def locked_row(bank):
-    others_go_on = bank.settings.keys() & {"workers", "order"}
+    others_go_on = "order" in bank.settings
     holder = bank.connect(application_name="a report")
     bank.expect(f"{holder.get_backend_pid()}.*a report", 30 if others_go_on else 0)
     query(holder, "BEGIN; SELECT FROM account WHERE id = 3 FOR UPDATE")

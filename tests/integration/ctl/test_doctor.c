@@ -259,7 +259,7 @@ START_TEST(time_limits_secrets_directories_and_the_clock_of_the_host_are_found)
 {
 	begin("host",
 		"    handler_timeout: 2s\n    batch: {time: 30s}\n    breaker: {pause: 1h}\n");
-	EXPECT("warning time_limits, warning time_limits, warning time_limits", "deadlock_timeout");
+	EXPECT("warning time_limits, warning time_limits", "breaker.pause");
 	config_main(&w, "    handler_timeout: 20m\n");
 	EXPECT("error configuration", "at most half of what the broker waits");
 

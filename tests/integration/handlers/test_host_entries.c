@@ -109,6 +109,7 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(deferred,        "0000000", h->deferred(c) != NULL) \
 	X(is_batched,      "0000000", h->is_batched(c)) \
 	X(short_wait,      "0000000", h->short_wait(c)) \
+	X(waited,          "1111111", h->waited(c, 0, 1) != 0) \
 	X(raised,          "1111111", h->raised(c, "40001", "try again")) \
 	X(failed_in,       "1111111", h->failed_in(c, "23514", "ExecFindPartition", "not yet")) \
 	X(open_session,    "0000000", h->open_session(c, (const char *[]){NULL}) != NULL) \

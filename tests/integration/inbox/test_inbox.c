@@ -711,33 +711,55 @@ START_TEST(a_constraint_that_fails_at_commit_takes_everything_back)
 }
 END_TEST
 
-static bool count_early(void *arg, bool is_early)
+struct interrupter {
+	int n_locks;
+	bool was_in_time;
+};
+
+static uint32_t interrupt_lock(void *arg, uint32_t waited_ms, bool is_answered)
 {
-	*(int *)arg += is_early;
-	return !is_early;
+	struct interrupter *x = arg;
+	struct db_holder holder;
+	struct err err;
+	struct db_conn *db = world.a.db;
+	if (waited_ms == 0 || is_answered || x->n_locks != 0)
+		return 10;
+	if (db_look_at(world.a.consumer->database, db, &holder, &err) == DB_SEEN_LOCK) {
+		x->n_locks++;
+		x->was_in_time = db_interrupt(db, DB_INTERRUPTED_LOCK);
+		if (!x->was_in_time)
+			(void)admin("SELECT pg_advisory_unlock(7)");
+	}
+	db_look_end(db);
+	return 10;
 }
 
-/* A look costs a session of its own, which a pooler may not have. */
-START_TEST(why_nothing_comes_is_asked_early_of_a_commit_alone)
+/* The trigger catches the cancellation before COMMIT is sent, while it is sent, or within it. */
+START_TEST(a_cancelled_transaction_does_not_commit_whatever_catches_the_error)
 {
-	int asked = 0;
+	enum { BEFORE, SENT, WITHIN };
 	inbox_world_begin("");
-	db_conn_on_silence(world.a.db, count_early, NULL, &asked);
-	(void)admin("CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
-		    "PERFORM pg_sleep(3.3); RETURN NULL; END $$; CREATE CONSTRAINT TRIGGER slow "
-		    "AFTER INSERT "
-		    "ON effect DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION slow()");
-	struct claim c = claim_of("\001k", 'x');
-	MUST_OK(begin(&world.a, &c, 1));
-	world.a.db->keep_statements = false; /* as behind a pooler */
-	exec(&world.a, "SELECT pg_sleep(3.3)");
-	ck_assert_int_eq(asked, 0);
-	work(&world.a, &c);
-	MUST_OK(commit(&world.a, &c, 1, 1, NULL));
-	ck_assert_int_eq(asked, 1);
-	world.a.db->keep_statements = true;
-	exec(&world.a, "SELECT pg_sleep(3.3)");
-	ck_assert_int_eq(asked, 2);
+	(void)admin("CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+		    "PERFORM pg_advisory_xact_lock(7); RETURN NULL; "
+		    "EXCEPTION WHEN query_canceled THEN RETURN NULL; END $$; "
+		    "CREATE CONSTRAINT TRIGGER audit AFTER INSERT ON effect DEFERRABLE "
+		    "FOR EACH ROW EXECUTE FUNCTION audit(); SELECT pg_advisory_lock(7)");
+	for (int when = BEFORE; when <= WITHIN; when++) {
+		struct interrupter x = {0};
+		struct claim c = claim_of("\001k", 'x');
+		db_conn_watch(world.a.db, interrupt_lock, &x);
+		MUST_OK(begin(&world.a, &c, 1));
+		if (when == WITHIN)
+			exec(&world.a, "SET CONSTRAINTS ALL DEFERRED");
+		work(&world.a, &c);
+		if (when == BEFORE)
+			MUST_OK(db_run(world.a.db, &world.err));
+		const enum rc rc = commit(&world.a, &c, 1, when != BEFORE, NULL);
+		ck_assert_int_eq(x.n_locks, 1);
+		ck_assert(x.was_in_time == (when != WITHIN));
+		ck_assert_int_eq(rc, when == WITHIN ? RC_OK : RC_RETRY);
+		ck_assert_int_eq(world_effects(), when == WITHIN);
+	}
 	inbox_world_end();
 }
 END_TEST
@@ -1196,7 +1218,7 @@ UNIT_SUITE_TIMEOUT(120, "inbox/claim", a_new_key_commits_with_its_work,
 	the_guard_lets_our_own_commit_through_and_is_gone,
 	an_error_of_the_work_takes_the_claims_with_it,
 	a_constraint_that_fails_at_commit_takes_everything_back,
-	SLOW(why_nothing_comes_is_asked_early_of_a_commit_alone),
+	SLOW(a_cancelled_transaction_does_not_commit_whatever_catches_the_error),
 	a_commit_is_synchronous_whatever_the_handler_has_set,
 	a_commit_is_as_synchronous_as_it_is_configured,
 	a_warning_of_the_handlers_casts_no_doubt_on_the_commit,

@@ -202,7 +202,7 @@ static bool keeps_numbers(bool is_between_messages)
 	db_queue_begin(db);
 	queue_for_handler("SELECT nextval('numbers')");
 	if (is_between_messages)
-		db_queue_clean(db, DB_WAIT_FULL);
+		db_queue_clean(db);
 	else
 		db_queue_commit(db);
 	MUST_OK(db_run(db, err));
@@ -237,7 +237,7 @@ static size_t clean_after(const char *statement, enum rc expected)
 	db_queue_begin(db);
 	queue_for_handler(statement);
 	const size_t before = db_queued(db);
-	db_queue_clean(db, DB_WAIT_FULL);
+	db_queue_clean(db);
 	const size_t n = db_queued(db) - before;
 	ck_assert_int_eq(db_run(db, err), expected);
 	run_rollback();
@@ -251,7 +251,7 @@ static void cleaning_takes_more_steps_only_when_it_must(void)
 		reopen(DIRECT);
 		db_queue_begin(db);
 		FAILS(run("nonsense"), RC_RETRY, "42601");
-		db_queue_clean(db, DB_WAIT_FULL);
+		db_queue_clean(db);
 		FAILS(db_run(db, err), RC_RETRY, "25P02");
 		run_rollback();
 		ck_assert_uint_eq(clean_after(is_prepared ? "SELECT" : "nonsense",
@@ -455,11 +455,13 @@ static void no_commit_follows_a_statement_that_was_not_sent(void)
 	ck_assert_int_eq(take_effects(), 0);
 }
 
-static void reset_connection(void *arg, bool is_waiting)
+static uint32_t reset_connection(void *arg, uint32_t waited_ms, bool is_answered)
 {
 	(void)arg;
-	if (is_waiting)
+	(void)waited_ms;
+	if (!is_answered)
 		(void)proxy_reset(proxy);
+	return UINT32_MAX;
 }
 
 static void queueing_waits_for_a_server_that_does_not_read(void)
@@ -470,7 +472,7 @@ static void queueing_waits_for_a_server_that_does_not_read(void)
 		db_queue(db, "SELECT length($1::bytea)", 1, &large, false, NULL);
 	MUST_OK(db_run(db, err));
 	proxy_freeze(proxy, PROXY_TO_SERVER, 0);
-	db_conn_on_silence(db, NULL, reset_connection, NULL);
+	db_conn_watch(db, reset_connection, NULL);
 	for (int i = 0; db_queue_plain(db, "SELECT $1::bytea", 1, &large, err) == RC_OK; i++)
 		ck_assert_int_lt(i, 256);
 	ck_assert_int_eq(err->rc, RC_UNAVAILABLE);
@@ -495,14 +497,13 @@ END_TEST
 
 /* ---- time ------------------------------------------------------------------------------------ */
 
-static bool cancel_wait(void *arg, bool is_early)
+static uint32_t cancel_wait(void *arg, uint32_t waited_ms, bool is_answered)
 {
 	(void)arg;
-	ck_assert(is_early);
-	WAIT_FOR(admin_int("SELECT count(pg_cancel_backend(pid)) FROM pg_stat_activity "
-			   "WHERE wait_event = 'SyncRep' AND application_name = 'pipeline'") != 0,
-		20);
-	return true;
+	if (waited_ms != 0 && !is_answered)
+		(void)admin("SELECT pg_cancel_backend(pid) FROM pg_stat_activity "
+			    "WHERE wait_event = 'SyncRep' AND application_name = 'pipeline'");
+	return 20;
 }
 
 START_TEST(a_commit_that_a_standby_may_lack_is_unknown)
@@ -512,9 +513,9 @@ START_TEST(a_commit_that_a_standby_may_lack_is_unknown)
 	db_queue_begin(db);
 	queue("SET LOCAL synchronous_commit = on");
 	MUST_OK(run(WRITE));
-	db_conn_on_silence(db, cancel_wait, NULL, NULL);
+	db_conn_watch(db, cancel_wait, NULL);
 	FAILS(run_commit(), RC_UNKNOWN, "");
-	db_conn_on_silence(db, NULL, NULL, NULL);
+	db_conn_watch(db, NULL, NULL);
 	MUST_OK(transact("SELECT"));
 	postgres_set("synchronous_standby_names", NULL);
 	tear_down();

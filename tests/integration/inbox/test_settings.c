@@ -109,7 +109,7 @@ START_TEST(so_it_has_behind_a_pooler)
 }
 END_TEST
 
-START_TEST(the_shorter_limit_holds_for_each_statement_of_the_handler)
+START_TEST(only_the_limits_of_the_user_hold_for_the_statements_of_the_handler)
 {
 	world_begin(&w, "shorter");
 	sql(&w,
@@ -117,7 +117,7 @@ START_TEST(the_shorter_limit_holds_for_each_statement_of_the_handler)
 		"lock_timeout = 50");
 	config_handler(&w, "sql", ONE_WORKER WRITES(LIMITS " || $2"));
 	run_with("!");
-	ck_assert_str_eq(bodies(), "30s 50ms!");
+	ck_assert_str_eq(bodies(), "1h 50ms!");
 	world_end(&w);
 }
 END_TEST
@@ -129,7 +129,7 @@ START_TEST(a_kept_session_has_the_limits_of_the_user_from_the_start)
 	config_handler(
 		&w, "holds", ONE_WORKER "    handler_timeout: 6s\n    options: {keep: true}\n");
 	run_with("SELECT " LIMITS);
-	ck_assert_str_eq(bodies(), "2s 3s");
+	ck_assert_str_eq(bodies(), "2s 0");
 	world_end(&w);
 }
 END_TEST
@@ -184,7 +184,7 @@ START_TEST(check_and_doctor_name_what_is_overridden_and_still_pass)
 				 "SELECT string_agg(split_part(f ->> 'text', ' ', 1), ' ') FROM "
 				 "json_array_elements($j$%s$j$) f WHERE f ->> 'check' = 'settings'",
 				 said),
-		"datestyle standard_conforming_strings statement_timeout "
+		"datestyle standard_conforming_strings "
 		"idle_in_transaction_session_timeout synchronous_commit");
 	ck_assert_ptr_nonnull(strstr(said, "'German, DMY', but the handler runs with 'ISO, DMY'"));
 
@@ -193,8 +193,8 @@ START_TEST(check_and_doctor_name_what_is_overridden_and_still_pass)
 	AUTO(free) char *output = xasprintf("%s/check.out", w.dir);
 	run_program(&w, "check", ARGS(built("inboxd"), "-c", config, "--check", "--connect"));
 	file_read(output, checked, sizeof checked);
-	ck_assert_ptr_nonnull(strstr(
-		checked, "statement_timeout is set to '1h', but the handler runs with '30s'"));
+	ck_assert_ptr_nonnull(strstr(checked, "standard_conforming_strings is set to 'off'"));
+	ck_assert_ptr_null(strstr(checked, "statement_timeout is set"));
 	ck_assert_ptr_null(strstr(checked, "datestyle"));
 	world_end(&w);
 }
@@ -203,7 +203,7 @@ END_TEST
 UNIT_SUITE_TIMEOUT(60, "integration/settings",
 	statements_of_sql_read_and_write_values_as_the_role_does,
 	a_handler_in_c_has_the_order_of_the_role_and_the_forms_of_inboxd, so_it_has_behind_a_pooler,
-	the_shorter_limit_holds_for_each_statement_of_the_handler,
+	only_the_limits_of_the_user_hold_for_the_statements_of_the_handler,
 	a_kept_session_has_the_limits_of_the_user_from_the_start,
 	limits_of_the_user_end_the_statement_of_a_handler_and_none_of_ours,
 	check_and_doctor_name_what_is_overridden_and_still_pass)

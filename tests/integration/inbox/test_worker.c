@@ -320,7 +320,7 @@ START_TEST(a_batch_is_done_and_a_second_time_it_is_a_duplicate)
 	RUN("c", "x", "d", "x", "a", "other");
 	outcome_is(0, OUTCOME_DUPLICATE);
 	outcome_is(1, OUTCOME_DONE);
-	outcome_is(2, OUTCOME_OWN_FAILURE);
+	outcome_is(2, OUTCOME_INVALID);
 	ck_assert_str_eq(done(), "a,b,c,d");
 	ck_assert_str_eq(parked_keys("mismatch"), "a");
 	ck_assert_int_eq(world_inbox_rows(), 4);
@@ -401,7 +401,7 @@ START_TEST(one_worker_alone_lets_nobody_pass_a_failure)
 	RUN("b", "later");
 	outcome_is(0, OUTCOME_PARKED);
 	RUN("c", "bad");
-	outcome_is(0, OUTCOME_OWN_FAILURE);
+	outcome_is(0, OUTCOME_INVALID);
 	ck_assert_str_eq(done(), "a");
 	ck_assert_str_eq(parked_keys("waiting"), "b");
 	ck_assert_str_eq(parked_keys("failed"), "c");
@@ -443,7 +443,7 @@ START_TEST(what_fails_in_the_second_run_is_not_blamed_on_who_was_in_the_first)
 		(int)world.a.x.id); /* waits for the first run's end */
 	receive_outcomes();
 	outcome_is(0, OUTCOME_AGAIN);
-	outcome_is(1, OUTCOME_OWN_FAILURE);
+	outcome_is(1, OUTCOME_INVALID);
 	outcome_is(2, OUTCOME_ALONE);
 	ck_assert_str_eq(parked_keys("failed"), "b");
 	RUN("a", "x");
@@ -547,7 +547,7 @@ START_TEST(a_session_lost_in_the_midst_of_a_large_body_is_no_harm)
 	send_piece("first ");
 	send_piece("second");
 	end_stream();
-	outcome_is(0, OUTCOME_OWN_FAILURE);
+	outcome_is(0, OUTCOME_INVALID);
 	ck_assert_str_eq(
 		admin("SELECT convert_from(parked_body(id), 'UTF8') FROM parked"), "first second");
 	end_world();

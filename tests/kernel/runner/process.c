@@ -59,6 +59,7 @@ void process_start(struct process *p, const struct config *config, bool is_dev)
 	open_handlers(config, fds);
 	crash_report_free(crash_report_new(&fds[ROLE_REPORT_FD]));
 	ck_assert_int_eq(pipe2(&fds[ROLE_OUTPUT_FD], O_CLOEXEC | O_NONBLOCK), 0);
+	(void)stats_slot_take(p->stats, STATS_CONSUMER, "main", 0);
 	p->slot = stats_slot_take(p->stats, STATS_WORKER, "main", 0);
 	p->witness = witness_map(fds[ROLE_WITNESS_FD]);
 	p->witness->seen.watched_ms = UINT64_MAX / 2; /* The time sets off no statement. */

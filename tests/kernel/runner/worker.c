@@ -578,9 +578,20 @@ static void run_breaker(char *state)
 {
 	(void)start();
 	struct stats_slot *slot = stats_slot_take(w.process.stats, STATS_CONSUMER, "main", 0);
-	stats_set(slot, STATS_broken_since_ms, strcmp(state, "open") == 0);
-	stats_set(slot, STATS_failed_in_row, strcmp(state, "closed") != 0 ? 2 : 0);
-	stats_set(slot, STATS_failed_at_ms, strcmp(state, "failing") == 0 ? clock_ms() : 0);
+	const bool is_open = strcmp(state, "open") == 0, is_failing = strcmp(state, "failing") == 0;
+	stats_set(slot, STATS_broken_since_ms, strcmp(state, "paused") == 0);
+	slot->breaker = (struct stats_breaker){.in_row = is_open ? STATS_BREAKER_FAILURES : 0,
+		.signs = is_open || is_failing ? 2 : 0,
+		.sign_at_ms = clock_ms()};
+}
+
+static void run_migration(char *nothing)
+{
+	(void)nothing;
+	(void)start();
+	struct stats_slot *slot = stats_slot_take(w.process.stats, STATS_CONSUMER, "main", 0);
+	slot->breaker.missing_since_ms = 0;
+	slot->breaker.missing_at_ms = clock_ms();
 }
 
 static void run_logins(char *how)
@@ -613,5 +624,5 @@ const struct script_command worker_commands[] = {{"top", run_top}, {"database", 
 	{"stopping", run_stopping}, {"send", run_send}, {"park", run_park}, {"abort", run_abort},
 	{"retry", run_retry}, {"crashed", run_crashed}, {"failure", run_failure},
 	{"summarize", run_summarize}, {"backlog", run_backlog}, {"repeat", run_repeat},
-	{"wish", run_wish}, {"logins", run_logins}, {"breaker", run_breaker},
-	{"shell", run_shell_line}, {NULL}};
+	{"wish", run_wish}, {"migration", run_migration}, {"logins", run_logins},
+	{"breaker", run_breaker}, {"shell", run_shell_line}, {NULL}};

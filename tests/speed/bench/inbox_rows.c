@@ -234,7 +234,6 @@ static void fill(struct bench *b, const struct contestant *c, int64_t rows)
 			  "ALTER INDEX %s_pkey RESET (fillfactor); END $$",
 			c->table, c->table, c->table, c->row, rows, c->table);
 	AUTO(free) char *vacuum = xasprintf("VACUUM ANALYZE %s", c->table);
-	db_conn_patience(b->db, 0); /* the inbox has set a limit */
 	(void)ask(b, "SET default_transaction_read_only = off");
 	(void)ask(b, sql);
 	(void)ask(b, vacuum);

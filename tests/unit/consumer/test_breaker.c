@@ -40,6 +40,22 @@ START_TEST(one_that_is_done_begins_the_row_anew)
 }
 END_TEST
 
+START_TEST(few_crashes_open_it_only_before_the_first_success)
+{
+	for (int has_succeeded = 0; has_succeeded <= 1; has_succeeded++) {
+		struct breaker b = {
+			.limit = BREAKER_FAILURES, .crash_limit = BREAKER_FIRST_CRASHES};
+		if (has_succeeded)
+			(void)breaker_succeeded(&b, 0);
+		do
+			b.crashes++;
+		while (!breaker_parked(&b, 0, 0));
+		ck_assert_uint_eq(
+			b.crashes, has_succeeded ? BREAKER_CRASHES : BREAKER_FIRST_CRASHES);
+	}
+}
+END_TEST
+
 START_TEST(tries_one_message_after_each_pause)
 {
 	struct breaker b = open_breaker(500);
@@ -128,7 +144,8 @@ START_TEST(a_full_table_lets_nothing_through_until_a_tenth_is_free)
 END_TEST
 
 UNIT_SUITE("consumer/breaker", opens_at_the_limit_and_says_so_once,
-	one_that_is_done_begins_the_row_anew, tries_one_message_after_each_pause,
+	one_that_is_done_begins_the_row_anew, few_crashes_open_it_only_before_the_first_success,
+	tries_one_message_after_each_pause,
 	those_that_were_under_way_when_it_opened_do_not_put_the_try_off, closes_when_one_is_done,
 	a_try_that_tells_nothing_is_followed_by_another_at_once,
 	while_it_is_closed_nothing_is_a_try, what_is_late_does_not_count_for_the_row,

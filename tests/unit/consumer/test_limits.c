@@ -110,7 +110,7 @@ END_TEST
 START_TEST(each_newly_parked_message_is_counted_but_only_failures_open_the_breaker)
 {
 	for (enum outcome v = 0; v < OUTCOME_COUNT; v++) {
-		bool is_failure = v == OUTCOME_PARKED;
+		bool is_failure = v == OUTCOME_PARKED || v == OUTCOME_INVALID;
 		bool is_parked = is_failure || v == OUTCOME_PARKED_DUE || v == OUTCOME_BEHIND ||
 			v == OUTCOME_SET_BACK || v == OUTCOME_UNROUTED || v == OUTCOME_OWN_FAILURE;
 		begin();

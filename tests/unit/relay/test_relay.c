@@ -196,18 +196,16 @@ START_TEST(only_conflicts_that_the_loan_may_have_caused_are_kept_from_the_progra
 {
 	static const struct {
 		struct relay_loan loan;
-		uint32_t waited_ms;
+		bool is_cancelled;
 		const char *error, *heard;
 	} rows[] = {
-		{{.may_repeat = true}, 0, "ok | E 40P01", ""},
-		{{.may_repeat = false}, 0, "ok | E 40P01", "E 40P01"},
-		{{.may_repeat = true}, 0, "ok | E 40001", "E 40001"},
-		{{.may_repeat = true, .lock_ms = 800}, 800, "ok | E 55P03", ""},
-		{{.may_repeat = true, .lock_ms = 800}, 600, "ok | E 55P03", "E 55P03"},
-		{{.may_repeat = false, .lock_ms = 800}, 800, "ok | E 55P03", "E 55P03"},
-		{{.may_repeat = true, .is_batched = true}, 0, "ok | E 55P03", ""},
-		{{.short_wait_ms = 500}, 500, "ok | E 22012", ""},
-		{{.short_wait_ms = 500}, 499, "ok | E 22012", "E 22012"},
+		{{.may_repeat = true}, false, "ok | E 40P01", ""},
+		{{.may_repeat = false}, false, "ok | E 40P01", "E 40P01"},
+		{{.may_repeat = true}, false, "ok | E 40001", "E 40001"},
+		{{.may_repeat = true}, false, "ok | E 55P03", "E 55P03"},
+		{{.may_repeat = true, .is_batched = true}, false, "ok | E 55P03", ""},
+		{{.may_repeat = true}, true, "ok | E 57014", ""},
+		{{.may_repeat = true}, false, "ok | E 57014", "E 57014"},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct relay_loan loan = rows[i].loan;
@@ -215,9 +213,10 @@ START_TEST(only_conflicts_that_the_loan_may_have_caused_are_kept_from_the_progra
 		begin(false);
 		relay_end(relay);
 		relay_begin(relay, &loan);
-		relay_tick(relay, 700); /* the program's own time is no wait */
 		says(a, "P - SELECT 1 | H");
-		relay_tick(relay, 700 + rows[i].waited_ms);
+		ck_assert(relay_awaits_server(relay));
+		if (rows[i].is_cancelled)
+			relay_give_up_wait(relay);
 		server_says(rows[i].error);
 		hears(a, rows[i].heard);
 		ck_assert(relay_is_stopped(relay) == (rows[i].heard[0] == '\0'));

@@ -26,7 +26,8 @@ enum fact {
 	WAS_REOPENED = 1 << 12,
 	WAS_REPEATED = 1 << 13, /* The transaction was repeated three times. */
 	WAS_REPEATED_MOST = 1 << 14,
-	N_FACTS = 15,
+	WAS_WATCHED = 1 << 15,
+	N_FACTS = 16,
 };
 
 enum { NOBODY = 9 };
@@ -51,6 +52,7 @@ static struct recovery decide(const struct row *r)
 	const struct tries before = {.repeats = (r->facts & WAS_REPEATED_MOST) != 0 ? 4
 			: (r->facts & WAS_REPEATED) != 0                            ? 3
 										    : 0,
+		.look_ms = (r->facts & WAS_WATCHED) != 0,
 		.is_performing_again = (r->facts & WAS_AGAIN) != 0,
 		.is_one_by_one = (r->facts & WAS_ONE_BY_ONE) != 0,
 		.is_reopened = (r->facts & WAS_REOPENED) != 0};
@@ -58,6 +60,7 @@ static struct recovery decide(const struct row *r)
 		.n_jobs = r->n_jobs,
 		.n_runnable = r->n_runnable,
 		.items = items,
+		.look_ms = r->n_runnable == 1 && strcmp(r->sqlstate, "57014") == 0,
 		.report = {.failed = r->culprit < r->n_runnable ? r->culprit : r->n_runnable,
 			.has_ended_batch = (r->facts & ENDED_BATCH) != 0,
 			.suspects_join = (r->facts & JOINED) != 0},
@@ -123,6 +126,8 @@ static const struct row rows[] = {
 	{"one of several meets a lock", RC_RETRY, 3, 3, 1, "55P03", GIVEN_UP, STEP_CUT_BLOCKED, OUTCOME_CONFLICT},
 	{"nobody knows which", RC_RETRY, 3, 3, NOBODY, "55P03", GIVEN_UP | ONE_CALL, STEP_STOP, OUTCOME_CONFLICT},
 	{"one has waited in full", RC_RETRY, 1, 1, 0, "55P03", GIVEN_UP, STEP_STOP, OUTCOME_PARKED},
+	{"nobody saw why it was cancelled", RC_RETRY, 1, 1, 0, "57014", 0, STEP_WATCH, OUTCOME_PARKED},
+	{"not even then", RC_RETRY, 1, 1, 0, "57014", WAS_WATCHED, STEP_STOP, OUTCOME_PARKED},
 
 	{"one asks to be repeated", RC_RETRY, 1, 1, 0, "", REPEATS, STEP_REPEAT, OUTCOME_PARKED},
 	{"one of several does", RC_RETRY, 3, 3, 1, "", REPEATS, STEP_GIVE_BACK, OUTCOME_ALONE},
@@ -156,6 +161,8 @@ static bool is_sound(const struct row *r, enum step step)
 		return (r->facts & (WAS_REPEATED_MOST | LEASED)) == 0;
 	case STEP_PERFORM_AGAIN:
 		return (r->facts & WAS_AGAIN) == 0 && r->n_runnable == 1;
+	case STEP_WATCH:
+		return (r->facts & (WAS_WATCHED | LEASED)) == 0;
 	case STEP_MARK_DONE:
 		return r->n_runnable != 0 && strcmp(r->sqlstate, "23505") == 0;
 	case STEP_CUT:

@@ -1,0 +1,113 @@
+# SPDX-License-Identifier: MIT
+"""Each route has its own circuit breaker, and only a long run of failures pauses the queue."""
+import itertools
+import time
+import unittest
+
+import harness
+from bank import SCHEMA, compile_plugin, tested_build
+from harness import Answer, HttpServer, Site
+
+PAUSE_S = 3
+
+
+class Shop(Site):
+    """The route `book` runs the bank's plugin, and `call` an endpoint that answers with `answer`."""
+
+    def __init__(self, test, **settings):
+        super().__init__("shop", tested_build())
+        test.enterContext(self)
+        self.numbers, self.calls, self.answer = itertools.count(), [], 200
+        endpoint = self.enter_context(HttpServer(self.serve))
+        self.sql(SCHEMA)
+        self.declare("q")
+        routes = {"book": {"handler": "bank"},
+                  "call": {"handler": "http", "options": {"url": endpoint.url, "statuses": {"503": "busy"}}}}
+        self.configure({"handlers": {"directory": [harness.shared("bank", compile_plugin), self.build.handlers]},
+                        "consumers": {"q": {"queue": "q", "route": "property:type", "routes": routes,
+                                            "breaker": {"pause": f"{PAUSE_S}s"}, **settings}}})
+        self.ctl("migrate")
+        self.daemon = self.start().wait_until_ready()
+
+    def serve(self, request):
+        self.calls.append((request.body, self.answer))
+        return self.answer
+
+    def send(self, route, count=1, **members):
+        for number in itertools.islice(self.numbers, count):
+            self.publish("q", {"id": f"m{number}", "account": number % 10, "amount": 1, **members},
+                         message_id=f"m{number}", type=route)
+
+    def await_status(self, text):
+        self.wait_for(lambda: text in self.ctl("status", status=None).stdout, f"{text} in status")
+
+
+class Endpoint(unittest.TestCase):
+    def live_through(self, answer, **settings):
+        shop = Shop(self, **settings)
+        shop.answer = answer
+        for _ in range(100):
+            shop.send("call")
+            shop.send("book", account=9)
+        shop.wait_for(lambda: shop.count("entry") == 100, "the other route", seconds=45)
+        shop.await_status('the route "call"')
+        begun, before = time.time(), len(shop.calls)
+        shop.wait_for(lambda: len(shop.calls) >= before + 3, "further calls")
+        self.assertGreater(time.time() - begun, 1.5 * PAUSE_S)
+        shop.answer = 200
+        shop.wait_for(lambda: shop.count("messaging.parked") == 0, "all calls", seconds=45)
+        done = [body for body, status in shop.calls if status == 200]
+        self.assertEqual((len(done), len(set(done))), (100, 100))
+        shop.daemon.wait_until_ready()
+
+    def test_one_that_fails_is_tried_once_in_each_pause(self):
+        self.live_through(408)
+
+    def test_so_is_one_that_stays_busy(self):
+        self.live_through(503)
+
+    def test_so_is_one_that_asks_for_a_long_wait(self):
+        self.live_through(Answer(429, headers={"Retry-After": "5"}))
+
+    def test_also_with_concurrency(self):
+        self.live_through(408, concurrency=4)
+
+
+class Runs(unittest.TestCase):
+    def test_an_open_breaker_saves_attempts_and_stops_nothing(self):
+        shop = Shop(self, retry={"immediate": 1, "delays": ["1s"]})
+        shop.sql("UPDATE world SET act = 'retry'")
+        shop.send("book", 60)
+        shop.send("call")
+        shop.wait_for(lambda: shop.calls, "the other route")
+        shop.await_status('the route "book"')
+        shop.wait_for(lambda: shop.log().count("event=parked") > 300, "many retries")
+        failed = shop.count("messaging.parked WHERE state = 'failed'")
+        self.assertLess(failed, 10)
+        shop.sql("UPDATE world SET act = ''")
+        shop.wait_for(lambda: shop.count("entry") == 60 - failed, "all messages")
+
+    def pause_after(self, count, shop, **members):
+        shop.send("book", count + 150, **members)
+        shop.await_status("one is tried at a time")
+        self.assertIn(f"parked_in_a_row={count} ", shop.log())
+        self.assertGreater(shop.queued("q"), 25)
+
+    def test_a_thousand_failures_pause_the_queue(self):
+        self.pause_after(1000, Shop(self, breaker={}), act="retry")
+
+    def test_so_do_a_thousand_invalid_messages(self):
+        self.pause_after(1000, Shop(self, breaker={}), act="reject")
+
+    def test_a_configured_number_pauses_it_earlier(self):
+        self.pause_after(5, Shop(self, breaker={"failures": 5}), act="reject")
+
+    def test_a_build_that_only_crashes_pauses_it(self):
+        self.pause_after(10, Shop(self, breaker={}), act="crash")
+
+    def test_good_messages_pass_a_run_of_crashes(self):
+        shop = Shop(self, breaker={"pause": "1h"})
+        shop.send("book")
+        shop.send("book", 15, act="crash")
+        shop.send("book")
+        shop.wait_for(lambda: shop.count("entry") == 2, "the last message")
