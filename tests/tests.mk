@@ -513,7 +513,7 @@ Measures of check-kernel
 Parts of check-features
   check-plugins       plugins in C, C++, Rust and Go: their tests, crashes, debuggers, builds and rollbacks
   check-commits       programs with commit: real, and generated protocol messages through its proxy
-  check-environment   variables and startup settings, poolers, tokens, memory limits, Protobuf and MessagePack
+  check-environment   startup settings, roles, search paths, poolers, tokens, memory limits, Protobuf and MessagePack
   check-scheduling    prefetch, due messages, groups, debounce, timeouts and recurring messages
   check-timeline      history, search, replay, rehearsal and erase
   check-page          the web UI in a real Chromium; pictures in build/VARIANT/logs/page/

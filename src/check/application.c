@@ -57,7 +57,8 @@ void application_check_routes(struct findings *f, struct bytes description,
 
 /* ---- tables ---------------------------------------------------------------------------------- */
 
-/* An ORM also maps tables that no handler uses, so only the lack of all rights is an error. */
+/* An ORM also maps tables that no handler uses, so only the lack of all rights is an error.  The
+ * statement is planned before it sets the path, and src/db/context.c has saved the user's. */
 void application_check_tables(struct findings *f, struct bytes description, struct db_conn *db)
 {
 	enum { MISSING, DENIED, SEQUENCES, HAS_NO_RIGHTS, ROLE };
@@ -66,7 +67,8 @@ void application_check_tables(struct findings *f, struct bytes description, stru
 		"  SELECT count(*) FILTER (WHERE has_table_privilege(c.oid, p)) "
 		"  FROM unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p) AS rights "
 		" FROM json_array_elements_text($1::json) name, "
-		"  set_config('search_path', coalesce($2, current_setting('search_path')), true) "
+		"  set_config('search_path', coalesce($2, "
+		"  current_setting('inboxd.handler_search_path')), true) "
 		"p, LATERAL (SELECT to_regclass(name || left(p, 0))::oid) c (oid)) "
 		"SELECT string_agg(name, ', ') FILTER (WHERE oid IS NULL), "
 		" string_agg(oid::regclass::text, ', ') FILTER (WHERE rights < 4), ("

@@ -362,19 +362,18 @@ static void meet_attempt(struct once *o, const struct err *refusal)
 static bool claim(struct once *o)
 {
 	/* COMMIT reads this cursor, which fails.  So nobody commits before we close it. */
-	static const char guard[] = "DECLARE inboxd_guard NO SCROLL CURSOR WITH HOLD FOR "
-				    "SELECT 1 / n FROM pg_catalog.generate_series(0, 0) n";
+	static const char guard[] = DB_QUALIFIED
+		"DECLARE inboxd_guard NO SCROLL CURSOR WITH HOLD FOR "
+		"SELECT pg_catalog.int4div(1, n) FROM pg_catalog.generate_series(0, 0) n";
 	struct db_conn *db = o->ctl.db;
 	struct err err;
 	for (;;) {
 		db_result_free(o->claimed);
 		o->claimed = NULL;
 		db_queue_begin_at(db, (enum db_isolation)o->loan.isolation);
-		db_queue(db, "SET LOCAL role TO DEFAULT", 0, NULL, false, NULL);
 		db_queue(db,
 			db_sql(db,
-				"SELECT @.claim($1, $2, $3), extract(epoch FROM pg_catalog.now()), "
-				"pg_catalog.current_setting('role')"),
+				"SELECT @.claim($1, $2, $3), extract(epoch FROM pg_catalog.now())"),
 			VALUES(value_text(o->consumer), value_text(o->key),
 				value_text(o->fingerprint)),
 			false, &o->claimed);
@@ -456,8 +455,7 @@ static void commit(struct once *o)
 {
 	struct db_conn *db = o->ctl.db;
 	struct err err;
-	inbox_queue_gate(db, ctl_text(o->claimed, 0, 1), o->login.synchronous_commit,
-		ctl_text(o->claimed, 0, 2));
+	inbox_queue_gate(db, ctl_text(o->claimed, 0, 1), o->login.synchronous_commit);
 	db_queue(db, "CLOSE ALL", 0, NULL, false, NULL);
 	db_queue_commit(db);
 	enum rc rc = db_run(db, &err);

@@ -28,11 +28,11 @@ static const char may_prepare[] =
 
 /* The block runs with the role of a message, which may have no right to call inboxd's functions. */
 #define WATCHED_CHECK \
-	"DO $$ DECLARE n numeric[]; BEGIN FOR i IN 1..2 LOOP " \
+	DB_QUALIFIED "DO $$ DECLARE n numeric[]; BEGIN FOR i IN 1..2 LOOP " \
 	"n[i] := (SELECT " CATALOG_WRITES " FROM ROWS FROM (pg_catalog.unnest('%s'::pg_catalog.oid[]), " \
 	"pg_catalog.unnest('%s'::integer[])) t (tgrelid, tgtype)); " \
 	"SET CONSTRAINTS ALL IMMEDIATE; END LOOP; " \
-	"IF n[1] <> n[2] OR NOT " CATALOG_COUNTS_WRITES " THEN " \
+	"IF n[1]" SQL_NE "n[2] OR NOT " CATALOG_COUNTS_WRITES " THEN " \
 	"RAISE 'a deferred trigger may have set off deferred work, so inboxd gives up this batch' " \
 	"USING ERRCODE = '" DB_CHAINED_TRIGGER "'; END IF; END $$"
 /* clang-format on */
@@ -76,8 +76,8 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 		return RC_OK;
 	const struct db_value functions = {.data = known->functions};
 	db_queue_own_limits(c);
-	if (db_exec(c, db_sql(c, "SELECT * FROM @.catalog_facts($1)"), 1, &functions, true, &res,
-		    err) != RC_OK)
+	if (db_exec(c, db_sql(c, DB_QUALIFIED "SELECT * FROM @.catalog_facts($1)"), 1, &functions,
+		    true, &res, err) != RC_OK)
 		return err_ctx(err, "reading the catalog");
 	const bool has_new_functions = db_result_text(res, 0, 5) != NULL;
 	const bool reads_functions = !known->has_deferrable || has_new_functions;
@@ -109,14 +109,15 @@ const struct db_catalog *db_catalog(const struct db_conn *c)
 void db_queue_check_constraints(struct db_conn *c)
 {
 	struct buf *watched = &c->catalog.watched_check;
-	db_queue_as(c, AWAIT_QUERY,
-		watched->size != 0 ? buf_str(watched) : "SET CONSTRAINTS ALL IMMEDIATE");
+	db_queue(c, watched->size != 0 ? buf_str(watched) : "SET CONSTRAINTS ALL IMMEDIATE", 0,
+		NULL, false, NULL);
 }
 
 void db_queue_initial_constraints(struct db_conn *c)
 {
 	if (!c->catalog.has_deferred)
 		return;
+	db_hand_back(c);
 	db_queue_as(c, AWAIT_QUERY, "SET CONSTRAINTS ALL DEFERRED");
 	if (c->catalog.set_immediate.size != 0)
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->catalog.set_immediate));

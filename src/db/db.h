@@ -196,6 +196,15 @@ struct pg_conn *db_open_for_program(
 
 /* ---- statements and transactions ------------------------------------------------------------- */
 
+/* Statements of db_queue and db_exec run with the search path pg_catalog, pg_temp and the role of
+ * the login.  In a session for handlers that takes a statement in front of them, and one behind.
+ * A text that begins with one of these marks saves the first.  It must name the schema of each
+ * table, type, function and operator; tests/features/environment/test_qualified.py checks that. */
+#define DB_QUALIFIED "/*qualified*/"     /* It runs with the handler's path and role. */
+#define DB_TAKING_OVER "/*taking over*/" /* It ends with its select list, which gets a column. */
+/* Whether a statement gets that path and that role, or sets them. */
+bool db_takes_over(const char *sql);
+
 /* Queues one statement; nothing waits.  The server parses each text once per session (unless
  * prepared_statements is off).  `sql` need not outlive the call.  If the statement succeeds, *ret
  * gets its result when that is taken, also if a later one fails; ret may be NULL. */
@@ -210,6 +219,9 @@ enum rc db_queue_handlers(struct db_conn *c, const char *sql, size_t n, const st
  * of sequences.  The session does not count as used: db_note_numbers must follow. */
 enum rc db_queue_plain(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
 	struct err *err) MUST_CHECK;
+/* As db_queue_handlers, for a statement of ours that a handler has asked for. */
+enum rc db_queue_for_handler(struct db_conn *c, const char *sql, size_t n,
+	const struct db_value *args, struct err *err) MUST_CHECK;
 /* Before a later transaction, the server lets go of all statements that it has parsed for us. */
 void db_drop_statements(struct db_conn *c);
 

@@ -63,7 +63,6 @@ static const char find_sql[] =
 enum rc grants_find(struct db_conn *c, const char *schema, struct db_result **ret, struct err *err)
 {
 	const struct db_value name = {.data = schema, .size = strlen(schema)};
-	db_queue(c, "SET LOCAL search_path = pg_catalog, pg_temp", 0, NULL, false, NULL);
 	if (db_exec(c, find_sql, 1, &name, true, ret, err) != RC_OK)
 		return err_ctx(err, "looking for roles that use the schema");
 	return RC_OK;
@@ -188,7 +187,6 @@ enum rc grants_find_missing(struct db_conn *c, const char *schema,
 	struct err *err)
 {
 	db_queue_begin(c);
-	db_queue(c, "SET LOCAL search_path = pg_catalog, pg_temp", 0, NULL, false, NULL);
 	enum rc rc = add_lines(c, is_printing ? to_print : to_apply, schema, NULL, ret, err);
 	for (size_t i = 0; rc == RC_OK && !is_printing && i < n_grants; i++)
 		rc = add_lines(c, to_grant, schema, grants[i].role, ret, err);

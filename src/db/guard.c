@@ -58,8 +58,8 @@ static enum rc ask(struct db_conn *c, const char *texts, const char *names, stru
 	const struct db_value args[] = {{.data = texts}, {.data = names}};
 	if (db_exec(c,
 		    db_sql(c,
-			    "SELECT * FROM @.guard_parts($1, $2, "
-			    "pg_catalog.current_schemas(true))"),
+			    DB_QUALIFIED "SELECT * FROM @.guard_parts($1, $2, "
+					 "pg_catalog.current_schemas(true))"),
 		    2, args, false, &parts, err) != RC_OK)
 		return err->rc;
 	const char *is_changed = db_result_text(parts, 0, 0), *lookup = db_result_text(parts, 0, 1);
@@ -69,7 +69,8 @@ static enum rc ask(struct db_conn *c, const char *texts, const char *names, stru
 		s->is_excepted = s->is_covered &&
 			(sql_has_present_literal(s->text) ||
 				scans_any(s->text, db_result_text(parts, 0, 2)));
-	AUTO(free) char *look = xasprintf("SELECT pg_catalog.quote_literal(%s)", lookup);
+	AUTO(free) char *look =
+		xasprintf(DB_QUALIFIED "SELECT pg_catalog.quote_literal(%s)", lookup);
 	db_queue_once(c, look, &meaning);
 	if (db_run(c, err) != RC_OK)
 		return err->rc;

@@ -47,10 +47,7 @@ static const char cancel_sql[] =
 static enum rc exec_as_login(struct db_conn *c, const char *sql, size_t n,
 	const struct db_value *args, struct db_result **ret, struct err *err)
 {
-	db_queue_once(c,
-		"SELECT pg_catalog.set_config('role', 'none', true), "
-		"pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true)",
-		NULL);
+	db_queue_once(c, "SELECT set_config('role', 'none', true)", NULL);
 	return db_exec(c, sql, n, args, false, ret, err);
 }
 

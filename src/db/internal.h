@@ -16,7 +16,8 @@ enum db_awaited {
 	AWAIT_DEALLOCATE,
 	AWAIT_QUERY,
 	AWAIT_COMMIT,
-	AWAIT_CLEAN, /* behind a transaction, whose outcome does not depend on it */
+	AWAIT_CLEAN,   /* behind a transaction, whose outcome does not depend on it */
+	AWAIT_CONTEXT, /* See context.c.  Callers do not count it. */
 	AWAIT_SYNC,
 };
 
@@ -103,6 +104,10 @@ struct db_conn {
 	struct db_times session; /* between transactions */
 	struct buf restore;      /* gives the session our settings after RESET ALL */
 	struct db_times times;   /* that we have set last in this transaction */
+
+	bool has_safe_path; /* The session has DB_SAFE_PATH all the time. */
+	bool is_taken;      /* Our path and role hold for the next statement. */
+	bool is_lent;       /* A handler has used this transaction. */
 
 	bool is_lost;
 	int backend; /* libpq forgets it with the connection */
@@ -205,19 +210,34 @@ enum rc db_raw_end_after(struct db_conn *c, enum rc rc, struct err *err);
 /* ---- pipeline.c ------------------------------------------------------------------------------ */
 
 /* A statement that deallocates the prepared statements for which the condition holds. */
-#define DEALLOCATE_WHERE(condition)                                                                \
-	"DO $$ DECLARE n text; BEGIN FOR n IN SELECT name FROM pg_catalog.pg_prepared_statements " \
+#define DEALLOCATE_WHERE(condition)                                    \
+	"DO $$ DECLARE n pg_catalog.text; BEGIN "                      \
+	"FOR n IN SELECT name FROM pg_catalog.pg_prepared_statements " \
 	"WHERE " condition " LOOP EXECUTE pg_catalog.format('DEALLOCATE %I', n); END LOOP; END $$"
 
-/* Queues a statement of any kind that has no parameters. */
+/* Queues a statement of any kind that has no parameters.  It runs with the present search path and
+ * role, so it must be written as for DB_QUALIFIED. */
 void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
-/* Queues one that is not worth a name. */
+/* As db_queue, for a statement that is not worth a name. */
 void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret);
 void db_queue_guard_statement(struct db_conn *c);
 /* Queues DISCARD SEQUENCES, unless that would waste the values that a sequence has cached. */
 void db_queue_discard_sequences(struct db_conn *c, enum db_awaited kind);
 /* Empties our table of prepared statements.  The server is not told. */
 void db_forget_statements(struct db_conn *c);
+/* Gives the session the handler's path and role again, if it was taken over. */
+void db_hand_back(struct db_conn *c);
+/* The same in front of a handler's statement. */
+void db_lend(struct db_conn *c);
+
+/* ---- context.c ------------------------------------------------------------------------------- */
+
+#define DB_SAFE_PATH "pg_catalog,pg_temp"
+
+/* Both return the statement that must be sent next, or NULL.  The first one also replaces *sql, a
+ * statement of db_queue, by the text to send, which may be in memory. */
+const char *db_context_enter(struct db_conn *c, const char **sql, struct buf *memory);
+const char *db_context_leave(struct db_conn *c);
 
 /* ---- wait.c ---------------------------------------------------------------------------------- */
 

@@ -172,7 +172,6 @@ static enum rc compare_catalog(
 	AUTO(buf) struct buf sql = {0};
 	AUTO(result) struct db_result *res = NULL;
 	sql_add_filled(&sql, text, to->schema, NULL);
-	db_queue(to->db, "SET LOCAL search_path = pg_catalog, pg_temp", 0, NULL, false, NULL);
 	if (db_exec(to->db, buf_str(&sql), 0, NULL, true, &res, err) != RC_OK)
 		return err->rc;
 	to->has_definitions = db_result_int(res, 0, 0) != 0;

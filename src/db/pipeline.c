@@ -87,7 +87,8 @@ void db_drop_statements(struct db_conn *c)
 static void refresh_statements(struct db_conn *c)
 {
 	/* A program that uses the session may have prepared others. */
-	static const char sql[] = DEALLOCATE_WHERE("name OPERATOR(pg_catalog.~) '^inboxd_[0-9]+$'");
+	static const char sql[] =
+		DB_QUALIFIED DEALLOCATE_WHERE("name OPERATOR(pg_catalog.~) '^inboxd_[0-9]+$'");
 	struct err ignored; /* what stays does no harm: no name is used again */
 	if (!c->is_stale || c->pending_n != 0 || PQtransactionStatus(c->pg) != PQTRANS_IDLE)
 		return;
@@ -177,8 +178,28 @@ void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql)
 	queue(c, (struct db_pending){kind}, sql, false, 0, NULL, false);
 }
 
+static void queue_context(struct db_conn *c, const char *sql)
+{
+	if (sql != NULL)
+		db_queue_as(c, AWAIT_CONTEXT, sql);
+}
+
+void db_hand_back(struct db_conn *c)
+{
+	queue_context(c, db_context_leave(c));
+}
+
+void db_lend(struct db_conn *c)
+{
+	db_hand_back(c);
+	c->is_lent = true;
+}
+
 void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret)
 {
+	AUTO(buf) struct buf memory = {0};
+	refresh_statements(c);
+	queue_context(c, db_context_enter(c, &sql, &memory));
 	if (c->is_lost)
 		return;
 	await(c, PQsendQueryParams(c->pg, sql, 0, NULL, NULL, NULL, NULL, 0),
@@ -188,6 +209,7 @@ void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret)
 void db_queue_guard_statement(struct db_conn *c)
 {
 	struct db_statement *s = &c->guard.statement;
+	db_hand_back(c);
 	if (s->parsed_in == 0)
 		parse(c, s);
 	await(c, PQsendQueryPrepared(c->pg, s->name, 0, NULL, NULL, NULL, 0),
@@ -197,6 +219,9 @@ void db_queue_guard_statement(struct db_conn *c)
 void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
 	bool binary_result, struct db_result **ret)
 {
+	AUTO(buf) struct buf memory = {0};
+	refresh_statements(c); /* Its round trip would end the context. */
+	queue_context(c, db_context_enter(c, &sql, &memory));
 	queue(c, (struct db_pending){AWAIT_QUERY, .ret = ret}, sql, false, n, args, binary_result);
 }
 
@@ -204,7 +229,17 @@ enum rc db_queue_handlers(
 	struct db_conn *c, const char *sql, size_t n, const struct db_value *args, struct err *err)
 {
 	c->is_used = true;
+	db_lend(c);
 	queue(c, (struct db_pending){AWAIT_QUERY}, sql, true, n, args, false);
+	return c->is_lost ? db_lost(c, err) : RC_OK;
+}
+
+enum rc db_queue_for_handler(
+	struct db_conn *c, const char *sql, size_t n, const struct db_value *args, struct err *err)
+{
+	c->has_content = c->is_lent = true;
+	db_queue(c, sql, n, args, false, NULL);
+	db_note_numbers(c);
 	return c->is_lost ? db_lost(c, err) : RC_OK;
 }
 
@@ -227,6 +262,7 @@ const struct buf *db_kept_types(struct db_conn *c, const char *sql)
 void db_queue_describe(struct db_conn *c, const char *sql)
 {
 	struct db_statement *s = find_kept(c, sql);
+	db_lend(c);
 	if (c->is_lost)
 		return;
 	if (s == NULL)
@@ -268,12 +304,18 @@ enum rc db_queue_plain(
 	struct db_conn *c, const char *sql, size_t n, const struct db_value *args, struct err *err)
 {
 	c->has_content = true;
-	db_queue(c, sql, n, args, false, NULL);
+	db_lend(c);
+	queue(c, (struct db_pending){AWAIT_QUERY}, sql, false, n, args, false);
 	return c->is_lost ? db_lost(c, err) : RC_OK;
 }
 
 void db_sync(struct db_conn *c)
 {
+	/* The handler's next statement may be ROLLBACK TO, in front of which nothing can run.
+	 * Outside a transaction, the context ends by itself. */
+	if (c->trial != NULL || (c->is_inside && c->is_lent))
+		db_hand_back(c);
+	c->is_taken = c->is_taken && c->is_inside;
 	if (!c->is_lost)
 		await(c, PQpipelineSync(c->pg), (struct db_pending){AWAIT_SYNC});
 	c->unsent = 0;
@@ -449,6 +491,7 @@ enum rc db_prepare(struct db_conn *c, const char *sql, uint32_t *ret_types, size
 	size_t *ret_parameters, struct err *err)
 {
 	AUTO(result) struct db_result *described = NULL;
+	db_hand_back(c);
 	if (c->is_lost)
 		return db_lost(c, err);
 	await(c, PQsendPrepare(c->pg, "", sql, 0, NULL), (struct db_pending){AWAIT_PREPARE});

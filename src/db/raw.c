@@ -97,7 +97,11 @@ static void drain(struct db_conn *c)
 
 struct pg_conn *db_raw_begin(struct db_conn *c)
 {
+	struct err ignored; /* The borrower meets a failed transaction, too. */
 	assert(c->pending_n == 0 || c->is_lost);
+	db_lend(c);
+	if (c->pending_n != 0)
+		(void)!db_run(c, &ignored);
 	if (c->is_lost || PQexitPipelineMode(c->pg) != 1)
 		return NULL;
 	c->is_used = true;

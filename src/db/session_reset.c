@@ -40,12 +40,12 @@ void db_queue_clean(struct db_conn *c)
 {
 	if (c->keeps_state)
 		return;
+	db_hand_back(c);
 	c->is_used = true; /* The session needs our settings again after the transaction. */
 	if (!c->leaves_names && !c->cleans_in_steps) {
 		db_queue_clean_at_once(c);
 		return;
 	}
-	db_queue_as(c, AWAIT_QUERY, "RESET SESSION AUTHORIZATION");
 	db_queue_reset_for_handler(c);
 	queue_undo(c, AWAIT_QUERY);
 }
@@ -87,7 +87,6 @@ void db_queue_clean_session(struct db_conn *c)
 		!c->catalog.may_prepare;
 	if (!db_is_used(c))
 		return;
-	db_queue_as(c, AWAIT_CLEAN, "RESET SESSION AUTHORIZATION");
 	db_queue_reset_session(c, AWAIT_CLEAN);
 	queue_undo(c, AWAIT_CLEAN);
 	if (is_routine) {

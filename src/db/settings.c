@@ -64,6 +64,7 @@ static void each_setting(struct db_limits limits, struct db_times times,
 		{"lock_timeout", lock_ms, is_lent},
 		{"idle_in_transaction_session_timeout", idle_ms},
 		{"inboxd.broker", limits.broker},
+		{"search_path", is_lent ? NULL : DB_SAFE_PATH},
 	};
 	(void)snprintf(statement_ms, sizeof statement_ms, "%u", times.statement_ms);
 	(void)snprintf(lock_ms, sizeof lock_ms, "%u", times.lock_ms);
@@ -90,7 +91,9 @@ void db_add_options(struct buf *out, struct db_limits limits)
 /* SET_BEGIN and SET_END wrap calls of set_config in a statement that returns no rows. */
 #define SET_BEGIN "SELECT WHERE pg_catalog.concat(''"
 #define SET_END ") IS NULL"
-#define RESET_ROLE ", pg_catalog.set_config('role', NULL, false)"
+#define RESET_ROLE                                                      \
+	", pg_catalog.set_config('session_authorization', NULL, false)" \
+	", pg_catalog.set_config('role', NULL, false)"
 
 static void add_call(void *out, const struct setting *s)
 {
@@ -230,11 +233,11 @@ static enum rc read_user(struct db_conn *c, struct err *err)
 
 static enum rc read_forms(struct db_conn *c, struct err *err)
 {
-	static const char sql[] = "SELECT WHERE pg_catalog.concat_ws(' ', "
-				  "pg_catalog.current_setting('intervalstyle'), "
-				  "pg_catalog.current_setting('bytea_output'), "
-				  "pg_catalog.current_setting('extra_float_digits')) "
-				  "OPERATOR(pg_catalog.=) 'postgres hex 1'";
+	static const char sql[] = DB_QUALIFIED "SELECT WHERE pg_catalog.concat_ws(' ', "
+					       "pg_catalog.current_setting('intervalstyle'), "
+					       "pg_catalog.current_setting('bytea_output'), "
+					       "pg_catalog.current_setting('extra_float_digits')) "
+					       "OPERATOR(pg_catalog.=) 'postgres hex 1'";
 	AUTO(result) struct db_result *res = NULL;
 	if (db_exec(c, sql, 0, NULL, false, &res, err) != RC_OK)
 		return err_ctx(err, "reading the settings");
@@ -264,7 +267,8 @@ void db_queue_plain_forms(struct db_conn *c)
 
 static enum rc note_lost_options(struct db_conn *c, const char *options, struct err *err)
 {
-	static const char sql[] = "SELECT pg_catalog.current_setting('inboxd.options', true)";
+	static const char sql[] =
+		DB_QUALIFIED "SELECT pg_catalog.current_setting('inboxd.options', true)";
 	AUTO(result) struct db_result *res = NULL;
 	if (db_exec(c, sql, 0, NULL, false, &res, err) != RC_OK)
 		return err->rc;
@@ -287,12 +291,18 @@ static enum rc note_pooler(struct db_conn *c, struct err *err)
  * that. */
 static enum rc try_client_check(struct db_conn *c, struct err *err)
 {
-	static const char sql[] =
-		SET_BEGIN ", pg_catalog.set_config('" DB_CLIENT_CHECK "', '5s', true)" SET_END;
+	static const char sql[] = DB_QUALIFIED SET_BEGIN ", pg_catalog.set_config('" DB_CLIENT_CHECK
+							 "', '5s', true)" SET_END;
 	if (db_exec(c, sql, 0, NULL, false, NULL, err) == RC_OK)
 		return RC_OK;
 	c->limits.has_no_client_check = db_error_cause(err->sqlstate) == DB_CAUSE_INVALID_SETTING;
 	return c->limits.has_no_client_check ? RC_OK : err->rc;
+}
+
+static enum rc restore_session(struct db_conn *c, struct err *err)
+{
+	db_queue_as(c, AWAIT_QUERY, buf_str(&c->restore));
+	return db_run(c, err);
 }
 
 enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *err)
@@ -306,8 +316,7 @@ enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *er
 	if (c->limits.is_bare)
 		return RC_OK;
 	/* c->restore runs first, because it replaces the user's statement_timeout. */
-	if (is_for_handlers(c->limits) &&
-		db_exec(c, buf_str(&c->restore), 0, NULL, false, NULL, err) != RC_OK)
+	if (is_for_handlers(c->limits) && restore_session(c, err) != RC_OK)
 		return err->rc;
 	if (c->limits.has_both_forms && read_forms(c, err) != RC_OK)
 		return err->rc;
@@ -316,13 +325,14 @@ enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *er
 	if (!c->keep_statements && c->limits.is_check && options[0] != '\0' &&
 		note_pooler(c, err) != RC_OK)
 		return err->rc;
+	c->has_safe_path = c->keep_statements && !is_for_handlers(c->limits);
 	if (!c->has_lost_ours)
 		return RC_OK;
 	if (try_client_check(c, err) != RC_OK)
 		return err->rc;
 	db_settings_done(c);
 	make_statements(c);
-	return db_exec(c, buf_str(&c->restore), 0, NULL, false, NULL, err);
+	return restore_session(c, err);
 }
 
 bool db_has_lost_options(const struct db_conn *c)
@@ -384,10 +394,13 @@ void db_queue_own_settings(struct db_conn *c)
 	static const char save[] =
 		"SELECT pg_catalog.set_config('inboxd.' OPERATOR(pg_catalog.||) name, "
 		"pg_catalog.current_setting(name), true) "
-		"FROM pg_catalog.unnest(ARRAY['role', 'statement_timeout', 'lock_timeout']) name";
+		"FROM pg_catalog.unnest(ARRAY['role', 'session_authorization', "
+		"'statement_timeout', "
+		"'lock_timeout']) name";
 	c->times = c->own.times;
 	if (!c->keep_statements) { /* A pooler may give each transaction another session. */
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
+		c->is_taken = !is_for_handlers(c->limits) && !c->limits.is_bare;
 		return;
 	}
 	/* A program that keeps the session's state may have set limits or a role that our own
@@ -398,7 +411,9 @@ void db_queue_own_settings(struct db_conn *c)
 	if (c->has_changed_limits || c->trial != NULL || !times_equal(c->session, c->own.times))
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->own.set));
 	if (c->has_changed_limits)
-		db_queue_as(c, AWAIT_QUERY, "SET LOCAL role TO DEFAULT");
+		db_queue_as(c, AWAIT_QUERY,
+			SET_BEGIN ", pg_catalog.set_config('session_authorization', NULL, true)"
+				  ", pg_catalog.set_config('role', NULL, true)" SET_END);
 }
 
 void db_queue_handler_limits(struct db_conn *c)
@@ -406,7 +421,9 @@ void db_queue_handler_limits(struct db_conn *c)
 	static const char restore[] =
 		"SELECT pg_catalog.set_config(name, "
 		"pg_catalog.current_setting('inboxd.' OPERATOR(pg_catalog.||) name), true) "
-		"FROM pg_catalog.unnest(ARRAY['statement_timeout', 'lock_timeout', 'role']) name";
+		"FROM pg_catalog.unnest(ARRAY['statement_timeout', 'lock_timeout', "
+		"'session_authorization', 'role']) name";
+	db_hand_back(c);
 	if (c->keeps_state && c->has_changed_limits)
 		db_queue_as(c, AWAIT_QUERY, restore);
 	else
@@ -478,7 +495,8 @@ static void compare(void *arg, const struct setting *s)
 	static const char sql[] =
 		"SELECT theirs, pg_catalog.set_config($1, $2, true) "
 		"FROM pg_catalog.pg_settings s, pg_catalog.current_setting($1, true) theirs "
-		"WHERE pg_catalog.lower(s.name) = $1 AND s.source <> 'default'";
+		"WHERE pg_catalog.lower(s.name) OPERATOR(pg_catalog.=) $1 AND "
+		"s.source OPERATOR(pg_catalog.<>) 'default'";
 	struct comparison *x = arg;
 	AUTO(result) struct db_result *res = NULL;
 	const struct db_value args[] = {{.data = s->name}, {.data = s->value}};

@@ -38,7 +38,7 @@ static void queue_rollback(struct db_conn *c)
 	/* After an error, the server may have skipped the cleanup with DISCARD SEQUENCES, so the
 	 * session still needs one. */
 	c->is_used = c->is_used || c->has_content;
-	c->is_inside = c->has_content = false;
+	c->is_inside = c->has_content = c->is_taken = false;
 	c->guard.routine_in = 0;
 	/* This statement is not prepared under a name, because it must also work after a function
 	 * has run DEALLOCATE ALL. */
@@ -72,8 +72,10 @@ void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
 		queue_rollback(c);
 	c->transaction++;
 	c->is_inside = true;
+	c->is_lent = false;
 	c->isolation = level;
 	c->interruption = DB_NOT_INTERRUPTED;
+	db_hand_back(c);
 	if (!is_held)
 		db_queue_as(c, AWAIT_QUERY, begin[c->trial != NULL ? c->trial_isolation : level]);
 	if (c->trial != NULL)
@@ -89,7 +91,7 @@ void db_queue_begin(struct db_conn *c)
 
 void db_queue_chain(struct db_conn *c, enum db_isolation level)
 {
-	c->is_inside = false;
+	c->is_inside = c->is_taken = false;
 	db_queue_as(c, AWAIT_QUERY, "COMMIT");
 	db_queue_begin_at(c, level);
 }
@@ -112,6 +114,11 @@ static void queue_commit(struct db_conn *c)
 		db_queue_forget_numbers(c);
 	if (c->interruption != DB_NOT_INTERRUPTED) /* Some code has caught the cancellation. */
 		db_queue_as(c, AWAIT_QUERY, "SELECT pg_catalog.int4div(1, 0)");
+	/* Deferred triggers get the handler's path and role.  If the session is not used, only
+	 * plain INSERTs have run. */
+	if (c->trial != NULL || (c->is_lent && (c->is_used || c->catalog.has_deferrable)))
+		db_hand_back(c);
+	c->is_taken = false;
 	c->is_committing = c->trial == NULL;
 	c->is_inside = false;
 	db_queue_as(c, AWAIT_COMMIT,

@@ -7,6 +7,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
+/* The search path is the user's, so it must not choose the operator. */
+#define EQUALS " OPERATOR(pg_catalog.=) "
+
 enum { MOST_PARAMETERS = 1024 };
 
 /* How a value becomes a parameter.  While inboxd runs, ALTER TABLE may change a column between the
@@ -310,17 +313,17 @@ static int32_t find_dates(
 	enum { DATE = 1082, NUMERIC = 1700, UUID = 2950, JSONB = 3802 };
 	static const char query[] =
 		"WITH RECURSIVE part (id, in_row) AS (SELECT $1::pg_catalog.oid, false UNION "
-		"SELECT inside.id, p.in_row OR t.typtype = 'c' "
-		"FROM part p JOIN pg_catalog.pg_type t ON t.oid = p.id, LATERAL ("
+		"SELECT inside.id, p.in_row OR t.typtype" EQUALS "'c' "
+		"FROM part p JOIN pg_catalog.pg_type t ON t.oid" EQUALS "p.id, LATERAL ("
 		"VALUES (t.typbasetype), (t.typelem) UNION ALL "
 		"SELECT rngsubtype FROM pg_catalog.pg_range "
-		"WHERE t.oid IN (rngtypid, rngmultitypid) UNION ALL "
-		"SELECT atttypid FROM pg_catalog.pg_attribute WHERE attrelid = t.typrelid"
+		"WHERE t.oid" EQUALS "ANY (ARRAY[rngtypid, rngmultitypid]) UNION ALL "
+		"SELECT atttypid FROM pg_catalog.pg_attribute WHERE attrelid" EQUALS "t.typrelid"
 		") inside (id)) "
 		"SELECT p.in_row FROM part p, pg_catalog.pg_settings s "
-		"WHERE p.id IN (1082, 1114, 1184) " /* date, timestamp, timestamptz */
-		"AND s.name = 'DateStyle' AND s.setting LIKE '%MDY' "
-		"AND s.source IN ('default', 'configuration file')";
+		"WHERE p.id" EQUALS "ANY ('{1082, 1114, 1184}') " /* date, timestamp, timestamptz */
+		"AND s.name" EQUALS "'DateStyle' AND pg_catalog.textlike(s.setting, '%MDY') "
+		"AND s.source" EQUALS "ANY ('{default, configuration file}')";
 	struct inboxd_rows *rows;
 	char number[16];
 	if (type < DATE || type == NUMERIC || type == UUID || type == JSONB)

@@ -143,7 +143,8 @@ static int32_t send_statement(struct inboxd_call *call, struct sending *s)
 		parameters_doubt_types(h);
 	if (h->hooks.trace != NULL)
 		h->hooks.trace(h->hooks.trace_arg, cached->text, s->arguments->n, s->values);
-	if (db_queue_handlers(h->db, cached->text, s->arguments->n, s->values, &err) != RC_OK)
+	if ((s->arguments->is_ours ? db_queue_for_handler : db_queue_handlers)(
+		    h->db, cached->text, s->arguments->n, s->values, &err) != RC_OK)
 		return queue_fail_call(call, &err);
 	if (!s->has_result)
 		queue_note_text(h, cached->text);
@@ -256,7 +257,8 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 	const char *sql = arena_printf(&h->entry.arena,
 		"SELECT %s.publish($1, $2, $3::pg_catalog.bytea, $4, $5, $6)",
 		db_conn_schema(h->db));
-	return lend_queue(call, sql, sizeof args / sizeof args[0], args);
+	return sql_queue(call, sql,
+		&(struct arguments){sizeof args / sizeof args[0], args, .is_ours = true});
 }
 
 /* Calls an SQL function for timeouts.  It waits for the answer only if the handler wants that. */
@@ -272,9 +274,10 @@ static int32_t call_timeout_function(struct inboxd_call *call, const char *funct
 		return INBOXD_REJECT;
 	const char *sql =
 		arena_printf(&h->entry.arena, "SELECT %s.%s", db_conn_schema(h->db), function);
+	const struct arguments arguments = {n, args, .is_ours = true};
 	if (ret_was_waiting == NULL)
-		return lend_queue(call, sql, n, args);
-	const int32_t result = lend_exec(call, sql, n, args, &rows);
+		return sql_queue(call, sql, &arguments);
+	const int32_t result = sql_exec(call, sql, &arguments, &rows);
 	if (result == INBOXD_DONE)
 		*ret_was_waiting = inboxd_is(lend_rows_value(rows, 0, 0), "t");
 	return result;

@@ -129,6 +129,7 @@ struct arguments {
 	uint32_t n;
 	const struct inboxd_value *texts;
 	const struct inboxd_tree *values;
+	bool is_ours; /* The statement is inboxd's own, and needs its role. */
 };
 
 /* Says how long the types of a statement hold: see parameters.c. */

@@ -57,7 +57,7 @@ static const char plain_insert[] =
 
 /* The statements for $1, whose parameters have the types $2; $3 is plain_insert.  The name of the
  * table is looked up here, in the handler's search path. */
-static const char joined_sql[] =
+static const char joined_sql[] = DB_QUALIFIED
 	"SELECT m[1], r.many, r.one, m[5], f.changes, f.reads, "
 	"@.table_uses_sequences(pg_catalog.to_regclass(m[2])), "
 	"@.insert_uses_transaction(pg_catalog.to_regclass(m[2]), m[3], pg_catalog.cardinality($2)) "

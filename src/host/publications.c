@@ -10,6 +10,8 @@
 #include "base/json.h"
 #include "base/utf8.h"
 
+#define PUBLISH_SQL "SELECT @.publish_all($1, $2)"
+
 enum { MOST_BYTES = 1 << 20, LARGEST_BODY = 16 << 10 };
 
 void publications_clear(struct publications *p)
@@ -57,10 +59,10 @@ static void queue_range(struct host *h, size_t begin, size_t end, size_t owner)
 		{.data = list, .size = end - begin + 1}, {.data = h->consumer->broker_name}};
 	/* After a failure, the messages run again with a statement for each publication. */
 	h->queue.joined_ms = h->join.now_ms;
-	if (db_queue_plain(h->db, db_sql(h->db, "SELECT @.publish_all($1, $2)"), 2, args, &err) !=
-		RC_OK)
+	/* Only in a used session can the role be another one. */
+	const char *sql = db_is_used(h->db) ? PUBLISH_SQL : DB_QUALIFIED PUBLISH_SQL;
+	if (db_queue_for_handler(h->db, db_sql(h->db, sql), 2, args, &err) != RC_OK)
 		queue_note_failure(h, owner, &err, true);
-	db_note_numbers(h->db);
 	queue_note_owner(h, owner);
 }
 

@@ -77,7 +77,10 @@ void session_switch_set_cause(struct inboxd_call *call, const char *occasion, ui
 	if (is_set)
 		return;
 	const struct db_value value = {.data = buf_str(&json), .size = json.size};
-	db_queue(h->db, CAUSE_SQL, 1, &value, false, NULL);
+	/* A call of publish follows in inboxd's role. */
+	db_queue(h->db,
+		strcmp(occasion, "call") == 0 ? DB_TAKING_OVER CAUSE_SQL : DB_QUALIFIED CAUSE_SQL,
+		1, &value, false, NULL);
 	queue_note_owner(h, h->calls.n);
 }
 

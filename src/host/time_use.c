@@ -91,7 +91,7 @@ enum rc host_next_time_use(
 	struct host *h, const struct config_route *route, const char **ret, struct err *err)
 {
 	static const char sql[] =
-		"SELECT @.find_transaction_use($1, pg_catalog.current_schemas(true))";
+		DB_QUALIFIED "SELECT @.find_transaction_use($1, pg_catalog.current_schemas(true))";
 	struct time_use *t = &h->plugins[route->plugin]->time_use;
 	*ret = NULL;
 	while (t->n_examined < t->shapes.n && clock_ms() >= t->again_ms) {

@@ -7,9 +7,7 @@ enum { MOST_ATTEMPTS = 5 };
 enum rc action_run(struct db_conn *db, const char *person, uint32_t limit_ms, const char *sql,
 	size_t n, const struct db_value *args, struct db_result **ret, struct err *err)
 {
-	static const char settings[] =
-		"SELECT pg_catalog.set_config('inboxd.user', $1, true), "
-		"pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true)";
+	static const char settings[] = "SELECT pg_catalog.set_config('inboxd.user', $1, true)";
 	/* A daemon may have locked some of the rows and wait for others: then there is a deadlock,
 	 * and the change is tried again. */
 	for (int i = 0; i < MOST_ATTEMPTS; i++) {

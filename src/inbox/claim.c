@@ -87,42 +87,50 @@ void inbox_cancel(struct inbox *x, struct tx *tx)
 /* ---- commit ---------------------------------------------------------------------------------- */
 
 /* Fails unless the transaction that claimed is still open, and db_interrupt has not cancelled one
- * of its statements.  Then PostgreSQL does not execute the COMMIT behind it.  Functions instead of
- * operators, because this runs in the search path and the role that the handler has left. */
-static const char gate_sql[] =
-	"SELECT pg_catalog.int4div(1, (pg_catalog.numeric_eq(extract(epoch FROM "
-	"pg_catalog.now()), $1) AND pg_catalog.pg_try_advisory_xact_lock_shared($4))::integer), "
-	"pg_catalog.clock_timestamp(), "
-	"pg_catalog.set_config('synchronous_commit', $2, true), "
-	"pg_catalog.set_config('statement_timeout', '0', true), "
-	"pg_catalog.set_config('client_min_messages', 'warning', true), "
-	"pg_catalog.set_config('inboxd.handler_role', pg_catalog.current_setting('role'), true), "
-	"pg_catalog.set_config('role', $3, true)";
-/* Deferred triggers run in the role that the handler has left. */
-static const char handler_role_sql[] = "SELECT pg_catalog.set_config('role', "
-				       "pg_catalog.current_setting('inboxd.handler_role'), true)";
+ * of its statements.  Then PostgreSQL does not execute the COMMIT behind it. */
+#define GATE_SQL                                                                                  \
+	"SELECT pg_catalog.int4div(1, (pg_catalog.numeric_eq(extract(epoch FROM "                 \
+	"pg_catalog.now()), $1) AND pg_catalog.pg_try_advisory_xact_lock_shared($3))::integer), " \
+	"pg_catalog.clock_timestamp(), "                                                          \
+	"pg_catalog.set_config('synchronous_commit', $2, true), "                                 \
+	"pg_catalog.set_config('statement_timeout', '0', true), "                                 \
+	"pg_catalog.set_config('client_min_messages', 'warning', true)"
 
-void inbox_queue_gate(struct db_conn *db, const char *began_at, const char *level, const char *role)
+static void queue_gate(struct db_conn *db, const char *sql, const char *began_at, const char *level)
 {
-	db_queue(db, gate_sql,
-		VALUES(value_text(began_at), value_text(level), value_text(role),
-			value_text(db_gate_key(db))),
-		true, NULL);
+	db_queue(db, sql,
+		VALUES(value_text(began_at), value_text(level), value_text(db_gate_key(db))), true,
+		NULL);
+}
+
+void inbox_queue_gate(struct db_conn *db, const char *began_at, const char *level)
+{
+	queue_gate(db, DB_QUALIFIED GATE_SQL, began_at, level);
+}
+
+/* takes_over: a statement follows that needs our search path and role. */
+static void queue_due_gate(struct inbox *x, bool takes_over)
+{
+	queue_gate(x->db, takes_over ? DB_TAKING_OVER GATE_SQL : DB_QUALIFIED GATE_SQL,
+		x->gate.began_at, x->gate.level);
+	x->gate = (struct inbox_gate){.has_taken_over = takes_over};
+	if (takes_over)
+		db_queue_suspend_lock_limit(x->db);
 }
 
 /* The gate stands in front: outside our transaction the other statements would fail for reasons of
- * their own, as if the server were read-only. */
+ * their own, as if the server were read-only.  inbox_queue sends it with the first of them. */
 static void queue_commit(struct inbox *x, struct tx *tx, struct results *ret)
 {
 	const char *level = tx->is_async ? "off" : x->consumer->database->synchronous_commit;
-	inbox_queue_gate(x->db, tx->began_at, level, x->role);
-	db_queue_suspend_lock_limit(x->db);
+	x->gate = (struct inbox_gate){queue_due_gate, tx->began_at, level};
 	for (size_t i = 0; x->parts[i] != NULL; i++)
 		if (x->parts[i]->queue_commit != NULL)
 			x->parts[i]->queue_commit(x, tx, &ret->of_part[i]);
-	db_queue_resume_lock_limit(x->db);
-	if (db_catalog(x->db)->has_deferred && db_is_used(x->db))
-		inbox_queue(x, handler_role_sql, 0, NULL, NULL);
+	if (x->gate.queue != NULL)
+		queue_due_gate(x, false);
+	if (x->gate.has_taken_over)
+		db_queue_resume_lock_limit(x->db);
 	if (tx->next != NULL)
 		db_queue_commit_in_series(x->db);
 	else

@@ -15,25 +15,30 @@
 /* The insert decides which keys are new.  A delivery does not claim a key that is parked with the
  * same content.  Mostly nothing of the consumer is parked, and one lookup shows that for all
  * keys. */
-static const char insert_one_sql[] =
+static const char insert_one_sql[] = DB_QUALIFIED
 	"INSERT INTO @.inbox (consumer, key, fingerprint) "
-	"SELECT $1::integer, $2::bytea, $3::bytea "
+	"SELECT $1::integer, $2::pg_catalog.bytea, $3::pg_catalog.bytea "
 	"WHERE pg_catalog.current_setting('inboxd.held')::boolean AND ($4::boolean OR "
-	"NOT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
-	"p.key = $2::bytea AND p.fingerprint = $3::bytea)) "
+	"NOT EXISTS (SELECT FROM @.parked p WHERE p.consumer" SQL_EQ "$1::integer AND "
+	"p.key" SQL_EQ "$2::pg_catalog.bytea AND p.fingerprint" SQL_EQ "$3::pg_catalog.bytea)) "
 	"ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
-#define INSERT_LOCKED_SQL                                                                        \
-	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "         \
-	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "                              \
-	"pg_catalog.unnest((SELECT $3::bytea[]))) WITH ORDINALITY AS t (k, f, o) "               \
-	"WHERE ((SELECT pg_catalog.current_setting('inboxd.held') = '*') OR pg_catalog.get_bit(" \
-	"(SELECT nullif(pg_catalog.current_setting('inboxd.held'), '*')::bit varying), "         \
-	"t.o::integer - 1) = 1) "
-#define IS_NOT_PARKED_SQL                                                                  \
-	"(SELECT true FROM @.parked p WHERE p.consumer = $1::integer AND p.key = t.k AND " \
-	"p.fingerprint = t.f) IS NULL"
+#define INSERT_LOCKED_SQL                                                                          \
+	DB_QUALIFIED                                                                               \
+		"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "   \
+		"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::pg_catalog.bytea[])), "             \
+		"pg_catalog.unnest((SELECT $3::pg_catalog.bytea[]))) WITH ORDINALITY AS t (k, f, " \
+		"o) "                                                                              \
+		"WHERE CASE WHEN (SELECT pg_catalog.current_setting('inboxd.held')" SQL_EQ         \
+		"'*') THEN true "                                                                  \
+		"ELSE pg_catalog.get_bit("                                                         \
+		"(SELECT pg_catalog.current_setting('inboxd.held')::bit varying), "                \
+		"t.o::integer" SQL_OP("-") "1)::boolean END "
+#define IS_NOT_PARKED_SQL                                                                     \
+	"(SELECT true FROM @.parked p WHERE p.consumer" SQL_EQ "$1::integer AND p.key" SQL_EQ \
+	"t.k AND "                                                                            \
+	"p.fingerprint" SQL_EQ "t.f) IS NULL"
 static const char insert_many_sql[] = INSERT_LOCKED_SQL
-	"AND (NOT (SELECT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
+	"AND (NOT (SELECT EXISTS (SELECT FROM @.parked p WHERE p.consumer" SQL_EQ "$1::integer AND "
 	"p.key IS NOT NULL)) OR " IS_NOT_PARKED_SQL ") "
 	"ORDER BY t.o ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
 /* This variant looks up each key in parked.  While an old snapshot keeps deleted rows, the single
@@ -178,14 +183,15 @@ const struct tx_part dedup_part = {.is_needed = has_mode_inbox,
 
 /* Returns the keys that are locked and not parked.  $4 is true for a retry, which may be parked.
  * If $5 is true, the fingerprints in the inbox are returned, too. */
-static const char select_sql[] =
+static const char select_sql[] = DB_QUALIFIED
 	"SELECT t.k, (SELECT i.fingerprint FROM @.inbox i WHERE $5::boolean AND "
-	"i.consumer = $1::integer AND i.key = t.k) "
-	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
-	"pg_catalog.unnest((SELECT $3::bytea[]))) WITH ORDINALITY AS t (k, f, o) "
-	"WHERE pg_catalog.substr(pg_catalog.current_setting('inboxd.held'), t.o::integer, 1) "
-	"<> '0' AND ($4::boolean OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
-	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) ORDER BY t.o";
+	"i.consumer" SQL_EQ "$1::integer AND i.key" SQL_EQ "t.k) "
+	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::pg_catalog.bytea[])), "
+	"pg_catalog.unnest((SELECT $3::pg_catalog.bytea[]))) WITH ORDINALITY AS t (k, f, o) "
+	"WHERE pg_catalog.substr(pg_catalog.current_setting('inboxd.held'), t.o::integer, 1)" SQL_NE
+	"'0' AND ($4::boolean OR (SELECT true FROM @.parked p WHERE p.consumer" SQL_EQ
+	"$1::integer "
+	"AND p.key" SQL_EQ "t.k AND p.fingerprint" SQL_EQ "t.f) IS NULL) ORDER BY t.o";
 static const char remember_sql[] =
 	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "
 	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "

@@ -41,7 +41,7 @@ static void queue_entities(struct inbox *x, struct tx *tx, struct db_result **re
 	}
 	if (tx->retry.is_on)
 		list_rows(tx, entities.n, &rows, &last);
-	inbox_queue(x, "SELECT * FROM @.claim_entities($1, $2, $3, $4, $5, $6)",
+	inbox_queue(x, DB_QUALIFIED "SELECT * FROM @.claim_entities($1, $2, $3, $4, $5, $6)",
 		VALUES(VALUE_INT(x->id), array_value(&entities), array_value(&locks),
 			value_text(x->consumer->order.text), array_value(&rows),
 			array_value(&last)),

@@ -8,7 +8,6 @@
 #include "db/migrate.h"
 #include "inbox/sql.h"
 
-#include <stdio.h>
 #include <sys/param.h>
 #include <unistd.h>
 
@@ -35,6 +34,8 @@ int64_t inbox_entity_lock_id(const struct inbox *x, struct bytes entity)
 void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret)
 {
+	if (x->gate.queue != NULL)
+		x->gate.queue(x, db_takes_over(sql));
 	db_queue(x->db, db_sql(x->db, sql), n, args, true, ret);
 }
 
@@ -73,7 +74,9 @@ void inbox_queue_begin(struct inbox *x, enum inbox_end end)
 		VALUE_INT(end == END_TAKEN ? x->floor.at_ms : 0),
 		VALUE_INT(proves ? x->lineage->witness->daemon : 0), VALUE_INT(x->proof)};
 	db_queue_begin(x->db);
-	inbox_queue(x, proves ? "WITH w AS (" PROOF_SQL("$6", "$7") ") " FIRST_SQL : FIRST_SQL,
+	inbox_queue(x,
+		proves ? DB_TAKING_OVER "WITH w AS (" PROOF_SQL("$6", "$7") ") " FIRST_SQL
+		       : DB_TAKING_OVER FIRST_SQL,
 		proves ? 7 : 5, args, x->id != 0 && x->lineage != NULL ? &x->sign : NULL);
 	db_note_numbers(x->db);
 }
@@ -158,7 +161,7 @@ static const char limits_sql[] =
 	"pg_catalog.current_setting('max_prepared_transactions')::bigint), "
 	"(extract(epoch FROM greatest(pg_catalog.pg_postmaster_start_time(), "
 	"pg_catalog.pg_stat_get_bgwriter_stat_reset_time()))::numeric * "
-	"1000000.0)::bigint, pg_catalog.current_setting('role')";
+	"1000000.0)::bigint";
 
 enum rc inbox_check_schema(struct inbox *x, struct err *err)
 {
@@ -171,7 +174,6 @@ enum rc inbox_check_schema(struct inbox *x, struct err *err)
 	if (db_exec(x->db, limits_sql, 0, NULL, true, &limits, err) != RC_OK)
 		return err_ctx(err, "reading the server's limits");
 	x->server_since = db_result_int(limits, 0, 1);
-	(void)snprintf(x->role, sizeof x->role, "%s", db_result_text(limits, 0, 2));
 	/* Half of the lock table for us: others lock too. */
 	uint64_t most = (uint64_t)db_result_int(limits, 0, 0) / 2;
 	if (x->consumer->order.entity.text != NULL)

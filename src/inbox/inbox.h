@@ -15,6 +15,14 @@
 
 enum { TX_PARTS_MAX = 16 };
 
+/* See queue_commit in claim.c. */
+struct inbox;
+struct inbox_gate {
+	void (*queue)(struct inbox *x, bool takes_over); /* NULL: the gate is not due. */
+	const char *began_at, *level;
+	bool has_taken_over;
+};
+
 /* The inbox of a consumer, on one session. */
 struct inbox {
 	struct db_conn *db;                     /* borrowed */
@@ -24,7 +32,7 @@ struct inbox {
 	enum key_form key_form;                 /* of its stored keys and fingerprints */
 	int64_t server_since;                   /* start of the server, in microseconds */
 	uint64_t session;                       /* random */
-	char role[64];                          /* of the session, before handlers change it */
+	struct inbox_gate gate;
 	/* Set by the caller, for inbox_begin and inbox_try.  Above READ COMMITTED a transaction has
 	 * one claim. */
 	enum db_isolation isolation;

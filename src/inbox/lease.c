@@ -13,17 +13,20 @@ static bool is_needed(const struct config_consumer *c, const struct handler_trai
 	return handler->has_perform;
 }
 
-#define VERIFY_SQL                                                                    \
-	"SELECT FROM @.in_progress WHERE consumer = $1::integer AND key = $2::bytea " \
-	"AND token = $3::bigint"
+#define VERIFY_SQL                                                        \
+	DB_QUALIFIED "SELECT FROM @.in_progress WHERE consumer" SQL_EQ    \
+		     "$1::integer AND key" SQL_EQ "$2::pg_catalog.bytea " \
+		     "AND token" SQL_EQ "$3::bigint"
 
 /* Our lock on the entity does not keep out a call that has no transaction: see lease_entities. */
 static void queue_verify(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
 	static const char with_entity_sql[] = VERIFY_SQL
-		" AND NOT EXISTS (SELECT FROM @.in_progress e WHERE e.consumer = $1::integer AND "
-		"e.key = @.entity_lease_key($4::bytea) AND e.fingerprint <> $2::bytea AND "
-		"e.until > pg_catalog.clock_timestamp())";
+		" AND NOT EXISTS (SELECT FROM @.in_progress e WHERE e.consumer" SQL_EQ
+		"$1::integer AND "
+		"e.key" SQL_EQ "@.entity_lease_key($4::pg_catalog.bytea) AND e.fingerprint" SQL_NE
+		"$2::pg_catalog.bytea AND "
+		"e.until" SQL_OP(">") "pg_catalog.clock_timestamp())";
 	const struct entity *entity = tx->claims[0].entity;
 	tx->lease.is_held = false;
 	if (tx->lease.token == 0)

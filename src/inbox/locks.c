@@ -14,14 +14,15 @@
  * the next statement which keys were locked.  That statement has a younger snapshot, so it sees
  * what was committed before the lock was free. */
 static const char lock_one_sql[] =
-	"SELECT extract(epoch FROM pg_catalog.now())::text, "
-	"pg_catalog.set_config('inboxd.held', "
-	"pg_catalog.pg_try_advisory_xact_lock($1::bigint)::integer::text, true), " LINEAGE_SIGN_SQL;
+	DB_QUALIFIED "SELECT extract(epoch FROM pg_catalog.now())::pg_catalog.text, "
+		     "pg_catalog.set_config('inboxd.held', "
+		     "pg_catalog.pg_try_advisory_xact_lock($1::bigint)::integer::pg_catalog.text, "
+		     "true), " LINEAGE_SIGN_SQL;
 /* inboxd.held becomes '*' if all keys are locked, and otherwise a digit 0 or 1 for each key. */
-static const char lock_many_sql[] =
-	"SELECT extract(epoch FROM pg_catalog.now())::text, "
+static const char lock_many_sql[] = DB_QUALIFIED
+	"SELECT extract(epoch FROM pg_catalog.now())::pg_catalog.text, "
 	"pg_catalog.set_config('inboxd.held', CASE WHEN pg_catalog.bool_and(l.is_locked) "
-	"THEN '*' ELSE pg_catalog.string_agg(l.is_locked::integer::text, '') END, "
+	"THEN '*' ELSE pg_catalog.string_agg(l.is_locked::integer::pg_catalog.text, '') END, "
 	"true), " LINEAGE_SIGN_SQL
 	" FROM (SELECT pg_catalog.pg_try_advisory_xact_lock(t.id) AS is_locked "
 	"FROM pg_catalog.unnest((SELECT $1::bigint[])) AS t (id)) l";
@@ -78,17 +79,18 @@ const struct tx_part lock_part = {
 /* $1 and $2 are the locks of key and entity, or NULL.  The setting inboxd.early tells the next
  * transaction whether both were taken. */
 static const char take_sql[] =
-	"SELECT pg_catalog.set_config('inboxd.early', CASE "
-	"WHEN pg_catalog.pg_try_advisory_lock($1::bigint) IS FALSE THEN false "
-	"WHEN pg_catalog.pg_try_advisory_lock($2::bigint) IS NOT FALSE THEN true "
-	"ELSE pg_catalog.pg_advisory_unlock($1::bigint) IS FALSE END::text, false)::boolean";
+	DB_QUALIFIED "SELECT pg_catalog.set_config('inboxd.early', CASE "
+		     "WHEN pg_catalog.pg_try_advisory_lock($1::bigint) IS FALSE THEN false "
+		     "WHEN pg_catalog.pg_try_advisory_lock($2::bigint) IS NOT FALSE THEN true "
+		     "ELSE pg_catalog.pg_advisory_unlock($1::bigint) IS FALSE "
+		     "END::pg_catalog.text, false)::boolean";
 static const char convert_sql[] =
-	"SELECT pg_catalog.pg_advisory_unlock(t.id) "
-	"FROM pg_catalog.unnest(ARRAY[$1::bigint, $2::bigint]) AS t (id) "
-	"WHERE CASE WHEN pg_catalog.current_setting('inboxd.early')::boolean "
-	"THEN pg_catalog.pg_try_advisory_xact_lock(t.id) END";
-static const char release_sql[] = "SELECT pg_catalog.pg_advisory_unlock($1::bigint), "
-				  "pg_catalog.pg_advisory_unlock($2::bigint)";
+	DB_QUALIFIED "SELECT pg_catalog.pg_advisory_unlock(t.id) "
+		     "FROM pg_catalog.unnest(ARRAY[$1::bigint, $2::bigint]) AS t (id) "
+		     "WHERE CASE WHEN pg_catalog.current_setting('inboxd.early')::boolean "
+		     "THEN pg_catalog.pg_try_advisory_xact_lock(t.id) END";
+static const char release_sql[] = DB_QUALIFIED "SELECT pg_catalog.pg_advisory_unlock($1::bigint), "
+					       "pg_catalog.pg_advisory_unlock($2::bigint)";
 
 static void queue_with_locks(
 	struct inbox *x, const char *sql, const struct claim *c, struct db_result **ret)

@@ -14,13 +14,13 @@
 	X(retry_part)        \
 	X(lease_part)        \
 	X(real_commits_part) \
-	X(guard_part)        \
 	X(cause_part)        \
 	X(result_part)       \
 	X(answer_part)       \
 	X(history_part)      \
 	X(started_part)      \
-	X(proof_part)
+	X(proof_part)        \
+	X(guard_part)
 
 #define DECLARE(name) extern const struct tx_part name;
 #define ADDRESS(name) &(name),

@@ -8,7 +8,12 @@
 /* COMMIT reads every cursor WITH HOLD to its end, and reading inboxd_guard raises an error.  So
  * nobody can commit before that cursor is closed. */
 static const char block_commit_sql[] =
-	"DECLARE inboxd_guard NO SCROLL CURSOR WITH HOLD FOR SELECT @.refuse_commit()";
+	DB_QUALIFIED "DECLARE inboxd_guard NO SCROLL CURSOR WITH HOLD FOR SELECT @.refuse_commit()";
+
+/* Closes no other cursor, and needs no privilege.  CLOSE ALL of a program may have come first. */
+static const char close_guard_sql[] = DB_QUALIFIED
+	"DO $$ DECLARE guard pg_catalog.refcursor := 'inboxd_guard'; BEGIN CLOSE guard; "
+	"EXCEPTION WHEN invalid_cursor_name THEN NULL; END $$";
 
 static bool is_needed(const struct config_consumer *c, const struct handler_traits *handler)
 {
@@ -33,8 +38,8 @@ static void queue_close(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
 	(void)ret;
 	if (runs_handler(tx))
-		inbox_queue(x, db_keeps_state(x->db) ? "SELECT @.close_guard()" : "CLOSE ALL", 0,
-			NULL, NULL);
+		inbox_queue(
+			x, db_keeps_state(x->db) ? close_guard_sql : "CLOSE ALL", 0, NULL, NULL);
 }
 
 const struct tx_part guard_part = {
@@ -46,7 +51,7 @@ static void queue_cause(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
 	(void)ret;
 	if (tx->cause != NULL)
-		inbox_queue(x, CAUSE_SQL, VALUES(value_text(tx->cause)), NULL);
+		inbox_queue(x, DB_QUALIFIED CAUSE_SQL, VALUES(value_text(tx->cause)), NULL);
 }
 
 const struct tx_part cause_part = {.queue_claim = queue_cause};

@@ -46,10 +46,10 @@ static bool needs_review(const struct claim *c)
 
 static void queue_review(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
-	static const char sql[] =
+	static const char sql[] = DB_QUALIFIED
 		"SELECT * FROM @.review_attempts($1, $2, $3, $4, $5, $6) WHERE $7::boolean OR "
-		"EXISTS (SELECT FROM @.in_progress WHERE consumer = $1::integer AND "
-		"key = ANY ((SELECT $2::bytea[])::bytea[]))";
+		"EXISTS (SELECT FROM @.in_progress WHERE consumer" SQL_EQ "$1::integer AND "
+		"key" SQL_EQ "ANY ((SELECT $2::pg_catalog.bytea[])::pg_catalog.bytea[]))";
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array fingerprints = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};

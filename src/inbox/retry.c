@@ -17,7 +17,7 @@ static void queue_finish_row(struct inbox *x, struct claimed_row *row, struct db
 	AUTO(buf) struct buf traits = {0};
 	row->is_refused = false;
 	history_add_traits(&traits, x->consumer, NULL);
-	inbox_queue(x, "SELECT superseded FROM @.finish_row($1, $2, $3)",
+	inbox_queue(x, DB_QUALIFIED "SELECT superseded FROM @.finish_row($1, $2, $3)",
 		VALUES(VALUE_INT(row->id), VALUE_INT(row->token), value_text(buf_str(&traits))),
 		ret);
 }
@@ -54,7 +54,7 @@ static void queue_take_rows(struct inbox *x, struct tx *tx, struct db_result **r
 		array_add_int8(&ids, c->row->id);
 		array_add_int8(&tokens, c->row->token);
 	}
-	inbox_queue(x, "SELECT @.claim_parked($1::bigint[], $2::bigint[])",
+	inbox_queue(x, DB_QUALIFIED "SELECT @.claim_parked($1::bigint[], $2::bigint[])",
 		VALUES(array_value(&ids), array_value(&tokens)), ret);
 }
 

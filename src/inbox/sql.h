@@ -10,6 +10,7 @@
 #ifndef INBOXD_INBOX_SQL_H
 #define INBOXD_INBOX_SQL_H
 
+#include "base/catalog.h"
 #include "inbox/inbox.h"
 
 /* The lock that whoever decides about a key holds. */
@@ -40,7 +41,7 @@ void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_val
 /* Shows that the consumer $1 runs: see why_running in sql/functions/commands/consumer.sql. */
 #define INBOX_RUNNING_SQL                                                                      \
 	"pg_catalog.pg_advisory_xact_lock_shared('@.consumer'::pg_catalog.regclass::integer, " \
-	"nullif($1::integer, 0))"
+	"CASE WHEN $1::integer::boolean THEN $1::integer END)"
 
 /* Whether the consumer needs the settings of own_entry in sql/functions/base/schema.sql. */
 bool inbox_has_entries(const struct inbox *x);

@@ -6,8 +6,9 @@
 
 static void queue_offset(struct inbox *x, struct db_result **ret)
 {
-	static const char sql[] = "SELECT next_offset FROM @.stream WHERE consumer = $1::integer "
-				  "AND queue = $2::text FOR UPDATE SKIP LOCKED";
+	static const char sql[] =
+		DB_QUALIFIED "SELECT next_offset FROM @.stream WHERE consumer" SQL_EQ "$1::integer "
+			     "AND queue" SQL_EQ "$2::pg_catalog.text FOR UPDATE SKIP LOCKED";
 	inbox_queue(x, sql, VALUES(VALUE_INT(x->id), value_text(x->consumer->queue)), ret);
 }
 

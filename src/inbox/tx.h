@@ -165,9 +165,8 @@ void inbox_cancel(struct inbox *x, struct tx *tx);
 enum rc inbox_flush(struct inbox *x, struct err *err) MUST_CHECK;
 
 /* Queues the statement that inbox_commit uses to verify the transaction.  The statement fails
- * unless the transaction began at began_at.  It also sets synchronous_commit and the role. */
-void inbox_queue_gate(
-	struct db_conn *db, const char *began_at, const char *level, const char *role);
+ * unless the transaction began at began_at.  It also sets synchronous_commit. */
+void inbox_queue_gate(struct db_conn *db, const char *began_at, const char *level);
 
 /* ---- effects outside the transaction --------------------------------------------------------- */
 

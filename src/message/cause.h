@@ -7,7 +7,7 @@
 #include "message/props.h"
 
 /* Sets the cause, which is $1, until the end of the transaction. */
-#define CAUSE_SQL "SELECT FROM pg_catalog.set_config('inboxd.cause', $1, true)"
+#define CAUSE_SQL "SELECT pg_catalog.set_config('inboxd.cause', $1, true) IS NULL"
 
 /* Describes a message that an operator runs again.  It is zeroed for any other message. */
 struct replayed {

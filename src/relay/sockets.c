@@ -169,9 +169,10 @@ static bool prepare(PGconn *conn, enum isolation *ret_isolation)
  * does not may have given us another session by now. */
 static bool is_shared(PGconn *conn)
 {
-	PGresult *found =
-		PQexecParams(conn, "SELECT FROM pg_catalog.pg_prepared_statements WHERE name = $1",
-			1, NULL, &relay_operations[0].name, NULL, NULL, 0);
+	PGresult *found = PQexecParams(conn,
+		"SELECT FROM pg_catalog.pg_prepared_statements WHERE "
+		"name OPERATOR(pg_catalog.=) $1",
+		1, NULL, &relay_operations[0].name, NULL, NULL, 0);
 	bool is_missing = PQresultStatus(found) == PGRES_TUPLES_OK && PQntuples(found) == 0;
 	PQclear(found);
 	return is_missing;

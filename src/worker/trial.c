@@ -364,7 +364,8 @@ enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct er
 	if (w->session.db == NULL)
 		return err_set(err, RC_UNAVAILABLE, "there is no session any more");
 	db_queue_begin(w->session.db);
-	enum rc rc = db_exec(w->session.db, sql, 0, NULL, false, &rows, err);
+	AUTO(free) char *as_it_is = xasprintf(DB_QUALIFIED "%s", sql); /* It is the user's. */
+	enum rc rc = db_exec(w->session.db, as_it_is, 0, NULL, false, &rows, err);
 	(void)!inbox_rollback(w->session.inbox, &later);
 	for (size_t i = 0; rc == RC_OK && i < db_result_rows(rows); i++)
 		add_row(ret, rows, i);

@@ -142,7 +142,9 @@ void session_open(struct session *s, const char *consumer)
 	if (s->consumer == NULL)
 		s->consumer =
 			config_find_consumer(world.config, consumer != NULL ? consumer : "main");
-	MUST_OK(db_conn_open(s->consumer->database, world.schema, (struct db_limits){30000, 60000}, &s->db, &world.err));
+	MUST_OK(db_conn_open(s->consumer->database, world.schema,
+		(struct db_limits){30000, 60000, .is_for_handlers = true, .handler_ms = 30000},
+		&s->db, &world.err));
 	inbox_init(&s->x, s->db, s->consumer);
 	session_guard(s, false);
 	MUST_OK(inbox_check_schema(&s->x, &world.err));
@@ -218,7 +220,7 @@ void work(struct session *s, struct claim *claim)
 {
 	const struct db_value key = {
 		.data = claim->key.data, .size = claim->key.size, .binary = true};
-	db_queue(s->db, "INSERT INTO effect VALUES ($1)", 1, &key, false, NULL);
+	db_queue(s->db, DB_QUALIFIED "INSERT INTO effect VALUES ($1)", 1, &key, false, NULL);
 	claim->is_handled = true;
 }
 

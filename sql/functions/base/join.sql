@@ -134,7 +134,7 @@ DECLARE
     SELECT y.oid FROM pg_attribute a JOIN pg_type y ON y.oid = a.atttypid WHERE a.attrelid = p_table AND y.typtype = 'd');
   -- The change of a domain discards no plan.  With a subquery as its argument, the function runs at each execution.
   v_condition text := format(
-    ' WHERE 1 / (pg_catalog.to_regclass(%L)::pg_catalog.oid = %s(%s, %L))::integer = 1 ',
+    ' WHERE pg_catalog.int4div(1, pg_catalog.oideq(pg_catalog.to_regclass(%L), %s(%s, %L))::integer)::boolean ',
     p_name, '@schema@.table_if_unchanged',
     format(CASE WHEN v_domains = '{}' THEN '%L' ELSE '(SELECT %L::pg_catalog.oid)' END, p_table), v_version);
 BEGIN
@@ -142,9 +142,10 @@ BEGIN
     RETURN;
   END IF;
   SELECT
-    ' SELECT ' || string_agg(format('$%s::%s', p.number, format_type(y.oid, -1)), ', ' ORDER BY p.i) || v_condition,
+    ' SELECT ' || string_agg(format('$%s::%s.%I', p.number, y.typnamespace::regnamespace, y.typname), ', ' ORDER BY p.i) || v_condition,
     ' SELECT * FROM ROWS FROM (' ||
-      string_agg(format('pg_catalog.unnest($%s::%s)', p.number, format_type(y.typarray, -1)), ', ' ORDER BY p.i) ||
+      string_agg(format('pg_catalog.unnest($%s::%s.%I[])', p.number, y.typnamespace::regnamespace, y.typname), ', '
+        ORDER BY p.i) ||
       ') AS u' || v_condition
   INTO one, many
   FROM unnest(string_to_array(regexp_replace(p_values, '[^0-9,]', '', 'g'), ',')::integer[]) WITH ORDINALITY AS p (number, i)

@@ -16,16 +16,6 @@ BEGIN
           HINT = 'return from the handler instead of calling COMMIT';
 END $$;
 
--- Closes the guard, and no other cursor.  A program may have closed it already, by CLOSE ALL.
-CREATE OR REPLACE FUNCTION @schema@.close_guard() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  v_guard refcursor := 'inboxd_guard';
-BEGIN
-  CLOSE v_guard;
-EXCEPTION WHEN invalid_cursor_name THEN
-  RETURN;
-END $$;
-
 -- A consumer with the option identity has two settings in its own transactions.  This one has its name.
 CREATE OR REPLACE FUNCTION @schema@.own_entry() RETURNS text
 LANGUAGE sql STABLE RETURN nullif(current_setting('inboxd.entry', true), '');

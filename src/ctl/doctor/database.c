@@ -30,8 +30,6 @@ static struct db_result *query(const struct visit *v, const char *check, const c
 {
 	struct db_result *res = NULL;
 	struct err err;
-	db_queue(v->db, "SELECT pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true)",
-		0, NULL, false, NULL);
 	if (db_exec(v->db, db_sql(v->db, sql), n, args, true, &res, &err) != RC_OK)
 		findings_add(v->f, FINDING_SKIPPED, check, "%s", err.text);
 	return res;

@@ -145,8 +145,6 @@ void doctor_check_lineage(struct findings *f, const struct config *config,
 	AUTO(result) struct db_result *facts = NULL;
 	struct err err;
 	check_witness(f, config, database);
-	db_queue(db, "SELECT pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true)", 0,
-		NULL, false, NULL);
 	if (db_exec(db, db_sql(db, facts_sql), VALUES(value_text(db_conn_schema_name(db))), true,
 		    &facts, &err) != RC_OK) {
 		findings_add(f, FINDING_SKIPPED, "lineage", "%s", err.text);

@@ -90,8 +90,6 @@ void doctor_check_size(struct findings *f, struct db_conn *db)
 {
 	AUTO(result) struct db_result *res = NULL;
 	struct err err;
-	db_queue(db, "SELECT pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true)", 0,
-		NULL, false, NULL);
 	if (db_exec(db, db_sql(db, facts_sql), VALUES(VALUE_INT(SMALL_BYTES)), true, &res, &err) !=
 		RC_OK) {
 		findings_add(f, FINDING_SKIPPED, "size", "%s", err.text);

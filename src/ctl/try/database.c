@@ -215,18 +215,20 @@ static void drop_dumped_schema(struct buf *script, const char *schema)
 	}
 }
 
-static struct db_conn *log_in(const struct ctl *ctl, const struct config_database *database)
+static struct db_conn *log_in(
+	const struct ctl *ctl, const struct config_database *database, bool is_bare)
 {
 	struct db_conn *db = NULL;
 	struct err err;
-	if (db_conn_open(database, "inboxctl try", (struct db_limits){0}, &db, &err) != RC_OK)
+	if (db_conn_open(database, "inboxctl try", (struct db_limits){.is_bare = is_bare}, &db,
+		    &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
 	return db;
 }
 
 char *try_database_migrate(const struct ctl *ctl, const struct config_database *database)
 {
-	struct db_conn *db = log_in(ctl, database);
+	struct db_conn *db = log_in(ctl, database, false);
 	struct db_schema_choice schema;
 	struct err err;
 	struct migrate_result applied;
@@ -244,14 +246,13 @@ void try_database_run(const struct ctl *ctl, const struct config_database *datab
 {
 	AUTO(buf) struct buf script = {0};
 	struct script_progress quiet = {.since_ms = clock_ms()};
-	struct db_conn *db = log_in(ctl, database);
+	struct db_conn *db = log_in(ctl, database, true);
 	struct err err;
 	if (!text_decode(content, &script) || memchr(script.data, '\0', script.size) != NULL)
 		ctl_fail(ctl, EX_DATAERR, "%s is not a text file", path);
 	drop_psql_lines(&script);
 	drop_dumped_schema(&script, schema);
-	if (script_run(db, "RESET search_path; SET default_transaction_read_only = off", "", &quiet,
-		    &err) != RC_OK ||
+	if (script_run(db, "SET default_transaction_read_only = off", "", &quiet, &err) != RC_OK ||
 		script_run(db, buf_str(&script), "", &quiet, &err) != RC_OK)
 		ctl_fail(ctl, EX_DATAERR, "%s: %s", path, err_words(&err));
 	db_conn_close(db);

@@ -107,9 +107,11 @@ static void add_protocol(
 			host->option_number(call, "result") == 1 ? "true" : "false"));
 	take(e, xasprintf("INBOXD_PROTOCOL=%d", PROTOCOL_NEWEST));
 	take(e,
-		xasprintf("INBOXD_PROBE=SELECT %scount(*) AS inboxd FROM "
-			  "pg_catalog.pg_prepared_statements WHERE name = '%s'",
-			commits != INBOXD_COMMIT_AT_END ? PROXY_PROBE " + " : "",
+		xasprintf(
+			"INBOXD_PROBE=SELECT %spg_catalog.count(*) AS inboxd FROM "
+			"pg_catalog.pg_prepared_statements WHERE name OPERATOR(pg_catalog.=) '%s'",
+			commits != INBOXD_COMMIT_AT_END ? PROXY_PROBE " OPERATOR(pg_catalog.+) "
+							: "",
 			relay_operations[0].name));
 }
 

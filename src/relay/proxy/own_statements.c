@@ -3,6 +3,7 @@
 #include "relay/proxy/internal.h"
 
 #include "base/base64.h"
+#include "base/catalog.h"
 #include "base/clock.h"
 #include "base/fd.h"
 
@@ -126,18 +127,24 @@ void proxy_fail(struct proxy *p, const char *doing, struct bytes sqlstate, struc
 /* The program may have set a role that has no rights on inboxd's schema. */
 static const char take_role_sql[] =
 	"SELECT pg_catalog.set_config('inboxd.role', pg_catalog.current_setting('role'), true), "
+	"pg_catalog.set_config('inboxd.session_authorization', "
+	"pg_catalog.current_setting('session_authorization'), true), "
+	"pg_catalog.set_config('session_authorization', NULL, true), "
 	"pg_catalog.set_config('role', $1, true)";
-#define GIVE_ROLE_BACK \
+#define GIVE_ROLE_BACK                                                        \
+	"pg_catalog.set_config('session_authorization', "                     \
+	"pg_catalog.current_setting('inboxd.session_authorization'), true), " \
 	"pg_catalog.set_config('role', pg_catalog.current_setting('inboxd.role'), true)"
 #define IS_READ_ONLY "pg_catalog.current_setting('transaction_read_only')::boolean"
 #define HAS_WRITTEN "pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL"
 /* A change of a foreign table gets no transaction id, but leaves a lock.  The casts prevent an
  * index scan, which would read all locks even if there is no foreign table. */
-#define HAS_WRITTEN_ANY                                                       \
-	HAS_WRITTEN " OR EXISTS (SELECT FROM pg_catalog.pg_foreign_table "    \
-		    "WHERE ftrelid::int8 = ANY (ARRAY("                       \
-		    "SELECT relation::int8 FROM pg_catalog.pg_lock_status() " \
-		    "WHERE pid = pg_catalog.pg_backend_pid() AND mode = 'RowExclusiveLock')))"
+#define HAS_WRITTEN_ANY                                                              \
+	HAS_WRITTEN " OR EXISTS (SELECT FROM pg_catalog.pg_foreign_table "           \
+		    "WHERE ftrelid::bigint" SQL_EQ "ANY (ARRAY("                     \
+		    "SELECT relation::bigint FROM pg_catalog.pg_lock_status() "      \
+		    "WHERE pid" SQL_EQ "pg_catalog.pg_backend_pid() AND mode" SQL_EQ \
+		    "'RowExclusiveLock')))"
 
 void own_statements_init(struct proxy *p)
 {

@@ -2,6 +2,7 @@
 /* Makes a program's startup settings behind a pooler, which would drop them, or refuses them. */
 #include "relay/proxy/internal.h"
 
+#include "base/catalog.h"
 #include "base/fd.h"
 
 #include <strings.h>
@@ -112,9 +113,9 @@ void pooler_restore_settings(struct link *l)
 	DICT_EACH (&l->startup, p) {
 		link_execute(l,
 			"SELECT pg_catalog.set_config($1, $2, false) WHERE coalesce("
-			"(SELECT source <> 'session' FROM pg_catalog.pg_settings "
-			"WHERE pg_catalog.lower(name) = pg_catalog.lower($1)), "
-			"pg_catalog.current_setting($1) IN ('', 'none'))",
+			"(SELECT source" SQL_NE "'session' FROM pg_catalog.pg_settings "
+			"WHERE pg_catalog.lower(name)" SQL_EQ "pg_catalog.lower($1)), "
+			"pg_catalog.current_setting($1)" SQL_EQ "ANY ('{\"\", none}'))",
 			2, (struct bytes[]){bytes_str(p.name), bytes_str(p.value)}, OWNER_QUIET);
 	}
 	if (!dict_is_empty(&l->startup))

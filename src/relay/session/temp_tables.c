@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Follows the temporary tables of a connection, and writes the statements that end or hide them. */
 #include "relay/session/session.h"
+#include "base/catalog.h"
 #include "base/fd.h"
 
 #include <inttypes.h>
@@ -78,7 +79,8 @@ bool temp_tables_commit(struct temp_tables *t, struct commit_actions *actions)
 
 /* clang-format off */
 /* Only its owner may change a table, and the program may have taken another role since. */
-#define DO_BEGIN "DO $$ DECLARE c record; was text := pg_catalog.current_setting('role'); BEGIN "
+#define DO_BEGIN \
+	"DO $$ DECLARE c pg_catalog.record; was pg_catalog.text := pg_catalog.current_setting('role'); BEGIN "
 #define AS_OWNER \
 	"IF NOT pg_catalog.pg_has_role(session_user, c.owner, 'MEMBER') THEN " \
 	"RAISE 'the program goes on after a commit or on another connection, and a SECURITY DEFINER " \
@@ -86,11 +88,11 @@ bool temp_tables_commit(struct temp_tables *t, struct commit_actions *actions)
 	"PERFORM pg_catalog.set_config('role', pg_catalog.pg_get_userbyid(c.owner), true); "
 #define DO_END "PERFORM pg_catalog.set_config('role', was, true); END $$"
 #define IN_SCHEMA \
-	"pg_catalog.pg_depend d WHERE d.refobjid = pg_catalog.pg_my_temp_schema() " \
-	"AND d.refclassid = 'pg_catalog.pg_namespace'::pg_catalog.regclass"
+	"pg_catalog.pg_depend d WHERE d.refobjid" SQL_EQ "pg_catalog.pg_my_temp_schema() " \
+	"AND d.refclassid" SQL_EQ "'pg_catalog.pg_namespace'::pg_catalog.regclass"
 #define TABLES \
 	"SELECT oid, relowner AS owner FROM pg_catalog.pg_class " \
-	"WHERE relnamespace = pg_catalog.pg_my_temp_schema() "
+	"WHERE relnamespace" SQL_EQ "pg_catalog.pg_my_temp_schema() "
 
 /* DISCARD TEMP needs no privilege, so it is used if the only temporary objects are the tables to be
  * dropped and their sequences. */
@@ -98,20 +100,22 @@ void temp_tables_add_actions(struct buf *sql, struct commit_actions *actions)
 {
 	buf_addf(sql,
 		DO_BEGIN
-		"FOR c IN " TABLES "AND oid IN (0%s) AND pg_catalog.pg_relation_size(oid) > 0 LOOP "
+		"FOR c IN " TABLES "AND oid"
+		SQL_EQ "ANY ('{0%s}') AND pg_catalog.pg_relation_size(oid)" SQL_OP(">") "0 LOOP "
 		AS_OWNER
-		"EXECUTE 'TRUNCATE ONLY ' || c.oid::pg_catalog.regclass || ' CASCADE'; END LOOP; ",
+		"EXECUTE pg_catalog.concat('TRUNCATE ONLY ', c.oid::pg_catalog.regclass, ' CASCADE'); END LOOP; ",
 		buf_str(&actions->delete_rows));
 	if (actions->drop.size != 0)
 		buf_addf(sql,
-			"IF NOT EXISTS (SELECT FROM " IN_SCHEMA " AND d.objid NOT IN (0%1$s) "
-			"AND NOT EXISTS (SELECT FROM pg_catalog.pg_depend o WHERE o.classid = d.classid "
-			"AND o.objid = d.objid AND o.refobjid IN (0%1$s) AND o.deptype IN ('a', 'i'))) "
+			"IF NOT EXISTS (SELECT FROM " IN_SCHEMA " AND d.objid" SQL_NE "ALL ('{0%1$s}') "
+			"AND NOT EXISTS (SELECT FROM pg_catalog.pg_depend o WHERE o.classid" SQL_EQ "d.classid "
+			"AND o.objid" SQL_EQ "d.objid AND o.refobjid"
+			SQL_EQ "ANY ('{0%1$s}') AND o.deptype" SQL_EQ "ANY ('{a, i}'))) "
 			"THEN DISCARD TEMP; END IF; "
-			"FOR c IN " TABLES "AND oid IN (0%1$s) LOOP "
-			"CONTINUE WHEN NOT EXISTS (SELECT FROM pg_catalog.pg_class WHERE oid = c.oid); "
+			"FOR c IN " TABLES "AND oid" SQL_EQ "ANY ('{0%1$s}') LOOP "
+			"CONTINUE WHEN NOT EXISTS (SELECT FROM pg_catalog.pg_class WHERE oid" SQL_EQ "c.oid); "
 			AS_OWNER
-			"EXECUTE 'DROP TABLE ' || c.oid::pg_catalog.regclass || ' CASCADE'; END LOOP; ",
+			"EXECUTE pg_catalog.concat('DROP TABLE ', c.oid::pg_catalog.regclass, ' CASCADE'); END LOOP; ",
 			buf_str(&actions->drop));
 	buf_add_str(sql, DO_END);
 	temp_tables_forget_actions(actions);
@@ -136,29 +140,31 @@ void temp_tables_add_switch(struct buf *sql, unsigned shown, unsigned wanted, co
 	buf_addf(sql,
 		DO_BEGIN
 		"FOR c IN SELECT o.*, m IS NULL AS is_shown, coalesce(m[1]::bigint, %u) AS connection, "
-		"coalesce(m[2], 'inboxd%u ' || name) AS other_name FROM ("
-		"SELECT tableoid, oid, relname, relowner, CASE relkind WHEN 'v' THEN 'VIEW' "
-		"WHEN 'S' THEN 'SEQUENCE' WHEN 'i' THEN 'INDEX' WHEN 'I' THEN 'INDEX' ELSE 'TABLE' END "
-		"FROM pg_catalog.pg_class WHERE relnamespace = pg_catalog.pg_my_temp_schema() "
-		"AND relkind <> 'c' UNION ALL "
+		"coalesce(m[2], 'inboxd%u '" SQL_OP("||") "name) AS other_name FROM ("
+		"SELECT tableoid, oid, relname, relowner, CASE WHEN relkind" SQL_EQ "'v' THEN 'VIEW' "
+		"WHEN relkind" SQL_EQ "'S' THEN 'SEQUENCE' "
+		"WHEN relkind" SQL_EQ "ANY ('{i, I}') THEN 'INDEX' ELSE 'TABLE' END "
+		"FROM pg_catalog.pg_class WHERE relnamespace" SQL_EQ "pg_catalog.pg_my_temp_schema() "
+		"AND relkind" SQL_NE "'c' UNION ALL "
 		"SELECT tableoid, oid, proname, proowner, 'ROUTINE' FROM pg_catalog.pg_proc "
-		"WHERE oid IN (SELECT objid FROM " IN_SCHEMA " AND classid = pg_proc.tableoid) UNION ALL "
+		"WHERE oid" SQL_EQ "ANY (SELECT objid FROM " IN_SCHEMA " AND classid"
+		SQL_EQ "pg_proc.tableoid) UNION ALL "
 		"SELECT tableoid, oid, typname, typowner, 'TYPE' FROM pg_catalog.pg_type "
-		"WHERE oid IN (SELECT objid FROM " IN_SCHEMA " AND classid = pg_type.tableoid)"
+		"WHERE oid" SQL_EQ "ANY (SELECT objid FROM " IN_SCHEMA " AND classid" SQL_EQ "pg_type.tableoid)"
 		") o (class, oid, name, owner, kind), "
 		"pg_catalog.regexp_match(name, '^inboxd([0-9]+) (.*)$') m "
-		"ORDER BY m IS NOT NULL, kind = 'SEQUENCE' LOOP "
-		"DECLARE it text := (pg_catalog.pg_identify_object(c.class, c.oid, 0)).identity; BEGIN "
+		"ORDER BY m IS NOT NULL, kind" SQL_EQ "'SEQUENCE' LOOP "
+		"DECLARE it pg_catalog.text := (pg_catalog.pg_identify_object(c.class, c.oid, 0)).identity; BEGIN "
 		"CONTINUE WHEN it IS NULL; "
-		"IF c.connection NOT IN (-1%s) THEN CONTINUE WHEN c.kind = 'INDEX'; " AS_OWNER
-		"EXECUTE 'DROP ' || c.kind || ' ' || it || ' CASCADE'; "
-		"ELSIF pg_catalog.octet_length(c.other_name) > 63 THEN "
-		"CONTINUE WHEN c.kind IN ('SEQUENCE', 'INDEX'); "
+		"IF c.connection" SQL_NE "ALL ('{-1%s}') THEN CONTINUE WHEN c.kind" SQL_EQ "'INDEX'; " AS_OWNER
+		"EXECUTE pg_catalog.concat_ws(' ', 'DROP', c.kind, it, 'CASCADE'); "
+		"ELSIF pg_catalog.octet_length(c.other_name)" SQL_OP(">") "63 THEN "
+		"CONTINUE WHEN c.kind" SQL_EQ "ANY ('{SEQUENCE, INDEX}'); "
 		"RAISE 'the name of a temporary table is too long for a program with several "
 		"connections: give it at most 45 bytes'; "
-		"ELSIF c.is_shown <> (c.connection = %u) THEN " AS_OWNER
-		"EXECUTE 'ALTER ' || c.kind || ' ' || it || ' RENAME TO ' || "
-		"pg_catalog.quote_ident(c.other_name); END IF; END; END LOOP; " DO_END,
+		"ELSIF c.is_shown" SQL_NE "(c.connection" SQL_EQ "%u) THEN " AS_OWNER
+		"EXECUTE pg_catalog.concat_ws(' ', 'ALTER', c.kind, it, 'RENAME TO', "
+		"pg_catalog.quote_ident(c.other_name)); END IF; END; END LOOP; " DO_END,
 		shown, shown, open, wanted);
 }
 /* clang-format on */

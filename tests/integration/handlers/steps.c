@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Implements the handler that takes steps, and the protocol of what its host does. */
+#include "as_handler.h"
 #include "steps.h"
 
 #include "base/fd.h"
@@ -121,7 +122,8 @@ static int32_t take(const struct inboxd_host *h, struct inboxd_call *c, char *st
 	STEP("full", h->failed_in(c, "53100", "mdextend", rest));
 	STEP("lost", h->lost(c, rest, "gone"));
 	STEP("unseen_loss", db_raw_lost(steps.db, ""), last);
-	STEP("unseen", (int32_t)db_exec(steps.db, rest, 0, NULL, false, NULL, &world.err));
+	STEP("unseen",
+		(int32_t)db_exec(steps.db, as_handler(rest), 0, NULL, false, NULL, &world.err));
 	STEP("publish", h->publish(c, "x", "k", value, NULL, NULL));
 	STEP("parse", h->json_tree(c, value), last);
 	STEP("end_batch", h->end_batch(c), last);
@@ -288,7 +290,7 @@ void steps_handle(const char *before, const char *messages, struct host_try how)
 	struct host_report report = {.failed = SIZE_MAX};
 	db_queue_begin(steps.db);
 	if (before != NULL)
-		db_queue(steps.db, before, 0, NULL, false, NULL);
+		db_queue(steps.db, as_handler(before), 0, NULL, false, NULL);
 	enum rc rc = host_traits(steps.host)->has_perform && !how.follows_calls
 		? host_perform(steps.host, steps.items, &how, &report, &world.err)
 		: host_handle(steps.host, steps.items, n, &how, &report, &world.err);

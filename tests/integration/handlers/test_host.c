@@ -2,6 +2,7 @@
 /* Handlers in a real transaction: what is lent, whose failure it is, what is left behind.  Needs
  * PostgreSQL (INBOXD_TEST_CONNINFO, INBOXD_TEST_ADMIN_CONNINFO) and built handlers
  * (INBOXD_TEST_BUILD). */
+#include "as_handler.h"
 #include "host/internal.h"
 
 #include "base/clock.h"
@@ -122,8 +123,8 @@ static void begin(const char *directory, const char *name, const char *options)
 	write_config(name, options);
 	load(directory, name);
 	ck_assert_msg(host_check(t.host, &t.errors) == RC_OK, "%s", buf_str(&t.errors));
-	ck_assert_msg(db_conn_open(t.consumer->database, "test", (struct db_limits){0}, &t.db,
-			      &t.err) == RC_OK,
+	ck_assert_msg(db_conn_open(t.consumer->database, "test",
+			      (struct db_limits){.is_for_handlers = true}, &t.db, &t.err) == RC_OK,
 		"%s", t.err.text);
 }
 
@@ -185,7 +186,8 @@ static size_t do_message(const char *id, const char *act)
 
 static void exec(const char *sql)
 {
-	ck_assert_msg(db_exec(t.db, sql, 0, NULL, false, NULL, &t.err) == RC_OK, "%s", t.err.text);
+	ck_assert_msg(db_exec(t.db, as_handler(sql), 0, NULL, false, NULL, &t.err) == RC_OK, "%s",
+		t.err.text);
 }
 
 /* BEGIN, handle; the transaction stays open. */
@@ -891,7 +893,8 @@ START_TEST(sequences_are_discarded_exactly_if_the_table_may_use_one)
 		add_letters((const char *const[]){step, step, NULL});
 		ck_assert(handle() == RC_OK && settle_and_commit() == RC_OK);
 		db_queue_forget_numbers(t.db);
-		ck_assert_int_eq(db_exec(t.db, discards, 0, NULL, false, &res, &t.err), RC_OK);
+		ck_assert_int_eq(
+			db_exec(t.db, as_handler(discards), 0, NULL, false, &res, &t.err), RC_OK);
 		ck_assert_msg(db_result_rows(res) == (i > 1), "%s, %s", step, columns[i / 2]);
 		end();
 	}
@@ -905,7 +908,7 @@ START_TEST(awaited_inserts_need_no_reset_until_their_table_gets_a_trigger)
 	AUTO(result) struct db_result *res = NULL;
 	begin_letters();
 	ck_assert_str_eq(run_letters("w", "w", "ww"), "a b c c");
-	ck_assert_int_eq(db_exec(t.db, resets, 0, NULL, false, &res, &t.err), RC_OK);
+	ck_assert_int_eq(db_exec(t.db, as_handler(resets), 0, NULL, false, &res, &t.err), RC_OK);
 	ck_assert_uint_eq(db_result_rows(res), 0);
 	(void)admin("CREATE FUNCTION mark() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
 		    "PERFORM set_config('t.mark', NEW.id, true); RETURN NEW; END $$; "
@@ -1108,7 +1111,7 @@ START_TEST(changes_of_a_table_leave_no_prepared_statements_behind)
 	(void)admin("TRUNCATE t");
 	t.host->join.buckets[0]->joined.asked_ms = 0; /* as after a failure */
 	ck_assert_str_eq(run_letters("i", "i"), "ab");
-	ck_assert_int_eq(db_exec(t.db, count_sql, 0, NULL, true, &res, &t.err), RC_OK);
+	ck_assert_int_eq(db_exec(t.db, as_handler(count_sql), 0, NULL, true, &res, &t.err), RC_OK);
 	ck_assert_int_le(db_result_int(res, 0, 0), 1);
 	end();
 }

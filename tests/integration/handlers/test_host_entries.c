@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Calls each function of the host from each entry, also where it makes no sense. */
+#include "as_handler.h"
 #include "host/internal.h"
 
 #include "base/fd.h"
@@ -171,8 +172,8 @@ static void close_entry(const struct inboxd_host *h, struct inboxd_call *c)
 static void exec(struct db_conn *db, const char *sql)
 {
 	struct err err;
-	ck_assert_msg(db_exec(db, sql, 0, NULL, false, NULL, &err) == RC_OK, "%s: %s: %s",
-		row->name, sql, err.text);
+	ck_assert_msg(db_exec(db, as_handler(sql), 0, NULL, false, NULL, &err) == RC_OK,
+		"%s: %s: %s", row->name, sql, err.text);
 }
 
 static void handle_and_roll_back(
@@ -261,7 +262,8 @@ START_TEST(each_function_answers_in_each_entry_and_leaves_the_session_usable)
 		for (int place = 0; place < N_PLACES; place++) {
 			if (db == NULL)
 				ck_assert_msg(db_conn_open(consumer->database, "test",
-						      (struct db_limits){0}, &db, &err) == RC_OK,
+						      (struct db_limits){.is_for_handlers = true},
+						      &db, &err) == RC_OK,
 					"%s", err.text);
 			returned = -1;
 			run_at((enum place)place, consumer, db, &source);

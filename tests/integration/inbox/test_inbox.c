@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Claim, work, gate, commit: what is committed once, what never is, and what a lost session leaves.
  */
+#include "as_handler.h"
 #include "inbox_world.h"
 
 #include "harness.h"
@@ -16,12 +17,12 @@
 
 static void exec(struct session *s, const char *sql)
 {
-	MUST_OK(db_exec(s->db, sql, 0, NULL, false, NULL, &world.err));
+	MUST_OK(db_exec(s->db, as_handler(sql), 0, NULL, false, NULL, &world.err));
 }
 
 static void queue(struct session *s, const char *sql)
 {
-	db_queue(s->db, sql, 0, NULL, false, NULL);
+	db_queue(s->db, as_handler(sql), 0, NULL, false, NULL);
 }
 
 /* ---- one key --------------------------------------------------------------------------------- */
@@ -319,7 +320,7 @@ static int64_t count_plans(const char *work)
 	AUTO(result) struct db_result *res = NULL;
 	db_queue_begin(world.a.db);
 	db_queue(world.a.db, "SELECT pg_temp.plans()", 0, NULL, true, &res);
-	db_queue(world.a.db, work, 0, NULL, false, NULL);
+	db_queue(world.a.db, as_handler(work), 0, NULL, false, NULL);
 	db_queue_commit(world.a.db);
 	MUST_OK(db_run(world.a.db, &world.err));
 	return db_result_int(res, 0, 0);
@@ -771,7 +772,7 @@ static void note_settings_at_commit(void)
 	(void)admin("CREATE TABLE seen (level text, timeout text, serial serial)");
 	(void)admin("GRANT ALL ON seen, seen_serial_seq TO inboxd");
 	(void)admin("CREATE FUNCTION see() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
-		    "INSERT INTO seen VALUES (current_setting('synchronous_commit'), "
+		    "INSERT INTO public.seen VALUES (current_setting('synchronous_commit'), "
 		    "current_setting('statement_timeout')); RETURN NULL; END $$");
 	(void)admin("CREATE CONSTRAINT TRIGGER see AFTER INSERT ON effect DEFERRABLE INITIALLY "
 		    "DEFERRED "
@@ -879,7 +880,8 @@ START_TEST(a_commit_that_gave_up_its_standby_is_not_believed)
 	/* The session reads the new setting between statements.  Until then this one fails. */
 	const char *const divide =
 		"SELECT 1 / (current_setting('synchronous_standby_names') = 'nobody')::integer";
-	WAIT_FOR(db_exec(world.a.db, divide, 0, NULL, false, NULL, &world.err) == RC_OK, 20);
+	WAIT_FOR(db_exec(world.a.db, as_handler(divide), 0, NULL, false, NULL, &world.err) == RC_OK,
+		20);
 	pid_t child = canceller();
 	struct claim c = claim_of("\001k", 'x');
 	MUST_OK(begin(&world.a, &c, 1));
@@ -1112,7 +1114,8 @@ static enum rc try_batch(struct session *s, struct claim *claims)
 			.data = claims[i].key.data, .size = claims[i].key.size, .binary = true};
 		if (claims[i].state != CLAIM_NEW)
 			continue;
-		db_queue(s->db, "INSERT INTO effect VALUES ($1)", 1, &key, false, NULL);
+		db_queue(
+			s->db, DB_QUALIFIED "INSERT INTO effect VALUES ($1)", 1, &key, false, NULL);
 		claims[i].is_handled = true;
 		statements++;
 	}
@@ -1123,8 +1126,8 @@ static void reopen(struct session *s)
 {
 	int32_t id = s->x.id;
 	session_close(s);
-	MUST_OK(db_conn_open(
-		s->consumer->database, world.schema, (struct db_limits){0}, &s->db, &world.err));
+	MUST_OK(db_conn_open(s->consumer->database, world.schema,
+		(struct db_limits){.is_for_handlers = true}, &s->db, &world.err));
 	inbox_init(&s->x, s->db, s->consumer);
 	session_guard(s, false);
 	MUST_OK(inbox_check_schema(&s->x, &world.err));

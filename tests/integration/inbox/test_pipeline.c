@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Checks queued statements and transactions of one session against a real server. */
+#include "as_handler.h"
 #include "harness.h"
 #include "inbox_world.h"
 #include "proxy.h"
@@ -30,8 +31,9 @@ static void reopen(enum kind kind)
 	database.prepared_statements = kind != POOLED;
 	db_conn_close(db);
 	MUST_OK(db_conn_open(&database, "pipeline",
-		(struct db_limits){60000, 60000, .is_for_programs = kind == FOR_PROGRAMS}, &db,
-		err));
+		(struct db_limits){60000, 60000, .is_for_handlers = true, .handler_ms = 60000,
+			.is_for_programs = kind == FOR_PROGRAMS},
+		&db, err));
 }
 
 static void set_up(void)
@@ -56,7 +58,7 @@ static void tear_down(void)
 
 static void queue(const char *statement)
 {
-	db_queue(db, statement, 0, NULL, false, NULL);
+	db_queue(db, as_handler(statement), 0, NULL, false, NULL);
 }
 
 static void queue_for_handler(const char *statement)
@@ -66,14 +68,14 @@ static void queue_for_handler(const char *statement)
 
 static enum rc run(const char *statement)
 {
-	return db_exec(db, statement, 0, NULL, false, NULL, err);
+	return db_exec(db, as_handler(statement), 0, NULL, false, NULL, err);
 }
 
 static const char *ask(const char *statement)
 {
 	static char value[64];
 	AUTO(result) struct db_result *result = NULL;
-	MUST_OK(db_exec(db, statement, 0, NULL, false, &result, err));
+	MUST_OK(db_exec(db, as_handler(statement), 0, NULL, false, &result, err));
 	(void)snprintf(value, sizeof value, "%s", db_result_text(result, 0, 0));
 	return value;
 }

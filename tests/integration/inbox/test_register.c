@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What a consumer is known by, and what is refused before any message is taken. */
+#include "as_handler.h"
 #include "harness.h"
 #include "inbox_world.h"
 
@@ -419,7 +420,7 @@ END_TEST
 
 static enum rc exec(const char *sql)
 {
-	return db_exec(world.a.db, sql, 0, NULL, false, NULL, &world.err);
+	return db_exec(world.a.db, as_handler(sql), 0, NULL, false, NULL, &world.err);
 }
 
 static const char *setting(const char *name)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Whoever may make functions and operators where others look for them - in `public`, usually - must
  * not have them called by inboxd, nor by somebody who reads its views. */
+#include "as_handler.h"
 #include "harness.h"
 #include "inbox_world.h"
 
@@ -140,7 +141,7 @@ START_TEST(the_gate_takes_no_operator_from_a_search_path)
 	(void)admin("GRANT USAGE ON SCHEMA %s TO PUBLIC", world.schema);
 	char path[128];
 	(void)snprintf(path, sizeof path, "SET LOCAL search_path = %s, pg_catalog", world.schema);
-	db_queue(world.a.db, path, 0, NULL, false, NULL);
+	db_queue(world.a.db, as_handler(path), 0, NULL, false, NULL);
 	MUST_OK(commit(&world.a, &c, 1, 2, NULL));
 	inbox_world_end();
 }

@@ -35,7 +35,8 @@ async function describeApplication(bootstrap, server, clients, connections) {
   const calls = [...atStart, ...(await Promise.all(clients.filter(isHere).map(declarationsOf))).flat()];
   const declared = (/** @type {string} */ method) => calls.filter(call => call[0] === method).map(call => call[1]);
   const [first] = connections[0] ?? [];
-  const rows = first && await libraryOf(first)?.rows(first, "SELECT current_setting('search_path') AS path");
+  const query = "SELECT pg_catalog.current_setting('search_path') AS path";
+  const rows = first && await libraryOf(first)?.rows(first, query);
   return {
     inboxd: 'application',
     framework: `NestJS ${nestVersion()}`,

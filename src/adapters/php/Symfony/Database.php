@@ -49,9 +49,10 @@ final class Database
     {
         $connection = $this->connection();
         $all = $connection instanceof Connection ? $connection->getParams() : json_decode($this->ask(
-            "SELECT json_build_object('host', inet_server_addr(), 'port', current_setting('port'),"
-            . " 'dbname', current_database(), 'user', session_user,"
-            . " 'sslmode', (SELECT 'require' FROM pg_stat_ssl WHERE pid = pg_backend_pid() AND ssl))"
+            "SELECT pg_catalog.json_build_object('host', pg_catalog.inet_server_addr(),"
+            . " 'port', pg_catalog.current_setting('port'), 'dbname', pg_catalog.current_database(),"
+            . " 'user', session_user, 'sslmode', (SELECT 'require' FROM pg_catalog.pg_stat_ssl"
+            . " WHERE pid OPERATOR(pg_catalog.=) pg_catalog.pg_backend_pid() AND ssl))"
         ), true) + ['password' => getenv('PGPASSWORD')];
         if ($this->hidesSettings() && getenv('PGSSLMODE')) {
             unset($all['sslmode']);
