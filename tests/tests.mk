@@ -316,6 +316,7 @@ check-differential:
 	$(call prepare,harness,all $(B)/tests/handlers/runs_statements.so)
 	$(PYTHON_RUN) $(NO_DISK) --set autovacuum_naptime=10s $(B) tests/generated/differential/main.py \
 	  --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
+	$(if $(DIFFERENTIAL_OPTIONS)$(filter 1,$(INBOXD_TEST_QUICK)),,$(Q)$(MAKE) --no-print-directory check-neighbours)
 
 # Runs backlogs beside a neighbour, under inboxd and under a plain consumer.  The tests mostly wait, so many run at once.
 .PHONY: check-neighbours
@@ -532,7 +533,7 @@ Parts of check-crashes
                       twenty minutes with the default timers
 Parts of check-generated
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
-                      a quarter of an hour; check runs the first 100
+                      a quarter of an hour; check runs the first 100; at full size also check-neighbours
   check-neighbours    backlogs beside locks, migrations, limits and bad messages give the same tables as under a plain
                       consumer, in the same order and nearly as soon; five minutes with the default timers
   check-histories     histories of messages, failures, operators and configurations, checked by a reference model;
