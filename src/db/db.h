@@ -89,7 +89,7 @@ struct db_holder {
 /* Opens the second session in advance, so that the next look is quick. */
 void db_look_begin(const struct config_database *database, struct db_conn *c);
 /* Finds out what a session is doing.  That can take about twice connect_timeout_ms for each address
- * of the server, and the time of the name lookup.  db_look_end must follow. */
+ * of the server, and the time of the name lookup.  The second session stays until db_look_end. */
 enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
 	struct db_holder *ret, struct err *err);
 void db_look_end(struct db_conn *c);

@@ -66,8 +66,7 @@ static enum rc open_onlooker(
 	same.schema = c->schema_name; /* Looking for it could wait for the same lock. */
 	if (c->onlooker != NULL && db_conn_is_alive(c->onlooker, false))
 		return RC_OK;
-	db_conn_close(c->onlooker);
-	c->onlooker = NULL;
+	db_look_end(c);
 	if (db_conn_open(&same, "inboxd", limits, &c->onlooker, err) != RC_OK)
 		return err->rc;
 	c->onlooker->patience_ms = database->connect_timeout_ms;
@@ -109,16 +108,14 @@ enum db_seen db_look_at(const struct config_database *database, struct db_conn *
 	return pid.data != NULL ? DB_SEEN_RUNNING : DB_SEEN_IDLE;
 }
 
-/* A second session that holds the gate stays until db_sync_end. */
 void db_look_end(struct db_conn *c)
 {
-	if (c->onlooker != NULL && c->onlooker->is_inside)
-		return;
 	db_conn_close(c->onlooker);
 	c->onlooker = NULL;
 }
 
-/* A COMMIT that is not sent yet needs no gate, because db_queue_commit asks c->interruption. */
+/* The second session holds the gate until db_sync_end.  A COMMIT that is not sent yet needs none,
+ * because db_queue_commit asks c->interruption. */
 bool db_interrupt(struct db_conn *c, enum db_interruption why)
 {
 	AUTO(result) struct db_result *res = NULL;

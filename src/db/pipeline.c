@@ -466,9 +466,10 @@ enum rc db_sync_end(struct db_conn *c, struct err *err)
 {
 	enum rc rc = take_until(c, AWAIT_SYNC, NULL, err);
 	c->is_committing = false;
-	if (c->onlooker != NULL && c->onlooker->is_inside) { /* It has held the gate. */
-		db_conn_close(c->onlooker);
-		c->onlooker = NULL;
+	if (c->onlooker != NULL && c->onlooker->is_inside) { /* It releases the gate. */
+		struct err ignored;
+		c->onlooker->is_inside = false;
+		(void)!db_exec(c->onlooker, "ROLLBACK", 0, NULL, false, NULL, &ignored);
 	}
 	c->idle_since_us = c->is_inside ? 0 : clock_us();
 	return rc;

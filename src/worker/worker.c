@@ -129,7 +129,9 @@ static const struct pollfd *wait_for_input(
 	const bool has_work =
 		(w->calls.n != 0 && calls_can_advance(w)) || calls_can_resume_retry(w);
 	struct pollfd *fds = (struct pollfd *)(void *)room->data;
-	(void)poll(fds, room->size / sizeof *fds, has_work ? 0 : session_wait_ms(&w->session));
+	const int tidy_ms = waits_tidy(w);
+	(void)poll(fds, room->size / sizeof *fds,
+		has_work ? 0 : w->session.db != NULL ? tidy_ms : session_wait_ms(&w->session));
 	const struct pollfd *fd = fds + SESSIONS + n_hosts;
 	for (size_t i = 0; i < n_hosts; i++) {
 		(void)host_watched(w->handlers.hosts[i], &n);

@@ -24,6 +24,7 @@ enum {
 	QUICK_LOOK_MS = 100,  /* applies while one message after another meets a lock */
 	SILENT_LEAST_MS = 20, /* A shorter wait would be over before the look. */
 	LASTING_MS = 1000,
+	KEPT_MS = 1000, /* The second session stays so long if the next look may come soon. */
 	STANDBY_MS = 3000, /* A longer wait for a standby is reported as an outage. */
 	RETURN_MS = 1000,  /* A handler whose time is over may take so long to return. */
 	BATCH_PART = 5,    /* A batch waits for a fifth of the time that harms nobody. */
@@ -66,8 +67,10 @@ void waits_begin(struct worker *w, enum lock_rule rule, uint32_t look_ms)
 		: rule == LOCK_LET_PASS && t->expects_lock ? QUICK_LOOK_MS
 							   : 0;
 	t->quick_look_ms = t->quick_ms;
-	if (look_ms != 0)
+	if (look_ms != 0) {
 		db_look_begin(w->consumer->database, w->session.db);
+		t->kept_until_ms = clock_ms() + KEPT_MS;
+	}
 }
 
 void waits_end(struct worker *w)
@@ -78,8 +81,19 @@ void waits_end(struct worker *w)
 	t->quick_ms = t->quick_look_ms = 0;
 	t->rest = NULL;
 	restart_looks(t, FIRST_LOOK_MS);
-	if (w->session.db != NULL)
-		db_look_end(w->session.db);
+}
+
+int waits_tidy(struct worker *w)
+{
+	struct waits *t = &w->waits;
+	if (t->kept_until_ms == 0)
+		return -1;
+	if (clock_ms() < t->kept_until_ms)
+		return clock_left_ms(t->kept_until_ms);
+	for (size_t i = 0; i < w->handlers.n_hosts && w->session.db != NULL; i++)
+		db_look_end(w->session.all[i].db);
+	t->kept_until_ms = 0;
+	return -1;
 }
 
 /* Adds the time since the last look, and in advance the time until the next one. */
@@ -218,7 +232,11 @@ static void look(struct worker *w)
 		end_late_wait(w, &err);
 	t->unseen_ms = 0;
 	t->quick_look_ms = t->quick_ms != 0 ? MAX(t->quick_ms, 2 * t->silent_ms) : 0;
-	db_look_end(w->session.db);
+	/* Many workers may wait for one lock, and must not need twice their connections. */
+	if (t->quick_ms != 0 || db_interruption(w->session.db) != DB_NOT_INTERRUPTED)
+		t->kept_until_ms = clock_ms() + KEPT_MS;
+	else
+		db_look_end(w->session.db);
 }
 
 static uint32_t next_look_ms(const struct worker *w)

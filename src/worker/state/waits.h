@@ -45,6 +45,7 @@ struct waits {
 	/* The deliveries from `rest` to `frame_end` come after the running one in its frame. */
 	struct job **rest, **frame_end;
 
+	uint64_t kept_until_ms; /* Unless 0, a second session is open until then. */
 	bool expects_lock; /* The last look of any handler has seen one. */
 	struct known_holder {
 		char transaction[sizeof((struct db_holder *)NULL)->transaction];
@@ -69,6 +70,9 @@ void waits_set_limit(struct worker *w, uint64_t until_ms, uint32_t margin_ms);
 /* Says that no handler runs any more.  The rule is LOCK_WAIT again. */
 void waits_end(struct worker *w);
 
+/* Closes a second session that is not needed any more.  Returns when to call it again, as the
+ * timeout of poll. */
+int waits_tidy(struct worker *w);
 /* Takes the lock out of the status. */
 void waits_forget_lock(struct worker *w);
 
