@@ -31,7 +31,7 @@ static void reopen(enum kind kind)
 	database.prepared_statements = kind != POOLED;
 	db_conn_close(db);
 	MUST_OK(db_conn_open(&database, "pipeline",
-		(struct db_limits){60000, 60000, .is_for_handlers = true, .handler_ms = 60000,
+		(struct db_limits){60000, 60000, .is_for_handlers = true,
 			.is_for_programs = kind == FOR_PROGRAMS},
 		&db, err));
 }
