@@ -105,11 +105,11 @@ const struct tx_part real_commits_part = {.is_needed = is_needed,
 
 void inbox_send_attempt_done(struct inbox *x, const struct lease *l, struct db_result **ret)
 {
-	static const char sql[] =
-		"UPDATE @.in_progress SET effect = 'done', until = pg_catalog.now(), backend = "
-		"NULL, "
-		"result = $4::bytea, content_type = $5::text WHERE consumer = $1::integer AND "
-		"key = $2::bytea AND token = $3::bigint AND effect = 'none' "
+	static const char sql[] = DB_QUALIFIED
+		"UPDATE @.in_progress SET effect = 'done', until = pg_catalog.now(), "
+		"backend = NULL, result = $4::pg_catalog.bytea, content_type = $5::pg_catalog.text "
+		"WHERE consumer" SQL_EQ "$1::integer AND key" SQL_EQ "$2::pg_catalog.bytea AND "
+		"token" SQL_EQ "$3::bigint AND effect" SQL_EQ "'none' "
 		"RETURNING pg_catalog.set_config('synchronous_commit', 'off', true)";
 	db_queue_begin(x->db);
 	inbox_queue(x, sql,

@@ -322,7 +322,8 @@ enum rc inbox_read_parked(struct inbox *x, int32_t rules, struct db_result **ret
 enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	inbox_send_read(x, "SELECT " INBOX_MS_SQL("pg_catalog.clock_timestamp()"), 0, NULL, &res);
+	inbox_send_read(x, DB_QUALIFIED "SELECT " INBOX_MS_SQL("pg_catalog.clock_timestamp()"), 0,
+		NULL, &res);
 	if (inbox_wait(x, "reading the time", err) != RC_OK)
 		return err->rc;
 	*ret_ms = (uint64_t)db_result_int(res, 0, 0);
@@ -333,24 +334,25 @@ enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err)
  * PATIENCE_MS plus handler_timeout.  A summary may have to wait for a running handler. */
 enum { PATIENCE_MS = 60000 };
 
-/* `waiting` has the rows that take_messages may take.  $4 is other_entries, and $5 the identity.
- * The factor 1000.0 is numeric, so that only the built-in operator can match. */
-static const char summarize_sql[] =
-	"WITH waiting AS NOT MATERIALIZED (SELECT * FROM @.parked WHERE consumer = $1::integer AND "
-	"state = 'waiting' AND ($4::text IS NULL OR "
-	"coalesce(entry, $5::text) <> ALL (pg_catalog.string_to_array($4::text, ' ')))) "
-	"SELECT pg_catalog.ceil(extract(epoch FROM p.next_at - "
-	"pg_catalog.clock_timestamp())::numeric * 1000.0)::bigint, "
+/* `waiting` has the rows that take_messages may take.  $4 is other_entries, and $5 the identity. */
+/* clang-format off */
+static const char summarize_sql[] = DB_QUALIFIED
+	"WITH waiting AS NOT MATERIALIZED (SELECT * FROM @.parked WHERE consumer" SQL_EQ "$1::integer "
+	"AND state" SQL_EQ "'waiting' AND ($4::pg_catalog.text IS NULL OR "
+	"coalesce(entry, $5::pg_catalog.text)" SQL_NE "ALL (pg_catalog.string_to_array($4, ' ')))) "
+	"SELECT pg_catalog.ceil(extract(epoch FROM p.next_at" SQL_OP("-")
+	"pg_catalog.clock_timestamp())::numeric" SQL_OP("*") "1000.0)::bigint, "
 	"@.count_parked($1::integer, $2::bigint), "
-	"EXISTS (SELECT FROM waiting WHERE "
-	"next_at <= pg_catalog.clock_timestamp() AND reason = 'redelivered' AND attempts = 0), "
-	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer LIMIT 1), "
-	"s.next, s.mark, p.need, p.readmit, extract(epoch FROM pg_catalog.clock_timestamp() - "
-	"least(p.next_at, p.other_at))::bigint, p.other_at < coalesce(p.next_at, 'infinity'), "
-	"p.visited, (SELECT resumed_at FROM @.consumer WHERE id = $1::integer), " INBOX_RUNNING_SQL
-	", CASE WHEN $9::boolean THEN @.held_by_gap($5::text, $10::boolean, $11::boolean) "
-	"END, " LINEAGE_SIGN_SQL " FROM @.stream_position($1::integer, $3::text) s, "
-	"@.survey_from($8::text, $1::integer, $6::integer, $7::bigint) p";
+	"EXISTS (SELECT FROM waiting WHERE next_at" SQL_OP("<=") "pg_catalog.clock_timestamp() AND "
+	"reason" SQL_EQ "'redelivered' AND attempts" SQL_EQ "0), "
+	"(SELECT pause FROM @.consumer_view WHERE id" SQL_EQ "$1::integer LIMIT 1), "
+	"s.next, s.mark, p.need, p.readmit, extract(epoch FROM pg_catalog.clock_timestamp()" SQL_OP("-")
+	"least(p.next_at, p.other_at))::bigint, p.other_at" SQL_OP("<") "coalesce(p.next_at, 'infinity'), "
+	"p.visited, (SELECT resumed_at FROM @.consumer WHERE id" SQL_EQ "$1::integer), " INBOX_RUNNING_SQL
+	", CASE WHEN $9::boolean THEN @.held_by_gap($5, $10::boolean, $11::boolean) END, "
+	LINEAGE_SIGN_SQL " FROM @.stream_position($1::integer, $3::pg_catalog.text) s, "
+	"@.survey_from($8::pg_catalog.text, $1::integer, $6::integer, $7::bigint) p";
+/* clang-format on */
 enum { SUMMARY_NEED = 6, SUMMARY_VISITED = 10, SUMMARY_RESUMED, SUMMARY_GAP = 13, SUMMARY_SIGN };
 
 static enum rc ask_summary(

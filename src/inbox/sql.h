@@ -36,7 +36,8 @@ void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_val
 /* A parameter in ms since 1970 as a time, exactly; 0 is NULL.  And the other way. */
 #define INBOX_TIME_SQL(ms) \
 	"'epoch'::timestamptz + nullif(" ms "::float8, 0::float8) * '1 ms'::interval"
-#define INBOX_MS_SQL(time) "pg_catalog.floor(extract(epoch FROM " time ") * 1000.0)::bigint"
+#define INBOX_MS_SQL(time) \
+	"pg_catalog.floor(extract(epoch FROM " time ")" SQL_OP("*") "1000.0)::bigint"
 
 /* Shows that the consumer $1 runs: see why_running in sql/functions/commands/consumer.sql. */
 #define INBOX_RUNNING_SQL                                                                      \

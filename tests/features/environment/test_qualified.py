@@ -23,6 +23,9 @@ KEYWORDS = {"extract", "numeric", "interval", "bit", "session_user", "current_us
 
 def findings(sql, names):
     """Returns what the search path would decide in a statement, or in a part of one."""
+    if sql.startswith("UPDATE"):
+        assignments, _, rest = sql.partition(" WHERE ")
+        sql = re.sub(r"(SET|,) \w+ =", ",", assignments) + " WHERE " + rest
     tokens = [token for token in TOKEN.findall(sql) if not token.startswith("/*")]
     found = HIDDEN_OPERATOR.findall(" ".join("''" if token[0] == "'" else token for token in tokens))
     for before, token, after in zip(["", *tokens], tokens, [*tokens[1:], ""]):

@@ -22,7 +22,8 @@ CREATE FUNCTION pg_temp.trap(name text, arguments oid[], result oid, is_set bool
 LANGUAGE plpgsql AS $$
 DECLARE
   type text := coalesce(
-    (SELECT 'pg_catalog.' || quote_ident(typname) FROM pg_type WHERE oid = result AND typtype <> 'p'), 'pg_catalog.text');
+    (SELECT 'pg_catalog.' || quote_ident(typname) FROM pg_type WHERE oid = result AND typtype <> 'p'),
+    'pg_catalog.text');
   value text := format('CASE WHEN public.spring(%%L) THEN NULL::%%s END', name || arguments::regtype[]::text, type);
 BEGIN
   FOR n IN cardinality(arguments) - defaults .. cardinality(arguments) LOOP
