@@ -4,6 +4,7 @@
 
 #include "base/catalog.h"
 #include "base/fd.h"
+#include "db/faster_ways.h"
 #include "db/grants.h"
 
 #include <stdio.h>
@@ -104,15 +105,37 @@ static enum rc explain_rule(const struct visit *v, enum sharing_rule rule, struc
 	return RC_OK;
 }
 
-static const char *flush_of(const struct visit *v)
+static enum rc explain_flush(const struct visit *v, struct err *err)
 {
-	const struct config_consumer *c = v->route->consumer;
-	if (host_traits(v->host)->has_perform)
-		return "no shared flush";
-	if (!c->database->prepared_statements)
-		return "no shared flush behind a pooler (prepared_statements: false)";
-	return c->shares_flush ? "commits share a flush (batch.share_flush)"
-			       : "no shared flush (batch.share_flush: false)";
+	const char *why = handler_why_no_series(host_traits(v->host), v->route->consumer);
+	if (why != NULL)
+		buf_addf(v->line, "; no shared flush, because %s", why);
+	else if (host_traits(v->host)->has_perform)
+		buf_add_str(v->line, "; no shared flush");
+	else if (db_why_no_shared_flush(v->db, v->route->consumer, &why, err) != RC_OK)
+		return err->rc;
+	else if (why != NULL)
+		buf_addf(v->line, "; no shared flush%s", why);
+	else
+		buf_add_str(v->line, "; commits share a flush (batch.share_flush)");
+	return RC_OK;
+}
+
+/* A plugin need not declare its statements, so all functions of the database count. */
+static enum rc explain_statements(const struct visit *v, struct err *err)
+{
+	const struct handler_traits *traits = host_traits(v->host);
+	AUTO(buf) struct buf functions = {0};
+	if (traits->uses_conn || !v->route->consumer->database->prepared_statements ||
+		(traits->has_perform && !config_is_concurrent(v->route->consumer)))
+		return RC_OK;
+	const enum rc rc = db_find_false_immutables(v->db, &functions, err);
+	if (functions.size != 0)
+		buf_addf(v->line,
+			"; no statement stays prepared if one reaches a function that is wrongly "
+			"IMMUTABLE: %s",
+			buf_str(&functions));
+	return rc;
 }
 
 /* The daemon works without the explanation, so a failure of that is no error. */
@@ -128,16 +151,13 @@ static enum rc check_route(const struct visit *v, struct err *err)
 		return grants_advise_daemon(v->db, err);
 	if (rule != SHARING_ALL && v->f->form == FINDINGS_LOG && v->f->is_quiet)
 		return RC_OK;
-	if (explain_rule(v, rule, err) != RC_OK)
+	const enum rc rc = explain_rule(v, rule, err);
+	if ((v->line->size != 0 && explain_flush(v, err) != RC_OK) || rc != RC_OK ||
+		explain_statements(v, err) != RC_OK)
 		findings_add(v->f, FINDING_SKIPPED, "batches",
 			"the handler's statements cannot be examined: %s" FINDING_NEXT
 			"try again; if a function or a right is missing, run inboxctl migrate",
 			err_words(err));
-	const char *why = handler_why_no_series(host_traits(v->host), v->route->consumer);
-	if (v->line->size != 0 && why != NULL)
-		buf_addf(v->line, "; no shared flush, because %s", why);
-	else if (v->line->size != 0)
-		buf_addf(v->line, "; %s", flush_of(v));
 	return RC_OK;
 }
 

@@ -96,6 +96,10 @@ struct db_conn {
 	struct db_limits limits;
 	struct db_user user;
 	struct db_catalog catalog;
+	struct { /* See db_why_no_shared_flush. */
+		const char *obstacle;
+		uint64_t valid_until_us;
+	} flush;
 	struct db_type_list lasting_types, row_types;
 	bool keep_statements;
 	bool has_lost_ours, has_lost_theirs; /* a pooler in session mode has dropped the options */

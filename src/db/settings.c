@@ -505,7 +505,10 @@ static void compare(void *arg, const struct setting *s)
 		return;
 	x->rc = db_exec(x->db, sql, 2, args, false, &res, x->err);
 	if (x->rc == RC_OK && db_result_rows(res) != 0 &&
-		strcmp(db_result_text(res, 0, 0), db_result_text(res, 0, 1)) != 0)
+		strcmp(db_result_text(res, 0, 0), db_result_text(res, 0, 1)) != 0 &&
+		/* The gate keeps remote_apply in place of on. */
+		(strcmp(db_result_text(res, 0, 0), "remote_apply") != 0 ||
+			strcmp(s->value, "on") != 0))
 		x->found(x->arg, s->name, db_result_text(res, 0, 0), db_result_text(res, 0, 1));
 }
 

@@ -87,12 +87,15 @@ void inbox_cancel(struct inbox *x, struct tx *tx)
 /* ---- commit ---------------------------------------------------------------------------------- */
 
 /* Fails unless the transaction that claimed is still open, and db_interrupt has not cancelled one
- * of its statements.  Then PostgreSQL does not execute the COMMIT behind it. */
+ * of its statements.  Then PostgreSQL does not execute the COMMIT behind it.  If the user or the
+ * handler has set remote_apply, the levels on and off do not replace it. */
 #define GATE_SQL                                                                                  \
 	"SELECT pg_catalog.int4div(1, (pg_catalog.numeric_eq(extract(epoch FROM "                 \
 	"pg_catalog.now()), $1) AND pg_catalog.pg_try_advisory_xact_lock_shared($3))::integer), " \
 	"pg_catalog.clock_timestamp(), "                                                          \
-	"pg_catalog.set_config('synchronous_commit', $2, true), "                                 \
+	"pg_catalog.set_config('synchronous_commit', CASE WHEN "                                  \
+	"pg_catalog.texteq(pg_catalog.current_setting('synchronous_commit'), 'remote_apply') "    \
+	"AND pg_catalog.starts_with($2, 'o') THEN 'remote_apply' ELSE $2 END, true), "            \
 	"pg_catalog.set_config('statement_timeout', '0', true), "                                 \
 	"pg_catalog.set_config('client_min_messages', 'warning', true)"
 

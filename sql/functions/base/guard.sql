@@ -37,13 +37,113 @@ BEGIN
     WHERE a.attrelid = ANY (relations) AND a.attnum > 0 ORDER BY a.attrelid, a.attnum)), 'UTF8')), 'hex');
 END $$;
 
+-- Returns the source of a function without its comments.
+CREATE OR REPLACE FUNCTION @schema@.function_code(p_function oid) RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  SELECT regexp_replace(coalesce(pg_get_function_sqlbody(p.oid), p.prosrc),
+    '(''[^'']*'')|--[^\n]*|/\*(?:[^*]|\*+[^*/])*\*+/', '\1 ', 'g')
+  FROM pg_proc p WHERE p.oid = p_function
+$$;
+
+-- Returns the names in such a source that the pattern p_after follows.
+CREATE OR REPLACE FUNCTION @schema@.code_words(p_code text, p_after text) RETURNS name[]
+LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  SELECT ARRAY(
+    SELECT DISTINCT coalesce(m[1], lower(m[2] COLLATE "C"))::name
+    FROM regexp_matches(p_code, '(?:"([^"]+)"|((?:[\w$]|[^[:ascii:]])+))' || p_after, 'g') AS m)
+$$;
+
+-- Returns whether a function is neither in C nor a part of PostgreSQL, of an extension or of inboxd.  Those are trusted.
+CREATE OR REPLACE FUNCTION @schema@.is_user_code(p_function oid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+BEGIN
+  RETURN EXISTS (
+    SELECT FROM pg_proc p WHERE p.oid = p_function AND p.oid >= 16384 AND p.probin IS NULL AND
+      NOT EXISTS (SELECT FROM pg_depend d WHERE d.classid = 'pg_proc'::regclass AND d.objid = p.oid AND d.deptype = 'e') AND
+      (p.proname NOT IN ('are_objects_changed', 'table_if_unchanged') AND
+        NOT coalesce('search_path=pg_catalog, pg_temp' = ANY (p.proconfig), false) OR
+        NOT EXISTS (SELECT FROM pg_proc o WHERE o.proname = 'refuse_commit' AND o.pronamespace = p.pronamespace)));
+END $$;
+
+-- Describes some of these functions, or with NULL of all, that are declared IMMUTABLE but may depend on the session, the
+-- time or a table.  The planner calls such a function once, and a kept plan would have that result for all messages.
+-- A stable function such as to_char does not count: it depends on settings that guard_parts lets no handler change.
+CREATE OR REPLACE FUNCTION @schema@.false_immutables(p_functions oid[]) RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  SELECT string_agg(flaw, ', ') FROM (
+    SELECT p.oid::regprocedure || CASE WHEN l.lanname NOT IN ('sql', 'plpgsql') THEN ' is written in ' || l.lanname ELSE
+      ' uses ' || coalesce(
+        substring(s.code, '(?i)''(?:now|today)'''),
+        substring(w.code, '(?i)\m(current_(?:user|role|schema|catalog|date|time|timestamp)|session_user|user|'
+          'localtime|localtimestamp|execute|show)\M'),
+        (SELECT min(f.proname::text) FROM pg_proc f
+          WHERE f.proname = ANY (@schema@.code_words(w.code, '\s*\(')) AND (f.provolatile = 'v' OR f.provolatile = 's' AND
+            (f.pronargs = 0 OR f.proname ~ '^(current_|pg_|has_|to_reg|txid_)|_to_xml' OR f.oid >= 16384 AND f.probin IS NULL))),
+        (SELECT min(c.relname::text) FROM pg_class c
+          WHERE w.code ~* '\m(from|table)\M' AND c.relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND
+            c.relname = ANY (@schema@.code_words(w.code, '')))) END AS flaw
+    FROM (
+      SELECT p.oid, p.prolang FROM pg_proc p
+      WHERE p.oid >= 16384 AND p.provolatile = 'i' AND p.prokind = 'f' AND (p_functions IS NULL OR p.oid = ANY (p_functions)) AND
+        @schema@.is_user_code(p.oid) @FENCE@) p
+    JOIN pg_language l ON l.oid = p.prolang, @schema@.function_code(p.oid) AS s (code),
+      regexp_replace(s.code, '''[^'']*''', '', 'g') AS w (code)
+    ORDER BY 1 LIMIT 3) found
+$$;
+
+-- Finds the users' functions that the planner may call or inline for statements with these names, and the relations that
+-- lead to them: by views, policies, defaults and other functions.  Operators and casts have no names, so all of them count.
+-- A trigger or another function in PL/pgSQL has plans of its own, as it has without inboxd.
+CREATE OR REPLACE FUNCTION @schema@.planned_objects(p_names name[], p_path name[],
+  OUT relations oid[], OUT functions oid[], OUT version text)
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  v_named     record := @schema@.named_objects(p_names, p_path);
+  v_relations oid[] := v_named.relations;
+  v_functions oid[] := v_named.functions || ARRAY(
+    SELECT o.oprcode::oid FROM pg_operator o WHERE o.oid >= 16384 UNION SELECT k.castfunc FROM pg_cast k WHERE k.oid >= 16384);
+  v_words     name[];
+BEGIN
+  relations := '{}';
+  functions := '{}';
+  LOOP
+    v_relations := ARRAY(SELECT DISTINCT r FROM unnest(v_relations) r WHERE r <> ALL (relations) ORDER BY 1);
+    v_functions := ARRAY(
+      SELECT DISTINCT f FROM unnest(v_functions) f WHERE f >= 16384 AND f <> ALL (functions) AND @schema@.is_user_code(f) ORDER BY 1);
+    EXIT WHEN v_relations = '{}' AND v_functions = '{}';
+    relations := relations || v_relations;
+    functions := functions || v_functions;
+    IF v_functions <> '{}' THEN
+      v_words := ARRAY(
+        SELECT unnest(@schema@.code_words(@schema@.function_code(p.oid), '')) FROM pg_proc p JOIN pg_language l ON l.oid = p.prolang
+        WHERE p.oid = ANY (v_functions) AND (p.provolatile = 'i' OR l.lanname = 'sql'));
+    END IF;
+    SELECT array_agg(d.refobjid) FILTER (WHERE d.refclassid = 'pg_class'::regclass AND parts.catalog <> 'pg_attrdef'::regclass),
+      array_agg(d.refobjid) FILTER (WHERE d.refclassid = 'pg_proc'::regclass)
+    INTO v_relations, v_functions
+    FROM (
+      SELECT y.tableoid, y.oid FROM pg_policy y WHERE y.polrelid = ANY (v_relations)
+      UNION ALL SELECT d.tableoid, d.oid FROM pg_attrdef d WHERE d.adrelid = ANY (v_relations)
+      UNION ALL SELECT r.tableoid, r.oid FROM pg_rewrite r WHERE r.ev_class = ANY (v_relations)
+      UNION ALL SELECT 'pg_type'::regclass, a.atttypid FROM pg_attribute a WHERE a.attrelid = ANY (v_relations) AND a.atttypid >= 16384
+      UNION ALL SELECT 'pg_proc'::regclass, unnest(v_functions)) parts (catalog, oid),
+      LATERAL (SELECT d.* FROM pg_depend d WHERE d.classid = parts.catalog AND d.objid = parts.oid @FENCE@) d;
+    IF v_words <> '{}' THEN
+      v_functions := v_functions || ARRAY(SELECT p.oid FROM pg_proc p WHERE p.proname = ANY (v_words));
+      v_relations := v_relations || (@schema@.named_objects(v_words, p_path)).relations;
+      v_words := NULL;
+    END IF;
+  END LOOP;
+  version := concat(v_named.version, relations, functions);
+END $$;
+
 -- Is declared IMMUTABLE so that the planner calls it, and not each execution.  p_relations is not read: its constants
 -- make PostgreSQL discard the caller's plan when one of these relations changes.  Another search path discards it, too;
 -- to see that path, the function sets none.
 CREATE OR REPLACE FUNCTION @schema@.are_objects_changed(p_names name[], p_path name[], p_version text, p_relations regclass[])
 RETURNS boolean LANGUAGE sql IMMUTABLE
 RETURN pg_catalog.array_ne(pg_catalog.current_schemas(true), p_path)
-  OR pg_catalog.textne((@schema@.named_objects(p_names, p_path)).version, p_version);
+  OR pg_catalog.textne((@schema@.planned_objects(p_names, p_path)).version, p_version);
 
 CREATE OR REPLACE FUNCTION @schema@.refuse_statements() RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
@@ -63,6 +163,7 @@ $$;
 -- `lookup` gets another value by the changes that discard no plan, such as a new table that hides an older one.  It is a
 -- constant if none can matter, and then the guard has nothing to execute.
 -- Both are NULL if the handler may change what names or literals mean, because it could undo that in front of the guard.
+-- They are also NULL if a plan could keep the result of a function that is wrongly declared IMMUTABLE.
 -- `parents` has the names of the tables with partitions or children, each between two line feeds.
 CREATE OR REPLACE FUNCTION @schema@.guard_parts(p_texts text, p_names jsonb, p_path name[],
   OUT is_changed text, OUT lookup text, OUT parents text)
@@ -75,6 +176,7 @@ DECLARE
   c_literal  CONSTANT text := '''|\$\D';
   v_names    name[] := ARRAY(SELECT DISTINCT jsonb_array_elements_text(p_names)::name);
   v_found    record := @schema@.named_objects(v_names, p_path);
+  v_planned  record := @schema@.planned_objects(v_names, p_path);
   v_hideable oid[] := ARRAY(
     SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE c.oid = ANY (v_found.relations) AND n.nspname = ANY ((array_remove(p_path, 'pg_catalog'))[2:]));
@@ -90,11 +192,12 @@ DECLARE
 BEGIN
   IF pg_my_temp_schema() <> 0 OR p_texts ~* c_sets OR p_texts ~* '\m(create|alter|drop|prepare)\s|u&"'
     OR EXISTS (SELECT FROM pg_proc p WHERE p.oid = ANY (v_found.functions) AND p.prosrc ~* c_sets)
+    OR (v_planned.functions <> '{}' AND @schema@.false_immutables(v_planned.functions) IS NOT NULL)
   THEN
     RETURN;
   END IF;
   is_changed := format('%s(%L, %L, %L, ARRAY[%s]::pg_catalog.regclass[])', '@schema@.are_objects_changed',
-    v_names, p_path, v_found.version, (SELECT string_agg(format('%L::pg_catalog.regclass', r), ', ') FROM unnest(v_found.relations) r));
+    v_names, p_path, v_planned.version, (SELECT string_agg(format('%L::pg_catalog.regclass', r), ', ') FROM unnest(v_planned.relations) r));
   SELECT E'\n' || string_agg(c.relname || E'\n', '') INTO parents
   FROM pg_class c WHERE c.oid = ANY (v_found.relations) AND (c.relkind = 'p' OR c.relhassubclass);
   -- These types print a name with its schema if the name alone would find something else.
@@ -104,6 +207,8 @@ BEGIN
     quote_literal(nullif(v_found.types, '{}')) || '::pg_catalog.regtype[]',
     @schema@.catalog_lookup('pg_type', 'oid', v_domains::text[]),
     @schema@.catalog_lookup('pg_proc', 'proname', v_callees::text[]),
+    @schema@.catalog_lookup('pg_proc', 'oid', ARRAY(
+      SELECT f::text FROM unnest(v_planned.functions) f WHERE f <> ALL (v_found.functions))),
     @schema@.catalog_lookup('pg_enum', 'oid', v_labels::text[]),
     -- A literal may be a time, which is read when its statement is prepared.
     CASE WHEN p_texts ~ c_literal THEN

@@ -6,6 +6,7 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "config/route.h"
+#include "db/faster_ways.h"
 
 #include <assert.h>
 
@@ -135,7 +136,17 @@ static void prepare_series(struct worker *w, const struct series *s)
 		look_ahead(w, s->jobs, s->n);
 }
 
-/* A series of several batches is flushed once at its end, except behind a pooler. */
+static bool may_share_flush(struct worker *w)
+{
+	const char *why_not = "";
+	struct err err;
+	if (w->session.db != NULL &&
+		db_why_no_shared_flush(w->session.db, w->consumer, &why_not, &err) != RC_OK)
+		session_lost(w, &err);
+	return why_not == NULL;
+}
+
+/* A series of several batches is flushed once at its end, where that changes no result. */
 bool series_run(struct worker *w, struct series *s)
 {
 	struct job **jobs = s->jobs;
@@ -145,11 +156,12 @@ bool series_run(struct worker *w, struct series *s)
 	AUTO(free) struct batch *batches = xmalloc(n * sizeof *batches);
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
 	AUTO(free) struct host_item *items = xmalloc(n * sizeof *items); /* large: not cleared */
-	bool is_async = w->consumer->shares_flush && w->consumer->database->prepared_statements;
+	bool is_async = false;
 	for (size_t i = 0, at = 0; at < n; at += batches[i++].n) {
 		enum sharing_rule rule;
 		const size_t size = batch_size_for(w, jobs + at, n - at, &rule);
-		is_async = is_async && size < n;
+		if (i == 0)
+			is_async = size < n && may_share_flush(w);
 		batches[i] = (struct batch){.w = w,
 			.runner = s->runner,
 			.jobs = jobs + at,
