@@ -102,8 +102,9 @@ struct db_login_failure db_login_failure_of(const char *text)
 enum rc db_error_class(const char *state)
 {
 	/* A missing foreign key may still arrive; an exhausted sequence fails good messages, too; a
-	 * limit that one statement ran into (temp_file_limit) stops no other. */
-	if (starts_with_any(state, "23503 2200H 53400"))
+	 * limit that one statement ran into (temp_file_limit) stops no other; a row version is
+	 * invalid if the row is younger than the transaction. */
+	if (starts_with_any(state, "23503 2200H 53400 2201H"))
 		return RC_RETRY;
 	/* The server or what it depends on, never the message: connection, resources, operator
 	 * intervention (not a cancelled statement), read-only after a failover, I/O. */
@@ -153,7 +154,27 @@ bool db_error_is_refusal(const char *state)
 
 bool db_error_is_serialization(const char *state)
 {
-	return starts_with_any(state, "40001 40P01 40003");
+	return starts_with_any(state, "40001 40P01 40003 2201H");
+}
+
+static size_t count_times(const char *text)
+{
+	size_t n = 0;
+	for (int end; (text = strchr(text, ':')) != NULL; text += 1 + end) {
+		end = 0;
+		(void)sscanf(text + 1, "%*2[0-9]:%*2[0-9]%n", &end);
+		n += end != 0;
+	}
+	return n;
+}
+
+/* PostgreSQL's range types and the extension temporal_tables say no more than 22000.  The error of
+ * a constraint quotes the row, which then has the two times. */
+bool db_error_may_be_race(const struct err *err)
+{
+	if (starts_with_any(err->sqlstate, "22000") && !err->is_raised)
+		return true;
+	return starts_with_any(err->sqlstate, "22000 23514 23P01") && count_times(err->said) > 1;
 }
 
 bool db_error_is_snapshot_conflict(const char *state)
@@ -221,6 +242,7 @@ const char *db_error_name(const char *state)
 	} names[] = {
 		{"08", "connection failed"},
 		{"2200H", "sequence is exhausted"},
+		{"2201H", "row was changed after the transaction began"},
 		{"22", "invalid value"},
 		{"23502", "value is null"},
 		{"23503", "foreign key violated"},

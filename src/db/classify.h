@@ -35,4 +35,9 @@ struct db_login_failure db_login_failure_of(const char *text);
 /* Returns whether Pgpool-II has not found a prepared statement.  `detail` may be NULL. */
 bool db_error_is_of_pgpool(const char *state, const char *detail);
 
+/* Returns whether an error about data may only mean that a row is younger than the transaction, so
+ * that its period would end before it begins.  A new transaction has a later now(). */
+struct err;
+bool db_error_may_be_race(const struct err *err);
+
 #endif

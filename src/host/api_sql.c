@@ -139,6 +139,8 @@ static int32_t send_statement(struct inboxd_call *call, struct sending *s)
 	h->use.only_insert = is_only_insert ? cached : NULL;
 	h->use.has_used_sequences = cached->joined.uses_sequences;
 	h->use.is_dirty = h->use.is_dirty || cached->statement.leaves_state;
+	if (h->entry.kind == ENTRY_OPEN)
+		leftovers_note(h, cached->text, s->arguments->n, s->values);
 	if (!cached->statement.is_write)
 		parameters_doubt_types(h);
 	if (h->hooks.trace != NULL)

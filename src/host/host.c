@@ -106,6 +106,7 @@ void host_free(struct host *h)
 	buf_done(&h->entry.roots);
 	buf_done(&h->entry.raw);
 	buf_done(&h->counts);
+	buf_done(&h->opening);
 	buf_done(&h->trace.text);
 	free(h->trace.stack);
 	buf_done(&h->queue.owners);
@@ -230,10 +231,12 @@ static enum rc open_plugin(struct host *h, struct buf *errors, struct err *err)
 	if (p->handler->statements != NULL &&
 		run_setup(h, ENTRY_OPEN, prepare_statements, errors, err) != RC_OK)
 		return err->rc;
+	buf_clear(&h->opening);
 	p->is_open = true;
 	p->data.state = NULL;
 	p->previous = INBOXD_COMMITTED;
-	if (run_setup(h, ENTRY_OPEN, p->handler->open, errors, err) != RC_OK)
+	if (run_setup(h, ENTRY_OPEN, p->handler->open, errors, err) != RC_OK ||
+		leftovers_check(h, err) != RC_OK)
 		return err->rc;
 	return joinable_examine(h, err);
 }

@@ -313,8 +313,9 @@ struct host {
 	struct session_use use;
 	struct statement_queue queue;
 	struct sharing sharing;
-	struct buf counts; /* of the transaction: see counters.c */
-	struct {           /* The last backtrace is kept, because the next one is often the same. */
+	struct buf opening; /* See leftovers_note. */
+	struct buf counts;  /* of the transaction: see counters.c */
+	struct { /* The last backtrace is kept, because the next one is often the same. */
 		struct stack *stack; /* owned */
 		struct buf text;
 	} trace;
@@ -611,6 +612,13 @@ bool sharing_queue_check(struct host *h);
 bool sharing_allows_batch(const struct host *h);
 /* Prevents batches for a while if chained deferred triggers have caused this error. */
 void sharing_note_error(struct sharing *s, const struct err *err);
+
+/* ---- leftovers.c ----------------------------------------------------------------------------- */
+
+/* Keeps a statement of open with its n parameters, because they may name a setting. */
+void leftovers_note(struct host *h, const char *sql, size_t n, const struct db_value *values);
+/* After open: refuses the plugin, or warns, if it has left state in the session. */
+enum rc leftovers_check(struct host *h, struct err *err) MUST_CHECK;
 
 /* ---- joinable.c ------------------------------------------------------------------------------ */
 

@@ -3,6 +3,8 @@
  * for it.  step_of has the rules in the order in which they apply. */
 #include "worker/batch/batch.h"
 
+#include "db/classify.h"
+
 /* A message is postponed after MOST_TRIES tries that conflicted with other transactions. */
 enum { MOST_TRIES = 5 };
 
@@ -57,6 +59,18 @@ static bool may_have_old_types(const struct tx_result *t)
 		db_error_may_be_about_types(t->items[0].err.sqlstate);
 }
 
+/* Only a new transaction can tell such a race from bad data.  retry.sqlstates may decide instead.
+ */
+static bool may_be_race(
+	const struct config_route *route, const struct tries *before, const struct tx_result *t)
+{
+	const struct host_item *culprit = tx_result_culprit(t);
+	const struct err *err = culprit != NULL ? &culprit->err : &t->err;
+	return t->n_runnable == 1 && !t->report.suspects_join && before->repeats + 1 < MOST_TRIES &&
+		db_error_may_be_race(err) &&
+		db_error_class_of(route, err->sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
+}
+
 static enum step step_of(
 	const struct config_route *route, const struct tries *before, const struct tx_result *t)
 {
@@ -67,6 +81,8 @@ static enum step step_of(
 		return STEP_PERFORM_AGAIN;
 	if (t->must_wait || (t->rc != RC_RETRY && t->rc != RC_REJECT))
 		return STEP_STOP;
+	if (may_be_race(route, before, t))
+		return STEP_REPEAT;
 	if (t->rc == RC_REJECT)
 		return is_already_done(route, t) ? STEP_MARK_DONE : STEP_STOP;
 	if (t->n_jobs > 1 && (is_repeated(t) || t->is_isolated))
