@@ -111,9 +111,9 @@ class Conversions(Author):
 class ChangingTypes(Author):
     """The type of a column changes in each backlog.  A constraint sees each value under the type of its time."""
 
-    def change_types(self, code, **options):
+    def change_types(self, code, flags=0, **options):
         self.site.sql("CREATE TABLE kept (v text)")
-        self.compile(plugin(code))
+        self.compile(plugin(code, more=f".flags = {flags}"))
         self.configure(workers=2, **options)
         self.start()
         for name, text in [*TYPES.items()] * 2:
@@ -126,7 +126,7 @@ class ChangingTypes(Author):
         self.assertEqual((self.site.count("kept"), self.events("parked")), (self.sent, []))
 
     def test_of_joined_rows(self):
-        self.change_types(INSERT)
+        self.change_types(INSERT, "INBOXD_JOIN_INSERTS")
         self.assertRegex(self.site.ctl("metrics").stdout, r"(?m)^inboxd_joined_rows_total\{.*\} [1-9]")
 
     def test_of_a_row_that_waits_for_the_next_statement(self):

@@ -25,7 +25,8 @@ WAYS = {
     "domain": (FALSE + "CREATE DOMAIN d AS int DEFAULT tenant(); ALTER TABLE t ALTER got TYPE d", INSERT),
     "view": (FALSE + "CREATE VIEW a AS SELECT tenant(); CREATE VIEW b AS TABLE a", "INSERT INTO t SELECT $1, * FROM b"),
     "policy": (FALSE + "CREATE TABLE p AS SELECT generate_series(0, 2) AS n; CREATE POLICY p ON p USING (n = tenant());"
-               "ALTER TABLE p ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY", "INSERT INTO t SELECT $1, n FROM p"),
+               "ALTER TABLE p ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY",
+               "INSERT INTO t SELECT $1, n FROM p"),
     "inlined": (FALSE + "CREATE FUNCTION f() RETURNS int LANGUAGE sql STABLE AS 'SELECT tenant()'",
                 "INSERT INTO t VALUES ($1, f())"),
     "callee": (HONEST + "CREATE FUNCTION f() RETURNS int IMMUTABLE RETURN tenant()", "INSERT INTO t VALUES ($1, f())"),
@@ -69,7 +70,8 @@ class Flush(Case):
     def test_what_acts_outside_ends_it_while_the_daemon_runs(self):
         self.begin()
         for create, drop, reason in [
-                ("CREATE FOREIGN DATA WRAPPER w; CREATE SERVER s FOREIGN DATA WRAPPER w", "SERVER s", "a foreign server"),
+                ("CREATE FOREIGN DATA WRAPPER w; CREATE SERVER s FOREIGN DATA WRAPPER w", "SERVER s",
+                 "a foreign server"),
                 ("CREATE EXTENSION dblink", "EXTENSION dblink", "the extension dblink"),
                 ("CREATE LANGUAGE free HANDLER plpgsql_call_handler", "LANGUAGE free", "an untrusted language")]:
             self.daemon.wait_for(lambda: "off" in self.levels(), "a shared flush")
@@ -102,9 +104,9 @@ class Flush(Case):
 
 class Statements(Case):
     def consumer(self, name, schema, statement):
-        """Makes the table t in a schema of this name, and returns a consumer that sets a tenant and runs the statement."""
-        self.site.sql(f'CREATE SCHEMA "{name}"; SET search_path = "{name}"; CREATE TABLE t (wanted int, got int); {schema};'
-                      "RESET search_path")
+        """Makes a schema of this name, and returns a consumer that sets a tenant and runs the statement there."""
+        self.site.sql(f'CREATE SCHEMA "{name}"; SET search_path = "{name}"; CREATE TABLE t (wanted int, got int);'
+                      f"{schema}; RESET search_path")
         statements = ["SELECT set_config('app.tenant', $1, true)", statement]
         return {"queue": name, "handler": "sql", "workers": 1, "database": name,
                 "options": {"statements": statements, "parameters": ["json:/n"]}}

@@ -97,7 +97,7 @@ class Races(Author):
             self.site.sql("SELECT pg_advisory_lock(1)")
             self.site.publish("c", json.dumps({"way": way}), message_id=way)
             self.daemon.wait_for(lambda: self.site.sql(
-                "SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))"), "the wait")
+                "SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))"), "a wait")
             self.site.sql("UPDATE price SET n = n + 1 WHERE way = %s", way)
             self.site.sql("SELECT pg_advisory_unlock(1)")
             self.site.settle(self.daemon, "c")

@@ -48,4 +48,4 @@ static int handle(inboxd_context *in)
 	return INSERT(list);
 }
 
-INBOXD_PLUGIN(.handle = handle, .flags = INBOXD_PUBLISHES)
+INBOXD_PLUGIN(.handle = handle, .flags = INBOXD_PUBLISHES | INBOXD_JOIN_INSERTS)

@@ -50,4 +50,4 @@ static void handle(inboxd::Context &in)
 	in.queue(insert, id, list);
 }
 
-INBOXD_PLUGIN(inboxd::Plugin(handle).publishes())
+INBOXD_PLUGIN(inboxd::Plugin(handle).publishes().join_inserts())

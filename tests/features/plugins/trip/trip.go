@@ -56,6 +56,6 @@ func handle(in *inboxd.Context) error {
 	return in.Queue(insert, id, list)
 }
 
-func init() { inboxd.Register(inboxd.Plugin{Handle: handle, Publishes: true}) }
+func init() { inboxd.Register(inboxd.Plugin{Handle: handle, Publishes: true, JoinInserts: true}) }
 
 func main() {}

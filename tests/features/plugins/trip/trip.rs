@@ -44,5 +44,5 @@ fn handle(cx: &Context) -> Result<()> {
 }
 
 fn plugin() -> Plugin {
-    Plugin::new(handle).publishes()
+    Plugin::new(handle).publishes().join_inserts()
 }
