@@ -38,8 +38,8 @@ class Backlogs(Author):
     def check_cached_lookup(self, flags):
         """The plugin reads a factor when it first meets a sensor, and keeps it whatever the query has returned."""
         self.drain("CREATE TABLE reading (n bigint, value bigint)",
-                   """static int64_t factors[9];
-                      static bool are_known[9];
+                   """static int64_t factors[9] = {2};
+                      static bool are_known[9] = {true};
                       if (!are_known[n / 150])
                           factors[n / 150] = inboxd_int(inboxd_query_row(in, "SELECT 2 + $1 AS f", n / 150), "f");
                       are_known[n / 150] = true;
