@@ -13,7 +13,7 @@
 
 /* The session may have the role and the search path of a program.  The query has a column for each
  * of the reasons. */
-static const char obstacles_sql[] =
+static const char obstacles_sql[] = DB_QUALIFIED
 	"SELECT pg_catalog.texteq(pg_catalog.current_setting('synchronous_commit'), "
 	"'remote_apply'), EXISTS (SELECT FROM pg_catalog.pg_foreign_server), "
 	"EXISTS (SELECT FROM pg_catalog.pg_extension "

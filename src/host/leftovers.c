@@ -19,7 +19,7 @@ enum { ABI_MINOR_REFUSES = 13, LONGEST_NAME = 128 };
 /* pg_settings lacks the role, and an application's own settings.  Their names are searched in $1,
  * and in the functions that set some. */
 /* clang-format off */
-static const char state_sql[] =
+static const char state_sql[] = DB_QUALIFIED
 	"SELECT pg_catalog.concat('the setting ', n), pg_catalog.current_setting(n, true) FROM ("
 	"SELECT name FROM pg_catalog.pg_settings WHERE pg_catalog.texteq(source, 'session') "
 	"UNION VALUES ('role'), ('session_authorization') "
