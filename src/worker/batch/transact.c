@@ -273,10 +273,11 @@ static enum rc fail_interrupted(struct running *r, enum db_interruption why)
 {
 	struct tx_result *t = r->t;
 	const bool is_lock = why == DB_INTERRUPTED_LOCK;
-	(void)err_set(&t->err, RC_RETRY, "inboxd has cancelled %s",
-		is_lock ? "the wait for a lock" : "a statement at the end of handler_timeout");
-	memcpy(t->err.sqlstate, is_lock ? DB_LOCK_NOT_AVAILABLE : DB_QUERY_CANCELED,
-		sizeof t->err.sqlstate);
+	const char *state = is_lock ? DB_LOCK_NOT_AVAILABLE : DB_QUERY_CANCELED;
+	(void)err_set(&t->err, RC_RETRY, "inboxd has cancelled %s, SQLSTATE %s",
+		is_lock ? "the wait for a lock" : "a statement at the end of handler_timeout",
+		state);
+	memcpy(t->err.sqlstate, state, sizeof t->err.sqlstate);
 	t->report.suspects_join = false;
 	struct host_item *item = &r->b->items[0];
 	if (t->n_runnable > 1 || item->outcome == HOST_BROKEN)

@@ -6,16 +6,20 @@
 #include "base/fault.h"
 #include "base/fd.h"
 
-enum {
-	/* A retry that was busy, or waited too long for a lock, is delayed.  The delay grows with
-	 * each such retry, so that many of them use no more of the worker's time than one. */
-	BUSY_MS = 500,
-};
+#include <sys/param.h>
 
+enum { BUSY_MS = 500, BUSY_SINGLE_CAP_MS = 4000, BUSY_SPACING_MS = 250 };
+
+/* A retry that was busy, or has not got a lock, is delayed.  Many of them are spaced, so that they
+ * leave time for other work. */
 static uint64_t busy_delay_ms(struct worker *w)
 {
-	uint64_t delay_ms = (uint64_t)BUSY_MS * ++w->busy_retries;
-	return delay_ms < RETRY_BUSY_CAP_MS ? delay_ms : RETRY_BUSY_CAP_MS;
+	const uint64_t now_ms = clock_ms();
+	const uint64_t own_ms = (uint64_t)BUSY_MS * ++w->busy_retries;
+	const uint64_t at_ms = MAX(
+		now_ms + MIN(own_ms, BUSY_SINGLE_CAP_MS), w->last_busy_due_ms + BUSY_SPACING_MS);
+	w->last_busy_due_ms = MIN(at_ms, now_ms + RETRY_BUSY_CAP_MS);
+	return w->last_busy_due_ms - now_ms;
 }
 
 void retry_end(struct worker *w, const struct job *job, struct pending_retry *ret)

@@ -538,11 +538,12 @@ struct worker {
 	bool has_held_back; /* A handler has called hold_back during this command. */
 	bool has_returned;  /* report_rest_unstarted has ended the frame. */
 	struct failing_group failing_groups[FAILING_GROUPS];
-	bool has_outbox_rows;   /* The current command may have written to the outbox. */
-	bool has_counted;       /* This worker has counted attempts of redelivered messages. */
-	struct buf committed;   /* Holds encoded messages that wait for resume or after_commit. */
-	uint32_t postponed;     /* Counts the messages that conflicts have postponed. */
-	uint32_t busy_retries;  /* Counts busy retries; a completed attempt halves the count. */
+	bool has_outbox_rows;  /* The current command may have written to the outbox. */
+	bool has_counted;      /* This worker has counted attempts of redelivered messages. */
+	struct buf committed;  /* Holds encoded messages that wait for resume or after_commit. */
+	uint32_t postponed;    /* Counts the messages that conflicts have postponed. */
+	uint32_t busy_retries; /* Counts busy retries; a completed attempt halves the count. */
+	uint64_t last_busy_due_ms; /* Says when the last of these is due again. */
 	uint64_t database_ms;   /* Holds the last time that was read from the database's clock. */
 	uint64_t origin_at_ms;  /* Holds the earliest time to warn again of an unknown origin. */
 	bool has_other_origins; /* Its keys show that messages come by an exchange, too. */

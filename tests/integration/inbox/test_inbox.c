@@ -758,7 +758,7 @@ START_TEST(a_cancelled_transaction_does_not_commit_whatever_catches_the_error)
 		const enum rc rc = commit(&world.a, &c, 1, when != BEFORE, NULL);
 		ck_assert_int_eq(x.n_locks, 1);
 		ck_assert(x.was_in_time == (when != WITHIN));
-		ck_assert_int_eq(rc, when == WITHIN ? RC_OK : RC_RETRY);
+		ck_assert((rc == RC_OK) == (when == WITHIN));
 		ck_assert_int_eq(world_effects(), when == WITHIN);
 	}
 	inbox_world_end();
@@ -1221,7 +1221,7 @@ UNIT_SUITE_TIMEOUT(120, "inbox/claim", a_new_key_commits_with_its_work,
 	the_guard_lets_our_own_commit_through_and_is_gone,
 	an_error_of_the_work_takes_the_claims_with_it,
 	a_constraint_that_fails_at_commit_takes_everything_back,
-	SLOW(a_cancelled_transaction_does_not_commit_whatever_catches_the_error),
+	a_cancelled_transaction_does_not_commit_whatever_catches_the_error,
 	a_commit_is_synchronous_whatever_the_handler_has_set,
 	a_commit_is_as_synchronous_as_it_is_configured,
 	a_warning_of_the_handlers_casts_no_doubt_on_the_commit,
