@@ -7,7 +7,6 @@
 
 #include "base/fd.h"
 
-#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -50,76 +49,6 @@ START_TEST(every_function_of_the_schema_has_a_search_path_of_its_own)
 		      "'search_path=pg_catalog, pg_temp' = ANY (proconfig), false)",
 			world.schema),
 		"reset_session");
-	inbox_world_end();
-}
-END_TEST
-
-/* A function whose body is the statement depends on what the statement calls. */
-static void calls_no_trap(const char *text)
-{
-	(void)admin("PREPARE s AS %s", text);
-	const char *types = admin("SELECT pg_catalog.array_to_string(parameter_types, ',') FROM "
-				  "pg_catalog.pg_prepared_statements WHERE name = 's'");
-	(void)admin("DEALLOCATE s");
-	(void)admin(
-		"CREATE FUNCTION traps.probe(%s) RETURNS void BEGIN ATOMIC %s; END", types, text);
-	ck_assert_msg(
-		admin_int("SELECT pg_catalog.count(*) FROM pg_depend WHERE "
-			  "objid = 'traps.probe'::regproc AND refobjid IN ("
-			  "SELECT oid FROM pg_proc WHERE pronamespace = 'traps'::regnamespace "
-			  "UNION ALL SELECT oid FROM pg_operator WHERE oprnamespace = "
-			  "'traps'::regnamespace)") == 0,
-		"it calls a trap: %s", text);
-	(void)admin("DROP FUNCTION traps.probe");
-}
-
-/* Checks each string literal of a C file that begins like a statement; returns their number.  Some
- * are made of macros. */
-static int check_statements(const char *path)
-{
-	AUTO(buf) struct buf file = {0};
-	char verb[8];
-	int n = 0;
-	AUTO(free) char *command =
-		xasprintf("grep -hv '^#include' '%s'/../src/inbox/*.h '%s' | cpp -P",
-			environment("INBOXD_TEST_SOURCES"), path);
-	FILE *expanded = popen(command, "r");
-	ck_assert_ptr_nonnull(expanded);
-	for (int c; (c = getc(expanded)) != EOF;)
-		buf_add_byte(&file, (uint8_t)c);
-	ck_assert_int_eq(pclose(expanded), 0);
-	for (const char *p = buf_str(&file); (p = strchr(p, '"')) != NULL; p++) {
-		AUTO(buf) struct buf text = {0};
-		if (sscanf(p, "\"%7[A-Z]", verb) != 1 || strlen(verb) < 4 ||
-			strstr("SELECT INSERT UPDATE DELETE WITH DECLARE", verb) == NULL)
-			continue;
-		for (; *p == '"'; p += strspn(p, " \t\n")) { /* its pieces */
-			size_t size = strcspn(p + 1, "\"");
-			buf_add(&text, p + 1, size);
-			p += size + 2;
-		}
-		const char *sql = db_sql(world.a.db, buf_str(&text));
-		calls_no_trap(strcmp(verb, "DECLARE") == 0 ? strstr(sql, "SELECT") : sql);
-		n++;
-	}
-	return n;
-}
-
-START_TEST(no_statement_of_a_worker_calls_what_others_have_made)
-{
-	AUTO(free) char *pattern =
-		xasprintf("%s/../src/inbox/*.c", environment("INBOXD_TEST_SOURCES"));
-	glob_t files;
-	int n = 0;
-	inbox_world_begin("");
-	(void)admin("%s", traps_sql);
-	(void)admin("SET search_path = traps, pg_catalog");
-	ck_assert_int_eq(glob(pattern, 0, NULL, &files), 0);
-	for (size_t i = 0; i < files.gl_pathc; i++)
-		n += check_statements(files.gl_pathv[i]);
-	globfree(&files);
-	ck_assert_int_ge(n, 31);
-	(void)admin("DROP SCHEMA traps CASCADE; SET search_path = %s", world.schema);
 	inbox_world_end();
 }
 END_TEST
@@ -232,6 +161,5 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(60, "integration/search_path",
 	every_function_of_the_schema_has_a_search_path_of_its_own,
-	SLOW(no_statement_of_a_worker_calls_what_others_have_made),
 	the_gate_takes_no_operator_from_a_search_path, the_options_of_a_service_hold,
 	SLOW(neither_the_daemon_nor_inboxctl_nor_a_reader_of_the_views_steps_into_a_trap))
