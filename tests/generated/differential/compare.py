@@ -3,7 +3,7 @@
 
 Each message is either done, with the answers and the tables of the direct run, or it has failed with a reason and has
 left nothing.  With `commit: real` each message runs once, is never refused, and keeps its commits.  Unless the setup
-asks for batches, only plain INSERTs may share a transaction.
+asks for batches, only the last message of a transaction may do more than plain INSERTs.
 """
 import re
 from typing import NamedTuple
@@ -144,7 +144,7 @@ def compare_errors(result, errors):
 
 def check_sharing(case, result):
     for indexes in () if case.setup.asks_for_batches else result.batches:
-        texts = {sql for index in indexes for sql, _ in statements_of(case.messages[index].work)}
+        texts = {sql for index in indexes[:-1] for sql, _ in statements_of(case.messages[index].work)}
         if not all(map(PLAIN_INSERT.fullmatch, texts)):
             raise Difference("shared transaction", "", f"messages {[index + 1 for index in indexes]} have shared one")
 

@@ -377,7 +377,8 @@ class Backlogs(Writer):
 
 
 def can_run(setup, text):
-    return setup.is_plugin or "?last_read" not in text
+    """The plugin asks for joined INSERTs, which xmin shows to the last message of their transaction."""
+    return ("WHERE xmin" if setup.is_plugin else "?last_read") not in text
 
 
 def backlog_of(seed, rng, setup):
