@@ -283,6 +283,11 @@ void db_read_types(struct db_conn *c, const char *sql, const struct db_result *r
 	}
 }
 
+void db_note_numbers(struct db_conn *c)
+{
+	c->has_numbers = !c->limits.is_for_programs;
+}
+
 static bool discards_sequences(const struct db_conn *c)
 {
 	return !c->catalog.has_cached_sequences || c->limits.is_for_programs;

@@ -58,11 +58,6 @@ void db_queue_check_names(struct db_conn *c)
 		db_queue_as(c, AWAIT_QUERY, check);
 }
 
-void db_note_numbers(struct db_conn *c)
-{
-	c->has_numbers = !c->limits.is_for_programs;
-}
-
 void db_queue_forget_numbers(struct db_conn *c)
 {
 	if (c->has_numbers)

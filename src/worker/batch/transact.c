@@ -285,7 +285,7 @@ static enum rc fail_interrupted(struct running *r, enum db_interruption why)
 	const bool is_final = !is_lock &&
 		db_error_class_of(item->route, DB_QUERY_CANCELED, RC_RETRY) == RC_REJECT;
 	t->report.failed = 0;
-	item->outcome = is_final ? HOST_REJECT : HOST_RETRY;
+	r->b->items[0].outcome = is_final ? HOST_REJECT : HOST_RETRY;
 	item->is_lock_wait = is_lock;
 	item->err = t->err;
 	return RC_RETRY;
