@@ -36,7 +36,9 @@ static void log_if_slow(struct status *r, uint64_t running_ms, uint64_t now_ms)
 	r->slow_log_at_ms = now_ms + SLOW_LOG_EVERY_MS;
 	log_event(L_INFO, "slow_batch", LS("queue", r->config->queue), LU("running_ms", running_ms),
 		LU("handler_timeout_ms", r->config->handler_timeout_ms),
-		LS("reason", "a message is still running, or its program is still starting"));
+		LS("reason",
+			"a message is still running, waits for a lock, or its program is still "
+			"starting"));
 }
 
 static void set_state(

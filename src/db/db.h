@@ -45,8 +45,10 @@ struct db_limits {
 	bool is_check;
 	bool is_for_trial;        /* db_conn_try will follow */
 	bool has_no_client_check; /* db_conn_open finds that out: the server refuses the setting */
-	uint32_t first_host;      /* so many hosts of the conninfo are tried last */
-	const char *broker;       /* the default of the SQL function publish; may be NULL */
+	/* Waits end as soon as this other session gets an answer.  It may be NULL. */
+	const struct db_conn *beside;
+	uint32_t first_host; /* so many hosts of the conninfo are tried last */
+	const char *broker;  /* the default of the SQL function publish; may be NULL */
 };
 
 /* Whether a pooler has dropped `options` that the user has given in the conninfo. */
@@ -77,6 +79,7 @@ void db_give_up(struct db_conn *c, uint32_t waited_ms);
 
 enum db_seen {
 	DB_SEEN_NOTHING, /* There is no second session, and err says why. */
+	DB_SEEN_ANSWER,  /* The session has got an answer meanwhile. */
 	DB_SEEN_IDLE,    /* The session runs no statement, or cannot be found. */
 	DB_SEEN_RUNNING,
 	DB_SEEN_STANDBY, /* Its COMMIT waits for a synchronous standby. */
@@ -88,8 +91,8 @@ struct db_holder {
 };
 /* Opens the second session in advance, so that the next look is quick. */
 void db_look_begin(const struct config_database *database, struct db_conn *c);
-/* Finds out what a session is doing.  That can take about twice connect_timeout_ms for each address
- * of the server, and the time of the name lookup.  The second session stays until db_look_end. */
+/* Finds out what a session is doing.  That can take some seconds for each address of the server,
+ * and the time of the name lookup.  The second session stays until db_look_end. */
 enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
 	struct db_holder *ret, struct err *err);
 void db_look_end(struct db_conn *c);
@@ -97,7 +100,8 @@ void db_look_end(struct db_conn *c);
 /* Says why inboxd has cancelled a statement of the present transaction. */
 enum db_interruption { DB_NOT_INTERRUPTED, DB_INTERRUPTED_LOCK, DB_INTERRUPTED_TIME };
 /* After db_look_at: cancels the running statement, so that its transaction cannot commit even if
- * some code catches the error.  Returns false if it is too late for that. */
+ * some code catches the error.  Returns false if it is too late for that.  The wait for a lock is
+ * then ended with the session. */
 bool db_interrupt(struct db_conn *c, enum db_interruption why);
 enum db_interruption db_interruption(const struct db_conn *c);
 /* The key of the advisory lock that a transaction must get, in shared mode, in front of its COMMIT.

@@ -29,6 +29,9 @@ enum rc db_lost(struct db_conn *c, struct err *err)
 	const char *text =
 		*PQerrorMessage(c->pg) != '\0' ? PQerrorMessage(c->pg) : "connection lost";
 	c->is_lost = true;
+	if (c->is_given_up && c->interruption == DB_INTERRUPTED_LOCK)
+		return err_set(err, RC_UNAVAILABLE,
+			"inboxd has ended the session, because its COMMIT waited for a lock");
 	if (c->is_given_up)
 		return err_set(err, RC_UNAVAILABLE, "no answer for %u ms: the session is given up",
 			c->patience_ms);

@@ -14,6 +14,7 @@
 #include "base/utf8.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
 
 /* Finds the session by its pid $1, or else by its mark $2. */
 #define WHERE_IS_SESSION                                                                     \
@@ -41,7 +42,8 @@ static const char holder_sql[] =
 
 static const char cancel_sql[] =
 	"SELECT CASE WHEN $3::bigint IS NULL OR pg_try_advisory_xact_lock($3::bigint) "
-	"THEN pg_cancel_backend(pid) END" WHERE_IS_SESSION;
+	"THEN pg_cancel_backend(pid) WHEN $4::boolean THEN NOT pg_terminate_backend(pid) "
+	"END" WHERE_IS_SESSION;
 
 /* A session belongs to the role of its login, which ALTER ROLE ... SET role hides. */
 static enum rc exec_as_login(struct db_conn *c, const char *sql, size_t n,
@@ -61,15 +63,20 @@ static bool is_same_server(const struct db_conn *a, const struct db_conn *b)
 static enum rc open_onlooker(
 	const struct config_database *database, struct db_conn *c, struct err *err)
 {
-	const struct db_limits limits = {.first_host = c->limits.first_host};
+	enum { PATIENCE_MS = 3000 };
+	const struct db_limits limits = {
+		.first_host = c->limits.first_host, .beside = c->is_given_up ? NULL : c};
 	struct config_database same = *database;
 	same.schema = c->schema_name; /* Looking for it could wait for the same lock. */
-	if (c->onlooker != NULL && db_conn_is_alive(c->onlooker, false))
+	same.connect_timeout_ms = MIN(same.connect_timeout_ms, PATIENCE_MS);
+	if (c->onlooker != NULL && db_conn_is_alive(c->onlooker, false)) {
+		c->onlooker->limits.beside = limits.beside;
 		return RC_OK;
+	}
 	db_look_end(c);
 	if (db_conn_open(&same, "inboxd", limits, &c->onlooker, err) != RC_OK)
 		return err->rc;
-	c->onlooker->patience_ms = database->connect_timeout_ms;
+	c->onlooker->patience_ms = same.connect_timeout_ms;
 	return RC_OK;
 }
 
@@ -79,7 +86,7 @@ void db_look_begin(const struct config_database *database, struct db_conn *c)
 	(void)open_onlooker(database, c, &ignored);
 }
 
-enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
+static enum db_seen look_at(const struct config_database *database, struct db_conn *c,
 	struct db_holder *ret, struct err *err)
 {
 	AUTO(result) struct db_result *activity = NULL, *holder = NULL;
@@ -108,6 +115,14 @@ enum db_seen db_look_at(const struct config_database *database, struct db_conn *
 	return pid.data != NULL ? DB_SEEN_RUNNING : DB_SEEN_IDLE;
 }
 
+enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
+	struct db_holder *ret, struct err *err)
+{
+	const enum db_seen seen = look_at(database, c, ret, err);
+	return seen != DB_SEEN_LOCK && seen != DB_SEEN_STANDBY && db_has_answer(c) ? DB_SEEN_ANSWER
+										   : seen;
+}
+
 void db_look_end(struct db_conn *c)
 {
 	db_conn_close(c->onlooker);
@@ -121,15 +136,20 @@ bool db_interrupt(struct db_conn *c, enum db_interruption why)
 	AUTO(result) struct db_result *res = NULL;
 	AUTO(free) char *backend = xasprintf("%d", c->backend);
 	const struct db_value args[] = {{.data = backend}, {.data = c->mark_key},
-		{.data = c->is_committing ? c->gate_key : NULL}};
+		{.data = c->is_committing ? c->gate_key : NULL},
+		{.data = why == DB_INTERRUPTED_LOCK ? "true" : "false"}};
 	struct err ignored;
+	c->onlooker->limits.beside = NULL; /* The first session will get an answer now. */
 	if (c->is_committing && !c->onlooker->is_inside)
 		db_queue_begin(c->onlooker);
-	if (exec_as_login(c->onlooker, cancel_sql, 3, args, &res, &ignored) != RC_OK ||
-		db_result_text(res, 0, 0) == NULL)
-		return false;
-	c->interruption = why;
-	return true;
+	const bool is_cancelled =
+		exec_as_login(c->onlooker, cancel_sql, 4, args, &res, &ignored) == RC_OK &&
+		bytes_equal(db_result_value(res, 0, 0), bytes_str("t"));
+	if (is_cancelled || why == DB_INTERRUPTED_LOCK)
+		c->interruption = why;
+	if (!is_cancelled && why == DB_INTERRUPTED_LOCK)
+		db_give_up(c, 0);
+	return is_cancelled;
 }
 
 enum db_interruption db_interruption(const struct db_conn *c)

@@ -248,6 +248,8 @@ const char *db_context_leave(struct db_conn *c);
 /* The next result, as PQgetResult has it, waited for as long as patience lasts; NULL also when the
  * session was given up, which the next call of anything will find lost. */
 PGresult *db_answer(struct db_conn *c);
+/* Whether something can be read from the socket. */
+bool db_has_answer(const struct db_conn *c);
 /* Notes that so many bytes were queued.  When many have piled up, it waits until they are on their
  * way.  False: the session is lost. */
 bool db_limit_unsent(struct db_conn *c, size_t size);

@@ -40,16 +40,29 @@ void db_give_up(struct db_conn *c, uint32_t waited_ms)
 	(void)shutdown(PQsocket(c->pg), SHUT_RDWR);
 }
 
-/* Waits until the server says or takes something, but at most for left_ms. */
-static void poll_server(const struct db_conn *c, bool has_unsent, uint32_t left_ms)
+bool db_has_answer(const struct db_conn *c)
 {
-	struct pollfd fd = {
-		.fd = PQsocket(c->pg), .events = (short)(POLLIN | (has_unsent ? POLLOUT : 0))};
+	return !c->is_given_up &&
+		poll(&(struct pollfd){.fd = PQsocket(c->pg), .events = POLLIN}, 1, 0) > 0;
+}
+
+/* Waits until the server says or takes something, but at most for left_ms.  A pooler may have no
+ * connection for a second session until the first one's transaction has ended. */
+static void poll_server(struct db_conn *c, bool has_unsent, uint32_t left_ms)
+{
+	const struct db_conn *beside = c->limits.beside;
+	struct pollfd fds[] = {
+		{.fd = PQsocket(c->pg), .events = (short)(POLLIN | (has_unsent ? POLLOUT : 0))},
+		{.fd = beside != NULL ? PQsocket(beside->pg) : -1, .events = POLLIN}};
 	/* Bytes that are decrypted already make no socket readable.  GSS does not tell whether it
 	 * has some. */
 	SSL *ssl = PQsslStruct(c->pg, "OpenSSL");
-	if (ssl == NULL || SSL_pending(ssl) == 0)
-		(void)poll(&fd, 1, (int)MIN(left_ms, PQgssEncInUse(c->pg) ? GSS_POLL_MS : INT_MAX));
+	if (ssl != NULL && SSL_pending(ssl) > 0)
+		return;
+	(void)poll(fds, beside != NULL ? 2 : 1,
+		(int)MIN(left_ms, PQgssEncInUse(c->pg) ? GSS_POLL_MS : INT_MAX));
+	if (fds[0].revents == 0 && fds[1].revents != 0)
+		db_give_up(c, 0);
 }
 
 /* Returns how long a session without a watcher may still wait, or gives it up. */

@@ -143,8 +143,7 @@ void session_open(struct session *s, const char *consumer)
 		s->consumer =
 			config_find_consumer(world.config, consumer != NULL ? consumer : "main");
 	MUST_OK(db_conn_open(s->consumer->database, world.schema,
-		(struct db_limits){30000, 60000, .is_for_handlers = true},
-		&s->db, &world.err));
+		(struct db_limits){30000, 60000, .is_for_handlers = true}, &s->db, &world.err));
 	inbox_init(&s->x, s->db, s->consumer);
 	session_guard(s, false);
 	MUST_OK(inbox_check_schema(&s->x, &world.err));

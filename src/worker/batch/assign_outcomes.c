@@ -231,6 +231,10 @@ static void conclude_lost(struct batch *b, const struct tx_result *t)
 		conflict_conclude_lock(w, job, err, true);
 		return;
 	}
+	if (t->was_too_slow) {
+		job->outcome = OUTCOME_CRASHED;
+		return;
+	}
 	bool is_over = job->item.losses >= outcome_losses_believed(named);
 	job->outcome = OUTCOME_LOST;
 	if (err->sqlstate[0] != '\0' && !db_error_is_intervention(err->sqlstate)) {

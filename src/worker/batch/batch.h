@@ -49,6 +49,7 @@ struct tx_result {
 	bool was_ended;    /* A handler has ended the transaction. */
 	bool has_given_up; /* The batch had several messages, and gave up a wait for a lock. */
 	bool was_at_lock;  /* The last look at the session has seen a wait for a lock. */
+	bool was_too_slow; /* See struct waited. */
 	uint32_t look_ms;  /* Unless 0, a look after so long would have explained the failure. */
 	bool is_isolated;  /* The next try would be above READ COMMITTED. */
 	bool must_wait;    /* The runner allows no other try now. */

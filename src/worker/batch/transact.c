@@ -396,6 +396,7 @@ static void describe_failure(struct running *r)
 	t->was_ended = r->b->tx.was_ended || (culprit != NULL && culprit->outcome == HOST_BROKEN);
 	t->has_given_up = t->n_runnable > 1 && host_has_given_up(r->w->host, &t->err);
 	t->was_at_lock = t->n_runnable != 0 && r->w->waits.waited.is_at_lock;
+	t->was_too_slow = t->n_runnable != 0 && r->w->waits.waited.was_too_slow;
 	t->is_isolated = host_isolation(r->w->host) != DB_READ_COMMITTED;
 }
 

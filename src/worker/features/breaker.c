@@ -12,6 +12,7 @@
 enum {
 	/* Spaces the retries of an open breaker, so that many of them leave time for other work. */
 	SPACING_MS = 20,
+	SPACED_MOST = 10000,
 	REFUSING_MS = 5000, /* A service that refuses for longer holds back only its own route. */
 };
 
@@ -29,7 +30,7 @@ static bool is_open(const struct worker *w, const struct config_route *route)
 
 static uint64_t spaced_ms(const struct stats_breaker *b, uint64_t delay_ms)
 {
-	return b != NULL ? MAX(delay_ms, b->in_row * SPACING_MS) : delay_ms;
+	return b != NULL ? MAX(delay_ms, MIN(b->in_row, SPACED_MOST) * SPACING_MS) : delay_ms;
 }
 
 /* ---- counting -------------------------------------------------------------------------------- */
@@ -79,6 +80,10 @@ void breaker_note(const struct worker *w, const struct job *job)
 		if (++b->in_row == STATS_BREAKER_FAILURES)
 			b->try_at_ms = clock_ms() + w->consumer->breaker_pause_ms;
 	}
+	/* A duplicate, or a message that waits for an older one, has not tried anything. */
+	const struct outcome_traits *v = &outcome_traits[job->outcome];
+	if (job->has_turn && (v->skips_handler || v->is_duplicate || v->is_no_attempt))
+		b->try_at_ms = 0;
 	if (stats_breaker_is_open(b) && (job->outcome == OUTCOME_PARKED || job->is_held))
 		b->shown_until_ms = clock_ms() + 2 * spaced_ms(b, w->consumer->breaker_pause_ms);
 }
@@ -139,8 +144,11 @@ void breaker_at_failure(const struct worker *w, const struct job *job, struct pa
 		!has_signs(w, route, least_signs, last_delay_ms(route) / 2))
 		return;
 	const uint32_t step = MAX(job->attempts, route->retry_immediate + 1);
-	const uint64_t delay_ms =
-		is_paused(w) ? pause_ms : MIN(pause_ms, retry_delay_ms(route, step, random_u32()));
+	uint64_t delay_ms = MIN(pause_ms, retry_delay_ms(route, step, random_u32()));
+	if (job->has_turn) /* The next turn goes to one of those that are held. */
+		delay_ms = pause_ms + spaced_ms(breaker_of(w, route), 0);
+	else if (is_paused(w))
+		delay_ms = pause_ms;
 	park->state = PARK_STATE_WAITING;
 	park->attempts = MAX(MIN(job->attempts, attempts_max) - 1, 1);
 	park->delay_ms = MAX(spaced_ms(breaker_of(w, route), delay_ms),
@@ -204,9 +212,15 @@ bool breaker_holds(struct worker *w, struct job **jobs, size_t i)
 	const bool is_asked_for =
 		job->row.id != 0 && (job->lane == LANE_URGENT || job->replay.id != 0);
 	if (!is_open(w, job->route) || !traits_of(w, job)->has_perform || job->is_left_out ||
-		is_asked_for || take_turn(w, b))
+		is_asked_for)
 		return false;
-	const uint64_t delay_ms = (uint64_t)clock_left_ms(b->try_at_ms) + spaced_ms(b, 0);
+	job->has_turn = take_turn(w, b);
+	if (job->has_turn)
+		return false;
+	/* Those that were never tried come first, because the others may just be bad messages. */
+	const uint64_t half_ms = spaced_ms(b, 0) / 2;
+	const uint64_t delay_ms = (uint64_t)clock_left_ms(b->try_at_ms) +
+		(job->attempts > 1 ? half_ms : 0) + random_u32() % (half_ms + 1);
 	job->is_held = job->is_left_out = true;
 	if (job->row.id != 0 && job->lane == LANE_RETRY) {
 		job->wait_ms = delay_ms + 1;

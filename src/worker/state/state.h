@@ -145,6 +145,7 @@ struct job {
 	enum turn turn;
 	bool is_left_out;       /* The job does not run, or not again, so its outcome is final. */
 	bool is_held;           /* It does not run, because the breaker of its route is open. */
+	bool has_turn;          /* It may make the call that such a breaker allows in a pause. */
 	bool is_returned;       /* The consumer has got it back before the end of its frame. */
 	bool is_in_queue_order; /* It was parked near the delivery limit, and has not run yet. */
 	bool seems_done;        /* The inbox had the key a moment ago.  Only the claim decides. */
@@ -406,6 +407,7 @@ enum lock_rule {
 struct waited {
 	bool has_met_lock;
 	bool is_at_lock;      /* The last look has seen a lock. */
+	bool was_too_slow;    /* The session was given up while a late statement was at work. */
 	uint32_t longest_ms;  /* Is the longest time without an answer. */
 	bool is_longest_seen; /* A look during that wait has found a statement at work. */
 };
@@ -431,7 +433,7 @@ struct waits {
 	struct job **rest, **frame_end;
 
 	uint64_t kept_until_ms; /* Unless 0, a second session is open until then. */
-	bool expects_lock; /* The last look of any handler has seen one. */
+	bool expects_lock;      /* The last look of any handler has seen one. */
 	struct known_holder {
 		char transaction[sizeof((struct db_holder *)NULL)->transaction];
 		uint64_t since_ms;

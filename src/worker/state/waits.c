@@ -8,7 +8,7 @@
  *   - A lock or a standby is in the way.  That is not the handler's time.  The wait for a lock goes
  *     on unless the lock_rule ends it.
  *   - The statement is at work, and the time is over.  It is cancelled.
- *   - There is no second session, and the time is over.  Nobody is blamed: that is an outage.
+ *   - There is no second session, and the time is over.  The session is given up, as in an outage.
  *
  * db_interrupt is the only way to cancel, and its transaction never commits.  Where it is too late
  * for that, the session is given up. */
@@ -24,7 +24,7 @@ enum {
 	QUICK_LOOK_MS = 100,  /* applies while one message after another meets a lock */
 	SILENT_LEAST_MS = 20, /* A shorter wait would be over before the look. */
 	LASTING_MS = 1000,
-	KEPT_MS = 1000, /* The second session stays so long if the next look may come soon. */
+	KEPT_MS = 1000,    /* The second session stays so long if the next look may come soon. */
 	STANDBY_MS = 3000, /* A longer wait for a standby is reported as an outage. */
 	RETURN_MS = 1000,  /* A handler whose time is over may take so long to return. */
 	BATCH_PART = 5,    /* A batch waits for a fifth of the time that harms nobody. */
@@ -157,8 +157,8 @@ static void meet_lock(struct worker *w, const struct db_holder *holder)
 	excuse_wait(w);
 	if (!must_end_wait(w, holder))
 		report_rest_unstarted(w);
-	else if (!db_interrupt(w->session.db, DB_INTERRUPTED_LOCK))
-		db_give_up(w->session.db, t->silent_ms);
+	else
+		(void)db_interrupt(w->session.db, DB_INTERRUPTED_LOCK);
 }
 
 /* ---- looks ----------------------------------------------------------------------------------- */
@@ -176,17 +176,30 @@ static void meet_standby(struct worker *w)
 		db_give_up(w->session.db, w->waits.silent_ms);
 }
 
-/* A handler that runs a program ends its statement itself.  So does the supervisor, at the latest.
- */
-static void end_late_wait(struct worker *w, const struct err *why_unseen)
+/* A pooler has a free connection once this session is given up, and the server needs a moment to
+ * notice that.  So a second look may still find the statement. */
+static void give_up_unseen(struct worker *w, const struct err *why)
 {
 	struct waits *t = &w->waits;
-	if (t->seen == DB_SEEN_NOTHING) {
-		log_event(L_WARNING, "session_not_seen", LS("error", why_unseen->text),
-			LS("next", "giving up the session, which does not count as an attempt"));
-		w->session.is_server_silent = true;
-	}
-	if (t->seen == DB_SEEN_NOTHING || t->until_ms == 0) {
+	struct db_holder holder;
+	struct err ignored;
+	log_event(L_WARNING, "session_not_seen", LS("error", why->text),
+		LS("next", "giving up the session"));
+	db_give_up(w->session.db, t->silent_ms);
+	const enum db_seen seen = t->until_ms != 0
+		? db_look_at(w->consumer->database, w->session.db, &holder, &ignored)
+		: DB_SEEN_NOTHING;
+	t->waited.is_at_lock = seen == DB_SEEN_LOCK;
+	t->waited.was_too_slow = seen == DB_SEEN_RUNNING;
+	w->session.is_server_silent = seen == DB_SEEN_NOTHING;
+}
+
+/* A handler that runs a program ends its statement itself.  So does the supervisor, at the latest.
+ */
+static void end_late_wait(struct worker *w)
+{
+	struct waits *t = &w->waits;
+	if (t->until_ms == 0) {
 		db_give_up(w->session.db, t->silent_ms);
 		return;
 	}
@@ -210,13 +223,11 @@ static void look(struct worker *w)
 	struct waits *t = &w->waits;
 	struct db_holder holder;
 	struct err err;
-	const uint64_t begun_ms = clock_ms();
 	const bool is_over = time_left_ms(w) == 0;
 	stats_set(w->slot, STATS_handler_until_ms, 0);
 	t->seen = db_look_at(w->consumer->database, w->session.db, &holder, &err);
 	t->expects_lock = t->seen == DB_SEEN_LOCK;
 	if (t->until_ms != 0) {
-		t->until_ms += clock_ms() - begun_ms; /* The look is not the handler's time. */
 		t->waited.is_at_lock = t->seen == DB_SEEN_LOCK;
 		t->waited.has_met_lock |= t->seen == DB_SEEN_LOCK;
 	}
@@ -228,8 +239,10 @@ static void look(struct worker *w)
 		meet_standby(w);
 	else
 		t->prepaid_ms = t->locked_ms = 0;
-	if (is_over && t->prepaid_ms == 0)
-		end_late_wait(w, &err);
+	if (is_over && t->seen == DB_SEEN_NOTHING)
+		give_up_unseen(w, &err);
+	else if (is_over && (t->seen == DB_SEEN_IDLE || t->seen == DB_SEEN_RUNNING))
+		end_late_wait(w);
 	t->unseen_ms = 0;
 	t->quick_look_ms = t->quick_ms != 0 ? MAX(t->quick_ms, 2 * t->silent_ms) : 0;
 	/* Many workers may wait for one lock, and must not need twice their connections. */

@@ -30,7 +30,8 @@ WAYS = {
     "a_batch": {**SQL, "batch": {"max": 10}},
     "a_program": {"handler": "exec", "options": {"command": ["/bin/sh", "-c", PSQL]}},
     "a_deferred_trigger": {**SQL, "timing": "INITIALLY DEFERRED"},
-    "a_pooler": {**SQL, "is_pooled": True},
+    "a_pooler": {**SQL, "pool": 20},
+    "a_deferred_trigger_behind_a_pooler": {**SQL, "pool": 20, "timing": "INITIALLY DEFERRED"},
 }
 ORDER = {"order": {"entity": "json:/account"}}
 
@@ -43,14 +44,14 @@ def compile_plugins(directory):
 
 
 class Ledger(Site):
-    def __init__(self, test, timing="", is_pooled=False, catches=True, role=(), **consumer):
+    def __init__(self, test, timing="", pool=0, catches=True, role=(), **consumer):
         super().__init__("ledger", tested_build())
         test.enterContext(self)
         self.test, self.numbers = test, itertools.count()
         catches &= consumer["options"].get("way") not in ("goes_on", "gives_up")
         self.sql(SCHEMA.format(catcher=CATCHES_ALL if catches else "", timing=timing))
         self.declare("q")
-        database = {"conninfo": self.start_pooler(), "prepared_statements": False} if is_pooled else {}
+        database = {"conninfo": self.start_pooler(pool), "prepared_statements": False} if pool else {}
         self.configure({"handlers": {"directory": [harness.shared("ways", compile_plugins), self.build.handlers]},
                         "database": database,
                         "consumers": {"q": {"queue": "q", "handler_timeout": f"{TIMEOUT_S}s", **consumer}}})
@@ -164,6 +165,16 @@ class Waits(unittest.TestCase):
                                              "AND datname = current_database()") == 0, "the end of the session")
         administer(f"ALTER ROLE {ledger.name} CONNECTION LIMIT -1")
         ledger.expect({0: [0, 1]})
+
+    def test_a_full_pool_does_not_delay_slow_work(self):
+        ledger = Ledger(self, **WAYS["exec"], pool=1, handler_timeout="30s")
+        ledger.send(*range(6), sleep=1.5)
+        ledger.wait_for(lambda: len(ledger.entries()) == 6, "all messages", seconds=6 * 1.5 + 15)
+
+    def test_a_full_pool_does_not_hide_a_hanging_message(self):
+        ledger = Ledger(self, **SQL, pool=1, retry={"immediate": 0, "delays": []})
+        ledger.send(0, sleep=3600)
+        ledger.wait_for(lambda: ledger.count("messaging.parked WHERE state = 'failed'") == 1, "its failure")
 
     def test_other_workers_get_the_rest_of_a_series(self):
         ledger = Ledger(self, **WAYS["queue"], workers=2)

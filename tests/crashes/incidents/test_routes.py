@@ -30,8 +30,9 @@ class Shop(Site):
         self.daemon = self.start().wait_until_ready()
 
     def serve(self, request):
-        self.calls.append((request.body, self.answer))
-        return self.answer
+        answer = 408 if b"is_bad" in request.body else self.answer
+        self.calls.append((request.body, answer))
+        return answer
 
     def send(self, route, count=1, **members):
         for number in itertools.islice(self.numbers, count):
@@ -71,6 +72,24 @@ class Endpoint(unittest.TestCase):
 
     def test_also_with_concurrency(self):
         self.live_through(408, concurrency=4)
+
+    def test_messages_behind_older_ones_take_no_turn(self):
+        shop = Shop(self, order={"entity": "json:/account"})
+        shop.answer = 408
+        shop.send("call", 40)
+        shop.await_status('the route "call"')
+        shop.answer = 200
+        shop.wait_for(lambda: shop.send("call") or shop.calls[-1][1] == 200, "a call", seconds=10 * PAUSE_S, every_s=0.2)
+        shop.wait_for(lambda: shop.count("messaging.parked") == 0, "all calls")
+
+    def test_bad_messages_do_not_take_all_turns(self):
+        shop = Shop(self)
+        shop.send("call", 10, is_bad=True)
+        shop.await_status('the route "call"')
+        before = len(shop.calls)
+        shop.wait_for(lambda: len(shop.calls) > before, "a further call")
+        shop.send("call", 5)
+        shop.wait_for(lambda: [status for _, status in shop.calls].count(200) == 5, "good ones", seconds=7 * PAUSE_S)
 
 
 class Runs(unittest.TestCase):

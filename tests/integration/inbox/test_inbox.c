@@ -728,8 +728,6 @@ static uint32_t interrupt_lock(void *arg, uint32_t waited_ms, bool is_answered)
 	if (db_look_at(world.a.consumer->database, db, &holder, &err) == DB_SEEN_LOCK) {
 		x->n_locks++;
 		x->was_in_time = db_interrupt(db, DB_INTERRUPTED_LOCK);
-		if (!x->was_in_time)
-			(void)admin("SELECT pg_advisory_unlock(7)");
 	}
 	db_look_end(db);
 	return 10;
@@ -758,9 +756,10 @@ START_TEST(a_cancelled_transaction_does_not_commit_whatever_catches_the_error)
 		const enum rc rc = commit(&world.a, &c, 1, when != BEFORE, NULL);
 		ck_assert_int_eq(x.n_locks, 1);
 		ck_assert(x.was_in_time == (when != WITHIN));
-		ck_assert((rc == RC_OK) == (when == WITHIN));
-		ck_assert_int_eq(world_effects(), when == WITHIN);
+		ck_assert_int_ne(rc, RC_OK);
 	}
+	(void)admin("SELECT pg_advisory_unlock(7); BEGIN; LOCK effect; COMMIT");
+	ck_assert_int_eq(world_effects(), 0);
 	inbox_world_end();
 }
 END_TEST
@@ -772,8 +771,9 @@ static void note_settings_at_commit(void)
 	(void)admin("CREATE TABLE seen (level text, timeout text, serial serial)");
 	(void)admin("GRANT ALL ON seen, seen_serial_seq TO inboxd");
 	(void)admin("CREATE FUNCTION see() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
-		    "INSERT INTO public.seen VALUES (current_setting('synchronous_commit'), "
-		    "current_setting('statement_timeout')); RETURN NULL; END $$");
+		    "INSERT INTO %s.seen VALUES (current_setting('synchronous_commit'), "
+		    "current_setting('statement_timeout')); RETURN NULL; END $$",
+		world.schema);
 	(void)admin("CREATE CONSTRAINT TRIGGER see AFTER INSERT ON effect DEFERRABLE INITIALLY "
 		    "DEFERRED "
 		    "FOR EACH ROW EXECUTE FUNCTION see()");

@@ -460,7 +460,7 @@ START_TEST(a_reset_undoes_what_a_handler_left_and_keeps_our_limits)
 	MUST_OK(exec("LISTEN left_behind"));
 	MUST_OK(db_conn_reset(world.a.db, &world.err));
 	ck_assert_str_eq(setting("default_transaction_read_only"), "on");
-	ck_assert_str_eq(setting("datestyle"), "ISO, YMD");
+	ck_assert_str_eq(setting("datestyle"), "ISO, MDY");
 	ck_assert_str_eq(setting("statement_timeout"), "30s");
 	ck_assert_str_eq(setting("idle_in_transaction_session_timeout"), "1min");
 	ck_assert_int_ne(exec("SELECT * FROM left_behind"), RC_OK);

@@ -185,7 +185,7 @@ START_TEST(check_and_doctor_name_what_is_overridden_and_still_pass)
 				 "json_array_elements($j$%s$j$) f WHERE f ->> 'check' = 'settings'",
 				 said),
 		"datestyle standard_conforming_strings "
-		"idle_in_transaction_session_timeout synchronous_commit");
+		"idle_in_transaction_session_timeout");
 	ck_assert_ptr_nonnull(strstr(said, "'German, DMY', but the handler runs with 'ISO, DMY'"));
 
 	config_handler(&w, "sql", WRITES("$2"));
