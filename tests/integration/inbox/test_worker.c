@@ -162,7 +162,7 @@ static void begin_world(const char *more)
 		"%s%s", strstr(more, "batch:") == NULL ? "batch: {max: 100}\n" : "", more);
 	inbox_world_begin(options);
 	(void)admin("SET ROLE inboxd");
-	(void)admin("CREATE TABLE done (key text); CREATE SEQUENCE calls");
+	(void)admin("CREATE TABLE done (key text CHECK (key <> 'bad')); CREATE SEQUENCE calls");
 	(void)admin("CREATE FUNCTION act(p_key text, p_body text) RETURNS void LANGUAGE plpgsql AS "
 		    "$$ BEGIN "
 		    "INSERT INTO done VALUES (p_key); "
@@ -351,7 +351,6 @@ END_TEST
 START_TEST(joined_rows_are_counted_when_they_are_committed)
 {
 	begin_world("options: {statement: 'INSERT INTO done VALUES ($1)', parameters: [body]}\n");
-	(void)admin("ALTER TABLE done ADD CHECK (key <> 'bad')");
 	RUN("a", "1", "b", "2", "c", "3");
 	ck_assert_uint_eq(stats_get(w.slot, STATS_joined_rows), 3);
 	RUN("a", "1", "b", "2"); /* duplicates */
