@@ -8,6 +8,7 @@ from harness import Answer, HttpServer, administer, query
 from incidents import trigger
 
 LONG = {"retry": {"delays": ["1h"]}, "breaker": {"pause": "10m"}}
+ORDER = {"order": {"entity": "json:/account"}}
 
 
 def await_status(bank, text):
@@ -21,7 +22,7 @@ class Breaker(unittest.TestCase):
         for _ in range(30):
             bank.send()
         await_status(bank, "breaker open")
-        bank.wait_for(lambda: bank.count("messaging.parked WHERE next_at > now() + '5 min'") == 10, "all retries")
+        bank.wait_for(lambda: bank.count("messaging.parked WHERE next_at > now() + '5 min'") == 30, "all retries")
         bank.sql("UPDATE world SET act = ''")
         action(bank)
         bank.wait_for(lambda: bank.count("entry") == 30, "all messages", seconds=30)
@@ -51,13 +52,13 @@ class Breaker(unittest.TestCase):
         for settings, state, parked in (({}, "failing: the last 30 messages", 30),
                                         ({"breaker": {"failures": 10}}, "breaker open", 10),
                                         (endpoint(422), "failing: the last 30 messages", 30),
-                                        (endpoint(401), "breaker open", 10)):
+                                        (endpoint(401), "breaker open", 30)):
             with self.subTest(settings):
                 bank = Bank(self, **settings).open()
                 for _ in range(30):
                     bank.send(act="reject")
                 await_status(bank, state)
-                self.assertEqual(bank.count("messaging.parked"), parked)
+                bank.wait_for(lambda bank=bank, parked=parked: bank.count("messaging.parked") == parked)
                 bank.wait_for(lambda bank=bank: bank.status().code == 1, "the exit code 1", seconds=30, every_s=0.5)
 
 
@@ -73,13 +74,13 @@ class Locks(unittest.TestCase):
         bank.wait_for(lambda: bank.count("entry") == 21, "all messages")
 
     def test_others_pass_messages_that_do_not_wait(self):
-        bank = Bank(self, workers=2, prefetch=10)
+        bank = Bank(self, workers=2, prefetch=10, **ORDER)
         bank.sql("CREATE TABLE card AS SELECT 3 AS id; " +
                  trigger("PERFORM FROM card WHERE id = new.account FOR UPDATE NOWAIT"))
         self.others_pass(bank, "card")
 
     def test_others_pass_if_the_login_has_another_role(self):
-        bank = Bank(self, workers=2, handler_timeout="30s")
+        bank = Bank(self, workers=2, handler_timeout="30s", **ORDER)
         login = bank.role("_login")
         administer(f"GRANT {bank.name} TO {login}; ALTER ROLE {login} SET role = {bank.name}")
         bank.configure({**bank.servers, "database": {"conninfo": bank.conninfo(login)},
@@ -87,7 +88,7 @@ class Locks(unittest.TestCase):
         self.others_pass(bank, "account")
 
     def test_status_fails_while_a_lock_parks_every_message(self):
-        bank = Bank(self, workers=2, handler_timeout="30s").open()
+        bank = Bank(self, workers=2, handler_timeout="30s", **ORDER).open()
         holder = bank.connect(application_name="an index")
         query(holder, "BEGIN; LOCK entry")
         for _ in range(30):
