@@ -10,6 +10,8 @@
 #include <stdio.h>
 
 #define EACH "a transaction for each message"
+#define UNDECLARED \
+	"; that depends on the INSERT: list it in .statements, so that the check can tell"
 
 /* One route, whose handler is open and chosen in its host. */
 struct visit {
@@ -45,6 +47,10 @@ static void explain_none(const struct visit *v)
 		buf_addf(v->line, EACH ", because %s", why);
 	else if ((why = host_why_not_joined(v->host, v->route)) != NULL)
 		buf_addf(v->line, EACH " by default, because %s", why);
+	else if (!host_has_declared(v->host, v->route))
+		buf_add_str(v->line,
+			EACH " by default; if most messages only queue an INSERT, the flag "
+			     "INBOXD_JOIN_INSERTS may make the plugin faster" UNDECLARED);
 	else
 		buf_add_str(v->line,
 			EACH " by default; if most messages only queue a plain INSERT, the flag "
@@ -60,6 +66,9 @@ static void explain_joins(const struct visit *v)
 		buf_add_str(v->line,
 			"shared transactions after the outside calls, unless a message needs more "
 			"than one joined INSERT");
+	else if (!host_has_declared(v->host, v->route))
+		buf_add_str(
+			v->line, "shared transactions only if an INSERT can be joined" UNDECLARED);
 	else
 		buf_add_str(v->line,
 			"shared transactions for joined INSERTs, which use neither now() nor the "

@@ -320,9 +320,11 @@ static enum rc handle_each(struct host *h, struct err *err)
 		choose_route(h, route_of(h, i));
 		rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->handle, &h->calls.each[i], err);
 	} while (++i < h->calls.n && rc == RC_OK && !is_batch_over(h) && entry_announce(h));
-	if (rc == RC_OK)
-		join_buffer_sift(h);
-	return rc;
+	if (rc != RC_OK)
+		return rc;
+	joinable_note_run(h, i, is_batch_over(h));
+	join_buffer_sift(h);
+	return RC_OK;
 }
 
 /* Copies the results of outside calls to the items, as if this transaction had made the calls. */

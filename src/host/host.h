@@ -282,10 +282,12 @@ enum sharing_rule host_sharing(
 	const struct host *h, const struct config_route *route, bool follows_calls);
 /* Why no messages can share a transaction, by what is known of the catalog; NULL: they can. */
 const char *host_why_alone(const struct host *h);
-/* Returns why the statements that an open handler has declared cannot be joined, or NULL. */
+/* Returns why the next messages of an open handler are not joined, or NULL if they may be. */
 const char *host_why_not_joined(const struct host *h, const struct config_route *route);
+/* Returns whether an open handler has declared any statement. */
+bool host_has_declared(const struct host *h, const struct config_route *route);
 /* Returns what would let the messages of a route share transactions.  Only people act on that. */
-enum sharing_hint { HINT_NONE, HINT_BATCH_MAX, HINT_JOIN_INSERTS }; /* STATS_could_batch */
+enum sharing_hint { HINT_NONE, HINT_BATCH_MAX, HINT_JOIN_INSERTS };
 enum sharing_hint host_hint(const struct host *h, const struct config_route *route);
 /* Whether the last transaction had several messages and has failed with this error because it does
  * not wait long for a lock.  No message is to blame. */

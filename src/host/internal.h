@@ -274,7 +274,9 @@ struct plugin {
 	int32_t previous;  /* INBOXD_COMMITTED and following */
 
 	const char *why_not_joined; /* See joinable.c. */
-	bool has_only_inserted;     /* Its last message could have been joined: see host_hint. */
+	uint64_t n_joinable;        /* Counts its messages in a row that only had joined INSERTs. */
+	uint32_t join_pause;        /* So many messages ran alone after the last short batch. */
+	uint32_t join_pause_left;   /* So many have yet to run alone. */
 };
 
 /* Describes the attempt while handle runs with real commits; each text may be NULL. */
@@ -624,6 +626,11 @@ enum rc leftovers_check(struct host *h, struct err *err) MUST_CHECK;
 
 /* After open: asks the server which of the handler's declared statements can be joined. */
 enum rc joinable_examine(struct host *h, struct err *err) MUST_CHECK;
+/* After the first n_run messages of a transaction have succeeded.  is_over: the last of them allows
+ * no other behind it. */
+void joinable_note_run(struct host *h, size_t n_run, bool is_over);
+
+enum { JOINS_PAY_FROM = 32 }; /* So many joined messages make up for a batch that ends early. */
 
 /* ---- api_common.c ---------------------------------------------------------------------------- */
 

@@ -84,6 +84,12 @@ static char *statement_of(const struct db_result *res, size_t column)
 	return xasprintf("%s%s%s", db_result_text(res, 0, 0), rows, db_result_text(res, 0, 3));
 }
 
+void joined_log_obstacle(const char *reason)
+{
+	log_event(L_DEBUG, "not_joined", LS("reason", reason),
+		LS("next", "see Joined statements in inboxd-handler(7)"));
+}
+
 enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
@@ -115,12 +121,8 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 	j->uses_sequences = !bytes_equal(db_result_value(res, 0, 6), bytes_str("f"));
 	j->is_timeless = j->many != NULL && bytes_equal(db_result_value(res, 0, 7), bytes_str("f"));
 	if (j->many == NULL)
-		log_event(L_DEBUG, "not_joined",
-			LS("reason",
-				db_result_text(res, 0, 0) == NULL
-					? "the INSERT is not plain"
-					: "the table or the parameters do not allow it"),
-			LS("next", "see Joined statements in inboxd-handler(7)"));
+		joined_log_obstacle(j->is_plain ? "the table or the parameters do not allow it"
+						: "the INSERT is not plain");
 	/* Otherwise each change of the table would leave prepared statements behind. */
 	if (former != NULL && (j->many == NULL || strcmp(former, j->many) != 0))
 		db_drop_statements(db);

@@ -23,6 +23,9 @@ struct joined {
 enum rc joined_ask(
 	struct joined *j, struct db_conn *db, const char *sql, struct err *err) MUST_CHECK;
 void joined_done(struct joined *j);
+/* Logs the debug event not_joined. */
+void joined_log_obstacle(const char *reason);
+#define JOIN_USES_TIME "the table may use now() or the transaction's id"
 
 /* Whether both can be joined, and the order between a row of one and a row of the other changes
  * nothing. */

@@ -264,10 +264,13 @@ void join_buffer_send(struct host *h, size_t next)
 
 void join_buffer_finish(struct host *h)
 {
-	const bool has_used_session = h->use.last_user != SIZE_MAX;
-	const struct joined *j = h->join.rows.n != 0 ? &h->join.buckets[0]->joined : NULL;
+	const bool is_joinable = h->use.last_user == SIZE_MAX && h->join.rows.n != 0 &&
+		h->join.buckets[0]->joined.is_timeless && is_frequent(&h->join);
 	join_buffer_send(h, SIZE_MAX);
-	h->plugin->has_only_inserted = !has_used_session && j != NULL && j->is_timeless;
+	/* Without the flag, the count is only for host_hint. */
+	struct plugin *p = h->plugin;
+	if ((p->handler->flags & INBOXD_JOIN_INSERTS) == 0)
+		p->n_joinable = is_joinable ? p->n_joinable + 1 : 0;
 }
 
 /* ---- leaving out the messages whose rows fail ------------------------------------------------ */
@@ -461,7 +464,13 @@ static bool admit(
 	if (h->use.last_user == call->index)
 		return false;
 	ask_now(h, statement);
-	return joined_is_timeless(&statement->joined, row);
+	if (joined_is_timeless(&statement->joined, row))
+		return true;
+	if (statement->joined.many != NULL) /* Otherwise joined_ask has logged the reason. */
+		joined_log_obstacle(statement->joined.is_timeless
+				? "a value names the present time, or cannot be sent in an array"
+				: JOIN_USES_TIME);
+	return false;
 }
 
 const struct buf *join_buffer_types(struct inboxd_call *call, struct cached_text *statement)

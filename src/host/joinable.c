@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Decides before a batch is formed whether a handler's declared statements can be joined.
+/* Decides before a batch is formed whether a handler's messages can be joined: by its declared
+ * statements, and by how its last batches have ended.
  *
  * This only saves the claims of a batch that would end after its first message.  The rows are right
  * anyway, because join_buffer.c checks each of them. */
@@ -7,6 +8,12 @@
 
 #include "config/scalar.h"
 #include "config/yaml.h"
+
+#include <sys/param.h>
+
+enum { PAUSE_MIN = 16, PAUSE_MAX = 1024 }; /* in messages */
+
+#define DOES_MORE "messages often do more than queue a joined INSERT"
 
 /* Returns whether the handler sql executes its only statement at once, and does not queue it. */
 static bool waits_for_result(const struct config_route *route)
@@ -42,7 +49,7 @@ static struct cached_text *find_statement(const struct host *h, const char *sql)
 }
 
 /* A check also asks for a plugin without the flag, to say whether the flag would help. */
-enum rc joinable_examine(struct host *h, struct err *err)
+static enum rc ask_about_declared(struct host *h, struct err *err)
 {
 	struct plugin *p = h->plugin;
 	const struct string_list *declared = &p->time_use.declared;
@@ -62,6 +69,45 @@ enum rc joinable_examine(struct host *h, struct err *err)
 	return RC_OK;
 }
 
+enum rc joinable_examine(struct host *h, struct err *err)
+{
+	const struct config_route *route = h->plugin->route;
+	if (ask_about_declared(h, err) != RC_OK)
+		return err->rc;
+	const char *why = host_why_not_joined(h, route);
+	if (why != NULL && host_sharing_allowed(h, route, true) == SHARING_JOINS)
+		joined_log_obstacle(why);
+	return RC_OK;
+}
+
+/* A batch that ends early gives up the claims of the later messages, and the rest of the frame.  If
+ * too few joined messages have made up for that, the plugin's next messages run as a series.  The
+ * pause grows while that repeats. */
+static void pause_joins(struct plugin *p)
+{
+	p->join_pause = p->n_joinable >= JOINS_PAY_FROM
+		? 0
+		: MIN(MAX(4 * p->join_pause, PAUSE_MIN), PAUSE_MAX);
+	p->join_pause_left = p->join_pause;
+	p->n_joinable = 0;
+	if (p->join_pause != 0)
+		joined_log_obstacle(DOES_MORE);
+}
+
+/* Messages with outside calls have no series to fall back on. */
+void joinable_note_run(struct host *h, size_t n_run, bool is_over)
+{
+	struct plugin *last = h->plugin;
+	if (!h->calls.how.only_joins) {
+		last->join_pause_left -= last->join_pause_left != 0;
+		return;
+	}
+	for (size_t i = 0; i < n_run - is_over; i++)
+		h->plugins[route_of(h, i)->plugin]->n_joinable++;
+	if (is_over && n_run < h->calls.n && !last->traits.has_perform)
+		pause_joins(last);
+}
+
 /* A statement that the server was not asked about gets its chance. */
 static const char *obstacle_of(const struct cached_text *statement)
 {
@@ -71,7 +117,7 @@ static const char *obstacle_of(const struct cached_text *statement)
 	if (!statement->joined.is_plain)
 		return "the statement is no plain INSERT";
 	return statement->joined.many == NULL ? "the table or its types allow no joined INSERT"
-					      : "the table may use now() or the transaction's id";
+					      : JOIN_USES_TIME;
 }
 
 const char *host_why_not_joined(const struct host *h, const struct config_route *route)
@@ -81,9 +127,16 @@ const char *host_why_not_joined(const struct host *h, const struct config_route 
 	const char *obstacle = NULL;
 	if (p->why_not_joined != NULL)
 		return p->why_not_joined;
+	if (p->join_pause_left != 0)
+		return DOES_MORE;
 	for (size_t i = 0; i < declared->n; i++)
 		if ((obstacle = obstacle_of(find_statement(h, declared->items[i]))) == NULL)
 			return NULL;
 	return declared->n > 1 ? "no declared statement is a joined INSERT without now()"
 			       : obstacle;
+}
+
+bool host_has_declared(const struct host *h, const struct config_route *route)
+{
+	return h->plugins[route->plugin]->time_use.declared.n != 0;
 }

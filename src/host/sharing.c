@@ -62,7 +62,7 @@ enum sharing_hint host_hint(const struct host *h, const struct config_route *rou
 		host_isolation(h) != DB_READ_COMMITTED || host_why_alone(h) != NULL ||
 		host_sharing(h, route, false) != SHARING_NONE)
 		return HINT_NONE;
-	return p->has_only_inserted && (p->handler->flags & INBOXD_JOIN_INSERTS) == 0
+	return p->n_joinable >= JOINS_PAY_FROM && (p->handler->flags & INBOXD_JOIN_INSERTS) == 0
 		? HINT_JOIN_INSERTS
 		: HINT_BATCH_MAX;
 }

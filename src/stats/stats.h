@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 22
+#define STATS_VERSION 23
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
@@ -124,8 +124,10 @@ enum stats_counter {
 	STATS_opening,       /* enum handler_opening */
 	STATS_secrets,       /* a worker's result of config_secrets_stamp */
 	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
-	STATS_could_batch,   /* 1: batch.max would let messages share a commit; 2: also a flag */
-	STATS_backlog_grows, /* 1: the queue grows, although nothing holds the consumer back */
+	STATS_could_batch,   /* 1: batch.max would let messages share a commit */
+	STATS_could_join_at_s, /* Unix time at which a busy plugin lacked INBOXD_JOIN_INSERTS; or 0
+				*/
+	STATS_backlog_grows,   /* 1: the queue grows, although nothing holds the consumer back */
 	STATS_stalled_s, /* for how long messages have waited while none was done; 0: not long */
 	STATS_failed_in_row, /* deliveries since the last success that failed, or wait behind one */
 	STATS_broken_since_ms, /* monotonic time of the first, if they have paused the queue; or 0
@@ -247,7 +249,12 @@ struct stats_slot {
 	struct stats_breaker breaker; /* of a consumer's routes that have no struct stats_route */
 	char trouble[STATS_TEXT_MAX]; /* why the process cannot do its work now; "": it can */
 	char error[STATS_TEXT_MAX];   /* the last one, also when it is over */
-	char groups[STATS_TEXT_MAX];  /* a consumer's groups that wait longest, by the janitor */
+	union {
+		char groups[STATS_TEXT_MAX];     /* a consumer's groups that wait longest, by the
+						    janitor */
+		char join_route[STATS_TEXT_MAX]; /* a worker's route for STATS_could_join_at_s, or
+						    "" */
+	};
 };
 
 /* Of all workers of a consumer.  The name "" is for messages without a route. */
@@ -390,6 +397,8 @@ struct stats_buckets stats_sum_buckets(
 
 /* Texts are stored as one line. */
 void stats_set_trouble(struct stats_slot *slot, const char *text);
+/* Notes that the plugin of a route lacks INBOXD_JOIN_INSERTS.  route is NULL without routes. */
+void stats_note_could_join(struct stats_slot *slot, const char *route);
 void stats_set_groups(struct stats_slot *slot, const char *text);
 /* Describes an old snapshot in the `trouble` of a janitor. */
 void stats_set_snapshot(struct stats_slot *slot, const char *text);

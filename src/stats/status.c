@@ -12,7 +12,7 @@
 #include "base/table.h"
 #include "stats/warnings.h"
 
-enum { SLOW_MS = 2000, FRESH_S = 15, RECENT_S = 3600, LATE_S = 60 };
+enum { SLOW_MS = 2000, FRESH_S = 15, RECENT_S = 3600, LATE_S = 60, HINT_S = 900 };
 
 /* A consumer together with its workers. */
 struct consumer {
@@ -20,7 +20,8 @@ struct consumer {
 	const struct stats_slot *failed; /* the slot with the last error */
 	enum consumer_state state;
 	unsigned workers, workers_alive;
-	bool could_batch, could_join;
+	const char *join_route; /* whose plugin lacks INBOXD_JOIN_INSERTS; NULL: none */
+	bool could_batch;
 	bool has_crashed; /* and the last error is fresh */
 	const char *lock; /* that a worker waits for; NULL: none is known */
 	uint64_t error_at_s, n_unprotected;
@@ -63,7 +64,18 @@ static void advise_stalled(struct consumer *c)
 			c->slot->name);
 }
 
-#define JOIN_HINT "the plugin only inserts, so it is faster with the flag INBOXD_JOIN_INSERTS"
+/* The hint follows any other advice, because one parked message would otherwise hide it. */
+static void advise_joins(struct consumer *c)
+{
+	AUTO(buf) struct buf next = {0};
+	if (c->next[0] != '\0')
+		buf_addf(&next, "%s; also, ", c->next);
+	buf_add_str(&next, "the plugin");
+	if (c->join_route[0] != '\0')
+		buf_addf(&next, " of route \"%.100s\"", c->join_route);
+	SAY(c->next, "%s only inserts, so it is faster with the flag INBOXD_JOIN_INSERTS",
+		buf_str(&next));
+}
 
 static void advise_consuming(struct consumer *c)
 {
@@ -126,18 +138,18 @@ static void advise_consuming(struct consumer *c)
 	} else if (c->could_batch && stats_get(c->slot, STATS_backlog_grows) != 0) {
 		SAY(c->reason,
 			"backlog: the queue grows, and each message has its own transaction");
-		SAY(c->next, "%s",
-			c->could_join ? JOIN_HINT
-				      : "raise workers, or set batch.max; the messages of a batch "
-					"share now(), the "
-					"transaction's id and their locks");
+		if (c->join_route == NULL)
+			SAY(c->next,
+				"raise workers, or set batch.max; the messages of a batch share "
+				"now(), "
+				"the transaction's id and their locks");
 	} else if (stats_get(c->slot, STATS_parked) != 0) {
 		SAY(c->next,
 			"see why messages are parked: inboxctl parked list --consumer %s --group",
 			c->slot->name);
-	} else if (c->could_join) {
-		SAY(c->next, JOIN_HINT);
 	}
+	if (c->join_route != NULL)
+		advise_joins(c);
 }
 
 static void advise(struct consumer *c)
@@ -203,7 +215,8 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 		if (other != slot && other->trouble[0] != '\0')
 			c.lock = other->trouble;
 		c.could_batch |= stats_get(other, STATS_could_batch) != 0;
-		c.could_join |= stats_get(other, STATS_could_batch) > 1;
+		if (stats_get(other, STATS_could_join_at_s) + HINT_S >= (uint64_t)time(NULL))
+			c.join_route = other->join_route;
 		if (stats_get(other, STATS_error_at_s) > c.error_at_s) {
 			c.error_at_s = stats_get(other, STATS_error_at_s);
 			c.failed = other;

@@ -189,7 +189,8 @@ size_t batch_size_for(const struct worker *w, struct job **jobs, size_t n, enum 
 size_t batch_size_beside_calls(const struct worker *w);
 /* Adapts the number of deliveries or retries to take, after a command has settled n_done. */
 void batch_size_adapt(const struct worker *w, size_t *size, size_t n_done, bool has_failed);
-/* Adapts the batch size after the handler has run for n items without an error. */
+/* Adapts the batch size after the handler has run for n items without an error.  Tells status if
+ * its plugin lacks INBOXD_JOIN_INSERTS. */
 void batch_size_note(struct worker *w, const struct host_item *items, size_t n,
 	const struct host_report *report);
 /* Adapts the batch size for `concurrency`, after a transaction of n jobs. */

@@ -52,8 +52,8 @@ void batch_refresh(struct worker *w, bool may_share)
 {
 	struct db_conn *db = w->session.db;
 	struct err err;
-	stats_set(
-		w->slot, STATS_could_batch, db != NULL ? host_hint(w->host, w->route) : HINT_NONE);
+	stats_set(w->slot, STATS_could_batch,
+		db != NULL && host_hint(w->host, w->route) != HINT_NONE);
 	if (db == NULL || w->traits->holds_transaction)
 		return;
 	if (db_catalog_refresh(db, may_share ? CATALOG_FRESH_MS : SINGLE_FRESH_MS, &err) != RC_OK ||
@@ -118,6 +118,9 @@ void batch_size_note(
 		n_run++;
 	const size_t fit = n_run < n ? n_run : report->has_ended_batch ? w->size.most : UINT16_MAX;
 	w->size.most = next_size(w->size.most, fit);
+	const struct config_route *route = items[0].route != NULL ? items[0].route : w->route;
+	if (host_hint(w->host, route) == HINT_JOIN_INSERTS)
+		stats_note_could_join(w->slot, route->name);
 }
 
 /* Returns the size after n messages have taken took_us.  It stays near what has been tried. */

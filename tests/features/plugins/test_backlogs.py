@@ -50,9 +50,6 @@ class Backlogs(Author):
 
     def test_a_cached_lookup_is_right_and_status_names_the_flag(self):
         self.assertEqual(self.check_cached_lookup(0), 600)
-        for _ in range(2):  # The last message of the backlog has run a query.
-            self.fill(1)
-            self.site.settle(self.daemon, "c")
         status, = self.json("status")["consumers"]
         self.assertIn("INBOXD_JOIN_INSERTS", status["next"])
         self.assertFalse(status["reason"])
@@ -60,6 +57,36 @@ class Backlogs(Author):
     def test_a_cached_lookup_is_right_among_joined_inserts(self):
         self.assertLess(self.check_cached_lookup("INBOXD_JOIN_INSERTS"), 300)
         self.assertFalse(self.json("status")["consumers"][0]["next"])
+
+    def test_status_names_the_route_that_lacks_the_flag(self):
+        """Neither a parked message nor the later messages of another route hide the hint."""
+        insert = plugin('inboxd_queue(in, "INSERT INTO booked VALUES ($1, $2)", "a", 1);', more=".flags = FLAGS")
+        self.compile(insert, "-DFLAGS=0", name="inserts")
+        self.compile(plugin('inboxd_exec(in, "SELECT 1 / $1", inboxd_int(inboxd_body(in), "n") - 1);'))
+        self.configure(route="json:/account", routes={"0": {"handler": "inserts"}, "1": {}, "2": {}}, workers=1)
+        self.fill(450)
+        self.start()
+        self.send('{"account": 1}', 3)
+        self.assertRegex(self.json("status", status=None)["consumers"][0]["next"],
+                         'parked.*; also, the plugin of route "0" .* INBOXD_JOIN_INSERTS')
+        self.compile(insert, "-DFLAGS=INBOXD_JOIN_INSERTS", name="inserts")
+        self.daemon.reload()
+        self.daemon.wait_for(lambda: "INBOXD_JOIN_INSERTS" not in str(self.json("status", status=None)), "no hint")
+
+    def test_the_debug_log_says_that_a_table_uses_the_time(self):
+        self.site.sql("CREATE TABLE timed (n int, at timestamptz DEFAULT now())")
+        for more in "", ".statements = texts":
+            with self.subTest(more):
+                self.compile(plugin("inboxd_queue(in, texts[0], 1);",
+                                    'static const char *const texts[] = {"INSERT INTO timed VALUES ($1)", NULL};',
+                                    f".flags = INBOXD_JOIN_INSERTS, {more}"))
+                self.site.configure({"handlers": {"directory": self.handlers}, "log": {"level": "debug"},
+                                     "consumers": {"c": {"queue": "c", "handler": "p", "workers": 1}}})
+                self.fill(50)
+                self.start()
+                self.site.settle(self.daemon, "c")
+                self.assertIn("the table may use now()", str(self.events("not_joined")))
+                self.daemon.stop()
 
     def test_the_flag_gives_no_two_messages_the_same_time(self):
         self.drain("CREATE TABLE plain (n int); CREATE TABLE timed (n int, at timestamptz DEFAULT now())",

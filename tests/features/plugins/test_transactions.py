@@ -94,6 +94,7 @@ class Explanations(Case):
         self.compile(declaring(TIMED, PLAIN, "SELECT 1"), name="perhaps")
         self.compile(declaring(TIMED, PLAIN, flags="INBOXD_JOIN_INSERTS"), name="joining")
         self.compile(declaring(TIMED, flags="INBOXD_JOIN_INSERTS"), name="in_vain")
+        self.compile(plugin("", more=".flags = INBOXD_JOIN_INSERTS"), name="undeclared")
         self.compile(plugin("", more=".handle_batch = handle"), name="batched")
         program = {"handler": "exec", "options": {"command": ["/bin/true"]}}
         cases = [
@@ -107,8 +108,9 @@ class Explanations(Case):
             (sql(TIMED) | {"batch": {"max": 1}}, "batch.max is 1"),
             (sql(PLAIN) | BATCH, "up to 50 .* because of batch.max"),
             ({"handler": "batched"}, "up to 100 .* because of handle_batch"),
-            ({"handler": "p"}, "each message by default; .* the flag INBOXD_JOIN_INSERTS"),
-            ({"handler": "perhaps"}, "each message by default; .* the flag INBOXD_JOIN_INSERTS"),
+            ({"handler": "p"}, "by default; .* INBOXD_JOIN_INSERTS may .* depends on the INSERT: list it in .state"),
+            ({"handler": "undeclared"}, "only if an INSERT can be joined; .* list it in .statements"),
+            ({"handler": "perhaps"}, "each message by default; .* the flag INBOXD_JOIN_INSERTS makes"),
             ({"handler": "never"}, "because no declared statement is a joined INSERT"),
             ({"handler": "joining"}, "shared transactions for joined INSERTs"),
             ({"handler": "in_vain"}, "each message by default, because the table may use now"),
