@@ -22,17 +22,16 @@ static const char insert_one_sql[] = DB_QUALIFIED
 	"NOT EXISTS (SELECT FROM @.parked p WHERE p.consumer" SQL_EQ "$1::integer AND "
 	"p.key" SQL_EQ "$2::pg_catalog.bytea AND p.fingerprint" SQL_EQ "$3::pg_catalog.bytea)) "
 	"ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
-#define INSERT_LOCKED_SQL                                                                          \
-	DB_QUALIFIED                                                                               \
-		"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "   \
-		"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::pg_catalog.bytea[])), "             \
-		"pg_catalog.unnest((SELECT $3::pg_catalog.bytea[]))) WITH ORDINALITY AS t (k, f, " \
-		"o) "                                                                              \
-		"WHERE CASE WHEN (SELECT pg_catalog.current_setting('inboxd.held')" SQL_EQ         \
-		"'*') THEN true "                                                                  \
-		"ELSE pg_catalog.get_bit("                                                         \
-		"(SELECT pg_catalog.current_setting('inboxd.held')::bit varying), "                \
-		"t.o::integer" SQL_OP("-") "1)::boolean END "
+#define HELD "pg_catalog.current_setting('inboxd.held')"
+#define INSERT_LOCKED_SQL                                                                \
+	DB_QUALIFIED                                                                     \
+	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f " \
+	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::pg_catalog.bytea[])), "           \
+	"pg_catalog.unnest((SELECT $3::pg_catalog.bytea[]))) "                           \
+	"WITH ORDINALITY AS t (k, f, o) "                                                \
+	"WHERE CASE WHEN (SELECT " HELD SQL_EQ "'*') THEN true "                         \
+	"ELSE pg_catalog.get_bit((SELECT " HELD "::bit varying), "                       \
+	"t.o::integer" SQL_OP("-") "1)::boolean END "
 #define IS_NOT_PARKED_SQL                                                                     \
 	"(SELECT true FROM @.parked p WHERE p.consumer" SQL_EQ "$1::integer AND p.key" SQL_EQ \
 	"t.k AND "                                                                            \

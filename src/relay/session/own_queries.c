@@ -8,8 +8,8 @@
 #define TO_TEXT(bytes) "pg_catalog.convert_from(" bytes ", pg_catalog.getdatabaseencoding())"
 #define OWN_LOCKS "pg_catalog.pg_locks WHERE pid" SQL_EQ "pg_catalog.pg_backend_pid()"
 #define LOCKS_SHARE "pg_catalog.current_setting('max_locks_per_transaction')::bigint"
-#define IS_OF_USER SQL_OP(">=") "16384" /* The OIDs of objects that users create begin at 16384. \
-					 */
+/* The OIDs of objects that users create begin at 16384. */
+#define IS_OF_USER SQL_OP(">=") "16384"
 
 /* The user may have objects in inboxd's schema, too. */
 #define IS_OWN_TABLE                                                                       \

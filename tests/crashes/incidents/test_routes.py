@@ -79,7 +79,8 @@ class Endpoint(unittest.TestCase):
         shop.send("call", 40)
         shop.await_status('the route "call"')
         shop.answer = 200
-        shop.wait_for(lambda: shop.send("call") or shop.calls[-1][1] == 200, "a call", seconds=10 * PAUSE_S, every_s=0.2)
+        shop.wait_for(lambda: shop.send("call") or shop.calls[-1][1] == 200, "a call", seconds=10 * PAUSE_S,
+                      every_s=0.2)
         shop.wait_for(lambda: shop.count("messaging.parked") == 0, "all calls")
 
     def test_bad_messages_do_not_take_all_turns(self):

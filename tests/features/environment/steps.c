@@ -73,4 +73,8 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	return result;
 }
 
+#ifndef FLAGS
+#define FLAGS 0
+#endif
+
 INBOXD_HANDLER(.handle = handle, .flags = FLAGS)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* This handler calls the functions of ABI 1.3 to 1.7 and 1.13, and writes their results in its fourth
- * call. */
+/* This handler calls the functions of ABI 1.3 to 1.7 and 1.13, and writes their results in its
+ * fourth call. */
 #include <inboxd/handler.h>
 
 #include <stdio.h>
