@@ -162,21 +162,22 @@ class FirstError(Author):
                            IF nextval('runs') < 3 THEN RAISE 'later'; END IF; RETURN 1 / 0; END $$""")
         self.assertEqual(self.failure(self.send({"sql": "SELECT step() AS n"}))[:2], ("sql_error", 3))
 
-    def wait_behind_a_lock(self, **options):
-        self.start(breaker={"pause": "1s"}, **options)
+    def wait_behind_a_lock(self, crashes, **options):
+        """The plugin crashes each time that inboxd cancels its wait."""
+        self.start(**options)
         with self.site.connect().cursor() as holder:
             holder.execute("BEGIN; SELECT FROM seen FOR UPDATE")
             self.site.publish("c", {"sql": "SELECT n FROM seen FOR UPDATE"}, message_id="good")
-            self.daemon.wait_for(lambda: self.daemon.log().count("signal=ABRT") >= 4, "several crashes")
+            self.daemon.wait_for(lambda: self.daemon.log().count("signal=ABRT") >= crashes, f"{crashes} crashes")
             holder.execute("COMMIT")
         self.daemon.wait_for(lambda: self.site.sql("TABLE booked") == [("good", 1)], "the work")
         self.assertEqual(self.site.count("messaging.parked"), 0)
 
     def test_a_lock_costs_no_attempt(self):
-        self.wait_behind_a_lock(workers=1)
+        self.wait_behind_a_lock(1, workers=1)
 
     def test_a_lock_costs_a_parked_message_no_attempt(self):
-        self.wait_behind_a_lock(workers=2)
+        self.wait_behind_a_lock(3, workers=2, order={"entity": "json:/sql"})
 
     def test_a_lost_session_costs_no_attempt(self):
         self.start()
