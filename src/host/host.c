@@ -238,7 +238,7 @@ static enum rc open_plugin(struct host *h, struct buf *errors, struct err *err)
 	if (run_setup(h, ENTRY_OPEN, p->handler->open, errors, err) != RC_OK ||
 		leftovers_check(h, err) != RC_OK)
 		return err->rc;
-	return joinable_examine(h, err);
+	return joinable_examine(h, host_sharing_allowed(h, p->route, true) == SHARING_JOINS, err);
 }
 
 enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct err *err)

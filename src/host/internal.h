@@ -624,8 +624,9 @@ enum rc leftovers_check(struct host *h, struct err *err) MUST_CHECK;
 
 /* ---- joinable.c ------------------------------------------------------------------------------ */
 
-/* After open: asks the server which of the handler's declared statements can be joined. */
-enum rc joinable_examine(struct host *h, struct err *err) MUST_CHECK;
+/* After open: asks the server which of the handler's declared statements can be joined.
+ * wants_joins: an obstacle is logged. */
+enum rc joinable_examine(struct host *h, bool wants_joins, struct err *err) MUST_CHECK;
 /* After the first n_run messages of a transaction have succeeded.  is_over: the last of them allows
  * no other behind it. */
 void joinable_note_run(struct host *h, size_t n_run, bool is_over);

@@ -69,13 +69,12 @@ static enum rc ask_about_declared(struct host *h, struct err *err)
 	return RC_OK;
 }
 
-enum rc joinable_examine(struct host *h, struct err *err)
+enum rc joinable_examine(struct host *h, bool wants_joins, struct err *err)
 {
-	const struct config_route *route = h->plugin->route;
 	if (ask_about_declared(h, err) != RC_OK)
 		return err->rc;
-	const char *why = host_why_not_joined(h, route);
-	if (why != NULL && host_sharing_allowed(h, route, true) == SHARING_JOINS)
+	const char *why = host_why_not_joined(h, h->plugin->route);
+	if (why != NULL && wants_joins)
 		joined_log_obstacle(why);
 	return RC_OK;
 }
