@@ -91,10 +91,13 @@ uint64_t to_workers_give_tasks(struct consumer *c, uint64_t now_ms)
 			workers_dismiss(p);
 	}
 	const bool has_free = workers_count(&c->workers).free != 0;
-	/* The last worker to come to a lock loses nothing if it queues for that lock again. */
+	/* The youngest message loses no place if it queues for its lock again. */
+	const struct worker_process *youngest = workers_youngest(&c->workers);
 	stats_set(c->slot, STATS_needed_worker,
-		!has_free && tasks_need_worker(&c->tasks, &c->window, now_ms)
-			? workers_latest(&c->workers)->index + 1
+		!has_free &&
+				tasks_need_worker(
+					&c->tasks, &c->window, workers_last_tag(youngest), now_ms)
+			? youngest->index + 1
 			: 0);
 	return has_free ? earlier(next, tasks_next_ms(&c->tasks, now_ms)) : next;
 }

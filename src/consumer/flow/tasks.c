@@ -192,11 +192,13 @@ static bool needs_summary(const struct tasks *s, const struct task_facts *f)
 		(age_ms >= SUMMARY_STALE_MS || f->workers.summarizing == 0);
 }
 
-bool tasks_need_worker(const struct tasks *s, const struct window *w, uint64_t now_ms)
+bool tasks_need_worker(
+	const struct tasks *s, const struct window *w, uint64_t running_tag, uint64_t now_ms)
 {
 	const struct delivery *d = w->ready;
 	return now_ms - s->last_summary_ms >= SUMMARY_OVERDUE_MS ||
-		(d != NULL && (d->flags & ITEM_NEAR_LIMIT) != 0);
+		(d != NULL && (d->flags & ITEM_NEAR_LIMIT) != 0) ||
+		(d != NULL && d->sequence == NULL && d->tag < running_tag);
 }
 
 struct assignment tasks_next(struct tasks *s, const struct task_facts *f)

@@ -116,14 +116,19 @@ uint64_t workers_longest_task_us(const struct workers *w, uint64_t now_us)
 	return now_us - since_us;
 }
 
-const struct worker_process *workers_latest(const struct workers *w)
+uint64_t workers_last_tag(const struct worker_process *p)
 {
-	const struct worker_process *latest = w->all;
+	return p->task != TASK_NONE && p->n_deliveries != 0 ? p->deliveries[p->n_deliveries - 1].tag
+							    : 0;
+}
+
+const struct worker_process *workers_youngest(const struct workers *w)
+{
+	const struct worker_process *youngest = w->all;
 	for (const struct worker_process *p = w->all; p < w->all + w->n; p++)
-		if (p->task != TASK_NONE &&
-			(latest->task == TASK_NONE || p->since_us > latest->since_us))
-			latest = p;
-	return latest;
+		if (youngest->task == TASK_NONE || workers_last_tag(p) > workers_last_tag(youngest))
+			youngest = p;
+	return youngest;
 }
 
 const char *workers_trouble(const struct workers *w)

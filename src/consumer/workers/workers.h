@@ -103,8 +103,11 @@ struct worker_process *workers_find(struct workers *w, uint32_t index, uint32_t 
 /* Ends a worker that is free.  The supervisor starts another one. */
 void workers_dismiss(struct worker_process *p);
 
-/* Returns the worker whose task has begun last. */
-const struct worker_process *workers_latest(const struct workers *w);
+/* Returns the tag of the task's last delivery, or 0.  A worker that waits for a lock is running
+ * that one, because it has returned the later ones. */
+uint64_t workers_last_tag(const struct worker_process *p);
+/* Returns the busy worker with the greatest such tag. */
+const struct worker_process *workers_youngest(const struct workers *w);
 
 /* Ready, and without a task. */
 bool workers_is_free(const struct worker_process *p);

@@ -143,8 +143,10 @@ static bool must_end_wait(struct worker *w, const struct db_holder *holder)
 		return t->locked_ms >= inbox_statement_limit_ms(w->consumer) / 2;
 	if (host_has_lease(w->host))
 		return t->locked_ms >= w->consumer->handler_timeout_ms / 2;
+	/* The consumer knows which message is running only when the later ones are returned. */
+	const bool has_rest = t->rest != NULL && t->rest != t->frame_end;
 	return (t->rule == LOCK_LET_PASS && holder_ms >= LASTING_MS) ||
-		(t->rule != LOCK_WAIT &&
+		(t->rule != LOCK_WAIT && !has_rest &&
 			consumer_gauge(w, STATS_needed_worker) == w->slot->index + 1);
 }
 

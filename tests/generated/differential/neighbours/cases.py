@@ -227,6 +227,8 @@ FIXED = {
     "rows_and_unused_function": beside(lock_rows(25), has_unused_catcher=True),
     "one_row_is_locked": beside(lock_rows(20, count=1)),
     "rows_are_locked_for_long": beside(lock_rows(40)),
+    "rows_are_locked_after_quick_messages": {  # Then each worker gets many messages at once.
+        "rounds": [Round([], readings(range(2), 150)), Round([lock_rows(40)])], "modes": ["four"]},
     "three_tables_are_locked_in_turn": beside(lock_table(12, "state"), lock_table(24), lock_table(36, "audit"),
                                               queues=False),
     "slow_statements_follow_a_lock": beside(lock_table(5), pace_s=0.15, modes=["four"]),
