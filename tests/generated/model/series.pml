@@ -7,13 +7,18 @@
  * A lookup says which messages are duplicates, and those ride in the transaction of a neighbour.  The lookup is only a
  * hint, so here it may say anything.  The claim decides, and at most one handler runs in a transaction.
  *
+ * Behind a pooler, a crash may leave a worker's connection alone.  So the flush also asks whether the server is still in
+ * the life that the worker's login saw.
+ *
  * Worker 0 gets three messages, and worker 1 a copy of one of them.  What a worker does not acknowledge, it gets again.
  * A set of messages has a bit for each key.
  *
  * Switches (-D):
  *   MAXF=n               so many faults
  *   OWN_FLUSH            each commit waits for the disk, as with `batch.share_flush: false`
+ *   POOLER               the workers are behind a pooler in transaction mode
  * Mistakes that must be found:
+ *   BUG_TRUSTPOOLER      the connection to a pooler vouches for the server
  *   BUG_ACKFIRST         the acks do not wait for the flush
  *   BUG_FAILURENOFLUSH   a series that ends early is not flushed
  *   BUG_TRUSTDUPLICATE   a series of only duplicates is not flushed
@@ -40,12 +45,23 @@ byte keys, effects;                 /* These are committed. */
 byte disk_keys, disk_effects;
 byte claimed[2];                    /* A worker's open transaction has inserted these keys. */
 bit is_lost[2];                     /* A worker's session has ended. */
+bit is_other_life[2];               /* The server has crashed since the worker's login. */
 byte unacked[2];
 byte faults;
 
 inline flush() { disk_keys = keys; disk_effects = effects }
 inline lose(worker) { is_lost[worker] = 1; claimed[worker] = 0 }
-inline reconnect() { is_lost[w] = 0; is_replaced = 1 }
+inline log_in() { is_other_life[w] = is_other_life[w] && !is_lost[w]; is_lost[w] = 0 }
+inline reconnect() { log_in(); is_replaced = 1 }
+
+inline crash(worker) {
+	if
+	:: lose(worker)
+#ifdef POOLER
+	:: !claimed[worker] -> is_other_life[worker] = 1
+#endif
+	fi
+}
 
 /* Takes the messages of the next transaction, and claims them.  A key that the other worker holds is busy. */
 inline claim() {
@@ -83,7 +99,7 @@ proctype Worker(bit w) {
 	bit is_replaced, has_worked, has_failed;
 end_idle:
 	atomic { unacked[w] & ~claimed[1 - w] ->
-		rest = unacked[w] & ~claimed[1 - w]; is_lost[w] = 0 }
+		rest = unacked[w] & ~claimed[1 - w]; log_in() }
 begin:	atomic { claim() }
 handle:	atomic {
 		if
@@ -133,6 +149,9 @@ finish:	atomic {
 		:: skip
 #else
 		:: is_lost[w] || is_replaced -> settled = 0
+#ifndef BUG_TRUSTPOOLER
+		:: is_other_life[w] -> settled = 0; lose(w)
+#endif
 		:: else -> flush()
 #endif
 #ifdef BUG_FAILURENOFLUSH
@@ -161,7 +180,7 @@ proctype Server() {
 end:	do
 	:: atomic { disk_keys != keys -> flush() }      /* The WAL writer has its turn. */
 	:: atomic { FAULT -> faults++; if :: lose(0) :: lose(1) fi }
-	:: atomic { FAULT -> faults++; keys = disk_keys; effects = disk_effects; lose(0); lose(1) }     /* It crashes. */
+	:: atomic { FAULT -> faults++; keys = disk_keys; effects = disk_effects; crash(0); crash(1) }
 	od
 }
 
