@@ -29,7 +29,7 @@ database:
   #schema: messaging
   # on, remote_apply, remote_write or local:
   #synchronous_commit: on
-  # false behind a pooler in transaction mode:
+  # A pooler needs no setting.  With false, no statement stays prepared:
   #prepared_statements: true
   #connect_timeout: 10s
 

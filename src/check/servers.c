@@ -168,8 +168,10 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	else if (rc != RC_OK)
 		findings_fail(f, "database", rc, err.text);
 	else if (!f->is_quiet && place != NULL)
-		(void)printf("consumer \"%s\": database \"%s\": schema and handler are ready\n",
-			c->name, c->database->name);
+		(void)printf("consumer \"%s\": database \"%s\": schema and handler are ready\n"
+			     "consumer \"%s\": database \"%s\": the connection is %s\n",
+			c->name, c->database->name, c->name, c->database->name,
+			link_text(db_link(db)));
 	if (db != NULL && place != NULL && db_has_lost_options(db))
 		findings_add(f, FINDING_WARNING, "settings",
 			"a pooler drops the options of database \"%s\"" FINDING_NEXT

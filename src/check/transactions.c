@@ -135,7 +135,7 @@ static enum rc explain_statements(const struct visit *v, struct err *err)
 {
 	const struct handler_traits *traits = host_traits(v->host);
 	AUTO(buf) struct buf functions = {0};
-	if (traits->uses_conn || !v->route->consumer->database->prepared_statements ||
+	if (traits->uses_conn || !db_keeps_statements(v->db) ||
 		(traits->has_perform && !config_is_concurrent(v->route->consumer)))
 		return RC_OK;
 	const enum rc rc = db_find_false_immutables(v->db, &functions, err);

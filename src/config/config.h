@@ -60,7 +60,7 @@ struct config_database {
 	bool is_of_daemon;        /* see config_read_password */
 	char *schema;             /* NULL: the database decides, see db/default_schema.h */
 	char *synchronous_commit; /* on, remote_apply, remote_write, local */
-	bool prepared_statements; /* false behind a pooler in transaction mode */
+	bool prepared_statements; /* false also says that a pooler may share the session */
 	bool outbox;              /* is published, whether a consumer needs that or not */
 	uint32_t connect_timeout_ms;
 };

@@ -134,7 +134,7 @@ static const struct option database[] = {
 		.refused = REFUSED_COMMIT,
 		.why = "a message is acknowledged after its commit, so the message would be lost "
 		       "if PostgreSQL lost that commit"},
-	{"prepared_statements", "false behind a pooler in transaction mode", OPTION_BOOL,
+	{"prepared_statements", "false: no statement stays prepared", OPTION_BOOL,
 		DATABASE(prepared_statements), "true"},
 	{"connect_timeout", "how long connecting may take", OPTION_DURATION,
 		DATABASE(connect_timeout_ms), "10s", 100, 10 * MINUTE},

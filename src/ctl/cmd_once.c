@@ -264,15 +264,15 @@ static void open_session(struct once *o)
 	o->sockets.listener = o->sockets.lock_fd = o->sockets.all_fd = -1;
 	ctl->subject = (struct login_subject){.consumer = o->consumer, .key = o->key};
 	o->login = ctl_login(ctl);
-	if (!o->login.prepared_statements && !o->sockets.has_proxy_only)
-		ctl_fail(ctl, EX_CONFIG,
-			"a job needs a session of its own, which a pooler in transaction mode does "
-			"not give: connect directly, by --conninfo, or use --commit real");
 	refuse_read_only(o);
 	require(o,
 		db_conn_open(&o->login, "inboxctl once",
 			(struct db_limits){.is_for_programs = true}, &ctl->db, &err),
 		&err);
+	if (db_is_shared(ctl->db) && !o->sockets.has_proxy_only)
+		ctl_fail(ctl, EX_CONFIG,
+			"a job needs a session of its own, which a pooler in transaction mode does "
+			"not give: connect directly, by --conninfo, or use --commit real");
 	o->attempt.db = ctl->db;
 	o->attempt.synchronous_commit = o->login.synchronous_commit;
 	const char *error = sockets_open(&o->sockets, db_raw_begin(ctl->db), false);

@@ -21,10 +21,12 @@ static const char watched_triggers[] =
 	"FROM t WHERE (is_of_user OR $2 OR (TABLE f)) AND EXISTS (SELECT FROM t WHERE is_of_user)";
 
 /* A function may run PREPARE if it has that word, or executes a text whose first word is unknown. */
-static const char may_prepare[] =
-	"SELECT EXISTS (SELECT FROM pg_catalog.pg_proc p WHERE oid >= 16384 AND "
-	"prosrc ~* $$\\mprepare\\M|\\mexecute\\M(?!\\s*(format\\s*\\(\\s*)?'[a-z])$$ "
-	"AND NOT (" CATALOG_IS_OWN_FUNCTION "))";
+static const char may_leave[] =
+	"SELECT coalesce(pg_catalog.bool_or("
+	"prosrc ~* $$\\mprepare\\M|\\mexecute\\M(?!\\s*(format\\s*\\(\\s*)?'[a-z])$$), false), "
+	"coalesce(pg_catalog.bool_or(prosrc ~* 'advisory_lock'), false), "
+	"coalesce(pg_catalog.bool_or(prosrc ~* 'commit\\s+delete\\s+rows'), false) "
+	"FROM pg_catalog.pg_proc p WHERE oid >= 16384 AND NOT (" CATALOG_IS_OWN_FUNCTION ")";
 
 /* The block runs with the role of a message, which may have no right to call inboxd's functions. */
 #define WATCHED_CHECK \
@@ -57,13 +59,15 @@ static enum rc read_triggers(struct db_conn *c, bool reads_functions, struct err
 	return RC_OK;
 }
 
-static enum rc read_may_prepare(struct db_conn *c, struct err *err)
+static enum rc read_may_leave(struct db_conn *c, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
 	db_queue_own_limits(c);
-	if (db_exec(c, may_prepare, 0, NULL, true, &res, err) != RC_OK)
+	if (db_exec(c, may_leave, 0, NULL, true, &res, err) != RC_OK)
 		return err->rc;
 	c->catalog.may_prepare = db_result_int(res, 0, 0) != 0;
+	c->catalog.may_lock = db_result_int(res, 0, 1) != 0;
+	c->catalog.deletes_rows = db_result_int(res, 0, 2) != 0;
 	return RC_OK;
 }
 
@@ -93,7 +97,7 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 		known->catches_errors = db_result_int(res, 0, 5) != 0;
 	(void)snprintf(known->functions, sizeof known->functions, "%s", db_result_text(res, 0, 6));
 	if (read_triggers(c, reads_functions, err) != RC_OK ||
-		(has_new_functions && read_may_prepare(c, err) != RC_OK))
+		(has_new_functions && read_may_leave(c, err) != RC_OK))
 		return err_ctx(err, "reading the catalog");
 	/* The first call of a session also fills the server's caches. */
 	known->took_us = known->asked_us != 0 ? clock_us() - now_us : 0;

@@ -45,12 +45,6 @@ bool db_error_quotes_values(const char *state)
 	return starts_with_any(state, "22 23");
 }
 
-bool db_error_is_of_pgpool(const char *state, const char *detail)
-{
-	return starts_with_any(state, "XX000") && detail != NULL &&
-		strstr(detail, "cannot get parse message") != NULL;
-}
-
 bool db_severity_is_fatal(const char *severity)
 {
 	return severity != NULL &&
@@ -92,10 +86,6 @@ struct db_login_failure db_login_failure_of(const char *text)
 		.is_wrong_password = strstr(text, "password authentication failed") != NULL,
 		/* The name of a setting is the same in all languages of the server. */
 		.is_about_client_check = strstr(text, DB_CLIENT_CHECK) != NULL,
-		.pooler_refuses_options =
-			strstr(text, "unsupported startup parameter: options") != NULL ||
-			strstr(text, "unsupported startup parameter in options") != NULL,
-		.proxy_refuses_options = strstr(text, "command-line options") != NULL,
 	};
 }
 

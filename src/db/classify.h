@@ -27,13 +27,8 @@ struct db_login_failure {
 	bool is_refused;        /* The SQLSTATE in a verbose text satisfies db_error_is_refusal. */
 	bool is_wrong_password; /* A wrong password is detected only in an English error text. */
 	bool is_about_client_check;
-	bool pooler_refuses_options;
-	bool proxy_refuses_options;
 };
 struct db_login_failure db_login_failure_of(const char *text);
-
-/* Returns whether Pgpool-II has not found a prepared statement.  `detail` may be NULL. */
-bool db_error_is_of_pgpool(const char *state, const char *detail);
 
 /* Returns whether an error about data may only mean that a row is younger than the transaction, so
  * that its period would end before it begins.  A new transaction has a later now(). */

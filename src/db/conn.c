@@ -13,20 +13,10 @@
 
 enum { OLDEST_SERVER = 14 };
 
-static void receive_notice(void *arg, const PGresult *res)
-{
-	struct db_conn *c = arg;
-	const enum db_notice notice = db_notice_of(PQresultErrorField(res, PG_DIAG_SQLSTATE),
-		PQresultErrorField(res, PG_DIAG_SOURCE_FUNCTION));
-	c->is_unsafe = c->is_unsafe || notice == DB_NOTICE_UNSAFE_COMMIT;
-	c->is_dismissed = c->is_dismissed || notice == DB_NOTICE_DISMISSED;
-}
-
 static enum rc check_session(const struct db_conn *c, struct err *err)
 {
 	const PGconn *pg = c->pg;
 	const char *encoding = PQparameterStatus(pg, "server_encoding");
-	const char *is_read_only = PQparameterStatus(pg, "default_transaction_read_only");
 	if (PQserverVersion(pg) != 0 && PQserverVersion(pg) < OLDEST_SERVER * 10000)
 		return err_set(err, RC_FATAL,
 			"the server is PostgreSQL %s, and %d or later is needed",
@@ -37,14 +27,58 @@ static enum rc check_session(const struct db_conn *c, struct err *err)
 			"its encoding is %s, which cannot hold every text: create it with "
 			"ENCODING 'UTF8' (SQL_ASCII will do too)",
 			encoding);
-	/* A pooler may accept options and ignore them. */
-	if (c->keep_statements && !c->limits.is_bare &&
-		(is_read_only == NULL || strcmp(is_read_only, "on") != 0))
-		return err_set(err, RC_FATAL,
-			"the session has not got the options it was asked for: behind a pooler in "
-			"session mode, ALTER ROLE … SET "
-			"default_transaction_read_only = on; in transaction mode, "
-			"`prepared_statements: false`");
+	return RC_OK;
+}
+
+static enum rc log_in_and_ask(struct db_conn *c, const struct config_database *database,
+	const char *application_name, bool has_options, struct err *err)
+{
+	if (db_log_in(c, database, application_name, has_options, err) != RC_OK ||
+		check_session(c, err) != RC_OK)
+		return err->rc;
+	if (!c->limits.is_bare && db_find_link(c, database, err) != RC_OK)
+		return err->rc = RC_UNAVAILABLE;
+	return RC_OK;
+}
+
+/* A proxy that takes a login only without options is a pooler, although it has passed the process
+ * id on. */
+static enum rc add_options(struct db_conn *c, const struct config_database *database,
+	const char *application_name, struct err *err)
+{
+	const bool is_direct = c->link == LINK_DIRECT;
+	if (log_in_and_ask(c, database, application_name, true, err) == RC_OK)
+		return RC_OK;
+	if (is_direct || log_in_and_ask(c, database, application_name, false, err) != RC_OK)
+		return err->rc;
+	c->link = link_is_pooled(c->link) ? c->link : LINK_SESSION_POOLER;
+	return RC_OK;
+}
+
+/* RESET restores startup options, so handlers get our settings that way.  But a pooler may refuse
+ * them, and so the first login only asks.
+ *
+ * Behind a pooler, only a program gets our settings for the session.  A wrong guess of the mode can
+ * then not pass them to other clients of a plugin's pool. */
+static enum rc log_in(struct db_conn *c, const struct config_database *database,
+	const char *application_name, struct err *err)
+{
+	const bool wants_options = db_is_for_handlers(c->limits) && database->prepared_statements &&
+		!c->limits.is_bare;
+	const bool is_sent = wants_options && c->limits.last_link != LINK_UNKNOWN &&
+		!link_is_pooled(c->limits.last_link);
+	if (log_in_and_ask(c, database, application_name, is_sent, err) != RC_OK)
+		return err->rc;
+	if (c->limits.is_bare)
+		return RC_OK;
+	if (!link_is_pooled(c->link) && wants_options && !is_sent &&
+		add_options(c, database, application_name, err) != RC_OK)
+		return err->rc;
+	c->keeps_statements = database->prepared_statements && c->link != LINK_POOLER;
+	c->is_shared = !database->prepared_statements ||
+		(link_is_pooled(c->link) &&
+			(c->link != LINK_SESSION_POOLER || !c->limits.is_for_programs));
+	c->backend = c->is_shared ? 0 : c->backend;
 	return RC_OK;
 }
 
@@ -52,22 +86,19 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 	struct db_limits limits, struct db_conn **ret, struct err *err)
 {
 	struct db_conn *c = xcalloc(1, sizeof *c);
-	c->keep_statements = database->prepared_statements;
 	c->limits = limits;
-	c->leaves_names = limits.is_for_programs;
+	c->leaves_names = c->discards_tables = limits.is_for_programs;
 	c->transaction = 1;
 	(void)snprintf(c->mark_key, sizeof c->mark_key, "%" PRIu64, random_u64() >> 1);
 	(void)snprintf(c->gate_key, sizeof c->gate_key, "%" PRIu64, random_u64() >> 1);
-	const char *given = c->given_options = db_given_options(database->conninfo);
-	if (db_log_in(c, database, application_name, given, err) != RC_OK ||
-		check_session(c, err) != RC_OK) {
+	c->given_options = db_given_options(database->conninfo);
+	db_conn_patience(c, database->connect_timeout_ms);
+	if (log_in(c, database, application_name, err) != RC_OK) {
 		db_conn_close(c);
 		return err_ctx(err, "database \"%s\"", database->name);
 	}
-	(void)PQsetNoticeReceiver(c->pg, receive_notice, c);
 	const char *schema = database->schema;
-	db_conn_patience(c, database->connect_timeout_ms);
-	enum rc rc = db_settings_begin(c, given, err);
+	enum rc rc = db_settings_begin(c, err);
 	if (rc == RC_OK && schema == NULL) {
 		db_queue_own_limits(c);
 		rc = db_schema_find(c, &schema, err);
@@ -77,7 +108,6 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 		err->rc = RC_UNAVAILABLE;
 		return err_ctx(err, "database \"%s\"", database->name);
 	}
-	c->backend = db_conn_backend(c);
 	c->opened_ms = clock_ms();
 	c->schema_name = xstrdup(schema);
 	sql_add_identifier(&c->schema, schema);
@@ -99,6 +129,8 @@ void db_conn_close(struct db_conn *c)
 	buf_done(&c->schema);
 	buf_done(&c->sql);
 	db_settings_done(c);
+	buf_done(&c->clean_inside);
+	buf_done(&c->clean_after);
 	db_types_done(c);
 	buf_done(&c->catalog.set_immediate);
 	buf_done(&c->catalog.watched_check);
@@ -142,7 +174,27 @@ const char *db_sql(struct db_conn *c, const char *text)
 
 int db_conn_backend(const struct db_conn *c)
 {
-	return c->keep_statements ? PQbackendPID(c->pg) : 0;
+	return link_is_pooled(c->link) ? 0 : c->backend;
+}
+
+enum link_kind db_link(const struct db_conn *c)
+{
+	return c->link;
+}
+
+bool db_is_shared(const struct db_conn *c)
+{
+	return c->is_shared;
+}
+
+bool db_keeps_statements(const struct db_conn *c)
+{
+	return c->keeps_statements;
+}
+
+bool db_has_lost_options(const struct db_conn *c)
+{
+	return link_is_pooled(c->link) && c->given_options[0] != '\0';
 }
 
 bool db_was_dismissed(const struct db_conn *c)

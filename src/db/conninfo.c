@@ -18,7 +18,7 @@ static const struct {
 	{"schema", "remove it; for the handler's tables set search_path in \"options\""},
 	{"currentSchema", "remove it; for the handler's tables set search_path in \"options\""},
 	{"search_path", "put it into \"options\", as -c search_path=NAME"},
-	{"pgbouncer", "remove it, and set the option prepared_statements: false"},
+	{"pgbouncer", "remove it; inboxd notices a pooler by itself"},
 	{"connection_limit", "remove it; each worker has one connection"},
 	{"pool_timeout", "remove it; each worker has one connection"},
 	{"database", "write \"dbname\""},

@@ -27,11 +27,6 @@ static const char hand_back_sql[] =
 	SET("role", SAVED("role")) ", " SET("search_path", SAVED("search_path")) ") IS NULL";
 /* clang-format on */
 
-static bool is_shared(const struct db_conn *c)
-{
-	return c->limits.is_for_handlers || c->limits.is_for_programs;
-}
-
 static bool has_mark(const char *sql, const char *mark)
 {
 	return sql[0] == '/' && strncmp(sql, mark, strlen(mark)) == 0;
@@ -57,7 +52,7 @@ const char *db_context_leave(struct db_conn *c)
 {
 	const bool was_taken = c->is_taken;
 	c->is_taken = false;
-	return was_taken && is_shared(c) ? hand_back_sql : NULL;
+	return was_taken && db_is_for_handlers(c->limits) ? hand_back_sql : NULL;
 }
 
 const char *db_context_enter(struct db_conn *c, const char **sql, struct buf *memory)
@@ -72,10 +67,16 @@ const char *db_context_enter(struct db_conn *c, const char **sql, struct buf *me
 	c->is_taken = true;
 	if (!is_due)
 		return NULL;
+	/* Outside a transaction, a shared session has none of our settings. */
+	if (c->is_shared && !db_is_for_handlers(c->limits) &&
+		PQtransactionStatus(c->pg) != PQTRANS_INTRANS)
+		return buf_str(&c->settings);
 	if (!can_take)
-		return is_shared(c) ? "SELECT WHERE " TAKE_ALL " IS NULL" : "SELECT " TAKE_PATH;
+		return db_is_for_handlers(c->limits) ? "SELECT WHERE " TAKE_ALL " IS NULL"
+						     : "SELECT " TAKE_PATH;
 	buf_add_str(memory, *sql);
-	buf_add_str(memory, is_shared(c) ? ", " TAKE_ALL " IS NULL" : ", " TAKE_PATH);
+	buf_add_str(
+		memory, db_is_for_handlers(c->limits) ? ", " TAKE_ALL " IS NULL" : ", " TAKE_PATH);
 	*sql = buf_str(memory);
 	return NULL;
 }

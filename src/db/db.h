@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
+#include "base/link.h"
 #include "config/config.h"
 
 struct db_conn;
@@ -44,6 +45,8 @@ struct db_limits {
 	 * something (password, role, database, rights).  It connects twice to find that out. */
 	bool is_check;
 	bool is_for_trial;        /* db_conn_try will follow */
+	/* Is that of the last session.  It may save a session for handlers its second login. */
+	enum link_kind last_link;
 	bool has_no_client_check; /* db_conn_open finds that out: the server refuses the setting */
 	/* Waits end as soon as this other session gets an answer.  It may be NULL. */
 	const struct db_conn *beside;
@@ -51,15 +54,19 @@ struct db_limits {
 	const char *broker;  /* the default of the SQL function publish; may be NULL */
 };
 
-/* Whether a pooler has dropped `options` that the user has given in the conninfo. */
-bool db_has_lost_options(const struct db_conn *c);
-
-/* Connects (at most connect_timeout_ms); reads the password file each time.  The session is READ
- * ONLY by default and uses UTF8.  RC_UNAVAILABLE when a later try may succeed, RC_FATAL when the
- * configuration must change. */
+/* Connects (at most connect_timeout_ms); reads the password file each time.  The session uses
+ * UTF8, and is READ ONLY by default unless it is shared.  RC_UNAVAILABLE when a later try may
+ * succeed, RC_FATAL when the configuration must change. */
 enum rc db_conn_open(const struct config_database *database, const char *application_name,
 	struct db_limits limits, struct db_conn **ret, struct err *err) MUST_CHECK;
 void db_conn_close(struct db_conn *c);
+
+enum link_kind db_link(const struct db_conn *c);
+/* Whether each transaction may run in another process, which other clients use in between. */
+bool db_is_shared(const struct db_conn *c);
+bool db_keeps_statements(const struct db_conn *c);
+/* Whether a pooler may have dropped `options` that the user has given in the conninfo. */
+bool db_has_lost_options(const struct db_conn *c);
 
 /* The session is given up when an answer takes a few seconds longer than the limit for a statement;
  * 0: never.  The raw connection has no such limit. */
@@ -124,9 +131,14 @@ enum rc db_is_set_read_only(
 
 /* ---- settings and cleaning ------------------------------------------------------------------- */
 
-/* Removes everything that handlers left in the session.  Outside a transaction, with nothing
- * queued. */
+/* Removes everything that handlers have left in the session, if db_is_used.  Outside a transaction
+ * or in that of db_queue_wrap, with nothing queued. */
 enum rc db_conn_reset(struct db_conn *c, struct err *err) MUST_CHECK;
+
+/* Precedes a handler's statement outside a transaction.  In a shared session it begins one that is
+ * READ ONLY.  Other clients then do not get the session until db_end_wrap has cleaned it. */
+void db_queue_wrap(struct db_conn *c);
+enum rc db_end_wrap(struct db_conn *c, struct err *err) MUST_CHECK;
 
 /* From now on the session is never cleaned: a program relies on what it has set and prepared. */
 void db_conn_keep_state(struct db_conn *c);
@@ -161,9 +173,9 @@ enum rc db_find_overrides(const struct config_database *database, struct db_limi
 	struct err *err) MUST_CHECK;
 
 /* Queues, between two messages of one transaction, what undoes a handler's settings, role,
- * temporary tables, cursors and values of sequences (see struct db_catalog).  Functions may change
- * them unseen, so it is always done.  Prepared statements and LISTEN are undone once a session has
- * had some.  Then the handler's limits hold. */
+ * temporary tables, cursors, LISTEN and values of sequences (see struct db_catalog).  Functions may
+ * change them unseen, so it is always done.  Prepared statements are removed once a session has had
+ * some.  Then the handler's limits hold. */
 void db_queue_clean(struct db_conn *c);
 /* After the last message of several: fails the transaction if a function has prepared a statement
  * that db_queue_clean did not remove.  From then on it does. */
@@ -186,7 +198,7 @@ const char *db_conn_schema(struct db_conn *c);
 const char *db_conn_schema_name(const struct db_conn *c);
 /* A statement's text with that schema in place of each @; valid until the next call. */
 const char *db_sql(struct db_conn *c, const char *text);
-/* The server's process; 0 behind a pooler, where each transaction may have another one. */
+/* The server's process; 0 behind a pooler. */
 int db_conn_backend(const struct db_conn *c);
 /* Appends HOST:PORT of the session's server, and of all configured ones with commas between them.
  */
@@ -209,8 +221,8 @@ struct pg_conn *db_open_for_program(
 /* Whether a statement gets that path and that role, or sets them. */
 bool db_takes_over(const char *sql);
 
-/* Queues one statement; nothing waits.  The server parses each text once per session (unless
- * prepared_statements is off).  `sql` need not outlive the call.  If the statement succeeds, *ret
+/* Queues one statement; nothing waits.  The server parses each text once per session, if
+ * db_keeps_statements.  `sql` need not outlive the call.  If the statement succeeds, *ret
  * gets its result when that is taken, also if a later one fails; ret may be NULL. */
 void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
 	bool binary_result, struct db_result **ret);
@@ -226,8 +238,10 @@ enum rc db_queue_plain(struct db_conn *c, const char *sql, size_t n, const struc
 /* As db_queue_handlers, for a statement of ours that a handler has asked for. */
 enum rc db_queue_for_handler(struct db_conn *c, const char *sql, size_t n,
 	const struct db_value *args, struct err *err) MUST_CHECK;
-/* Before a later transaction, the server lets go of all statements that it has parsed for us. */
+/* Before a later transaction, the server lets go of all prepared statements but those of programs.
+ * Until then none is used. */
 void db_drop_statements(struct db_conn *c);
+bool db_is_dropping_statements(const struct db_conn *c);
 
 enum db_isolation { DB_READ_COMMITTED, DB_REPEATABLE_READ, DB_SERIALIZABLE };
 
@@ -352,6 +366,8 @@ struct db_catalog {
 	struct buf set_immediate;  /* the statement that names the others; empty: there are none */
 	bool catches_errors;       /* one of its functions may catch any error */
 	bool may_prepare;          /* one of them may leave a prepared statement behind */
+	bool may_lock;             /* or an advisory lock of the session */
+	bool deletes_rows;         /* One of them has ON COMMIT DELETE ROWS. */
 	char functions[64];        /* stands for the versions of those that were read */
 	uint64_t asked_us, took_us;
 	bool catches_violations; /* A function names the error of a deferrable constraint. */
@@ -383,7 +399,7 @@ const struct buf *db_kept_types(struct db_conn *c, const char *sql);
 /* Queues the question for these types, as db_queue_handlers would send the statement now.  That
  * locks its tables.  db_read_types appends them to `ret`, from the result. */
 void db_queue_describe(struct db_conn *c, const char *sql);
-void db_read_types(struct db_conn *c, const char *sql, const struct db_result *r, struct buf *ret);
+void db_read_types(const struct db_result *r, struct buf *ret);
 /* After its last statement: queues what fails the transaction if they are outdated. */
 void db_queue_guard(struct db_conn *c);
 /* After a rollback: returns whether outdated statements may have caused the failure.  Then they are

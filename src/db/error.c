@@ -95,9 +95,6 @@ enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err)
 			err, rc, "%s, SQLSTATE %s%s", db_error_name(state), state, buf_str(&names));
 		memcpy(err->said, full.text, sizeof err->said);
 	}
-	if (db_error_is_of_pgpool(state, detail))
-		(void)err_set(err, rc, "%s; behind Pgpool-II, set `prepared_statements: false`",
-			err->text);
 	(void)snprintf(err->sqlstate, sizeof err->sqlstate, "%s", state);
 	err->is_raised = db_error_is_raised(source);
 	return rc;

@@ -48,10 +48,7 @@ static enum rc refresh_obstacle(struct db_conn *c, struct err *err)
 enum rc db_why_no_shared_flush(struct db_conn *c, const struct config_consumer *consumer,
 	const char **ret, struct err *err)
 {
-	/* Each transaction may run on another server there, which the flush would not reach. */
-	if (!consumer->database->prepared_statements)
-		*ret = " behind a pooler (prepared_statements: false)";
-	else if (!consumer->shares_flush)
+	if (!consumer->shares_flush)
 		*ret = " (batch.share_flush: false)";
 	else if (strcmp(consumer->database->synchronous_commit, "remote_apply") == 0)
 		*ret = REMOTE_APPLY;

@@ -56,6 +56,7 @@ static enum rc ask(struct db_conn *c, const char *texts, const char *names, stru
 	AUTO(result) struct db_result *parts = NULL;
 	AUTO(result) struct db_result *meaning = NULL;
 	const struct db_value args[] = {{.data = texts}, {.data = names}};
+	db_queue_own_limits(c);
 	if (db_exec(c,
 		    db_sql(c,
 			    DB_QUALIFIED "SELECT * FROM @.guard_parts($1, $2, "
@@ -75,9 +76,10 @@ static enum rc ask(struct db_conn *c, const char *texts, const char *names, stru
 	if (db_run(c, err) != RC_OK)
 		return err->rc;
 	c->guard.statement.text =
-		xasprintf("SELECT WHERE CASE WHEN %s OR pg_catalog.textne(%s, %s) "
+		xasprintf("%sSELECT WHERE CASE WHEN %s OR pg_catalog.textne(%s, %s) "
 			  "THEN %s.refuse_statements() END",
-			is_changed, lookup, db_result_text(meaning, 0, 0), buf_str(&c->schema));
+			c->link == LINK_FORWARDED ? DB_FOR_PRIMARY : "", is_changed, lookup,
+			db_result_text(meaning, 0, 0), buf_str(&c->schema));
 	return RC_OK;
 }
 
@@ -90,7 +92,7 @@ enum rc db_guard_refresh(struct db_conn *c, struct err *err)
 	for (struct db_statement *s = c->statements; s != NULL; s = s->hh.next) {
 		if (s->uses < 2)
 			continue;
-		s->parsed_in = 0;
+		db_forget_parse(s);
 		s->is_covered = true;
 		buf_addf(&texts, "%s;", s->text);
 		add_names(s->text, &names);
@@ -109,6 +111,7 @@ enum rc db_guard_refresh(struct db_conn *c, struct err *err)
 
 void db_guard_begin(struct db_conn *c)
 {
+	c->guard.began_in = c->transaction;
 	c->guard.is_on = c->guard.statement.text != NULL && !c->is_stale;
 }
 
@@ -127,10 +130,12 @@ bool db_guard_finds_change(struct db_conn *c)
 {
 	struct db_guard *g = &c->guard;
 	struct err ignored;
-	/* The rollback may have undone the settings under which a statement was parsed. */
+	/* The rollback may have undone the settings under which a statement has got its types. */
 	for (struct db_statement *s = c->statements; s != NULL; s = s->hh.next)
-		if (s->is_covered && s->parsed_in == c->transaction)
-			s->parsed_in = 0;
+		if (s->is_covered &&
+			(c->link == LINK_KEEPING_POOLER ? s->described_in : s->parsed_in) >=
+				g->began_in)
+			db_forget_parse(s);
 	if (g->is_needed && !g->has_failed && g->statement.text != NULL) {
 		db_queue_guard_statement(c);
 		(void)!db_run(c, &ignored);
@@ -142,6 +147,7 @@ bool db_guard_finds_change(struct db_conn *c)
 	const bool was_short = c->transaction < g->since + g->delay + SHORT_LIFE;
 	g->delay = (was_short ? 2 * g->delay : 0) + FIRST_DELAY;
 	g->since = c->transaction;
+	g->failures++;
 	db_drop_statements(c);
 	return true;
 }

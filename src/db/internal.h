@@ -17,23 +17,37 @@ enum db_awaited {
 	AWAIT_QUERY,
 	AWAIT_COMMIT,
 	AWAIT_CLEAN,   /* behind a transaction, whose outcome does not depend on it */
-	AWAIT_CONTEXT, /* See context.c.  Callers do not count it. */
+	AWAIT_CONTEXT, /* Callers do not count it, as for those of context.c. */
 	AWAIT_SYNC,
 };
+
+#define DB_NAME_PREFIX "inboxd_"
+/* Pgpool-II sends a query that begins so to the primary.  Otherwise it looks up each function in
+ * the catalog, and in the middle of a pipeline that can make it hang. */
+#define DB_FOR_PRIMARY "/*NO LOAD BALANCE*/"
 
 /* A statement text that the server has parsed under a name, or may be asked to. */
 struct db_statement {
 	UT_hash_handle hh; /* by text */
 	char *text;
-	char name[32];      /* "inboxd_" and any number of names_used */
+	char name[32];      /* DB_NAME_PREFIX and any number of names_used */
 	bool is_there;      /* the server said so */
 	uint64_t parsed_in; /* the transaction in which it was sent to be parsed; 0: it was not */
 
 	uint64_t uses;    /* Counts how often handlers have used it before it was covered. */
 	bool is_covered;  /* The guard was made for it. */
 	bool is_excepted; /* It is parsed each time all the same. */
-	struct buf types; /* uint32_t for each parameter; empty until somebody has asked */
+	uint64_t described_in; /* the transaction in which it was sent to be described; or 0 */
+	bool has_types;        /* The answer has come. */
+	struct buf types;      /* uint32_t for each parameter */
 };
+
+/* The statement is parsed again at its next use, and its types are unknown. */
+static inline void db_forget_parse(struct db_statement *s)
+{
+	s->parsed_in = s->described_in = 0;
+	s->has_types = false;
+}
 
 /* See guard.c. */
 struct db_guard {
@@ -41,6 +55,9 @@ struct db_guard {
 	bool is_due;                   /* A repeated statement is not covered. */
 	uint64_t since, delay; /* No guard is made for `delay` transactions after `since`. */
 	uint64_t routine_in;   /* Names the last transaction that had no new statement. */
+	uint64_t began_in;     /* Names the last transaction of db_guard_begin. */
+	uint64_t failures;
+	bool must_look; /* A statement is new, and objects may have appeared since the last plan. */
 
 	bool is_on;      /* The handler's next statement may be a kept one. */
 	bool is_needed;  /* It has used one, and the guard has not passed since. */
@@ -50,9 +67,8 @@ struct db_guard {
 
 struct db_pending {
 	enum db_awaited kind;
-	struct db_statement *statement; /* AWAIT_PREPARE, AWAIT_DEALLOCATE */
+	struct db_statement *statement; /* It is parsed or deallocated, or else described. */
 	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
-	bool cleans;                    /* See db_queue_cleaning. */
 	bool guards;                    /* The statement is the guard. */
 };
 
@@ -70,12 +86,10 @@ struct db_user {
 	bool has_other_forms; /* see db_has_other_forms */
 };
 
-/* Limits, and statements that set them. */
+/* Limits, and the statement that sets them until the transaction ends. */
 struct db_setter {
 	struct db_times times;
-	struct buf set;     /* until the transaction ends */
-	struct buf restore; /* the same after RESET ALL, with the role and all else that we need */
-	struct buf clean;   /* Does reset_session and `restore`; it is made at its first use. */
+	struct buf set;
 };
 
 /* See types.c. */
@@ -101,12 +115,15 @@ struct db_conn {
 		uint64_t valid_until_us;
 	} flush;
 	struct db_type_list lasting_types, row_types;
-	bool keep_statements;
-	bool has_lost_ours, has_lost_theirs; /* a pooler in session mode has dropped the options */
-	struct buf settings; /* behind a pooler: the statement that gives them to a transaction */
+
+	enum link_kind link;
+	bool is_shared, keeps_statements; /* See db_is_shared and db_keeps_statements. */
+	bool has_options;                 /* Our settings are startup options. */
+	struct buf settings;  /* gives our settings to a transaction of a shared session */
+	struct buf of_pooler; /* has calls that give back what a pooler has set */
+	struct buf clean_inside, clean_after; /* are made at their first use */
 	struct db_setter own, handlers;
 	struct db_times session; /* between transactions */
-	struct buf restore;      /* gives the session our settings after RESET ALL */
 	struct db_times times;   /* that we have set last in this transaction */
 
 	bool has_safe_path; /* The session has DB_SAFE_PATH all the time. */
@@ -114,7 +131,7 @@ struct db_conn {
 	bool is_lent;       /* A handler has used this transaction. */
 
 	bool is_lost;
-	int backend; /* libpq forgets it with the connection */
+	int backend; /* the server's process; 0 if the session is shared */
 	uint64_t opened_ms;
 	char mark_key[24], gate_key[24]; /* of advisory locks: see inspect.c */
 	struct db_conn *onlooker;        /* the second session of a look; may be NULL */
@@ -126,14 +143,18 @@ struct db_conn {
 	bool is_used;            /* by a handler, since the session was cleaned */
 	bool keeps_deferred;     /* See db_conn_keep_deferred. */
 	bool has_content;        /* db_queue_plain has sent some, and errors may quote it */
-	bool leaves_names;       /* handlers leave prepared statements, cursors or LISTEN behind */
+	bool leaves_names;       /* handlers leave prepared statements behind */
+	bool may_lock;           /* One of their statements may take an advisory lock. */
+	bool deletes_rows;       /* One of them has ON COMMIT DELETE ROWS. */
+	bool has_kept_tables;    /* The last cleaning has left empty temporary tables. */
+	bool discards_tables;    /* No cleaning does that. */
 	bool has_numbers;        /* See db_note_numbers. */
-	bool cleans_in_steps;    /* A handler's role may not call the function reset_session. */
 	bool keeps_state;        /* see db_conn_keep_state */
 	bool has_changed_limits; /* see db_conn_changed_limits */
 
 	uint64_t transaction; /* its number, from 1 */
 	bool is_inside;       /* it was begun and has not ended */
+	bool is_wrapped;      /* It is that of db_queue_wrap. */
 	const char *trial;    /* the statement that replaces COMMIT: see db_conn_try; may be NULL */
 	uint64_t planned_us;  /* when the plans were last discarded, plus the idle time since */
 	uint64_t idle_since_us; /* the end of the last round trip; 0 in a transaction */
@@ -157,7 +178,18 @@ struct db_conn {
 	struct db_raw_watch *raw_watch; /* see db_raw_watch; may be NULL */
 };
 
+static inline bool db_is_for_handlers(struct db_limits limits)
+{
+	return limits.is_for_handlers || limits.is_for_programs;
+}
+
 /* A file calls only the files below it. */
+
+/* ---- link.c ---------------------------------------------------------------------------------- */
+
+/* In a new session: sets link, backend and has_options. */
+enum rc db_find_link(
+	struct db_conn *c, const struct config_database *database, struct err *err) MUST_CHECK;
 
 /* ---- hosts.c --------------------------------------------------------------------------------- */
 
@@ -170,32 +202,48 @@ char *db_rotate_list(const char *conninfo, const char *keyword, uint32_t n);
 /* The `options` that libpq finds in conninfo, in the service it names, or in PGOPTIONS; owned. */
 char *db_given_options(const char *conninfo);
 void db_forget_password(struct db_conn *c);
-/* Sets c->pg, also after an error.  given: of db_given_options. */
+/* Sets c->pg, also after an error.  If there is a session, it ends that, and logs in at the same
+ * server.  has_options: our settings are sent as startup options. */
 enum rc db_log_in(struct db_conn *c, const struct config_database *database,
-	const char *application_name, const char *given, struct err *err) MUST_CHECK;
+	const char *application_name, bool has_options, struct err *err) MUST_CHECK;
+/* Returns another connection to the same address, with none of our settings.  It may have failed.
+ */
+PGconn *db_log_in_beside(const struct db_conn *c, const struct config_database *database);
 
 /* ---- session_reset.c ------------------------------------------------------------------------- */
 
+enum db_cleaning {
+	CLEAN_ALL,
+	CLEAN_FOR_OTHERS,   /* No handler has run, but other clients of a pooler may have. */
+	CLEAN_AFTER_COMMIT, /* Empty temporary tables may stay. */
+	CLEAN_IN_SERIES,    /* The same, and the next transaction is queued behind it. */
+};
 /* Outside a transaction: queues what removes all that handlers have left, if one has run. */
-void db_queue_clean_session(struct db_conn *c);
+void db_queue_clean_session(struct db_conn *c, enum db_cleaning when);
+/* In front of COMMIT: sees to it that a shared session keeps no advisory lock if that fails. */
+void db_queue_bind_locks(struct db_conn *c);
 
 /* ---- settings.c ------------------------------------------------------------------------------ */
 
+/* DB_SET_BEGIN and DB_SET_END wrap calls of set_config in a statement that returns no rows. */
+#define DB_SET_BEGIN "SELECT WHERE pg_catalog.concat(''"
+#define DB_SET_END ") IS NULL"
+#define DB_RESET_ROLE                                                   \
+	", pg_catalog.set_config('session_authorization', NULL, false)" \
+	", pg_catalog.set_config('role', NULL, false)"
+
 /* Appends our settings as options of the server. */
 void db_add_options(struct buf *out, struct db_limits limits);
-/* In a new session: reads the user's settings, and makes ours.  options: the user's own. */
-enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *err) MUST_CHECK;
+/* Queues the begin of a transaction to which the user's statement_timeout does not apply. */
+void db_queue_unlimited(struct db_conn *c);
+/* In a new session: reads the user's settings, and makes ours. */
+enum rc db_settings_begin(struct db_conn *c, struct err *err) MUST_CHECK;
 void db_settings_done(struct db_conn *c);
 /* Queues our settings behind BEGIN. */
 void db_queue_own_settings(struct db_conn *c);
-/* Queues RESET ALL and RESET ROLE, and then our settings: for the session, or for the handler's
- * statements in this transaction. */
-void db_queue_reset_session(struct db_conn *c, enum db_awaited kind);
-void db_queue_reset_for_handler(struct db_conn *c);
-/* Does the usual work of db_queue_clean in one statement. */
-void db_queue_clean_at_once(struct db_conn *c);
-/* Queues that statement.  If it fails for a lack of rights, cleans_in_steps is set. */
-void db_queue_cleaning(struct db_conn *c, const char *sql);
+/* Appends the calls of set_config that must follow RESET ALL: for the session, or for the handler's
+ * statements in this transaction.  A comma precedes each. */
+void db_add_restoring(struct buf *out, const struct db_conn *c, bool is_inside);
 /* db_find_overrides in a session with is_bare. */
 enum rc db_compare_settings(struct db_conn *bare, const struct config_database *database,
 	struct db_limits limits,
@@ -213,20 +261,20 @@ enum rc db_raw_end_after(struct db_conn *c, enum rc rc, struct err *err);
 
 /* ---- pipeline.c ------------------------------------------------------------------------------ */
 
-/* A statement that deallocates the prepared statements for which the condition holds. */
-#define DEALLOCATE_WHERE(condition)                                    \
-	"DO $$ DECLARE n pg_catalog.text; BEGIN "                      \
-	"FOR n IN SELECT name FROM pg_catalog.pg_prepared_statements " \
-	"WHERE " condition " LOOP EXECUTE pg_catalog.format('DEALLOCATE %I', n); END LOOP; END $$"
-
 /* Queues a statement of any kind that has no parameters.  It runs with the present search path and
  * role, so it must be written as for DB_QUALIFIED. */
 void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
+/* The same with parameters. */
+void db_queue_with(struct db_conn *c, enum db_awaited kind, const char *sql, size_t n,
+	const struct db_value *args);
 /* As db_queue, for a statement that is not worth a name. */
 void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret);
 void db_queue_guard_statement(struct db_conn *c);
-/* Queues DISCARD SEQUENCES, unless that would waste the values that a sequence has cached. */
-void db_queue_discard_sequences(struct db_conn *c, enum db_awaited kind);
+/* Returns false if DISCARD SEQUENCES would waste the values that a sequence has cached. */
+static inline bool db_discards_sequences(const struct db_conn *c)
+{
+	return !c->catalog.has_cached_sequences || c->limits.is_for_programs;
+}
 /* Empties our table of prepared statements.  The server is not told. */
 void db_forget_statements(struct db_conn *c);
 /* Gives the session the handler's path and role again, if it was taken over. */

@@ -8,9 +8,12 @@
 #include "config/service.h"
 #include "db/migrations.h"
 
+#include <fcntl.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 /* Port 0 makes libpq resolve the options and then fail, without contacting a server. */
 char *db_given_options(const char *conninfo)
@@ -80,41 +83,66 @@ static enum rc login_failed(
 	if (failure.is_wrong_password)
 		service_advise(database->password_file, err);
 	advise_grant(pg, said, err);
-	if (failure.pooler_refuses_options)
-		return err_ctx(err,
-			"the pooler needs `ignore_startup_parameters = options`; in transaction "
-			"mode set `prepared_statements: false` instead");
-	if (failure.proxy_refuses_options)
-		return err_ctx(err,
-			"the proxy takes no options: set `prepared_statements: false`, and leave "
-			"`options` out of the conninfo");
 	return lacks_password
 		? err_ctx(err, "the server requires a password, and there is no `password_file`")
 		: rc;
 }
 
-/* Sets c->pg, also after an error. */
-static enum rc connect_as_configured(struct db_conn *c, const struct config_database *database,
-	const char *application_name, const char *given, struct err *err)
+static void receive_notice(void *arg, const PGresult *res)
 {
-	AUTO(buf) struct buf password = {0};
-	AUTO(buf) struct buf options = {0};
-	char timeout[16];
+	struct db_conn *c = arg;
+	const enum db_notice notice = db_notice_of(PQresultErrorField(res, PG_DIAG_SQLSTATE),
+		PQresultErrorField(res, PG_DIAG_SOURCE_FUNCTION));
+	c->is_unsafe = c->is_unsafe || notice == DB_NOTICE_UNSAFE_COMMIT;
+	c->is_dismissed = c->is_dismissed || notice == DB_NOTICE_DISMISSED;
+}
 
+/* Says where a login goes, and with which password.  NULL leaves that to the conninfo. */
+struct target {
+	char *hosts, *numbers, *ports;
+	struct buf password;
+};
+
+static void auto_target(struct target *t)
+{
+	free(t->hosts);
+	free(t->numbers);
+	free(t->ports);
+	if (t->password.data != NULL)
+		explicit_bzero(t->password.data, t->password.cap);
+	buf_done(&t->password);
+}
+
+/* An unreadable password file is a temporary error: an operator may be replacing it. */
+static enum rc target_as_configured(const struct config_database *database, uint32_t first_host,
+	struct target *ret, struct err *err)
+{
 	if (db_check_conninfo(database, err) != RC_OK)
 		return err->rc;
-	/* The settings are sent as startup options, so that RESET restores them. */
-	buf_add_str(&options, given);
-	db_add_options(&options, c->limits);
-	/* An unreadable password file is a temporary error: an operator may be replacing it. */
 	if (config_read_password(database->password_file, &database->password_command,
-		    database->is_of_daemon, database->connect_timeout_ms, &password, err) != RC_OK)
+		    database->is_of_daemon, database->connect_timeout_ms, &ret->password,
+		    err) != RC_OK)
 		return err->rc = RC_UNAVAILABLE;
+	ret->hosts = db_rotate_list(database->conninfo, "host", first_host);
+	ret->numbers = db_rotate_list(database->conninfo, "hostaddr", first_host);
+	ret->ports = db_rotate_list(database->conninfo, "port", first_host);
+	return RC_OK;
+}
+
+static void target_of(const PGconn *pg, struct target *ret)
+{
+	ret->hosts = xstrdup(PQhost(pg));
+	ret->numbers = xstrdup(PQhostaddr(pg));
+	ret->ports = xstrdup(pg_port_of(PQport(pg)));
+	buf_add_str(&ret->password, PQpass(pg));
+}
+
+/* options: NULL leaves those of the conninfo. */
+static PGconn *connect_to(struct target *t, const struct config_database *database,
+	const char *application_name, const char *options, bool is_check)
+{
+	char timeout[16];
 	(void)snprintf(timeout, sizeof timeout, "%u", (database->connect_timeout_ms + 999) / 1000);
-	AUTO(free) char *hosts = db_rotate_list(database->conninfo, "host", c->limits.first_host);
-	AUTO(free) char *numbers =
-		db_rotate_list(database->conninfo, "hostaddr", c->limits.first_host);
-	AUTO(free) char *ports = db_rotate_list(database->conninfo, "port", c->limits.first_host);
 	const char *const parameters[][2] = {
 		{"connect_timeout", timeout},
 		{"keepalives_idle", "10"},
@@ -128,13 +156,12 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 		{"dbname", database->conninfo},
 		{"target_session_attrs",
 			asks_for_read_write(database->conninfo) ? "primary" : NULL},
-		{"host", hosts},
-		{"hostaddr", numbers},
-		{"port", ports},
+		{"host", t->hosts},
+		{"hostaddr", t->numbers},
+		{"port", t->ports},
 		{"client_encoding", "UTF8"},
-		/* A pooler accepts no options, so db_queue_begin sends the settings. */
-		{"options", database->prepared_statements ? buf_str(&options) : NULL},
-		{"password", buf_str(&password)}, /* libpq ignores an empty password. */
+		{"options", options},
+		{"password", buf_str(&t->password)}, /* libpq ignores an empty value. */
 		{NULL, NULL},
 	};
 	enum { N = sizeof parameters / sizeof parameters[0] };
@@ -143,27 +170,64 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 		names[i] = parameters[i][0];
 		values[i] = parameters[i][1];
 	}
-	c->pg = c->limits.is_check ? connect_for_code(names, values)
-				   : PQconnectdbParams(names, values, 1);
-	explicit_bzero(password.data, password.cap);
+	return is_check ? connect_for_code(names, values) : PQconnectdbParams(names, values, 1);
+}
+
+/* The server closes the socket when the session no longer counts toward its limits. */
+static void log_out(struct db_conn *c)
+{
+	enum { PATIENCE_MS = 1000 };
+	const int fd = fcntl(PQsocket(c->pg), F_DUPFD_CLOEXEC, 0);
+	PQfinish(c->pg);
+	c->pg = NULL;
+	if (fd < 0)
+		return;
+	(void)poll(&(struct pollfd){.fd = fd, .events = POLLRDHUP}, 1, PATIENCE_MS);
+	(void)close(fd);
+}
+
+static void connect_with_options(struct db_conn *c, struct target *t,
+	const struct config_database *database, const char *application_name)
+{
+	AUTO(buf) struct buf options = {0};
+	buf_add_str(&options, c->given_options);
+	db_add_options(&options, c->limits);
+	PQfinish(c->pg);
+	c->pg = connect_to(t, database, application_name, buf_str(&options), c->limits.is_check);
+}
+
+enum rc db_log_in(struct db_conn *c, const struct config_database *database,
+	const char *application_name, bool has_options, struct err *err)
+{
+	AUTO(target) struct target t = {0};
+	if (c->pg != NULL) {
+		target_of(c->pg, &t);
+		log_out(c);
+	} else if (target_as_configured(database, c->limits.first_host, &t, err) != RC_OK) {
+		return err->rc;
+	}
+	if (has_options)
+		connect_with_options(c, &t, database, application_name);
+	else
+		c->pg = connect_to(&t, database, application_name, NULL, c->limits.is_check);
+	if (has_options && PQstatus(c->pg) != CONNECTION_OK &&
+		db_login_failure_of(PQerrorMessage(c->pg)).is_about_client_check) {
+		c->limits.has_no_client_check = true;
+		connect_with_options(c, &t, database, application_name);
+	}
 	if (PQstatus(c->pg) != CONNECTION_OK)
 		return login_failed(database, c->pg, c->limits.is_check, err);
 	if (PQsetnonblocking(c->pg, 1) != 0 || PQenterPipelineMode(c->pg) != 1)
 		return err_set(err, RC_UNAVAILABLE, "no pipeline");
+	(void)PQsetNoticeReceiver(c->pg, receive_notice, c);
 	return RC_OK;
 }
 
-enum rc db_log_in(struct db_conn *c, const struct config_database *database,
-	const char *application_name, const char *given, struct err *err)
+PGconn *db_log_in_beside(const struct db_conn *c, const struct config_database *database)
 {
-	if (connect_as_configured(c, database, application_name, given, err) == RC_OK)
-		return RC_OK;
-	if (c->pg == NULL || !db_login_failure_of(PQerrorMessage(c->pg)).is_about_client_check)
-		return err->rc;
-	PQfinish(c->pg);
-	c->pg = NULL;
-	c->limits.has_no_client_check = true;
-	return connect_as_configured(c, database, application_name, given, err);
+	AUTO(target) struct target t = {0};
+	target_of(c->pg, &t);
+	return connect_to(&t, database, "inboxd", NULL, false);
 }
 
 /* ---- sessions of programs -------------------------------------------------------------------- */

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/hash.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -11,6 +12,8 @@
 
 /* Beyond so many texts a handler is making them up; further ones are parsed each time. */
 enum { MOST_STATEMENTS = 256 };
+enum { SHORT_TEXT = 50 };
+enum { FOUND_NAMES = 1, KEPT_TABLES = 2 }; /* The SQL function clean_session returns these bits. */
 
 /* A struct db_result is a PGresult. */
 static PGresult *pg_result(const struct db_result *r)
@@ -79,44 +82,98 @@ void db_forget_statements(struct db_conn *c)
 
 void db_drop_statements(struct db_conn *c)
 {
-	c->is_stale = c->keep_statements;
+	c->is_stale = true;
+}
+
+bool db_is_dropping_statements(const struct db_conn *c)
+{
+	return c->is_stale;
 }
 
 /* Between transactions, after a statement was found stale: deallocates all that the server has
- * parsed. */
+ * parsed.  A pooler that keeps statements notices DEALLOCATE ALL, and forgets ours. */
 static void refresh_statements(struct db_conn *c)
 {
-	/* A program that uses the session may have prepared others. */
-	static const char sql[] =
-		DB_QUALIFIED DEALLOCATE_WHERE("name OPERATOR(pg_catalog.~) '^inboxd_[0-9]+$'");
+	static const char only_ours[] =
+		DB_QUALIFIED "DO $$ DECLARE n pg_catalog.text; BEGIN FOR n IN SELECT name FROM "
+			     "pg_catalog.pg_prepared_statements WHERE name OPERATOR(pg_catalog.~) "
+			     "'^" DB_NAME_PREFIX "[0-9]+$' LOOP "
+			     "EXECUTE pg_catalog.format('DEALLOCATE %I', n); END LOOP; END $$";
 	struct err ignored; /* what stays does no harm: no name is used again */
 	if (!c->is_stale || c->pending_n != 0 || PQtransactionStatus(c->pg) != PQTRANS_IDLE)
 		return;
-	c->is_stale = false;
-	(void)!db_exec(c, sql, 0, NULL, false, NULL, &ignored);
+	const bool was_keeping = c->keeps_statements;
 	db_forget_statements(c);
+	c->keeps_statements = false;
+	if (was_keeping)
+		(void)!db_exec(c,
+			c->limits.is_for_programs && !c->is_shared ? only_ours
+								   : DB_QUALIFIED "DEALLOCATE ALL",
+			0, NULL, false, NULL, &ignored);
+	c->keeps_statements = was_keeping;
+}
+
+static void give_name(struct db_conn *c, struct db_statement *s)
+{
+	(void)snprintf(s->name, sizeof s->name, DB_NAME_PREFIX "%" PRIu64, c->names_used++);
+}
+
+/* A pooler parses a statement again in any process and at any time, and its clients share those
+ * with equal texts and types.  So a handler's statement is given the types that the guard covers,
+ * and a comment that changes with the guard.  A name cannot be used twice there. */
+static void parse_for_pooler(struct db_conn *c, struct db_statement *s)
+{
+	const struct db_guard *g = &c->guard;
+	AUTO(buf) struct buf text = {0};
+	buf_add_str(&text, s->text);
+	if (s->is_covered || s == &g->statement)
+		buf_addf(&text, "\n/* inboxd %" PRIx64 " */",
+			hash_quick(HASH_QUICK_START + g->failures, bytes_str(g->statement.text)));
+	give_name(c, s);
+	await(c,
+		PQsendPrepare(c->pg, s->name, buf_str(&text), (int)(s->types.size / sizeof(Oid)),
+			(const Oid *)(void *)s->types.data),
+		(struct db_pending){AWAIT_PREPARE, s});
 }
 
 /* Sends it to be parsed under its name, in the place of what may have that name. */
 static void parse(struct db_conn *c, struct db_statement *s)
 {
 	char deallocate[sizeof "DEALLOCATE " + sizeof s->name];
+	s->parsed_in = c->transaction;
+	if (c->link == LINK_KEEPING_POOLER) {
+		parse_for_pooler(c, s);
+		return;
+	}
 	if (s->name[0] == '\0')
-		(void)snprintf(s->name, sizeof s->name, "inboxd_%" PRIu64, c->names_used++);
+		give_name(c, s);
 	(void)snprintf(deallocate, sizeof deallocate, "DEALLOCATE %s", s->name);
 	if (s->is_there)
 		await(c, PQsendQueryParams(c->pg, deallocate, 0, NULL, NULL, NULL, NULL, 0),
 			(struct db_pending){AWAIT_DEALLOCATE, s});
 	await(c, PQsendPrepare(c->pg, s->name, s->text, 0, NULL),
 		(struct db_pending){AWAIT_PREPARE, s});
-	s->parsed_in = c->transaction;
-	buf_clear(&s->types);
+	s->has_types = false;
 }
 
-/* A handler's statement keeps its name only while the guard covers it: see guard.c. */
+/* Queues the question for the types of a statement.  name: NULL parses the text for this time only.
+ * s gets the answer, unless it is NULL. */
+static void describe(struct db_conn *c, enum db_awaited kind, const char *sql, const char *name,
+	struct db_statement *s)
+{
+	if (name == NULL)
+		await(c, PQsendPrepare(c->pg, "", sql, 0, NULL),
+			(struct db_pending){AWAIT_PREPARE});
+	await(c, PQsendDescribePrepared(c->pg, name != NULL ? name : ""),
+		(struct db_pending){kind, s});
+}
+
+/* A handler's statement keeps its name only while the guard covers it: see guard.c.  Behind a
+ * pooler it gets one when a transaction has committed after the question for its types. */
 static const char *prepare_guarded(struct db_conn *c, struct db_statement *s)
 {
 	struct db_guard *g = &c->guard;
+	const bool needs_types = c->link == LINK_KEEPING_POOLER;
 	/* A statement that nobody has examined may change what the following ones mean. */
 	if (s == NULL || !s->is_covered) {
 		g->is_on = false;
@@ -125,11 +182,18 @@ static const char *prepare_guarded(struct db_conn *c, struct db_statement *s)
 	}
 	if (!g->is_on || s->is_excepted)
 		return NULL;
-	if (s->parsed_in == 0) {
-		parse(c, s);
-		g->statement.parsed_in = 0; /* It must look for objects that have appeared since. */
-	}
 	g->is_needed = true;
+	if (s->parsed_in != 0)
+		return s->name;
+	g->must_look = true;
+	if (s->described_in == c->transaction && needs_types)
+		return NULL;
+	if (!s->has_types && needs_types) {
+		s->described_in = c->transaction;
+		describe(c, AWAIT_CONTEXT, s->text, NULL, s);
+		return NULL;
+	}
+	parse(c, s);
 	return s->name;
 }
 
@@ -138,12 +202,30 @@ static const char *prepare_guarded(struct db_conn *c, struct db_statement *s)
 static const char *prepare(struct db_conn *c, const char *sql, bool is_handlers)
 {
 	refresh_statements(c);
-	struct db_statement *s = c->keep_statements && !c->is_lost ? know_statement(c, sql) : NULL;
+	struct db_statement *s =
+		c->keeps_statements && !c->is_stale && !c->is_lost ? know_statement(c, sql) : NULL;
 	if (is_handlers)
 		return prepare_guarded(c, s);
+	if (s != NULL && s->is_covered) /* A handler has the same text. */
+		return NULL;
+	/* PgBouncer sends each named statement in a packet of its own, which costs more than
+	 * parsing a BEGIN or COMMIT. */
+	if (c->link == LINK_KEEPING_POOLER && strnlen(sql, SHORT_TEXT) < SHORT_TEXT)
+		return NULL;
 	if (s != NULL && s->parsed_in == 0)
 		parse(c, s);
 	return s != NULL ? s->name : NULL;
+}
+
+/* Returns the text to send for a statement of ours.  It may be in memory. */
+static const char *for_primary(const struct db_conn *c, const char *sql, struct buf *memory)
+{
+	if (c->link != LINK_FORWARDED ||
+		(strncmp(sql, "SELECT ", 7) != 0 && strncmp(sql, "WITH ", 5) != 0))
+		return sql;
+	buf_add_str(memory, DB_FOR_PRIMARY);
+	buf_add_str(memory, sql);
+	return buf_str(memory);
 }
 
 /* Nothing follows a statement that could not be sent, so no COMMIT is executed without it. */
@@ -154,6 +236,8 @@ static void queue(struct db_conn *c, struct db_pending p, const char *sql, bool 
 	int lengths[DB_PARAMETERS_MAX];
 	int formats[DB_PARAMETERS_MAX];
 	size_t size = 0;
+	AUTO(buf) struct buf memory = {0};
+	sql = is_handlers ? sql : for_primary(c, sql, &memory);
 	const char *name = prepare(c, sql, is_handlers);
 
 	assert(n <= DB_PARAMETERS_MAX);
@@ -178,6 +262,12 @@ void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql)
 	queue(c, (struct db_pending){kind}, sql, false, 0, NULL, false);
 }
 
+void db_queue_with(struct db_conn *c, enum db_awaited kind, const char *sql, size_t n,
+	const struct db_value *args)
+{
+	queue(c, (struct db_pending){kind}, sql, false, n, args, false);
+}
+
 static void queue_context(struct db_conn *c, const char *sql)
 {
 	if (sql != NULL)
@@ -197,22 +287,27 @@ void db_lend(struct db_conn *c)
 
 void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret)
 {
-	AUTO(buf) struct buf memory = {0};
+	AUTO(buf) struct buf memory = {0}, marked = {0};
 	refresh_statements(c);
 	queue_context(c, db_context_enter(c, &sql, &memory));
 	if (c->is_lost)
 		return;
+	sql = for_primary(c, sql, &marked);
 	await(c, PQsendQueryParams(c->pg, sql, 0, NULL, NULL, NULL, NULL, 0),
 		(struct db_pending){AWAIT_QUERY, .ret = ret});
 }
 
+/* The guard reads the catalog when it is planned. */
 void db_queue_guard_statement(struct db_conn *c)
 {
 	struct db_statement *s = &c->guard.statement;
+	const bool is_named = !c->guard.must_look && !c->is_stale;
 	db_hand_back(c);
-	if (s->parsed_in == 0)
+	if (is_named && s->parsed_in == 0)
 		parse(c, s);
-	await(c, PQsendQueryPrepared(c->pg, s->name, 0, NULL, NULL, NULL, 0),
+	await(c,
+		is_named ? PQsendQueryPrepared(c->pg, s->name, 0, NULL, NULL, NULL, 0)
+			 : PQsendQueryParams(c->pg, s->text, 0, NULL, NULL, NULL, NULL, 0),
 		(struct db_pending){AWAIT_QUERY, .guards = true});
 }
 
@@ -229,6 +324,8 @@ enum rc db_queue_handlers(
 	struct db_conn *c, const char *sql, size_t n, const struct db_value *args, struct err *err)
 {
 	c->is_used = true;
+	c->may_lock = c->may_lock || (c->is_shared && strcasestr(sql, "advisory_lock") != NULL);
+	c->deletes_rows = c->deletes_rows || strcasestr(sql, "delete rows") != NULL;
 	db_lend(c);
 	queue(c, (struct db_pending){AWAIT_QUERY}, sql, true, n, args, false);
 	return c->is_lost ? db_lost(c, err) : RC_OK;
@@ -246,14 +343,14 @@ enum rc db_queue_for_handler(
 /* Returns the statement if the handler's next use of it has its name, or else NULL. */
 static struct db_statement *find_kept(struct db_conn *c, const char *sql)
 {
-	struct db_statement *s = c->guard.is_on ? know_statement(c, sql) : NULL;
+	struct db_statement *s = c->guard.is_on && !c->is_stale ? know_statement(c, sql) : NULL;
 	return s != NULL && s->is_covered && !s->is_excepted ? s : NULL;
 }
 
 const struct buf *db_kept_types(struct db_conn *c, const char *sql)
 {
 	const struct db_statement *s = find_kept(c, sql);
-	if (s == NULL || s->parsed_in == 0 || s->types.size == 0)
+	if (s == NULL || !s->has_types)
 		return NULL;
 	c->guard.is_needed = true;
 	return &s->types;
@@ -265,44 +362,20 @@ void db_queue_describe(struct db_conn *c, const char *sql)
 	db_lend(c);
 	if (c->is_lost)
 		return;
-	if (s == NULL)
-		await(c, PQsendPrepare(c->pg, "", sql, 0, NULL),
-			(struct db_pending){AWAIT_PREPARE});
-	await(c, PQsendDescribePrepared(c->pg, s != NULL ? prepare_guarded(c, s) : ""),
-		(struct db_pending){AWAIT_QUERY});
+	describe(c, AWAIT_QUERY, sql, s != NULL ? prepare_guarded(c, s) : NULL, s);
 }
 
-void db_read_types(struct db_conn *c, const char *sql, const struct db_result *r, struct buf *ret)
+void db_read_types(const struct db_result *r, struct buf *ret)
 {
-	struct db_statement *s = find_kept(c, sql);
 	for (int i = 0; i < PQnparams(pg_result(r)); i++) {
 		const uint32_t oid = PQparamtype(pg_result(r), i);
 		buf_add(ret, &oid, sizeof oid);
-		if (s != NULL)
-			buf_add(&s->types, &oid, sizeof oid);
 	}
 }
 
 void db_note_numbers(struct db_conn *c)
 {
 	c->has_numbers = !c->limits.is_for_programs;
-}
-
-static bool discards_sequences(const struct db_conn *c)
-{
-	return !c->catalog.has_cached_sequences || c->limits.is_for_programs;
-}
-
-void db_queue_cleaning(struct db_conn *c, const char *sql)
-{
-	queue(c, (struct db_pending){AWAIT_QUERY, .cleans = true}, sql, false, 1,
-		&(struct db_value){.data = discards_sequences(c) ? "true" : "false"}, false);
-}
-
-void db_queue_discard_sequences(struct db_conn *c, enum db_awaited kind)
-{
-	if (discards_sequences(c))
-		db_queue_as(c, kind, "DISCARD SEQUENCES");
 }
 
 enum rc db_queue_plain(
@@ -382,16 +455,26 @@ static enum rc judge_commit(struct db_conn *c, PGresult *res, struct err *err)
 static void note_clean(struct db_conn *c, const PGresult *res)
 {
 	if (PQntuples(res) != 1)
-		return; /* not the last statement, or one before it failed */
-	bool has_names = strcmp(PQgetvalue(res, 0, 1), "t") == 0;
-	c->leaves_names = c->leaves_names || has_names;
-	c->is_used = has_names;
+		return; /* not the function, or it has failed */
+	const long found = strtol(PQgetvalue(res, 0, 0), NULL, 10);
+	c->leaves_names = c->leaves_names || (found & FOUND_NAMES) != 0;
+	c->has_kept_tables = (found & KEPT_TABLES) != 0;
+	c->is_used = false;
 }
 
-/* The request to parse a statement is always followed by one that uses it. */
-static bool is_for_cleaning(const struct db_conn *c, struct db_pending p)
+/* A pooler that keeps statements has noted a name even if the server has skipped the request. */
+static void note_statement(struct db_conn *c, struct db_pending p, const PGresult *res, enum rc rc)
 {
-	return p.kind == AWAIT_PREPARE ? c->pending[c->pending_taken].cleans : p.cleans;
+	struct db_statement *s = p.statement;
+	if (p.kind != AWAIT_PREPARE && p.kind != AWAIT_DEALLOCATE) {
+		s->has_types = rc == RC_OK;
+		buf_clear(&s->types);
+		db_read_types((const struct db_result *)res, &s->types);
+	} else if (rc == RC_OK) {
+		s->is_there = p.kind == AWAIT_PREPARE;
+	} else if (c->link != LINK_KEEPING_POOLER) {
+		db_forget_parse(s);
+	}
 }
 
 /* `state` is NULL if the statement has succeeded, or was skipped. */
@@ -399,7 +482,11 @@ static void note_for_guard(struct db_conn *c, struct db_pending p, enum rc rc, c
 {
 	struct db_guard *g = &c->guard;
 	if (p.guards && rc == RC_OK)
-		g->is_needed = false;
+		g->is_needed = g->must_look = false;
+	/* The handler does not expect the temporary tables of the last message. */
+	if (state != NULL && c->has_kept_tables && db_error_is_invalid_statement(state) &&
+		!c->discards_tables)
+		g->has_failed = c->discards_tables = true;
 	if (state != NULL && g->is_needed &&
 		(p.guards || p.statement == &g->statement ||
 			db_error_is_duplicate_statement(state) ||
@@ -417,12 +504,8 @@ static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 	if (state != NULL && db_error_cause(state) == DB_CAUSE_STALE_STATEMENT)
 		db_drop_statements(c);
 	note_for_guard(c, p, rc, state);
-	if (state != NULL && db_error_is_invalid_statement(state) && is_for_cleaning(c, p))
-		c->cleans_in_steps = true;
-	if (p.statement != NULL && rc == RC_OK)
-		p.statement->is_there = p.kind == AWAIT_PREPARE;
-	else if (p.statement != NULL)
-		p.statement->parsed_in = 0;
+	if (p.statement != NULL)
+		note_statement(c, p, res, rc);
 	if (p.kind == AWAIT_COMMIT && rc == RC_OK)
 		c->has_content = false;
 	if (p.kind == AWAIT_CLEAN && !c->is_lost) {
@@ -471,6 +554,7 @@ enum rc db_sync_end(struct db_conn *c, struct err *err)
 {
 	enum rc rc = take_until(c, AWAIT_SYNC, NULL, err);
 	c->is_committing = false;
+	c->is_taken = c->is_taken && PQtransactionStatus(c->pg) != PQTRANS_IDLE;
 	if (c->onlooker != NULL && c->onlooker->is_inside) { /* It releases the gate. */
 		struct err ignored;
 		c->onlooker->is_inside = false;

@@ -1,19 +1,18 @@
 /* SPDX-License-Identifier: MIT */
 /* Switches a session between the user's settings and those of inboxd.
  *
- * inboxd sends its settings as startup options, so that RESET restores them.  But an option hides
- * what the user has set for the server, the database or the role.  If a handler needs the user's
- * value, inboxd reads it in the session, and sets its own value again after each RESET ALL. */
+ * A shared session gets inboxd's settings in each transaction, and any other one for good.  A
+ * direct session for handlers has them as startup options, so that RESET restores them.  But an
+ * option hides what the user has set for the server, the database or the role.  If a handler needs
+ * the user's value, inboxd reads it in the session, and sets its own value again after each RESET
+ * ALL. */
 #include "db/internal.h"
 
 #include "base/fd.h"
 
 #include <stdio.h>
 
-static bool is_for_handlers(struct db_limits limits)
-{
-	return limits.is_for_handlers || limits.is_for_programs;
-}
+#define READ_ONLY "default_transaction_read_only"
 
 static bool has_user_forms(struct db_limits limits)
 {
@@ -49,7 +48,7 @@ static void each_setting(struct db_limits limits, struct db_times times,
 	void (*take)(void *arg, const struct setting *s), void *arg)
 {
 	char statement_ms[16], lock_ms[16], idle_ms[16];
-	bool has_forms = !has_user_forms(limits), is_lent = is_for_handlers(limits);
+	bool has_forms = !has_user_forms(limits), is_lent = db_is_for_handlers(limits);
 	const char *dates = is_lent ? "ISO" : "ISO,YMD"; /* "ISO" keeps the user's field order. */
 	const struct setting settings[] = {
 		{"client_min_messages", limits.is_for_programs ? NULL : "warning"},
@@ -57,7 +56,7 @@ static void each_setting(struct db_limits limits, struct db_times times,
 		{"intervalstyle", has_forms ? "postgres" : NULL},
 		{"bytea_output", has_forms ? "hex" : NULL},
 		{"extra_float_digits", has_forms ? "1" : NULL},
-		{"default_transaction_read_only", "on"},
+		{READ_ONLY, "on"},
 		{"standard_conforming_strings", "on"},
 		{DB_CLIENT_CHECK, limits.has_no_client_check ? NULL : "5s"},
 		{"statement_timeout", statement_ms, is_lent},
@@ -82,37 +81,20 @@ static void add_option(void *out, const struct setting *s)
 
 void db_add_options(struct buf *out, struct db_limits limits)
 {
-	if (limits.is_bare)
-		return;
 	each_setting(limits, times_of(limits.statement_ms), add_option, out);
 	buf_add_str(out, " -c inboxd.options=sent");
 }
 
-/* SET_BEGIN and SET_END wrap calls of set_config in a statement that returns no rows. */
-#define SET_BEGIN "SELECT WHERE pg_catalog.concat(''"
-#define SET_END ") IS NULL"
-#define RESET_ROLE                                                      \
-	", pg_catalog.set_config('session_authorization', NULL, false)" \
-	", pg_catalog.set_config('role', NULL, false)"
-
 static void add_call(void *out, const struct setting *s)
 {
-	buf_addf(out, ", pg_catalog.set_config('%s', '%s', true)", s->name, s->value);
+	if (strcmp(s->name, READ_ONLY) != 0) /* It would end before it could matter. */
+		buf_addf(out, ", pg_catalog.set_config('%s', '%s', true)", s->name, s->value);
 }
 
 static void add_session_call(void *out, const struct setting *s)
 {
 	if (!s->is_hiding)
 		buf_addf(out, ", pg_catalog.set_config('%s', '%s', false)", s->name, s->value);
-}
-
-/* Sets the options that a pooler has dropped.  The mark "lost" makes the relay keep them too. */
-static void add_lost_options(struct buf *out, const struct db_conn *c)
-{
-	if (!c->has_lost_ours)
-		return;
-	each_setting(c->limits, c->own.times, add_session_call, out);
-	add_session_call(out, &(struct setting){"inboxd.options", "lost"});
 }
 
 static void add_times(struct buf *out, struct db_times times, const char *is_local)
@@ -125,47 +107,78 @@ static void add_times(struct buf *out, struct db_times times, const char *is_loc
 
 static void add_dates(struct buf *out, const struct db_conn *c, const char *is_local)
 {
-	if (is_for_handlers(c->limits) && !has_user_forms(c->limits) && !c->user.has_iso_dates)
+	if (db_is_for_handlers(c->limits) && !has_user_forms(c->limits) && !c->user.has_iso_dates)
 		buf_addf(out, ", pg_catalog.set_config('datestyle', 'ISO', %s)", is_local);
 }
 
-static void make_setter(const struct db_conn *c, struct db_times times, struct db_setter *ret)
+/* The mark "lost" makes the relay keep the settings, too. */
+void db_add_restoring(struct buf *out, const struct db_conn *c, bool is_inside)
 {
-	ret->times = times;
-	buf_add_str(&ret->set, SET_BEGIN);
-	add_times(&ret->set, times, "true");
-	buf_add_str(&ret->set, SET_END);
-	buf_add_str(&ret->restore, SET_BEGIN RESET_ROLE);
-	if (c->keep_statements) {
-		add_lost_options(&ret->restore, c);
-		add_times(&ret->restore, times, "true");
-		add_dates(&ret->restore, c, "true");
-	} else {
-		each_setting(c->limits, times, add_call, &ret->restore);
+	const char *is_local = is_inside ? "true" : "false";
+	const struct db_times times = is_inside ? c->handlers.times : c->session;
+	buf_add(out, c->of_pooler.data, c->of_pooler.size);
+	if (c->is_shared) {
+		if (is_inside)
+			each_setting(c->limits, times, add_call, out);
+		return;
 	}
-	buf_add_str(&ret->restore, SET_END);
+	if (!c->has_options) {
+		each_setting(c->limits, c->own.times, add_session_call, out);
+		add_session_call(out, &(struct setting){"inboxd.options", "lost"});
+	}
+	add_times(out, times, is_local);
+	add_dates(out, c, is_local);
 }
 
-static void make_statements(struct db_conn *c)
+static void make_setter(struct db_times times, struct db_setter *ret)
 {
-	const struct db_times own = times_of(c->limits.statement_ms);
-	make_setter(c, own, &c->own);
-	make_setter(c, is_for_handlers(c->limits) ? c->user.times : own, &c->handlers);
+	ret->times = times;
+	buf_add_str(&ret->set, DB_SET_BEGIN);
+	add_times(&ret->set, times, "true");
+	buf_add_str(&ret->set, DB_SET_END);
+}
 
-	buf_add_str(&c->settings, SET_BEGIN);
+/* A pooler makes these settings with SET, and takes a reset of them for the client's wish. */
+static void note_settings_of_pooler(struct db_conn *c)
+{
+	static const char *const names[] = {
+		"application_name", "client_encoding", "TimeZone", "DateStyle"};
+	for (size_t i = 0; link_is_pooled(c->link) && i < sizeof names / sizeof names[0]; i++) {
+		const char *value = PQparameterStatus(c->pg, names[i]);
+		char *literal = value != NULL ? PQescapeLiteral(c->pg, value, strlen(value)) : NULL;
+		if (literal != NULL)
+			buf_addf(&c->of_pooler, ", pg_catalog.set_config('%s', %s, false)",
+				names[i], literal);
+		PQfreemem(literal);
+	}
+}
+
+void db_queue_unlimited(struct db_conn *c)
+{
+	db_queue_as(c, AWAIT_QUERY, "BEGIN");
+	db_queue_as(c, AWAIT_QUERY, "SET LOCAL statement_timeout = 0");
+}
+
+/* In a shared session, this only tries the settings. */
+static enum rc make_settings(struct db_conn *c, struct err *err)
+{
+	AUTO(buf) struct buf for_session = {0};
+	struct err ignored;
+	buf_clear(&c->settings);
+	buf_add_str(&c->settings, DB_SET_BEGIN);
 	each_setting(c->limits, c->own.times, add_call, &c->settings);
 	buf_addf(&c->settings, ", pg_catalog.pg_advisory_xact_lock_shared(%s)", c->mark_key);
-	buf_add_str(&c->settings, SET_END);
+	buf_add_str(&c->settings, DB_SET_END);
+	buf_add_str(&for_session, DB_SET_BEGIN);
+	db_add_restoring(&for_session, c, false);
+	buf_add_str(&for_session, DB_SET_END);
 
-	/* Programs also use the session between transactions. */
-	c->session = c->limits.is_for_programs ? c->handlers.times : c->own.times;
-	buf_add_str(&c->restore, SET_BEGIN RESET_ROLE);
-	if (c->keep_statements) { /* A transaction pooler would pass the settings to others. */
-		add_lost_options(&c->restore, c);
-		add_times(&c->restore, c->session, "false");
-		add_dates(&c->restore, c, "false");
-	}
-	buf_add_str(&c->restore, SET_END);
+	db_queue_unlimited(c);
+	db_queue_as(c, AWAIT_QUERY, buf_str(c->is_shared ? &c->settings : &for_session));
+	if (db_exec(c, "COMMIT", 0, NULL, false, NULL, err) == RC_OK)
+		return RC_OK;
+	(void)!db_exec(c, "ROLLBACK", 0, NULL, false, NULL, &ignored);
+	return err->rc;
 }
 
 /* ---- the user's ------------------------------------------------------------------------------ */
@@ -258,101 +271,42 @@ bool db_has_other_forms(const struct db_conn *c)
 void db_queue_plain_forms(struct db_conn *c)
 {
 	static const char sql[] =
-		SET_BEGIN ", pg_catalog.set_config('datestyle', 'ISO', true)"
-			  ", pg_catalog.set_config('intervalstyle', 'postgres', true)"
-			  ", pg_catalog.set_config('bytea_output', 'hex', true)"
-			  ", pg_catalog.set_config('extra_float_digits', '1', true)" SET_END;
+		DB_SET_BEGIN ", pg_catalog.set_config('datestyle', 'ISO', true)"
+			     ", pg_catalog.set_config('intervalstyle', 'postgres', true)"
+			     ", pg_catalog.set_config('bytea_output', 'hex', true)"
+			     ", pg_catalog.set_config('extra_float_digits', '1', true)" DB_SET_END;
 	db_queue_as(c, AWAIT_QUERY, sql);
 }
 
-static enum rc note_lost_options(struct db_conn *c, const char *options, struct err *err)
+enum rc db_settings_begin(struct db_conn *c, struct err *err)
 {
-	static const char sql[] =
-		DB_QUALIFIED "SELECT pg_catalog.current_setting('inboxd.options', true)";
-	AUTO(result) struct db_result *res = NULL;
-	if (db_exec(c, sql, 0, NULL, false, &res, err) != RC_OK)
+	const struct db_times own = times_of(c->limits.statement_ms);
+	if (db_is_for_handlers(c->limits) && read_user(c, err) != RC_OK)
 		return err->rc;
-	c->has_lost_ours = !bytes_equal(db_result_value(res, 0, 0), bytes_str("sent"));
-	c->has_lost_theirs = c->has_lost_ours && options[0] != '\0';
-	return RC_OK;
-}
-
-/* A pooler invents the process id that it sends at the login. */
-static enum rc note_pooler(struct db_conn *c, struct err *err)
-{
-	AUTO(result) struct db_result *res = NULL;
-	if (db_exec(c, "SELECT pg_catalog.pg_backend_pid()", 0, NULL, true, &res, err) != RC_OK)
-		return err->rc;
-	c->has_lost_theirs = db_result_int(res, 0, 0) != PQbackendPID(c->pg);
-	return RC_OK;
-}
-
-/* Tests whether the server supports DB_CLIENT_CHECK.  A login through a pooler does not show
- * that. */
-static enum rc try_client_check(struct db_conn *c, struct err *err)
-{
-	static const char sql[] = DB_QUALIFIED SET_BEGIN ", pg_catalog.set_config('" DB_CLIENT_CHECK
-							 "', '5s', true)" SET_END;
-	if (db_exec(c, sql, 0, NULL, false, NULL, err) == RC_OK)
-		return RC_OK;
-	c->limits.has_no_client_check = db_error_cause(err->sqlstate) == DB_CAUSE_INVALID_SETTING;
-	return c->limits.has_no_client_check ? RC_OK : err->rc;
-}
-
-static enum rc restore_session(struct db_conn *c, struct err *err)
-{
-	db_queue_as(c, AWAIT_QUERY, buf_str(&c->restore));
-	return db_run(c, err);
-}
-
-enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *err)
-{
-	if (is_for_handlers(c->limits) && read_user(c, err) != RC_OK)
-		return err->rc;
-	read_given_isolation(options, &c->user.isolation);
-	if (!c->keep_statements && !c->limits.is_bare && try_client_check(c, err) != RC_OK)
-		return err->rc;
-	make_statements(c);
+	read_given_isolation(c->given_options, &c->user.isolation);
+	make_setter(own, &c->own);
+	make_setter(db_is_for_handlers(c->limits) ? c->user.times : own, &c->handlers);
+	/* Programs also use the session between transactions. */
+	c->session = c->limits.is_for_programs ? c->handlers.times : c->own.times;
 	if (c->limits.is_bare)
 		return RC_OK;
-	/* c->restore runs first, because it replaces the user's statement_timeout. */
-	if (is_for_handlers(c->limits) && restore_session(c, err) != RC_OK)
-		return err->rc;
-	if (c->limits.has_both_forms && read_forms(c, err) != RC_OK)
-		return err->rc;
-	if (c->keep_statements && note_lost_options(c, options, err) != RC_OK)
-		return err->rc;
-	if (!c->keep_statements && c->limits.is_check && options[0] != '\0' &&
-		note_pooler(c, err) != RC_OK)
-		return err->rc;
-	c->has_safe_path = c->keep_statements && !is_for_handlers(c->limits);
-	if (!c->has_lost_ours)
-		return RC_OK;
-	if (try_client_check(c, err) != RC_OK)
-		return err->rc;
-	db_settings_done(c);
-	make_statements(c);
-	return restore_session(c, err);
-}
-
-bool db_has_lost_options(const struct db_conn *c)
-{
-	return c->has_lost_theirs;
-}
-
-static void setter_done(struct db_setter *s)
-{
-	buf_done(&s->set);
-	buf_done(&s->restore);
-	buf_done(&s->clean);
+	note_settings_of_pooler(c);
+	enum rc rc = make_settings(c, err);
+	/* Some systems have no DB_CLIENT_CHECK. */
+	if (rc != RC_OK && db_error_cause(err->sqlstate) == DB_CAUSE_INVALID_SETTING) {
+		c->limits.has_no_client_check = true;
+		rc = make_settings(c, err);
+	}
+	c->has_safe_path = !c->is_shared && !db_is_for_handlers(c->limits);
+	return rc == RC_OK && c->limits.has_both_forms ? read_forms(c, err) : rc;
 }
 
 void db_settings_done(struct db_conn *c)
 {
-	setter_done(&c->own);
-	setter_done(&c->handlers);
+	buf_done(&c->own.set);
+	buf_done(&c->handlers.set);
 	buf_done(&c->settings);
-	buf_done(&c->restore);
+	buf_done(&c->of_pooler);
 }
 
 enum db_isolation db_default_isolation(const struct db_conn *c)
@@ -374,19 +328,13 @@ static void queue_times(struct db_conn *c, struct db_setter *to)
 	c->times = to->times;
 }
 
-static void queue_own_times_outside(struct db_conn *c, enum db_awaited kind)
-{
-	const struct db_times between = c->keep_statements ? c->session : c->user.times;
-	if (c->has_changed_limits || !times_equal(between, c->own.times))
-		db_queue_as(c, kind, buf_str(&c->own.set));
-}
-
 void db_queue_own_limits(struct db_conn *c)
 {
+	const struct db_times between = c->is_shared ? c->user.times : c->session;
 	if (c->is_inside)
 		queue_times(c, &c->own);
-	else
-		queue_own_times_outside(c, AWAIT_QUERY);
+	else if (c->has_changed_limits || !times_equal(between, c->own.times))
+		db_queue_as(c, AWAIT_QUERY, buf_str(&c->own.set));
 }
 
 void db_queue_own_settings(struct db_conn *c)
@@ -398,9 +346,9 @@ void db_queue_own_settings(struct db_conn *c)
 		"'statement_timeout', "
 		"'lock_timeout']) name";
 	c->times = c->own.times;
-	if (!c->keep_statements) { /* A pooler may give each transaction another session. */
+	if (c->is_shared) {
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
-		c->is_taken = !is_for_handlers(c->limits) && !c->limits.is_bare;
+		c->is_taken = !db_is_for_handlers(c->limits);
 		return;
 	}
 	/* A program that keeps the session's state may have set limits or a role that our own
@@ -412,8 +360,8 @@ void db_queue_own_settings(struct db_conn *c)
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->own.set));
 	if (c->has_changed_limits)
 		db_queue_as(c, AWAIT_QUERY,
-			SET_BEGIN ", pg_catalog.set_config('session_authorization', NULL, true)"
-				  ", pg_catalog.set_config('role', NULL, true)" SET_END);
+			DB_SET_BEGIN ", pg_catalog.set_config('session_authorization', NULL, true)"
+				     ", pg_catalog.set_config('role', NULL, true)" DB_SET_END);
 }
 
 void db_queue_handler_limits(struct db_conn *c)
@@ -433,9 +381,9 @@ void db_queue_handler_limits(struct db_conn *c)
 void db_queue_suspend_lock_limit(struct db_conn *c)
 {
 	static const char sql[] =
-		SET_BEGIN ", pg_catalog.set_config('inboxd.lock_timeout', "
-			  "pg_catalog.current_setting('lock_timeout'), true), "
-			  "pg_catalog.set_config('lock_timeout', '0', true)" SET_END;
+		DB_SET_BEGIN ", pg_catalog.set_config('inboxd.lock_timeout', "
+			     "pg_catalog.current_setting('lock_timeout'), true), "
+			     "pg_catalog.set_config('lock_timeout', '0', true)" DB_SET_END;
 	if (c->user.times.lock_ms != 0)
 		db_queue_as(c, AWAIT_QUERY, sql);
 }
@@ -443,39 +391,15 @@ void db_queue_suspend_lock_limit(struct db_conn *c)
 void db_queue_resume_lock_limit(struct db_conn *c)
 {
 	static const char sql[] =
-		SET_BEGIN ", pg_catalog.set_config('lock_timeout', "
-			  "pg_catalog.current_setting('inboxd.lock_timeout'), true)" SET_END;
+		DB_SET_BEGIN ", pg_catalog.set_config('lock_timeout', "
+			     "pg_catalog.current_setting('inboxd.lock_timeout'), true)" DB_SET_END;
 	if (c->user.times.lock_ms != 0)
 		db_queue_as(c, AWAIT_QUERY, sql);
 }
 
-void db_queue_reset_session(struct db_conn *c, enum db_awaited kind)
-{
-	db_queue_as(c, kind, "RESET ALL");
-	db_queue_as(c, kind, buf_str(&c->restore));
-	queue_own_times_outside(c, kind);
-}
-
-void db_queue_reset_for_handler(struct db_conn *c)
-{
-	db_queue_as(c, AWAIT_QUERY, "RESET ALL");
-	db_queue_as(c, AWAIT_QUERY, buf_str(&c->handlers.restore));
-	c->times = c->handlers.times;
-}
-
-void db_queue_clean_at_once(struct db_conn *c)
-{
-	struct db_setter *to = &c->handlers;
-	if (to->clean.size == 0) /* PostgreSQL evaluates the arguments of concat in their order. */
-		buf_addf(&to->clean, SET_BEGIN ", %s.reset_session($1)%s", buf_str(&c->schema),
-			buf_str(&to->restore) + strlen(SET_BEGIN));
-	db_queue_cleaning(c, buf_str(&to->clean));
-	c->times = to->times;
-}
-
 bool db_may_read_outside(const struct db_conn *c)
 {
-	return c->keep_statements && !c->has_changed_limits && !c->is_inside && c->trial == NULL &&
+	return !c->is_shared && !c->has_changed_limits && !c->is_inside && c->trial == NULL &&
 		c->user.isolation == DB_READ_COMMITTED;
 }
 
@@ -501,7 +425,7 @@ static void compare(void *arg, const struct setting *s)
 	AUTO(result) struct db_result *res = NULL;
 	const struct db_value args[] = {{.data = s->name}, {.data = s->value}};
 	/* A handler's transaction may write, whatever the default is. */
-	if (x->rc != RC_OK || strcmp(s->name, "default_transaction_read_only") == 0)
+	if (x->rc != RC_OK || strcmp(s->name, READ_ONLY) == 0)
 		return;
 	x->rc = db_exec(x->db, sql, 2, args, false, &res, x->err);
 	if (x->rc == RC_OK && db_result_rows(res) != 0 &&

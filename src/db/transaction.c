@@ -36,9 +36,11 @@ void db_conn_end_trial(struct db_conn *c)
 static void queue_rollback(struct db_conn *c)
 {
 	/* After an error, the server may have skipped the cleanup with DISCARD SEQUENCES, so the
-	 * session still needs one. */
-	c->is_used = c->is_used || c->has_content;
-	c->is_inside = c->has_content = c->is_taken = false;
+	 * session still needs one.  So does a shared one in which the transaction in front of
+	 * db_queue_chain has left a setting. */
+	c->is_used =
+		c->is_used || c->has_content || (c->is_shared && c->isolation != DB_READ_COMMITTED);
+	c->is_inside = c->is_wrapped = c->has_content = c->is_taken = false;
 	c->guard.routine_in = 0;
 	/* This statement is not prepared under a name, because it must also work after a function
 	 * has run DEALLOCATE ALL. */
@@ -47,7 +49,8 @@ static void queue_rollback(struct db_conn *c)
 
 /* A plan fits the size that the tables had when it was made.  One that was made for an empty table
  * reads the whole table when it has grown, until somebody runs ANALYZE.  Idle time does not count,
- * since a bad plan costs nothing then, and planning delays the next message. */
+ * since a bad plan costs nothing then, and planning delays the next message.  Pgpool-II would
+ * forget all prepared statements if it saw the command. */
 static void queue_discard_plans(struct db_conn *c)
 {
 	const uint64_t now_us = clock_us();
@@ -56,7 +59,7 @@ static void queue_discard_plans(struct db_conn *c)
 	c->idle_since_us = 0;
 	if (now_us - c->planned_us >= PLAN_US) {
 		c->planned_us = now_us;
-		db_queue_as(c, AWAIT_QUERY, "DISCARD PLANS");
+		db_queue_as(c, AWAIT_QUERY, "DO 'BEGIN DISCARD PLANS; END'");
 	}
 }
 
@@ -110,8 +113,9 @@ static void queue_commit(struct db_conn *c)
 {
 	/* A pooler gives the session to another client, which must not see the values that
 	 * lastval() and currval() have here. */
-	if (!c->keep_statements)
+	if (c->is_shared)
 		db_queue_forget_numbers(c);
+	db_queue_bind_locks(c);
 	if (c->interruption != DB_NOT_INTERRUPTED) /* Some code has caught the cancellation. */
 		db_queue_as(c, AWAIT_QUERY, "SELECT pg_catalog.int4div(1, 0)");
 	/* Deferred triggers get the handler's path and role.  If the session is not used, only
@@ -120,7 +124,7 @@ static void queue_commit(struct db_conn *c)
 		db_hand_back(c);
 	c->is_taken = false;
 	c->is_committing = c->trial == NULL;
-	c->is_inside = false;
+	c->is_inside = c->is_wrapped = false;
 	db_queue_as(c, AWAIT_COMMIT,
 		c->trial == NULL ? "COMMIT"
 			: c->keeps_deferred && (c->is_used || c->has_content)
@@ -131,25 +135,78 @@ static void queue_commit(struct db_conn *c)
 void db_queue_commit(struct db_conn *c)
 {
 	queue_commit(c);
-	db_queue_clean_session(c);
+	db_queue_clean_session(c, CLEAN_AFTER_COMMIT);
 }
 
-/* The cleanup has a transaction of its own.  Otherwise it would be a part of the next one, and be
- * rolled back with it. */
 void db_queue_commit_in_series(struct db_conn *c)
 {
 	queue_commit(c);
-	if (!db_is_used(c))
-		return;
-	db_queue_as(c, AWAIT_CLEAN, "BEGIN");
-	db_queue_clean_session(c);
-	db_queue_as(c, AWAIT_CLEAN, "COMMIT");
+	db_queue_clean_session(c, CLEAN_IN_SERIES);
 }
 
 void db_queue_rollback(struct db_conn *c)
 {
 	queue_rollback(c);
-	db_queue_clean_session(c);
+	db_queue_clean_session(c, CLEAN_ALL);
+}
+
+/* ---- a handler outside a transaction --------------------------------------------------------- */
+
+/* Each statement gets a transaction of its own, as it would without a pooler.  The next one begins
+ * in the round trip that ends the last one, so the session stays ours. */
+void db_queue_wrap(struct db_conn *c)
+{
+	if (!c->is_shared || c->trial != NULL)
+		return;
+	if (c->is_wrapped)
+		db_queue_as(c, AWAIT_CONTEXT,
+			PQtransactionStatus(c->pg) == PQTRANS_INERROR ? "ROLLBACK" : "COMMIT");
+	else
+		db_queue_clean_session(c, CLEAN_FOR_OTHERS);
+	db_queue_as(c, AWAIT_CONTEXT, "BEGIN READ ONLY");
+	db_queue_as(c, AWAIT_CONTEXT, buf_str(&c->settings));
+	c->times = c->own.times;
+	c->is_inside = c->is_wrapped = c->is_lent = true;
+	c->is_taken = false;
+}
+
+static void queue_end_of_wrap(struct db_conn *c)
+{
+	if (PQtransactionStatus(c->pg) == PQTRANS_INERROR)
+		db_queue_rollback(c);
+	else
+		db_queue_commit(c);
+}
+
+/* An error of the cleaning is not returned by itself. */
+static enum rc run_cleaning(struct db_conn *c, struct err *err)
+{
+	if (db_run(c, err) != RC_OK)
+		return err->rc = RC_UNAVAILABLE;
+	return db_is_used(c) || db_tx_state(c) == DB_TX_FAILED
+		? err_set(err, RC_UNAVAILABLE, "the session cannot be cleaned")
+		: RC_OK;
+}
+
+enum rc db_end_wrap(struct db_conn *c, struct err *err)
+{
+	if (!c->is_wrapped)
+		return RC_OK;
+	queue_end_of_wrap(c);
+	return run_cleaning(c, err);
+}
+
+enum rc db_conn_reset(struct db_conn *c, struct err *err)
+{
+	if (!db_is_used(c))
+		return RC_OK;
+	if (c->is_wrapped) {
+		queue_end_of_wrap(c);
+		db_queue_wrap(c);
+	} else {
+		db_queue_clean_session(c, CLEAN_ALL);
+	}
+	return run_cleaning(c, err);
 }
 
 enum db_tx_state db_tx_state(const struct db_conn *c)

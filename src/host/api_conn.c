@@ -32,9 +32,11 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 	if (h->raw.lent != NULL && !h->raw.is_reported)
 		db_raw_watch(h->db);
 	call->statements++;
-	/* A program's session is only cleaned, as between any two messages.  A full reset would
-	 * remove the state that the program keeps in it. */
-	h->use.is_dirty = h->use.is_dirty || !h->plugin->traits.holds_transaction;
+	/* A plugin may prepare and deallocate anything.  A program keeps its statements. */
+	if (!h->plugin->traits.holds_transaction) {
+		h->use.is_dirty = true;
+		db_drop_statements(h->db);
+	}
 	return h->raw.lent;
 }
 

@@ -26,7 +26,11 @@ static bool may_queue(struct inboxd_call *call, const char *what)
 		(void)queue_refuse(call, "%s between copy_begin and copy_end", what);
 		return false;
 	}
-	return conn_take_back(call) && !h->raw.has_left_transaction;
+	if (!conn_take_back(call) || h->raw.has_left_transaction)
+		return false;
+	if (is_outside_transaction(h) && !h->plugin->traits.holds_transaction)
+		db_queue_wrap(h->db);
+	return true;
 }
 
 /* Switches the session to the call.  Returns false if the handler may not use the session now. */
@@ -148,6 +152,9 @@ static int32_t send_statement(struct inboxd_call *call, struct sending *s)
 	if ((s->arguments->is_ours ? db_queue_for_handler : db_queue_handlers)(
 		    h->db, cached->text, s->arguments->n, s->values, &err) != RC_OK)
 		return queue_fail_call(call, &err);
+	if (cached->statement.verb == SQL_VERB_DEALLOCATE ||
+		cached->statement.verb == SQL_VERB_DISCARD)
+		db_drop_statements(h->db); /* Ours may be among them. */
 	if (!s->has_result)
 		queue_note_text(h, cached->text);
 	return INBOXD_DONE;

@@ -304,6 +304,5 @@ struct host_report entry_report(const struct host *h)
 	return (struct host_report){.failed = h->calls.failed,
 		.has_ended_batch = h->calls.has_ended_batch,
 		.suspects_join = queue_suspects_join(h),
-		.is_dirty = h->use.is_dirty,
 		.joined_rows = h->join.n_joined};
 }

@@ -148,6 +148,25 @@ static enum rc run_setup(struct host *h, enum entry_kind kind, entry_fn *functio
 	return entry_run(h, kind, function, &h->calls.whole, err);
 }
 
+static bool needs_own_session(const struct host *h)
+{
+	return h->plugin->traits.holds_transaction && commits_of(h) != INBOXD_COMMIT_REAL;
+}
+
+#define NEEDS_OWN_SESSION                                                                         \
+	"this handler needs sessions of its own, which a pooler in transaction mode does not "    \
+	"give: "                                                                                  \
+	"connect directly or in session mode, without `prepared_statements: false`; or give all " \
+	"routes of a program `commit: real`"
+
+/* After open or idle, whose result is rc: a pooler may give the session to other clients again. */
+static enum rc end_outside(struct host *h, enum rc rc, struct err *err)
+{
+	struct err ignored;
+	const enum rc ended = db_end_wrap(h->db, rc == RC_OK ? err : &ignored);
+	return rc == RC_OK ? ended : rc;
+}
+
 static enum rc in_route(const struct host *h, enum rc rc, struct err *err)
 {
 	if (rc != RC_OK && h->route->name != NULL)
@@ -185,14 +204,8 @@ enum rc host_check(struct host *h, struct buf *errors)
 			errors);
 		return RC_FATAL;
 	}
-	if (h->plugin->traits.holds_transaction && !h->consumer->database->prepared_statements &&
-		commits_of(h) != INBOXD_COMMIT_REAL) {
-		config_option_error(h->route, "",
-			"this handler needs sessions of its own, which a pooler in transaction "
-			"mode does not give: connect directly or in session mode, without "
-			"`prepared_statements: false`; or give all routes of a program `commit: "
-			"real`",
-			errors);
+	if (needs_own_session(h) && !h->consumer->database->prepared_statements) {
+		config_option_error(h->route, "", NEEDS_OWN_SESSION, errors);
 		return RC_FATAL;
 	}
 	if (run_setup(h, ENTRY_CHECK, h->plugin->handler->check, errors, &err) == RC_OK)
@@ -227,6 +240,8 @@ static int32_t prepare_statements(const struct inboxd_host *host, struct inboxd_
 static enum rc open_plugin(struct host *h, struct buf *errors, struct err *err)
 {
 	struct plugin *p = h->plugin;
+	if (needs_own_session(h) && db_is_shared(h->db))
+		return err_set(err, RC_FATAL, NEEDS_OWN_SESSION);
 	counters_announce(h);
 	if (p->handler->statements != NULL &&
 		run_setup(h, ENTRY_OPEN, prepare_statements, errors, err) != RC_OK)
@@ -235,8 +250,8 @@ static enum rc open_plugin(struct host *h, struct buf *errors, struct err *err)
 	p->is_open = true;
 	p->data.state = NULL;
 	p->previous = INBOXD_COMMITTED;
-	if (run_setup(h, ENTRY_OPEN, p->handler->open, errors, err) != RC_OK ||
-		leftovers_check(h, err) != RC_OK)
+	enum rc rc = run_setup(h, ENTRY_OPEN, p->handler->open, errors, err);
+	if (end_outside(h, rc == RC_OK ? leftovers_check(h, err) : rc, err) != RC_OK)
 		return err->rc;
 	return joinable_examine(h, host_sharing_allowed(h, p->route, true) == SHARING_JOINS, err);
 }
@@ -266,7 +281,8 @@ const struct config_route *host_failed_route(const struct host *h)
 
 enum rc host_idle(struct host *h, struct err *err)
 {
-	return in_route(h, run_setup(h, ENTRY_IDLE, h->plugin->handler->idle, NULL, err), err);
+	const enum rc rc = run_setup(h, ENTRY_IDLE, h->plugin->handler->idle, NULL, err);
+	return in_route(h, h->db != NULL ? end_outside(h, rc, err) : rc, err);
 }
 
 enum rc host_after_commit(struct host *h, struct host_item *item, struct err *err)

@@ -161,7 +161,6 @@ struct host_report {
 	 * must not decide an outcome: try again with is_one_by_one.  Never for an error of COMMIT.
 	 */
 	bool suspects_join;
-	bool is_dirty;      /* host_take_dirty will return true. */
 	size_t joined_rows; /* rows that shared a statement with others */
 };
 
@@ -320,10 +319,6 @@ bool host_has_waiting(const struct host *h);
 
 /* What was asked for since the last call, borrowed; NULL: nothing. */
 const struct host_hold *host_take_hold(struct host *h);
-
-/* Whether something since the last call may have left state in the session that db_queue_clean does
- * not undo. */
-bool host_take_dirty(struct host *h);
 
 /* Appends what the host sets inboxd.cause to when this message first uses the session. */
 void host_add_first_cause(

@@ -195,7 +195,7 @@ struct text_cache {
 struct session_use {
 	size_t last_user; /* index of the call that used it last; SIZE_MAX: none yet */
 	bool is_shared;   /* several messages have used it in this transaction */
-	bool is_dirty;    /* see host_take_dirty */
+	bool is_dirty; /* A message has left state that only the end of the transaction undoes. */
 	/* If messages have executed nothing but this plain INSERT, they have left only the values
 	 * of sequences in the session. */
 	const struct cached_text *only_insert;

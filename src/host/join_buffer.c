@@ -223,14 +223,13 @@ static void send_singly(struct host *h, size_t begin, size_t end)
 	}
 }
 
-/* Returns whether statements of `each` rows pay off.  Behind a pooler, a single row is joined only
- * to find out whether the next messages can share a transaction. */
+/* Returns whether statements of `each` rows pay off.  Where they cannot stay prepared, a single row
+ * is joined only to find out whether the next messages can share a transaction. */
 static bool is_worth_joining(const struct host *h, size_t each)
 {
 	return each > 1 || h->calls.how.only_joins ||
 		(is_frequent(&h->join) &&
-			(h->consumer->database->prepared_statements ||
-				must_ask(h, &h->join.buckets[0]->joined)));
+			(db_keeps_statements(h->db) || must_ask(h, &h->join.buckets[0]->joined)));
 }
 
 /* The last rows of the message with the index `next` are not joined, because its next statement may

@@ -34,7 +34,7 @@ static const char state_sql[] = DB_QUALIFIED
 	"WHERE from_sql "
 	"UNION ALL SELECT 'a cursor', '' FROM pg_catalog.pg_cursors WHERE is_holdable "
 	"UNION ALL SELECT 'a LISTEN', '' FROM pg_catalog.pg_listening_channels() "
-	"UNION ALL SELECT 'an advisory lock', '' FROM pg_catalog.pg_locks "
+	"UNION ALL SELECT 'an advisory lock', objid::pg_catalog.text FROM pg_catalog.pg_locks "
 	"WHERE pg_catalog.texteq(locktype, 'advisory') "
 	"AND pg_catalog.int4eq(pid, pg_catalog.pg_backend_pid())";
 /* clang-format on */
@@ -61,9 +61,7 @@ static enum rc report(const struct host *h, const char *what, struct err *err)
 	AUTO(free) char *text = xasprintf("open has left %s in the session, but inboxd cleans the "
 					  "session before each message",
 		what);
-	/* Behind a pooler, the state may be that of another client. */
-	if (h->plugin->handler->abi_minor >= ABI_MINOR_REFUSES &&
-		h->consumer->database->prepared_statements)
+	if (h->plugin->handler->abi_minor >= ABI_MINOR_REFUSES)
 		return err_set(
 			err, RC_FATAL, "handler \"%s\": %s: " ADVICE, h->route->handler, text);
 	log_event(L_WARNING, "handler_misuse", LS("handler", h->route->handler), LS("error", text),
@@ -81,6 +79,7 @@ enum rc leftovers_check(struct host *h, struct err *err)
 		h->plugin->traits.holds_transaction)
 		return RC_OK;
 	const struct db_value names = {.data = buf_str(&texts), .size = texts.size};
+	db_queue_wrap(h->db);
 	/* The plugin is not refused because the session cannot be examined. */
 	if (db_exec(h->db, state_sql, 1, &names, false, &before, err) != RC_OK ||
 		db_conn_reset(h->db, err) != RC_OK ||

@@ -93,7 +93,7 @@ int32_t parameters_types(
 		if (result != INBOXD_DONE)
 			return result;
 		buf_clear(&statement->described);
-		db_read_types(h->db, statement->text, answer, &statement->described);
+		db_read_types(answer, &statement->described);
 		statement->described_in = h->described.epoch;
 	}
 	*ret = kept != NULL ? kept : &statement->described;

@@ -11,7 +11,7 @@
 void session_switch_begin(struct session_use *use)
 {
 	use->last_user = SIZE_MAX;
-	use->is_shared = false;
+	use->is_shared = use->is_dirty = false;
 	use->only_insert = NULL;
 }
 
@@ -155,11 +155,4 @@ void session_switch_end(struct host *h)
 		db_queue_check_names(h->db);
 		queue_note_owner(h, h->calls.n);
 	}
-}
-
-bool host_take_dirty(struct host *h)
-{
-	bool was_dirty = h->use.is_dirty;
-	h->use.is_dirty = false;
-	return was_dirty;
 }

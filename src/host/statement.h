@@ -10,7 +10,7 @@ struct statement {
 	enum sql_verb verb;
 	const char *error;  /* why exec and queue refuse it; NULL: they do not */
 	bool is_write;      /* INSERT, UPDATE or DELETE */
-	bool leaves_state;  /* in the session: db_conn_reset undoes it, db_queue_clean does not */
+	bool leaves_state;  /* that db_queue_clean may not undo, so that it ends a batch */
 	int64_t parameters; /* the highest $n; -1: some $n may belong to code that it defines */
 	char name[SQL_NAME_MAX]; /* of the savepoint */
 };

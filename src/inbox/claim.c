@@ -206,12 +206,20 @@ enum rc inbox_commit(struct inbox *x, struct tx *tx, enum rc (*before)(void *arg
 	return rc;
 }
 
+/* A crash undoes the commits that are not flushed, and ends the session.  But a pooler hides that
+ * between two transactions, so there the server must still be in the life that the login saw. */
 enum rc inbox_flush(struct inbox *x, struct err *err)
 {
+	AUTO(result) struct db_result *res = NULL;
+	const bool is_shared = db_is_shared(x->db);
 	FAULT("before-flush");
-	inbox_send(x, END_SAFE, INBOX_WRITE_WAL_SQL, 0, NULL, NULL);
+	inbox_send(x, END_SAFE,
+		is_shared ? INBOX_WRITE_WAL_SQL ", " INBOX_SERVER_SINCE_SQL : INBOX_WRITE_WAL_SQL,
+		0, NULL, &res);
 	if (inbox_wait(x, "flushing commits", err) != RC_OK)
 		return err->rc;
+	if (is_shared && db_result_int(res, 0, 1) != x->server_since)
+		return err_set(err, RC_UNAVAILABLE, "the server behind the pooler has restarted");
 	if (x->lineage != NULL)
 		lineage_keep(x->lineage);
 	return RC_OK;

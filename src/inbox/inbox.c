@@ -153,15 +153,10 @@ enum rc inbox_rollback(struct inbox *x, struct err *err)
 	return db_run(x->db, err);
 }
 
-/* After the crash of one session the server starts anew under the same postmaster, but without its
- * statistics. */
 static const char limits_sql[] =
 	"SELECT pg_catalog.current_setting('max_locks_per_transaction')::bigint * "
 	"(pg_catalog.current_setting('max_connections')::bigint + "
-	"pg_catalog.current_setting('max_prepared_transactions')::bigint), "
-	"(extract(epoch FROM greatest(pg_catalog.pg_postmaster_start_time(), "
-	"pg_catalog.pg_stat_get_bgwriter_stat_reset_time()))::numeric * "
-	"1000000.0)::bigint";
+	"pg_catalog.current_setting('max_prepared_transactions')::bigint), " INBOX_SERVER_SINCE_SQL;
 
 enum rc inbox_check_schema(struct inbox *x, struct err *err)
 {

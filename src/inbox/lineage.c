@@ -137,7 +137,7 @@ enum rc lineage_check_sign(struct lineage *l, struct sign sign, struct err *err)
 {
 	if (take_sign(l, sign, err) != RC_OK)
 		return err->rc;
-	return l->database->prepared_statements ? probe_server(l, err) : RC_OK;
+	return l->is_shared ? RC_OK : probe_server(l, err);
 }
 
 /* ---- once a second --------------------------------------------------------------------------- */
@@ -535,6 +535,7 @@ enum rc lineage_enter(struct lineage *l, struct db_conn *db, struct err *err)
 	struct entry e = {.l = l, .db = db};
 	bool must_wait = false;
 	buf_clear(&l->notes.data);
+	l->is_shared = db_is_shared(db);
 	if (find(&e, err) != RC_OK || decide(&e, err) != RC_OK)
 		return err->rc;
 	if (l->witness->tick < e.covered)

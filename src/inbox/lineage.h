@@ -46,6 +46,7 @@ struct lineage {
 	/* lineage_enter sets these. */
 	struct acquaintance *known;
 	int64_t id, since, incarnation;
+	bool is_shared;      /* See db_is_shared. */
 	bool awaits_reports; /* Other daemons may still know of lost commits. */
 	uint32_t first_host; /* lineage_first_host has returned this. */
 	struct sign sign;    /* `now_us` is that of the last transaction. */

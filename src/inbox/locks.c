@@ -85,7 +85,8 @@ static const char take_sql[] =
 		     "ELSE pg_catalog.pg_advisory_unlock($1::bigint) IS FALSE "
 		     "END::pg_catalog.text, false)::boolean";
 static const char convert_sql[] =
-	DB_QUALIFIED "SELECT pg_catalog.pg_advisory_unlock(t.id) "
+	DB_QUALIFIED "SELECT pg_catalog.count(pg_catalog.pg_advisory_unlock(t.id)), "
+		     "pg_catalog.set_config('inboxd.early', '', false) "
 		     "FROM pg_catalog.unnest(ARRAY[$1::bigint, $2::bigint]) AS t (id) "
 		     "WHERE CASE WHEN pg_catalog.current_setting('inboxd.early')::boolean "
 		     "THEN pg_catalog.pg_try_advisory_xact_lock(t.id) END";

@@ -39,6 +39,12 @@ void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_val
 #define INBOX_MS_SQL(time) \
 	"pg_catalog.floor(extract(epoch FROM " time ")" SQL_OP("*") "1000.0)::bigint"
 
+/* Returns inbox.server_since.  After the crash of one session the server starts again under the
+ * same postmaster, but without its statistics. */
+#define INBOX_SERVER_SINCE_SQL                                                 \
+	"(extract(epoch FROM greatest(pg_catalog.pg_postmaster_start_time(), " \
+	"pg_catalog.pg_stat_get_bgwriter_stat_reset_time()))::numeric * 1000000.0)::bigint"
+
 /* Shows that the consumer $1 runs: see why_running in sql/functions/commands/consumer.sql. */
 #define INBOX_RUNNING_SQL                                                                      \
 	"pg_catalog.pg_advisory_xact_lock_shared('@.consumer'::pg_catalog.regclass::integer, " \

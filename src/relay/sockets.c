@@ -165,19 +165,6 @@ static bool prepare(PGconn *conn, enum isolation *ret_isolation)
 	return is_good;
 }
 
-/* A pooler in transaction mode that supports prepared statements gives them other names.  One that
- * does not may have given us another session by now. */
-static bool is_shared(PGconn *conn)
-{
-	PGresult *found = PQexecParams(conn,
-		"SELECT FROM pg_catalog.pg_prepared_statements WHERE "
-		"name OPERATOR(pg_catalog.=) $1",
-		1, NULL, &relay_operations[0].name, NULL, NULL, 0);
-	bool is_missing = PQresultStatus(found) == PGRES_TUPLES_OK && PQntuples(found) == 0;
-	PQclear(found);
-	return is_missing;
-}
-
 static void tell_parameters(struct sockets *s, PGconn *conn)
 {
 	for (const char *const *name = wire_reported_settings; *name != NULL; name++)
@@ -201,9 +188,6 @@ char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd)
 			       "gssencmode=disable to conninfo");
 	if (is_lent && !prepare(conn, &isolation))
 		return xstrdup(PQerrorMessage(conn));
-	if (is_lent && is_shared(conn))
-		return xstrdup("a pooler in transaction mode shares this session: connect directly "
-			       "or in session mode, or use `commit: real`");
 	if (!open_directory(s))
 		return xasprintf(
 			"no private socket below %s: %s", base_directory(), strerror(errno));

@@ -124,6 +124,7 @@ enum stats_counter {
 	STATS_opening,       /* enum handler_opening */
 	STATS_secrets,       /* a worker's result of config_secrets_stamp */
 	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
+	STATS_link,          /* enum link_kind of a worker's last login */
 	STATS_could_batch,   /* 1: batch.max would let messages share a commit */
 	STATS_could_join_at_s, /* Unix time at which a busy plugin lacked INBOXD_JOIN_INSERTS; or 0
 				*/

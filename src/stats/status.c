@@ -5,10 +5,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/link.h"
 #include "base/table.h"
 #include "stats/warnings.h"
 
@@ -21,6 +23,7 @@ struct consumer {
 	enum consumer_state state;
 	unsigned workers, workers_alive;
 	const char *join_route; /* whose plugin lacks INBOXD_JOIN_INSERTS; NULL: none */
+	enum link_kind link;
 	bool could_batch;
 	bool has_crashed; /* and the last error is fresh */
 	const char *lock; /* that a worker waits for; NULL: none is known */
@@ -214,6 +217,7 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 		c.workers_alive += other != slot && stats_is_alive(other);
 		if (other != slot && other->trouble[0] != '\0')
 			c.lock = other->trouble;
+		c.link = MAX(c.link, (enum link_kind)stats_get(other, STATS_link));
 		c.could_batch |= stats_get(other, STATS_could_batch) != 0;
 		if (stats_get(other, STATS_could_join_at_s) + HINT_S >= (uint64_t)time(NULL))
 			c.join_route = other->join_route;
@@ -294,7 +298,7 @@ static void add_consumer(
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed "   \
 	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed #unprotected #warnings" \
 	" #delayed #ignored #late_s #superseded #work_left waiting_groups #parked_queued"          \
-	" #stalled_s #small_gaps"
+	" #stalled_s #small_gaps connection"
 
 /* What only JSON has in its rows. */
 static void add_details(
@@ -320,6 +324,7 @@ static void add_details(
 	table_add_number(t, stats_get(c->slot, STATS_parked_queued));
 	table_add_number(t, stats_get(c->slot, STATS_stalled_s));
 	table_add_number(t, stats_get(c->slot, STATS_small_gaps));
+	add_text(t, link_text(c->link));
 }
 
 static void add_line(struct buf *out, const char *label, const char *text)
@@ -610,11 +615,13 @@ void status_add(struct buf *out, const struct stats *s, enum status_form form, u
 	AUTO(buf) struct buf notes = {0};
 	table_init(&consumers, is_json, is_json ? COLUMNS DETAILS : COLUMNS);
 	size_t n_builds = 0;
+	bool has_link[LINK_COUNT] = {false};
 	table_init(
 		&builds, is_json, is_json ? BUILD_COLUMNS " warning reason next" : BUILD_COLUMNS);
 	for (size_t i = 0, n = find(s, STATS_CONSUMER, found); i < n; i++) {
 		const struct consumer c = consumer_of(s, found[i]);
 		add_consumer(&consumers, s, &c, now_s);
+		has_link[c.link % LINK_COUNT] = true;
 		if (is_json)
 			add_details(&consumers, s, &c, form);
 		else
@@ -637,6 +644,9 @@ void status_add(struct buf *out, const struct stats *s, enum status_form form, u
 
 	buf_add_str(out, is_json ? "{\"consumers\": " : "");
 	table_print(&consumers, out);
+	for (enum link_kind link = LINK_SESSION_POOLER; link < LINK_COUNT && !is_json; link++)
+		if (has_link[link])
+			buf_addf(out, "\nworkers reach their database %s\n", link_text(link));
 	if (is_json || n_publishers != 0) {
 		buf_add_str(out, is_json ? ", \"publishers\": " : "\n");
 		table_print(&publishers, out);

@@ -51,19 +51,6 @@ BEGIN
   JOIN pg_language l ON l.oid = f.prolang AND (l.lanispl OR l.lanname = 'sql');
 END $$;
 
--- Undoes what a message has left in the session, before the next one of its batch: see src/db/session_reset.c.  It has no
--- search_path, because PostgreSQL would restore the message's own at the end.
-CREATE OR REPLACE FUNCTION @schema@.reset_session(p_sequences boolean) RETURNS void LANGUAGE plpgsql AS $$
-BEGIN
-  RESET SESSION AUTHORIZATION;
-  RESET ALL;
-  EXECUTE 'CLOSE ALL';
-  DISCARD TEMP;
-  IF p_sequences THEN
-    DISCARD SEQUENCES;
-  END IF;
-END $$;
-
 -- The functions below look for a use of the transaction's time or id, to warn who has asked for batches.  They read SQL
 -- by patterns, so they prove nothing, and only a warning depends on them.
 

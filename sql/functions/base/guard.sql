@@ -173,8 +173,10 @@ DECLARE
   c_harmless CONSTANT text := '(\w+\.|\w*timeout|constraints)';
   c_sets     CONSTANT text := format('search_path|set_config\s*\((?!\s*''%1$s)|'
     '(^|[;''/$]|\mbegin|\mthen)\s*(re)?set\s(?!\s*((local|session)\s+)?%1$s)', c_harmless);
+  -- Behind a pooler, another client may have made the session's temporary schema.
+  c_temporary CONSTANT text := '(?<!discard )\mtemp(orary)?\M|\mpg_temp\M';
   c_literal  CONSTANT text := '''|\$\D';
-  v_names    name[] := ARRAY(SELECT DISTINCT jsonb_array_elements_text(p_names)::name);
+  v_names    name[] := ARRAY(SELECT DISTINCT jsonb_array_elements_text(p_names)::name ORDER BY 1);
   v_found    record := @schema@.named_objects(v_names, p_path);
   v_planned  record := @schema@.planned_objects(v_names, p_path);
   v_hideable oid[] := ARRAY(
@@ -190,7 +192,10 @@ DECLARE
     SELECT e.oid FROM pg_enum e
     WHERE p_texts ~ c_literal AND strpos(p_texts, replace(e.enumlabel, '''', '''''')) > 0);
 BEGIN
-  IF pg_my_temp_schema() <> 0 OR p_texts ~* c_sets OR p_texts ~* '\m(create|alter|drop|prepare)\s|u&"'
+  IF p_texts ~* c_sets OR p_texts ~* '\m(create|alter|drop|prepare)\s|u&"'
+    OR (pg_my_temp_schema() <> 0 AND (p_texts ~* c_temporary OR EXISTS (
+      SELECT FROM pg_proc p WHERE p.oid >= 16384 AND p.prosrc ~* c_temporary AND
+        p.proconfig[1] IS DISTINCT FROM 'search_path=pg_catalog, pg_temp')))
     OR EXISTS (SELECT FROM pg_proc p WHERE p.oid = ANY (v_found.functions) AND p.prosrc ~* c_sets)
     OR (v_planned.functions <> '{}' AND @schema@.false_immutables(v_planned.functions) IS NOT NULL)
   THEN

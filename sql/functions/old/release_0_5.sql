@@ -10,3 +10,16 @@ BEGIN
 EXCEPTION WHEN invalid_cursor_name THEN
   RETURN;
 END $$;
+
+-- Undoes what a message has left in the session, before the next one of its batch.  It has no search_path, because
+-- PostgreSQL would restore the message's own at the end.
+CREATE OR REPLACE FUNCTION @schema@.reset_session(p_sequences boolean) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  RESET SESSION AUTHORIZATION;
+  RESET ALL;
+  EXECUTE 'CLOSE ALL';
+  DISCARD TEMP;
+  IF p_sequences THEN
+    DISCARD SEQUENCES;
+  END IF;
+END $$;

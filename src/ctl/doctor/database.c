@@ -95,7 +95,7 @@ static void check_connections(const struct visit *v)
 		"l.scope = 3 AND a.datname = current_database()) "
 		"WHERE l.most >= 0 GROUP BY 1, 2) x WHERE most - others < $1";
 	const int64_t needed = sessions_needed(v);
-	if (!v->database->prepared_statements) /* a pooler shares sessions */
+	if (db_is_shared(v->db))
 		return;
 	AUTO(result) struct db_result *res =
 		query(v, "connections", sql, VALUES(VALUE_INT(needed)));

@@ -907,7 +907,7 @@ enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
 /* flags: the handler uses the raw connection in handle, open and idle, and lets no BEGIN, COMMIT,
  * ROLLBACK or PREPARE TRANSACTION through, so that messages share transactions.  If a COMMIT is
  * sent all the same, it fails, and its message is parked at once.  Such a handler cannot work
- * behind a pooler (`prepared_statements: false`).  When handle returns, it has left the process as
+ * behind a pooler in transaction mode.  When handle returns, it has left the process as
  * it was: descriptors, signals, timers, limits, umask and working directory.
  *
  * In its sessions datestyle, intervalstyle, extra_float_digits, bytea_output and

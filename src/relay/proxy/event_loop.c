@@ -215,7 +215,7 @@ struct proxy *proxy_new(PGconn *conn, const char *schema, const struct proxy_hoo
 			.database = xstrdup(PQdb(conn)),
 			.role = xstrdup(PQgetvalue(res, 0, 1)),
 			.is_pooled = strtol(PQgetvalue(res, 0, 0), NULL, 10) != PQbackendPID(conn),
-			.has_read_only_role = strcmp(PQgetvalue(res, 0, 2), "lost") == 0,
+			.is_session_mode = strcmp(PQgetvalue(res, 0, 2), "lost") == 0,
 			.epoll_fd = epoll_create1(EPOLL_CLOEXEC)};
 		own_statements_init(p);
 	}

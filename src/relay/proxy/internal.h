@@ -143,8 +143,7 @@ struct proxy {
 	char *schema, *user, *database, *role;
 	char *first_mark_sql, *mark_sql, *publish_sql;
 	bool is_pooled, has_had_cause;
-	/* Behind a pooler in session mode, inboxd demands a role that is read-only by default. */
-	bool has_read_only_role;
+	bool is_session_mode;
 	int epoll_fd;
 	bool is_moving; /* The hook before_input runs, and the program's input waits. */
 	struct link *links;

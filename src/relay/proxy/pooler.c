@@ -30,7 +30,7 @@ static bool is_same(const char *name, const char *a, const char *b)
 /* A pooler drops `options`, so a statement makes the setting, or finds that it changes nothing. */
 static void make_setting(struct link *l, struct dict_entry p)
 {
-	const bool lasts = l->proxy->has_read_only_role || is_kept_by_pooler(p.name);
+	const bool lasts = l->proxy->is_session_mode || is_kept_by_pooler(p.name);
 	PGresult *res = PQexecParams(l->pg,
 		"SELECT pg_catalog.current_setting($1, true), pg_catalog.set_config($1, $2, $3)", 3,
 		NULL, (const char *[]){p.name, p.value, lasts ? "f" : "t"}, NULL, NULL, 0);
@@ -44,8 +44,7 @@ static void make_setting(struct link *l, struct dict_entry p)
 	} else if (!is_same(p.name, PQgetvalue(res, 0, 0), PQgetvalue(res, 0, 1))) {
 		AUTO(free) char *text =
 			xasprintf("a pooler in transaction mode would lose the startup setting %s: "
-				  "give it to the role with ALTER ROLE, or use session mode with "
-				  "prepared_statements",
+				  "give it to the role with ALTER ROLE, or use session mode",
 				p.name);
 		link_refuse(l, "0A000", text);
 	}
@@ -59,7 +58,7 @@ void pooler_make_settings(struct link *l, struct startup *s)
 			"behind a pooler, `options` may have only -c NAME=VALUE, not \"%s\"",
 			buf_str(&s->switches));
 		link_refuse(l, "0A000", text);
-	} else if (l->proxy->has_read_only_role) {
+	} else if (l->proxy->is_session_mode) { /* The role may be read-only for inboxd's sake. */
 		make_setting(l, (struct dict_entry){"default_transaction_read_only", "off"});
 	}
 	AUTO(startup) struct startup configured = {0};

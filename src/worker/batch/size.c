@@ -70,7 +70,7 @@ void batch_refresh(struct worker *w, bool may_share)
 static size_t most_shared(const struct worker *w)
 {
 	const size_t most = MIN(w->route->batch_max, inbox_lock_share(w->session.inbox));
-	return w->consumer->database->prepared_statements ? MIN(most, w->size.most) : most;
+	return MIN(most, w->size.most);
 }
 
 size_t batch_size_beside_calls(const struct worker *w)

@@ -237,9 +237,9 @@ static enum rc collect_results(void *arg, struct err *err)
 
 /* Decides whether the next batch may run.  If all claims of the current batch are handled or seem
  * to be duplicates, the next transaction begins in the round trip of the current COMMIT. */
-static void choose_next(struct batch *b, const struct host_report *report)
+static void choose_next(struct batch *b)
 {
-	bool may_chain = !report->is_dirty;
+	bool may_chain = !db_is_dropping_statements(b->w->session.db);
 	for (const struct claim *c = b->tx.claims; c < b->tx.claims + b->tx.n; c++)
 		may_chain = may_chain && (c->is_handled || c->state == CLAIM_EXISTS);
 	b->is_last |= b->next == NULL || b->w->process.is_changed || clock_us() >= b->next_until_us;
@@ -250,7 +250,7 @@ static void choose_next(struct batch *b, const struct host_report *report)
 static enum rc commit(struct running *r)
 {
 	RUN_STAGES(r->w, before_commit, r->b->jobs, r->b->n, &r->b->tx);
-	choose_next(r->b, &r->t->report);
+	choose_next(r->b);
 	enum rc rc = inbox_commit(r->w->session.inbox, &r->b->tx, collect_results, r, &r->t->err);
 	waits_end(r->w);
 	if (rc == RC_UNKNOWN && r->is_lost_inside)

@@ -61,8 +61,6 @@ void leaving_consider(struct worker *w)
 	REPORT(w, FROM_LEAVING);
 }
 
-/* Behind a pooler, each transaction may run on another server, so one WAL flush cannot make a
- * series of commits durable. */
 static enum batching batching_of(const struct worker *w)
 {
 	const struct config_consumer *c = w->consumer;
@@ -77,8 +75,7 @@ static enum batching batching_of(const struct worker *w)
 		else if (host_sharing(w->handlers.hosts[place->host], route, false) != SHARING_NONE)
 			return BATCHING_TOGETHER;
 		has_series |= !place->traits->has_perform &&
-			handler_why_no_series(place->traits, c) == NULL &&
-			c->database->prepared_statements;
+			handler_why_no_series(place->traits, c) == NULL;
 	}
 	return has_series ? BATCHING_SERIES : BATCHING_NONE;
 }

@@ -110,12 +110,6 @@ void session_notice_end(struct worker *w, size_t host, bool is_readable)
 
 /* ---- the handler ----------------------------------------------------------------------------- */
 
-static enum rc reset_if_used(struct worker *w, struct err *err)
-{
-	bool is_used = host_take_dirty(w->host) || db_is_used(w->session.db);
-	return is_used ? db_conn_reset(w->session.db, err) : RC_OK;
-}
-
 static enum rc open_handler(struct worker *w, struct err *err)
 {
 	AUTO(buf) struct buf errors = {0};
@@ -125,7 +119,7 @@ static enum rc open_handler(struct worker *w, struct err *err)
 	process_check_leave(w);
 	if (rc == RC_FATAL)
 		plugins_note_refusal(w, host_failed_route(w->host), err);
-	return rc == RC_OK ? reset_if_used(w, err) : rc;
+	return rc == RC_OK ? db_conn_reset(w->session.db, err) : rc;
 }
 
 bool session_reopen_handler(struct worker *w)
@@ -141,9 +135,7 @@ bool session_reopen_handler(struct worker *w)
 bool session_clean(struct worker *w)
 {
 	struct err err;
-	if (w->session.db == NULL)
-		(void)host_take_dirty(w->host);
-	else if (reset_if_used(w, &err) != RC_OK)
+	if (w->session.db != NULL && db_conn_reset(w->session.db, &err) != RC_OK)
 		session_lost(w, &err);
 	return w->session.db != NULL;
 }
@@ -181,8 +173,11 @@ static enum rc log_in(struct worker *w, struct err *err)
 	struct db_limits limits = host_limits(w->host, 0); /* waits.c enforces the limits. */
 	limits.is_for_trial = w->trial.is_on;
 	limits.first_host = s->lineage.first_host;
-	if (db_conn_open(c->database, name, limits, &s->db, err) != RC_OK)
-		return err->rc;
+	limits.last_link = (enum link_kind)stats_get(w->slot, STATS_link);
+	const enum rc rc = db_conn_open(c->database, name, limits, &s->db, err);
+	stats_set(w->slot, STATS_link, rc == RC_OK ? db_link(s->db) : LINK_UNKNOWN);
+	if (rc != RC_OK)
+		return rc;
 	process_state_set_session(&w->process.state, db_conn_fd(s->db));
 	inbox_init(s->inbox, s->db, c);
 	waits_watch(w, s->db);
@@ -317,11 +312,6 @@ bool session_connect(struct worker *w)
 		return true;
 	}
 	disconnect(w);
-	/* A new session has prepared statements only if a pooler shares it with other clients. */
-	if (db_error_is_duplicate_statement(err.sqlstate))
-		(void)err_ctx(&err,
-			"a pooler in transaction mode shares this session: use session mode, or "
-			"see `prepared_statements` in inboxd.yaml(5)");
 	report_down(w, &err);
 	s->next_try_ms = clock_ms() + backoff_next_ms(&s->backoff, random_u32());
 	return false;

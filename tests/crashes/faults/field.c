@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { LARGE = 40000 };
+enum { LARGE = 40000, POOL_SIZE = 1 };
 
 const char *const fault_action_names[] = {
 	[KILL_WORKER] = "kill worker",
@@ -60,7 +60,10 @@ void field_begin(struct field *f, const char *name, int n_daemons, const char *m
 	queue_declare(&f->w, f->dead, NULL);
 	standing_begin(&f->standing, f->w.dir);
 	f->broker = proxy_start(PROXY_AMQP, port_of("INBOXD_TEST_AMQP_PORT"));
-	f->database = proxy_start(PROXY_POSTGRES, port_of("INBOXD_TEST_PGPORT"));
+	if (pooler_is_under_test())
+		pooler_start_under_test(&f->pooler, f->w.dir, POOL_SIZE);
+	f->database = proxy_start(PROXY_POSTGRES,
+		pooler_is_under_test() ? (uint16_t)f->pooler.port : port_of("INBOXD_TEST_PGPORT"));
 	f->w.broker_port = proxy_port(f->broker);
 	f->w.database_port = proxy_port(f->database);
 	f->n_daemons = n_daemons;
@@ -74,6 +77,7 @@ void field_begin(struct field *f, const char *name, int n_daemons, const char *m
 void field_end(struct field *f)
 {
 	standing_release(&f->standing);
+	pooler_stop(&f->pooler);
 	world_end(&f->w);
 	proxy_stop(f->broker);
 	proxy_stop(f->database);

@@ -6,6 +6,7 @@
 
 #include "harness.h"
 #include "oracle.h"
+#include "pooler.h"
 #include "proxy.h"
 #include "standing.h"
 
@@ -17,6 +18,7 @@ struct field {
 	struct daemon d[FIELD_DAEMONS];
 	int n_daemons;
 	struct proxy *broker, *database;
+	struct pooler pooler; /* stands behind the proxy, if one is under test */
 	struct standing standing;
 	struct oracle oracle;
 	unsigned serial; /* of messages */

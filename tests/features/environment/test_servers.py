@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Tests what managed servers demand: short-lived tokens, Pgpool-II, and streams that withhold messages."""
+"""Tests what managed servers demand: short-lived tokens, and streams that withhold messages."""
 import gzip
 import os
 import secrets
@@ -10,23 +10,6 @@ from pathlib import Path
 from harness import Site, console, run
 from harness.consumers import PROGRAM, SCHEMA, SQL
 from harness.servers import administer
-
-PGPOOL = """backend_clustering_mode = streaming_replication
-listen_addresses = '127.0.0.1'
-pcp_listen_addresses = ''
-port = {port}
-socket_dir = '{shared}'
-unix_socket_directories = '{shared}'
-pcp_socket_dir = '{shared}'
-pid_file_name = '{directory}/pgpool.pid'
-logdir = '{directory}'
-backend_hostname0 = '{PGHOST}'
-backend_port0 = {PGPORT}
-backend_flag0 = 'ALWAYS_PRIMARY'
-backend_weight0 = 1
-sr_check_period = 0
-num_init_children = 8
-"""
 
 
 class Case(unittest.TestCase):
@@ -190,23 +173,6 @@ class Tokens(Case):
 
 
 class Limits(Case):
-    def test_behind_pgpool_messages_run_or_the_error_names_the_remedy(self):
-        site, port = self.site, self.site.reserve_port()
-        (site.directory / "pgpool.conf").write_text(PGPOOL.format(
-            port=port, directory=site.directory, shared=os.environ["INBOXD_TEST_SHARED"], **site.libpq_variables()))
-        (site.directory / "pool_passwd").write_text(f"{site.name}:TEXT{os.environ['INBOXD_TEST_PGPASSWORD']}\n")
-        pgpool = site.spawn("/usr/sbin/pgpool", "-n", "-f", site.directory / "pgpool.conf")
-        site.callback(pgpool.wait)
-        site.callback(pgpool.send_signal, 2)
-        pgpool.wait_for(lambda: "successfully started" in pgpool.log())
-        site.declare("q")
-        for count, is_prepared in (1, False), (2, True):
-            self.configure(database={"conninfo": site.conninfo(port=port), "prepared_statements": is_prepared})
-            daemon = site.start()
-            self.send()
-            daemon.wait_for(lambda: site.count("t") == count or is_prepared and "prepared_statements" in daemon.log())
-            daemon.kill()
-
     def test_a_stream_that_grows_without_deliveries_is_a_warning(self):
         self.configure({"topology": {"type": "stream"}, "handler": "exec", "options": PROGRAM})
         daemon = self.site.start().wait_until_ready()

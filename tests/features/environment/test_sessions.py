@@ -72,7 +72,6 @@ for each in ["SELECT", "RESET ALL", "SET TimeZone = 'EST5EDT'", "RESET search_pa
         expected = self.alone(code).stdout
         for is_pooled in False, True:
             if is_pooled:
-                administer(f"ALTER ROLE {self.site.name} SET default_transaction_read_only = on")
                 self.configure({"conninfo": self.site.start_pooler(mode="session")})
             for commit in "real", "at_end":
                 with self.subTest(commit=commit, is_pooled=is_pooled):

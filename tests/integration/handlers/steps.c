@@ -305,8 +305,7 @@ void steps_handle(const char *before, const char *messages, struct host_try how)
 	db_queue_rollback(steps.db);
 	(void)!db_run(steps.db, &world.err);
 	host_note_end(steps.host, rc == RC_OK);
-	if (host_take_dirty(steps.host))
-		(void)!db_conn_reset(steps.db, &world.err);
+	(void)!db_conn_reset(steps.db, &world.err);
 	const char *effects = admin("WITH d AS (DELETE FROM letters RETURNING *) "
 				    "SELECT string_agg(letter, '' ORDER BY letter) FROM d");
 	if (effects[0] != '\0')

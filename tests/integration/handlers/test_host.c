@@ -81,6 +81,7 @@ static void begin_world(void)
 	AUTO(buf) struct buf functions = {0};
 	sql_add_filled(&functions, migrations_template("functions/base/join"), t.schema, "");
 	sql_add_filled(&functions, migrations_template("functions/base/batch"), t.schema, "");
+	sql_add_filled(&functions, migrations_template("functions/base/session"), t.schema, "");
 	PQclear(PQexec(t.admin, buf_str(&functions)));
 	ck_assert_str_eq(PQerrorMessage(t.admin), "");
 }
@@ -255,7 +256,7 @@ START_TEST(work_commits_with_the_transaction)
 	ck_assert_int_eq(settle_and_commit(), RC_OK);
 	ck_assert_str_eq(
 		admin("SELECT encode(body, 'hex') FROM effect WHERE key = 'm-1'"), "615c6200ff");
-	ck_assert(!host_take_dirty(t.host));
+	ck_assert(!db_is_dropping_statements(t.db));
 	end();
 }
 END_TEST
@@ -401,7 +402,7 @@ START_TEST(a_commit_on_the_raw_connection_is_broken_for_good)
 	ck_assert_int_eq(handle(), RC_RETRY);
 	ck_assert_int_eq(t.items[0].outcome, HOST_BROKEN);
 	says(err_words(&t.items[0].err), "ended the transaction");
-	ck_assert(host_take_dirty(t.host));
+	ck_assert(db_is_dropping_statements(t.db));
 	/* The next one finds the session in order. */
 	clear_messages();
 	(void)do_message("m", "ok");
@@ -417,7 +418,7 @@ START_TEST(what_may_stay_in_the_session_is_told)
 	(void)do_message("m", "set");
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
 	ck_assert(db_is_used(t.db));
-	ck_assert(!host_take_dirty(t.host));
+	ck_assert(!db_is_dropping_statements(t.db));
 	rollback();
 	end();
 }
@@ -880,7 +881,7 @@ START_TEST(sequences_are_discarded_exactly_if_the_table_may_use_one)
 		"integer GENERATED ALWAYS AS IDENTITY", "bigint DEFAULT 1 + nextval('s'::text)",
 		"integer CHECK (nextval('s') > 0)", "numbered", "counted DEFAULT 1"};
 	static const char discards[] = "SELECT FROM pg_prepared_statements WHERE statement ~ "
-				       "'SEQUENCES$|reset_session[(]'";
+				       "'SEQUENCES$|clean_session[(]'";
 	for (size_t i = 0; i < 2 * sizeof columns / sizeof columns[0]; i++) {
 		AUTO(result) struct db_result *res = NULL;
 		const char *step = i % 2 == 0 ? "i" : "w";
@@ -904,7 +905,7 @@ END_TEST
 START_TEST(awaited_inserts_need_no_reset_until_their_table_gets_a_trigger)
 {
 	static const char resets[] = "SELECT FROM pg_prepared_statements WHERE statement ~ 'RESET "
-				     "ALL$|reset_session[(]'";
+				     "ALL$|clean_session[(]'";
 	AUTO(result) struct db_result *res = NULL;
 	begin_letters();
 	ck_assert_str_eq(run_letters("w", "w", "ww"), "a b c c");

@@ -887,7 +887,7 @@ START_TEST(a_pooler_in_transaction_mode_is_named_as_the_obstacle)
 	check_refuses("connect directly or in session mode");
 	configure_pooled(&pooler, "true");
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(log_lines(&d, "a pooler in transaction mode shares this session") != 0, 20);
+	WAIT_FOR(log_lines(&d, "connect directly or in session mode") != 0, 20);
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	pooler_stop(&pooler);
 	world_end(&w);

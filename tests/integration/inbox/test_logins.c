@@ -82,23 +82,14 @@ static int check(void)
 
 #define POOLED "prepared_statements: false"
 
-START_TEST(each_refusal_of_options_gets_a_hint_that_helps)
+START_TEST(a_proxy_that_refuses_options_needs_no_setting)
 {
-	static const char *const cases[][2] = {
-		{"unsupported startup parameter: options", "ignore_startup_parameters = options"},
-		{"unsupported startup parameter in options: client_min_messages",
-			"ignore_startup_parameters = options"},
-		{"this proxy doesn't support command-line options", "the proxy takes no options"},
-	};
 	world_begin(&w, "refusals");
-	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-		const int port = disguise(server_port(), &(struct disguise){cases[i][0]});
-		configure(port, "", "", NULL);
-		ck_assert_int_ne(check(), EX_OK);
-		HAS_SAID(cases[i][1]);
-		HAS_SAID(POOLED);
-		configure(port, "", POOLED, NULL);
+	const int port = disguise(server_port(), &(struct disguise){"no such thing here"});
+	for (int is_set = 0; is_set <= 1; is_set++) {
+		configure(port, "", is_set ? POOLED : "", NULL);
 		ck_assert_msg(check() == EX_OK, "%s", said);
+		HAS_SAID(is_set ? "through a forwarded port" : "through a pooler");
 	}
 	world_end(&w);
 }
@@ -129,7 +120,7 @@ START_TEST(a_server_that_cannot_check_its_clients_is_used_without_that)
 		.to = {TEXT("interval=5x"), TEXT("interval', '5x")}};
 	world_begin(&w, "unchecked");
 	sql(&w, "ALTER ROLE inboxd SET default_transaction_read_only = on");
-	const struct pooler pooler = pooler_start(&w, "session");
+	struct pooler pooler = pooler_start(&w, "session");
 	for (int way = 0; way < 3; way++) {
 		configure(disguise(way == 2 ? pooler.port : server_port(), &windows), "",
 			way == 1 ? POOLED : "", NULL);
@@ -180,7 +171,7 @@ START_TEST(behind_a_pooler_in_session_mode_a_handler_has_the_same_settings)
 		"'^(client_|idle_in|interval|bytea|extra|work|statement|default_tr)'$$; "
 		"ALTER TABLE effect ADD settings text DEFAULT settings()",
 		w.name);
-	const struct pooler pooler = pooler_start(&w, "session");
+	struct pooler pooler = pooler_start(&w, "session");
 	for (size_t i = 0; i < sizeof handlers / sizeof handlers[0]; i++) {
 		AUTO(free) char *direct = settings_at(server_port(), handlers[i]);
 		AUTO(free) char *pooled = settings_at(pooler.port, handlers[i]);
@@ -198,7 +189,7 @@ START_TEST(behind_a_pooler_in_session_mode_a_handler_has_the_same_settings)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(180, "integration/logins", each_refusal_of_options_gets_a_hint_that_helps,
+UNIT_SUITE_TIMEOUT(180, "integration/logins", a_proxy_that_refuses_options_needs_no_setting,
 	an_old_server_is_told_which_version_is_needed,
 	a_server_that_cannot_check_its_clients_is_used_without_that,
 	behind_a_pooler_in_session_mode_a_handler_has_the_same_settings)

@@ -27,7 +27,8 @@ static void reopen(enum kind kind)
 {
 	struct config_database database = *world.a.consumer->database;
 	AUTO(free) char *conninfo = xasprintf("%s port=%d", database.conninfo, proxy_port(proxy));
-	database.conninfo = conninfo;
+	if (kind != POOLED)
+		database.conninfo = conninfo;
 	database.prepared_statements = kind != POOLED;
 	db_conn_close(db);
 	MUST_OK(db_conn_open(&database, "pipeline",
@@ -150,9 +151,10 @@ static void parameters_are_described(void)
 }
 
 /* Counts the runs of a statement since it was prepared; the answer is empty if it is not. */
-#define RUNS(statement)                                                         \
-	"SELECT concat(string_agg((generic_plans + custom_plans)::text, ' ')) " \
-	"FROM pg_prepared_statements WHERE statement = '" statement "'"
+#define RUNS(statement)                                                                      \
+	"SELECT concat(string_agg((generic_plans + custom_plans)::text, ' ')) "              \
+	"FROM pg_prepared_statements WHERE replace(statement, '/*NO LOAD BALANCE*/', '') = " \
+	"'" statement "'"
 
 static void a_handlers_statement_has_no_name_without_a_guard(void)
 {
@@ -172,6 +174,7 @@ static void a_handlers_statement_has_no_name_without_a_guard(void)
 
 static void stale_statements_are_dropped_between_transactions(void)
 {
+	reopen(FOR_PROGRAMS);
 	MUST_OK(run("PREPARE theirs AS SELECT 5"));
 	MUST_OK(run("TABLE at_commit"));
 	(void)admin("ALTER TABLE at_commit ADD more int");
@@ -184,6 +187,7 @@ static void stale_statements_are_dropped_between_transactions(void)
 	queue("SELECT 1/0");
 	db_drop_statements(db);
 	FAILS(run("SELECT 1"), RC_REJECT, "22012");
+	reopen(DIRECT);
 }
 
 static void only_so_many_statements_are_kept(void)
@@ -233,40 +237,23 @@ static void sequences_are_discarded_unless_they_have_a_cache(void)
 	ck_assert(!keeps_numbers(false));
 }
 
-/* Returns the number of statements that clean the session after a message. */
-static size_t clean_after(const char *statement, enum rc expected)
-{
-	db_queue_begin(db);
-	queue_for_handler(statement);
-	const size_t before = db_queued(db);
-	db_queue_clean(db);
-	const size_t n = db_queued(db) - before;
-	ck_assert_int_eq(db_run(db, err), expected);
-	run_rollback();
-	return n;
-}
-
-static void cleaning_takes_more_steps_only_when_it_must(void)
+static void cleaning_works_under_any_role(void)
 {
 	(void)admin("DROP ROLE IF EXISTS powerless; CREATE ROLE powerless ROLE inboxd");
-	for (int is_prepared = 0; is_prepared <= 1; is_prepared++) {
-		reopen(DIRECT);
-		db_queue_begin(db);
-		FAILS(run("nonsense"), RC_RETRY, "42601");
-		db_queue_clean(db);
-		FAILS(db_run(db, err), RC_RETRY, "25P02");
-		run_rollback();
-		ck_assert_uint_eq(clean_after(is_prepared ? "SELECT" : "nonsense",
-					  is_prepared ? RC_OK : RC_RETRY),
-			1);
-		ck_assert_uint_eq(clean_after("SET ROLE powerless", RC_RETRY), 1);
-		ck_assert_uint_gt(clean_after("SET ROLE powerless", RC_OK), 1);
-	}
+	reopen(DIRECT);
+	db_queue_begin(db);
+	FAILS(run("nonsense"), RC_RETRY, "42601");
+	db_queue_clean(db);
+	FAILS(db_run(db, err), RC_RETRY, "25P02");
+	run_rollback();
+	db_queue_begin(db);
+	queue_for_handler("SET ROLE powerless");
+	db_queue_clean(db);
+	ANSWERS("SELECT current_user", "inboxd");
+	run_rollback();
 	(void)admin("DROP ROLE powerless");
-	MUST_OK(transact("PREPARE first AS SELECT"));
-	ck_assert(db_is_used(db));
 	for (int i = 0; i < 2; i++) {
-		MUST_OK(transact("PREPARE later AS SELECT"));
+		MUST_OK(transact("PREPARE theirs AS SELECT"));
 		ck_assert(!db_is_used(db));
 	}
 }
@@ -280,7 +267,7 @@ START_TEST(statements_are_prepared_and_leave_nothing_behind)
 	stale_statements_are_dropped_between_transactions();
 	only_so_many_statements_are_kept();
 	sequences_are_discarded_unless_they_have_a_cache();
-	cleaning_takes_more_steps_only_when_it_must();
+	cleaning_works_under_any_role();
 	tear_down();
 }
 END_TEST
@@ -529,7 +516,7 @@ static long count_discards(void)
 {
 	db_queue_begin(db);
 	db_queue_chain(db, DB_READ_COMMITTED);
-	return strtol(ask(RUNS("DISCARD PLANS")), NULL, 10);
+	return strtol(ask(RUNS("DO ''BEGIN DISCARD PLANS; END''")), NULL, 10);
 }
 
 START_TEST(plans_are_discarded_after_a_second_of_work)

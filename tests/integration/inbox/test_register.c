@@ -457,7 +457,8 @@ START_TEST(a_reset_undoes_what_a_handler_left_and_keeps_our_limits)
 	MUST_OK(exec("SET statement_timeout = 0"));
 	MUST_OK(exec("CREATE TEMP TABLE left_behind ()"));
 	MUST_OK(exec("SELECT pg_advisory_lock(4711)"));
-	MUST_OK(exec("LISTEN left_behind"));
+	MUST_OK(db_queue_handlers(world.a.db, "LISTEN left_behind", 0, NULL, &world.err));
+	MUST_OK(db_run(world.a.db, &world.err));
 	MUST_OK(db_conn_reset(world.a.db, &world.err));
 	ck_assert_str_eq(setting("default_transaction_read_only"), "on");
 	ck_assert_str_eq(setting("datestyle"), "ISO, MDY");
@@ -467,7 +468,6 @@ START_TEST(a_reset_undoes_what_a_handler_left_and_keeps_our_limits)
 	ck_assert_int_eq(admin_int("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND "
 				   "objid = 4711"),
 		0);
-	/* Statements parsed before are forgotten, and parsed again. */
 	ck_assert_int_eq(run_one(&world.a, "\001l", 'x'), CLAIM_NEW);
 	ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_DUPLICATE);
 	inbox_world_end();

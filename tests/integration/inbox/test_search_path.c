@@ -42,13 +42,13 @@ static const char traps_sql[] =
 START_TEST(every_function_of_the_schema_has_a_search_path_of_its_own)
 {
 	inbox_world_begin("");
-	/* reset_session names no function, operator or table. */
+	/* These reset the path, and name the schema of everything. */
 	ck_assert_str_eq(
-		admin("SELECT string_agg(proname::text, ', ') FROM pg_proc WHERE "
+		admin("SELECT string_agg(proname::text, ', ' ORDER BY proname) FROM pg_proc WHERE "
 		      "pronamespace = '%s'::regnamespace AND prosqlbody IS NULL AND NOT coalesce("
 		      "'search_path=pg_catalog, pg_temp' = ANY (proconfig), false)",
 			world.schema),
-		"reset_session");
+		"clean_session, reset_session");
 	inbox_world_end();
 }
 END_TEST

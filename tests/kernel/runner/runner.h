@@ -44,6 +44,8 @@ extern const struct script_command statement_commands[];
 
 /* The worker reaches PostgreSQL by this port, where its statements are seen and disturbed. */
 uint16_t statements_port(void);
+/* Restarts the pooler under test, if there is one. */
+void statements_renew_pool(void);
 int statements_sessions(void);
 void statements_reset(void);
 void statements_end(void);

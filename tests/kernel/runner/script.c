@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Makes a test of each script: runs its commands, and compares their output with the script's. */
+#include "pooler.h"
 #include "runner.h"
 
 #include <fcntl.h>
@@ -54,7 +55,7 @@ static void run_command(char *text)
 	char *arguments = text + strcspn(text, " \n");
 	if (*arguments != '\0')
 		*arguments++ = '\0';
-	if (strcmp(text, "hurry") == 0)
+	if (strcmp(text, "hurry") == 0 || strcmp(text, "direct") == 0)
 		return;
 	if (strcmp(text, "sweep") == 0) {
 		now.is_swept = true;
@@ -122,10 +123,21 @@ static void sweep(const char *text)
 	now.output.size = shown;
 }
 
+/* Handlers that hold the transaction are refused behind a pooler. */
+static bool needs_own_session(const char *text)
+{
+	return strstr(text, "\ndirect\n") != NULL || strstr(text, ": holds") != NULL ||
+		strstr(text, ": scripted_holds") != NULL || strstr(text, "commit: at_end") != NULL;
+}
+
 static void run_case(const char *text)
 {
 	const size_t at = now.output.size;
 	int tries = strstr(text, "\nhurry\n") != NULL ? MOST_TRIES : 1;
+	if (pooler_is_under_test() && needs_own_session(text)) {
+		buf_add_str(&now.output, text);
+		return;
+	}
 	now.title = text;
 	now.fault = 0;
 	now.is_swept = false;

@@ -4,6 +4,7 @@
  * A fault changes the type of one message.  An Execute that arrives as a Describe is malformed, so
  * the server itself aborts the transaction.  Any message that arrives as a Terminate ends the
  * session, before the answers to its round trip are sent. */
+#include "pooler.h"
 #include "proxy.h"
 #include "runner.h"
 
@@ -31,6 +32,7 @@ struct session {
 };
 
 static struct proxy *proxy;
+static struct pooler pooler; /* stands behind the proxy, if one is under test */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct session sessions[MOST_SESSIONS];
 static struct {
@@ -82,7 +84,7 @@ static uint8_t execute(struct session *s)
 	}
 	if (fault != FAULT_NONE)
 		(void)snprintf(watch.fault, sizeof watch.fault, "%s %s", names[fault], s->bound);
-	s->must_end = fault == FAULT_LOSE;
+	s->must_end |= fault == FAULT_LOSE;
 	return fault == FAULT_FAIL ? 'D' : fault == FAULT_CUT ? 'X' : 'E';
 }
 
@@ -117,7 +119,8 @@ static void read_requests(struct session *s, uint8_t *data, size_t size)
 	}
 	for (uint8_t *at = data; at < data + size; at++) {
 		buf_add_byte(&s->message, *at);
-		if (s->message.size == 1 && s->must_end)
+		/* A pooler would drop what comes in front of a Terminate, so it gets the rest. */
+		if (s->message.size == 1 && s->must_end && !pooler_is_under_test())
 			*at = 'X';
 		else if (s->message.size == 1 && *at == 'E' && watch.is_on && s->bound != NULL)
 			*at = execute(s);
@@ -142,10 +145,25 @@ static bool filter(int client, enum proxy_way way, uint8_t *data, size_t size)
 	return way == PROXY_TO_SERVER || !s->must_end;
 }
 
+/* Sessions get new settings of the role only in a new pool.  A pooler drops those of a conninfo. */
+void statements_renew_pool(void)
+{
+	enum { POOL_SIZE = 3 };
+	if (!pooler_is_under_test())
+		return;
+	pooler_stop(&pooler);
+	(void)tables_ask("ALTER ROLE inboxd SET search_path = scratch, script");
+	pooler_start_under_test(&pooler, environment("INBOXD_TEST_DIR"), POOL_SIZE);
+}
+
 uint16_t statements_port(void)
 {
+	if (pooler.port == 0)
+		statements_renew_pool();
 	if (proxy == NULL) {
-		const long port = strtol(environment("INBOXD_TEST_PGPORT"), NULL, 10);
+		const long port = pooler_is_under_test()
+			? pooler.port
+			: strtol(environment("INBOXD_TEST_PGPORT"), NULL, 10);
 		proxy = proxy_start(PROXY_BYTES, (uint16_t)port);
 		proxy_filter(proxy, filter);
 	}
@@ -164,6 +182,7 @@ void statements_reset(void)
 
 void statements_end(void)
 {
+	pooler_stop(&pooler);
 	proxy_stop(proxy);
 }
 

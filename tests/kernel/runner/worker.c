@@ -2,6 +2,7 @@
 /* Is the consumer of a script's worker: sends it commands, and says what it answers. */
 #include "encode.h"
 #include "internal.h"
+#include "pooler.h"
 #include "process.h"
 #include "runner.h"
 
@@ -154,9 +155,14 @@ static bool await(uint64_t progress)
 /* The locks of a session last until the server has noticed its end. */
 static void await_sessions(bool is_alive)
 {
-	while (*tables_ask("SELECT count(*) > %d FROM pg_stat_get_activity(NULL) "
-			   "WHERE usesysid = 'inboxd'::regrole",
-		       is_alive ? statements_sessions() : 0) == 't')
+	while (pooler_is_under_test() &&
+		*tables_ask("SELECT count(*) > 0 FROM pg_stat_get_activity(NULL) "
+			    "WHERE application_name LIKE 'inboxd%%' AND state <> 'idle'") == 't')
+		sleep_ms(1);
+	while (!pooler_is_under_test() &&
+		*tables_ask("SELECT count(*) > %d FROM pg_stat_get_activity(NULL) "
+			    "WHERE usesysid = 'inboxd'::regrole",
+			is_alive ? statements_sessions() : 0) == 't')
 		sleep_ms(1);
 }
 
@@ -225,12 +231,13 @@ static void configure(const char *consumer)
 	buf_addf(&text,
 		"%s\nhandlers: {directory: ['%s', '%s']}\nbroker: {uri: 'amqp://127.0.0.1:1'}\n"
 		"database: {conninfo: '%s port=%d sslmode=disable gssencmode=disable "
-		"options=-csearch_path=scratch,script', schema: " SCRIPT_SCHEMA ", %s}\n"
+		"%s', schema: " SCRIPT_SCHEMA ", %s}\n"
 		"defaults: {handler_timeout: 1m, batch: {max: 100, time: 90s}, "
 		"breaker: {failures: 10}, retry: {immediate: 1, delays: [5m], jitter: 0%%}}\n"
 		"consumers: {main: {queue: q, %s%s}}\n",
 		w.top, built("handlers"), built("tests/handlers"),
-		environment("INBOXD_TEST_CONNINFO"), statements_port(), w.database,
+		environment("INBOXD_TEST_CONNINFO"), statements_port(),
+		pooler_is_under_test() ? "" : "options=-csearch_path=scratch,script", w.database,
 		strstr(consumer, "handler:") == NULL ? "handler: scripted, " : "", consumer);
 	config_free(w.config);
 	w.config = config_parse("script", buf_bytes(&text), &errors);
@@ -245,6 +252,7 @@ static const struct config_consumer *start(void)
 	if (w.config == NULL)
 		configure("");
 	if (w.process.pid == 0) {
+		statements_renew_pool();
 		process_start(&w.process, w.config, w.is_dev);
 		COMMAND(TO_ORIGIN, .origin = {"", "", "/"});
 		w.awaited = 0;

@@ -81,11 +81,6 @@ START_TEST(the_text_of_a_failed_login_says_what_to_change)
 			{.is_refused = true, .is_wrong_password = true}},
 		{"FATAL:  invalid value for parameter \"client_connection_check_interval\"",
 			{.is_about_client_check = true}},
-		{"FATAL:  unsupported startup parameter: options",
-			{.pooler_refuses_options = true}},
-		{"FATAL:  unsupported startup parameter in options: x",
-			{.pooler_refuses_options = true}},
-		{"FATAL:  no support for command-line options", {.proxy_refuses_options = true}},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const struct db_login_failure found = db_login_failure_of(rows[i].text);

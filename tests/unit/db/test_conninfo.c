@@ -11,7 +11,7 @@ START_TEST(an_unknown_name_is_quoted_unless_it_may_belong_to_a_password)
 		{"postgresql://u:sesame@h/d?schema=public", "parameter \"schema\"\nremove it"},
 		{"postgres://h/d?ssl=true&sslmod=require", "did you mean \"sslmode\"?"},
 		{"postgresql://h:1,[::1]:2/d?sslmode=require&colour=a", "parameter \"colour\""},
-		{"postgresql://h/d?password=sesame&pgbouncer=true", "prepared_statements: false"},
+		{"postgresql://h/d?password=sesame&pgbouncer=true", "notices a pooler"},
 		{"host=h dbnam = d password=sesame", "keyword \"dbnam\"\ndid you mean \"dbname\"?"},
 		{"options='-c a=b \\' c=d' colour=a", "keyword \"colour\""},
 		{"password=sesame database=d", "keyword \"database\"\nwrite \"dbname\""},
