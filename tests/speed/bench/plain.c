@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-/* Does the work of the example wholesale.c without inboxd:  plain URI QUEUE CONNINFO
+/* Does the work of the example wholesale.c, or of small.c, without inboxd:
+ *
+ *   plain URI QUEUE CONNINFO wholesale|small
  *
  * It has one connection to each server, and waits for each of its prepared statements.  A message
  * gets one transaction that begins with its inbox row, and is acknowledged after the commit.  An
  * invalid message is rolled back and rejected.  Any other failure ends the program. */
 #include "amqp.h"
 #include "base/json.h"
+#include "small.h"
 
 /* NOLINTNEXTLINE(bugprone-suspicious-include): both sides must have the same statements. */
 #include "handlers/examples/wholesale.c"
@@ -181,9 +184,19 @@ static bool write_message(struct session *db, amqp_bytes_t body)
 	return true;
 }
 
+static bool write_small(struct session *db, amqp_bytes_t body)
+{
+	static const char update[] = SMALL_UPDATE, insert[] = SMALL_INSERT;
+	struct object entry = {.raw = {.data = body.bytes, .size = body.len}};
+	const struct text account = field(&entry, "/account"), amount = field(&entry, "/amount");
+	RUN(db, update, account.s, amount.s);
+	RUN(db, insert, field(&entry, "/id").s, account.s, amount.s);
+	return true;
+}
+
 /* ---- the consumer ---------------------------------------------------------------------------- */
 
-static void consume_one(amqp_connection_state_t broker, struct session *db)
+static void consume_one(amqp_connection_state_t broker, struct session *db, bool is_small)
 {
 	amqp_envelope_t e;
 	amqp_maybe_release_buffers(broker);
@@ -193,7 +206,8 @@ static void consume_one(amqp_connection_state_t broker, struct session *db)
 
 	RUN(db, begin);
 	const bool is_new = RUN(db, claim, text_of(key.bytes, key.len).s).exists;
-	const bool is_done = !is_new || write_message(db, e.message.body);
+	const bool is_done =
+		!is_new || (is_small ? write_small : write_message)(db, e.message.body);
 	RUN(db, is_done ? commit : rollback);
 
 	if ((is_done ? amqp_basic_ack : amqp_basic_reject)(broker, 1, e.delivery_tag, 0) != 0)
@@ -203,8 +217,8 @@ static void consume_one(amqp_connection_state_t broker, struct session *db)
 
 int main(int argc, char **argv)
 {
-	if (argc != 4)
-		give_up("usage", "plain URI QUEUE CONNINFO");
+	if (argc != 5)
+		give_up("usage", "plain URI QUEUE CONNINFO wholesale|small");
 	struct session db = {.pg = PQconnectdb(argv[3])};
 	if (PQstatus(db.pg) != CONNECTION_OK)
 		give_up("database", PQerrorMessage(db.pg));
@@ -215,5 +229,5 @@ int main(int argc, char **argv)
 		amqp_empty_table);
 	bench_expect(broker, "basic.consume");
 	for (;;)
-		consume_one(broker, &db);
+		consume_one(broker, &db, strcmp(argv[4], "small") == 0);
 }

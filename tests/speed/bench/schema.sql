@@ -14,5 +14,8 @@ CREATE TABLE public.bench_sum (amount numeric NOT NULL);
 INSERT INTO public.bench_sum VALUES (0);
 -- The hot rows.
 CREATE TABLE public.bench_account (id integer PRIMARY KEY, balance numeric NOT NULL);
-GRANT ALL ON public.bench_row, public.bench_other_row, public.bench_inbox, public.bench_keys, public.bench_aged_keys,
+-- The small work.  Its entries are counted with the other rows.
+CREATE TABLE public.small_account (id integer PRIMARY KEY, balance numeric NOT NULL);
+CREATE TABLE public.small_entry (at timestamptz NOT NULL DEFAULT now()) INHERITS (public.bench_row);
+GRANT ALL ON public.small_account, public.small_entry, public.bench_row, public.bench_other_row, public.bench_inbox, public.bench_keys, public.bench_aged_keys,
   public.bench_sum, public.bench_account TO PUBLIC;

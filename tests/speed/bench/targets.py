@@ -18,8 +18,9 @@ from pathlib import Path
 import bench
 import harness
 import real_work
-from bench import Defaults, Floor, Peer
+from bench import Defaults, Floor
 from intervals import interval
+from real_work import SMALL, pooled
 
 PAIRS = 6  # Fewer pairs give no interval at 95 %.
 CONTROL_WIDTH, MEMORY_MIB = 0.1, 30
@@ -81,9 +82,11 @@ def ratios(scale):
     yield Ratio("wholesale / plain: PostgreSQL's time at 40/s", 1, turns(real_work.steady, 120, rate=40), ("postgres",))
     yield Ratio("wholesale / plain: UPDATE of a busy row", 1.2, turns(real_work.busy_row, 2000), ("mean",))
     yield Ratio("wholesale / plain: latency at 200/s", 1.2, turns(real_work.steady, 700, rate=200), ("p50", "p99"))
-    ledgers = Defaults(real_work.CONNECTIONS, options="{hot: true}"), Peer("node", "hot")
-    yield Ratio("an UPDATE and an INSERT / Node", 3,
-                turns(bench.run_hot, 6000, ledgers, distance_us=0, checkpoints=False))
+    yield Ratio("wholesale / plain: rate, behind a pooler", 1.15, turns(pooled(real_work.backlog), 2000))
+    yield Ratio("small / plain: rate", 2.1, turns(real_work.small_backlog, 12000, SMALL))
+    yield Ratio("small / plain: rate, behind a pooler", 1.5, turns(pooled(real_work.small_backlog), 8000, SMALL))
+    yield Ratio("small / plain: PostgreSQL's time at 100/s", 1.1, turns(real_work.small_steady, 200, SMALL, rate=100),
+                ("postgres",))
     for kind in "classic", "quorum":
         yield Ratio(f"a handler in C / the floor, {kind}", 1, inserts(Floor(), kind))
     yield Ratio("control: a handler in C / the same", 1, inserts(Defaults(), "classic"), is_control=True)
