@@ -223,8 +223,9 @@ for purpose in "${@:-}"; do
 	frameworks) wanted+=$HARNESS$(of_applications node php python) ;;
 	applications) wanted+=$HARNESS$'pgbouncer -\n'$(of_applications addresses node php python) ;;
 	plugins) wanted+=$HARNESS$PLUGINS ;;
-	environment) wanted+=$'pgpool2 -\npython3-asyncpg -\npython3-msgpack -\npython3-protobuf -\npython3-psycopg -\n' ;;
+	environment) wanted+=$'python3-asyncpg -\npython3-msgpack -\npython3-protobuf -\npython3-psycopg -\n' ;;
 	pooler) wanted+=$HARNESS$'pgbouncer -\n' ;;
+	poolers) wanted+=$BUILD$CHECK$'libevent-dev -\npgpool2 -\n' ;;
 	kills) wanted+=$HARNESS$'python3-celery -\n' ;;
 	suites) wanted+=$BUILD$HARNESS$OTHER_SUITES ;;
 	systemd) wanted+="systemd command -v systemd-analyze" ;;

@@ -17,7 +17,7 @@ PROXY_SRC := tests/harness/proxy.c tests/harness/wire.c
 TEST_HANDLERS := $(patsubst tests/harness/handlers/%,$(B)/tests/handlers/%.so, \
   $(basename $(wildcard tests/harness/handlers/*.c tests/harness/handlers/*.cc)))
 TEST_OBJECTS := $(call obj,$(UNIT_SRC) $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) \
-  $(filter-out tests/speed/bench/bench_handler.c,$(BENCH_SRC)) $(INSTRUCTIONS_SRC) $(wildcard tests/generated/fuzz/*.c))
+  $(filter-out %/bench_handler.c %/small.c,$(BENCH_SRC)) $(INSTRUCTIONS_SRC) $(wildcard tests/generated/fuzz/*.c))
 TEST_PLACES_IN := $(addprefix tests/unit/,config/test_config.c config/test_print.c config/test_service.c \
   handlers/test_exec_command.c handlers/test_exec_explain.c)
 
@@ -89,13 +89,15 @@ $(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/speed/bench/%.o $(B)/obj/tests/spee
 
 $(B)/tests/bench/bench.so: tests/speed/bench/bench_handler.c $(B)/flags | $(B)/.libraries
 	$(plugin)
+$(B)/tests/bench/small.so: tests/speed/bench/small.c tests/speed/bench/small.h $(B)/flags | $(B)/.libraries
+	$(plugin)
 
 $(B)/tests/bench/inbox_rows: $(B)/obj/tests/speed/bench/inbox_rows.o $(LIB)
 	@mkdir -p $(@D)
 	$(call say,LD)
 	$(LINK) $(PKG_LIBS) -ldl
 
-bench-programs: all $(BENCH) $(B)/tests/bench/inbox_rows $(B)/tests/bench/bench.so
+bench-programs: all $(BENCH) $(addprefix $(B)/tests/bench/,inbox_rows bench.so small.so)
 
 $(B)/tests/neighbours: $(call obj,$(INSTRUCTIONS_SRC)) $(LIB)
 	@mkdir -p $(@D)
@@ -137,7 +139,7 @@ ifneq ($(filter-out %-programs,$(filter check% bench% demo,$(MAKECMDGOALS))),)
 endif
 
 # Each folder of tests/ has a target of its name.  These folders have several parts.
-check-features: check-plugins check-commits check-environment check-scheduling check-timeline check-page check-monitoring
+check-features: check-plugins check-poolers check-commits check-environment check-scheduling check-timeline check-page check-monitoring
 check-crashes: check-faults check-kills check-program-kills check-cluster check-database check-incidents
 check-generated: check-differential check-histories check-model fuzz
 check-clients: check-applications check-frameworks check-drivers check-publishers check-suites
@@ -410,6 +412,19 @@ check-commits check-environment check-scheduling check-timeline:
 	$(call prepare,check $(filter environment,$(@:check-%=%)),all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/features/$(@:check-%=%) $(SUITES)
 
+# Tests each kind of pooler.  Then other targets run behind each PgBouncer of POOLERS, in transaction mode.
+POOLERS ?= 1.18 1.24
+.PHONY: check-poolers
+check-poolers:
+	$(call prepare,poolers,all $(B)/tests/handlers/preload_clock.so)
+	$(Q)tests/harness/pgbouncer.sh 1.18 >/dev/null && tests/harness/pgbouncer.sh 1.24 >/dev/null
+	$(PYTHON_RUN) $(NO_DISK) --set max_connections=400 $(B) tests/features/poolers $(SUITES)
+	$(if $(SUITES),,$(Q)+for version in $(POOLERS); do echo "=== behind PgBouncer $$version"; \
+	  export INBOXD_TEST_POOLER=$$(tests/harness/pgbouncer.sh $$version); \
+	  $(MAKE) --no-print-directory check-kernel SUITES="kernel/worker kernel/host faults/grid" INBOXD_TEST_SLOW=all && \
+	  $(MAKE) --no-print-directory check-database SUITES=test_operations INBOXD_TEST_ONLY=pooler INBOXD_TEST_SHARE= && \
+	  $(MAKE) --no-print-directory check-neighbours || exit 1; done)
+
 .PHONY: check-plugins
 check-plugins:
 	$(call prepare,plugins,all)
@@ -431,7 +446,7 @@ bench-sized: BENCH_OPTIONS := --large 30000000 --sized
 bench-sized: export BENCH_SETTINGS ?= shared_buffers=2560MB max_wal_size=7168MB
 .PHONY: bench-all
 bench bench-all bench-retention bench-large bench-sized bench-search:
-	$(call prepare,bench,bench-programs)
+	$(call prepare,bench poolers,bench-programs)
 	$(Q)tests/speed/bench/peers/install.sh $(B)
 	$(PYTHON_RUN) $(addprefix --set ,track_commit_timestamp=on wal_level=logical $(BENCH_SETTINGS)) $(B) \
 	  tests/speed/bench/$(if $(filter bench,$@),targets,bench).py $(B)/bench/$@.json $(BENCH_OPTIONS) $(if $(QUICK),--quick)
@@ -513,6 +528,8 @@ Measures of check-kernel
   check-mutants       its tests notice 90 % of a sample of planted defects; half an hour
 Parts of check-features
   check-plugins       plugins in C, C++, Rust and Go: their tests, crashes, debuggers, builds and rollbacks
+  check-poolers       a plugin behind PgBouncer 1.18 and 1.24 and Pgpool-II; then the kernel's scripts, the fault grid, a
+                      failover and check-neighbours behind each PgBouncer; needs a mirror with Debian's sources
   check-commits       programs with commit: real, and generated protocol messages through its proxy
   check-environment   startup settings, roles, search paths, poolers, tokens, memory limits, Protobuf and MessagePack
   check-scheduling    prefetch, due messages, groups, debounce, timeouts and recurring messages
@@ -609,6 +626,8 @@ with the variables
   LOSSES_SEED=0 LOSSES_COUNT=6   the same for the histories with lost commits in check-database
   NEIGHBOURS_SEED=0 NEIGHBOURS_COUNT=30   the same for the generated cases of check-neighbours
   INBOXD_TEST_CHECKOUT=   another built checkout, whose programs check-neighbours and check-incidents test
+  POOLERS="1.18 1.24"   the versions of PgBouncer behind which check-poolers runs other targets
+  INBOXD_TEST_POOLER=   the PgBouncer behind which those targets run; tests/harness/pgbouncer.sh prints its path
   HISTORIES_OPTIONS=  such as --keep-going; --help lists them, and explains the steps
   HISTORY=            a seed, or steps: check-histories runs only this history
   QUICK=              1: bench and bench-all measure only the main ratios

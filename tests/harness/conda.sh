@@ -3,11 +3,16 @@
 # Is sourced.  micromamba installs packages from conda-forge, once, into INBOXD_TEST_CACHE.  Servers that root starts run
 # as other users, who must be able to read that directory.
 
-# Prints the directory into which these packages are installed together.  It has the name of the first one.
-prefix_of() {
+cache_directory() {
 	local cache=${XDG_CACHE_HOME:-$HOME/.cache}/inboxd-test
 	[ "$(id -u)" -ne 0 ] || cache=/var/cache/inboxd-test
-	cache=${INBOXD_TEST_CACHE:-$cache}
+	echo "${INBOXD_TEST_CACHE:-$cache}"
+}
+
+# Prints the directory into which these packages are installed together.  It has the name of the first one.
+prefix_of() {
+	local cache
+	cache=$(cache_directory)
 	local prefix=$cache/${1/=/-}
 	if [ ! -e "$prefix/.whole" ]; then
 		if ! command -v micromamba >/dev/null; then

@@ -9,6 +9,7 @@ import struct
 import subprocess
 import tempfile
 from pathlib import Path
+from unittest import mock
 
 import psycopg2
 
@@ -31,6 +32,12 @@ def as_server(program, *arguments, **options):
 
 def can_mount():
     return run(["unshare", "--mount", "mount", "-t", "tmpfs", "tmpfs", ROOT / "docs"], status=None).returncode == 0
+
+
+def use_server(test, server):
+    """Lets the test's sites use this server."""
+    test.enterContext(mock.patch.dict(os.environ, INBOXD_TEST_ADMIN_CONNINFO=server.conninfo(),
+                                      INBOXD_TEST_CONNINFO=server.conninfo(), INBOXD_TEST_PGPORT=str(server.port)))
 
 
 class Postgres:

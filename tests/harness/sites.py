@@ -15,21 +15,9 @@ import psycopg2.extensions
 import yaml
 
 from .builds import present
+from .poolers import start_pgbouncer
 from .processes import Process, children, run, wait_for
 from .servers import administer, connect, console, postgres_program, query
-
-POOLER = """[databases]
-{PGDATABASE} = host={PGHOST} port={PGPORT} user={PGUSER} password={PGPASSWORD}
-[pgbouncer]
-listen_addr = 127.0.0.1
-listen_port = {port}
-unix_socket_dir =
-default_pool_size = {size}
-auth_type = any
-pool_mode = {mode}
-server_round_robin = 1
-ignore_startup_parameters = extra_float_digits,options
-"""
 
 
 class Daemon(Process):
@@ -152,11 +140,9 @@ class Site(contextlib.ExitStack):
 
     def start_pooler(self, size=20, mode="transaction"):
         """Starts PgBouncer, and returns the owner's conninfo for it."""
-        port, path = self.reserve_port(), self.directory / "pgbouncer.ini"
-        path.write_text(POOLER.format(port=port, size=size, mode=mode, **self.libpq_variables()))
-        pooler = self.spawn("/usr/sbin/pgbouncer", *(["-u", "nobody"] if os.getuid() == 0 else []), path)
-        pooler.wait_for(lambda: "process up" in pooler.log())
-        return self.conninfo(host="127.0.0.1", port=port)
+        pooler = start_pgbouncer(self, "/usr/sbin/pgbouncer", default_pool_size=size, pool_mode=mode,
+                                 server_round_robin=1, ignore_startup_parameters="extra_float_digits,options")
+        return self.conninfo(host="127.0.0.1", port=pooler.port)
 
     # ---- the broker
 

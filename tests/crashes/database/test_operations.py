@@ -9,7 +9,7 @@ import unittest
 
 import psycopg2
 
-from harness import ROOT, connect, postgres_program, query, run, wait_for
+from harness import ROOT, connect, poolers, postgres_program, query, run, wait_for
 from harness.postgres import Postgres, as_server, can_mount
 from shop import KINDS, Shop, booking
 
@@ -136,8 +136,8 @@ class Failover(Case):
                             f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\nunix_socket_dir =\n"
                             "auth_type = any\npool_mode = transaction\nserver_login_retry = 1\n")
         point_to(shop.server)
-        pooler = shop.spawn("/usr/sbin/pgbouncer", *(["-u", "nobody"] if os.getuid() == 0 else []), path)
-        shop.pooled = {"conninfo": shop.conninfo(host="127.0.0.1", port=port), "prepared_statements": False}
+        pooler = shop.spawn(poolers.under_test() or "/usr/sbin/pgbouncer", *["-u", "nobody"] * (os.getuid() == 0), path)
+        shop.pooled = {"conninfo": shop.conninfo(host="127.0.0.1", port=port)}
         shop.open()
         shop.server.cut_replication()
         shop.pay_and_cancel()

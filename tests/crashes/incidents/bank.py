@@ -12,12 +12,11 @@ import os
 import re
 import time
 from pathlib import Path
-from unittest import mock
 
 import harness
 from forwarder import Forwarder
 from harness import Site, administer, console
-from harness.postgres import Postgres, can_mount
+from harness.postgres import Postgres, can_mount, use_server
 
 FACTOR = 3 if os.environ.get("INBOXD_TEST_QUICK") == "1" else 1
 TIMEOUT_S = PAUSE_S = 30 / FACTOR
@@ -58,8 +57,7 @@ def own_server(test):
     server = Postgres(test).create().start(has_own_disk=True)
     server.sql(f"CREATE TABLESPACE small LOCATION '{server.disk}'")
     server.sql("GRANT CREATE ON TABLESPACE small TO PUBLIC")
-    test.enterContext(mock.patch.dict(os.environ, INBOXD_TEST_ADMIN_CONNINFO=server.conninfo(),
-                                      INBOXD_TEST_CONNINFO=server.conninfo(), INBOXD_TEST_PGPORT=str(server.port)))
+    use_server(test, server)
     return server
 
 

@@ -13,7 +13,7 @@ import psycopg2
 
 import harness
 from cases import LIMITS, LOCKED_ROWS, TABLES
-from harness import administer, query
+from harness import administer, poolers, query
 
 PATIENCE_S = 60  # A round is given up so long after its neighbour has ended, and later on a loaded machine.
 
@@ -54,6 +54,16 @@ class Side:
         for name in self.case.limits:
             if has_setting(name):
                 administer(f"ALTER ROLE {self.site.name} IN DATABASE {self.database} SET {name} = '{LIMITS[name]}'")
+
+    def start_pooler(self):
+        """Puts the PgBouncer under test in front of the database, with fewer sessions than there are workers.  But one
+        worker needs a second session to look at a lock, and with `order` it takes that to let other entities pass."""
+        if program := poolers.under_test():
+            size = {"one": 2, "four": 3, "order": 3}[self.case.mode]
+            pooler = poolers.start_pgbouncer(self.site, program, pool_mode="transaction", default_pool_size=size,
+                                             server_round_robin=1)
+            self.conninfo = self.site.conninfo(dbname=self.database, port=pooler.port)
+            self.site.enter_context(poolers.application(self.conninfo, pause_s=0.2))
 
     def count_logins(self):
         return self.sql("SELECT sessions FROM pg_stat_database WHERE datname = current_database()")[0][0]
@@ -107,10 +117,12 @@ class Inboxd(Side):
         if self.case.publishes:
             consumer["outbox"] = True
         self.site.declare("q", "out")
-        self.site.configure({"database": {"conninfo": self.conninfo}, "consumers": {"c": consumer}, "handlers": {
-            "directory": [harness.shared("steps", compile_plugin), self.site.build.handlers]}})
-        self.site.ctl("migrate")
+        options = {"consumers": {"c": consumer},
+                   "handlers": {"directory": [harness.shared("steps", compile_plugin), self.site.build.handlers]}}
+        self.site.ctl("migrate", config=self.site.configure(options))
         self.set_limits()
+        self.start_pooler()
+        self.site.configure({"database": {"conninfo": self.conninfo}, **options})
         self.daemon = self.site.start().wait_until_ready()
 
     def send(self, bodies):
@@ -140,6 +152,7 @@ class Plain(Side):
 
     def start(self):
         self.set_limits()
+        self.start_pooler()
         self.queue, self.running, self.changed, self.is_over = [], set(), threading.Condition(), False
         count = self.case.workers + (LOCKED_ROWS if self.case.mode == "order" else 0)
         self.threads = self.site.enter_context(ThreadPoolExecutor(count + 1))  # One is for play().

@@ -1,0 +1,260 @@
+# SPDX-License-Identifier: MIT
+"""Tests a plugin with default settings behind each kind of pooler, beside an application that shares the pool."""
+import contextlib
+import itertools
+import json
+import os
+import re
+import signal
+import unittest
+from pathlib import Path
+
+import pika
+
+import harness
+from harness import Site, administer, poolers, query, run
+from harness.postgres import Postgres, use_server
+
+SCHEMA = """CREATE TABLE t (n integer, at date);
+CREATE TABLE parent (id integer PRIMARY KEY);
+CREATE TABLE child (parent integer REFERENCES parent INITIALLY DEFERRED)"""
+INSERT = "INSERT INTO t (n) VALUES ($1)"
+LEFTOVERS = [
+    "SET work_mem = '7MB'", "SET TimeZone = 'Asia/Tokyo'", "SET application_name = other", "SET shop.tenant = 1",
+    "SET default_transaction_read_only = on", "SET ROLE {role}", "SELECT pg_advisory_lock_shared(7)",
+    "SELECT pg_advisory_lock_shared(7, 8)", "CREATE TEMP TABLE scratch AS SELECT 1", "CREATE TEMP TABLE empty (n int)",
+    "LISTEN news",
+    "DECLARE rest CURSOR WITH HOLD FOR SELECT", "PREPARE own AS SELECT", "RESET ALL", "DEALLOCATE ALL"]
+
+
+def compile_plugin(directory):
+    run(["cc", "-shared", "-fPIC", "-I", harness.ROOT / "src/include", "-o", directory / "statements.so",
+         Path(__file__).with_name("statements.c")])
+
+
+class Case(unittest.TestCase):
+    version, mode, found = None, "transaction", "direct"
+    pool_size = 2
+
+    def setUp(self):
+        self.site, self.keys = self.enterContext(Site("poolers")), itertools.count()
+        self.site.sql(SCHEMA)
+        self.site.declare("q")
+        self.pooler = self.start_pooler()
+        self.conninfo = self.site.conninfo(**{"port": self.pooler.port} if self.pooler else {})
+        self.configure()
+        self.site.ctl("migrate")
+
+    def start_pooler(self):
+        return self.version and poolers.start_pgbouncer(
+            self.site, poolers.pgbouncer(self.version), pool_mode=self.mode, server_round_robin=1,
+            default_pool_size=self.pool_size, server_login_retry=0.2)
+
+    def configure(self, database={}, **consumer):
+        self.site.configure({
+            "database": {"conninfo": self.conninfo, **database},
+            "handlers": {"directory": [harness.shared("statements", compile_plugin), self.site.build.handlers]},
+            "consumers": {"c": {"queue": "q", "handler": "statements", **consumer}}})
+
+    def application(self):
+        is_shared = self.version and self.mode == "transaction"
+        return poolers.application(self.conninfo) if is_shared else contextlib.nullcontext()
+
+    def send(self, *bodies, copies=1):
+        """Publishes lists of steps, or whole bodies, all at once."""
+        with self.site.broker() as connection:
+            channel = connection.channel()
+            channel.tx_select()
+            for body, key in zip(bodies, self.keys):
+                text = json.dumps(body if isinstance(body, dict) else {"steps": body, "end": ""})
+                for _ in range(copies):
+                    channel.basic_publish("", "q", text, pika.BasicProperties(message_id=str(key)))
+            channel.tx_commit()
+
+    def check(self, status=0):
+        return run([self.site.build.inboxd, "-c", self.site.config, "--check", "--connect"], status)
+
+    def numbers(self):
+        return [n for n, in self.site.sql("SELECT n FROM t ORDER BY n")]
+
+
+class Everywhere:
+    def test_the_default_settings_work_and_say_what_was_found(self):
+        self.configure(workers=4)
+        checked = self.check()
+        self.assertIn(self.found, checked.stdout)
+        self.assertEqual(checked.stderr, "")
+        self.send(*([[INSERT, n]] for n in range(600)), copies=2)
+        with self.application():
+            daemon = self.site.start()
+            self.site.settle(daemon, "q")
+        self.assertEqual(self.numbers(), list(range(600)))
+        self.assertIn(self.found, json.loads(daemon.ctl("status", "--json").stdout)["consumers"][0]["connection"])
+        self.assertEqual(self.found in daemon.ctl("status").stdout, self.version is not None)
+        self.assertNotRegex(daemon.log(), "level=(warning|error)")
+        self.assertNotRegex(self.pooler.log() if self.pooler else "", "WARNING|ERROR")
+
+    def test_a_backlog_shares_its_flushes_and_keeps_statements_where_it_can(self):
+        self.site.sql("CREATE TABLE seen (level text, is_kept boolean, name text);"
+                      "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO seen SELECT "
+                      "current_setting('synchronous_commit'), EXISTS (SELECT FROM pg_prepared_statements WHERE "
+                      "statement LIKE 'INSERT INTO t %' AND generic_plans + custom_plans > 5), "
+                      "current_setting('application_name'); RETURN NULL; END $$;"
+                      "CREATE CONSTRAINT TRIGGER note AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW "
+                      "EXECUTE FUNCTION note()")
+        self.send(*([[INSERT, n]] for n in range(300)))
+        self.site.settle(self.site.start(), "q")
+        self.assertGreater(self.site.count("seen WHERE level = 'off'"), 200)
+        self.assertEqual(self.site.count("seen WHERE is_kept") > 200, "without prepared" not in self.found)
+        self.assertEqual(self.site.sql("SELECT DISTINCT name FROM seen"), [("inboxd c",)])
+
+    def test_a_changed_table_gives_no_wrong_value(self):
+        """The second daemon meets the statements that the first one has left in the pool."""
+        def work():
+            self.site.sql("TRUNCATE t")
+            self.send(*[[["INSERT INTO t (at) VALUES ($1) RETURNING *", "2027-01-02 03:04"]]] * 100)
+            self.site.settle(daemon, "q")
+            return self.site.sql("SELECT at::text, count(*) FROM t GROUP BY 1")
+
+        self.configure(workers=3)
+        daemon = self.site.start()
+        for restarts, kind in itertools.product((False, True), ("date", "timestamp", "date", "timestamp")):
+            if restarts:
+                daemon.stop()
+            self.site.sql(f"ALTER TABLE t ALTER at TYPE {kind}")
+            daemon = self.site.start() if restarts else daemon
+            self.assertEqual(work(), [("2027-01-02" + " 03:04:00" * (kind != "date"), 100)])
+        self.assertNotRegex(self.site.log(), "level=(warning|error)")
+
+    def test_nothing_that_a_handler_leaves_reaches_another_message_or_client(self):
+        role = self.site.role("_user")
+        administer(f"GRANT {role} TO {self.site.name}")
+        look = "INSERT INTO found " + re.sub("(?m)^--.*\n", "", (harness.ROOT / "tests/harness/leftovers.sql").read_text())
+        self.site.sql("CREATE TABLE found (what text)")
+        self.configure(workers=3, retry={"immediate": 0, "delays": []}, breaker={"failures": 1000})
+        endings = [([], ""), ([], "reject"), ([["SELECT 1 / 0"]], ""), ([["INSERT INTO child VALUES (1)"]], "")]
+        with self.application():
+            daemon = self.site.start()
+            self.send([[look]])
+            self.site.settle(daemon, "q")
+            for leftover, (steps, end) in itertools.product(LEFTOVERS, endings):
+                # Only a failed COMMIT can leave a prepared statement, and nothing can remove that in time.
+                if "PREPARE" not in leftover or "child" not in str(steps):
+                    self.send(*[{"steps": [[leftover.format(role=role)], *steps], "end": end}, [[look]]] * 3)
+                    self.site.settle(daemon, "q")
+        found = "\n".join(what for what, in self.site.sql("SELECT DISTINCT what FROM found"))
+        self.assertNotRegex(found, "work_mem|Tokyo|= other|tenant|the role|scratch|news|rest\\b|own\\b")
+        self.assertEqual(self.site.count("messaging.parked"), 9 * len(LEFTOVERS) - 3)
+        self.assertEqual(self.site.count("pg_locks WHERE locktype = 'advisory' AND objid IN (7, 8) AND "
+                                         "database = (SELECT oid FROM pg_database WHERE datname = current_database())"), 0)
+
+    def test_open_cannot_write_and_hears_of_what_it_leaves(self):
+        with self.application():
+            self.configure(options={"open": "INSERT INTO t VALUES (1)"})
+            self.assertIn("25006", self.check(status=None).stderr)
+            for leftover in "SET work_mem = '7MB'", "SELECT pg_advisory_lock(7)":
+                self.configure(options={"open": leftover})
+                self.assertIn("open has left", self.check(status=None).stderr)
+            self.configure(options={"open": "SELECT FROM t"})
+            self.assertEqual(self.check().stderr, "")
+        self.assertEqual(self.numbers(), [])
+
+    def test_the_holder_of_a_lock_is_named_and_the_wait_costs_no_attempt(self):
+        self.configure(handler_timeout="1s", retry={"immediate": 0, "delays": []})
+        daemon, holder = self.site.start().wait_until_ready(), self.site.connect(application_name="a migration")
+        query(holder, "BEGIN; LOCK t")
+        self.send([[INSERT, 1]])
+        daemon.wait_for(lambda: "a migration" in daemon.ctl("status", status=None).stdout)
+        query(holder, "SELECT pg_sleep(2); COMMIT")
+        self.site.settle(daemon, "q")
+        self.assertEqual(self.numbers(), [1])
+        self.assertNotRegex(daemon.log(), "level=(warning|error)")
+
+    def test_a_program_in_the_transaction_runs_where_it_has_a_session_of_its_own(self):
+        self.configure(handler="exec", options={"command": ["psql", "-Xc", "RESET ALL", "-c", "INSERT INTO t SELECT 1"]})
+        with self.application():
+            if "transaction mode" in self.found:
+                self.assertIn("needs sessions of its own", self.check(status=None).stderr)
+                return
+            self.send([], [], copies=2)
+            self.site.settle(self.site.start(), "q")
+        self.assertEqual(self.numbers(), [1, 1])
+
+
+class Direct(Everywhere, Case):
+    pass
+
+
+class OldSession(Everywhere, Case):
+    version, mode, pool_size, found = "1.18", "session", 20, "session mode"
+
+
+class NewSession(OldSession):
+    version = "1.24"
+
+
+class OldTransaction(Everywhere, Case):
+    version, found = "1.18", "transaction mode, without prepared statements"
+
+
+class NewTransaction(Everywhere, Case):
+    version, found = "1.24", "transaction mode, with prepared statements"
+
+
+class Pgpool(Everywhere, Case):
+    found = "a proxy such as Pgpool-II"
+
+    def start_pooler(self):
+        return poolers.start_pgpool(self.site)
+
+
+class Modes(Case):
+    def test_the_mode_is_found_whatever_the_pool_is_like(self):
+        for mode, size, takes_turns, is_busy in itertools.product(("session", "transaction"), (1, 2, 5), (0, 1), (0, 1)):
+            if mode == "session" and size < 2 + is_busy:  # The check itself needs two sessions.
+                continue
+            pooler = poolers.start_pgbouncer(self.site, poolers.pgbouncer("1.18"), pool_mode=mode,
+                                             default_pool_size=size, server_round_robin=takes_turns)
+            self.conninfo = self.site.conninfo(port=pooler.port)
+            self.configure()
+            with (self.subTest(mode=mode, size=size, takes_turns=takes_turns, is_busy=is_busy),
+                  poolers.application(self.conninfo, pause_s=0) if is_busy else contextlib.nullcontext()):
+                self.assertIn(f"in {mode} mode", self.check().stdout)
+            pooler.kill()
+
+
+class OldCrash(Case):
+    version = "1.18"
+
+    def setUp(self):
+        self.server = Postgres(self, wal_writer_delay="10s").create().start()
+        use_server(self, self.server)
+        super().setUp()
+
+    def test_a_series_is_not_acknowledged_after_a_crash_that_the_pooler_has_hidden(self):
+        """The last message fails, so the pooler gets the session back between the commits and their flush."""
+        def sessions(condition):
+            return [pid for pid, in self.server.sql(f"SELECT pid FROM pg_stat_activity WHERE {condition}")]
+
+        holder = self.site.connect()
+        query(holder, "SELECT pg_advisory_lock(1)")
+        self.send(*([[INSERT, n]] for n in range(200)), {"steps": [["SELECT pg_advisory_lock(1)"]], "end": "reject"})
+        [writer] = sessions("backend_type = 'walwriter'")
+        os.kill(writer, signal.SIGSTOP)
+        daemon = self.site.start()
+        daemon.wait_for(lambda: sessions("wait_event = 'advisory'"))
+        self.pooler.send_signal(signal.SIGUSR1)  # It lets the transactions end, and holds the next ones.
+        self.pooler.wait_for(lambda: "PAUSE" in self.pooler.log().upper())
+        holder.close()
+        daemon.wait_for(lambda: not sessions("application_name LIKE 'inboxd%'"))
+        os.kill(writer, signal.SIGKILL)
+        daemon.wait_for(lambda: self.server.process.log().count("ready to accept connections") == 2)
+        self.site.connection = self.site.connect()
+        self.assertLess(len(self.numbers()), 200, "the crash has undone no commit")
+        self.pooler.send_signal(signal.SIGUSR2)
+        self.site.settle(daemon, "q")
+        self.assertEqual(self.numbers(), list(range(200)))
+
+
+class NewCrash(OldCrash):
+    version = "1.24"
