@@ -68,7 +68,7 @@ static enum rc open_onlooker(
 		.first_host = c->limits.first_host, .beside = c->is_given_up ? NULL : c};
 	struct config_database same = *database;
 	same.prepared_statements = !c->is_shared; /* That saves questions to a pooler. */
-	same.schema = c->schema_name; /* Looking for it could wait for the same lock. */
+	same.schema = c->schema_name;             /* Looking for it could wait for the same lock. */
 	same.connect_timeout_ms = MIN(same.connect_timeout_ms, PATIENCE_MS);
 	if (c->onlooker != NULL && db_conn_is_alive(c->onlooker, false)) {
 		c->onlooker->limits.beside = limits.beside;

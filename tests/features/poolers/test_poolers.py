@@ -129,7 +129,8 @@ class Everywhere:
     def test_nothing_that_a_handler_leaves_reaches_another_message_or_client(self):
         role = self.site.role("_user")
         administer(f"GRANT {role} TO {self.site.name}")
-        look = "INSERT INTO found " + re.sub("(?m)^--.*\n", "", (harness.ROOT / "tests/harness/leftovers.sql").read_text())
+        leftovers = (harness.ROOT / "tests/harness/leftovers.sql").read_text()
+        look = "INSERT INTO found " + re.sub("(?m)^--.*\n", "", leftovers)
         self.site.sql("CREATE TABLE found (what text)")
         self.configure(workers=3, retry={"immediate": 0, "delays": []}, breaker={"failures": 1000})
         endings = [([], ""), ([], "reject"), ([["SELECT 1 / 0"]], ""), ([["INSERT INTO child VALUES (1)"]], "")]
@@ -145,8 +146,8 @@ class Everywhere:
         found = "\n".join(what for what, in self.site.sql("SELECT DISTINCT what FROM found"))
         self.assertNotRegex(found, "work_mem|Tokyo|= other|tenant|the role|scratch|news|rest\\b|own\\b")
         self.assertEqual(self.site.count("messaging.parked"), 9 * len(LEFTOVERS) - 3)
-        self.assertEqual(self.site.count("pg_locks WHERE locktype = 'advisory' AND objid IN (7, 8) AND "
-                                         "database = (SELECT oid FROM pg_database WHERE datname = current_database())"), 0)
+        here = "database = (SELECT oid FROM pg_database WHERE datname = current_database())"
+        self.assertEqual(self.site.count(f"pg_locks WHERE locktype = 'advisory' AND objid IN (7, 8) AND {here}"), 0)
 
     def test_open_cannot_write_and_hears_of_what_it_leaves(self):
         with self.application():
@@ -171,7 +172,8 @@ class Everywhere:
         self.assertNotRegex(daemon.log(), "level=(warning|error)")
 
     def test_a_program_in_the_transaction_runs_where_it_has_a_session_of_its_own(self):
-        self.configure(handler="exec", options={"command": ["psql", "-Xc", "RESET ALL", "-c", "INSERT INTO t SELECT 1"]})
+        command = ["psql", "-Xc", "RESET ALL", "-c", "INSERT INTO t SELECT 1"]
+        self.configure(handler="exec", options={"command": command})
         with self.application():
             if "transaction mode" in self.found:
                 self.assertIn("needs sessions of its own", self.check(status=None).stderr)
@@ -210,7 +212,8 @@ class Pgpool(Everywhere, Case):
 
 class Modes(Case):
     def test_the_mode_is_found_whatever_the_pool_is_like(self):
-        for mode, size, takes_turns, is_busy in itertools.product(("session", "transaction"), (1, 2, 5), (0, 1), (0, 1)):
+        pools = itertools.product(("session", "transaction"), (1, 2, 5), (0, 1), (0, 1))
+        for mode, size, takes_turns, is_busy in pools:
             if mode == "session" and size < 2 + is_busy:  # The check itself needs two sessions.
                 continue
             pooler = poolers.start_pgbouncer(self.site, poolers.pgbouncer("1.18"), pool_mode=mode,
