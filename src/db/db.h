@@ -50,6 +50,7 @@ struct db_limits {
 	bool has_no_client_check; /* db_conn_open finds that out: the server refuses the setting */
 	/* Waits end as soon as this other session gets an answer.  It may be NULL. */
 	const struct db_conn *beside;
+	uint32_t program_ms; /* is the time that a program of db_open_for_program has; 0: any */
 	uint32_t first_host; /* so many hosts of the conninfo are tried last */
 	const char *broker;  /* the default of the SQL function publish; may be NULL */
 };

@@ -253,7 +253,7 @@ static void renew_password(
 	struct err err;
 	const uint64_t begun_ms = clock_ms();
 	const uint32_t part_ms =
-		is_refused || c->limits.statement_ms == 0 ? UINT32_MAX : c->limits.statement_ms / 4;
+		is_refused || c->limits.program_ms == 0 ? UINT32_MAX : c->limits.program_ms / 4;
 	if (begun_ms < c->password_until_ms && !is_refused)
 		return;
 	if (config_read_password(database->password_file, &database->password_command,

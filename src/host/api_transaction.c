@@ -27,6 +27,7 @@ struct db_limits host_limits(const struct host *h, uint32_t own_ms)
 		.is_for_handlers = true,
 		.has_user_forms = has_user_forms,
 		.has_both_forms = has_user_forms && has_plain_forms,
+		.program_ms = c->handler_timeout_ms,
 		.broker = c->broker_name};
 }
 

@@ -10,7 +10,8 @@ import unittest
 from harness import ROOT, Site, present
 
 # These send statements past src/db/context.c.  Elsewhere only statements with a mark do without it.
-BYPASSING = r"relay/(?!sql/)|handlers/(sql|exec/)|db/(context|guard|pipeline|session_reset|settings|transaction)\."
+BYPASSING = (r"relay/(?!sql/)|handlers/(sql|exec/)|"
+             r"db/(context|guard|link|pipeline|session_reset|settings|transaction)\.")
 MARK = r"/\*(qualified|taking over)\*/"
 LOOKS_LIKE_SQL = r"pg_catalog\.|^(\w+=)?(SELECT|WITH|DO|INSERT INTO) ."
 TOKEN = re.compile(r"""'[^']*'|/\*.*?\*/|%(?:\d\$)?[a-z]+|OPERATOR\(pg_catalog\.[^)]+\)|\.\.|::|:=|[\w$@.]+|\S""")

@@ -235,28 +235,36 @@ class OldCrash(Case):
         super().setUp()
 
     def test_a_series_is_not_acknowledged_after_a_crash_that_the_pooler_has_hidden(self):
+        """The series may end by its time just before the last message.  Then the crash undoes nothing."""
+        self.assertTrue(any(self.crash_undoes_commits(first) for first in range(0, 1000, 200)))
+
+    def crash_undoes_commits(self, first):
         """The last message fails, so the pooler gets the session back between the commits and their flush."""
         def sessions(condition):
             return [pid for pid, in self.server.sql(f"SELECT pid FROM pg_stat_activity WHERE {condition}")]
 
         holder = self.site.connect()
         query(holder, "SELECT pg_advisory_lock(1)")
-        self.send(*([[INSERT, n]] for n in range(200)), {"steps": [["SELECT pg_advisory_lock(1)"]], "end": "reject"})
+        last = {"steps": [["SELECT pg_advisory_lock(1)"]], "end": "reject"}
+        self.send(*([[INSERT, n]] for n in range(first, first + 200)), last)
+        pauses, starts = self.pooler.log().upper().count("PAUSE"), self.server.process.log().count("ready to accept")
         [writer] = sessions("backend_type = 'walwriter'")
         os.kill(writer, signal.SIGSTOP)
         daemon = self.site.start()
         daemon.wait_for(lambda: sessions("wait_event = 'advisory'"))
         self.pooler.send_signal(signal.SIGUSR1)  # It lets the transactions end, and holds the next ones.
-        self.pooler.wait_for(lambda: "PAUSE" in self.pooler.log().upper())
+        self.pooler.wait_for(lambda: self.pooler.log().upper().count("PAUSE") > pauses)
         holder.close()
         daemon.wait_for(lambda: not sessions("application_name LIKE 'inboxd%'"))
         os.kill(writer, signal.SIGKILL)
-        daemon.wait_for(lambda: self.server.process.log().count("ready to accept connections") == 2)
+        daemon.wait_for(lambda: self.server.process.log().count("ready to accept") > starts)
         self.site.connection = self.site.connect()
-        self.assertLess(len(self.numbers()), 200, "the crash has undone no commit")
+        has_undone = len(self.numbers()) < first + 200
         self.pooler.send_signal(signal.SIGUSR2)
         self.site.settle(daemon, "q")
-        self.assertEqual(self.numbers(), list(range(200)))
+        self.assertEqual(self.numbers(), list(range(first + 200)))
+        daemon.stop()
+        return has_undone
 
 
 class NewCrash(OldCrash):
