@@ -86,6 +86,7 @@ struct db_login_failure db_login_failure_of(const char *text)
 		.is_wrong_password = strstr(text, "password authentication failed") != NULL,
 		/* The name of a setting is the same in all languages of the server. */
 		.is_about_client_check = strstr(text, DB_CLIENT_CHECK) != NULL,
+		.is_about_options = strstr(text, "unsupported startup parameter") != NULL,
 	};
 }
 

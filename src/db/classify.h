@@ -27,6 +27,7 @@ struct db_login_failure {
 	bool is_refused;        /* The SQLSTATE in a verbose text satisfies db_error_is_refusal. */
 	bool is_wrong_password; /* A wrong password is detected only in an English error text. */
 	bool is_about_client_check;
+	bool is_about_options; /* PgBouncer refuses them.  This only adds a hint to the error. */
 };
 struct db_login_failure db_login_failure_of(const char *text);
 

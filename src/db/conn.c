@@ -79,6 +79,7 @@ static enum rc log_in(struct db_conn *c, const struct config_database *database,
 		(link_is_pooled(c->link) &&
 			(c->link != LINK_SESSION_POOLER || !c->limits.is_for_programs));
 	c->backend = c->is_shared ? 0 : c->backend;
+	c->is_foreign = c->is_shared;
 	return RC_OK;
 }
 

@@ -136,6 +136,10 @@ enum rc db_is_set_read_only(
  * or in that of db_queue_wrap, with nothing queued. */
 enum rc db_conn_reset(struct db_conn *c, struct err *err) MUST_CHECK;
 
+/* Precedes the begin of a handler's transaction.  In a shared session, it queues what removes all
+ * that other clients of the pooler have left. */
+void db_queue_clean_after_others(struct db_conn *c);
+
 /* Precedes a handler's statement outside a transaction.  In a shared session it begins one that is
  * READ ONLY.  Other clients then do not get the session until db_end_wrap has cleaned it. */
 void db_queue_wrap(struct db_conn *c);

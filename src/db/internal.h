@@ -140,6 +140,7 @@ struct db_conn {
 	bool is_dismissed; /* by the server, with all other sessions */
 	bool is_unsafe;    /* COMMIT did not wait for the standbys */
 
+	bool is_foreign;         /* Other clients may have had it since it was cleaned. */
 	bool is_used;            /* by a handler, since the session was cleaned */
 	bool keeps_deferred;     /* See db_conn_keep_deferred. */
 	bool has_content;        /* db_queue_plain has sent some, and errors may quote it */

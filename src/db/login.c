@@ -83,6 +83,9 @@ static enum rc login_failed(
 	if (failure.is_wrong_password)
 		service_advise(database->password_file, err);
 	advise_grant(pg, said, err);
+	if (failure.is_about_options)
+		(void)err_set(err, rc,
+			"%s; take `options` out of conninfo, and use ALTER ROLE … SET", err->text);
 	return lacks_password
 		? err_ctx(err, "the server requires a password, and there is no `password_file`")
 		: rc;

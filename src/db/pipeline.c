@@ -554,7 +554,10 @@ enum rc db_sync_end(struct db_conn *c, struct err *err)
 {
 	enum rc rc = take_until(c, AWAIT_SYNC, NULL, err);
 	c->is_committing = false;
-	c->is_taken = c->is_taken && PQtransactionStatus(c->pg) != PQTRANS_IDLE;
+	if (PQtransactionStatus(c->pg) == PQTRANS_IDLE) {
+		c->is_taken = false;
+		c->is_foreign = c->is_shared;
+	}
 	if (c->onlooker != NULL && c->onlooker->is_inside) { /* It releases the gate. */
 		struct err ignored;
 		c->onlooker->is_inside = false;

@@ -104,6 +104,7 @@ void db_queue_clean_session(struct db_conn *c, enum db_cleaning when)
 	const enum db_awaited kind = when == CLEAN_FOR_OTHERS ? AWAIT_CONTEXT : AWAIT_CLEAN;
 	if (!db_is_used(c) && when != CLEAN_FOR_OTHERS)
 		return;
+	c->is_foreign = false;
 	if (is_block)
 		db_queue_as(c, kind, "BEGIN");
 	queue_cleaning(c, kind, !is_routine, when >= CLEAN_AFTER_COMMIT && may_keep_tables(c));

@@ -228,8 +228,14 @@ static enum rc read_user(struct db_conn *c, struct err *err)
 		"SHOW statement_timeout", "SHOW lock_timeout", "SHOW deadlock_timeout",
 		"SHOW datestyle"};
 	struct db_result *shown[N] = {NULL};
+	if (c->is_shared) { /* Another client may have left other values. */
+		db_queue_as(c, AWAIT_QUERY, "BEGIN");
+		db_queue_as(c, AWAIT_QUERY, "RESET ALL");
+	}
 	for (size_t i = 0; i < N; i++)
 		db_queue(c, show[i], 0, NULL, false, &shown[i]);
+	if (c->is_shared)
+		db_queue_as(c, AWAIT_QUERY, "ROLLBACK");
 	enum rc rc = db_run(c, err);
 	if (rc == RC_OK)
 		c->user = (struct db_user){

@@ -63,16 +63,29 @@ static void queue_discard_plans(struct db_conn *c)
 	}
 }
 
+static void queue_rollback_if_open(struct db_conn *c)
+{
+	const PGTransactionStatusType status = PQtransactionStatus(c->pg);
+	if (c->is_inside && (status == PQTRANS_INTRANS || status == PQTRANS_INERROR))
+		queue_rollback(c);
+}
+
+void db_queue_clean_after_others(struct db_conn *c)
+{
+	if (!c->is_foreign || c->trial != NULL)
+		return;
+	queue_rollback_if_open(c);
+	db_queue_clean_session(c, CLEAN_FOR_OTHERS);
+}
+
 void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
 {
 	static const char *const begin[] = {
 		[DB_READ_COMMITTED] = "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE",
 		[DB_REPEATABLE_READ] = "BEGIN ISOLATION LEVEL REPEATABLE READ READ WRITE",
 		[DB_SERIALIZABLE] = "BEGIN ISOLATION LEVEL SERIALIZABLE READ WRITE"};
-	PGTransactionStatusType status = PQtransactionStatus(c->pg);
-	bool is_held = c->trial != NULL && status == PQTRANS_INTRANS;
-	if (c->is_inside && (status == PQTRANS_INTRANS || status == PQTRANS_INERROR))
-		queue_rollback(c);
+	bool is_held = c->trial != NULL && PQtransactionStatus(c->pg) == PQTRANS_INTRANS;
+	queue_rollback_if_open(c);
 	c->transaction++;
 	c->is_inside = true;
 	c->is_lent = false;
@@ -162,7 +175,7 @@ void db_queue_wrap(struct db_conn *c)
 		db_queue_as(c, AWAIT_CONTEXT,
 			PQtransactionStatus(c->pg) == PQTRANS_INERROR ? "ROLLBACK" : "COMMIT");
 	else
-		db_queue_clean_session(c, CLEAN_FOR_OTHERS);
+		db_queue_clean_after_others(c);
 	db_queue_as(c, AWAIT_CONTEXT, "BEGIN READ ONLY");
 	db_queue_as(c, AWAIT_CONTEXT, buf_str(&c->settings));
 	c->times = c->own.times;

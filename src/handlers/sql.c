@@ -323,7 +323,16 @@ static int32_t find_dates(
 		"SELECT p.in_row FROM part p, pg_catalog.pg_settings s "
 		"WHERE p.id" EQUALS "ANY ('{1082, 1114, 1184}') " /* date, timestamp, timestamptz */
 		"AND s.name" EQUALS "'DateStyle' AND pg_catalog.textlike(s.setting, '%MDY') "
-		"AND s.source" EQUALS "ANY ('{default, configuration file}')";
+		"AND (s.source" EQUALS "ANY ('{default, configuration file}') "
+		/* A pooler sets it for the session. */
+		"OR s.source" EQUALS "'session' AND NOT EXISTS ("
+		"SELECT FROM pg_catalog.pg_db_role_setting r, pg_catalog.unnest(r.setconfig) item "
+		"WHERE r.setrole" EQUALS "ANY (ARRAY[0::pg_catalog.oid, (SELECT oid "
+		"FROM pg_catalog.pg_roles WHERE rolname" EQUALS "session_user)]) "
+		"AND r.setdatabase" EQUALS "ANY (ARRAY[0::pg_catalog.oid, (SELECT oid "
+		"FROM pg_catalog.pg_database WHERE datname" EQUALS
+		"pg_catalog.current_database())]) "
+		"AND pg_catalog.texticregexeq(item, '^datestyle=.*(mdy|us|noneuro)')))";
 	struct inboxd_rows *rows;
 	char number[16];
 	if (type < DATE || type == NUMERIC || type == UUID || type == JSONB)

@@ -30,6 +30,7 @@ static void queue_claim(struct inbox *x, struct tx *tx, struct results *ret)
 		c->state = c->key.size == 0 ? CLAIM_UNKEYED : CLAIM_BUSY;
 		c->is_handled = c->is_known = false;
 	}
+	db_queue_clean_after_others(x->db);
 	early_lock_queue_begin(x, tx->claims, tx->n, &ret->begin);
 	for (size_t i = 0; x->parts[i] != NULL; i++)
 		if (x->parts[i]->queue_claim != NULL)

@@ -10,6 +10,7 @@ import unittest
 from pathlib import Path
 
 import pika
+import psycopg2
 
 import harness
 from harness import Site, administer, poolers, query, run
@@ -149,6 +150,32 @@ class Everywhere:
         here = "database = (SELECT oid FROM pg_database WHERE datname = current_database())"
         self.assertEqual(self.site.count(f"pg_locks WHERE locktype = 'advisory' AND objid IN (7, 8) AND {here}"), 0)
 
+    def test_nothing_that_another_client_leaves_reaches_a_handler(self):
+        def leave():
+            """Each session of the pool gets the settings."""
+            clients = [psycopg2.connect(self.conninfo) for _ in range(1 if self.mode == "session" else 2)]
+            for client in clients:
+                client.cursor().execute("SET search_path = tenant; SET lock_timeout = 4711")
+            for client in clients:
+                client.commit()
+                client.close()
+
+        self.site.sql("CREATE SCHEMA tenant; CREATE TABLE tenant.t (n integer)")
+        leave()
+        daemon = self.site.start().wait_until_ready()
+        for _ in range(3):
+            leave()
+            self.send([["INSERT INTO t (n) SELECT setting::integer FROM pg_settings WHERE name = 'lock_timeout'"]])
+            self.site.settle(daemon, "q")
+        self.assertEqual(self.numbers(), [0, 0, 0])
+
+    def test_an_ambiguous_date_fails_until_the_role_states_an_order(self):
+        self.configure(handler="sql", options={"statement": "INSERT INTO t (at) VALUES ($1)",
+                                               "parameters": ["json:/at"]})
+        self.send({"at": "04.03.2026"})
+        self.site.settle(self.site.start(), "q")
+        self.assertEqual((self.site.count("t"), self.site.count("messaging.parked")), (0, 1))
+
     def test_open_cannot_write_and_hears_of_what_it_leaves(self):
         with self.application():
             self.configure(options={"open": "INSERT INTO t VALUES (1)"})
@@ -211,6 +238,12 @@ class Pgpool(Everywhere, Case):
 
 
 class Modes(Case):
+    def test_a_refusal_of_the_options_in_conninfo_names_the_remedy(self):
+        pooler = poolers.start_pgbouncer(self.site, poolers.pgbouncer("1.24"))
+        self.conninfo = self.site.conninfo(port=pooler.port, options="-cwork_mem=7MB")
+        self.configure()
+        self.assertIn("use ALTER ROLE", self.check(status=None).stderr)
+
     def test_the_mode_is_found_whatever_the_pool_is_like(self):
         pools = itertools.product(("session", "transaction"), (1, 2, 5), (0, 1), (0, 1))
         for mode, size, takes_turns, is_busy in pools:
