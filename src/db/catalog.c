@@ -68,7 +68,7 @@ static enum rc read_may_leave(struct db_conn *c, struct err *err)
 	c->catalog.may_prepare = db_result_int(res, 0, 0) != 0;
 	c->catalog.may_lock = db_result_int(res, 0, 1) != 0;
 	c->catalog.deletes_rows = db_result_int(res, 0, 2) != 0;
-	return RC_OK;
+	return db_read_tables_to_keep(c, err);
 }
 
 enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err)

@@ -80,6 +80,7 @@ static enum rc log_in(struct db_conn *c, const struct config_database *database,
 			(c->link != LINK_SESSION_POOLER || !c->limits.is_for_programs));
 	c->backend = c->is_shared ? 0 : c->backend;
 	c->is_foreign = c->is_shared;
+	c->tables.is_off = c->is_shared || c->limits.is_for_programs;
 	return RC_OK;
 }
 
@@ -88,7 +89,7 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 {
 	struct db_conn *c = xcalloc(1, sizeof *c);
 	c->limits = limits;
-	c->leaves_names = c->discards_tables = limits.is_for_programs;
+	c->leaves_names = limits.is_for_programs;
 	c->transaction = 1;
 	(void)snprintf(c->mark_key, sizeof c->mark_key, "%" PRIu64, random_u64() >> 1);
 	(void)snprintf(c->gate_key, sizeof c->gate_key, "%" PRIu64, random_u64() >> 1);
@@ -132,6 +133,8 @@ void db_conn_close(struct db_conn *c)
 	db_settings_done(c);
 	buf_done(&c->clean_inside);
 	buf_done(&c->clean_after);
+	buf_done(&c->tables.definitions);
+	buf_done(&c->tables.names);
 	db_types_done(c);
 	buf_done(&c->catalog.set_immediate);
 	buf_done(&c->catalog.watched_check);

@@ -68,6 +68,9 @@ bool db_is_shared(const struct db_conn *c);
 bool db_keeps_statements(const struct db_conn *c);
 /* Whether a pooler may have dropped `options` that the user has given in the conninfo. */
 bool db_has_lost_options(const struct db_conn *c);
+/* Before the first handler: adds the names of the settings that a pooled session has, and that the
+ * cleaning will reset. */
+void db_find_settings_of_others(struct db_conn *c, struct buf *names);
 
 /* The session is given up when an answer takes a few seconds longer than the limit for a statement;
  * 0: never.  The raw connection has no such limit. */

@@ -124,6 +124,7 @@ void db_queue_guard(struct db_conn *c)
 		db_queue_as(c, AWAIT_QUERY, "SELECT pg_catalog.int4div(1, 0)");
 	else if (c->guard.is_needed)
 		db_queue_guard_statement(c);
+	db_queue_check_tables(c);
 }
 
 bool db_guard_finds_change(struct db_conn *c)
@@ -140,8 +141,12 @@ bool db_guard_finds_change(struct db_conn *c)
 		db_queue_guard_statement(c);
 		(void)!db_run(c, &ignored);
 	}
+	if (c->tables.needs_check && !g->has_failed) {
+		db_queue_check_tables(c);
+		(void)!db_run(c, &ignored);
+	}
 	const bool has_failed = g->has_failed || (g->is_needed && c->is_lost);
-	g->is_on = g->is_needed = g->has_failed = false;
+	g->is_on = g->is_needed = g->has_failed = c->tables.needs_check = false;
 	if (!has_failed)
 		return false;
 	const bool was_short = c->transaction < g->since + g->delay + SHORT_LIFE;

@@ -70,6 +70,7 @@ struct db_pending {
 	struct db_statement *statement; /* It is parsed or deallocated, or else described. */
 	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
 	bool guards;                    /* The statement is the guard. */
+	bool checks_tables;             /* It is that of db_queue_check_tables. */
 };
 
 /* statement_timeout and lock_timeout; 0: none. */
@@ -99,6 +100,16 @@ struct db_type_list {
 	struct arena memory;
 };
 
+/* See kept_tables.c. */
+struct db_kept_tables {
+	struct buf definitions; /* the handler's statements with CREATE or ALTER */
+	struct buf names;       /* of those that may stay, as an array; empty: none */
+	bool deletes_rows;      /* One of the definitions has ON COMMIT DELETE ROWS. */
+	bool are_there;         /* The last cleaning has left some. */
+	bool needs_check;       /* The handler may have used them. */
+	bool is_off;            /* The handler may have definitions that are not known. */
+};
+
 struct db_conn {
 	PGconn *pg;
 	char *schema_name;
@@ -110,6 +121,7 @@ struct db_conn {
 	struct db_limits limits;
 	struct db_user user;
 	struct db_catalog catalog;
+	struct db_kept_tables tables;
 	struct { /* See db_why_no_shared_flush. */
 		const char *obstacle;
 		uint64_t valid_until_us;
@@ -146,9 +158,6 @@ struct db_conn {
 	bool has_content;        /* db_queue_plain has sent some, and errors may quote it */
 	bool leaves_names;       /* handlers leave prepared statements behind */
 	bool may_lock;           /* One of their statements may take an advisory lock. */
-	bool deletes_rows;       /* One of them has ON COMMIT DELETE ROWS. */
-	bool has_kept_tables;    /* The last cleaning has left empty temporary tables. */
-	bool discards_tables;    /* No cleaning does that. */
 	bool has_numbers;        /* See db_note_numbers. */
 	bool keeps_state;        /* see db_conn_keep_state */
 	bool has_changed_limits; /* see db_conn_changed_limits */
@@ -211,6 +220,19 @@ enum rc db_log_in(struct db_conn *c, const struct config_database *database,
  */
 PGconn *db_log_in_beside(const struct db_conn *c, const struct config_database *database);
 
+/* ---- kept_tables.c --------------------------------------------------------------------------- */
+
+/* After the functions have changed.  Outside a transaction, with nothing queued. */
+enum rc db_read_tables_to_keep(struct db_conn *c, struct err *err) MUST_CHECK;
+/* Returns their names as an array, or NULL. */
+const char *db_tables_to_keep(struct db_conn *c);
+/* Precedes each statement of a handler. */
+void db_note_for_tables(struct db_conn *c, const char *sql);
+/* Behind a handler's statements: fails if tables have stayed whose definitions may have changed. */
+void db_queue_check_tables(struct db_conn *c);
+/* Takes each result, and returns whether it is an error that those tables may have caused. */
+bool db_blames_tables(struct db_conn *c, struct db_pending p, enum rc rc, const char *state);
+
 /* ---- session_reset.c ------------------------------------------------------------------------- */
 
 enum db_cleaning {
@@ -266,7 +288,7 @@ enum rc db_raw_end_after(struct db_conn *c, enum rc rc, struct err *err);
  * role, so it must be written as for DB_QUALIFIED. */
 void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
 /* The same with parameters. */
-void db_queue_with(struct db_conn *c, enum db_awaited kind, const char *sql, size_t n,
+void db_queue_with(struct db_conn *c, struct db_pending p, const char *sql, size_t n,
 	const struct db_value *args);
 /* As db_queue, for a statement that is not worth a name. */
 void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret);

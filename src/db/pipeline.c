@@ -262,10 +262,10 @@ void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql)
 	queue(c, (struct db_pending){kind}, sql, false, 0, NULL, false);
 }
 
-void db_queue_with(struct db_conn *c, enum db_awaited kind, const char *sql, size_t n,
+void db_queue_with(struct db_conn *c, struct db_pending p, const char *sql, size_t n,
 	const struct db_value *args)
 {
-	queue(c, (struct db_pending){kind}, sql, false, n, args, false);
+	queue(c, p, sql, false, n, args, false);
 }
 
 static void queue_context(struct db_conn *c, const char *sql)
@@ -325,7 +325,7 @@ enum rc db_queue_handlers(
 {
 	c->is_used = true;
 	c->may_lock = c->may_lock || (c->is_shared && strcasestr(sql, "advisory_lock") != NULL);
-	c->deletes_rows = c->deletes_rows || strcasestr(sql, "delete rows") != NULL;
+	db_note_for_tables(c, sql);
 	db_lend(c);
 	queue(c, (struct db_pending){AWAIT_QUERY}, sql, true, n, args, false);
 	return c->is_lost ? db_lost(c, err) : RC_OK;
@@ -458,7 +458,7 @@ static void note_clean(struct db_conn *c, const PGresult *res)
 		return; /* not the function, or it has failed */
 	const long found = strtol(PQgetvalue(res, 0, 0), NULL, 10);
 	c->leaves_names = c->leaves_names || (found & FOUND_NAMES) != 0;
-	c->has_kept_tables = (found & KEPT_TABLES) != 0;
+	c->tables.are_there = (found & KEPT_TABLES) != 0;
 	c->is_used = false;
 }
 
@@ -483,10 +483,8 @@ static void note_for_guard(struct db_conn *c, struct db_pending p, enum rc rc, c
 	struct db_guard *g = &c->guard;
 	if (p.guards && rc == RC_OK)
 		g->is_needed = g->must_look = false;
-	/* The handler does not expect the temporary tables of the last message. */
-	if (state != NULL && c->has_kept_tables && db_error_is_invalid_statement(state) &&
-		!c->discards_tables)
-		g->has_failed = c->discards_tables = true;
+	if (db_blames_tables(c, p, rc, state))
+		g->has_failed = true;
 	if (state != NULL && g->is_needed &&
 		(p.guards || p.statement == &g->statement ||
 			db_error_is_duplicate_statement(state) ||

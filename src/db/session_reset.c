@@ -47,14 +47,15 @@ static struct db_value value_of(bool is_true)
 }
 
 /* The role of a handler may not call the function, so another statement resets that first. */
-static void queue_cleaning(struct db_conn *c, enum db_awaited kind, bool seeks_names, bool keeps)
+static void queue_cleaning(
+	struct db_conn *c, enum db_awaited kind, bool seeks_names, const char *tables_to_keep)
 {
-	const struct db_value args[] = {
-		value_of(db_discards_sequences(c)), value_of(seeks_names), value_of(keeps)};
+	const struct db_value args[] = {value_of(db_discards_sequences(c)), value_of(seeks_names),
+		{.data = tables_to_keep}};
 	db_queue_as(c, kind,
 		DB_SET_BEGIN DB_RESET_ROLE
 		", pg_catalog.set_config('statement_timeout', '0', true)" DB_SET_END);
-	db_queue_with(c, kind, cleaning_sql(c, kind == AWAIT_QUERY), 3, args);
+	db_queue_with(c, (struct db_pending){kind}, cleaning_sql(c, kind == AWAIT_QUERY), 3, args);
 }
 
 void db_queue_clean(struct db_conn *c)
@@ -63,7 +64,7 @@ void db_queue_clean(struct db_conn *c)
 		return;
 	db_hand_back(c);
 	c->is_used = true; /* The session needs our settings again after the transaction. */
-	queue_cleaning(c, AWAIT_QUERY, c->leaves_names, false);
+	queue_cleaning(c, AWAIT_QUERY, c->leaves_names, NULL);
 	c->times = c->handlers.times;
 }
 
@@ -80,14 +81,6 @@ void db_queue_forget_numbers(struct db_conn *c)
 	if (c->has_numbers && db_discards_sequences(c))
 		db_queue_as(c, AWAIT_QUERY, "DISCARD SEQUENCES");
 	c->has_numbers = false;
-}
-
-/* The catalog does not show which tables have ON COMMIT DELETE ROWS.  So none stays unless the
- * handler's SQL has these words. */
-static bool may_keep_tables(const struct db_conn *c)
-{
-	return (c->deletes_rows || c->catalog.deletes_rows) && !c->discards_tables &&
-		!c->is_shared && !c->is_stale && c->trial == NULL;
 }
 
 /* The search for names costs more than all the rest, so it is left out after statements that have
@@ -107,7 +100,8 @@ void db_queue_clean_session(struct db_conn *c, enum db_cleaning when)
 	c->is_foreign = false;
 	if (is_block)
 		db_queue_as(c, kind, "BEGIN");
-	queue_cleaning(c, kind, !is_routine, when >= CLEAN_AFTER_COMMIT && may_keep_tables(c));
+	queue_cleaning(
+		c, kind, !is_routine, when >= CLEAN_AFTER_COMMIT ? db_tables_to_keep(c) : NULL);
 	/* Where statements are kept, db_queue does that before the next transaction. */
 	if (c->is_stale && !c->keeps_statements)
 		db_queue_as(c, kind, "DEALLOCATE ALL");

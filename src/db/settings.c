@@ -264,6 +264,22 @@ static enum rc read_forms(struct db_conn *c, struct err *err)
 	return RC_OK;
 }
 
+/* A pooler makes the excepted ones itself, for each client. */
+void db_find_settings_of_others(struct db_conn *c, struct buf *names)
+{
+	static const char sql[] = DB_QUALIFIED
+		"SELECT pg_catalog.string_agg(name, ', ') FROM pg_catalog.pg_settings "
+		"WHERE pg_catalog.texteq(source, 'session') AND name OPERATOR(pg_catalog.<>) ALL ("
+		"'{application_name,client_encoding,TimeZone,DateStyle,IntervalStyle,"
+		"standard_conforming_strings}') AND pg_catalog.textne(setting, reset_val)";
+	AUTO(result) struct db_result *res = NULL;
+	struct err ignored;
+	if (link_is_pooled(c->link) && c->is_shared &&
+		db_exec(c, sql, 0, NULL, false, &res, &ignored) == RC_OK &&
+		db_result_text(res, 0, 0) != NULL)
+		buf_add_str(names, db_result_text(res, 0, 0));
+}
+
 bool db_is_check(const struct db_conn *c)
 {
 	return c->limits.is_check;

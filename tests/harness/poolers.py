@@ -13,7 +13,7 @@ from .processes import run
 from .servers import connect, query
 
 PGBOUNCER = """[databases]
-* = host={PGHOST} port={PGPORT} user={PGUSER} password={PGPASSWORD}
+* = host={PGHOST} port={PGPORT} user={PGUSER} password={PGPASSWORD} {of_database}
 [pgbouncer]
 listen_addr = 127.0.0.1
 unix_socket_dir =
@@ -48,11 +48,11 @@ def under_test():
     return os.environ.get("INBOXD_TEST_POOLER") or None
 
 
-def start_pgbouncer(site, program, **settings):
+def start_pgbouncer(site, program, of_database="", **settings):
     """Returns the process, whose `port` leads to each database of the site's server, as the site's owner."""
     port = site.reserve_port()
     path = site.directory / f"pgbouncer-{port}.ini"
-    path.write_text(PGBOUNCER.format(**site.libpq_variables()) +
+    path.write_text(PGBOUNCER.format(of_database=of_database, **site.libpq_variables()) +
                     "".join(f"{name} = {value}\n" for name, value in {"listen_port": port, **settings}.items()))
     pooler = site.spawn(program, *(["-u", "nobody"] if os.getuid() == 0 else []), path)
     pooler.wait_for(lambda: "process up" in pooler.log())

@@ -13,9 +13,10 @@ BEGIN
   RETURN FOUND;
 END $$;
 
--- Returns whether the session's temporary objects are as good as new: there are only empty tables, which hide nothing
--- of the schemas p_path, and sequences, which this function restarts.  Dropping them would leave dead rows in the catalog.
-CREATE OR REPLACE FUNCTION @schema@.are_temporary_tables_new(p_path name[]) RETURNS boolean
+-- Returns whether the session's temporary objects are as good as new: there are only empty tables of p_names, which
+-- hide nothing of the schemas p_path, and sequences, which this function restarts.  Dropping them would leave dead rows
+-- in the catalog.
+CREATE OR REPLACE FUNCTION @schema@.are_temporary_tables_new(p_names name[], p_path name[]) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
   c_others CONSTANT oid[] := ARRAY(
@@ -25,7 +26,7 @@ BEGIN
     SELECT bool_and(CASE
       WHEN (@LOOKUP@ FROM pg_class o WHERE o.relname = c.relname AND o.relnamespace = ANY (c_others) LIMIT 1) OR
         (@LOOKUP@ FROM pg_type o WHERE o.typname = c.relname AND o.typnamespace = ANY (c_others) LIMIT 1) THEN false
-      WHEN c.relkind = 'r' THEN pg_relation_size(c.oid) = 0
+      WHEN c.relkind = 'r' THEN c.relname = ANY (p_names) AND pg_relation_size(c.oid) = 0
       WHEN c.relkind = 'S' AND has_table_privilege(c.oid, 'UPDATE')
         THEN (SELECT setval(c.oid, s.seqstart, false) IS NOT NULL FROM pg_sequence s WHERE s.seqrelid = c.oid)
       ELSE false END)
@@ -33,10 +34,10 @@ BEGIN
     WHERE d.refclassid = 'pg_namespace'::regclass AND d.refobjid = pg_my_temp_schema()) IS TRUE;
 END $$;
 
--- The result has the bit 1 if p_seeks_names has found a statement, and the bit 2 if p_keeps_tables has kept a table.
+-- The result has the bit 1 if p_seeks_names has found a statement, and the bit 2 if a table of p_may_stay has stayed.
 -- The function has no search_path, because PostgreSQL would restore the handler's own at the end.  So it names the schema of
 -- everything, and uses no operator.
-CREATE OR REPLACE FUNCTION @schema@.clean_session(p_sequences boolean, p_seeks_names boolean, p_keeps_tables boolean)
+CREATE OR REPLACE FUNCTION @schema@.clean_session(p_sequences boolean, p_seeks_names boolean, p_may_stay name[])
 RETURNS integer LANGUAGE plpgsql AS $$
 DECLARE
   v_found integer := 0;
@@ -45,7 +46,7 @@ BEGIN
   EXECUTE 'CLOSE ALL';
   UNLISTEN *;
   IF pg_catalog.oidne(pg_catalog.pg_my_temp_schema(), 0::pg_catalog.oid) THEN
-    IF p_keeps_tables AND @schema@.are_temporary_tables_new(pg_catalog.current_schemas(true)) THEN
+    IF p_may_stay IS NOT NULL AND @schema@.are_temporary_tables_new(p_may_stay, pg_catalog.current_schemas(true)) THEN
       v_found := 2;
     ELSE
       DISCARD TEMP;

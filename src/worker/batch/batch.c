@@ -146,6 +146,15 @@ static bool may_share_flush(struct worker *w)
 	return why_not == NULL;
 }
 
+/* A failed flush does not say that the commits are lost. */
+static bool needs_own_flush(const struct worker *w, struct job **jobs, size_t n)
+{
+	JOBS_EACH (job, jobs, n)
+		if (would_run_twice(w, job))
+			return true;
+	return false;
+}
+
 /* A series of several batches is flushed once at its end, where that changes no result. */
 bool series_run(struct worker *w, struct series *s)
 {
@@ -160,8 +169,13 @@ bool series_run(struct worker *w, struct series *s)
 	for (size_t i = 0, at = 0; at < n; at += batches[i++].n) {
 		enum sharing_rule rule;
 		const size_t size = batch_size_for(w, jobs + at, n - at, &rule);
+		const bool is_apart = needs_own_flush(w, jobs + at, size);
 		if (i == 0)
-			is_async = size < n && may_share_flush(w);
+			is_async = size < n && !is_apart && may_share_flush(w);
+		if (is_async && is_apart) {
+			batches[i - 1].next = NULL;
+			break;
+		}
 		batches[i] = (struct batch){.w = w,
 			.runner = s->runner,
 			.jobs = jobs + at,

@@ -34,6 +34,12 @@ struct batch {
 	bool is_last;           /* The next batch does not run. */
 };
 
+/* Returns whether a second delivery of the job would not be recognized, unlike those of others. */
+static inline bool would_run_twice(const struct worker *w, const struct job *job)
+{
+	return job->item.key.size == 0 && w->consumer->dedup == DEDUP_INBOX && !w->consumer->stream;
+}
+
 /* Describes the result of one try to run and commit a batch. */
 struct tx_result {
 	/* RC_OK means committed.  After RC_UNKNOWN and RC_UNAVAILABLE the session is lost, or the

@@ -188,9 +188,8 @@ static enum rc call_handler(struct running *r)
  * and must not miss a callback. */
 static bool ends_series(const struct worker *w, const struct job *job)
 {
-	const struct config_consumer *c = w->consumer;
-	return job->is_suspended || handler_why_no_series(traits_of(w, job), c) != NULL ||
-		(job->item.key.size == 0 && c->dedup == DEDUP_INBOX && !c->stream);
+	return job->is_suspended || handler_why_no_series(traits_of(w, job), w->consumer) != NULL ||
+		would_run_twice(w, job);
 }
 
 static enum rc handle(struct running *r)

@@ -201,7 +201,7 @@ INSERT INTO cases (name, statement) VALUES
   ('outbox_floor', $$SELECT outbox_floor('b'), outbox_floor('rare')$$),
   ('parked_floor', $$SELECT parked_floor(1, 1)$$),
   ('publish_all', $$SELECT publish_all('[["{}", "x", "k", "{}", ""]]', 'b')$$),
-  ('are_temporary_tables_new', $$SELECT are_temporary_tables_new('{public}')$$),
+  ('are_temporary_tables_new', $$SELECT are_temporary_tables_new('{t}', '{public}')$$),
   ('deallocate_statements', $$SELECT deallocate_statements()$$),
   ('clean_session', $$SELECT WHERE false -- It reads no table, and would drop those of this test.$$),
   ('reset_session', $$SELECT WHERE false -- The same holds for this one.$$),
