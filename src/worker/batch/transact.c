@@ -292,7 +292,7 @@ static enum rc fail_interrupted(struct running *r, enum db_interruption why)
 
 /* The user's statement_timeout has ended a statement, or an operator has.  Only a look can say
  * whether that was a wait for a lock. */
-static void explain_cancel(struct running *r)
+static enum rc explain_cancel(struct running *r, enum rc rc)
 {
 	struct tx_result *t = r->t;
 	struct host_item *item = &r->b->items[0];
@@ -300,10 +300,19 @@ static void explain_cancel(struct running *r)
 	const struct err *err = item->outcome == HOST_DONE ? &t->err : &item->err;
 	if (t->n_runnable != 1 || item->outcome == HOST_REJECT ||
 		!db_error_is_time_limit(err->sqlstate) || !outcome_is_unruled(item->route, err))
-		return;
+		return rc;
 	item->is_lock_wait = waited->has_met_lock;
-	if (db_error_is_cancel(err->sqlstate) && !waited->has_met_lock && !waited->is_longest_seen)
+	if (!db_error_is_cancel(err->sqlstate) || waited->has_met_lock || waited->is_longest_seen)
+		return rc;
+	if (!waited->has_met_full_pool) {
 		t->look_ms = waited->longest_ms / 2 + 1;
+		return rc;
+	}
+	(void)err_set(&t->err, RC_UNAVAILABLE,
+		"a statement was cancelled, and the pooler had no session to look for a lock");
+	t->err.sqlstate[0] = '\0';
+	waits_give_up(r->w, &t->err);
+	return RC_UNAVAILABLE;
 }
 
 /* A wrong value can make a handler fail in any way, so the guard is asked after each failure. */
@@ -372,7 +381,7 @@ static enum rc run_transaction(struct running *r)
 		if (why != DB_NOT_INTERRUPTED)
 			rc = fail_interrupted(r, why);
 		else
-			explain_cancel(r);
+			rc = explain_cancel(r, rc);
 	}
 	if (rc == RC_RETRY || rc == RC_REJECT)
 		excuse_if_outdated(r);

@@ -408,6 +408,7 @@ struct waited {
 	bool has_met_lock;
 	bool is_at_lock;      /* The last look has seen a lock. */
 	bool was_too_slow;    /* The session was given up while a late statement was at work. */
+	bool has_met_full_pool; /* The last look has waited in vain for a session of a pooler. */
 	uint32_t longest_ms;  /* Is the longest time without an answer. */
 	bool is_longest_seen; /* A look during that wait has found a statement at work. */
 };
@@ -454,6 +455,8 @@ void waits_watch(struct worker *w, struct db_conn *db);
 void waits_begin(struct worker *w, enum lock_rule rule, uint32_t look_ms);
 /* Gives a handler time until until_ms, to which its waits for locks are added. */
 void waits_set_limit(struct worker *w, uint64_t until_ms, uint32_t margin_ms);
+/* Gives up a session whose wait no look could explain.  That counts as an outage. */
+void waits_give_up(struct worker *w, const struct err *why);
 /* Says that no handler runs any more.  The rule is LOCK_WAIT again. */
 void waits_end(struct worker *w);
 

@@ -16,6 +16,7 @@
 
 #include "base/fd.h"
 
+#include <poll.h>
 #include <sys/param.h>
 
 enum {
@@ -178,6 +179,14 @@ static void meet_standby(struct worker *w)
 		db_give_up(w->session.db, w->waits.silent_ms);
 }
 
+void waits_give_up(struct worker *w, const struct err *why)
+{
+	log_event(L_WARNING, "session_not_seen", LS("error", why->text),
+		LS("next", "giving up the session"));
+	db_give_up(w->session.db, w->waits.silent_ms);
+	w->session.is_server_silent = true;
+}
+
 /* A pooler has a free connection once this session is given up, and the server needs a moment to
  * notice that.  So a second look may still find the statement. */
 static void give_up_unseen(struct worker *w, const struct err *why)
@@ -185,12 +194,14 @@ static void give_up_unseen(struct worker *w, const struct err *why)
 	struct waits *t = &w->waits;
 	struct db_holder holder;
 	struct err ignored;
-	log_event(L_WARNING, "session_not_seen", LS("error", why->text),
-		LS("next", "giving up the session"));
-	db_give_up(w->session.db, t->silent_ms);
-	const enum db_seen seen = t->until_ms != 0
-		? db_look_at(w->consumer->database, w->session.db, &holder, &ignored)
-		: DB_SEEN_NOTHING;
+	waits_give_up(w, why);
+	enum db_seen seen = DB_SEEN_NOTHING;
+	if (t->until_ms != 0)
+		seen = db_look_at(w->consumer->database, w->session.db, &holder, &ignored);
+	if (seen == DB_SEEN_RUNNING) { /* It may have just got its lock, or be about to end. */
+		(void)poll(NULL, 0, QUICK_LOOK_MS);
+		seen = db_look_at(w->consumer->database, w->session.db, &holder, &ignored);
+	}
 	t->waited.is_at_lock = seen == DB_SEEN_LOCK;
 	t->waited.was_too_slow = seen == DB_SEEN_RUNNING;
 	w->session.is_server_silent = seen == DB_SEEN_NOTHING;
@@ -227,7 +238,11 @@ static void look(struct worker *w)
 	struct err err;
 	const bool is_over = time_left_ms(w) == 0;
 	stats_set(w->slot, STATS_handler_until_ms, 0);
+	const uint64_t begun_ms = clock_ms();
 	t->seen = db_look_at(w->consumer->database, w->session.db, &holder, &err);
+	t->waited.has_met_full_pool = db_is_shared(w->session.db) &&
+		(t->seen == DB_SEEN_NOTHING || t->seen == DB_SEEN_ANSWER) &&
+		clock_ms() - begun_ms >= SILENT_LEAST_MS;
 	t->expects_lock = t->seen == DB_SEEN_LOCK;
 	if (t->until_ms != 0) {
 		t->waited.is_at_lock = t->seen == DB_SEEN_LOCK;

@@ -237,6 +237,30 @@ class Pgpool(Everywhere, Case):
         return poolers.start_pgpool(self.site)
 
 
+class FullPool(Case):
+    """The worker has the only session of the pool, so it cannot look at its wait."""
+    version, pool_size = "1.24", 1
+
+    def wait_behind_lock(self, **consumer):
+        self.configure(retry={"immediate": 0, "delays": []}, **consumer)
+        daemon, holder = self.site.start().wait_until_ready(), self.site.connect()
+        query(holder, "BEGIN; LOCK t")
+        self.send([[INSERT, 1]])
+        daemon.wait_for(lambda: daemon.log().count("event=session_not_seen") >= 2 or "event=parked" in daemon.log())
+        query(holder, "COMMIT")
+        self.site.settle(daemon, "q")
+        self.assertEqual(self.numbers(), [1])
+
+    def test_a_lock_that_outlasts_handler_timeout_uses_no_attempt(self):
+        self.wait_behind_lock(handler_timeout="1s")
+
+    def test_nor_does_one_that_outlasts_the_statement_timeout_of_the_role(self):
+        administer(f"ALTER ROLE {self.site.name} SET statement_timeout = '500ms'")
+        self.pooler = self.start_pooler()
+        self.conninfo = self.site.conninfo(port=self.pooler.port)
+        self.wait_behind_lock()
+
+
 class TemporaryTables(Case):
     """A table that stays for the next message must be the one that this message would have made."""
     version = None

@@ -6,7 +6,7 @@ import os
 import unittest
 
 import cases
-from harness import Site, administer
+from harness import Site, administer, poolers
 from sides import Inboxd, Plain, has_setting, tested_build
 
 # A good message may wait so much longer than under the plain consumer, and more on a loaded machine.  Only inboxd
@@ -57,6 +57,8 @@ def differences(name, case, backlogs, inboxd, plain):
     plain_s = {n: seconds for n, _, seconds in theirs}
     longer_s = {n: seconds - plain_s[n] for n, _, seconds in ours if n in good}
     bound_s = (SLACK_S + PARKING_S * len(bad)) * (1 + max(inboxd.overload, plain.overload))
+    if case.mode == "order" and poolers.under_test():  # Nobody passes while all sessions of the pool wait for a lock.
+        bound_s += max(each.seconds for each in case.rounds)
     if slow := [n for n in longer_s if longer_s[n] > bound_s]:
         yield (f"delay: {len(slow)} good messages have waited up to {max(longer_s.values()):.0f} s longer, where "
                f"{bound_s:.0f} s are allowed, such as {sorted(slow)[:5]}")
