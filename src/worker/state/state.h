@@ -406,11 +406,11 @@ enum lock_rule {
 /* Describes the waits of a handler since waits_begin. */
 struct waited {
 	bool has_met_lock;
-	bool is_at_lock;      /* The last look has seen a lock. */
-	bool was_too_slow;    /* The session was given up while a late statement was at work. */
+	bool is_at_lock;        /* The last look has seen a lock. */
+	bool was_too_slow;      /* The session was given up while a late statement was at work. */
 	bool has_met_full_pool; /* The last look has waited in vain for a session of a pooler. */
-	uint32_t longest_ms;  /* Is the longest time without an answer. */
-	bool is_longest_seen; /* A look during that wait has found a statement at work. */
+	uint32_t longest_ms;    /* Is the longest time without an answer. */
+	bool is_longest_seen;   /* A look during that wait has found a statement at work. */
 };
 
 enum { KNOWN_HOLDERS = 8 };
