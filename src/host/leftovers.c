@@ -17,12 +17,13 @@ enum { ABI_MINOR_REFUSES = 13, LONGEST_NAME = 128 };
 	"it before open returns"
 
 /* pg_settings lacks the role, and an application's own settings.  Their names are searched in $1,
- * and in the functions that set some. */
+ * and in the functions that set some.  Pgpool-II sets application_name when it uses a session
+ * again. */
 /* clang-format off */
 static const char state_sql[] = DB_QUALIFIED
 	"SELECT pg_catalog.concat('the setting ', n), pg_catalog.current_setting(n, true) FROM ("
 	"SELECT name FROM pg_catalog.pg_settings WHERE pg_catalog.texteq(source, 'session') "
-	"UNION VALUES ('role'), ('session_authorization') "
+	"UNION VALUES ('role'), ('session_authorization'), ('application_name') "
 	"UNION SELECT m[1] FROM pg_catalog.regexp_matches($1, '\\w+(?:\\.\\w+)+', 'g') m "
 	"UNION SELECT m[1] FROM pg_catalog.pg_proc p, pg_catalog.regexp_matches(p.prosrc, "
 	"'\\mset(?:_config\\s*\\(\\s*''|\\s+|\\s+session\\s+)(\\w+\\.[\\w.]+)', 'gi') m "

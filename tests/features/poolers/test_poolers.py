@@ -184,7 +184,8 @@ class Everywhere:
                 self.configure(options={"open": leftover})
                 self.assertIn("open has left", self.check(status=None).stderr)
             self.configure(options={"open": "SELECT FROM t"})
-            self.assertEqual(self.check().stderr, "")
+            for _ in range(20 if isinstance(self, Pgpool) else 1):  # One of them gets a session that was used.
+                self.assertEqual(self.check().stderr, "")
         self.assertEqual(self.numbers(), [])
 
     def test_the_holder_of_a_lock_is_named_and_the_wait_costs_no_attempt(self):
