@@ -105,8 +105,8 @@ void db_queue_clean_session(struct db_conn *c, enum db_cleaning when)
 	/* Where statements are kept, db_queue does that before the next transaction. */
 	if (c->is_stale && !c->keeps_statements)
 		db_queue_as(c, kind, "DEALLOCATE ALL");
-	if (is_block)
-		db_queue_as(c, kind, "COMMIT");
+	if (is_block) /* The word tells it from the commit of a message, in logs and tests. */
+		db_queue_as(c, kind, "END");
 }
 
 /* After a COMMIT that fails, the server skips the cleaning.  The rollback undoes everything but the

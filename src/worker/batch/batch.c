@@ -150,7 +150,7 @@ static bool may_share_flush(struct worker *w)
 static bool needs_own_flush(const struct worker *w, struct job **jobs, size_t n)
 {
 	JOBS_EACH (job, jobs, n)
-		if (would_run_twice(w, job))
+		if (job->has_handler && would_run_twice(w, job))
 			return true;
 	return false;
 }
