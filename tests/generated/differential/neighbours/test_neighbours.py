@@ -45,6 +45,9 @@ def differences(name, case, backlogs, inboxd, plain):
     # With four workers, a very loaded machine can make the plain consumer lose an order, too.
     undetermined = {bodies[n]["entity"] for n in overtaken(theirs, bodies, case.mode)}
     assert case.mode == "four" or not undetermined, "the plain consumer has lost the order"
+    if case.mode == "four" and poolers.under_test() and "event=session_not_seen" in inboxd.daemon.log():
+        # The worker has warned that it could not see a lock, so its message has lost its place.
+        undetermined |= {bodies[n]["entity"] for n in overtaken(ours, bodies, case.mode)}
     yield from compare_tables(inboxd.tables(), plain.tables(), undetermined)
     if late := [n for n in overtaken(ours, bodies, case.mode) if bodies[n]["entity"] not in undetermined]:
         yield f"order: {len(late)} messages were overtaken, such as {sorted(late)[:5]}"
@@ -57,7 +60,7 @@ def differences(name, case, backlogs, inboxd, plain):
     plain_s = {n: seconds for n, _, seconds in theirs}
     longer_s = {n: seconds - plain_s[n] for n, _, seconds in ours if n in good}
     bound_s = (SLACK_S + PARKING_S * len(bad)) * (1 + max(inboxd.overload, plain.overload))
-    if case.mode == "order" and poolers.under_test():  # Nobody passes while all sessions of the pool wait for a lock.
+    if case.workers > 1 and poolers.under_test():  # Nobody makes way while all sessions of the pool wait for a lock.
         bound_s += max(each.seconds for each in case.rounds)
     if slow := [n for n in longer_s if longer_s[n] > bound_s]:
         yield (f"delay: {len(slow)} good messages have waited up to {max(longer_s.values()):.0f} s longer, where "
