@@ -32,6 +32,8 @@ database:
   # A pooler needs no setting.  With false, no statement stays prepared:
   #prepared_statements: true
   #connect_timeout: 10s
+  # Further workers leave a tenth of the connections free.  A lower budget:
+  # max_connections: 50
 
 # A consumer runs a handler for each message of a queue, in the transaction that records its key.
 consumers:
@@ -63,6 +65,7 @@ consumers:
 
     #stream: false
     # Several workers lose the order of the queue.  `order: {entity: json:/id}` keeps it for each entity.
+    # With `auto`, their number follows the load.
     #workers: 1
     #prefetch: 400
     #prefetch_bytes: 256MiB

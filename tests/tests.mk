@@ -139,7 +139,7 @@ ifneq ($(filter-out %-programs,$(filter check% bench% demo,$(MAKECMDGOALS))),)
 endif
 
 # Each folder of tests/ has a target of its name.  These folders have several parts.
-check-features: check-plugins check-poolers check-commits check-environment check-scheduling check-timeline check-page check-monitoring
+check-features: check-plugins check-poolers check-installation check-commits check-environment check-scheduling check-timeline check-page check-monitoring
 check-crashes: check-faults check-kills check-program-kills check-cluster check-database check-incidents
 check-generated: check-differential check-histories check-model fuzz
 check-clients: check-applications check-frameworks check-drivers check-publishers check-suites
@@ -425,6 +425,11 @@ check-poolers:
 	  $(MAKE) --no-print-directory check-database SUITES=test_operations INBOXD_TEST_ONLY=pooler INBOXD_TEST_SHARE= && \
 	  $(MAKE) --no-print-directory check-neighbours || exit 1; done)
 
+.PHONY: check-installation
+check-installation:
+	$(call prepare,check,all)
+	$(PYTHON_RUN) $(NO_DISK) --set max_connections=400 $(B) tests/features/installation $(SUITES)
+
 .PHONY: check-plugins
 check-plugins:
 	$(call prepare,plugins,all)
@@ -530,6 +535,7 @@ Parts of check-features
   check-plugins       plugins in C, C++, Rust and Go: their tests, crashes, debuggers, builds and rollbacks
   check-poolers       a plugin behind PgBouncer 1.18 and 1.24 and Pgpool-II; then the kernel's scripts, the fault grid, a
                       failover and check-neighbours behind each PgBouncer; needs a mirror with Debian's sources
+  check-installation  forty consumers on two daemons beside an application; the budget of connections; workers: auto
   check-commits       programs with commit: real, and generated protocol messages through its proxy
   check-environment   startup settings, roles, search paths, poolers, tokens, memory limits, Protobuf and MessagePack
   check-scheduling    prefetch, due messages, groups, debounce, timeouts and recurring messages

@@ -51,6 +51,8 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 	check_options(f, config);
 	check_consumers(f, config, with_connect);
 	check_schedules(f, config, with_connect);
+	if (with_connect)
+		check_connections(f, config);
 	findings_about(f, NULL, NULL);
 	if (with_connect)
 		check_page(f, &config->web);

@@ -27,6 +27,9 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 void check_db_settings(
 	struct findings *f, const struct config_database *database, struct db_limits limits);
 
+/* Warns of each database that has too few connections for the configuration. */
+void check_connections(struct findings *f, const struct config *config);
+
 /* Adds an error, in the form of config_load, for each consumer that has the queue of an earlier
  * one, unless it does not matter which of the two gets a message.  Asks no server. */
 void check_shared_queues(const struct config *config, struct buf *errors);

@@ -20,7 +20,7 @@ bool check_room_for_processes(struct findings *f, const struct config *config)
 		return true;
 	const struct config_consumer *largest = config->consumers[0];
 	for (size_t i = 1; i < config->n_consumers; i++)
-		if (config->consumers[i]->workers >= largest->workers)
+		if (config_least_workers(config->consumers[i]) >= config_least_workers(largest))
 			largest = config->consumers[i];
 	AUTO(free) char *text = xasprintf(
 		"the configuration needs %zu processes, and a daemon has at most %d\n"
@@ -150,7 +150,7 @@ static void check_memory(struct findings *f, const struct config *config)
 		const struct config_consumer *c = config->consumers[i];
 		held += c->prefetch_bytes;
 		/* A worker has several copies of its message. */
-		if (c->max_message_bytes * c->workers * 4 >= limit)
+		if (c->max_message_bytes * config_least_workers(c) * 4 >= limit)
 			findings_add(f, FINDING_WARNING, "memory",
 				"large messages of consumer \"%s\" may exceed the memory limit of "
 				"%" PRIu64 " MiB" FINDING_NEXT

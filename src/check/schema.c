@@ -141,6 +141,12 @@ static void add_type(struct buf *out, const struct option *o)
 	case OPTION_COUNT:
 		add_integer(out, o->min, o->max, o->zero);
 		break;
+	case OPTION_RANGE:
+		buf_add_str(out, "{\"anyOf\":[");
+		add_integer(out, o->min, o->max, o->zero);
+		buf_add_str(out,
+			",{\"type\":\"string\",\"pattern\":\"^[0-9]+ *([.][.]|-) *[0-9]+$\"}]}");
+		break;
 	case OPTION_BOOL:
 		add_ref(out, "boolean");
 		break;

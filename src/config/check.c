@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 const struct config_argument *config_delivery_limit_argument(const struct config_topology *t)
 {
@@ -245,13 +246,37 @@ uint32_t usual_batch_max(const struct config_route *route)
 		: 100;
 }
 
+/* A stream has one offset, so `auto` in the defaults means one worker there. */
+static void read_workers(struct config_consumer *c)
+{
+	enum { AUTO_MOST = 32 };
+	char *rest;
+	if (c->workers_text == NULL)
+		return;
+	const uint32_t first = (uint32_t)strtoul(c->workers_text, &rest, 10);
+	if (first == 0)
+		c->workers = c->stream ? 1 : AUTO_MOST;
+	else
+		c->workers =
+			rest[0] != '\0' ? (uint32_t)strtoul(rest + strlen(".."), NULL, 10) : first;
+	c->least_workers = first == c->workers ? 0 : first + (first == 0);
+}
+
+/* Workers that come and go share what a few would hold. */
+static uint64_t usual_prefetch(const struct config_consumer *c, uint32_t batch)
+{
+	enum { FEW = 4, LEAST_EACH = 64 };
+	const uint32_t n = MIN(c->workers, MAX(config_least_workers(c), FEW));
+	return MAX(UINT64_C(4) * n * batch, (uint64_t)LEAST_EACH * c->workers);
+}
+
 /* Options that follow from others unless they are set. */
 static void set_computed(struct reading *r, struct config_consumer *c)
 {
 	/* Messages with a transaction each still share the wait for the disk, so as many are held.
 	 */
 	uint32_t batch = c->defaults.batch_asked != 0 ? c->defaults.batch_asked : 100;
-	uint64_t usual = UINT64_C(4) * c->workers * (batch > 16 ? batch : 16);
+	uint64_t usual = usual_prefetch(c, batch);
 	uint64_t for_calls = UINT64_C(2) * config_side_by_side(c);
 	uint64_t held = rate_prefetch(c, usual > for_calls ? usual : for_calls);
 	AUTO(free) char *prefetch = xasprintf("%" PRIu64, held < UINT16_MAX ? held : UINT16_MAX);
@@ -286,10 +311,10 @@ void fit_to_memory(struct reading *r, struct config_consumer *c, uint64_t limit)
 	const uint64_t share = limit / r->config->n_consumers;
 	uint64_t workers = 0;
 	for (size_t i = 0; i < r->config->n_consumers; i++)
-		workers += r->config->consumers[i]->workers;
+		workers += config_least_workers(r->config->consumers[i]);
 	lower_default(r, c, "prefetch_bytes", c->prefetch_bytes, share / 8);
 	lower_default(
-		r, c, "batch.bytes", c->batch_bytes, share / 32 / (c->workers + (c->workers == 0)));
+		r, c, "batch.bytes", c->batch_bytes, share / 32 / MAX(config_least_workers(c), 1));
 	if (!config_is_concurrent(c)) /* Its handler would refuse the size of its results. */
 		lower_default(r, c, "worker.memory_max", c->memory_max,
 			limit / 4 * 3 / (workers + (workers == 0)));
@@ -424,11 +449,12 @@ static void check_concurrency(struct reading *r, const struct config_consumer *c
 		"for more throughput use several streams, each with its consumer");
 	refuse_if(r, at, c->dedup != DEDUP_INBOX, "concurrency",
 		"needs `dedup: inbox`: only then a call has a lease\nremove one of the two");
-	refuse_if(r, at, c->rate.messages == 0 && c->prefetch < config_side_by_side(c),
+	refuse_if(r, at,
+		c->rate.messages == 0 && c->prefetch < config_least_workers(c) * c->concurrency,
 		"concurrency",
 		"cannot be reached: workers × concurrency is %u, but prefetch is %u\n"
 		"lower it, or raise prefetch, which is at most 65535",
-		config_side_by_side(c), c->prefetch);
+		config_least_workers(c) * c->concurrency, c->prefetch);
 	check_call_keys(r, &c->defaults);
 }
 
@@ -466,6 +492,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"order.same_version", "needs order.version\nname the source of the version");
 	rate_read(r, c);
 	check_stream_start(r, c);
+	read_workers(c);
 	set_computed(r, c);
 	check_stream(r, c);
 	check_rules(r, c);

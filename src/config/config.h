@@ -63,6 +63,7 @@ struct config_database {
 	bool prepared_statements; /* false also says that a pooler may share the session */
 	bool outbox;              /* is published, whether a consumer needs that or not */
 	uint32_t connect_timeout_ms;
+	uint32_t max_connections; /* of all workers; 0: only the server limits them */
 };
 
 /* The configured password belongs to the configured login, and is dropped with it. */
@@ -180,7 +181,9 @@ struct config_consumer {
 		uint32_t max_waiting; /* 0: GROUP_MAX_WAITING */
 	} group;
 	bool is_traced; /* traces.enabled */
-	uint32_t workers;
+	char *workers_text;
+	uint32_t workers;        /* Holds the greatest number. */
+	uint32_t least_workers;  /* Is 0 if the number is fixed: see config_least_workers. */
 	uint32_t concurrency;    /* calls in flight, in each worker */
 	uint32_t prefetch;       /* messages; never 0; see schema.c for the default */
 	uint64_t prefetch_bytes; /* of bodies held; reading pauses above it */
@@ -269,6 +272,11 @@ uint64_t config_max_wait_ms(const struct config_route *route);
 static inline bool config_is_concurrent(const struct config_consumer *c)
 {
 	return c->concurrency > 1;
+}
+
+static inline uint32_t config_least_workers(const struct config_consumer *c)
+{
+	return c->least_workers != 0 ? c->least_workers : c->workers;
 }
 
 /* How many handlers or calls may run side by side.  1: the queue's order is kept. */

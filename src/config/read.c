@@ -13,7 +13,7 @@
 /* A scalar is checked after read_is_scalar. */
 typedef bool check_scalar(struct reading *r, const struct option *o, struct yaml_node *node);
 static check_scalar check_text, check_name, check_handler, check_identifier, check_path, check_uri,
-	check_url, check_address, check_number, check_word, check_bool;
+	check_url, check_address, check_number, check_range, check_word, check_bool;
 
 static const struct type {
 	const char *what;
@@ -34,6 +34,7 @@ static const struct type {
 	[OPTION_URL] = {"a URL", check_url},
 	[OPTION_ADDRESS] = {"PORT or ADDRESS:PORT", check_address},
 	[OPTION_SOURCE] = {"a source", check_text},
+	[OPTION_RANGE] = {"a whole number", check_range},
 	[OPTION_COUNT] = {"a whole number", check_number, sizeof(uint32_t), SCALAR_COUNT},
 	[OPTION_PERCENT] = {"a percentage", check_number, sizeof(uint32_t), SCALAR_PERCENT},
 	[OPTION_SECONDS] = {"a duration", check_number, sizeof(uint32_t), SCALAR_DURATION},
@@ -91,7 +92,8 @@ bool read_end(struct reading *r, struct buf *errors)
 void read_describe(const struct option *o, struct buf *out)
 {
 	const struct type *t = &types[o->type];
-	bool is_number = t->check == check_number || o->type == OPTION_DURATIONS;
+	bool is_number =
+		t->check == check_number || o->type == OPTION_DURATIONS || o->type == OPTION_RANGE;
 	for (const char *const *w = o->words; w != NULL && *w != NULL; w++)
 		buf_addf(out, "%s%s", w == o->words ? "" : w[1] != NULL ? ", " : " or ", *w);
 	if (o->words == NULL)
@@ -106,6 +108,8 @@ void read_describe(const struct option *o, struct buf *out)
 		buf_add_str(out, " to ");
 		scalar_add(out, t->kind, o->max);
 	}
+	if (o->type == OPTION_RANGE)
+		buf_add_str(out, ", a range such as 2..8");
 	if (o->zero != NULL)
 		buf_addf(out, ", or %s", o->zero);
 }
@@ -218,6 +222,22 @@ static bool check_number(struct reading *r, const struct option *o, struct yaml_
 	scalar_add(&text, kind, value);
 	node->text = arena_printf(&r->pool->memory, "%s", buf_str(&text));
 	node->number = (int64_t)(value / unit);
+	return true;
+}
+
+/* People also write "2-8" and "2 .. 8". */
+static bool check_range(struct reading *r, const struct option *o, struct yaml_node *node)
+{
+	char least[8], between[4], most[8], more;
+	if (sscanf(node->text, "%7[0-9] %3[-.] %7[0-9] %c", least, between, most, &more) != 3 ||
+		(strcmp(between, "..") != 0 && strcmp(between, "-") != 0))
+		return check_number(r, o, node);
+	const uint64_t from = strtoull(least, NULL, 10), to = strtoull(most, NULL, 10);
+	if (from < o->min || to > o->max || from > to)
+		return read_must_be(
+			r, o, node, from > to ? "write the smaller number first" : NULL);
+	node->is_literal = true;
+	node->text = arena_printf(&r->pool->memory, "%" PRIu64 "..%" PRIu64, from, to);
 	return true;
 }
 

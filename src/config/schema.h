@@ -32,6 +32,7 @@ enum option_type {
 	OPTION_URL,     /* http or https */
 	OPTION_ADDRESS, /* to listen on */
 	OPTION_SOURCE,
+	OPTION_RANGE, /* a number from min to max, two such as "2..8", or the word `zero` */
 	/* numbers from min to max */
 	OPTION_COUNT,    /* uint32_t */
 	OPTION_PERCENT,  /* uint32_t */

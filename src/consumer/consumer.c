@@ -12,6 +12,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include <sysexits.h>
 
 enum {
@@ -63,6 +64,18 @@ static void replace_worker(struct consumer *c, const struct control *m)
 	(void)control_send_answer(c->control_fd, &answer);
 }
 
+/* One that was never ready has nothing to tell the database. */
+static void spare_worker(struct consumer *c, const struct control *m)
+{
+	struct worker_process *p = workers_find(&c->workers, m->index, m->life);
+	if (p == NULL || !p->is_alive)
+		return;
+	p->must_leave = true;
+	p->trouble[0] = '\0';
+	if (p->ready_life != p->life)
+		workers_dismiss(p);
+}
+
 /* False: the supervisor is gone. */
 static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 {
@@ -89,6 +102,9 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 			break;
 		case CONTROL_REPLACE:
 			replace_worker(c, &m);
+			break;
+		case CONTROL_SPARE:
+			spare_worker(c, &m);
 			break;
 		case CONTROL_TRY:
 			limits_try_now(&c->limits);
@@ -144,6 +160,30 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 	return !is_arriving || !facts.may_read;
 }
 
+/* A worker that waits for `rate`, a pause or a full batch is free, so then there is no backlog. The
+ * supervisor looks at the counters after any signal of a child. */
+static void choose_workers(
+	struct consumer *c, const struct limit_facts *f, const struct limit *limit)
+{
+	const struct worker_counts *n = &f->workers;
+	const bool has_work =
+		c->window.ready != NULL || (c->tasks.is_behind && !limit->holds_retries);
+	const bool is_full = config_is_concurrent(c->config)
+		? n->free == 0 || n->calls >= n->ready * c->config->concurrency
+		: n->free == 0;
+	const uint32_t wanted = scaling_decide(&c->scaling,
+		&(struct scaling_facts){.now_us = f->exact_us,
+			.ready = n->ready,
+			.working = workers_working(n),
+			.is_saturated = has_work && is_full && n->ready != 0});
+	c->tasks.dispatch.n_workers = MAX(n->ready, 1);
+	if (wanted == stats_get(c->slot, STATS_workers))
+		return;
+	log_event(L_DEBUG, "workers_wanted", LU("workers", wanted));
+	stats_set(c->slot, STATS_workers, wanted);
+	(void)kill(getppid(), SIGCHLD);
+}
+
 /* Returns when to run the next step, if no event comes before. */
 static uint64_t step(struct consumer *c, uint64_t now_ms)
 {
@@ -172,6 +212,8 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 
 	const struct limit_facts facts = limit_facts_of(c);
 	const struct limit limit = limits_strictest(&c->limits, &facts);
+	if (config_least_workers(c->config) != c->config->workers)
+		choose_workers(c, &facts, &limit);
 	const struct status_facts shown = {
 		.reason = limit.reason.text == NULL && facts.is_accepted &&
 				c->journal_state.trouble[0] != '\0'
@@ -230,6 +272,8 @@ static void begin(struct consumer *c, struct witness *witness)
 	window_init(&c->window, needs_copies ? NULL : &config->defaults.fingerprint);
 	limits_init(&c->limits, config, c->slot, clock_ms());
 	tasks_init(&c->tasks, config);
+	scaling_init(&c->scaling, config_least_workers(config), config->workers,
+		config_is_concurrent(config) ? config->concurrency : 1);
 	large_init(&c->large, &c->incoming.receive, config->broker);
 	workers_init(
 		&c->workers, config->workers, dispatch_largest_batch(config->defaults.batch_max));

@@ -91,6 +91,7 @@ static void note_outcomes(
 	const char *cause = workers_cause_of_loss(p);
 	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
 	size_t n_unhandled = 0; /* Counts the task's messages that are exempt from `rate`. */
+	uint32_t n_done = 0;
 	FAULT("outcomes-read");
 	tasks_retry_in(&c->tasks, m->outcomes.next_due_ms, now_ms);
 	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0;) {
@@ -104,6 +105,9 @@ static void note_outcomes(
 			!is_calls || (p->task == TASK_CALLS && since_us == p->since_us);
 		has_done |= v == OUTCOME_DONE;
 		has_settled |= traits->settles;
+		n_done += traits->settles && !traits->adds_parked;
+		if (is_calls)
+			scaling_note(&c->scaling, since_us, c->now_us, v == OUTCOME_DONE);
 		has_failed |= traits->adds_parked;
 		has_conflict |= traits->is_conflict;
 		if (traits->settles && !traits->adds_parked)
@@ -125,6 +129,7 @@ static void note_outcomes(
 	if (has_settled)
 		backpressure_answered(&c->limits.backpressure, has_done, now_ms);
 	p->is_success = has_done && !has_failed;
+	scaling_note(&c->scaling, p->since_us, c->now_us, n_done);
 	tasks_end_batch(&c->tasks, p, has_conflict, clock_us());
 	p->wish = m->outcomes.wish;
 	workers_end_task(p);
@@ -164,6 +169,8 @@ static void note_answer(
 	note_summary(c, &m->answer.summary, now_ms);
 	FAULT("retry-answer-read");
 	p->is_success = v == OUTCOME_DONE;
+	if (p->task == TASK_RETRY && v != OUTCOME_CALLING)
+		scaling_note(&c->scaling, p->since_us, c->now_us, p->is_success ? p->n_taken : 0);
 	if (v == OUTCOME_DONE) {
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
 		status_note_progress(&c->status, p->since_us, now_ms);
@@ -215,6 +222,7 @@ static void take_notice(
 		break;
 	case FROM_TAKEN:
 		p->retry = m->taken.retry;
+		p->n_taken = m->taken.n;
 		if (m->taken.n > 1)
 			rate_limit_take(&c->limits.rate_limit, p, m->taken.n - 1, p->since_us);
 		p->is_delayed = m->taken.lane >= LANE_AWAITED;

@@ -7,6 +7,7 @@
 #include "consumer/broker/broker.h"
 #include "consumer/broker/journal.h"
 #include "consumer/broker/resize.h"
+#include "consumer/flow/scaling.h"
 
 /* ---- status.c -------------------------------------------------------------------------------- */
 
@@ -79,6 +80,7 @@ struct consumer {
 	struct window window;
 	struct workers workers;
 	struct tasks tasks;
+	struct scaling scaling;
 	struct limits limits;
 	struct status status;
 

@@ -174,7 +174,8 @@ enum rc inbox_check_schema(struct inbox *x, struct err *err)
 	if (x->consumer->order.entity.text != NULL)
 		most /= 2; /* each message may lock an entity, too */
 	x->lock_room = most;
-	uint64_t wanted = (uint64_t)x->consumer->workers * x->consumer->defaults.batch_max;
+	uint64_t wanted =
+		(uint64_t)config_least_workers(x->consumer) * x->consumer->defaults.batch_max;
 	if (wanted > most)
 		return err_set(err, RC_FATAL,
 			"workers x batch.max = %llu keys may be locked at once, but the server has "

@@ -15,6 +15,7 @@ enum control_kind {
 	CONTROL_GONE,       /* that worker is reaped; its crash report may come with it */
 	CONTROL_DRAIN,      /* stop taking, finish what runs, give the rest back, exit */
 	CONTROL_REPLACE,    /* end that worker when it is free; answered by struct control_answer */
+	CONTROL_SPARE,      /* end that worker when it is free, or if it was never ready */
 	CONTROL_TRY,        /* a reload has kept the consumer: an open breaker tries at once */
 };
 

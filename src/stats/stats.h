@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 23
+#define STATS_VERSION 24
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
@@ -135,7 +135,13 @@ enum stats_counter {
 				*/
 	STATS_needed_worker,   /* number, from 1, of a worker that should end its wait for a lock */
 	STATS_running_tag,     /* of the only delivery to which the handler's time limit applies */
-	STATS_can_store,  /* 1: the database has passed inbox_probe_parking, and not failed since */
+	STATS_can_store, /* 1: the database has passed inbox_probe_parking, and not failed since */
+	STATS_workers,   /* that the consumer wants now */
+	STATS_sessions,  /* that a worker has */
+	STATS_logins,    /* that it is opening */
+	STATS_database,  /* These three belong to stats/capacity.h. */
+	STATS_capacity,
+	STATS_capacity_at_ms,
 	STATS_small_gaps, /* offsets of a stream that were not delivered, but may be no messages */
 
 	/* gauges of a database, in the janitor's slot */

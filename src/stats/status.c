@@ -21,7 +21,7 @@ struct consumer {
 	const struct stats_slot *slot;
 	const struct stats_slot *failed; /* the slot with the last error */
 	enum consumer_state state;
-	unsigned workers, workers_alive;
+	unsigned workers, workers_alive, sessions;
 	const char *join_route; /* whose plugin lacks INBOXD_JOIN_INSERTS; NULL: none */
 	enum link_kind link;
 	bool could_batch;
@@ -213,7 +213,7 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 	for (const struct stats_slot *other = s->slot; other < s->slot + s->n_slots; other++) {
 		if (!stats_belongs_to(other, slot))
 			continue;
-		c.workers += other != slot;
+		c.sessions += (unsigned)stats_get(other, STATS_sessions);
 		c.workers_alive += other != slot && stats_is_alive(other);
 		if (other != slot && other->trouble[0] != '\0')
 			c.lock = other->trouble;
@@ -226,6 +226,7 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 			c.failed = other;
 		}
 	}
+	c.workers = (unsigned)stats_get(slot, STATS_workers);
 	memcpy(c.reason, slot->trouble, sizeof c.reason - 1);
 	c.n_unprotected = stats_sum(s, slot, STATS_BIT(unprotected));
 	c.has_crashed = stats_sum(s, slot, STATS_BIT(crashed)) != 0 &&
@@ -298,7 +299,7 @@ static void add_consumer(
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed "   \
 	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed #unprotected #warnings" \
 	" #delayed #ignored #late_s #superseded #work_left waiting_groups #parked_queued"          \
-	" #stalled_s #small_gaps connection"
+	" #stalled_s #small_gaps connection #connections"
 
 /* What only JSON has in its rows. */
 static void add_details(
@@ -325,6 +326,20 @@ static void add_details(
 	table_add_number(t, stats_get(c->slot, STATS_stalled_s));
 	table_add_number(t, stats_get(c->slot, STATS_small_gaps));
 	add_text(t, link_text(c->link));
+	table_add_number(t, c->sessions);
+}
+
+#define TEXT_COLUMNS " #workers #connections"
+
+static void add_workers(struct table *t, const struct consumer *c)
+{
+	char text[32];
+	if (c->workers_alive >= c->workers)
+		SAY(text, "%u", c->workers_alive);
+	else
+		SAY(text, "%u/%u", c->workers_alive, c->workers);
+	add_text(t, text);
+	table_add_number(t, c->sessions);
 }
 
 static void add_line(struct buf *out, const char *label, const char *text)
@@ -535,6 +550,30 @@ static void add_build(struct table *t, struct buf *notes, const struct stats_bui
 	}
 }
 
+/* The name "" stands for messages without a route, which are shown only if there were any. */
+static void add_routes(struct buf *out, const struct stats *s)
+{
+	AUTO(table) struct table t = {0};
+	table_init(&t, true, "consumer route #processed #duplicates #retried #failed breaker");
+	for (const struct stats_route *r = s->route; r < s->route + STATS_ROUTES; r++) {
+		const _Atomic uint64_t *n = r->counter;
+		const uint64_t failed = n[STATS_failed] + n[STATS_rejected];
+		if (!atomic_load(&r->is_taken) || (r->name[0] == '\0' && failed == 0))
+			continue;
+		add_text(&t, r->consumer);
+		add_text(&t, r->name);
+		table_add_number(&t, n[STATS_processed] + n[STATS_unkeyed]);
+		table_add_number(&t,
+			n[STATS_duplicates_redelivered] + n[STATS_duplicates_republished] +
+				n[STATS_duplicates_concurrent]);
+		table_add_number(&t, n[STATS_retried]);
+		table_add_number(&t, failed);
+		add_text(&t, stats_breaker_is_open(&r->breaker) ? "open" : "closed");
+	}
+	buf_add_str(out, ", \"routes\": ");
+	table_print(&t, out);
+}
+
 static void add_schedules(struct buf *out, const struct stats *s, bool is_json, uint64_t now_s)
 {
 	AUTO(table) struct table t = {0};
@@ -596,6 +635,18 @@ static int by_name(const void *a, const void *b)
 		(*(const struct stats_slot *const *)b)->name);
 }
 
+static int trouble_of(const struct consumer *c)
+{
+	return !stats_state_is_well(c->state) ? 2 : c->next[0] != '\0';
+}
+
+static int trouble_first(const void *a, const void *b)
+{
+	const struct consumer *x = a, *y = b;
+	const int order = trouble_of(y) - trouble_of(x);
+	return order != 0 ? order : strcmp(x->slot->name, y->slot->name);
+}
+
 static size_t find(
 	const struct stats *s, enum stats_role role, const struct stats_slot *found[STATS_SLOTS])
 {
@@ -613,21 +664,29 @@ void status_add(struct buf *out, const struct stats *s, enum status_form form, u
 	const struct stats_slot *found[STATS_SLOTS];
 	AUTO(table) struct table consumers = {0}, publishers = {0}, databases = {0}, builds = {0};
 	AUTO(buf) struct buf notes = {0};
-	table_init(&consumers, is_json, is_json ? COLUMNS DETAILS : COLUMNS);
+	table_init(&consumers, is_json, is_json ? COLUMNS DETAILS : COLUMNS TEXT_COLUMNS);
 	size_t n_builds = 0;
 	bool has_link[LINK_COUNT] = {false};
 	table_init(
 		&builds, is_json, is_json ? BUILD_COLUMNS " warning reason next" : BUILD_COLUMNS);
-	for (size_t i = 0, n = find(s, STATS_CONSUMER, found); i < n; i++) {
-		const struct consumer c = consumer_of(s, found[i]);
+	const size_t n_consumers = find(s, STATS_CONSUMER, found);
+	AUTO(free) struct consumer *all = xcalloc(n_consumers + 1, sizeof *all);
+	for (size_t i = 0; i < n_consumers; i++)
+		all[i] = consumer_of(s, found[i]);
+	if (!is_json)
+		qsort(all, n_consumers, sizeof *all, trouble_first);
+	for (size_t i = 0; i < n_consumers; i++) {
+		const struct consumer c = all[i];
 		add_consumer(&consumers, s, &c, now_s);
 		has_link[c.link % LINK_COUNT] = true;
-		if (is_json)
+		if (is_json) {
 			add_details(&consumers, s, &c, form);
-		else
+		} else {
+			add_workers(&consumers, &c);
 			add_note(&notes, &c, now_s);
+		}
 		for (const struct stats_build *b = s->build; b < s->build + STATS_BUILDS; b++) {
-			if (stats_build_is_of(b, found[i]->name)) {
+			if (stats_build_is_of(b, c.slot->name)) {
 				add_build(&builds, &notes, b);
 				n_builds++;
 			}
@@ -665,6 +724,7 @@ void status_add(struct buf *out, const struct stats *s, enum status_form form, u
 	if (is_json) {
 		buf_add_str(out, ", \"warnings\": ");
 		table_print(&warnings, out);
+		add_routes(out, s);
 	}
 	buf_add_str(out, is_json ? "}\n" : buf_str(&notes));
 }

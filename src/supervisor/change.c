@@ -20,6 +20,7 @@
 enum {
 	CHECK_TIMEOUT_S = 20, /* below the watchdog's time */
 	DEV_PREPARE_S = 600,
+	MOST_PROBES = 4,
 	BUILDS_EVERY_MS = 1000,
 	DEV_BUILDS_EVERY_MS = 200,
 };
@@ -249,7 +250,7 @@ void change_begin_rollback_if_asked(struct supervisor *s)
 		return;
 	}
 	DL_FOREACH (s->change.units, u) {
-		u->probe = probe_begin(&s->probes, u);
+		u->awaits_probe = true;
 	}
 }
 
@@ -289,7 +290,7 @@ void change_begin_reload(struct supervisor *s)
 		const struct unit *old = unit_find_consumer(s->units, u->name);
 		if ((u->has_programs || u->builds.has_plugins) &&
 			(old == NULL || !unit_equals(old, u) || unit_has_other_secrets(old, 0)))
-			u->probe = probe_begin(&s->probes, u);
+			u->awaits_probe = true;
 	}
 }
 
@@ -304,9 +305,27 @@ static enum probe_result poll_probe(const struct supervisor *s, struct unit *u, 
 	return unit_equals(old, u) ? PROBE_STARTS : result;
 }
 
+/* Each probe has a session, so only a few run at a time.  Returns whether any is left. */
+static bool begin_probes(struct supervisor *s)
+{
+	unsigned n_running = 0;
+	struct unit *u;
+	DL_FOREACH (s->change.units, u) {
+		n_running += u->probe != NULL;
+	}
+	DL_FOREACH (s->change.units, u) {
+		if (u->awaits_probe && n_running++ >= MOST_PROBES)
+			return true;
+		if (u->awaits_probe)
+			u->probe = probe_begin(&s->probes, u);
+		u->awaits_probe = false;
+	}
+	return n_running != 0;
+}
+
 void change_finish(struct supervisor *s, uint64_t now_ms)
 {
-	bool has_failed = false, is_running = false;
+	bool has_failed = false;
 	struct err failure;
 	struct unit *u;
 	if (is_stopping(s))
@@ -315,7 +334,6 @@ void change_finish(struct supervisor *s, uint64_t now_ms)
 		if (u->probe == NULL)
 			continue;
 		const enum probe_result result = poll_probe(s, u, now_ms);
-		is_running = is_running || result == PROBE_RUNNING;
 		has_failed = has_failed || result == PROBE_FAILS;
 		if (result == PROBE_RUNNING)
 			continue;
@@ -334,8 +352,9 @@ void change_finish(struct supervisor *s, uint64_t now_ms)
 		probe_end(&s->probes, u->probe);
 		u->probe = NULL;
 	}
-	if (s->change.handler != NULL && (has_failed || !is_running))
+	const bool is_running = !has_failed && begin_probes(s);
+	if (s->change.handler != NULL && !is_running)
 		end_rollback(s, has_failed ? failure.text : NULL);
-	else if (s->change.config != NULL && (has_failed || !is_running))
+	else if (s->change.config != NULL && !is_running)
 		end_reload(s, !has_failed);
 }

@@ -23,6 +23,7 @@ struct supervisor {
 	struct stats_slot *slot;
 	struct config *config; /* owned; the one in force */
 	struct unit *units;
+	struct database_budget *budgets;
 	struct change change;
 	struct probe *probes;
 	struct restarts restarts;
@@ -53,6 +54,12 @@ static inline bool has_real_commits(const struct supervisor *s)
 		u = u->next;
 	return u != NULL;
 }
+
+/* ---- grants.c -------------------------------------------------------------------------------- */
+
+/* Decides how many workers each unit runs.  Returns when to call it again. */
+uint64_t grants_step(struct supervisor *s, uint64_t now_ms);
+void grants_done(struct supervisor *s);
 
 /* ---- change.c -------------------------------------------------------------------------------- */
 

@@ -101,9 +101,9 @@ static void begin_if_next(struct restarts *rs, struct restart *r, const struct u
 			return;
 	if (!u->has_handlers)
 		reply(r, EXIT_NO, "the consumer does not run: %s", u->builds.refusal);
-	if (u->lead->life == 0)
+	if (u->lead->life == 0 || u->n_granted == 0)
 		return;
-	log_event(L_INFO, "restarting", LS("consumer", r->name), LU("workers", u->n_workers));
+	log_event(L_INFO, "restarting", LS("consumer", r->name), LU("workers", u->n_granted));
 	r->unit = u;
 	r->probe = probe_begin(rs->probes, u);
 	r->stage = STAGE_PROBING;
@@ -155,7 +155,7 @@ static void await_probe(struct restart *r, struct unit *u, uint64_t now_ms)
 static void say_not_ready(struct restart *r, const struct unit *u, const char *why)
 {
 	reply(r, EXIT_NO, "worker %u is not ready: %s; %u of %u workers were not stopped",
-		r->index + 1, why, r->is_at_once ? 0 : u->n_workers - r->index - 1, u->n_workers);
+		r->index + 1, why, r->is_at_once ? 0 : u->n_granted - r->index - 1, u->n_granted);
 }
 
 static void take_answer(
@@ -175,8 +175,8 @@ static void take_answer(
 		r->has_told_wait = true;
 		break;
 	case CONTROL_REPLACED:
-		reply(r, REQUEST_GOES_ON, "worker %u of %u is ready", r->index + 1, u->n_workers);
-		if (r->index + 1 < u->n_workers)
+		reply(r, REQUEST_GOES_ON, "worker %u of %u is ready", r->index + 1, u->n_granted);
+		if (r->index + 1 < u->n_granted)
 			turn_to(r, u, r->index + 1, now_ms);
 		else
 			reply(r, EX_OK, "restarted");
@@ -196,6 +196,8 @@ static void replace(struct restart *r, struct unit *u, uint64_t now_ms)
 {
 	struct control_answer answer;
 	struct err err;
+	if (r->index >= u->n_granted) /* The remaining workers end anyway. */
+		reply(r, EX_OK, "restarted");
 	while (r->stage == STAGE_REPLACING && u->control_fd >= 0 &&
 		control_receive_answer(u->control_fd, &answer))
 		if (answer.index == r->index && answer.life == r->life)

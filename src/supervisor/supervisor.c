@@ -161,7 +161,9 @@ static uint64_t step(struct supervisor *s)
 	reap(s);
 	change_finish(s, now);
 	const uint64_t restarts_at = restarts_step(&s->restarts, s->units, now);
+	const uint64_t grants_at = grants_step(s, now);
 	uint64_t next = step_units(s, now);
+	next = grants_at < next ? grants_at : next;
 	if (!is_stopping(s))
 		change_replace_refused(s);
 	change_begin_rollback_if_asked(s); /* Only now each build that has run is accepted. */
@@ -298,6 +300,7 @@ int supervisor_main(const char *config_path, bool is_dev)
 	s.ready_until_ms = clock_ms() + READY_AT_LATEST_MS;
 	run(&s, &signals);
 	watcher_done(&s.watcher);
+	grants_done(&s);
 	config_free(s.config);
 	free(s.host.store);
 	witnesses_done(&s.witnesses);

@@ -3,6 +3,7 @@
 #include "supervisor/unit.h"
 
 #include "stats/alone.h"
+#include "stats/capacity.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
@@ -200,6 +201,8 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 			n_programs * (consumer->handler_timeout_ms + (uint64_t)PROGRAM_MS);
 		u->overtime_ms = consumer_overtime_ms(consumer);
 		u->n_workers = consumer->workers;
+		u->least_workers = config_least_workers(consumer);
+		u->database = xstrdup(consumer->database->name);
 		u->memory_limit = consumer->memory_max +
 			MESSAGE_COPIES * larger(consumer->batch_bytes, consumer->max_message_bytes);
 	}
@@ -253,6 +256,7 @@ void unit_free(struct unit *u)
 	buf_done(&u->routes);
 	free(u->lead);
 	free(u->name);
+	free(u->database);
 	free(u);
 }
 
@@ -267,7 +271,7 @@ bool unit_equals(const struct unit *a, const struct unit *b)
 bool unit_has_other_secrets(const struct unit *u, uint64_t stamp)
 {
 	for (uint32_t i = 0; i < u->n_workers; i++) {
-		const struct stats_slot *slot = u->workers[i].slot;
+		const struct stats_slot *slot = i < u->n_granted ? u->workers[i].slot : NULL;
 		const uint64_t own = slot != NULL ? stats_get(slot, STATS_secrets) : 0;
 		if (own != 0 && own != stamp)
 			return true;
@@ -358,7 +362,7 @@ static void log_end(const struct process *p, const siginfo_t *si, uint64_t delay
 }
 
 /* A worker that wants to be started anew sets the counter `leaving` and exits with 0.  Returns
- * whether it did, or has ended for a restart. */
+ * whether it did, or has ended because it was asked to. */
 static bool log_recycling(struct process *p, const siginfo_t *si)
 {
 	static const char *const reasons[] = {[LEAVING_MEMORY] = "memory",
@@ -369,6 +373,8 @@ static bool log_recycling(struct process *p, const siginfo_t *si)
 	const char *reason = why < sizeof reasons / sizeof reasons[0] ? reasons[why] : NULL;
 	if (p->is_replaced && stats_get(p->slot, STATS_in_batch) == 0)
 		reason = "restart";
+	if (p->is_spare && is_exit(si, EX_OK) && stats_get(p->slot, STATS_in_batch) == 0)
+		return true;
 	if (reason == NULL || !is_exit(si, EX_OK) || p->unit->state != UNIT_RUNNING)
 		return false;
 	log_event(L_INFO, "worker_recycled", LS("consumer", p->unit->name),
@@ -484,6 +490,17 @@ static bool begin_report(struct process *p, const siginfo_t *si, uint64_t max_me
 	return true;
 }
 
+/* A reader may see the counters twice meanwhile, so they move only when they must. */
+static void free_slot_if_few(struct process *p)
+{
+	const struct unit *u = p->unit;
+	if (u->host->stats->n_slots < STATS_SLOTS / 4 * 3 || p->is_cut_off)
+		return;
+	stats_add_all(u->lead->slot, p->slot);
+	stats_slot_release(p->slot);
+	p->slot = NULL;
+}
+
 void unit_process_ended(struct process *p, const siginfo_t *si, uint64_t max_memory)
 {
 	if (p->ended.is_on) {
@@ -506,6 +523,8 @@ void unit_process_ended(struct process *p, const siginfo_t *si, uint64_t max_mem
 	atomic_store(&p->slot->pid, 0);
 	stats_set(p->slot, STATS_handler_until_ms, 0);
 	stats_set(p->slot, STATS_in_batch, 0);
+	stats_set(p->slot, STATS_sessions, 0);
+	stats_set(p->slot, STATS_logins, 0);
 	alone_leave(p->unit->host->stats, p->slot);
 	if (!p->is_cut_off)
 		stats_set(p->slot, STATS_counted_by, 0); /* a crash: the attempt stays counted */
@@ -513,7 +532,10 @@ void unit_process_ended(struct process *p, const siginfo_t *si, uint64_t max_mem
 		worker_ended(p, si);
 	else
 		lead_ended(p->unit, is_exit(si, EX_OK));
-	p->timed_out = p->over_memory = p->is_replaced = false;
+	p->has_rested = p->is_spare && is_recycled;
+	if (p->is_spare)
+		free_slot_if_few(p);
+	p->timed_out = p->over_memory = p->is_replaced = p->is_spare = false;
 }
 
 /* ---- starts --------------------------------------------------------------------------------- */
@@ -536,6 +558,10 @@ static enum rc start_process(struct process *p, int channel_fd, struct err *err)
 	stats_set(p->slot, STATS_opening, OPENING_UNKNOWN);
 	stats_set(p->slot, STATS_could_join_at_s, 0); /* The plugin may be another build. */
 	if (is_worker(p))
+		capacity_begin(p->slot, p->unit->database);
+	else
+		stats_set(p->slot, STATS_workers, p->unit->least_workers);
+	if (is_worker(p))
 		report_begin(&p->report, &p->spec, p->unit->builds.has_plugins);
 	if (child_start(spec, &p->pid, err) != RC_OK)
 		return err->rc;
@@ -544,8 +570,9 @@ static enum rc start_process(struct process *p, int channel_fd, struct err *err)
 	FAULT("child-started");
 	p->started_ms = p->progress_ms = clock_ms();
 	p->progress = stats_get(p->slot, STATS_progress);
-	if (p->life++ != 0)
+	if (p->life++ != 0 && !p->has_rested)
 		stats_add(p->slot, STATS_restarts, 1);
+	p->has_rested = false;
 	atomic_store(&p->slot->pid, p->pid);
 	return RC_OK;
 }
@@ -585,7 +612,7 @@ static uint64_t start_if_due(struct unit *u, uint64_t now_ms)
 			stats_set_state(u->lead->slot, CONSUMER_NOT_RUNNING, u->builds.refusal);
 		return next;
 	}
-	for (uint32_t i = 0; i <= u->n_workers; i++) {
+	for (uint32_t i = 0; i <= u->n_granted; i++) {
 		struct process *p = &u->lead[i];
 		if (p->pid == 0 && now_ms >= p->start_at_ms)
 			start(p);
@@ -676,6 +703,19 @@ uint64_t unit_step(struct unit *u, uint64_t now_ms)
 	else
 		next = smaller(next, u->drain_until_ms);
 	return next;
+}
+
+void unit_grant(struct unit *u, uint32_t n)
+{
+	u->n_granted = n;
+	for (struct process *p = u->workers + n; p < u->workers + u->n_workers; p++) {
+		const struct control spare = {
+			.kind = CONTROL_SPARE, .index = p->spec.index, .life = p->life};
+		if (p->pid == 0 || p->is_spare || p->ended.is_on)
+			continue;
+		p->is_spare = true;
+		tell_consumer(u, &spare, -1);
+	}
 }
 
 void unit_try_now(struct unit *u)

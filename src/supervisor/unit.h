@@ -22,6 +22,8 @@ struct process {
 	bool over_memory; /* it used more memory than it may; perhaps we killed it for that */
 	bool is_cut_off;  /* a stop killed it while it ran a message whose attempt was counted */
 	bool is_replaced; /* a restart has asked for its end */
+	bool is_spare;    /* unit_grant has asked for its end */
+	bool has_rested;  /* It has ended for that, so its next start is no restart. */
 	uint64_t started_ms;
 	uint64_t start_at_ms;           /* not started again before this time */
 	uint64_t progress, progress_ms; /* the counter `progress`, and when it changed last */
@@ -71,6 +73,7 @@ struct unit {
 	uint64_t overtime_ms;    /* Holds the result of consumer_overtime_ms. */
 	bool has_programs;       /* long-running ones */
 	struct probe *probe;     /* borrowed; of a reload, before the unit is started */
+	bool awaits_probe;       /* Its turn has not come yet. */
 	bool has_new_secrets;    /* Its probe has read other ones than the running unit. */
 	int witness_fd;          /* borrowed; of the database that it works in; -1: none */
 	int control_fd;          /* our end of the channel to the leader; -1: none */
@@ -79,7 +82,11 @@ struct unit {
 	bool is_undoing;         /* workers take back the attempts that the stop has cut off */
 	struct process *lead;    /* owned; the workers follow it in the same array */
 	struct process *workers;
-	uint32_t n_workers;
+	uint32_t n_workers; /* the most that may run */
+	uint32_t least_workers;
+	uint32_t n_granted;       /* the first so many are to run now */
+	uint32_t worker_sessions; /* that each has; 0: not known yet */
+	char *database;           /* of the workers */
 };
 
 /* Makes a unit; starts nothing yet.  name: the consumer's, BROKER/DATABASE of a publisher, or "".
@@ -121,6 +128,9 @@ static inline bool unit_is_refused(const struct unit *u)
 struct unit *unit_find_consumer(struct unit *units, const char *name);
 /* Returns the first unit that has the same role and name, or NULL. */
 struct unit *unit_find_like(struct unit *units, const struct unit *like);
+
+/* Lets so many workers run.  Further ones end when they have no message. */
+void unit_grant(struct unit *u, uint32_t n);
 
 /* Starts the processes that are due, and kills those that hang.  Returns when to call it again. */
 uint64_t unit_step(struct unit *u, uint64_t now_ms);

@@ -30,7 +30,7 @@ static bool count(
 {
 	(void)role;
 	(void)name;
-	*(size_t *)n += 1 + (consumer != NULL ? consumer->workers : 0);
+	*(size_t *)n += 1 + (consumer != NULL ? config_least_workers(consumer) : 0);
 	return true;
 }
 

@@ -74,6 +74,7 @@ static bool take_commands(struct worker *w)
 		if (!answer(w) || w->leaving.is_announced)
 			return false;
 		session_watch(w);
+		capacity_watch(w);
 	}
 	return got == 0;
 }

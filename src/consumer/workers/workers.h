@@ -59,7 +59,7 @@ struct worker_process {
 	uint32_t origin_number; /* of the origin that it was sent last; 0: none */
 	uint32_t ready_life;    /* the last life in which it became ready, */
 	uint32_t down_life;     /* and in which it said why it is not */
-	bool must_leave;        /* for a restart: it gets no further task */
+	bool must_leave;        /* it gets no further task */
 	struct batch_wish wish;
 	struct channel channel;
 	size_t frame; /* position of a TO_BATCH frame that is being written */
@@ -69,6 +69,7 @@ struct worker_process {
 	struct delivery_ref *deliveries; /* of the task; owned */
 	size_t n_deliveries;
 	struct retry_ref retry;       /* of TASK_RETRY; 0: it is still looking for a message */
+	uint32_t n_taken;             /* messages of TASK_RETRY */
 	bool is_success;              /* the task has committed work, and parked none */
 	bool is_delayed;              /* that is the first attempt of a delayed message */
 	struct in_flight calls;       /* those of TASK_CALLS are among them */

@@ -35,79 +35,6 @@ static struct db_result *query(const struct visit *v, const char *check, const c
 	return res;
 }
 
-/* ---- connections ----------------------------------------------------------------------------- */
-
-/* Each program has a session of its own.  So may a handler in C, which is not loaded here. */
-static uint32_t sessions_of_worker(const struct config_consumer *c)
-{
-	uint32_t n_programs = 0;
-	bool has_others = false;
-	for (size_t i = 0; i < c->n_routes; i++) {
-		if (!c->routes[i]->owns_plugin)
-			continue;
-		if (strcmp(c->routes[i]->handler, "exec") == 0)
-			n_programs++;
-		else
-			has_others = true;
-	}
-	return n_programs + has_others;
-}
-
-/* The last one is for the janitor, or for the page. */
-static int64_t sessions_needed(const struct visit *v)
-{
-	const struct config *config = v->config;
-	int64_t n = 1;
-	for (size_t i = 0; i < config->n_consumers; i++)
-		n += config->consumers[i]->database == v->database
-			? config->consumers[i]->workers * sessions_of_worker(config->consumers[i])
-			: 0;
-	for (size_t i = 0; i < config->n_brokers; i++)
-		n += publisher_is_wanted(config, config->brokers[i], v->database);
-	return n +
-		(config->web.database == v->database &&
-			!config_is_for_page_only(config, v->database));
-}
-
-/* Sessions of this daemon look like those of another one.  So up to $1 sessions of inboxd
- * count as its own.  If the conninfo names them, this session has that name, too. */
-static void check_connections(const struct visit *v)
-{
-	static const char sql[] =
-		"SELECT name, most, others FROM (SELECT l.name, l.most::bigint, count(a.pid) - "
-		"least(count(*) FILTER (WHERE a.usename = session_user AND "
-		"(a.application_name LIKE 'inboxd %' OR "
-		"a.application_name = current_setting('application_name'))), $1::bigint) "
-		"AS others FROM ("
-		"SELECT 1 AS scope, 'max_connections' AS name, sum(CASE name WHEN "
-		"'max_connections' "
-		"THEN 1 ELSE -1 END * setting::integer) AS most FROM pg_settings WHERE name IN "
-		"('max_connections', 'superuser_reserved_connections', 'reserved_connections') "
-		"UNION ALL SELECT 2, format('CONNECTION LIMIT of role %I', rolname), rolconnlimit "
-		"FROM pg_roles WHERE rolname = session_user AND NOT rolsuper "
-		"UNION ALL SELECT 3, format('CONNECTION LIMIT of database %I', datname), "
-		"datconnlimit FROM pg_database WHERE datname = current_database() AND "
-		"current_setting('is_superuser') = 'off') l "
-		"LEFT JOIN pg_stat_activity a ON a.pid <> pg_backend_pid() AND a.leader_pid IS "
-		"NULL "
-		"AND a.usename IS NOT NULL AND a.datname IS NOT NULL AND (l.scope = 1 OR "
-		"l.scope = 2 AND a.usename = session_user OR "
-		"l.scope = 3 AND a.datname = current_database()) "
-		"WHERE l.most >= 0 GROUP BY 1, 2) x WHERE most - others < $1";
-	const int64_t needed = sessions_needed(v);
-	if (db_is_shared(v->db))
-		return;
-	AUTO(result) struct db_result *res =
-		query(v, "connections", sql, VALUES(VALUE_INT(needed)));
-	for (size_t i = 0; res != NULL && i < db_result_rows(res); i++)
-		findings_add(v->f, FINDING_WARNING, "connections",
-			"inboxd needs %" PRId64 " connections, but %s allows %" PRId64
-			", and others use %" PRId64 FINDING_NEXT
-			"raise that limit, or lower workers",
-			needed, db_result_text(res, i, 0), db_result_int(res, i, 1),
-			db_result_int(res, i, 2));
-}
-
 /* ---- indexes --------------------------------------------------------------------------------- */
 
 /* A test compares the list with what the migrations make. */
@@ -427,7 +354,6 @@ void doctor_check_database(
 			"%s cannot be checked: %s", is_open ? "its indexes" : "it", err.text);
 	if (!is_open)
 		return;
-	check_connections(&v);
 	check_clock(&v);
 	if (!is_for_page)
 		check_settings(&v);

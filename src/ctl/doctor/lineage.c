@@ -107,7 +107,7 @@ static void check_neighbours(struct findings *f, const struct config *config,
 		const struct config_consumer *c = config->consumers[i];
 		if (c->database != database)
 			continue;
-		locks += (int64_t)c->workers * c->defaults.batch_max *
+		locks += (int64_t)config_least_workers(c) * c->defaults.batch_max *
 			(c->order.entity.text != NULL ? 2 : 1);
 		has_history |= c->has_history;
 	}

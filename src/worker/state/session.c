@@ -39,6 +39,7 @@ static void disconnect(struct worker *w)
 	struct session *s = &w->session;
 	if (s->all == NULL || s->all[0].db == NULL)
 		return;
+	stats_set(w->slot, STATS_sessions, 0);
 	for (size_t i = w->handlers.n_hosts; i-- != 0;) {
 		use(w, i);
 		process_check_enter(w);
@@ -195,15 +196,25 @@ static enum rc log_in(struct worker *w, struct err *err)
 	return inbox_check_schema(s->inbox, err);
 }
 
+static enum rc log_in_each(struct worker *w, struct err *err)
+{
+	enum rc rc = RC_OK;
+	stats_set(w->slot, STATS_logins, w->handlers.n_hosts);
+	for (size_t i = 0; i < w->handlers.n_hosts && rc == RC_OK; i++) {
+		use(w, i);
+		rc = log_in(w, err);
+	}
+	stats_set(w->slot, STATS_sessions, rc == RC_OK ? w->handlers.n_hosts : 0);
+	stats_set(w->slot, STATS_logins, 0);
+	return rc == RC_OK && !w->trial.is_on ? capacity_measure(w, err) : rc;
+}
+
 static enum rc log_in_all(struct worker *w, struct err *err)
 {
 	struct session *s = &w->session;
 	(void)lineage_first_host(&s->lineage);
-	for (size_t i = 0; i < w->handlers.n_hosts; i++) {
-		use(w, i);
-		if (log_in(w, err) != RC_OK)
-			return err->rc;
-	}
+	if (log_in_each(w, err) != RC_OK)
+		return err->rc;
 	s->has_server_restarted = s->server_since != 0 && s->server_since != s->inbox->server_since;
 	s->server_since = s->inbox->server_since;
 	if (!s->has_server_restarted)
@@ -269,10 +280,14 @@ static enum rc register_rules(struct worker *w, struct err *err)
 }
 
 /* The consumer takes deliveries as soon as a worker is ready.  Each costs a message a part of its
- * delivery limit, and only parking saves it then. */
+ * delivery limit, and only parking saves it then.  A further worker starts faster by relying on the
+ * first, until it has lost a session itself. */
 static enum rc probe(struct worker *w, struct err *err)
 {
 	if (w->trial.is_on || stats_get(w->slot, STATS_can_store) != 0)
+		return RC_OK;
+	const struct stats_slot *first = stats_slot_find(w->stats, STATS_WORKER, w->slot->name, 0);
+	if (first != NULL && stats_get(first, STATS_can_store) != 0 && w->session.losses == 0)
 		return RC_OK;
 	const enum rc rc = inbox_probe_parking(w->session.inbox, err);
 	stats_set(w->slot, STATS_can_store, rc == RC_OK);

@@ -466,6 +466,12 @@ int waits_tidy(struct worker *w);
 /* Takes the lock out of the status. */
 void waits_forget_lock(struct worker *w);
 
+/* ---- capacity.c ------------------------------------------------------------------------------ */
+
+/* Both need a session outside a transaction.  The second measures only if that is due. */
+enum rc capacity_measure(struct worker *w, struct err *err) MUST_CHECK;
+void capacity_watch(struct worker *w);
+
 /* ---- session.c ------------------------------------------------------------------------------- */
 
 /* Each host has a session with PostgreSQL.  The sessions begin and end together; one is in use. */
@@ -484,6 +490,7 @@ struct session {
 	struct db_orphan orphan;   /* The last session that was lost may still be at the server. */
 	bool has_found_rival;      /* The log has warned of another consumer of the queue. */
 	struct lineage lineage;    /* `inboxctl try` has no witness, and enters no lineage. */
+	uint64_t capacity_due_ms;
 	struct buf origin_texts;
 	struct inbox_origin origin; /* origin.cluster is NULL until TO_ORIGIN has arrived. */
 };

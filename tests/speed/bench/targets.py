@@ -87,6 +87,10 @@ def ratios(scale):
     yield Ratio("small / plain: rate, behind a pooler", 1.5, turns(pooled(real_work.small_backlog), 8000, SMALL))
     yield Ratio("small / plain: PostgreSQL's time at 100/s", 1.1, turns(real_work.small_steady, 200, SMALL, rate=100),
                 ("postgres",))
+    for place, fixed, count, distance_us in ("near", 4, 6000, 0), ("1 ms away", 16, 4000, 1000):
+        contestants = [Defaults(workers, handler="wholesale") for workers in ("auto", fixed)]
+        yield Ratio(f"auto / {fixed} workers: rate, {place}", 0.85,
+                    turns(real_work.backlog, count, contestants, distance_us=distance_us))
     for kind in "classic", "quorum":
         yield Ratio(f"a handler in C / the floor, {kind}", 1, inserts(Floor(), kind))
     yield Ratio("control: a handler in C / the same", 1, inserts(Defaults(), "classic"), is_control=True)

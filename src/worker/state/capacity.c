@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: MIT */
+/* Measures how many sessions the server leaves to this daemon: see stats/capacity.h. */
+#include "stats/capacity.h"
+#include "db/connection_limits.h"
+#include "worker/state/state.h"
+
+#include <sys/param.h>
+
+enum { MEASURE_EVERY_MS = 1000 };
+
+enum rc capacity_measure(struct worker *w, struct err *err)
+{
+	const char *database = w->consumer->database->name;
+	struct capacity capacity = {.is_unlimited = link_is_pooled(db_link(w->session.db))};
+	struct db_connection_limit limit;
+	if (!capacity.is_unlimited) {
+		const struct holdings before = capacity_holdings(w->stats, database);
+		if (db_read_connection_limit(w->session.db, &limit, err) != RC_OK)
+			return err->rc;
+		const struct holdings after = capacity_holdings(w->stats, database);
+		const uint32_t own = MIN(before.sessions, after.sessions);
+		const uint32_t others = limit.used - MIN(own, limit.used);
+		capacity.sessions = limit.most - MIN(others, limit.most);
+		capacity.reserve = limit.reserve;
+		capacity.unsure =
+			MAX(before.sessions + before.logins, after.sessions + after.logins) - own;
+	}
+	capacity.at_ms = clock_ms();
+	capacity_store(w->slot, capacity);
+	return RC_OK;
+}
+
+/* Only consumers that may have further workers need the numbers, and one measures for all. */
+void capacity_watch(struct worker *w)
+{
+	struct session *s = &w->session;
+	struct err err;
+	const uint64_t now_ms = clock_ms();
+	if (w->consumer->workers == 1 || now_ms < s->capacity_due_ms || s->db == NULL ||
+		db_tx_state(s->db) != DB_TX_NONE)
+		return;
+	s->capacity_due_ms = capacity_holdings(w->stats, w->consumer->database->name).newest.at_ms +
+		MEASURE_EVERY_MS;
+	if (now_ms >= s->capacity_due_ms && capacity_measure(w, &err) != RC_OK)
+		session_lost(w, &err);
+}
