@@ -31,11 +31,13 @@ const parkedOf = (c, row) => row ? row.waiting + row.failed + row.mismatch + row
 const parkedLink = (c, row) => row && parkedOf(c, row)
   ? link('parked', { consumer: c.consumer }, number(parkedOf(c, row))) : number(parkedOf(c, row));
 
+const isFailing = (c) => seriesOf(c, FAILURES).slice(-FAILING_MS / daemon.history.step_ms).some(Boolean);
+const troubleOf = (c, row) => c.state !== 'consuming' ? 3 : isFailing(c) ? 2 : Number(Boolean(c.reason || parkedOf(c, row)));
+
 // A consumer is green only if its messages succeed.
 function consumerBadge(c, row) {
   if (c.state !== 'consuming') return badge(c.state);
-  if (seriesOf(c, FAILURES).slice(-FAILING_MS / daemon.history.step_ms).some(Boolean))
-    return badge('consuming, messages fail', 'bad');
+  if (isFailing(c)) return badge('consuming, messages fail', 'bad');
   return parkedOf(c, row) ? badge('consuming, messages parked', 'warn') : badge(c.state);
 }
 
@@ -48,7 +50,8 @@ const buildLine = (b) => h('p', { class: b.warning ? 'warn' : 'quiet' }, `Plugin
 function consumersTable(consumers, rowOf) {
   const trend = (tone, unit, values) =>
     h('span', { class: `trend ${tone}` }, line(unit, values), h('span', {}, number(values.at(-1))));
-  return h('section', { id: 'consumers' }, h('h1', {}, 'Consumers'), table(consumers, {
+  const troubleFirst = [...consumers].sort((a, b) => troubleOf(b, rowOf(b)) - troubleOf(a, rowOf(a)));
+  return h('section', { id: 'consumers' }, h('h1', {}, 'Consumers'), table(troubleFirst, {
     'Consumer': (c) => link('consumers', { consumer: c.consumer }, c.consumer),
     'State': (c) => consumerBadge(c, rowOf(c)),
     'Processed/s': (c) => trend('processed', '/s', seriesOf(c, PROCESSED)),
@@ -56,8 +59,21 @@ function consumersTable(consumers, rowOf) {
     'Backlog': (c) => trend('warn', 'messages', seriesOf(c, BACKLOG)),
     'Parked': (c) => parkedLink(c, rowOf(c)),
     'Workers': (c) => `${c.workers_running} of ${c.workers}`,
+    'Connections': (c) => number(c.connections),
     ...(daemon.status.builds.length > 0 && { 'Build': (c) => buildsOf(c).map(buildText).join('; ') }),
   }));
+}
+
+function routesTable({ consumer }) {
+  const routes = daemon.status.routes.filter((r) => r.consumer === consumer);
+  return routes.length > 0 && table(routes, {
+    'Route': (r) => r.route ?? 'without a route',
+    'Processed': (r) => number(r.processed),
+    'Duplicates': (r) => number(r.duplicates),
+    'Retried': (r) => number(r.retried),
+    'Failed': (r) => number(r.failed),
+    'Circuit breaker': (r) => badge(r.breaker, r.breaker === 'open' ? 'bad' : 'good'),
+  });
 }
 
 function consumerCard(c, row) {
@@ -79,6 +95,7 @@ function consumerCard(c, row) {
       'Queued': number(c.queued),
       'In flight': number(c.in_flight),
       'Workers': `${c.workers_running} of ${c.workers}`,
+      'Connections': number(c.connections),
     }, 'numbers'),
     h('div', { class: 'charts' },
       chart('Processed', '/s', series(PROCESSED), stepMs),
@@ -86,6 +103,7 @@ function consumerCard(c, row) {
       chart('Latency, p99', 'ms', series(P99), stepMs, `mean ${number(series(MEAN).at(-1))} ms`),
       chart('Failures', '/s', series(FAILURES), stepMs),
       chart('Backlog', 'messages', series(BACKLOG), stepMs)),
+    h('div', {}, routesTable(c)),
     c.last_error && h('p', { class: 'quiet' }, 'Last error, ', time(c.last_error_at), `: ${c.last_error}`));
 }
 

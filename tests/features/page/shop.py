@@ -57,7 +57,8 @@ class Shop(harness.Site):
         self.configure({
             "database": None, "databases": databases,
             "web": {name: value for name, value in web.items() if value is not None},
-            "consumers": {name: {"queue": name, **usual, **own} for name, own in consumers.items()}})
+            "consumers": {name: {option: value for option, value in {"queue": name, **usual, **own}.items()
+                                 if value is not None} for name, own in consumers.items()}})
         self.ctl("migrate", "--grant-operator", self.operator)
         self.process = self.start()
         wait_for(lambda: self.metric("inboxd_consumer_up"), len(consumers))

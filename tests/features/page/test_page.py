@@ -69,10 +69,10 @@ class Page(Case):
         self.assertGreater(area(2), 0)
         wait_for(lambda: round(area(3)), 10)
 
-    def test_twenty_consumers_fit_in_one_table_and_one_that_fails_is_not_green(self):
-        shop, b = self.begin({f"shop-{n:02}": {} for n in range(20)})
-        b.device(1200, 800)
-        wait_for(lambda: b.texts(".state.good"), ["consuming"] * 20)
+    def test_forty_consumers_fit_in_one_table_and_those_in_trouble_come_first(self):
+        shop, b = self.begin({f"shop-{n:02}": {} for n in range(40)})
+        b.device(1920, 1080)
+        wait_for(lambda: b.texts(".state.good"), ["consuming"] * 40)
         wait_for(lambda: set(self.column("Failures/s")), {"0"})
         shop.send("a", '{"total": "x"}', "shop-03")
         wait_for(lambda: b.texts(".state.bad"), ["consuming, messages fail"])
@@ -80,9 +80,11 @@ class Page(Case):
         b.shows("paused by operator")
         for n in range(7):
             shop.send(str(n), consumer="shop-05")
-        wait_for(lambda: self.column("Backlog")[5], "7")
-        b.save_screenshot(f"{DIRECTORY}/twenty.png")
-        self.assertLessEqual(b.execute_script("return document.querySelector('table').getBoundingClientRect().bottom"), 800)
+        wait_for(lambda: self.column("Backlog")[0], "7")
+        self.assertEqual(self.column("Consumer")[:3], ["shop-05", "shop-03", "shop-00"])
+        self.assertEqual(set(self.column("Connections")), {"1"})
+        b.save_screenshot(f"{DIRECTORY}/forty.png")
+        self.assertLessEqual(b.execute_script("return document.querySelector('table').getBoundingClientRect().bottom"), 1080)
         b.device(360, 800)
         self.assertEqual(b.execute_script("return document.documentElement.scrollWidth"), 360)
         b.click("shop-05")
@@ -90,7 +92,19 @@ class Page(Case):
         b.click("All consumers")
         # A message that was parked long ago.
         shop.sql("UPDATE messaging.parked SET consumer = (SELECT id FROM messaging.consumer WHERE name = 'shop-07')")
-        wait_for(lambda: self.column("State")[7], "consuming, messages parked")
+        wait_for(lambda: dict(zip(self.column("Consumer"), self.column("State"))).get("shop-07"),
+                 "consuming, messages parked")
+
+    def test_a_consumer_shows_its_routes(self):
+        new = {"handler": "sql", "options": {"statement": "INSERT INTO orders (total) VALUES ($1)",
+                                             "parameters": ["json:/total"]}}
+        shop, b = self.begin({"orders": {"handler": None, "options": None, "route": "property:type",
+                                         "routes": {"new": new, "old": "ignore"}}})
+        shop.send("a", type="new")
+        shop.send("b", '{"total": "x"}', type="new")
+        wait_for(lambda: [self.column(name) for name in ("Route", "Processed", "Failed")],
+                 [["new", "old"], ["1", "0"], ["1", "0"]])
+        b.save_screenshot(f"{DIRECTORY}/routes.png")
 
     def test_the_attempts_of_a_message_are_shown_as_text(self):
         shop, b = self.begin({"orders": {"handler": "exec", "options": {"command": ["/bin/sh"]},
