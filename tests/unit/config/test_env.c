@@ -119,6 +119,7 @@ START_TEST(shows_the_variable_and_not_its_value_in_errors)
 	ck_assert_int_eq(setenv("T_A", "sesame", 1), 0);
 	expect_errors(CONSUMER("    workers: ${T_A}\n"),
 		"inboxd.yaml:5:14: consumers.orders.workers must be a whole number from 1 to 64, "
+		"a range such as 2..8, or auto, "
 		"not "
 		"\"${T_A}\" with the variable's value\n"
 		"      workers: ${T_A}\n"

@@ -40,7 +40,7 @@ static void check_samples(const struct sample *samples, size_t n)
 		check_samples(samples, sizeof samples / sizeof samples[0]); \
 	} while (0)
 
-#define COUNT_RANGE "must be a whole number from 1 to 64, not "
+#define COUNT_RANGE "must be a whole number from 1 to 64, a range such as 2..8, or auto, not "
 #define DECIMAL "write decimal digits alone"
 
 #define MANY_CALLS "for many calls to an endpoint at once, set concurrency"
