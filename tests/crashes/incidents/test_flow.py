@@ -8,7 +8,8 @@ import unittest
 from bank import Bank
 from incidents import CROSSED, INCIDENTS, full_disk
 
-SETTINGS = {"": {}, "_with_two_workers": {"workers": 2}, "_with_an_order": {"order": {"entity": "json:/account"}}}
+SETTINGS = {"": {}, "_with_two_workers": {"workers": 2}, "_with_auto_workers": {"workers": "auto"},
+            "_with_an_order": {"order": {"entity": "json:/account"}}}
 FEW = {"_with_one_entity": {"order": {"entity": "json:/amount"}}, "_with_one_group": {"group": {"by": "json:/amount"}}}
 WITH_ALL_SETTINGS = "a_locked_row", "hanging_messages", "restarts_at_the_limit_5"
 PAIRS = int(os.environ.get("INCIDENTS_PAIRS", "8"))
