@@ -9,6 +9,7 @@
  * A statement that the guard does not cover yet is parsed each time. */
 #include "db/internal.h"
 
+#include "base/catalog.h"
 #include "base/fd.h"
 #include "base/json.h"
 #include "base/sql.h"
@@ -115,6 +116,20 @@ void db_guard_begin(struct db_conn *c)
 	c->guard.is_on = c->guard.statement.text != NULL && !c->is_stale;
 }
 
+/* Fails if temporary tables have stayed whose definitions may have changed. */
+static void queue_check_of_tables(struct db_conn *c)
+{
+	/* clang-format off */
+	static const char check_functions[] =
+		DB_QUALIFIED "SELECT pg_catalog.int4div(1, pg_catalog.texteq($1, pg_catalog.concat("
+		"pg_catalog.count(*), ' ', " CATALOG_STAMP "))::integer) FROM pg_catalog.pg_proc "
+		"WHERE oid OPERATOR(pg_catalog.>=) 16384::pg_catalog.oid";
+	/* clang-format on */
+	if (c->tables.needs_check)
+		db_queue_with(c, (struct db_pending){AWAIT_QUERY, .checks_tables = true},
+			check_functions, 1, &(struct db_value){.data = c->catalog.functions});
+}
+
 void db_queue_guard(struct db_conn *c)
 {
 	if (c->guard.is_on)
@@ -124,7 +139,7 @@ void db_queue_guard(struct db_conn *c)
 		db_queue_as(c, AWAIT_QUERY, "SELECT pg_catalog.int4div(1, 0)");
 	else if (c->guard.is_needed)
 		db_queue_guard_statement(c);
-	db_queue_check_tables(c);
+	queue_check_of_tables(c);
 }
 
 bool db_guard_finds_change(struct db_conn *c)
@@ -142,7 +157,7 @@ bool db_guard_finds_change(struct db_conn *c)
 		(void)!db_run(c, &ignored);
 	}
 	if (c->tables.needs_check && !g->has_failed) {
-		db_queue_check_tables(c);
+		queue_check_of_tables(c);
 		(void)!db_run(c, &ignored);
 	}
 	const bool has_failed = g->has_failed || (g->is_needed && c->is_lost);

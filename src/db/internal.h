@@ -70,7 +70,7 @@ struct db_pending {
 	struct db_statement *statement; /* It is parsed or deallocated, or else described. */
 	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
 	bool guards;                    /* The statement is the guard. */
-	bool checks_tables;             /* It is that of db_queue_check_tables. */
+	bool checks_tables;             /* It checks the temporary tables that have stayed. */
 };
 
 /* statement_timeout and lock_timeout; 0: none. */
@@ -222,14 +222,10 @@ PGconn *db_log_in_beside(const struct db_conn *c, const struct config_database *
 
 /* ---- kept_tables.c --------------------------------------------------------------------------- */
 
-/* After the functions have changed.  Outside a transaction, with nothing queued. */
-enum rc db_read_tables_to_keep(struct db_conn *c, struct err *err) MUST_CHECK;
-/* Returns their names as an array, or NULL. */
+/* Returns the names of those that may stay, as an array, or NULL. */
 const char *db_tables_to_keep(struct db_conn *c);
 /* Precedes each statement of a handler. */
 void db_note_for_tables(struct db_conn *c, const char *sql);
-/* Behind a handler's statements: fails if tables have stayed whose definitions may have changed. */
-void db_queue_check_tables(struct db_conn *c);
 /* Takes each result, and returns whether it is an error that those tables may have caused. */
 bool db_blames_tables(struct db_conn *c, struct db_pending p, enum rc rc, const char *state);
 

@@ -11,7 +11,7 @@ struct capacity {
 	uint32_t sessions; /* Is the limit, less the sessions of all others. */
 	uint32_t reserve;  /* So many of them are to stay free. */
 	uint32_t unsure;   /* So many were counted for others, but may be logins of our workers. */
-	bool is_unlimited; /* A pooler decides. */
+	bool is_unlimited; /* A pooler decides, or the server does not tell. */
 };
 
 /* Is what the workers of one database have in their slots. */

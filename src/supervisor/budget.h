@@ -20,7 +20,7 @@ struct budget_facts {
 	struct capacity capacity; /* Is the newest that a worker has measured. */
 	uint32_t most;            /* Holds the option max_connections, or 0. */
 	uint32_t draining;        /* Counts the sessions of consumers that are being stopped. */
-	bool is_logging_in;       /* A worker of the last round has no session yet. */
+	bool is_logging_in;       /* A worker of the last round has not measured yet. */
 };
 
 /* Begins as {0}. */

@@ -41,7 +41,8 @@ static struct claimant claimant_of(struct unit *u, uint64_t round_ms, bool *is_l
 		const uint64_t sessions = p->pid != 0 ? stats_get(p->slot, STATS_sessions) : 0;
 		c.running += p->pid != 0;
 		u->worker_sessions = (uint32_t)MAX(u->worker_sessions, sessions);
-		*is_logging_in |= p->pid != 0 && sessions == 0 && p->started_ms >= round_ms;
+		*is_logging_in |= p->pid != 0 && p->started_ms >= round_ms &&
+			stats_get(p->slot, STATS_capacity_at_ms) == 0;
 	}
 	c.cost = MAX(u->worker_sessions, 1);
 	return c;

@@ -491,9 +491,10 @@ static bool begin_report(struct process *p, const siginfo_t *si, uint64_t max_me
 }
 
 /* A reader may see the counters twice meanwhile, so they move only when they must. */
-static void free_slot_if_few(struct process *p)
+static void leave_slot(struct process *p)
 {
 	const struct unit *u = p->unit;
+	stats_set_trouble(p->slot, "");
 	if (u->host->stats->n_slots < STATS_SLOTS / 4 * 3 || p->is_cut_off)
 		return;
 	stats_add_all(u->lead->slot, p->slot);
@@ -534,7 +535,7 @@ void unit_process_ended(struct process *p, const siginfo_t *si, uint64_t max_mem
 		lead_ended(p->unit, is_exit(si, EX_OK));
 	p->has_rested = p->is_spare && is_recycled;
 	if (p->is_spare)
-		free_slot_if_few(p);
+		leave_slot(p);
 	p->timed_out = p->over_memory = p->is_replaced = p->is_spare = false;
 }
 

@@ -59,6 +59,7 @@ static bool answer(struct worker *w)
 static bool take_commands(struct worker *w)
 {
 	struct frame f;
+	struct err err;
 	int got;
 	if (channel_fill(&w->report.channel) != RC_OK)
 		return false;
@@ -74,7 +75,8 @@ static bool take_commands(struct worker *w)
 		if (!answer(w) || w->leaving.is_announced)
 			return false;
 		session_watch(w);
-		capacity_watch(w);
+		if (capacity_watch(w, &err) != RC_OK)
+			session_lost(w, &err);
 	}
 	return got == 0;
 }

@@ -8,39 +8,44 @@
 
 enum { MEASURE_EVERY_MS = 1000 };
 
-enum rc capacity_measure(struct worker *w, struct err *err)
+static enum rc ask_server(struct worker *w, struct capacity *ret, struct err *err)
 {
 	const char *database = w->consumer->database->name;
-	struct capacity capacity = {.is_unlimited = link_is_pooled(db_link(w->session.db))};
+	const struct holdings before = capacity_holdings(w->stats, database);
 	struct db_connection_limit limit;
-	if (!capacity.is_unlimited) {
-		const struct holdings before = capacity_holdings(w->stats, database);
-		if (db_read_connection_limit(w->session.db, &limit, err) != RC_OK)
-			return err->rc;
-		const struct holdings after = capacity_holdings(w->stats, database);
-		const uint32_t own = MIN(before.sessions, after.sessions);
-		const uint32_t others = limit.used - MIN(own, limit.used);
-		capacity.sessions = limit.most - MIN(others, limit.most);
-		capacity.reserve = limit.reserve;
-		capacity.unsure =
-			MAX(before.sessions + before.logins, after.sessions + after.logins) - own;
-	}
+	if (db_read_connection_limit(w->session.db, &limit, err) != RC_OK)
+		return err->rc;
+	const struct holdings after = capacity_holdings(w->stats, database);
+	const uint32_t own = MIN(before.sessions, after.sessions);
+	const uint32_t others = limit.used - MIN(own, limit.used);
+	*ret = (struct capacity){.sessions = limit.most - MIN(others, limit.most),
+		.reserve = limit.reserve,
+		.unsure =
+			MAX(before.sessions + before.logins, after.sessions + after.logins) - own};
+	return RC_OK;
+}
+
+/* A role that may not read the catalog of sessions has no budget, and `--check` says so. */
+enum rc capacity_measure(struct worker *w, struct err *err)
+{
+	struct capacity capacity = {.is_unlimited = true};
+	if (!link_is_pooled(db_link(w->session.db)) && ask_server(w, &capacity, err) != RC_OK &&
+		err->rc == RC_UNAVAILABLE && !db_error_is_invalid_statement(err->sqlstate))
+		return err->rc;
 	capacity.at_ms = clock_ms();
 	capacity_store(w->slot, capacity);
 	return RC_OK;
 }
 
 /* Only consumers that may have further workers need the numbers, and one measures for all. */
-void capacity_watch(struct worker *w)
+enum rc capacity_watch(struct worker *w, struct err *err)
 {
 	struct session *s = &w->session;
-	struct err err;
 	const uint64_t now_ms = clock_ms();
 	if (w->consumer->workers == 1 || now_ms < s->capacity_due_ms || s->db == NULL ||
 		db_tx_state(s->db) != DB_TX_NONE)
-		return;
+		return RC_OK;
 	s->capacity_due_ms = capacity_holdings(w->stats, w->consumer->database->name).newest.at_ms +
 		MEASURE_EVERY_MS;
-	if (now_ms >= s->capacity_due_ms && capacity_measure(w, &err) != RC_OK)
-		session_lost(w, &err);
+	return now_ms >= s->capacity_due_ms ? capacity_measure(w, err) : RC_OK;
 }

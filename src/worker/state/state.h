@@ -470,7 +470,7 @@ void waits_forget_lock(struct worker *w);
 
 /* Both need a session outside a transaction.  The second measures only if that is due. */
 enum rc capacity_measure(struct worker *w, struct err *err) MUST_CHECK;
-void capacity_watch(struct worker *w);
+enum rc capacity_watch(struct worker *w, struct err *err) MUST_CHECK;
 
 /* ---- session.c ------------------------------------------------------------------------------- */
 

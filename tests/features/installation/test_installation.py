@@ -165,6 +165,15 @@ class Budget(Case):
         daemon.stop()
         self.assertIn("some consumers cannot run", self.check())
 
+    def test_a_role_that_may_not_read_the_limits_gets_its_workers(self):
+        query(self.site.connect("postgres"), "REVOKE SELECT ON pg_roles FROM PUBLIC")
+        self.configure({"q": {"workers": 3}})
+        self.assertIn("counting the connections", self.site.ctl("doctor", status=None).stdout)
+        daemon = self.site.start()
+        daemon.wait_for(lambda: self.sessions() == {"q": 3}, "three sessions")
+        self.send("q", 10)
+        self.expect_each_once()
+
     def test_the_option_is_shared_by_backlogs_and_changes_without_a_restart(self):
         consumers = {queue: {"workers": "auto"} for queue in ("a", "b", "quiet")}
         self.configure(consumers, max_connections=9)
