@@ -111,7 +111,8 @@ class Tokens(Case):
         site, password = self.site, os.environ["INBOXD_TEST_PGPASSWORD"]
         command = (f"cd {site.directory}; echo $PPID >>runs; until [ -e go$PPID -o -e go ]; do sleep 0.05; done; "
                    f"echo {password}")
-        self.configure({"workers": 6}, database={"password_command": command, "connect_timeout": "80s"})
+        consumers = {name: {"queue": name, "topology": {}, "handler": "sql", "options": SQL} for name in "abcdef"}
+        self.configure(consumers=consumers, database={"password_command": command, "connect_timeout": "80s"})
         daemon, runs = site.start(), site.directory / "runs"
 
         def are_waiting(n):
@@ -131,7 +132,7 @@ class Tokens(Case):
 
         def have_all_logged_in():
             sessions.update(site.sql("SELECT application_name, pid FROM pg_stat_activity WHERE usename = user AND "
-                                     "application_name IN ('inboxd c', 'inboxd janitor')"))
+                                     "application_name ~ '^inboxd ([a-f]|janitor)$'"))
             return len(sessions) >= 7
 
         daemon.wait_for(have_all_logged_in)
