@@ -131,12 +131,12 @@ class Explanations(Case):
                                                  "READ COMMITTED; commits share a flush (batch.share_flush)"])
         self.assertEqual(self.findings("warning"), [])
 
-    def test_the_option_and_a_pooler_end_the_shared_flush(self):
+    def test_the_option_ends_the_shared_flush_and_a_pooler_does_not(self):
         self.configure(**sql(PLAIN), batch={"share_flush": False})
         self.assertIn("no shared flush (batch.share_flush: false)", self.check().stdout)
         self.site.configure({"database": {"conninfo": self.site.start_pooler(), "prepared_statements": False},
                              "consumers": {"c": {"queue": "c", **sql(PLAIN)}}})
-        self.assertRegex(self.check().stdout, "joined INSERTs.*no shared flush behind a pooler")
+        self.assertRegex(self.check().stdout, "joined INSERTs.*commits share a flush")
 
 
 class Warnings(Case):

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* This handler calls the functions of ABI 1.3 to 1.7 and 1.13, and writes their results in its
- * fourth call. */
+/* This handler calls the functions of ABI 1.3 to 1.7, and writes their results in its fourth
+ * call. */
 #include <inboxd/handler.h>
 
 #include <stdio.h>
@@ -13,10 +13,6 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 		return host->hold_back(call, "it is busy", 10);
 	if (calls == 2 || host->is_batched(call) != 0 || host->short_wait(call) != 0)
 		return host->raised(call, "40001", "it runs again at once");
-#if INBOXD_ABI_MINOR >= 13
-	if (host->waited(call, 0, 1) == 0)
-		return host->reject(call, "nothing was cancelled");
-#endif
 	host->suspend(call);
 	/* These functions do nothing in the entry handle. */
 	host->complete(host->defer(call, host->deferred(call)));
