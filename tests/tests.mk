@@ -420,7 +420,7 @@ check-poolers:
 	$(Q)tests/harness/pgbouncer.sh 1.18 >/dev/null && tests/harness/pgbouncer.sh 1.24 >/dev/null
 	$(PYTHON_RUN) $(NO_DISK) --set max_connections=400 $(B) tests/features/poolers $(SUITES)
 	$(if $(SUITES),,$(Q)+for version in $(POOLERS); do echo "=== behind PgBouncer $$version"; \
-	  export INBOXD_TEST_POOLER=$$(tests/harness/pgbouncer.sh $$version); \
+	  export INBOXD_TEST_POOLER_VERSION=$$version INBOXD_TEST_POOLER=$$(tests/harness/pgbouncer.sh $$version); \
 	  $(MAKE) --no-print-directory check-kernel SUITES="kernel/worker kernel/host faults/grid" INBOXD_TEST_SLOW=all && \
 	  $(MAKE) --no-print-directory check-database SUITES=test_operations INBOXD_TEST_ONLY=pooler INBOXD_TEST_SHARE= && \
 	  $(MAKE) --no-print-directory check-neighbours || exit 1; done)

@@ -55,7 +55,7 @@ static void run_command(char *text)
 	char *arguments = text + strcspn(text, " \n");
 	if (*arguments != '\0')
 		*arguments++ = '\0';
-	if (strcmp(text, "hurry") == 0 || strcmp(text, "direct") == 0)
+	if (strcmp(text, "hurry") == 0 || strcmp(text, "direct") == 0 || strcmp(text, "kept") == 0)
 		return;
 	if (strcmp(text, "sweep") == 0) {
 		now.is_swept = true;
@@ -130,11 +130,17 @@ static bool needs_own_session(const char *text)
 		strstr(text, ": scripted_holds") != NULL || strstr(text, "commit: at_end") != NULL;
 }
 
+static bool lacks_kept_statements(const char *text)
+{
+	const char *version = getenv("INBOXD_TEST_POOLER_VERSION");
+	return strstr(text, "\nkept\n") != NULL && version != NULL && strcmp(version, "1.18") == 0;
+}
+
 static void run_case(const char *text)
 {
 	const size_t at = now.output.size;
 	int tries = strstr(text, "\nhurry\n") != NULL ? MOST_TRIES : 1;
-	if (pooler_is_under_test() && needs_own_session(text)) {
+	if (pooler_is_under_test() && (needs_own_session(text) || lacks_kept_statements(text))) {
 		buf_add_str(&now.output, text);
 		return;
 	}

@@ -73,8 +73,9 @@ def postgres_seconds(stage):
     return seconds
 
 
-def backlog(stage, contestant, count, distance_us=0, beside=contextlib.nullcontext()):
-    """Measures the rate without the first and the last fifth of a backlog.  `beside` is entered during the work."""
+def backlog(stage, contestant, count, distance_us=0, beside=contextlib.nullcontext(), after_s=0):
+    """Measures the rate without the first and the last fifth of a backlog, and without its first `after_s` seconds.
+    `beside` is entered during the work."""
     with checked_sales(stage, contestant, is_for_backlog=True) as sales:
         sales.send(count)
         with bench.distant(stage, distance_us), beside, running(stage, contestant) as processes:
@@ -82,7 +83,7 @@ def backlog(stage, contestant, count, distance_us=0, beside=contextlib.nullconte
             sales.wait_until_done()
             memory = bench.memory_mib(processes)
     times = sorted(commit_times(stage).values())
-    first, *between, last = times[len(times) // 5:-len(times) // 5]
+    first, *between, last = [at for at in times[len(times) // 5:-len(times) // 5] if at >= times[0] + after_s]
     return {"rate": (len(between) + 1) / (last - first) * count / len(times), "memory": memory, "window": (first, last)}
 
 

@@ -69,6 +69,13 @@ class Ratio:
                 f"{len(self.pairs):5}" + "".join(f"{median:9.{0 if median > 99 else 2}f}" for median in medians))
 
 
+def away_after_ten_seconds(stage, contestant):
+    """The backlog must last longer than that on this machine, so a first turn finds its size."""
+    if not hasattr(stage, "rate_away"):
+        stage.rate_away = real_work.backlog(stage, Defaults(16, handler="wholesale"), 1500, 1000)["rate"]
+    return real_work.backlog(stage, contestant, int(16 * stage.rate_away), 1000, after_s=10)
+
+
 def ratios(scale):
     def turns(measure, count, contestants=(real_work.PLUGIN, real_work.PLAIN), **options):
         return tuple(functools.partial(measure, contestant=contestant, count=int(count * scale), **options)
@@ -87,10 +94,11 @@ def ratios(scale):
     yield Ratio("small / plain: rate, behind a pooler", 1.5, turns(pooled(real_work.small_backlog), 8000, SMALL))
     yield Ratio("small / plain: PostgreSQL's time at 100/s", 1.1, turns(real_work.small_steady, 200, SMALL, rate=100),
                 ("postgres",))
-    for place, fixed, count, distance_us in ("near", 4, 6000, 0), ("1 ms away", 16, 4000, 1000):
-        contestants = [Defaults(workers, handler="wholesale") for workers in ("auto", fixed)]
-        yield Ratio(f"auto / {fixed} workers: rate, {place}", 0.85,
-                    turns(real_work.backlog, count, contestants, distance_us=distance_us))
+    auto, sixteen = (Defaults(workers, handler="wholesale") for workers in ("auto", 16))
+    yield Ratio("auto / 4 workers: rate", 0.85, turns(real_work.backlog, 4000, (auto, real_work.PLUGIN)))
+    yield Ratio("auto / 16 workers: rate after 10 s, 1 ms away", 0.85,
+                (functools.partial(away_after_ten_seconds, contestant=auto),
+                 *turns(real_work.backlog, 2000, [sixteen], distance_us=1000)))
     for kind in "classic", "quorum":
         yield Ratio(f"a handler in C / the floor, {kind}", 1, inserts(Floor(), kind))
     yield Ratio("control: a handler in C / the same", 1, inserts(Defaults(), "classic"), is_control=True)
