@@ -59,6 +59,11 @@ static int64_t level_of(const struct budget_facts *f, int64_t leeway)
 	return f->most != 0 ? MIN(level, f->most) : level;
 }
 
+bool budget_allows(const struct budget_facts *f, int64_t sessions)
+{
+	return sessions <= level_of(f, f->capacity.unsure);
+}
+
 static void take_back(
 	struct budget *b, const struct budget_facts *f, struct claimant *all, size_t n)
 {

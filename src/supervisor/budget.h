@@ -32,5 +32,7 @@ struct budget {
 
 /* Returns whether to call it again soon. */
 bool budget_decide(struct budget *b, const struct budget_facts *f, struct claimant *all, size_t n);
+/* Returns false only if it is known that so many sessions do not fit. */
+bool budget_allows(const struct budget_facts *f, int64_t sessions);
 
 #endif

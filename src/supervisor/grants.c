@@ -48,10 +48,9 @@ static struct claimant claimant_of(struct unit *u, uint64_t round_ms, bool *is_l
 	return c;
 }
 
-/* Nothing is known of the budget before a worker has logged in. */
 static void warn_of_lack(struct database_budget *b, const struct budget_facts *f, uint32_t missing)
 {
-	if (missing == 0 || f->capacity.at_ms == 0)
+	if (missing == 0)
 		b->warn_at_ms = 0;
 	else if (b->warn_at_ms == 0)
 		b->warn_at_ms = f->now_ms + WARN_AFTER_MS;
@@ -86,11 +85,14 @@ static bool decide(struct supervisor *s, const struct config_database *database,
 	}
 	const bool is_busy = budget_decide(&b->budget, &f, all, n);
 	uint32_t missing = 0;
+	int64_t needed = 0;
 	for (size_t i = 0; i < n; i++) {
 		unit_grant(units[i], all[i].granted);
+		needed += (int64_t)units[i]->least_workers * all[i].cost;
 		missing += units[i]->least_workers - MIN(all[i].granted, units[i]->least_workers);
 	}
-	warn_of_lack(b, &f, missing);
+	/* Workers are also missing during a slow start or an outage. */
+	warn_of_lack(b, &f, budget_allows(&f, needed) ? 0 : missing);
 	return is_busy;
 }
 

@@ -25,12 +25,12 @@ static enum rc ask_server(struct worker *w, struct capacity *ret, struct err *er
 	return RC_OK;
 }
 
-/* A role that may not read the catalog of sessions has no budget, and `--check` says so. */
+/* A role that may not read the catalog of sessions has no budget, and doctor says so. */
 enum rc capacity_measure(struct worker *w, struct err *err)
 {
 	struct capacity capacity = {.is_unlimited = true};
 	if (!link_is_pooled(db_link(w->session.db)) && ask_server(w, &capacity, err) != RC_OK &&
-		err->rc == RC_UNAVAILABLE && !db_error_is_invalid_statement(err->sqlstate))
+		!db_error_is_invalid_statement(err->sqlstate))
 		return err->rc;
 	capacity.at_ms = clock_ms();
 	capacity_store(w->slot, capacity);
