@@ -103,7 +103,8 @@ struct db_holder {
 /* Opens the second session in advance, so that the next look is quick. */
 void db_look_begin(const struct config_database *database, struct db_conn *c);
 /* Finds out what a session is doing.  That can take some seconds for each address of the server,
- * and the time of the name lookup.  The second session stays until db_look_end. */
+ * and the time of the name lookup.  The second session stays until db_look_end, which leaves it
+ * open while it keeps a cancelled transaction from committing. */
 enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
 	struct db_holder *ret, struct err *err);
 void db_look_end(struct db_conn *c);

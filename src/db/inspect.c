@@ -60,6 +60,12 @@ static bool is_same_server(const struct db_conn *a, const struct db_conn *b)
 		strcmp(PQport(a->pg), PQport(b->pg)) == 0;
 }
 
+static void close_onlooker(struct db_conn *c)
+{
+	db_conn_close(c->onlooker);
+	c->onlooker = NULL;
+}
+
 static enum rc open_onlooker(
 	const struct config_database *database, struct db_conn *c, struct err *err)
 {
@@ -74,7 +80,7 @@ static enum rc open_onlooker(
 		c->onlooker->limits.beside = limits.beside;
 		return RC_OK;
 	}
-	db_look_end(c);
+	close_onlooker(c);
 	if (db_conn_open(&same, "inboxd", limits, &c->onlooker, err) != RC_OK)
 		return err->rc;
 	c->onlooker->patience_ms = same.connect_timeout_ms;
@@ -126,8 +132,8 @@ enum db_seen db_look_at(const struct config_database *database, struct db_conn *
 
 void db_look_end(struct db_conn *c)
 {
-	db_conn_close(c->onlooker);
-	c->onlooker = NULL;
+	if (c->onlooker != NULL && !c->onlooker->is_inside)
+		close_onlooker(c);
 }
 
 /* The second session holds the gate until db_sync_end.  A COMMIT that is not sent yet needs none,

@@ -372,6 +372,8 @@ START_TEST(reloads_and_stops_are_no_deaths)
 	daemon_start_main(&w, &d);
 	for (int i = 0; i < RELOADS; i++) {
 		publish_many(&w, w.queue, i == 0 ? "a" : i == 1 ? "b" : i == 2 ? "c" : "d", 50);
+		/* Supervisor, janitor, consumer and four workers; further workers start later. */
+		WAIT_FOR(session_size(&d) == 7, 20);
 		write_shape(&w, 4, 30 + i, 5);
 		reload(&d, TAKEN);
 		WAIT_FOR(log_lines(&d, "event=process_ended") == 6 * (i + 1), 20);
