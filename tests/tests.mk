@@ -427,7 +427,7 @@ check-poolers:
 
 .PHONY: check-installation
 check-installation:
-	$(call prepare,check,all)
+	$(call prepare,check,all $(B)/tests/bench/distance)
 	$(PYTHON_RUN) $(NO_DISK) --set max_connections=400 $(B) tests/features/installation $(SUITES)
 
 .PHONY: check-plugins
@@ -535,7 +535,8 @@ Parts of check-features
   check-plugins       plugins in C, C++, Rust and Go: their tests, crashes, debuggers, builds and rollbacks
   check-poolers       a plugin behind PgBouncer 1.18 and 1.24 and Pgpool-II; then the kernel's scripts, the fault grid, a
                       failover and check-neighbours behind each PgBouncer; needs a mirror with Debian's sources
-  check-installation  forty consumers on two daemons beside an application; the budget of connections; workers: auto
+  check-installation  forty consumers on two daemons beside an application; the budget of connections; workers: auto;
+                      inboxctl profile; times by route
   check-commits       programs with commit: real, and generated protocol messages through its proxy
   check-environment   startup settings, roles, search paths, poolers, tokens, memory limits, Protobuf and MessagePack
   check-scheduling    prefetch, due messages, groups, debounce, timeouts and recurring messages

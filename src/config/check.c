@@ -215,7 +215,7 @@ static uint64_t rounded_up(uint64_t ms)
 void check_keep(struct reading *r, const struct config_route *route)
 {
 	const struct level *at = &route->origin->level;
-	uint64_t tries_ms = (uint64_t)route->consumer->handler_timeout_ms *
+	uint64_t tries_ms = (uint64_t)route->handler_timeout_ms *
 		(1 + route->retry_immediate + route->n_retry_delays);
 	for (size_t i = 0; i < route->n_retry_delays; i++)
 		tries_ms += UINT64_C(1) * route->retry_delays_ms[i] *
@@ -232,6 +232,23 @@ void check_keep(struct reading *r, const struct config_route *route)
 				     "handler_timeout for each, and retry.delays"
 				   : "another daemon may hold a copy for so long: "
 				     "consumer_timeout of the broker");
+}
+
+/* The broker closes the channel of a delivery that is not settled in time, which affects all others
+ * on it.  Half of that time, because a message waits for its turn before it runs. */
+void check_handler_timeout(
+	struct reading *r, struct config_consumer *c, const struct config_route *route)
+{
+	uint32_t most_ms = c->broker != NULL ? c->broker->consumer_timeout_ms : 0;
+	refuse_if(r, &route->origin->level,
+		most_ms != 0 && route->handler_timeout_ms > most_ms / 2 && !r->is_role,
+		"handler_timeout",
+		"must be at most half of what the broker waits for an acknowledgement\n"
+		"that is consumer_timeout of broker \"%s\", now %u s; if RabbitMQ waits longer, "
+		"say so there",
+		c->broker_name, most_ms / 1000);
+	if (route->handler_timeout_ms > c->handler_timeout_ms)
+		c->handler_timeout_ms = route->handler_timeout_ms;
 }
 
 uint32_t usual_batch_max(const struct config_route *route)
@@ -462,6 +479,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 {
 	c->defaults.origin = c->origin;
 	c->defaults.consumer = c;
+	c->handler_timeout_ms = c->defaults.handler_timeout_ms;
 	const struct level *at = &c->origin->level;
 	const struct config_argument *limit = config_delivery_limit_argument(&c->topology);
 	bool loses = limit != NULL &&
@@ -503,16 +521,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 	c->database = find_server(r, SECTION_CONSUMER, c, "database", c->database_name);
 	bool publishes = (c->database != NULL && c->database->outbox) || has_publish(c);
 	read_computed(r, SECTION_CONSUMER, c, "outbox", publishes ? "true" : "false");
-	/* The broker closes the channel of a delivery that is not settled in time, which affects
-	 * all others on it.  Half of that time, because a message waits for its turn before it
-	 * runs. */
-	uint32_t most_ms = c->broker != NULL ? c->broker->consumer_timeout_ms : 0;
-	refuse_if(r, at, most_ms != 0 && c->handler_timeout_ms > most_ms / 2 && !r->is_role,
-		"handler_timeout",
-		"must be at most half of what the broker waits for an acknowledgement\n"
-		"that is consumer_timeout of broker \"%s\", now %u s; if RabbitMQ waits longer, "
-		"say so there",
-		c->broker_name, most_ms / 1000);
+	check_handler_timeout(r, c, &c->defaults);
 	check_keep(r, &c->defaults);
 	check_journal(r, c);
 	rate_check(r, c);

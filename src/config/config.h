@@ -133,6 +133,7 @@ struct config_route {
 	enum { COMMIT_AT_END, COMMIT_REAL } commit; /* Only the handler exec has COMMIT_REAL. */
 	bool is_commit_stated; /* The route, its consumer or the defaults have that option. */
 	enum { INTERRUPTED_ASK, INTERRUPTED_RETRY } interrupted;
+	uint32_t handler_timeout_ms;
 	bool decodes_body;        /* the handler gets the decoded body in place of the sent one */
 	uint32_t retry_immediate; /* attempts without delay before delays[] */
 	uint32_t *retry_delays_ms;
@@ -199,7 +200,7 @@ struct config_consumer {
 	bool reads_routing_key;  /* for key, fingerprint, entity or route */
 	bool reply;              /* messages with a reply_to are answered */
 	bool outbox;             /* its handler publishes messages */
-	uint32_t handler_timeout_ms;
+	uint32_t handler_timeout_ms; /* Is the longest of its own and its routes'. */
 	uint32_t crash_limit;
 	uint32_t delivery_limit;   /* of the queue; 0: auto, see mq/limit.h */
 	uint32_t breaker_failures; /* parked in a row; 0: auto, which ignores final failures */
@@ -231,6 +232,14 @@ struct config_consumer {
 static inline bool config_is_ordered(const struct config_consumer *c)
 {
 	return c->stream || c->order.entity.text != NULL;
+}
+
+static inline uint32_t config_shortest_timeout_ms(const struct config_consumer *c)
+{
+	uint32_t ms = c->handler_timeout_ms;
+	for (size_t i = 0; i < c->n_routes; i++)
+		ms = c->routes[i]->handler_timeout_ms < ms ? c->routes[i]->handler_timeout_ms : ms;
+	return ms;
 }
 
 static inline uint32_t config_breaker_failures(const struct config_consumer *c)

@@ -146,6 +146,9 @@ void check_consumer(struct reading *r, struct config_consumer *c);
 /* These are for routes, and for the defaults of a consumer. */
 void check_route_rules(struct reading *r, struct config_consumer *c, struct config_route *route);
 void check_keep(struct reading *r, const struct config_route *route);
+/* Also raises the consumer's longest time limit. */
+void check_handler_timeout(
+	struct reading *r, struct config_consumer *c, const struct config_route *route);
 void check_call_keys(struct reading *r, const struct config_route *route);
 void complete_options(struct config_route *route);
 uint32_t usual_batch_max(const struct config_route *route);

@@ -80,7 +80,10 @@ static struct config_route *read_route(struct reading *r, struct config_consumer
 	check_route_rules(r, c, route);
 	check_commit(r, c, route);
 	check_debounce(r, route);
-	if (yaml_find(at.own, "retry") != NULL)
+	const bool has_timeout = yaml_find(at.own, "handler_timeout") != NULL;
+	if (has_timeout)
+		check_handler_timeout(r, c, route);
+	if (has_timeout || yaml_find(at.own, "retry") != NULL)
 		check_keep(r, route);
 	if (yaml_find(at.own, "on_missing_key") != NULL)
 		check_call_keys(r, route);

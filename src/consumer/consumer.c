@@ -303,6 +303,7 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 {
 	struct consumer c = {
 		.config = config,
+		.stats = stats,
 		.slot = slot,
 		.control_fd = control_fd,
 		.incoming = {.config = config,

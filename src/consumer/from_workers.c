@@ -35,10 +35,11 @@ static enum journal_outcome journal_outcome_of(enum outcome v, enum parked_as as
 }
 
 /* `cause` says why the worker has lost its session, and may be NULL. */
-static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enum outcome v,
-	enum parked_as as, const char *cause, uint64_t now_ms)
+static void note_outcome(
+	struct consumer *c, const struct outcome_entry *e, const char *cause, uint64_t now_ms)
 {
-	struct delivery *d = window_find(&c->window, ref);
+	const enum outcome v = e->outcome;
+	struct delivery *d = window_find(&c->window, &e->ref);
 	if (v == OUTCOME_PARKED_DUE)
 		c->tasks.has_older_retry = true;
 	if (v == OUTCOME_SET_BACK)
@@ -50,16 +51,16 @@ static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enu
 	if (outcome_traits[v].settles) {
 		slow_start_note_settled(&c->limits.slow_start, now_ms);
 		if (c->journal != NULL && v != OUTCOME_IGNORED)
-			c->window.entry = journal_add_message(c->journal, ref,
+			c->window.entry = journal_add_message(c->journal, &e->ref,
 				d->must_park && d->park_reason == PARK_UNDECODABLE,
-				journal_outcome_of(v, as), buf_bytes(&d->item));
+				journal_outcome_of(v, e->as), buf_bytes(&d->item));
 		if (d->offsets.to > c->stream.settled)
 			c->stream.settled = d->offsets.to;
 		if (d->is_large)
 			backoff_reset(&c->large.backoff);
 		else
-			stats_observe(
-				c->slot, STATS_delivery_seconds, c->now_us - d->received_at_us);
+			stats_observe_time(c->slot, stats_route_at(c->stats, e->route),
+				STATS_delivery_seconds, c->now_us - d->received_at_us);
 	} else if (d->is_large) {
 		give_back_large(c, d);
 		return;
@@ -95,12 +96,11 @@ static void note_outcomes(
 	FAULT("outcomes-read");
 	tasks_retry_in(&c->tasks, m->outcomes.next_due_ms, now_ms);
 	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0;) {
-		struct delivery_ref ref;
-		enum parked_as as;
-		const enum outcome v = outcome_entry_decode(&r, &ref, &as);
+		const struct outcome_entry e = outcome_entry_decode(&r);
+		const enum outcome v = e.outcome;
 		const struct outcome_traits *traits = &outcome_traits[v];
 		const uint64_t since_us =
-			is_calls ? in_flight_remove(&p->calls, &ref) : p->since_us;
+			is_calls ? in_flight_remove(&p->calls, &e.ref) : p->since_us;
 		const bool is_of_task =
 			!is_calls || (p->task == TASK_CALLS && since_us == p->since_us);
 		has_done |= v == OUTCOME_DONE;
@@ -119,7 +119,7 @@ static void note_outcomes(
 		if (traits->skips_handler ||
 			(traits->is_duplicate && c->config->dedup == DEDUP_INBOX))
 			n_unhandled += is_of_task;
-		note_outcome(c, &ref, v, as, cause, now_ms);
+		note_outcome(c, &e, cause, now_ms);
 	}
 	if (!is_calls || n_unhandled != 0)
 		rate_limit_give_back(&c->limits.rate_limit, p, n_unhandled);
@@ -139,11 +139,10 @@ static void note_unstarted(
 	struct consumer *c, struct worker_process *p, const struct notice *m, uint64_t now_ms)
 {
 	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0;) {
-		struct delivery_ref ref;
-		enum parked_as as;
-		(void)outcome_entry_decode(&r, &ref, &as);
-		if (workers_remove_item(p, &ref))
-			note_outcome(c, &ref, OUTCOME_AGAIN, as, NULL, now_ms);
+		struct outcome_entry e = outcome_entry_decode(&r);
+		e.outcome = OUTCOME_AGAIN;
+		if (workers_remove_item(p, &e.ref))
+			note_outcome(c, &e, NULL, now_ms);
 	}
 }
 
@@ -295,7 +294,7 @@ void from_workers_note_death(
 	if (p->is_delayed)
 		limits_note_delayed(&c->limits, OUTCOME_CRASHED, now_ms);
 	breaker_undecided(&c->limits.breaker);
-	const struct death death = death_of(p, m, c->config->handler_timeout_ms);
+	const struct death death = death_of(p, m);
 	tasks_end_batch(&c->tasks, p, false, clock_us());
 	for (size_t i = 0; p->task != TASK_CALLS && i < p->n_deliveries; i++) {
 		struct delivery *d = window_find(&c->window, &p->deliveries[i]);

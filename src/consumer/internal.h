@@ -64,6 +64,7 @@ void status_note_summary(struct status *r, uint8_t flags, uint32_t late_s, uint6
 
 struct consumer {
 	const struct config_consumer *config;
+	struct stats *stats;
 	struct stats_slot *slot;
 	sd_event *event;
 	int control_fd;

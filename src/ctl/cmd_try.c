@@ -444,7 +444,10 @@ static void read_all(struct trying *t)
 static int run_here(struct trying *t)
 {
 	static struct stats_slot slot;
-	((struct config_consumer *)UNCONST(t->consumer))->handler_timeout_ms = DEBUG_TIMEOUT_MS;
+	struct config_consumer *c = UNCONST(t->consumer);
+	c->handler_timeout_ms = c->defaults.handler_timeout_ms = DEBUG_TIMEOUT_MS;
+	for (size_t i = 0; i < c->n_routes; i++)
+		c->routes[i]->handler_timeout_ms = DEBUG_TIMEOUT_MS;
 	setlinebuf(stdout);
 	return try_all(t, &slot, NULL);
 }

@@ -33,7 +33,7 @@ const struct ctl_command *const ctl_commands[] = {&program, &ctl_migrate, &ctl_s
 	&ctl_metrics, &ctl_pause, &ctl_resume, &ctl_consumers, &ctl_parked, &ctl_message,
 	&ctl_actions, &ctl_publish, &ctl_try, &ctl_once, &ctl_complete, &ctl_restart, &ctl_init,
 	&ctl_find, &ctl_history, &ctl_replay, &ctl_rehearse, &ctl_erase, &ctl_database,
-	&ctl_recover, &ctl_builds, &ctl_rollback, NULL};
+	&ctl_recover, &ctl_builds, &ctl_rollback, &ctl_profile, NULL};
 
 static const struct ctl_command *find_command(const struct ctl *ctl, const char *name)
 {

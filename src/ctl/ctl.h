@@ -92,7 +92,7 @@ struct ctl_command {
 extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_once, ctl_status,
 	ctl_metrics, ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_message, ctl_actions,
 	ctl_doctor, ctl_complete, ctl_restart, ctl_init, ctl_find, ctl_history, ctl_replay,
-	ctl_rehearse, ctl_erase, ctl_database, ctl_recover, ctl_builds, ctl_rollback;
+	ctl_rehearse, ctl_erase, ctl_database, ctl_recover, ctl_builds, ctl_rollback, ctl_profile;
 
 /* ---- commands.c ----------------------------------------------------------------------------- */
 

@@ -120,6 +120,23 @@ enum db_interruption db_interruption(const struct db_conn *c);
  */
 const char *db_gate_key(const struct db_conn *c);
 
+/* Lets another session find this one: by its process, or if that is 0, by its mark. */
+struct db_session_id {
+	int64_t backend, mark;
+};
+struct db_session_id db_session_id(const struct db_conn *c);
+/* Returns a row for each of these sessions that runs a statement now, and for each that the server
+ * says nothing about.  `backends` and `marks` are arrays of bigint. */
+enum db_sample_column {
+	DB_SAMPLE_PLACE,     /* in the arrays, from 1 */
+	DB_SAMPLE_STATEMENT, /* NULL: the server does not say */
+	DB_SAMPLE_WAIT_TYPE,
+	DB_SAMPLE_WAIT,
+	DB_SAMPLE_HOLDER, /* application_name of a session that holds the awaited lock */
+};
+enum rc db_sample_sessions(struct db_conn *c, struct db_value backends, struct db_value marks,
+	struct db_result **ret, struct err *err) MUST_CHECK;
+
 /* A server may not notice that the connection of a session has ended, and then keeps its locks. */
 struct db_orphan {
 	int backend; /* 0: there is none, or it cannot be identified. */

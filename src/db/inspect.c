@@ -169,6 +169,28 @@ const char *db_gate_key(const struct db_conn *c)
 	return c->gate_key;
 }
 
+struct db_session_id db_session_id(const struct db_conn *c)
+{
+	return (struct db_session_id){c->backend, strtoll(c->mark_key, NULL, 10)};
+}
+
+enum rc db_sample_sessions(struct db_conn *c, struct db_value backends, struct db_value marks,
+	struct db_result **ret, struct err *err)
+{
+	static const char sql[] =
+		"WITH marked AS MATERIALIZED (SELECT pid, classid::bigint << 32 | objid::bigint AS "
+		"mark FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 1) "
+		"SELECT place, CASE state WHEN 'active' THEN query END, wait_event_type, "
+		"wait_event, "
+		"CASE wait_event_type WHEN 'Lock' THEN (SELECT application_name FROM "
+		"pg_stat_get_activity((pg_blocking_pids(a.pid))[1]) LIMIT 1) END "
+		"FROM unnest($1::bigint[], $2::bigint[]) WITH ORDINALITY s (backend, mark, place), "
+		"coalesce(nullif(backend, 0), (SELECT pid FROM marked m WHERE m.mark = s.mark "
+		"LIMIT 1), 0) found (pid), pg_stat_get_activity(found.pid::integer) a "
+		"WHERE state IS NULL OR state IN ('active', 'disabled')";
+	return exec_as_login(c, sql, 2, (struct db_value[]){backends, marks}, ret, err);
+}
+
 struct db_orphan db_orphan_of(const struct db_conn *c)
 {
 	return (struct db_orphan){c->is_lost ? c->backend : 0, c->opened_ms};

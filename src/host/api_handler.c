@@ -71,7 +71,7 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 		{"worker", h->hooks.worker},
 		{"workers", c->workers},
 		{"worker.memory_max", (int64_t)c->memory_max},
-		{"handler_timeout", c->handler_timeout_ms},
+		{"handler_timeout", entry_timeout_ms(h)},
 		{"max_result_bytes", (int64_t)c->max_result_bytes},
 		{"checking", h->db != NULL && db_is_check(h->db)},
 		{"describe", h->hooks.application != NULL},

@@ -272,7 +272,7 @@ enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 	struct inboxd_call *call, struct err *err)
 {
 	h->entry.kind = kind;
-	h->entry.until_ms = clock_ms() + h->consumer->handler_timeout_ms;
+	h->entry.until_ms = clock_ms() + entry_timeout_ms(h);
 	if (h->entry.lease_until_ms != 0 && h->entry.lease_until_ms < h->entry.until_ms)
 		h->entry.until_ms = h->entry.lease_until_ms;
 	buf_clear(&h->sql.savepoints);

@@ -340,6 +340,15 @@ static inline void choose_route(struct host *h, const struct config_route *route
 	h->plugin = h->plugins[route->plugin];
 }
 
+/* An entry that serves no message, such as open, has the longest time of all routes. */
+static inline uint32_t entry_timeout_ms(const struct host *h)
+{
+	const enum entry_kind kind = h->entry.kind;
+	return kind == ENTRY_HANDLE || kind == ENTRY_BATCH || kind == ENTRY_CALL
+		? h->route->handler_timeout_ms
+		: h->consumer->handler_timeout_ms;
+}
+
 /* In handle_batch it may be another one than h->route. */
 static inline const struct config_route *route_of(const struct host *h, size_t index)
 {

@@ -29,7 +29,7 @@ struct control {
 	uint8_t over_memory; /* it held more than it may, then or when we killed it for that */
 	uint8_t handler_ran; /* a handler had been started for what it had not answered for */
 	uint64_t running_tag; /* see STATS_running_tag */
-	uint64_t timeout_ms; /* CONTROL_DRAIN */
+	uint64_t timeout_ms;  /* of CONTROL_DRAIN, or of the handler of CONTROL_GONE */
 };
 
 /* How far the replacement of a worker is.  The supervisor repeats CONTROL_REPLACE to learn that. */

@@ -2,7 +2,7 @@
 /* The layout of each frame is written once, and serves both the encoder and the decoder. */
 #include "ipc/frames.h"
 
-enum { OUTCOME_ENTRY_SIZE = 4 + 8 + 1 };
+enum { OUTCOME_ENTRY_SIZE = 4 + 8 + 2 + 1 };
 
 /* A codec writes each field to `out`.  If `out` is NULL, the codec reads each field from `in`. */
 struct codec {

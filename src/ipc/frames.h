@@ -116,25 +116,32 @@ void command_end_batch(struct channel *channel, size_t at, uint32_t n);
 bool command_decode(const struct frame *f, struct command *ret) MUST_CHECK;
 bool notice_decode(const struct frame *f, struct notice *ret) MUST_CHECK;
 
-/* The functions below write and read one of outcomes.entries.  Its last byte has the outcome, and
- * above that an enum parked_as.  An unknown outcome is read as OUTCOME_AGAIN. */
+/* Is one of outcomes.entries.  Its last byte has the outcome, and above that the enum parked_as.
+ * An unknown outcome is read as OUTCOME_AGAIN. */
+struct outcome_entry {
+	struct delivery_ref ref;
+	enum outcome outcome;
+	enum parked_as as;
+	uint16_t route; /* Holds a stats_route_number. */
+};
 enum { OUTCOME_BITS = 6 };
 _Static_assert(OUTCOME_COUNT < 1 << OUTCOME_BITS, "an outcome does not fit into its entry");
 
-static inline void outcome_entry_encode(
-	struct buf *out, const struct delivery_ref *ref, enum outcome v, enum parked_as as)
+static inline void outcome_entry_encode(struct buf *out, struct outcome_entry e)
 {
-	ref_encode(out, ref);
-	buf_add_byte(out, (uint8_t)(v | as << OUTCOME_BITS));
+	ref_encode(out, &e.ref);
+	buf_add_u16(out, e.route);
+	buf_add_byte(out, (uint8_t)(e.outcome | e.as << OUTCOME_BITS));
 }
 
-static inline enum outcome outcome_entry_decode(
-	struct reader *r, struct delivery_ref *ret_ref, enum parked_as *ret_as)
+static inline struct outcome_entry outcome_entry_decode(struct reader *r)
 {
-	*ret_ref = ref_decode(r);
+	struct outcome_entry e = {.ref = ref_decode(r)};
+	e.route = reader_u16(r);
 	const uint8_t byte = reader_u8(r), v = byte & ((1 << OUTCOME_BITS) - 1);
-	*ret_as = (enum parked_as)(byte >> OUTCOME_BITS);
-	return v < OUTCOME_COUNT && !r->bad ? (enum outcome)v : OUTCOME_AGAIN;
+	e.as = (enum parked_as)(byte >> OUTCOME_BITS);
+	e.outcome = v < OUTCOME_COUNT && !r->bad ? (enum outcome)v : OUTCOME_AGAIN;
+	return e;
 }
 
 #endif

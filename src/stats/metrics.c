@@ -2,6 +2,7 @@
 /* The table of metrics. */
 #include "stats/metrics.h"
 
+#include "base/fd.h"
 #include "base/version.h"
 #include "stats/warnings.h"
 
@@ -369,31 +370,53 @@ static void add_number(struct buf *out, enum stats_histogram h, uint64_t value)
 		buf_addf(out, "%.15g", (double)value / 1e6);
 }
 
-static void add_distribution(struct buf *out, const struct stats *s, const struct stats_slot *place,
-	enum stats_histogram h)
+static void add_distribution(
+	struct buf *out, enum stats_histogram h, const char *labels, const struct stats_buckets *b)
 {
 	const char *name = histograms[h].name;
-	const struct stats_buckets b = stats_sum_buckets(s, place, h);
 	for (size_t i = 0; i <= STATS_BUCKETS; i++) {
-		buf_addf(out, "%s_bucket{consumer=\"%s\",le=\"", name, place->name);
+		buf_addf(out, "%s_bucket{%s,le=\"", name, labels);
 		if (i < STATS_BUCKETS)
 			add_number(out, h, stats_bound(h, i));
 		else
 			buf_add_str(out, "+Inf");
-		buf_addf(out, "\"} %" PRIu64 "\n", b.up_to[i]);
+		buf_addf(out, "\"} %" PRIu64 "\n", b->up_to[i]);
 	}
-	buf_addf(out, "%s_sum{consumer=\"%s\"} ", name, place->name);
-	add_number(out, h, b.sum);
-	buf_addf(out, "\n%s_count{consumer=\"%s\"} %" PRIu64 "\n", name, place->name,
-		b.up_to[STATS_BUCKETS]);
+	buf_addf(out, "%s_sum{%s} ", name, labels);
+	add_number(out, h, b->sum);
+	buf_addf(out, "\n%s_count{%s} %" PRIu64 "\n", name, labels, b->up_to[STATS_BUCKETS]);
+}
+
+/* Is the same as add_routes, for a histogram. */
+static bool add_times_of_routes(
+	struct buf *out, const struct stats *s, const char *consumer, enum stats_histogram h)
+{
+	const size_t before = out->size;
+	for (const struct stats_route *r = s->route; r < s->route + STATS_ROUTES; r++) {
+		if (!stats_route_is_of(r, consumer))
+			continue;
+		AUTO(buf) struct buf labels = {0};
+		struct stats_buckets b = {0};
+		stats_add_buckets(&b, &r->histogram[h]);
+		buf_addf(&labels, "consumer=\"%s\",route=\"", consumer);
+		add_label_value(&labels, r->name);
+		buf_add_byte(&labels, '"');
+		add_distribution(out, h, buf_str(&labels), &b);
+	}
+	return out->size != before;
 }
 
 static void add_histogram(struct buf *out, const struct stats *s, enum stats_histogram h)
 {
 	add_head(out, histograms[h].name, "histogram", histograms[h].help);
-	for (const struct stats_slot *place = s->slot; place < s->slot + s->n_slots; place++)
-		if (atomic_load(&place->role) == STATS_CONSUMER)
-			add_distribution(out, s, place, h);
+	for (const struct stats_slot *place = s->slot; place < s->slot + s->n_slots; place++) {
+		if (atomic_load(&place->role) != STATS_CONSUMER ||
+			(h < STATS_TIME_COUNT && add_times_of_routes(out, s, place->name, h)))
+			continue;
+		AUTO(free) char *labels = xasprintf("consumer=\"%s\"", place->name);
+		const struct stats_buckets b = stats_sum_buckets(s, place, h);
+		add_distribution(out, h, labels, &b);
+	}
 }
 
 static void add_schedules(struct buf *out, const struct stats *s)

@@ -37,6 +37,7 @@ static void take(struct stats *s, const char *consumer, const char *name)
 	if (r == s->route + STATS_ROUTES)
 		return;
 	memset(r->counter, 0, sizeof r->counter);
+	memset(r->histogram, 0, sizeof r->histogram);
 	r->breaker = (struct stats_breaker){0};
 	(void)snprintf(r->consumer, sizeof r->consumer, "%s", consumer);
 	(void)snprintf(r->name, sizeof r->name, "%s", name);

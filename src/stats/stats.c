@@ -223,20 +223,23 @@ void stats_set_state(struct stats_slot *slot, enum consumer_state state, const c
 	stats_set(slot, STATS_state, state);
 }
 
+void stats_add_buckets(struct stats_buckets *b, const struct stats_distribution *d)
+{
+	uint64_t n = 0;
+	b->sum += atomic_load(&d->sum);
+	for (size_t i = 0; i <= STATS_BUCKETS; i++) {
+		n += atomic_load(&d->bucket[i]);
+		b->up_to[i] += n;
+	}
+}
+
 struct stats_buckets stats_sum_buckets(
 	const struct stats *s, const struct stats_slot *place, enum stats_histogram h)
 {
 	struct stats_buckets b = {0};
-	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++) {
-		uint64_t n = 0;
-		if (!stats_belongs_to(slot, place))
-			continue;
-		b.sum += atomic_load(&slot->histogram[h].sum);
-		for (size_t i = 0; i <= STATS_BUCKETS; i++) {
-			n += atomic_load(&slot->histogram[h].bucket[i]);
-			b.up_to[i] += n;
-		}
-	}
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++)
+		if (stats_belongs_to(slot, place))
+			stats_add_buckets(&b, &slot->histogram[h]);
 	return b;
 }
 

@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 24
+#define STATS_VERSION 25
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
@@ -142,6 +142,13 @@ enum stats_counter {
 	STATS_database,  /* These three belong to stats/capacity.h. */
 	STATS_capacity,
 	STATS_capacity_at_ms,
+	STATS_handler_timeout_ms, /* of the worker's present route */
+	STATS_doing,              /* enum doing */
+	STATS_route,              /* stats_route_number of the message that it runs */
+	STATS_awaits_server,      /* 1: it waits for PostgreSQL */
+	STATS_handler_waits,      /* how often its handlers have done so */
+	STATS_backend,            /* These two are the db_session_id of its session. */
+	STATS_mark,
 	STATS_small_gaps, /* offsets of a stream that were not delivered, but may be no messages */
 
 	/* gauges of a database, in the janitor's slot */
@@ -184,9 +191,13 @@ enum stats_histogram {
 	STATS_delivery_seconds,    /* from a delivery to its outcome */
 	STATS_transaction_seconds, /* from BEGIN to COMMIT */
 	STATS_handler_seconds,     /* of the handler, for all messages of a transaction */
-	STATS_batch_messages,      /* messages in a committed transaction */
+	STATS_TIME_COUNT,          /* the histograms above are also kept for each route */
+	STATS_batch_messages = STATS_TIME_COUNT, /* messages in a committed transaction */
 	STATS_HISTOGRAM_COUNT
 };
+
+/* The gauge `doing`, which `inboxctl profile` samples. */
+enum doing { DOING_NOTHING, DOING_OWN_WORK, DOING_HANDLER, DOING_OUTSIDE_CALL };
 
 /* The gauge `leaving`. */
 enum leaving { LEAVING_NOT, LEAVING_MEMORY, LEAVING_AGE, LEAVING_CHANGED };
@@ -269,6 +280,7 @@ struct stats_route {
 	_Atomic bool is_taken;
 	char consumer[64], name[256]; /* written before that */
 	_Atomic uint64_t counter[STATS_ROUTE_COUNT];
+	struct stats_distribution histogram[STATS_TIME_COUNT];
 	struct stats_breaker breaker;
 };
 
@@ -354,6 +366,15 @@ void stats_add_all(struct stats_slot *slot, const struct stats_slot *other);
 void stats_routes_set(struct stats *s, const char *consumer, struct bytes names);
 /* NULL: there was no room for it. */
 struct stats_route *stats_route_find(struct stats *s, const char *consumer, const char *name);
+/* Routes are numbered from 1, and 0 stands for NULL. */
+static inline uint16_t stats_route_number(const struct stats *s, const struct stats_route *r)
+{
+	return r != NULL ? (uint16_t)(r - s->route + 1) : 0;
+}
+static inline struct stats_route *stats_route_at(const struct stats *s, uint64_t number)
+{
+	return number != 0 && number <= STATS_ROUTES ? UNCONST(&s->route[number - 1]) : NULL;
+}
 /* `name` is NULL for a consumer without routes. */
 struct stats_breaker *stats_breaker_find(
 	struct stats *s, struct stats_slot *consumer, const char *name);
@@ -399,6 +420,7 @@ _Static_assert(STATS_handler_until_ms <= 64, "counters do not fit into a set of 
 struct stats_buckets {
 	uint64_t sum, up_to[STATS_BUCKETS + 1];
 };
+void stats_add_buckets(struct stats_buckets *b, const struct stats_distribution *d);
 struct stats_buckets stats_sum_buckets(
 	const struct stats *s, const struct stats_slot *place, enum stats_histogram h);
 
@@ -470,14 +492,28 @@ static inline enum publisher_state stats_publisher_state(const struct stats_slot
 								     : PUBLISHER_NOT_RUNNING;
 }
 
-static inline void stats_observe(struct stats_slot *slot, enum stats_histogram h, uint64_t value)
+static inline void stats_distribute(
+	struct stats_distribution *d, enum stats_histogram h, uint64_t value)
 {
-	struct stats_distribution *d = &slot->histogram[h];
 	size_t i = 0;
 	while (i < STATS_BUCKETS && value > stats_bound(h, i))
 		i++;
 	atomic_fetch_add_explicit(&d->bucket[i], 1, memory_order_relaxed);
 	atomic_fetch_add_explicit(&d->sum, value, memory_order_relaxed);
+}
+
+static inline void stats_observe(struct stats_slot *slot, enum stats_histogram h, uint64_t value)
+{
+	stats_distribute(&slot->histogram[h], h, value);
+}
+
+/* Also counts a time for the route, unless that is NULL. */
+static inline void stats_observe_time(
+	struct stats_slot *slot, struct stats_route *route, enum stats_histogram h, uint64_t us)
+{
+	stats_observe(slot, h, us);
+	if (route != NULL)
+		stats_distribute(&route->histogram[h], h, us);
 }
 
 #endif

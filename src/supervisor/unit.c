@@ -452,6 +452,7 @@ static void worker_ended(struct process *p, const siginfo_t *si)
 		.over_memory = p->over_memory,
 		.handler_ran = stats_get(p->slot, STATS_handler_ran) != 0,
 		.running_tag = stats_get(p->slot, STATS_running_tag),
+		.timeout_ms = stats_get(p->slot, STATS_handler_timeout_ms),
 	};
 	stats_set(p->slot, STATS_handler_ran, 0);
 	stats_set(p->slot, STATS_running_tag, 0);

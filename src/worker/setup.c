@@ -26,6 +26,7 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 {
 	*w = (struct worker){
 		.consumer = consumer,
+		.route = &consumer->defaults,
 		.slot = slot,
 		.jobs = {.consumer = consumer, .slot = slot},
 		.report = {.next_due_ms = UINT64_MAX},

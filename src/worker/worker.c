@@ -133,8 +133,11 @@ static const struct pollfd *wait_for_input(
 		(w->calls.n != 0 && calls_can_advance(w)) || calls_can_resume_retry(w);
 	struct pollfd *fds = (struct pollfd *)(void *)room->data;
 	const int tidy_ms = waits_tidy(w);
+	stats_set(w->slot, STATS_doing, DOING_NOTHING);
+	stats_set(w->slot, STATS_route, 0);
 	(void)poll(fds, room->size / sizeof *fds,
 		has_work ? 0 : w->session.db != NULL ? tidy_ms : session_wait_ms(&w->session));
+	stats_set(w->slot, STATS_doing, DOING_OWN_WORK);
 	const struct pollfd *fd = fds + SESSIONS + n_hosts;
 	for (size_t i = 0; i < n_hosts; i++) {
 		(void)host_watched(w->handlers.hosts[i], &n);

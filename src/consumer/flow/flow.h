@@ -119,8 +119,7 @@ struct death {
 };
 
 /* Describes a death that CONTROL_GONE reports.  The worker must still have its task. */
-struct death death_of(
-	const struct worker_process *p, const struct control *m, uint32_t handler_timeout_ms);
+struct death death_of(const struct worker_process *p, const struct control *m);
 /* Ends the run of a delivery that is not large.  A message that ran alone is charged with the
  * crash, if its handler had begun, and so is one that has used up its own time.  Otherwise the
  * messages of a batch run again one by one.  A failure before the death takes the crash's place. */

@@ -23,7 +23,7 @@ void tasks_note_duration(struct tasks *s, const struct worker_process *p, uint64
 {
 	const uint64_t took_ms = now_ms + 1 - MIN(p->since_us / 1000, now_ms);
 	if (s->parks_all ? p->task == TASK_RETRY
-			 : took_ms >= s->config->handler_timeout_ms / 2 && !p->is_success)
+			 : !p->is_success && took_ms >= config_shortest_timeout_ms(s->config) / 2)
 		s->deliveries_until_ms =
 			MAX(s->deliveries_until_ms, now_ms + DELIVERY_TIMES * took_ms);
 }

@@ -16,8 +16,7 @@ static bool has_failure(struct bytes report)
 	return short_decode(&r).size != 0;
 }
 
-struct death death_of(
-	const struct worker_process *p, const struct control *m, uint32_t handler_timeout_ms)
+struct death death_of(const struct worker_process *p, const struct control *m)
 {
 	struct death death = {
 		.had_one = p->task == TASK_BATCH && p->n_deliveries == 1 && p->calls.n == 0,
@@ -32,7 +31,7 @@ struct death death_of(
 	const char *memory = m->over_memory ? "; it held more than worker.memory_max" : "";
 	if (m->timed_out)
 		(void)snprintf(death.detail, sizeof death.detail,
-			"handler over its time limit of %u ms, killed", handler_timeout_ms);
+			"handler over its time limit of %u ms, killed", (unsigned)m->timeout_ms);
 	else if (m->was_killed)
 		(void)snprintf(death.detail, sizeof death.detail,
 			"worker killed by signal %d (SIG%s)%s", m->status,

@@ -215,7 +215,9 @@ static bool go_together(
 	const struct handler_place *x = &w->handlers.places[a->plugin];
 	const struct handler_place *y = &w->handlers.places[b->plugin];
 	return x->host == y->host && a->batch_max == b->batch_max && a->commit == b->commit &&
-		a->interrupted == b->interrupted && x->traits->uses_conn == y->traits->uses_conn;
+		a->interrupted == b->interrupted &&
+		a->handler_timeout_ms == b->handler_timeout_ms &&
+		x->traits->uses_conn == y->traits->uses_conn;
 }
 
 static struct series series_of(

@@ -100,7 +100,7 @@ static void collect_runnable(struct running *r)
 static void set_deadline(const struct running *r, uint64_t now_ms, bool is_shared)
 {
 	struct worker *w = r->w;
-	waits_set_limit(w, now_ms + w->consumer->handler_timeout_ms + (is_shared ? SHARED_MS : 0),
+	waits_set_limit(w, now_ms + w->route->handler_timeout_ms + (is_shared ? SHARED_MS : 0),
 		w->traits->holds_transaction ? PROGRAM_MS : 0);
 }
 
@@ -147,10 +147,10 @@ static bool may_single_out(const struct batch *b)
 
 enum rc transact_call_handle(struct batch *b, struct host_try *how, struct tx_result *t)
 {
-	const uint64_t begun_us = clock_us();
+	const uint64_t begun_us = job_enter_handler(&b->w->jobs, b->first, DOING_HANDLER);
 	const enum rc rc =
 		host_handle(b->w->host, b->items, t->n_runnable, how, &t->report, &t->err);
-	stats_observe(b->w->slot, STATS_handler_seconds, clock_us() - begun_us);
+	job_leave_handler(&b->w->jobs, b->first, begun_us);
 	return rc;
 }
 
@@ -327,6 +327,11 @@ static void excuse_if_outdated(struct running *r)
 		LS("next", "preparing them again, which does not count as an attempt"));
 }
 
+static const struct config_route *route_of_batch(const struct running *r)
+{
+	return (r->t->n_runnable != 0 ? r->b->first : r->b->jobs[0])->route;
+}
+
 static void count(struct running *r, bool is_committed, uint64_t begun_us)
 {
 	struct worker *w = r->w;
@@ -339,7 +344,7 @@ static void count(struct running *r, bool is_committed, uint64_t begun_us)
 	if (is_committed) {
 		stats_add(w->slot, STATS_joined_rows, r->t->report.joined_rows);
 		stats_observe(w->slot, STATS_batch_messages, r->b->tx.n);
-		stats_observe(w->slot, STATS_transaction_seconds, took_us);
+		job_observe(&w->jobs, route_of_batch(r), STATS_transaction_seconds, begun_us);
 	} else if (r->t->n_runnable > 1) {
 		stats_add(w->slot, STATS_batch_failures, 1);
 	}
@@ -361,6 +366,7 @@ static enum rc run_transaction(struct running *r)
 	struct batch *b = r->b;
 	const uint64_t begun_us = clock_us();
 
+	stats_set(w->slot, STATS_route, job_route_number(&w->jobs, route_of_batch(r)));
 	enum rc rc = claim(r);
 	/* Above READ COMMITTED, a busy claim leaves no transaction open. */
 	if (rc != RC_OK || db_tx_state(w->session.db) == DB_TX_NONE)

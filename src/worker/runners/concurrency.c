@@ -168,7 +168,7 @@ static void note_end(struct worker *w, struct job *job)
 {
 	struct call *c = job->call;
 	activity_remove(w->activity, c->shown_at);
-	stats_observe(w->slot, STATS_handler_seconds, clock_us() - job->begun_us);
+	job_observe(&w->jobs, job->route, STATS_handler_seconds, job->begun_us);
 	job_read_item(job, false);
 	/* The consumer may have sent further messages before it hears of a hold_back. */
 	if (hold_back_announce(w, &job, 1) && !job->was_refused && job->hold == NULL)

@@ -44,10 +44,10 @@ static bool holds_lease(struct batch *b, const struct job *job)
 
 static enum rc perform(struct batch *b, struct host_try *how, struct tx_result *t)
 {
-	const uint64_t begun_us = clock_us();
+	const uint64_t begun_us = job_enter_handler(&b->w->jobs, b->first, DOING_OUTSIDE_CALL);
 	lease_fill_item(b->first);
 	const enum rc rc = host_perform(b->w->host, b->items, how, &t->report, &t->err);
-	stats_observe(b->w->slot, STATS_handler_seconds, clock_us() - begun_us);
+	job_leave_handler(&b->w->jobs, b->first, begun_us);
 	return rc;
 }
 

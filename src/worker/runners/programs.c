@@ -81,7 +81,7 @@ static enum rc begin(struct worker *w, struct real_run *r, struct err *err)
 {
 	struct job **jobs = r->jobs;
 	const size_t n = r->n;
-	const struct lease pattern = lease_pattern(w, w->consumer->batch_time_ms);
+	const struct lease pattern = lease_pattern(w, jobs, n, w->consumer->batch_time_ms);
 	JOBS_EACH (job, jobs, n) {
 		if (job->is_left_out || !job->has_handler)
 			continue;
@@ -114,7 +114,7 @@ static bool is_recorded(const struct worker *w, const struct job *job)
 static enum rc run_program(struct worker *w, struct job *job, struct real_run *r, struct err *err)
 {
 	AUTO(buf) struct buf name = {0};
-	const uint64_t begun_us = job->begun_us = clock_us();
+	const uint64_t begun_us = job->begun_us = job_enter_handler(&w->jobs, job, DOING_HANDLER);
 	if (is_recorded(w, job)) {
 		buf_addf(
 			&name, "%" PRId32 ":%" PRId64 ":", w->session.inbox->id, job->lease->token);
@@ -129,7 +129,7 @@ static enum rc run_program(struct worker *w, struct job *job, struct real_run *r
 	lease_fill_item(job);
 	w->leaving.handled++;
 	stats_set(w->slot, STATS_handler_ran, 1);
-	waits_set_limit(w, begun_us / 1000 + w->consumer->handler_timeout_ms, PROGRAM_MS);
+	waits_set_limit(w, begun_us / 1000 + job->route->handler_timeout_ms, PROGRAM_MS);
 	const uint32_t shown_at = job_show(w, job, 1, begun_us);
 	if (is_recorded(w, job))
 		inbox_note_key(w->session.inbox, NOTE_STARTED, job->item.key);
@@ -140,7 +140,7 @@ static enum rc run_program(struct worker *w, struct job *job, struct real_run *r
 	activity_remove(w->activity, shown_at);
 	waits_end(w);
 	host_choose(w->host, w->route);
-	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
+	job_leave_handler(&w->jobs, job, begun_us);
 	job_read_item(job, false);
 	(void)hold_back_announce(w, &job, 1);
 	w->has_outbox_rows |= w->consumer->outbox;

@@ -13,6 +13,7 @@
 void job_context_count(struct job_context *context, struct stats *stats)
 {
 	const struct config_consumer *c = context->consumer;
+	context->stats = stats;
 	context->consumer_slot = stats_slot_find(stats, STATS_CONSUMER, c->name, 0);
 	if (!config_has_routes(c))
 		return;
@@ -45,6 +46,31 @@ void job_count(const struct job_context *context, const struct config_route *rou
 	stats_add(context->slot, counter, 1);
 	if (r != NULL)
 		atomic_fetch_add(&r->counter[counter], 1);
+}
+
+void job_observe(const struct job_context *context, const struct config_route *route,
+	enum stats_histogram h, uint64_t since_us)
+{
+	stats_observe_time(context->slot, stats_of(context, route), h, clock_us() - since_us);
+}
+
+uint16_t job_route_number(const struct job_context *context, const struct config_route *route)
+{
+	return route != NULL ? stats_route_number(context->stats, stats_of(context, route)) : 0;
+}
+
+uint64_t job_enter_handler(
+	const struct job_context *context, const struct job *job, enum doing what)
+{
+	stats_set(context->slot, STATS_route, job_route_number(context, job->route));
+	stats_set(context->slot, STATS_doing, what);
+	return clock_us();
+}
+
+void job_leave_handler(const struct job_context *context, const struct job *job, uint64_t since_us)
+{
+	stats_set(context->slot, STATS_doing, DOING_OWN_WORK);
+	job_observe(context, job->route, STATS_handler_seconds, since_us);
 }
 
 struct stats_breaker *job_breaker(

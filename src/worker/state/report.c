@@ -90,8 +90,9 @@ void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n
 	const size_t at = REPORT(
 		w, type, .outcomes = {(uint32_t)n, w->report.next_due_ms, report_wish_of(w)});
 	JOBS_EACH (job, jobs, n)
-		outcome_entry_encode(
-			&w->report.channel.out, &job->item.ref, job->outcome, job->parked_as);
+		outcome_entry_encode(&w->report.channel.out,
+			(struct outcome_entry){job->item.ref, job->outcome, job->parked_as,
+				job_route_number(&w->jobs, job->route)});
 	channel_end(&w->report.channel, at);
 }
 

@@ -19,6 +19,10 @@ static void use(struct worker *w, size_t host)
 		process_state_set_session(
 			&w->process.state, s->inbox->db != NULL ? db_conn_fd(s->inbox->db) : -1);
 	s->db = s->inbox->db;
+	const struct db_session_id id =
+		s->db != NULL ? db_session_id(s->db) : (struct db_session_id){0};
+	stats_set(w->slot, STATS_backend, (uint64_t)id.backend);
+	stats_set(w->slot, STATS_mark, (uint64_t)id.mark);
 }
 
 static void use_route(struct worker *w, const struct config_route *route)
@@ -28,6 +32,7 @@ static void use_route(struct worker *w, const struct config_route *route)
 	host_choose(w->host, route);
 	w->route = route;
 	w->traits = place->traits;
+	stats_set(w->slot, STATS_handler_timeout_ms, route->handler_timeout_ms);
 	if (w->session.db != NULL)
 		inbox_choose_parts(w->session.inbox, w->traits);
 }

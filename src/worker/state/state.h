@@ -55,6 +55,7 @@ struct job_context {
 	bool has_first_form; /* The database has keys and fingerprints of KEY_FORM_FIRST. */
 	struct fingerprint_rules former;
 	struct stats_slot *slot;
+	struct stats *stats;
 	struct stats_slot *consumer_slot; /* NULL outside the daemon. */
 	struct stats_route **counters; /* Holds counters per route, then for unrouted messages. */
 	struct buf scratch;
@@ -258,6 +259,16 @@ struct park job_to_park(const struct job *job);
 /* Counts an outcome for the worker and for the route. */
 void job_count(const struct job_context *context, const struct config_route *route,
 	enum stats_counter counter);
+/* Counts the time until now in the same way. */
+void job_observe(const struct job_context *context, const struct config_route *route,
+	enum stats_histogram h, uint64_t since_us);
+/* `route` is NULL for a message that was not read. */
+uint16_t job_route_number(const struct job_context *context, const struct config_route *route);
+/* These two enclose a call of the handler, for the metrics and for `inboxctl profile`.  The first
+ * returns since_us.  A batch counts for its first message. */
+uint64_t job_enter_handler(
+	const struct job_context *context, const struct job *job, enum doing what);
+void job_leave_handler(const struct job_context *context, const struct job *job, uint64_t since_us);
 /* Returns NULL outside the daemon. */
 struct stats_breaker *job_breaker(
 	const struct job_context *context, const struct config_route *route);

@@ -51,7 +51,7 @@ void waits_set_limit(struct worker *w, uint64_t until_ms, uint32_t margin_ms)
 {
 	struct waits *t = &w->waits;
 	if (t->until_ms == 0)
-		restart_looks(t, w->consumer->handler_timeout_ms / 4);
+		restart_looks(t, w->route->handler_timeout_ms / 4);
 	t->until_ms = until_ms;
 	t->margin_ms = margin_ms;
 	t->is_late = false;
@@ -143,7 +143,7 @@ static bool must_end_wait(struct worker *w, const struct db_holder *holder)
 	if (t->until_ms == 0)
 		return t->locked_ms >= inbox_statement_limit_ms(w->consumer) / 2;
 	if (host_has_lease(w->host))
-		return t->locked_ms >= w->consumer->handler_timeout_ms / 2;
+		return t->locked_ms >= w->route->handler_timeout_ms / 2;
 	/* The consumer knows which message is running only when the later ones are returned. */
 	const bool has_rest = t->rest != NULL && t->rest != t->frame_end;
 	return (t->rule == LOCK_LET_PASS && holder_ms >= LASTING_MS) ||
@@ -293,9 +293,18 @@ static void note_answer(struct worker *w)
 	t->seen = DB_SEEN_NOTHING;
 }
 
+static void show_wait(struct stats_slot *slot, bool is_waiting)
+{
+	if (is_waiting && stats_get(slot, STATS_awaits_server) == 0 &&
+		stats_get(slot, STATS_doing) == DOING_HANDLER)
+		stats_add(slot, STATS_handler_waits, 1);
+	stats_set(slot, STATS_awaits_server, is_waiting);
+}
+
 static uint32_t watch(void *arg, uint32_t waited_ms, bool is_answered)
 {
 	struct worker *w = arg;
+	show_wait(w->slot, !is_answered);
 	w->waits.silent_ms += waited_ms;
 	w->waits.unseen_ms += waited_ms;
 	if (is_answered)

@@ -150,11 +150,12 @@ EXCEPTION WHEN check_violation THEN
   RETURN SQLSTATE;
 END $$;
 
+-- This table stays in a worker's session.  So no other statement has its name: a new session would not have it.
 CREATE FUNCTION stage(v int) RETURNS bigint LANGUAGE plpgsql AS $$
 BEGIN
-  CREATE TEMP TABLE IF NOT EXISTS emptied (tag text, n int) ON COMMIT DELETE ROWS;
-  INSERT INTO emptied (n) VALUES (v);
-  RETURN (SELECT sum(n) FROM emptied);
+  CREATE TEMP TABLE IF NOT EXISTS staged (tag text, n int) ON COMMIT DELETE ROWS;
+  INSERT INTO staged (n) VALUES (v);
+  RETURN (SELECT sum(n) FROM staged);
 END $$;
 CREATE FUNCTION scratch(v int) RETURNS bigint LANGUAGE plpgsql AS $$
 BEGIN

@@ -113,10 +113,9 @@ static void take_outcomes(struct bytes payload)
 	(void)reader_u32(&r);
 	ck_assert_uint_le(w.n, MOST);
 	for (size_t i = 0; i < w.n; i++) {
-		struct delivery_ref ref;
-		enum parked_as as;
-		w.outcome[i] = outcome_entry_decode(&r, &ref, &as);
-		ck_assert_uint_eq(ref.tag, w.tag - w.n + 1 + i);
+		const struct outcome_entry entry = outcome_entry_decode(&r);
+		w.outcome[i] = entry.outcome;
+		ck_assert_uint_eq(entry.ref.tag, w.tag - w.n + 1 + i);
 	}
 	ck_assert(!r.bad);
 }

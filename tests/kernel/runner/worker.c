@@ -75,9 +75,9 @@ static void add_summary(const struct summary *s)
 static void take_outcomes(const struct notice *m)
 {
 	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0; w.awaited--) {
-		struct delivery_ref ref;
-		const enum outcome outcome = outcome_entry_decode(&r, &ref, &(enum parked_as){0});
-		struct delivery *d = &w.deliveries[ref.tag];
+		const struct outcome_entry entry = outcome_entry_decode(&r);
+		const enum outcome outcome = entry.outcome;
+		struct delivery *d = &w.deliveries[entry.ref.tag];
 		d->is_settled = outcome_traits[outcome].settles;
 		w.needs_flush |= d->is_settled && outcome != OUTCOME_IGNORED &&
 			!w.config->consumers[0]->stream;

@@ -182,12 +182,10 @@ static void add_item(struct buf *out, struct sample *s, uint64_t number)
 static void expect_done(const struct frame *f, uint32_t n)
 {
 	struct notice m;
-	struct delivery_ref ref;
 	must_be(notice_decode(f, &m) && m.type == FROM_OUTCOMES && m.outcomes.n == n,
 		"a batch is answered");
 	for (struct reader r = reader_of(m.outcomes.entries); n != 0; n--)
-		must_be(outcome_entry_decode(&r, &ref, &(enum parked_as){0}) == OUTCOME_DONE,
-			"a message is done");
+		must_be(outcome_entry_decode(&r).outcome == OUTCOME_DONE, "a message is done");
 }
 
 static void run_worker(void)
@@ -275,7 +273,7 @@ static uint32_t answer_batch(struct channel *c, const struct frame *f, uint64_t 
 	for (uint32_t i = 0; i < n; i++) {
 		struct item item;
 		must_be(item_decode(&r, &item), "an item is whole");
-		outcome_entry_encode(&c->out, &item.ref, OUTCOME_DONE, PARKED_AS_OTHER);
+		outcome_entry_encode(&c->out, (struct outcome_entry){item.ref, OUTCOME_DONE});
 	}
 	channel_end(c, at);
 	wait_until(STATS_in_flight, left < run.consumer->prefetch ? left : run.consumer->prefetch);

@@ -271,7 +271,7 @@ int rig_commands(const struct worker_process *p, enum command_type type)
 struct notice rig_outcome(enum notice_type type, uint64_t tag, enum outcome v)
 {
 	buf_clear(&rig.entries);
-	outcome_entry_encode(&rig.entries, &(struct delivery_ref){.tag = tag}, v, PARKED_AS_OTHER);
+	outcome_entry_encode(&rig.entries, (struct outcome_entry){{.tag = tag}, v});
 	return (struct notice){
 		type, .outcomes = {1, UINT64_MAX, {.size = 8}, buf_bytes(&rig.entries)}};
 }

@@ -159,7 +159,8 @@ START_TEST(each_message_of_a_batch_has_its_own_outcome_and_an_unknown_one_settle
 	rig_deliver("abcd");
 	const struct worker_process *p = rig_give(0, TASK_BATCH, 4);
 	for (size_t i = 0; i < 4; i++)
-		outcome_entry_encode(&entries, &p->deliveries[i], outcomes[i], PARKED_AS_OTHER);
+		outcome_entry_encode(
+			&entries, (struct outcome_entry){p->deliveries[i], outcomes[i]});
 	await_service();
 	rig_tell(p,
 		(struct notice){

@@ -17,12 +17,11 @@ START_TEST(the_detail_says_how_the_worker_ended)
 		{{.status = 200, .was_killed = 1}, "worker killed by signal 200 (SIG?)"},
 		{{.status = SIGKILL, .was_killed = 1, .over_memory = 1},
 			"worker killed by signal 9 (SIGKILL); it held more than worker.memory_max"},
-		{{.status = SIGKILL, .was_killed = 1, .timed_out = 1},
+		{{.status = SIGKILL, .was_killed = 1, .timed_out = 1, .timeout_ms = 1500},
 			"handler over its time limit of 1500 ms, killed"},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		const struct death death =
-			death_of(&(struct worker_process){0}, &rows[i].gone, 1500);
+		const struct death death = death_of(&(struct worker_process){0}, &rows[i].gone);
 		ck_assert_str_eq(death.detail, rows[i].detail);
 	}
 }
@@ -51,7 +50,7 @@ START_TEST(only_a_message_that_ran_alone_is_charged)
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const struct worker_process p = {
 			.task = rows[i].task, .n_deliveries = rows[i].n_deliveries};
-		const struct death death = death_of(&p, &rows[i].gone, 1500);
+		const struct death death = death_of(&p, &rows[i].gone);
 		struct window w;
 		struct buf item = {0};
 		buf_add_str(&item, "message");
@@ -80,7 +79,7 @@ START_TEST(a_death_after_a_failure_is_no_crash_of_the_message)
 		short_encode(&p.report, bytes_str("backtrace"));
 		short_encode(&p.report, bytes_str("output"));
 		short_encode(&p.report, bytes_str(has_failed ? "failure" : ""));
-		const struct death death = death_of(&p, &(struct control){.handler_ran = 1}, 1500);
+		const struct death death = death_of(&p, &(struct control){.handler_ran = 1});
 		buf_add_str(&item, "message");
 		window_init(&w, NULL);
 		struct delivery *d = window_add(&w, &item, 0, 0);

@@ -114,14 +114,14 @@ END_TEST
 START_TEST(an_unknown_or_missing_outcome_settles_nothing)
 {
 	struct buf out = {0};
-	struct delivery_ref ref;
-	outcome_entry_encode(&out, &(struct delivery_ref){1, 2}, OUTCOME_STALE, PARKED_AS_OTHER);
-	outcome_entry_encode(&out, &(struct delivery_ref){1, 3}, OUTCOME_COUNT, PARKED_AS_OTHER);
+	outcome_entry_encode(&out, (struct outcome_entry){{1, 2}, OUTCOME_STALE, .route = 1024});
+	outcome_entry_encode(&out, (struct outcome_entry){{1, 3}, OUTCOME_COUNT});
 	struct reader r = reader_of(buf_bytes(&out));
-	ck_assert_int_eq(outcome_entry_decode(&r, &ref, &(enum parked_as){0}), OUTCOME_STALE);
-	ck_assert(ref.generation == 1 && ref.tag == 2);
-	ck_assert_int_eq(outcome_entry_decode(&r, &ref, &(enum parked_as){0}), OUTCOME_AGAIN);
-	ck_assert_int_eq(outcome_entry_decode(&r, &ref, &(enum parked_as){0}), OUTCOME_AGAIN);
+	const struct outcome_entry e = outcome_entry_decode(&r);
+	ck_assert_int_eq(e.outcome, OUTCOME_STALE);
+	ck_assert(e.ref.generation == 1 && e.ref.tag == 2 && e.route == 1024);
+	ck_assert_int_eq(outcome_entry_decode(&r).outcome, OUTCOME_AGAIN);
+	ck_assert_int_eq(outcome_entry_decode(&r).outcome, OUTCOME_AGAIN);
 	buf_done(&out);
 }
 END_TEST
