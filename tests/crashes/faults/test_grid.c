@@ -160,6 +160,7 @@ static void run_row(
 }
 
 #define TWO_WORKERS "    workers: 2\n    batch: {max: 3}\n"
+#define SOME_WORKERS "    workers: 2..4\n    batch: {max: 3}\n"
 
 #define CALLS_ROW(name_, action_)                              \
 	START_TEST(name_)                                      \
@@ -177,11 +178,11 @@ static void run_row(
 	}                                                          \
 	END_TEST
 
-#define ROW(name_, action_)                                                    \
-	START_TEST(name_)                                                      \
-	{                                                                      \
-		run_row((action_), fault_points, n_fault_points, TWO_WORKERS); \
-	}                                                                      \
+#define ROW(name_, action_)                                                     \
+	START_TEST(name_)                                                       \
+	{                                                                       \
+		run_row((action_), fault_points, n_fault_points, SOME_WORKERS); \
+	}                                                                       \
 	END_TEST
 
 ROW(a_worker_killed_at_any_point_loses_nothing_and_doubles_nothing, KILL_WORKER)

@@ -39,7 +39,8 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
     consumer = {
         "queue": queue, "dedup": settings.dedup, "key": KEYS[settings.key], "on_missing_key": settings.keyless,
         "fingerprint": "body" if settings.fingerprint == "body" else ["json:/amount"], "body": {"decode": True},
-        "workers": settings.workers, "concurrency": settings.concurrency, "handler_timeout": f"{HANDLER_TIMEOUT_S}s",
+        "workers": f"1..{settings.workers}" if settings.scaling == "yes" and settings.workers > 1 else settings.workers,
+        "concurrency": settings.concurrency, "handler_timeout": f"{HANDLER_TIMEOUT_S}s",
         "max_message_bytes": settings.max_bytes,
         "retry": {"immediate": 0, "delays": ["50ms" if settings.retries == "quick" else "1h"]},
         "breaker": {"failures": {"breaker": LIMIT, "auto": "auto"}.get(settings.limit, 1000),

@@ -106,7 +106,7 @@ class Generator(random.Random):
         choices = {"handler": ["sql", "sql", "http", "idempotent", "idempotent"], "workers": [1, 3],
                    "dedup": ["inbox"] * 12 + ["none", "shadow", "own_key"], "concurrency": [1, 4],
                    "key": ["message_id", *CHANGES["key"]], "fingerprint": CHANGES["fingerprint"],
-                   "retries": ["quick"] * 4 + ["slow"]}
+                   "retries": ["quick"] * 4 + ["slow"], "scaling": ["no", "yes"]}
         for feature, more in {
                 "theme": {"handler": ["sql"] * 3 + ["idempotent"], "dedup": ["inbox"], "workers": [1, 1, 3],
                           "concurrency": [1]},

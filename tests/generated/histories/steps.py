@@ -100,6 +100,7 @@ class Settings:
     interrupted: str = "ask"
     dedup: str = "inbox"
     workers: int = 1
+    scaling: str = "no"        # with "yes", their number follows the load, from 1 on
     concurrency: int = 1
     key: str = "message_id"    # message_id, json, or routed: the routing key and json:/id
     keyless: str = "park"      # the option on_missing_key is park or process
