@@ -61,6 +61,7 @@ BEGIN
       ('parked_retry', 'lets a parked message run again'),
       ('parked_discard', 'discards a parked message'),
       ('parked_restore', 'undoes a discard'),
+      ('parked_pass', 'lets a message pass those that it waits behind'),
       ('parked_resolve', 'says whether an outside effect has happened'),
       ('keep_keys', 'sets the retention of a consumer without a queue'),
       ('timeline', 'finds messages by their values'),

@@ -44,7 +44,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.find_lost_causes, @schema@.begin_recovery, @schema@.end_recovery, @schema@.unrecovered_consumers,
   @schema@.count_stopped_by_gaps,
   @schema@.admission_of, @schema@.damaged_copies, @schema@.is_unsearchable_with, @schema@.unsearchable_with,
-  @schema@.read_properties,
+  @schema@.read_properties, @schema@.parked_pass,
   @schema@.retry_message, @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),
   @schema@.accept_consumer(text, text, text, text, text, text)
   TO @role@;

@@ -64,8 +64,8 @@ static void explain_joins(const struct visit *v)
 		buf_addf(v->line, EACH " by default, because %s", why);
 	else if (host_traits(v->host)->has_perform)
 		buf_add_str(v->line,
-			"shared transactions after the outside calls, unless a message needs more "
-			"than one joined INSERT");
+			"shared transactions for messages that only run one plain INSERT after "
+			"their outside calls");
 	else if (!host_has_declared(v->host, v->route))
 		buf_add_str(
 			v->line, "shared transactions only if an INSERT can be joined" UNDECLARED);
@@ -120,7 +120,7 @@ static enum rc explain_flush(const struct visit *v, struct err *err)
 	if (why != NULL)
 		buf_addf(v->line, "; no shared flush, because %s", why);
 	else if (host_traits(v->host)->has_perform)
-		buf_add_str(v->line, "; no shared flush");
+		buf_add_str(v->line, "; each commit waits for the disk");
 	else if (db_why_no_shared_flush(v->db, v->route->consumer, &why, err) != RC_OK)
 		return err->rc;
 	else if (why != NULL)

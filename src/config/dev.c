@@ -52,19 +52,17 @@ enum rc config_dev_lock(const char *path, char **ret_directory, struct err *err)
 	return RC_OK;
 }
 
-static void use_own_handlers(struct config *c)
+char *config_find_own_handlers(void)
 {
 	static const char *const places[] = {"handlers", "../lib/inboxd/handlers"};
 	AUTO(free) char *program = realpath("/proc/self/exe", NULL);
 	const char *beside = dirname(program);
 	for (size_t i = 0; program != NULL && i < sizeof places / sizeof places[0]; i++) {
 		AUTO(free) char *file = xasprintf("%s/%s/exec.so", beside, places[i]);
-		if (access(file, F_OK) != 0)
-			continue;
-		c->handler_directories.items[0] =
-			arena_printf(&c->source->memory, "%s", dirname(file));
-		return;
+		if (access(file, F_OK) == 0)
+			return realpath(dirname(file), NULL);
 	}
+	return NULL;
 }
 
 void config_dev_apply(struct config *c, bool has_default_handlers)
@@ -76,6 +74,7 @@ void config_dev_apply(struct config *c, bool has_default_handlers)
 		return;
 	c->state_directory = c->runtime_directory =
 		arena_printf(&c->source->memory, "%s", directory);
-	if (has_default_handlers)
-		use_own_handlers(c);
+	AUTO(free) char *own = has_default_handlers ? config_find_own_handlers() : NULL;
+	if (own != NULL)
+		c->handler_directories.items[0] = arena_printf(&c->source->memory, "%s", own);
 }

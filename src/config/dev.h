@@ -13,4 +13,8 @@ enum rc config_dev_lock(const char *path, char **ret_directory, struct err *err)
  * handlers.directory by the handlers that were built or installed with the running program. */
 void config_dev_apply(struct config *c, bool has_default_handlers);
 
+/* Returns the directory of the handlers that were built or installed with this program, or NULL.
+ * The caller frees it. */
+char *config_find_own_handlers(void);
+
 #endif

@@ -155,9 +155,13 @@ void ctl_print_help(FILE *out, const struct ctl_command *command)
 	(void)fprintf(out, "Usage: inboxctl %s%s[OPTION…]%s%s\n\n%s.\n", command->name,
 		command->name[0] != '\0' ? " " : "", command->operands[0] != '\0' ? " " : "",
 		command->operands, command->summary);
-	for (size_t i = 0; command->commands != NULL && command->commands[i] != NULL; i++)
-		(void)fprintf(out, "%s  %-10s %s\n", i == 0 ? "\nCommands:\n" : "",
-			command->commands[i]->name, command->commands[i]->summary);
+	const struct ctl_group *group = command->groups;
+	for (size_t i = 0; command->commands != NULL && command->commands[i] != NULL; i++) {
+		if (group->first == command->commands[i])
+			(void)fprintf(out, "\n%s:\n", group++->heading);
+		(void)fprintf(out, "  %-10s %s\n", command->commands[i]->name,
+			command->commands[i]->summary);
+	}
 	if (command->details != NULL)
 		(void)fprintf(out, "%s\n", command->details);
 	(void)fprintf(out, "\nOptions:\n");

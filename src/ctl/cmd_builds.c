@@ -11,9 +11,6 @@
 
 #include <errno.h>
 #include <glob.h>
-#include <poll.h>
-
-enum { WAIT_EVERY_MS = 50 };
 
 struct builds {
 	struct ctl ctl;
@@ -85,34 +82,13 @@ const struct ctl_command ctl_builds = {.name = "builds",
 
 /* ---- rollback -------------------------------------------------------------------------------- */
 
-/* The workers of the present build first finish their messages. */
-static void wait_for_build(
-	struct ctl *ctl, const struct stats *running, const char *consumer, const char *id)
-{
-	const struct stats_slot *supervisor =
-		stats_slot_find(UNCONST(running), STATS_SUPERVISOR, "", 0);
-	for (unsigned i = 0;; i++) {
-		const struct stats_build *b = stats_build_find(running, consumer, ctl->operands[0]);
-		if (b != NULL && strcmp(b->id, id) == 0)
-			return;
-		if (supervisor == NULL || !stats_is_alive(supervisor))
-			ctl_fail(ctl, EX_UNAVAILABLE,
-				"inboxd has ended; the rollback holds at its next start");
-		if (i == 2000 / WAIT_EVERY_MS)
-			(void)fprintf(stderr,
-				"waiting for %s to finish its messages; Ctrl-C only ends the "
-				"wait\n",
-				consumer);
-		(void)poll(NULL, 0, WAIT_EVERY_MS);
-	}
-}
-
 static int roll_back(struct ctl *ctl)
 {
 	const struct builds *b = (const struct builds *)ctl;
 	const struct stats *running = daemon_counters(ctl, b->directory);
 	AUTO(free) char *request = xasprintf(
 		REQUEST_ROLLBACK "%.200s %.200s", ctl->operands[0], b->to != NULL ? b->to : "");
+	AUTO(free) struct daemon_before *before = daemon_look_before(running);
 	AUTO(fd) int fd = daemon_connect(ctl, b->directory);
 	AUTO(table) struct table t = {0};
 	char reply[REQUEST_TEXT_MAX];
@@ -130,7 +106,6 @@ static int roll_back(struct ctl *ctl)
 		const char *consumer = strsep(&text, " ");
 		if (code != REQUEST_GOES_ON || text == NULL)
 			continue;
-		wait_for_build(ctl, running, consumer, text);
 		table_add(&t, bytes_str(consumer));
 		table_add(&t, bytes_str(ctl->operands[0]));
 		table_add(&t, bytes_str(text));
@@ -139,6 +114,7 @@ static int roll_back(struct ctl *ctl)
 		table_add(&t,
 			bytes_str(kept != NULL && kept->version[0] != '\0' ? kept->version : NULL));
 	}
+	(void)daemon_await_change(ctl, running, before);
 	ctl_write_table(&t);
 	if (code == EX_CANTCREAT)
 		ctl_fail(ctl, code,

@@ -8,7 +8,7 @@
 #include "base/json.h"
 #include "ctl/common/attempts.h"
 
-enum { LIST_LIMIT = 100, FILE_MAX = 1024 * 1024 * 1024 };
+enum { LIST_LIMIT = 100, SHOWN_BODY = 400, FILE_MAX = 1024 * 1024 * 1024 };
 
 struct parked {
 	struct ctl ctl;
@@ -175,6 +175,8 @@ static int list(struct ctl *ctl)
 	"#id consumer state reason detail sqlstate #attempts #crashes parked_at changed_at " \
 	"next_at key fingerprint queue #body_size entry route phase not_before effect "      \
 	"committed_at group held_until waits_for"
+enum { COLUMN_CONSUMER = 1, COLUMN_STATE, COLUMN_BODY_SIZE = 14, COLUMN_ENTRY };
+enum { COLUMN_PHASE = 17, COLUMN_EFFECT = 19 };
 enum { COLUMN_EXCHANGE = 24, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
 enum { COLUMN_ATTEMPTS = COLUMN_PROPERTIES + 1 };
 
@@ -196,17 +198,18 @@ const char *ctl_parked_members(void)
 }
 
 /* The next piece of a body, which may be larger than memory. */
-static const char body_sql[] =
-	"SELECT seq, data FROM (SELECT -1 AS seq, body AS data FROM @.parked WHERE id = $1::bigint "
-	"AND body IS NOT NULL UNION ALL SELECT seq, data FROM @.parked_chunk WHERE parked = "
-	"$1::bigint) x WHERE seq > $2::integer ORDER BY seq LIMIT 1";
+#define BODY_SQL                                                                              \
+	"SELECT seq, data FROM (SELECT -1 AS seq, body AS data FROM @.parked WHERE id = "     \
+	"$1::bigint "                                                                         \
+	"AND body IS NOT NULL UNION ALL SELECT seq, data FROM @.parked_chunk WHERE parked = " \
+	"$1::bigint) x WHERE seq > $2::integer ORDER BY seq LIMIT 1"
 
 /* Reads the body piece by piece; writes it to standard output if ret is NULL. */
 static void read_body(struct ctl *ctl, const char *id, struct buf *ret)
 {
 	for (int64_t last = -2;;) {
 		const struct db_value args[] = {value_text(id), VALUE_INT(last)};
-		AUTO(result) struct db_result *res = ctl_query(ctl, body_sql, 2, args, true);
+		AUTO(result) struct db_result *res = ctl_query(ctl, BODY_SQL, 2, args, true);
 		if (db_result_rows(res) == 0)
 			return;
 		struct bytes piece = db_result_value(res, 0, 1);
@@ -216,6 +219,37 @@ static void read_body(struct ctl *ctl, const char *id, struct buf *ret)
 			ctl_write(piece);
 		last = db_result_int(res, 0, 0);
 	}
+}
+
+/* Leaves out what is absent, or only repeats another line. */
+static void describe_facts(const struct db_result *res, struct buf *out)
+{
+	AUTO(table) struct table t = {0};
+	table_init(&t, false, FACTS " exchange routing_key redelivered");
+	for (size_t k = 0; k < t.n_columns; k++) {
+		const struct bytes value = db_result_value(res, 0, k);
+		const struct bytes usual = k == COLUMN_ENTRY
+			? db_result_value(res, 0, COLUMN_CONSUMER)
+			: k == COLUMN_PHASE ? db_result_value(res, 0, COLUMN_STATE)
+					    : bytes_str(k == COLUMN_EFFECT ? "none" : "");
+		if (value.size == 0 || bytes_equal(value, usual))
+			continue;
+		buf_addf(out, "%-12s ", t.columns[k] + (t.columns[k][0] == '#'));
+		table_add_visible(out, value);
+		buf_add_byte(out, '\n');
+	}
+}
+
+static void describe_body(struct ctl *ctl, const char *id, int64_t size, struct buf *out)
+{
+	AUTO(result) struct db_result *res = ctl_query(ctl,
+		"SELECT pg_catalog.substr(data, 1, $3::integer) FROM (" BODY_SQL ") b",
+		VALUES(value_text(id), VALUE_INT(-2), VALUE_INT(SHOWN_BODY)), true);
+	if (size == 0 || db_result_rows(res) == 0)
+		return;
+	buf_addf(out, "%-12s ", "body");
+	table_add_visible(out, db_result_value(res, 0, 0));
+	buf_add_str(out, size > SHOWN_BODY ? " … (--body prints all of it)\n" : "\n");
 }
 
 static int show(struct ctl *ctl)
@@ -239,19 +273,21 @@ static int show(struct ctl *ctl)
 		.properties = db_result_value(res, 0, COLUMN_PROPERTIES),
 		.redelivered = ctl_text(res, 0, COLUMN_REDELIVERED)[0] == 'y',
 		.body = bytes_of(buf_str(&body), body.size)};
-	table_init(&t, ctl->json, ctl->json ? FACTS : FACTS " exchange routing_key redelivered");
-	for (size_t k = 0; k < t.n_columns; k++)
-		table_add(&t, db_result_value(res, 0, k));
-	buf_add_str(&out, ctl->json ? "{\n" : "");
-	table_print_row(&t, &out);
 	if (ctl->json) { /* the member "message" is what `inboxctl try` takes */
+		table_init(&t, true, FACTS);
+		for (size_t k = 0; k < t.n_columns; k++)
+			table_add(&t, db_result_value(res, 0, k));
+		buf_add_str(&out, "{\n");
+		table_print_row(&t, &out);
 		buf_add_str(&out, "  \"last_attempts\": ");
 		attempts_print(&out, db_result_value(res, 0, COLUMN_ATTEMPTS));
 		buf_add_str(&out, ",\n  \"message\": ");
 		draft_print(&out, &m, "  ");
 		buf_add_str(&out, "\n}\n");
 	} else {
+		describe_facts(res, &out);
 		draft_describe(&out, &m);
+		describe_body(ctl, id, ctl_integer(res, 0, COLUMN_BODY_SIZE), &out);
 		attempts_describe(&out, db_result_value(res, 0, COLUMN_ATTEMPTS));
 	}
 	ctl_write(buf_bytes(&out));
@@ -262,7 +298,7 @@ static int show(struct ctl *ctl)
 
 static const struct action {
 	const char *verb, *done;
-	const char *states; /* that the verb selects unless the option --state names one */
+	const char *states; /* that it selects without --state; NULL: it takes only one id */
 	const char *word;   /* the first operand; NULL: it has none */
 	const char *call;
 } actions[] = {
@@ -270,6 +306,7 @@ static const struct action {
 	{"discard", "discarded", "{waiting,failed,mismatch,unresolved}", NULL,
 		"parked_discard(id)"},
 	{"restore", "restored", "{discarded}", NULL, "parked_restore(id)"},
+	{"pass", "passed", NULL, NULL, "parked_pass(id)"},
 	{"resolve", "resolved", "{unresolved}", "done", "parked_resolve(id, true)"},
 	{"resolve", "resolved", "{unresolved}", "again", "parked_resolve(id, false)"},
 };
@@ -561,7 +598,7 @@ static const struct ctl_option options[] = {
 };
 
 const struct ctl_command ctl_parked = {.name = "parked",
-	.operands = "[list | show ID | edit ID FILE | VERB ID...]",
+	.operands = "[list | show ID | edit ID FILE | pass ID | VERB ID...]",
 	.summary = "Lists, shows, retries, edits or discards parked messages",
 	.details =
 		"\n\"retry\" runs messages again at once, \"discard\" gives up on them, and "
@@ -570,6 +607,7 @@ const struct ctl_command ctl_parked = {.name = "parked",
 		"message has happened, \"resolve again ID\" that it has not.  Instead of ids, "
 		"these\n"
 		"verbs take options that select messages; they then show the count, and ask.\n"
+		"\"pass\" lets a message run before the older ones that it waits behind.\n"
 		"\"edit\" runs a changed copy in place of the message.  FILE is the\n"
 		"output of \"show --json\", which \"inboxctl try\" reads too.",
 	.options = options,
@@ -579,4 +617,4 @@ const struct ctl_command ctl_parked = {.name = "parked",
 	.verbs = {{"list", 0, "no operand", list}, {"show", 1, "one id", show},
 		{"retry", -1, NULL, change}, {"discard", -1, NULL, change},
 		{"restore", -1, NULL, change}, {"resolve", -1, NULL, change},
-		{"edit", 2, "an id and a file", edit}}};
+		{"edit", 2, "an id and a file", edit}, {"pass", 1, "one id", change}}};

@@ -20,7 +20,7 @@ enum {
 struct publish {
 	struct ctl ctl;
 	const char *exchange, *routing_key, *text, *file, *broker;
-	bool transient, not_mandatory;
+	bool transient, not_mandatory, is_whole;
 	uint64_t count; /* 0: not given */
 
 	struct mq_conn *mq;
@@ -157,10 +157,21 @@ static void send(struct publish *p, const struct message *m)
 	report(p, m);
 }
 
+/* The options win over the text.  Returns the body. */
+static struct bytes take_whole(struct ctl *ctl, struct bytes text, struct draft *ret)
+{
+	struct err err;
+	if (draft_json(ret, text, &err) != RC_OK)
+		ctl_fail(ctl, EX_DATAERR, "--whole: %s", err.text);
+	draft_merge(ret, &ctl->draft);
+	return bytes_or_empty(ret->message.body);
+}
+
 static int run(struct ctl *ctl)
 {
 	struct publish *p = (struct publish *)ctl;
-	struct draft *draft = &ctl->draft;
+	AUTO(draft) struct draft whole = {0};
+	struct draft *draft = p->is_whole ? &whole : &ctl->draft;
 	AUTO(buf) struct buf body = {0};
 	struct err err;
 	if (ctl->n_operands > 1)
@@ -178,9 +189,11 @@ static int run(struct ctl *ctl)
 		buf_add_str(&body, p->text);
 	else
 		ctl_read_file(ctl, p->file != NULL ? p->file : "-", BODY_MAX, &body);
+	const struct bytes content =
+		p->is_whole ? take_whole(ctl, buf_bytes(&body), &whole) : buf_bytes(&body);
 	draft->message = (struct message){.exchange = bytes_str(p->exchange),
 		.routing_key = bytes_str(p->routing_key),
-		.body = buf_bytes(&body)};
+		.body = content};
 	/* Persistent unless an option says otherwise: a user does not expect to lose a message. */
 	if (draft->props.value[PROP_DELIVERY_MODE].data == NULL &&
 		draft_set(draft, PROP_DELIVERY_MODE, bytes_str(p->transient ? "1" : "2"), &err) !=
@@ -203,6 +216,8 @@ static const struct ctl_option options[] = {
 		TO(not_mandatory)},
 	{'m', "message", "TEXT", "the body", TO(text)},
 	{0, "file", "FILE", "read the body from FILE (default: standard input)", TO(file)},
+	{0, "whole", NULL, "the input is a whole message in JSON, as from parked show --json",
+		TO(is_whole)},
 	{0, "count", "N", "send N identical copies", TO(count), ctl_take_number},
 	{0, "broker", "NAME", "the broker to use, if several are configured", TO(broker)},
 };

@@ -175,6 +175,8 @@ static void run_both(struct rehearsal *r, const struct try_parked *stored, struc
 				return;
 		}
 		m->findings = findings_of(facts, n);
+		if (!m->sides[SIDE_PRESENT].has_met_key || !m->sides[SIDE_NEW].has_met_key)
+			findings_drop(&m->findings, SUBJECT_SENT);
 		if (m->findings.n == 0 || has_outcome(m, "timed_out"))
 			return;
 	}

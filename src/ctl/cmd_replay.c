@@ -145,8 +145,8 @@ static void show_plan(const struct replay *r, const struct db_result *plan)
 			      : "What it publishes is not sent: see --follow-ups.");
 	const char *has_versions = ctl_text(plan, 0, PLAN_VERSIONS);
 	if (has_versions != NULL && (has_versions[0] == 'f' || r->runs_stale))
-		(void)fputs("They run after newer messages of their entities, also those that "
-			    "still wait, and may undo them.\n",
+		(void)fputs("These old messages run after all newer ones of the same entities, so "
+			    "they may overwrite newer data.\n",
 			stderr);
 	else if (has_versions != NULL)
 		(void)fputs("With order.version, only the newest version of an entity runs: see "

@@ -11,29 +11,12 @@ struct restart {
 	const char *directory;
 };
 
-/* Prints the progress that the daemon reports, and exits if the restart fails. */
-static void follow(const struct ctl *ctl, int fd)
-{
-	char reply[REQUEST_TEXT_MAX];
-	for (int code = REQUEST_GOES_ON; code != EX_OK;) {
-		if (request_receive(fd, reply) != 1)
-			ctl_fail(ctl, EX_UNAVAILABLE, "inboxd has ended");
-		const char *text = request_read_reply(reply, &code);
-		if (code == REQUEST_GOES_ON)
-			(void)fprintf(stderr, "%s\n", text);
-		else if (code != EX_OK)
-			ctl_fail(ctl, code, "%s", text);
-	}
-}
-
 static void restart(struct ctl *ctl, const char *consumer)
 {
 	AUTO(buf) struct buf name = {0};
 	AUTO(free) char *request = xasprintf(REQUEST_RESTART "%s", consumer);
 	AUTO(fd) int fd = daemon_connect(ctl, ((const struct restart *)ctl)->directory);
-	if (!request_send(fd, request))
-		ctl_fail(ctl, EX_UNAVAILABLE, "inboxd has ended");
-	follow(ctl, fd);
+	daemon_ask(ctl, fd, request);
 	json_add_string(&name, bytes_str(consumer));
 	(void)printf(ctl->json ? "{\"consumer\": %s, \"restarted\": true}\n"
 			       : "consumer %s is restarted\n",

@@ -231,6 +231,9 @@ static void run_message(const struct trying *t, struct run *r, struct try_test *
 	const struct message m = message_of(t, test);
 	const uint64_t begun_us = clock_us();
 	telling->expected = test->expect.kind != JSON_ABSENT ? expected : NULL;
+	AUTO(free) char *performed = json_new_text(&test->performed);
+	const struct bytes result = bytes_str(performed);
+	trial_skip_call(r->trial, test->performed.kind != JSON_ABSENT ? &result : NULL);
 	const enum trial_outcome outcome = t->parked_id != 0
 		? run_parked(&t->parked, r->trial, telling)
 		: trial_run(r->trial, &m, tell, telling);
@@ -298,7 +301,9 @@ static bool has_effect_outside(const struct trying *t, struct trial *trial)
 	bool has_one = false;
 	for (size_t i = 0; i < t->n; i++) {
 		const struct message m = message_of(t, &t->tests[i]);
-		has_one = has_one || trial_has_effect_outside(trial, &m);
+		const bool is_skipped =
+			t->tests[i].performed.kind != JSON_ABSENT && trial_can_skip_call(trial, &m);
+		has_one = has_one || (!is_skipped && trial_has_effect_outside(trial, &m));
 	}
 	return has_one;
 }
@@ -337,7 +342,8 @@ static int try_all(void *trying, struct stats_slot *slot, struct capture *output
 		trial_end(r.trial);
 		ctl_fail(&t->ctl, EX_USAGE,
 			"this handler has an effect outside the database, which cannot be rolled "
-			"back: add --outside to let it happen");
+			"back: add --outside to let it happen; for a plugin, a test may give its "
+			"result as \"performed\" instead");
 	}
 	if (t->parked_id == 0)
 		r.old = try_compat_prepare(&t->ctl, c, t->copies.each[0].file.path);

@@ -16,6 +16,10 @@ static const struct ctl_option program_options[] = {
 	{'V', "version", NULL, "print the version", offsetof(struct ctl, version)},
 };
 
+static const struct ctl_group groups[] = {{"Daily work", &ctl_status},
+	{"Finding the cause of trouble", &ctl_doctor}, {"Developing a handler", &ctl_init},
+	{"Deploying", &ctl_migrate}, {"Repairs and rare tasks", &ctl_replay}, {NULL}};
+
 static const struct ctl_command program = {.name = "",
 	.operands = "COMMAND …",
 	.summary = "Manages inboxd and its messages",
@@ -27,13 +31,18 @@ static const struct ctl_command program = {.name = "",
 	.options = program_options,
 	.n_options = 1,
 	.takes_command = true,
-	.commands = ctl_commands + 1};
+	.commands = ctl_commands + 1,
+	.groups = groups};
 
-const struct ctl_command *const ctl_commands[] = {&program, &ctl_migrate, &ctl_status, &ctl_doctor,
-	&ctl_metrics, &ctl_pause, &ctl_resume, &ctl_consumers, &ctl_parked, &ctl_message,
-	&ctl_actions, &ctl_publish, &ctl_try, &ctl_once, &ctl_complete, &ctl_restart, &ctl_init,
-	&ctl_find, &ctl_history, &ctl_replay, &ctl_rehearse, &ctl_erase, &ctl_database,
-	&ctl_recover, &ctl_builds, &ctl_rollback, &ctl_profile, NULL};
+/* clang-format off */
+const struct ctl_command *const ctl_commands[] = {&program,
+	&ctl_status, &ctl_parked, &ctl_message, &ctl_find, &ctl_history, &ctl_pause, &ctl_resume,
+	&ctl_doctor, &ctl_profile, &ctl_metrics,
+	&ctl_init, &ctl_try, &ctl_publish, &ctl_rehearse, &ctl_once,
+	&ctl_migrate, &ctl_reload, &ctl_restart, &ctl_builds, &ctl_rollback,
+	&ctl_replay, &ctl_erase, &ctl_consumers, &ctl_database, &ctl_recover, &ctl_actions,
+	&ctl_complete, NULL};
+/* clang-format on */
 
 static const struct ctl_command *find_command(const struct ctl *ctl, const char *name)
 {

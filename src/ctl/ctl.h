@@ -75,6 +75,12 @@ struct ctl_verb {
 	bool takes_consumer;         /* as its first operand; for completion */
 };
 
+/* In the help, the heading stands in front of this command. */
+struct ctl_group {
+	const char *heading;
+	const struct ctl_command *first;
+};
+
 struct ctl_command {
 	const char *name;
 	const char *operands; /* for the help */
@@ -85,14 +91,16 @@ struct ctl_command {
 	unsigned shared;          /* enum ctl_shared */
 	bool takes_command;       /* options behind its first operand are not its own */
 	size_t size;              /* of its struct */
-	struct ctl_verb verbs[8]; /* up to one without `run`; the first is the default */
+	struct ctl_verb verbs[9]; /* up to one without `run`; the first is the default */
 	const struct ctl_command *const *commands; /* up to a NULL; only the program has some */
+	const struct ctl_group *groups;            /* of these, up to one without a heading */
 };
 
 extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_once, ctl_status,
 	ctl_metrics, ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_message, ctl_actions,
 	ctl_doctor, ctl_complete, ctl_restart, ctl_init, ctl_find, ctl_history, ctl_replay,
-	ctl_rehearse, ctl_erase, ctl_database, ctl_recover, ctl_builds, ctl_rollback, ctl_profile;
+	ctl_rehearse, ctl_erase, ctl_database, ctl_recover, ctl_builds, ctl_rollback, ctl_profile,
+	ctl_reload;
 
 /* ---- commands.c ----------------------------------------------------------------------------- */
 

@@ -476,6 +476,7 @@ bool db_error_is_serialization(const char *sqlstate); /* 40001, 40P01, …: run 
 #define DB_CONNECTION_FAILURE "08006"
 #define DB_LOCK_NOT_AVAILABLE "55P03"
 #define DB_QUERY_CANCELED "57014"
+#define DB_UNIQUE_VIOLATION "23505"
 bool db_error_is_snapshot_conflict(const char *sqlstate); /* 40001, but no deadlock */
 bool db_error_is_full_disk(const char *sqlstate);
 /* A table, column, function, type, schema or privilege is missing. */

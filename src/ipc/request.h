@@ -12,6 +12,8 @@
 /* The request continues with a handler, a space, and a build or nothing.  Each consumer that goes
  * back is named in a reply "CONSUMER BUILD" before the last one. */
 #define REQUEST_ROLLBACK "rollback "
+/* The replies before the last one have the errors and warnings of the configuration. */
+#define REQUEST_RELOAD "reload"
 
 enum { REQUEST_TEXT_MAX = 2048, REQUEST_GOES_ON = -1 };
 

@@ -149,6 +149,7 @@ enum stats_counter {
 	STATS_handler_waits,      /* how often its handlers have done so */
 	STATS_backend,            /* These two are the db_session_id of its session. */
 	STATS_mark,
+	STATS_changing,   /* in the supervisor's slot; 1: units still end or wait for their start */
 	STATS_small_gaps, /* offsets of a stream that were not delivered, but may be no messages */
 
 	/* gauges of a database, in the janitor's slot */

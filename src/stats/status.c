@@ -26,6 +26,7 @@ struct consumer {
 	enum link_kind link;
 	bool could_batch;
 	bool has_crashed; /* and the last error is fresh */
+	bool has_some_behind;
 	const char *lock; /* that a worker waits for; NULL: none is known */
 	uint64_t error_at_s, n_unprotected;
 	char reason[STATS_TEXT_MAX], next[STATS_TEXT_MAX]; /* "": none */
@@ -148,8 +149,11 @@ static void advise_consuming(struct consumer *c)
 				"the transaction's id and their locks");
 	} else if (stats_get(c->slot, STATS_parked) != 0) {
 		SAY(c->next,
-			"see why messages are parked: inboxctl parked list --consumer %s --group",
-			c->slot->name);
+			"see why messages are parked: inboxctl parked list --consumer %s --group%s",
+			c->slot->name,
+			c->has_some_behind
+				? "; inboxctl parked pass ID lets one that is behind go first"
+				: "");
 	}
 	if (c->join_route != NULL)
 		advise_joins(c);
@@ -229,6 +233,7 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 	c.workers = (unsigned)stats_get(slot, STATS_workers);
 	memcpy(c.reason, slot->trouble, sizeof c.reason - 1);
 	c.n_unprotected = stats_sum(s, slot, STATS_BIT(unprotected));
+	c.has_some_behind = stats_sum(s, slot, STATS_BIT(behind)) != 0;
 	c.has_crashed = stats_sum(s, slot, STATS_BIT(crashed)) != 0 &&
 		c.error_at_s + FRESH_S >= (uint64_t)time(NULL);
 	advise(&c);

@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sysexits.h>
 #include <systemd/sd-daemon.h>
 #include <utlist.h>
@@ -58,16 +59,16 @@ static int prepare_for_dev(const char *config_path)
 	return code < 0 ? EX_TEMPFAIL : code;
 }
 
-int change_load(const char *config_path, bool is_dev, bool is_first, struct config **ret)
+int change_load(
+	const char *config_path, bool is_dev, bool is_first, struct buf *said, struct config **ret)
 {
-	AUTO(buf) struct buf errors = {0};
-	struct config *config = config_load(config_path, &errors);
-	int code = config != NULL ? check_handlers(config_path, is_first && !is_dev, &errors)
-				  : EX_CONFIG;
+	struct config *config = config_load(config_path, said);
+	int code =
+		config != NULL ? check_handlers(config_path, is_first && !is_dev, said) : EX_CONFIG;
 	if (code == EX_OK && is_dev)
 		code = prepare_for_dev(config_path); /* It prints the warnings, too. */
 	else
-		log_text(code == EX_OK ? L_WARNING : L_ERROR, "configuration", buf_bytes(&errors));
+		log_text(code == EX_OK ? L_WARNING : L_ERROR, "configuration", buf_bytes(said));
 	if (code == EX_OK)
 		*ret = config;
 	else
@@ -80,7 +81,7 @@ int change_load(const char *config_path, bool is_dev, bool is_first, struct conf
 struct making {
 	const struct unit_host *host;
 	const struct config *config;
-	struct unit **units;
+	struct change *change;
 	bool is_first;
 };
 
@@ -92,10 +93,12 @@ static bool add_unit(
 		m->host, m->config, role_find(role), name, consumer, &(struct build_choice){0});
 	if (u == NULL)
 		return false;
-	DL_APPEND(*m->units, u);
+	DL_APPEND(m->change->units, u);
 	if (!unit_is_refused(u) || m->is_first)
 		return true;
 	log_event(L_ERROR, "unit_failed", LS("consumer", name), LS("error", u->builds.refusal));
+	buf_clear(&m->change->said);
+	buf_addf(&m->change->said, "consumer \"%s\": %s", name, u->builds.refusal);
 	return false;
 }
 
@@ -107,10 +110,10 @@ static void drop_change(struct supervisor *s)
 		unit_free(u);
 	}
 	config_free(s->change.config);
-	if (s->change.handler != NULL)
-		(void)close(s->change.client);
+	auto_fd(&s->change.client);
 	free(s->change.handler);
-	s->change = (struct change){0};
+	buf_done(&s->change.said);
+	s->change = (struct change){.client = -1};
 }
 
 /* Makes the units of s->change.config.  False: one of them cannot be made. */
@@ -118,7 +121,7 @@ static bool make_units(struct supervisor *s)
 {
 	const struct config *config = s->change.config;
 	return unit_list_each(config, add_unit,
-		&(struct making){&s->host, config, &s->change.units, s->config == NULL});
+		&(struct making){&s->host, config, &s->change, s->config == NULL});
 }
 
 static bool has_change(const struct supervisor *s)
@@ -166,6 +169,7 @@ static void apply(struct supervisor *s, const char *event)
 	}
 	/* A daemon without consumers is healthy, so inboxctl must not find this one earlier. */
 	atomic_store(&s->slot->pid, getpid());
+	stats_set(s->slot, STATS_changing, 1);
 	DL_CONCAT(s->units, wanted);
 	s->stop_timeout_ms = config->stop_timeout_ms;
 	log_init(config->log_level, config->log_format);
@@ -196,6 +200,7 @@ bool change_start(struct supervisor *s, struct config *take)
 static void replace_unit(struct supervisor *s, struct unit *old, struct unit *new)
 {
 	unit_drain(old, clock_ms(), s->stop_timeout_ms);
+	stats_set(s->slot, STATS_changing, 1);
 	DL_APPEND(s->units, new);
 }
 
@@ -234,15 +239,11 @@ static void end_rollback(struct supervisor *s, const char *why_not)
 	drop_change(s);
 }
 
-void change_begin_rollback_if_asked(struct supervisor *s)
+static void begin_rollback(struct supervisor *s, const char *handler_and_build)
 {
 	struct unit *u;
 	struct err err;
-	if (has_change(s))
-		return;
-	char *build = s->change.handler = restarts_take_rollback(&s->restarts, &s->change.client);
-	if (build == NULL)
-		return;
+	char *build = s->change.handler = xstrdup(handler_and_build);
 	(void)strsep(&build, " ");
 	if (rollback_make_units(s->units, s->config, s->change.handler, build != NULL ? build : "",
 		    &s->change.units, &err) != RC_OK) {
@@ -256,13 +257,44 @@ void change_begin_rollback_if_asked(struct supervisor *s)
 
 /* ---- the steps of a reload ------------------------------------------------------------------- */
 
+/* A reply has whole lines where they fit. */
+static void pass_on(int client, struct bytes text)
+{
+	enum { MOST = REQUEST_TEXT_MAX - 16 };
+	while (text.size != 0) {
+		const uint8_t *end = memrchr(text.data, '\n', MIN(text.size, MOST));
+		const size_t n =
+			end != NULL && (text.size > MOST || end == text.data + text.size - 1)
+			? (size_t)(end - text.data)
+			: MIN(text.size, MOST);
+		AUTO(free) char *lines = xasprintf("%.*s", (int)n, (const char *)text.data);
+		const size_t used = n + (text.data + n == end);
+		request_reply(client, REQUEST_GOES_ON, lines);
+		text = bytes_of(text.data + used, text.size - used);
+	}
+}
+
+/* The lines that belong to a finding are indented. */
+static struct bytes first_error(const char *said)
+{
+	for (size_t n; *said != '\0'; said += n + (said[n] == '\n')) {
+		n = strcspn(said, "\n");
+		if (said[0] != ' ' && memmem(said, n, "warning", strlen("warning")) == NULL)
+			return bytes_of(said, n);
+	}
+	return bytes_str(NULL);
+}
+
 static void end_reload(struct supervisor *s, bool is_good)
 {
+	static const char stays[] = "the old configuration stays in force";
 	if (is_good)
 		apply(s, "reloaded");
 	else if (!change_is_stop_pending())
 		log_event(L_ERROR, "reload_refused", LS("file", s->config_path),
-			LS("next", "the old configuration stays in force"));
+			LB("error", first_error(buf_str(&s->change.said))), LS("next", stays));
+	pass_on(s->change.client, buf_bytes(&s->change.said));
+	request_reply(s->change.client, is_good ? EX_OK : EX_CONFIG, is_good ? "reloaded" : stays);
 	drop_change(s);
 	if (s->ready_until_ms == 0)
 		(void)sd_notify(0, "READY=1");
@@ -280,8 +312,11 @@ void change_begin_reload(struct supervisor *s)
 			LS("next", "checking the configuration and its programs first"));
 	if (s->change.handler != NULL)
 		end_rollback(s, "a reload has come in between");
+	const int client = TAKE_FD(s->change.client);
 	drop_change(s);
-	if (change_load(s->config_path, s->is_dev, false, &s->change.config) != EX_OK ||
+	s->change.client = client;
+	if (change_load(s->config_path, s->is_dev, false, &s->change.said, &s->change.config) !=
+			EX_OK ||
 		!make_units(s)) {
 		end_reload(s, false);
 		return;
@@ -292,6 +327,17 @@ void change_begin_reload(struct supervisor *s)
 			(old == NULL || !unit_equals(old, u) || unit_has_other_secrets(old, 0)))
 			u->awaits_probe = true;
 	}
+}
+
+void change_begin_if_asked(struct supervisor *s)
+{
+	if (has_change(s))
+		return;
+	AUTO(free) char *request = restarts_take_change(&s->restarts, &s->change.client);
+	if (request != NULL && strcmp(request, REQUEST_RELOAD) == 0)
+		change_begin_reload(s);
+	else if (request != NULL)
+		begin_rollback(s, request + strlen(REQUEST_ROLLBACK));
 }
 
 /* Returns the result of a unit's probe.  A consumer that does not change refuses no reload. */
@@ -326,7 +372,6 @@ static bool begin_probes(struct supervisor *s)
 void change_finish(struct supervisor *s, uint64_t now_ms)
 {
 	bool has_failed = false;
-	struct err failure;
 	struct unit *u;
 	if (is_stopping(s))
 		drop_change(s);
@@ -340,8 +385,9 @@ void change_finish(struct supervisor *s, uint64_t now_ms)
 		if (result == PROBE_FAILS) {
 			log_event(L_ERROR, u->has_programs ? "program_failed" : "handler_refused",
 				LS("consumer", u->name), LS("error", u->probe->reason));
-			(void)err_set(&failure, RC_FATAL,
-				"consumer \"%s\" cannot run that build: %s", u->name,
+			buf_clear(&s->change.said);
+			buf_addf(&s->change.said, "consumer \"%s\" cannot run %s: %s", u->name,
+				s->change.handler != NULL ? "that build" : "its handler",
 				u->probe->reason);
 		}
 		if (result == PROBE_UNKNOWN)
@@ -354,7 +400,7 @@ void change_finish(struct supervisor *s, uint64_t now_ms)
 	}
 	const bool is_running = !has_failed && begin_probes(s);
 	if (s->change.handler != NULL && !is_running)
-		end_rollback(s, has_failed ? failure.text : NULL);
+		end_rollback(s, has_failed ? buf_str(&s->change.said) : NULL);
 	else if (s->change.config != NULL && !is_running)
 		end_reload(s, !has_failed);
 }

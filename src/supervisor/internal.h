@@ -13,7 +13,8 @@ struct change {
 	struct unit *units;    /* all that it asks for; none is started */
 	/* A rollback has no configuration, and only the units that it replaces. */
 	char *handler; /* owned; NULL: it is no rollback */
-	int client;
+	int client;    /* of inboxctl; -1: nobody waits for the result */
+	struct buf said; /* Holds the errors or warnings of a reload, for its client. */
 };
 
 struct supervisor {
@@ -66,14 +67,16 @@ void grants_done(struct supervisor *s);
 /* Returns whether SIGTERM or SIGINT waits for the loop. */
 bool change_is_stop_pending(void);
 
-/* Reads and checks a configuration.  Returns the exit code of a start that fails here; systemd does
- * not try again after EX_CONFIG. */
-int change_load(const char *config_path, bool is_dev, bool is_first, struct config **ret);
+/* Reads and checks a configuration, and logs what it adds to `said`.  Returns the exit code of a
+ * start that fails here; systemd does not try again after EX_CONFIG. */
+int change_load(
+	const char *config_path, bool is_dev, bool is_first, struct buf *said, struct config **ret);
 /* Puts the first configuration into force.  Returns false if one of its units cannot be made. */
 bool change_start(struct supervisor *s, struct config *take);
 
 void change_begin_reload(struct supervisor *s);
-void change_begin_rollback_if_asked(struct supervisor *s);
+/* Begins the reload or rollback that inboxctl has asked for. */
+void change_begin_if_asked(struct supervisor *s);
 /* Ends a reload or a rollback when one of its probes has failed, or when all have ended. */
 void change_finish(struct supervisor *s, uint64_t now_ms);
 

@@ -22,7 +22,7 @@ enum {
 
 enum stage {
 	STAGE_READING,
-	STAGE_ROLLBACK,
+	STAGE_CHANGE,
 	STAGE_WAITING,
 	STAGE_PROBING,
 	STAGE_REPLACING,
@@ -34,7 +34,7 @@ struct restart {
 	int fd; /* Holds the client's socket, or -1. A restart continues if the client leaves. */
 	enum stage stage;
 	char *name;              /* The restart owns its copy of the consumer's name. */
-	char *rollback;          /* Holds the rest of a request that is for the supervisor. */
+	char *change;            /* Holds a request for a reload or a rollback. */
 	const struct unit *unit; /* The pointer is only compared, as a reload may free the unit. */
 	struct probe *probe;
 	uint32_t index, life; /* index and life identify the worker that is being replaced. */
@@ -68,9 +68,11 @@ static void read_request(struct restart *r, uint64_t now_ms)
 	const int got = request_receive(r->fd, text);
 	if (got < 0 || (got == 0 && now_ms >= r->until_ms)) {
 		r->stage = STAGE_OVER;
-	} else if (got == 1 && strncmp(text, REQUEST_ROLLBACK, strlen(REQUEST_ROLLBACK)) == 0) {
-		r->rollback = xstrdup(text + strlen(REQUEST_ROLLBACK));
-		r->stage = STAGE_ROLLBACK;
+	} else if (got == 1 &&
+		(strcmp(text, REQUEST_RELOAD) == 0 ||
+			strncmp(text, REQUEST_ROLLBACK, strlen(REQUEST_ROLLBACK)) == 0)) {
+		r->change = xstrdup(text);
+		r->stage = STAGE_CHANGE;
 	} else if (got == 1 && strncmp(text, REQUEST_RESTART, strlen(REQUEST_RESTART)) != 0) {
 		reply(r, EX_UNAVAILABLE, "use the inboxctl that belongs to the running inboxd");
 	} else if (got == 1) {
@@ -261,16 +263,16 @@ void restarts_add(struct restarts *rs, const char *consumer)
 	LL_APPEND(rs->all, r);
 }
 
-char *restarts_take_rollback(struct restarts *rs, int *ret_fd)
+char *restarts_take_change(struct restarts *rs, int *ret_fd)
 {
 	struct restart *r = rs->all;
-	while (r != NULL && r->stage != STAGE_ROLLBACK)
+	while (r != NULL && r->stage != STAGE_CHANGE)
 		r = r->next;
 	if (r == NULL)
 		return NULL;
 	r->stage = STAGE_OVER;
 	*ret_fd = TAKE_FD(r->fd);
-	return xstrdup(r->rollback);
+	return xstrdup(r->change);
 }
 
 bool restarts_has(const struct restarts *rs, const char *consumer)
@@ -287,7 +289,7 @@ static void restart_free(struct restarts *rs, struct restart *r)
 	auto_fd(&r->fd);
 	free(r->old_lives);
 	free(r->name);
-	free(r->rollback);
+	free(r->change);
 	free(r);
 }
 

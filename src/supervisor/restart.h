@@ -26,7 +26,7 @@ bool restarts_has(const struct restarts *rs, const char *consumer);
  * it after each change of the list of units. */
 uint64_t restarts_step(struct restarts *rs, struct unit *units, uint64_t now_ms);
 
-/* Returns the rest of a request for a rollback and its client, which the caller takes; or NULL. */
-char *restarts_take_rollback(struct restarts *rs, int *ret_fd);
+/* Returns a request for a reload or a rollback and its client, which the caller takes; or NULL. */
+char *restarts_take_change(struct restarts *rs, int *ret_fd);
 
 #endif

@@ -93,7 +93,9 @@ static uint64_t step_units(struct supervisor *s, uint64_t now_ms)
 {
 	uint64_t next = UINT64_MAX;
 	struct unit *u, *tmp;
+	bool is_changing = false;
 	DL_FOREACH_SAFE (s->units, u, tmp) {
+		is_changing |= u->state != UNIT_RUNNING;
 		if (is_waiting(s, u))
 			continue;
 		uint64_t at = unit_step(u, now_ms);
@@ -105,6 +107,7 @@ static uint64_t step_units(struct supervisor *s, uint64_t now_ms)
 		}
 		next = at < next ? at : next;
 	}
+	stats_set(s->slot, STATS_changing, is_changing);
 	return next;
 }
 
@@ -166,7 +169,7 @@ static uint64_t step(struct supervisor *s)
 	next = grants_at < next ? grants_at : next;
 	if (!is_stopping(s))
 		change_replace_refused(s);
-	change_begin_rollback_if_asked(s); /* Only now each build that has run is accepted. */
+	change_begin_if_asked(s); /* Only now each build that has run is accepted. */
 	const uint64_t builds_at = change_watch_builds(s, now);
 	next = builds_at < next ? builds_at : next;
 	next = restarts_at < next ? restarts_at : next;
@@ -273,15 +276,18 @@ static bool set_up_channels(struct unit_host *host)
 
 int supervisor_main(const char *config_path, bool is_dev)
 {
-	struct supervisor s = {
-		.config_path = config_path, .is_dev = is_dev, .host = {.stats_fd = -1}};
+	struct supervisor s = {.config_path = config_path,
+		.is_dev = is_dev,
+		.host = {.stats_fd = -1},
+		.change = {.client = -1}};
 	s.restarts = (struct restarts){.listener = -1, .probes = &s.probes};
 	/* First of all: a stop must end the service in order, however early it comes. */
 	const sigset_t signals = block_signals();
 	proc_adopt(); /* also what the checks leave behind */
 	child_raise_file_limit();
 	struct config *config = NULL;
-	const int code = change_load(config_path, is_dev, true, &config);
+	AUTO(buf) struct buf said = {0};
+	const int code = change_load(config_path, is_dev, true, &said, &config);
 	if (code != EX_OK) {
 		proc_end_children(NULL, NULL);
 		return change_is_stop_pending() ? EX_OK : code;

@@ -340,7 +340,7 @@ static void log_end(const struct process *p, const siginfo_t *si, uint64_t delay
 		p->report.shared != NULL ? crash_top(p->report.shared) : bytes_of(NULL, 0);
 	const char *signal_name = exited ? NULL : sigabbrev_np(si->si_status);
 	AUTO(free) char *next = p->unit->state != UNIT_RUNNING
-		? xstrdup("it is not started again")
+		? NULL
 		: xasprintf("starting again in %" PRIu64 " ms", delay_ms);
 	const char *cause = p->timed_out ? "handler over its time limit"
 		: p->over_memory         ? "over its memory limit"

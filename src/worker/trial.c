@@ -13,6 +13,7 @@
 struct trial {
 	struct worker worker;
 	const struct trial_parked *parked; /* of the message that runs; or NULL */
+	const struct bytes *performed;     /* See trial_skip_call. */
 	trial_say_fn *say;
 	void *arg;
 };
@@ -109,6 +110,11 @@ bool trial_can_skip_call(struct trial *t, const struct message *m)
 	return can;
 }
 
+void trial_skip_call(struct trial *t, const struct bytes *result)
+{
+	t->performed = result;
+}
+
 bool trial_has_programs(const struct trial *t)
 {
 	const struct config_consumer *c = t->worker.consumer;
@@ -190,6 +196,8 @@ static enum outcome run_job(struct trial *t, struct job *job)
 		say_key(t, job);
 		say_delay(t, job);
 	}
+	if (t->performed != NULL && trial_can_skip_call(t, &job->item.message))
+		job->earlier_result = t->performed;
 	if (t->parked != NULL)
 		unclaim(t, job);
 	buf_add(&w->trial.key, job->item.key.data, job->item.key.size);

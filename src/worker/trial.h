@@ -69,6 +69,9 @@ struct trial_parked {
 };
 /* Returns whether the message goes to a plugin with perform, whose handle makes no outside call. */
 bool trial_can_skip_call(struct trial *t, const struct message *m);
+/* Where that is so, trial_run does not call perform, and handle gets this result.  NULL ends that.
+ */
+void trial_skip_call(struct trial *t, const struct bytes *result);
 /* The same as trial_run for a parked message.  It claims neither key nor entity, and leaves its row
  * alone.  So it runs in any state, and no daemon has to wait for these. */
 enum trial_outcome trial_run_parked(struct trial *t, const struct message *m,

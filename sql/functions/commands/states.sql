@@ -79,7 +79,8 @@ BEGIN
     WHEN p_command = 'restore' THEN 'it is not discarded'
     WHEN p_command = 'resolve' THEN format('it is %s, not unresolved', v_phase)
     WHEN v_phase = 'calling' THEN 'its call is running, and may have an effect: try again when its lease is over'
-    WHEN v_phase = 'behind' THEN 'it waits behind an older message of its entity, and runs when that is done or discarded'
+    WHEN v_phase = 'behind' THEN
+      'it waits behind an older message of its entity, and runs when that is done or discarded, or by inboxctl parked pass'
     WHEN v_phase = 'unresolved' THEN
       'its effect outside the database may have happened with the old content: resolve or retry it'
     WHEN p_command = 'discard' THEN 'it is discarded already'
@@ -236,6 +237,52 @@ END $$;
 
 CREATE OR REPLACE FUNCTION @schema@.parked_retry(p_id bigint) RETURNS text
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$ SELECT @schema@.retry_message(p_id, true) $$;
+
+-- Lets a message that waits behind older ones of its entity run first.  Those keep their order, and follow it.  The function
+-- runs with the owner's rights, so that operators cannot change the order without a record.
+CREATE OR REPLACE FUNCTION @schema@.parked_pass(p_id bigint) RETURNS text
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+DECLARE
+  r         @schema@.parked;
+  v_first   @schema@.parked;
+  v_refused text;
+  v_place   bigint;
+BEGIN
+  PERFORM @schema@.begin_command('pass', p_id);
+  v_refused := @schema@.lock_for('discard', p_id);
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  SELECT * INTO v_first FROM @schema@.parked p
+  WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place < r.place ORDER BY p.place LIMIT 1;
+  IF r.id IS NOT NULL AND (v_first.id IS NULL OR r.state <> 'waiting' OR r.replaced_by IS NOT NULL) THEN
+    RETURN 'it does not wait behind another message';
+  ELSIF v_refused IS NOT NULL THEN
+    RETURN v_refused;
+  ELSIF r.debounce_until IS NOT NULL THEN
+    RETURN 'it is debounced, so an older message would replace it: discard that one';
+  ELSIF r.not_before > clock_timestamp() AND NOT r.is_released THEN
+    RETURN 'its time has not come';
+  ELSIF v_first.place = 0 THEN
+    RETURN format('message %s has no place in the order yet: retry that first', v_first.id);
+  END IF;
+  v_refused := @schema@.lock_for('discard', v_first.id);
+  IF v_refused IS NOT NULL THEN
+    RETURN format('it waits behind message %s, and %s', v_first.id, v_refused);
+  END IF;
+  v_place := coalesce(nullif(v_first.place - 1, 0), -1);
+  PERFORM @schema@.record_action('pass', r.consumer, r.key, p_id, 'before ' || v_first.id);
+  FOR r IN -- Variants share a place.
+    SELECT * FROM @schema@.parked p
+    WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place BETWEEN r.place AND r.place
+    ORDER BY p.place, p.id FOR NO KEY UPDATE
+  LOOP
+    PERFORM @schema@.move_parked(r, v_place);
+    PERFORM @schema@.revive(r.id, true) WHERE r.state = 'waiting';
+  END LOOP;
+  PERFORM @schema@.remark(format('it runs before message %s', v_first.id) ||
+    CASE WHEN v_first.state <> 'waiting' THEN format(', which stays %s', v_first.state) ELSE '' END);
+  RETURN NULL;
+END $$;
+REVOKE ALL ON FUNCTION @schema@.parked_pass FROM PUBLIC;
 
 -- For the commands discard and edit: discards a message with all of contents_up_to, or none of them.  The
 -- caller has locked p_id, and records its action.

@@ -46,6 +46,7 @@ LEND(int32_t, unknown, (host *h, call *c, char *why), c, why)
 LEND(int32_t, misuse, (host *h, call *c, char *why), c, why)
 LEND(void, log, (host *h, call *c, int32_t level, char *text), c, level, text)
 LEND(void, attach, (host *h, call *c, char *name, value v), c, name, v)
+LEND(void, omit_entry, (host *h, call *c, char *name), c, name)
 LEND(void, count, (host *h, call *c, char *name, uint64_t n), c, name, n)
 LEND(ticket *, defer, (host *h, call *c, uintptr_t data), c, (void *)data)
 LEND(void, complete, (host *h, ticket *t), t)
@@ -492,6 +493,9 @@ func (in *Context) Result() string { return string(view(C.call_result(in.host, i
 
 // Duplicate says with `dedup: own_key` that the message's row is there already, with the same content.
 func (in *Context) Duplicate() error { return in.require(C.call_duplicate(in.host, in.call)) }
+
+// OmitPerform says in Check that with these options there is no outside call, so only Handle runs.
+func (in *Context) OmitPerform() { C.call_omit_entry(in.host, in.call, in.text("perform")) }
 
 // Background makes the outside call of Perform or Reconcile, as their last step.  With `concurrency`,
 // work runs in a goroutine, so it must not use the Context or any node.  It returns the result, which may

@@ -1,4 +1,9 @@
 
+# inboxd may be installed under any prefix.
+PREFIX := $(dir $(shell command -v inboxctl))..
+export PKG_CONFIG_PATH := $(PKG_CONFIG_PATH):$(PREFIX)/lib/pkgconfig
+export PATH := $(PATH):$(PREFIX)/sbin
+
 # Starts a private PostgreSQL, and needs neither a broker nor root.
 TRY = inboxctl -c inboxd.yaml try --handler orders.so --setup schema.sql orders test.json
 test: orders.so
@@ -7,8 +12,12 @@ test: orders.so
 debug: orders.so
 	$(TRY) --gdb
 
+# Runs the service with private servers, until Ctrl-C.  It loads each new build.
+run: orders.so
+	bash run.sh
+
 # Reload the service afterwards.
 install: orders.so
 	install -m 644 orders.so $(DESTDIR)$$(pkg-config --variable=handlerdir inboxd)/
 
-.PHONY: test debug install
+.PHONY: test debug run install

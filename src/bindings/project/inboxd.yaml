@@ -1,13 +1,25 @@
-# `inboxd --dev -c inboxd.yaml` runs the plugin against your own servers, and loads each new build.
-broker: {uri: "amqp://localhost"}
-database: {conninfo: dbname=shop}
-handlers: {directory: .}
+# `make run` starts these servers.  For your own, change the next two lines, and run `inboxd --dev -c inboxd.yaml`.
+broker: {uri: "amqp://localhost:${AMQP_PORT:-5673}"}
+database: {conninfo: "host=/tmp port=${PG_PORT:-5439} dbname=shop user=inboxd"}
+web: {listen: "${WEB_PORT:-9419}", database: default}
+handlers: {directory: [., "@HANDLERS@"]}   # this plugin; sql, exec and http
 consumers:
   orders:
     queue: orders
-    topology: {}               # declare the queue; leave this out if it exists
-    handler: orders
-    key: json:/id              # deliveries with the same id are one message
-    outbox: true               # the plugin publishes
-    history: {keep: 7d}        # to find and replay what a bad build has handled
-    options: {max_lines: 100}
+    topology:                        # declare the queue; leave this out if it exists
+      type: quorum
+      arguments: {x-delivery-limit: 1000, x-single-active-consumer: true}
+    workers: auto
+    order: {entity: json:/customer}  # the messages of one customer run one after the other
+    outbox: true                     # the plugin publishes
+    history: {keep: 7d}              # to find and replay what a bad build has handled
+    route: json:/type
+    routes:
+      order.placed:
+        handler: orders
+        key: json:/id                # deliveries with the same id are one message
+        options: {max_lines: 100, follow_ups: orders}
+      order.booked:
+        handler: orders
+        key: json:/id
+        options: {provider: https://payments.invalid}

@@ -112,7 +112,8 @@ pub mod abi {
         pub bad_option: unsafe extern "C" fn(Call, Text, Text) -> i32,
         _from_check_source: [usize; 2],
         pub time_left: unsafe extern "C" fn(Call) -> u64,
-        _from_watch: [usize; 3],
+        _from_watch: [usize; 2],
+        pub omit_entry: unsafe extern "C" fn(Call, Text),
         pub set_state: unsafe extern "C" fn(Call, Any),
         pub state: unsafe extern "C" fn(Call) -> Any,
         _from_only_options: [usize; 8],
@@ -616,6 +617,11 @@ impl Context {
 
     pub fn result(&self) -> Option<&[u8]> {
         unsafe { slice((self.host.result)(self.call)) }
+    }
+
+    /// In `check`: with these options there is no outside call, so only `handle` runs.
+    pub fn omit_perform(&self) {
+        unsafe { (self.host.omit_entry)(self.call, b"perform\0".as_ptr().cast()) }
     }
 
     /// For `dedup: own_key`: the message's row is there already, with the same content.

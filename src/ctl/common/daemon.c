@@ -2,6 +2,7 @@
 /* Finds the daemon by the counters in its runtime directory. */
 #include "ctl/common/daemon.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "config/service.h"
 #include "ipc/request.h"
@@ -10,6 +11,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -116,6 +118,85 @@ int daemon_connect(const struct ctl *ctl, const char *directory)
 			"program, or has logged control_failed",
 			place.directory, strerror(errno));
 	return fd;
+}
+
+void daemon_ask(const struct ctl *ctl, int fd, const char *request)
+{
+	char reply[REQUEST_TEXT_MAX];
+	const bool is_sent = request_send(fd, request);
+	for (int code = REQUEST_GOES_ON; code != EX_OK;) {
+		if (!is_sent || request_receive(fd, reply) != 1)
+			ctl_fail(ctl, EX_UNAVAILABLE, "inboxd has ended");
+		const char *text = request_read_reply(reply, &code);
+		if (code == REQUEST_GOES_ON)
+			(void)fprintf(stderr, "%s\n", text);
+		else if (code != EX_OK)
+			ctl_fail(ctl, code, "%s", text);
+	}
+}
+
+struct daemon_before {
+	int32_t pids[STATS_SLOTS];
+};
+
+struct daemon_before *daemon_look_before(const struct stats *running)
+{
+	struct daemon_before *before = xcalloc(1, sizeof *before);
+	for (size_t i = 0; i < running->n_slots; i++)
+		before->pids[i] = atomic_load(&running->slot[i].pid);
+	return before;
+}
+
+/* Returns a consumer that has another process than before, and does not work yet; or NULL. */
+static const struct stats_slot *find_starting(
+	const struct stats *running, const struct daemon_before *before, unsigned *ret_n_changed)
+{
+	const struct stats_slot *starting = NULL;
+	*ret_n_changed = 0;
+	for (size_t i = 0; i < running->n_slots; i++) {
+		const struct stats_slot *slot = &running->slot[i];
+		const enum consumer_state state = stats_state(slot);
+		if (atomic_load(&slot->role) != STATS_CONSUMER ||
+			atomic_load(&slot->pid) == before->pids[i])
+			continue;
+		++*ret_n_changed;
+		if (!stats_state_is_well(state) && state != CONSUMER_PARKED_FULL &&
+			state != CONSUMER_BREAKER_OPEN &&
+			(starting == NULL || stats_state(starting) == CONSUMER_STARTING))
+			starting = slot;
+	}
+	return starting;
+}
+
+/* The daemon has its own limits for the end of old processes and for the start of a worker.  A
+ * server that refuses is tried for ever. */
+unsigned daemon_await_change(
+	const struct ctl *ctl, const struct stats *running, const struct daemon_before *before)
+{
+	enum { EVERY_MS = 20, HINT_AFTER_MS = 3000, TROUBLE_MS = 10000 };
+	const struct stats_slot *supervisor =
+		stats_slot_find(UNCONST(running), STATS_SUPERVISOR, "", 0);
+	uint64_t hint_at_ms = clock_ms() + HINT_AFTER_MS, until_ms = 0;
+	for (unsigned n_changed;; (void)poll(NULL, 0, EVERY_MS)) {
+		if (supervisor == NULL || !stats_is_alive(supervisor))
+			ctl_fail(ctl, EX_UNAVAILABLE,
+				"inboxd has ended; the change holds at its next start");
+		const bool is_draining = stats_get(supervisor, STATS_changing) != 0;
+		const struct stats_slot *c = find_starting(running, before, &n_changed);
+		if (!is_draining && c == NULL)
+			return n_changed;
+		if (until_ms == 0 || is_draining || stats_state(c) == CONSUMER_STARTING)
+			until_ms = clock_ms() + TROUBLE_MS;
+		else if (clock_ms() >= until_ms)
+			ctl_fail(ctl, EX_UNAVAILABLE,
+				"the change is in force, but consumer \"%s\" does not work: %s: %s",
+				c->name, stats_state_name(stats_state(c)), c->trouble);
+		if (clock_ms() >= hint_at_ms) {
+			(void)fprintf(stderr, "waiting for %s; Ctrl-C only ends the wait\n",
+				is_draining ? "running messages" : "the new workers");
+			hint_at_ms = UINT64_MAX;
+		}
+	}
 }
 
 /* A service gets its state directory from systemd, so the configuration may not have it. */

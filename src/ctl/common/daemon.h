@@ -25,6 +25,17 @@ const struct stats *daemon_counters_if_running(const struct ctl *ctl);
 /* Returns a socket for one request. */
 int daemon_connect(const struct ctl *ctl, const char *directory);
 
+/* Sends a request, prints the progress that the daemon reports, and ends the command if it fails.
+ */
+void daemon_ask(const struct ctl *ctl, int fd, const char *request);
+
+/* Notes the processes of consumers before a reload or rollback.  The caller frees the result. */
+struct daemon_before *daemon_look_before(const struct stats *running);
+/* Waits until the old processes have ended, and the consumers that have new ones work.  Returns the
+ * number of these, or ends the command if one of them cannot work. */
+unsigned daemon_await_change(
+	const struct ctl *ctl, const struct stats *running, const struct daemon_before *before);
+
 /* Returns the directory in which inboxd keeps builds, also if it is stopped.  The caller frees it.
  */
 char *daemon_find_store(struct ctl *ctl);

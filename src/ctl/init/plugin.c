@@ -5,8 +5,10 @@
 #include "base/embed.h"
 #include "base/fd.h"
 #include "base/json.h"
+#include "config/dev.h"
 #include "config/route.h"
 #include "config/scalar.h"
+#include "config/schema.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -20,6 +22,7 @@ EMBED(project_schema, PROJECT "schema.sql");
 EMBED(project_config, PROJECT "inboxd.yaml");
 EMBED(project_test, PROJECT "test.json");
 EMBED(project_targets, PROJECT "common.mk");
+EMBED(project_run, PROJECT "run.sh");
 EMBED(c_build, PROJECT "c/build.mk");
 EMBED(c_source, PROJECT "c/orders.c");
 EMBED(cxx_build, PROJECT "cxx/build.mk");
@@ -54,6 +57,7 @@ static const struct file {
 	{NULL, "inboxd.yaml", project_config, NULL, true},
 	{NULL, "schema.sql", project_schema},
 	{NULL, "test.json", project_test},
+	{NULL, "run.sh", project_run, NULL, true},
 };
 #define FILES_END (files + sizeof files / sizeof files[0])
 
@@ -77,6 +81,20 @@ static char *path_of(const struct file *f, const char *directory, const char *na
 		buf_str(&path));
 }
 
+static void fill_in_handlers(struct buf *text)
+{
+	static const char mark[] = "\"@HANDLERS@\"";
+	const char *at = strstr(buf_str(text), mark);
+	if (at == NULL)
+		return;
+	AUTO(free) char *rest = xstrdup(at + strlen(mark)), *own = config_find_own_handlers();
+	text->size = (size_t)(at - buf_str(text));
+	config_print_text(text,
+		own != NULL ? own
+			    : schema_find(schema_section(SECTION_TOP), "handlers.directory")->def);
+	buf_add_str(text, rest);
+}
+
 static void write_file(
 	const struct ctl *ctl, const struct file *f, const char *path, const char *name)
 {
@@ -84,6 +102,7 @@ static void write_file(
 	AUTO(free) char *copy = xstrdup(path);
 	add_renamed(&text, f->text, f->has_name ? name : EXAMPLE);
 	add_renamed(&text, f->more != NULL ? f->more : "", name);
+	fill_in_handlers(&text);
 	(void)mkdir(dirname(copy), 0755);
 	AUTO(fd) int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
 	if (fd < 0 || !fd_write_all(fd, text.data, text.size))
@@ -127,7 +146,7 @@ int init_plugin(const struct ctl *ctl, const char *language, const char *directo
 	if (ctl->json)
 		(void)printf("{\"files\": [%s]}\n", buf_str(&written));
 	else
-		(void)printf("wrote %s\nnext: make%s%s test\n", buf_str(&written),
+		(void)printf("wrote %s\nnext: make%s%s test run\n", buf_str(&written),
 			directory != NULL ? " -C " : "", directory != NULL ? directory : "");
 	return EX_OK;
 }

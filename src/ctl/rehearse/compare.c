@@ -249,11 +249,23 @@ struct findings findings_of(const struct buf *runs, size_t n_runs)
 	return c.found;
 }
 
+void findings_drop(struct findings *f, const char *subject)
+{
+	size_t n_kept = 0;
+	for (size_t i = 0; i < f->n; i++) {
+		struct finding *each = &f->each[i];
+		if (subject != NULL && strncmp(each->subject, subject, strlen(subject)) != 0)
+			f->each[n_kept++] = *each;
+		else
+			for (size_t side = 0; side < SIDES; side++)
+				buf_done(&each->values[side]);
+	}
+	f->n = n_kept;
+}
+
 void findings_done(struct findings *f)
 {
-	for (size_t i = 0; i < f->n; i++)
-		for (size_t side = 0; side < SIDES; side++)
-			buf_done(&f->each[i].values[side]);
+	findings_drop(f, NULL);
 	free(f->each);
 	*f = (struct findings){0};
 }

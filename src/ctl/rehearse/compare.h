@@ -47,6 +47,8 @@ struct findings {
 
 /* Compares the facts of SIDES or RUNS_MAX runs.  The findings are sorted by subject. */
 struct findings findings_of(const struct buf *runs, size_t n_runs);
+/* Removes those whose subject begins so, or with NULL all. */
+void findings_drop(struct findings *f, const char *subject);
 void findings_done(struct findings *f);
 
 #endif

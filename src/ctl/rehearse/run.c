@@ -22,6 +22,8 @@ struct run {
 	struct run_result result;
 	struct buf facts, reason;
 	struct buf parameters; /* Holds a JSON array of values by which rows may be found. */
+	struct buf sent;       /* Holds the parameters of each statement as facts. */
+	uint32_t n_statements;
 };
 
 static void add_text(struct buf *facts, const char *name, const char *text)
@@ -64,15 +66,34 @@ static void note_fact(void *run, const char *name, struct bytes value)
 	struct run *r = run;
 	AUTO(buf) struct buf text = {0};
 	buf_add(strcmp(name, "reason") == 0 ? &r->reason : &text, value.data, value.size);
-	if (value.size != 0 && strcmp(name, "sqlstate") == 0)
-		fact_encode(&r->facts,
-			&(struct fact){.subject = "", .name = name, .value = buf_str(&text)});
+	if (value.size == 0 || strcmp(name, "sqlstate") != 0)
+		return;
+	fact_encode(
+		&r->facts, &(struct fact){.subject = "", .name = name, .value = buf_str(&text)});
+	r->result.has_met_key = strcmp(buf_str(&text), DB_UNIQUE_VIOLATION) == 0;
+}
+
+/* Statements are known by their numbers, because the new handler may have other texts. */
+static void note_sent(struct run *r, size_t n, const struct db_value *args)
+{
+	AUTO(free) char *subject = xasprintf(SUBJECT_SENT " %u", ++r->n_statements);
+	for (size_t i = 0; i < n; i++) {
+		AUTO(free) char *name = xasprintf("$%zu", i + 1);
+		AUTO(buf) struct buf value = {0};
+		if (args[i].data == NULL)
+			buf_add_str(&value, "NULL");
+		else
+			table_add_visible(&value, bytes_of(args[i].data, args[i].size));
+		fact_encode(
+			&r->sent, &(struct fact){subject, name, buf_str(&value), .may_vary = true});
+	}
 }
 
 static void note_statement(void *run, const char *sql, size_t n, const struct db_value *args)
 {
 	struct run *r = run;
 	(void)sql;
+	note_sent(r, n, args);
 	for (size_t i = 0; i < n; i++) {
 		if (args[i].binary || r->parameters.size + args[i].size > HINTS_MAX_BYTES)
 			continue;
@@ -161,6 +182,8 @@ static void run_message(struct run *r)
 	else
 		add_outcome(
 			&r->result, &r->facts, trial_outcome_name(outcome), buf_str(&r->reason));
+	if (r->result.has_met_key)
+		buf_add(&r->facts, r->sent.data, r->sent.size);
 }
 
 static int run_in_child(void *run, struct stats_slot *slot, struct capture *output)

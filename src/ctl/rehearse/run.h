@@ -23,7 +23,10 @@ struct run_result {
 	char obstacle[512]; /* Says why the outcome or some facts are missing, or is empty. */
 	uint64_t took_us;
 	bool has_written;
+	bool has_met_key; /* It has violated a unique constraint, so it has facts of SUBJECT_SENT.
+			   */
 };
+#define SUBJECT_SENT "parameters of statement"
 
 /* Appends the facts of the run to `facts`.  Ends the command if the handler cannot be opened. */
 struct run_result rehearse_run(struct ctl *ctl, const struct run_options *options,

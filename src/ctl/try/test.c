@@ -10,7 +10,7 @@
 /* ---- reading --------------------------------------------------------------------------------- */
 
 static const char *const test_members[] = {"message", "setup", "expect", "reason", "sent",
-	"queries", "name", "comment", "description"};
+	"queries", "performed", "name", "comment", "description"};
 static const char *const sent_members[] = {
 	"exchange", "routing_key", "body", "properties", "headers", "timeout"};
 #define N_OF(array) (sizeof(array) / sizeof(array)[0])
@@ -99,6 +99,8 @@ enum rc try_test_read(
 	if (check_names(&whole, test_members, N_OF(test_members), is_record ? record_members : NULL,
 		    err) != RC_OK ||
 		read_member(text, "/expect", string, "string", &test->expect, err) != RC_OK ||
+		read_member(text, "/performed", string | array | 1u << JSON_OBJECT,
+			"string, list or object", &test->performed, err) != RC_OK ||
 		read_member(text, "/name", string, "string", &test->name, err) != RC_OK ||
 		read_member(text, "/setup", string | array, "statement or list", &test->setup,
 			err) != RC_OK ||

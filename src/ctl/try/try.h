@@ -31,7 +31,7 @@ void try_in_process(
 /* A test is a message, and what is to become of it.  Its members are borrowed from the file. */
 struct try_test {
 	struct draft draft;
-	struct json name, setup, expect, reason, sent, queries;
+	struct json name, setup, expect, reason, sent, queries, performed;
 };
 
 /* Holds the last ids of outbox and outbox_delayed that belong to earlier messages. */

@@ -178,6 +178,8 @@ INBOXD_API const char *inboxd_json_text(const inboxd_json *json);
 
 /* ---- outside calls: see docs/outside.md ------------------------------------------------------ */
 
+/* In check: with these options there is no outside call, so only handle runs. */
+INBOXD_API void inboxd_omit_perform(inboxd_context *in);
 /* Returns a key for the other system, which is the same in all attempts.  step may be NULL. */
 INBOXD_API const char *inboxd_idempotency_key(inboxd_context *in, const char *step);
 /* In perform, reject and retry say that nothing has happened.  This, and any other failure, says

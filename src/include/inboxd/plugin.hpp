@@ -565,6 +565,11 @@ class Context
 	{
 		return maybe(host->result(call));
 	}
+	/* In check: with these options there is no outside call, so only handle runs. */
+	void omit_perform() const
+	{
+		host->omit_entry(call, "perform");
+	}
 
 	/* For `dedup: own_key`: the message's row is there already, with the same content. */
 	void duplicate() const

@@ -123,6 +123,11 @@ INBOXD_API int inboxd_unknown(inboxd_context *in, const char *format, ...)
 	return in->host->unknown(in->call, text);
 }
 
+INBOXD_API void inboxd_omit_perform(inboxd_context *in)
+{
+	in->host->omit_entry(in->call, "perform");
+}
+
 INBOXD_API int inboxd_again(inboxd_context *in)
 {
 	return inboxd_failed(in) ? INBOXD_RETRY : in->host->again(in->call);

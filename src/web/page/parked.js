@@ -6,7 +6,8 @@ import { ask, button, choice, code, form, h, number, table, time } from './dom.j
 export const STATES = ['waiting', 'failed', 'mismatch', 'unresolved', 'delayed', 'discarded'];
 const ACTIONS = [
   { name: 'retry', verb: 'Retry', done: 'Retried', states: ['waiting', 'failed', 'delayed'],
-    effect: 'The handler runs again now. Any work that an earlier attempt committed is repeated.' },
+    effect: 'The handler runs again now. A failed attempt has committed nothing, unless the handler is a program' +
+      ' with real commits, which starts from its beginning.' },
   { name: 'resolve-done', verb: 'Resolve as done', done: 'Resolved', states: ['unresolved'],
     effect: 'You confirm that the external side effect has happened, or that the committed work is complete.' +
       ' The handler does not run again.' },

@@ -13,11 +13,11 @@ static enum rc take_lease(struct worker *w, struct job *job, struct tx *tx, stru
 	if (!tx->lease.has_effect || job->is_already_done) {
 		lease_renew(job);
 		job->lease->effect.state = EFFECT_NONE;
-		if (job->earlier_result != NULL)
-			effect_set_done(&job->lease->effect, *job->earlier_result, "");
 	} else if (lease_take(w, &job, 1, err) != RC_OK) {
 		return err->rc;
 	}
+	if (job->earlier_result != NULL)
+		effect_set_done(&job->lease->effect, *job->earlier_result, "");
 	tx->lease.token = job->lease->token;
 	return RC_OK;
 }

@@ -52,6 +52,37 @@ class Builds(Author):
         self.start()
 
 
+class Reload(Builds):
+    def test_the_command_waits_for_the_new_build_and_says_why_it_refuses_one(self):
+        self.ship(booking(1, "1"))
+        self.start()
+        self.assertEqual(self.json("reload"), {"reloaded": True, "started": 0})
+        for name, cause in {"no object": "p.so", "a crash in open": "signal 6", "a wrong statement": '"x"'}.items():
+            with self.subTest(name):
+                self.ship(BAD[name])
+                self.assertRegex(self.site.ctl("reload", status=78).stderr, f"(?s){cause}.*stays in force")
+                self.assertRegex(self.site.ctl("status", status=None).stdout, f"reload_refused.*\n.*{cause}")
+        self.assertEqual(self.booked(), 1)
+        self.ship(booking(2, "2", "#include <unistd.h>\nstatic int f(inboxd_context *in) { sleep(1); return 0; }",
+                          ".open = f"))
+        self.assertEqual(self.json("reload"), {"reloaded": True, "started": 1})
+        self.assertEqual(self.json("status")["builds"][0]["version"], "2")
+        self.ship(booking(3, "3"))
+        self.site.ctl("reload")
+        self.site.ctl("rollback", "p")
+        self.assertEqual(self.json("status")["builds"][0]["version"], "2")
+
+    def test_a_consumer_that_cannot_work_and_a_wrong_file(self):
+        self.ship(booking(1, "1"))
+        self.start()
+        self.configure(OTHER)
+        self.site.channel.queue_delete("other")
+        self.assertRegex(self.site.ctl("reload", status=69).stderr, 'in force, but consumer "other" .*queue')
+        self.configure(worker=4)
+        for arguments in [], ["--runtime-directory", self.site.directory / "inboxd.run"]:
+            self.assertIn("consumers.c.worker", self.site.ctl("reload", *arguments, status=78).stderr)
+
+
 class Known(Builds):
     def test_a_bad_build_is_rolled_back_and_its_messages_run_again(self):
         good = self.ship(booking(1, "1.0"))

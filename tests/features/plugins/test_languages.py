@@ -177,7 +177,8 @@ class Language:
         options = {"env": environment() | {"TMPDIR": self.site.environment["TMPDIR"]}, "timeout": BUILD_S}
         done = run(["make", "-C", project, "test", *self.variables], **options)
         self.assertNotIn("warning", done.stderr)
-        self.assertEqual(re.findall(r"(?m)^outcome +(\w+)", done.stdout), ["done", "duplicate", "reject", "reject"])
+        self.assertEqual(re.findall(r"(?m)^outcome +(\w+)", done.stdout),
+                         ["done", "duplicate", "reject", "reject", "done"])
         (project / "schema.sql").write_text((project / "schema.sql").read_text().replace("cents > 0", "cents > 200"))
         self.assertIn("tests failed", run(["make", "-C", project, "test", *self.variables], 2, **options).stdout)
 

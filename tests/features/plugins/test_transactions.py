@@ -117,7 +117,7 @@ class Explanations(Case):
             (program | {"commit": "at_end"}, "a program gets batches only by batch.max"),
             (program | {"commit": "real"}, "the program's own transactions"),
             ({"handler": "http", "options": {"url": f"http://127.0.0.1:{self.site.reserve_port()}/"}},
-             "outside calls; no shared flush")]
+             "outside calls; each commit waits for the disk")]
         self.route(route for route, _ in cases)
         said, quiet = self.check(), self.check("--quiet")
         for i, (_, reason) in enumerate(cases):

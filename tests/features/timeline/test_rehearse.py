@@ -64,6 +64,16 @@ class Builds(Rehearsal):
         self.site.configure({"handlers": {"directory": path.parent}, "consumers": {"c": consumer}}, role=self.role)
         self.daemon = self.site.start().wait_until_ready()
 
+    def test_parameters_are_compared_if_both_handlers_meet_a_unique_key(self):
+        def storing(n):
+            return {"options": statement("INSERT INTO t (id, n) VALUES ($1, length($2))", "json:/id", n)}
+
+        self.site.sql("ALTER TABLE t ADD UNIQUE (id)")
+        self.given(**storing("json:/n"))
+        self.assertEqual(differences(self.rehearse(1, **storing("json:/tenant"))),
+                         {("parameters of statement 1", "$2"): ("1", "a")})
+        self.assert_inconclusive("fails with both handlers", **storing("json:/n"))
+
     def test_a_bug_is_shipped_found_rehearsed_and_replayed(self):
         bug, fix = self.build("bug", '-DPRICE="10"'), self.build("fix", '-DPRICE="100"')
         self.ship(bug)

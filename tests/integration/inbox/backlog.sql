@@ -113,6 +113,7 @@ INSERT INTO cases (name, statement) VALUES
   ('parked_discard', $$SELECT parked_discard(1), parked_discard(1000001)$$),
   ('parked_edit', $$SELECT parked_edit(1000001, 'body')$$),
   ('parked_lanes', $$SELECT parked_lanes(1), parked_lanes(2)$$),
+  ('parked_pass', $$SELECT parked_pass(1000001)$$),
   ('parked_resolve', $$SELECT parked_resolve(1000004, true)$$),
   ('parked_restore', $$SELECT parked_restore(1000003)$$),
   ('parked_retry', $$SELECT parked_retry(1000001)$$),

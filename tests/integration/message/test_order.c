@@ -137,6 +137,29 @@ START_TEST(without_a_version_messages_wait_behind_a_failed_one_until_it_is_retri
 }
 END_TEST
 
+START_TEST(an_operator_lets_a_message_pass_those_that_it_waits_behind)
+{
+	begin("orderpassed", BY_ENTITY);
+	put(1, 1, "reject");
+	for (int n = 2; n <= 4; n++)
+		put(1, n, NULL);
+	daemon_start_main(&w, &d);
+	wait_for_parked_states(&w, "1.1 failed, 1.2 waiting, 1.3 waiting, 1.4 waiting");
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("parked", "pass", "1")), 1);
+	ck_assert_ptr_nonnull(strstr(said, "it does not wait behind another message"));
+	(void)inboxctl(&w, "inboxd", ARGS("status"));
+	ck_assert_ptr_nonnull(strstr(said, "inboxctl parked pass ID"));
+	WAIT_FOR(inboxctl(&w, "inboxd", ARGS("parked", "pass", "3")) == 0, 20);
+	wait_for_parked_states(&w, "1.1 failed, 1.2 waiting, 1.4 waiting");
+	ck_assert_str_eq(
+		sql_text(&w, "SELECT action || ' ' || detail FROM action"), "pass before 1");
+	inboxctl_ok(&w, ARGS("parked", "discard", "1"));
+	WAIT_FOR(effects(&w) == 3, 60);
+	ck_assert_str_eq(effects_in_order(&w), "1.3 1.2 1.4");
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(a_correction_takes_the_place_of_the_failed_message)
 {
 	begin("ordercorrected", BY_ENTITY);
@@ -266,6 +289,7 @@ UNIT_SUITE_TIMEOUT(300, "integration/order", a_slow_message_holds_back_its_own_e
 	another_message_with_the_same_version_is_skipped_with_a_warning_or_runs,
 	without_a_version_messages_wait_behind_a_failed_one_until_it_is_retried_or_discarded,
 	SLOW(a_correction_takes_the_place_of_the_failed_message),
+	an_operator_lets_a_message_pass_those_that_it_waits_behind,
 	a_discard_of_many_is_one_transaction_so_that_none_of_them_runs,
 	a_batch_that_ends_early_commits_no_version_that_did_not_run,
 	a_message_that_is_refused_inside_one_insert_for_all_is_not_overtaken,

@@ -35,6 +35,7 @@ trap 'exit 143' INT TERM HUP
 # The demo starts servers of its own, so it runs meanwhile.
 PATH=$host/bin:$PATH python3 -m unittest test_commands -k two_commands &
 demo=$!
+python3 -m unittest test_project
 
 ../../servers.sh start "$host/servers" --owner $$ --set fsync=off
 # shellcheck source=/dev/null

@@ -94,7 +94,7 @@ class Commands(unittest.TestCase):
                 time.sleep(0.1)
 
         def order(name, customer):
-            body = {"id": name, "customer": customer, "lines": [{"article": name, "cents": 100}]}
+            body = {"type": "order.placed", "id": name, "customer": customer, "lines": [{"article": name, "cents": 100}]}
             shell(f"inboxctl publish purchases -m '{json.dumps(body)}'")
 
         tested = shell(start.text)

@@ -34,6 +34,7 @@ ELSEWHERE = [
     *((page, "(?!SELECT)", "test_commands.py") for page in SEQUELS),
     ("plugins.md", "", "test_commands.py"),
     ("recipes.md", "", "test_recipes.py"),
+    ("switching.md", "", "test_recipes.py"),
     ("install.md", "apiVersion", "test_recipes.py"),
     ("shards.md", "", "make check-cluster"),
     ("inboxd-claim.7.md", "echo|for file|import", "tests/integration/inbox/test_claim.c"),

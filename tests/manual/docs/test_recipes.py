@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Runs the recipes, and the commands and probes of the Kubernetes manifest, with real daemons."""
 import http.client
+import os
 import re
 import sys
 import unittest
@@ -46,6 +47,56 @@ class Recipes(unittest.TestCase):
         self.assertEqual(finished(704), ["bad"])
         site.publish("lists", {"records": [None, "a", {"article": "a", "price": 1}]}, message_id="odd")
         daemon.wait_for(lambda: site.count("prices") == 705 and site.count("messaging.parked_view") == 2)
+
+
+class Switching(unittest.TestCase):
+    KEYS = int(os.environ.get("SWITCHING_KEYS", 20000))
+
+    def test_both_consumers_share_their_keys_and_the_way_back_loses_nothing(self):
+        site = self.enterContext(Site("switch"))
+        insert, share, bring, accept, give_back, leave = (each.text for each in blocks(ROOT / "docs/switching.md"))
+        site.sql("CREATE TABLE processed (id text PRIMARY KEY); CREATE TABLE work (id text, n integer)")
+        site.sql("INSERT INTO processed SELECT 'old-' || generate_series(1, %s)", self.KEYS)
+        site.declare("orders")
+        site.configure({"consumers": {"orders": {"queue": "orders", "handler": "sql", "options": {
+            "statement": "INSERT INTO work VALUES ($1, 1 / $2::integer)", "parameters": ["message_id", "header:n"]}}}})
+        site.ctl("migrate")
+
+        def shell(text):
+            run(["bash", "-euo", "pipefail", "-c", f'inboxctl() {{ "$0" -c {site.config} "$@"; }}\n{text}',
+                 site.build.inboxctl], env=site.environment)
+
+        def send(*keys, n=1):
+            for key in keys:
+                site.publish("orders", "", message_id=key, headers={"n": n})
+
+        def old_consumer(messages):
+            for key, n in messages:
+                site.sql(f"WITH new AS ({insert.replace('$1', '%s')} RETURNING id) "
+                         "INSERT INTO work SELECT id, %s FROM new", key, n)
+
+        def queued():
+            return [(properties.message_id, properties.headers["n"]) for _, properties, _ in site.take("orders")]
+
+        site.sql(share)
+        old_consumer([("early", 1), ("old-1", 1)])
+        site.sql(bring)
+        shell(accept)
+        daemon, both = site.start(), [f"both-{n}" for n in range(200)]
+        for key in both:
+            send(key)
+            old_consumer([(key, 1)])
+        send("early", "old-1", f"old-{self.KEYS}", "new")
+        send("bad", n=0)
+        site.settle(daemon, "orders")
+        old_consumer([("new", 1)])
+        daemon.stop()
+        shell(give_back)
+        site.sql(leave)
+        send("new", *both)
+        old_consumer(queued())
+        self.assertEqual(sorted(site.sql("SELECT * FROM work")),
+                         sorted([("bad", 0), *((key, 1) for key in ["early", "new", *both])]))
 
 
 class Kubernetes(unittest.TestCase):

@@ -9,7 +9,11 @@
 	}
 #define U32(s) "\0\0\0" s
 #define U64(s) "\0\0\0\0\0\0\0" s
-#define ENTRY U32("\1") U64("\2") "\3"
+#define ENTRY     \
+	U32("\1") \
+	U64("\2") \
+	"\0\4"    \
+	"\3"
 #define SUMMARY U64("\2") U32("\3") "\4" U32("\5") U64("\6") "who"
 
 /* The last n_open bytes of a payload belong to a field that may have any length. */
