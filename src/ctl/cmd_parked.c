@@ -7,6 +7,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "ctl/common/attempts.h"
+#include "ipc/reasons.h"
 
 enum { LIST_LIMIT = 100, SHOWN_BODY = 400, FILE_MAX = 1024 * 1024 * 1024 };
 
@@ -17,6 +18,11 @@ struct parked {
 	uint64_t limit; /* 0: not given */
 	bool body, group, all, yes, dry_run;
 };
+
+#define NAME_OF(reason, name, next) name,
+#define NEXT_OF(reason, name, next) next,
+static const char *const reasons[] = {PARK_REASONS(NAME_OF) NULL};
+static const char *const next_steps[] = {PARK_REASONS(NEXT_OF)};
 
 /* Condition on parked_view for the parameters that select_parked fills. */
 #define SELECTED                                                                                   \
@@ -175,7 +181,7 @@ static int list(struct ctl *ctl)
 	"#id consumer state reason detail sqlstate #attempts #crashes parked_at changed_at " \
 	"next_at key fingerprint queue #body_size entry route phase not_before effect "      \
 	"committed_at group held_until waits_for"
-enum { COLUMN_CONSUMER = 1, COLUMN_STATE, COLUMN_BODY_SIZE = 14, COLUMN_ENTRY };
+enum { COLUMN_CONSUMER = 1, COLUMN_STATE, COLUMN_REASON, COLUMN_BODY_SIZE = 14, COLUMN_ENTRY };
 enum { COLUMN_PHASE = 17, COLUMN_EFFECT = 19 };
 enum { COLUMN_EXCHANGE = 24, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
 enum { COLUMN_ATTEMPTS = COLUMN_PROPERTIES + 1 };
@@ -240,6 +246,16 @@ static void describe_facts(const struct db_result *res, struct buf *out)
 	}
 }
 
+static void advise(const struct db_result *res, struct buf *out)
+{
+	const char *state = ctl_text(res, 0, COLUMN_STATE);
+	if (strcmp(state, "failed") != 0 && strcmp(state, "mismatch") != 0)
+		return;
+	for (size_t i = 0; reasons[i] != NULL; i++)
+		if (strcmp(reasons[i], ctl_text(res, 0, COLUMN_REASON)) == 0)
+			buf_addf(out, "%-12s %s\n", "next", next_steps[i]);
+}
+
 static void describe_body(struct ctl *ctl, const char *id, int64_t size, struct buf *out)
 {
 	AUTO(result) struct db_result *res = ctl_query(ctl,
@@ -286,6 +302,7 @@ static int show(struct ctl *ctl)
 		buf_add_str(&out, "\n}\n");
 	} else {
 		describe_facts(res, &out);
+		advise(res, &out);
 		draft_describe(&out, &m);
 		describe_body(ctl, id, ctl_integer(res, 0, COLUMN_BODY_SIZE), &out);
 		attempts_describe(&out, db_result_value(res, 0, COLUMN_ATTEMPTS));
@@ -560,11 +577,6 @@ static int edit(struct ctl *ctl)
 
 static const char *const states[] = {"waiting", "failed", "mismatch", "unresolved", "discarded",
 	"delayed", "late", "behind", "queued", "scheduled", NULL};
-static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too_large",
-	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
-	"daemon_crashed", "interrupted", "redelivered", "unknown", "behind", "edited", "sent_again",
-	"held_back", "not_before", "no_route", "superseded", "group", "debounce", "replay",
-	"locked", "breaker", NULL};
 
 #define TO(member) offsetof(struct parked, member)
 #define SELECTING "list retry discard restore resolve"

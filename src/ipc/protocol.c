@@ -16,8 +16,8 @@ uint64_t loss_delay_ms(uint32_t losses)
 
 const char *park_reason_name(enum park_reason r)
 {
-#define X(reason, name) name,
-	static const char *const names[] = {PARK_REASONS(X)};
+#define X(reason, name, next) name,
+	static const char *const names[] = {PARK_REASONS(X) ""};
 #undef X
 	return r < PARK_REASON_COUNT ? names[r] : "?";
 }

@@ -11,6 +11,7 @@
 
 #include "base/buf.h"
 #include "ipc/outcome.h"
+#include "ipc/reasons.h"
 #include "message/order.h"
 
 /* How a worker runs the messages of one frame TO_BATCH. */
@@ -106,41 +107,6 @@ struct delivery_ref {
 uint64_t loss_delay_ms(uint32_t losses);
 /* A parked message that was busy, or has waited too long for a lock, waits at most so long. */
 enum { RETRY_BUSY_CAP_MS = 30000 };
-
-/* Why a message is parked, and the text in the table `parked`.  The consumer gives the reasons up
- * to PARK_TIMED_OUT; the functions in sql/ have a few of their own. */
-#define PARK_REASONS(X)                          \
-	X(PARK_NO_KEY, "no_key")                 \
-	X(PARK_UNUSABLE_KEY, "unusable_key")     \
-	X(PARK_TOO_LARGE, "too_large")           \
-	X(PARK_UNDECODABLE, "undecodable")       \
-	X(PARK_CRASHED, "crashed")               \
-	X(PARK_TIMED_OUT, "timed_out")           \
-	X(PARK_INTERRUPTED, "interrupted")       \
-	X(PARK_REDELIVERED, "redelivered")       \
-	X(PARK_DAEMON_CRASHED, "daemon_crashed") \
-	X(PARK_REJECTED, "rejected")             \
-	X(PARK_RETRY, "retry")                   \
-	X(PARK_SQL_ERROR, "sql_error")           \
-	X(PARK_BROKEN, "broken")                 \
-	X(PARK_UNKNOWN, "unknown")               \
-	X(PARK_HELD_BACK, "held_back")           \
-	X(PARK_LOCKED, "locked")                 \
-	X(PARK_BREAKER, "breaker")               \
-	X(PARK_BEHIND, "behind")                 \
-	X(PARK_NOT_BEFORE, "not_before")         \
-	X(PARK_GROUP, "group")                   \
-	X(PARK_DEBOUNCE, "debounce")             \
-	X(PARK_NO_ROUTE, "no_route")             \
-	X(PARK_NO_REASON, "") /* park_row finds one, if it parks */
-
-enum park_reason {
-#define X(reason, name) reason,
-	PARK_REASONS(X)
-#undef X
-		PARK_REASON_COUNT,
-};
-const char *park_reason_name(enum park_reason r);
 
 enum item_flag {
 	ITEM_ALONE = 1,      /* runs alone: a failure uses an attempt */

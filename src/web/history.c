@@ -45,20 +45,15 @@ static double growth(uint64_t from, uint64_t to)
 	return to > from ? (double)(to - from) : 0;
 }
 
-/* The value of a rank, by linear interpolation in its bucket, as Prometheus estimates it. */
+/* Only the bucket of a rank is known, so this is an upper bound.  That of the last bucket is the
+ * sum of all times. */
 static double latency_us(
 	const struct stats_buckets *from, const struct stats_buckets *to, double rank)
 {
-	double lower = 0, below = 0;
-	for (size_t i = 0; i < STATS_BUCKETS; i++) {
-		double upper = (double)stats_bound(STATS_delivery_seconds, i);
-		double n = growth(from->up_to[i], to->up_to[i]);
-		if (n >= rank)
-			return lower + (upper - lower) * (rank - below) / (n - below);
-		lower = upper;
-		below = n;
-	}
-	return lower;
+	for (size_t i = 0; i < STATS_BUCKETS; i++)
+		if (growth(from->up_to[i], to->up_to[i]) >= rank)
+			return (double)stats_bound(STATS_delivery_seconds, i);
+	return growth(from->sum, to->sum);
 }
 
 static struct point point_between(const struct reading *a, const struct reading *b)

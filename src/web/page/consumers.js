@@ -100,7 +100,7 @@ function consumerCard(c, row) {
     h('div', { class: 'charts' },
       chart('Processed', '/s', series(PROCESSED), stepMs),
       chart('Duplicates', '/s', series(DUPLICATES), stepMs),
-      chart('Latency, p99', 'ms', series(P99), stepMs, `mean ${number(series(MEAN).at(-1))} ms`),
+      chart('Latency, p99 at most', 'ms', series(P99), stepMs, `mean ${number(series(MEAN).at(-1))} ms`),
       chart('Failures', '/s', series(FAILURES), stepMs),
       chart('Backlog', 'messages', series(BACKLOG), stepMs)),
     h('div', {}, routesTable(c)),

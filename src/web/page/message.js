@@ -78,7 +78,7 @@ export function messageView({ message, chain }, query) {
         !['discarded', 'unresolved'].includes(m.state) && button('Edit', () => edit(message, body))),
       h('pre', { id: 'error' }, `${m.reason}: ${m.detail}`),
       m.state === 'mismatch' && h('p', {}, 'An earlier message had the same key but different content. ' +
-        'Discard this message, or edit it to give it a unique key.'),
+        'Discard this message, or edit it to give it a unique key. All messages with this key: ', keyButton(m.key)),
       facts({
         'Consumer': link('parked', { consumer: m.consumer }, m.consumer),
         'Route': code(m.route),

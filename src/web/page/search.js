@@ -45,6 +45,13 @@ function selectionOf({ values = '', since = '', until = '', ...others }) {
 
 const show = (request) => go('search', { q: keepPrivate({ request }) });
 
+// A bare value belongs to the only name there is, or else is a key.
+function withName(input, names) {
+  const value = input.values?.trim();
+  if (!value || value.includes('=') || (input.key && names.length !== 1)) return input;
+  return names.length === 1 ? { ...input, values: formatValue(names[0], value) } : { ...input, values: '', key: value };
+}
+
 function find(input) {
   try {
     show({ input, selection: selectionOf(input) });
@@ -87,12 +94,12 @@ export const remarksOn = (m) => [
 function searchForm({ names, consumers }, input) {
   const field = (label, name, placeholder, kind) =>
     h('label', { class: kind }, label, h('input', { name, placeholder, value: input[name], spellcheck: 'false' }));
-  return form({ id: 'search' }, find,
+  return form({ id: 'search' }, (typed) => find(withName(typed, names)),
     field('Values (NAME=VALUE)', 'values', names.map((name) => `${name}=…`).join(' ') || 'needs history.search', 'wide'),
     field('Key', 'key'), choice('Consumer', 'consumer', 'all', consumers, input.consumer), field('Route', 'route'),
     choice('Outcome', 'outcome', 'all', OUTCOMES, input.outcome), field('Text in the body', 'text', 'needs a time range', 'wide'),
     field('Since (UTC)', 'since', '2h, or a date'), field('Until (UTC)', 'until', 'now'),
-    field('Build', 'build', 'id or version of a plugin'),
+    field('Build', 'build', 'id or version'),
     h('button', { class: 'primary' }, 'Find'));
 }
 

@@ -149,8 +149,8 @@ class Routes(Case):
         slow = {"statement": "SELECT $1::integer, pg_sleep(3)"}
         routes = {"patient": {**plugin(**slow), "handler_timeout": "1m"}, "usual": plugin(**slow),
                   "hangs": {**plugin(ms=60000), "handler_timeout": "700ms"}}
-        self.start({"route": "property:type", "routes": routes, "handler_timeout": "1s", "retry": once, "crash_limit": 1}, 3,
-                   types=tuple(routes))
+        self.start({"route": "property:type", "routes": routes, "handler_timeout": "1s", "retry": once,
+                    "crash_limit": 1}, 3, types=tuple(routes))
         self.site.settle(self.daemon, "q")
         self.assertEqual(self.site.sql("SELECT route, reason, detail ~ '700 ms' FROM messaging.parked ORDER BY 1"),
                          [("hangs", "timed_out", True), ("usual", "timed_out", False)])

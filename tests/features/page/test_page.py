@@ -57,7 +57,8 @@ class Page(Case):
         totals = [shop.metric("inboxd_messages_total", "processed"), shop.metric("inboxd_duplicates_total")]
         self.assertEqual(totals, [1200, 300])
         wait_for(lambda: dict(zip(b.texts("dt"), b.texts("dd"))), {
-            "Processed": "1,200", "Duplicates": "300", "Parked": "10", "Queued": "0", "In flight": "0", "Workers": "1 of 1"})
+            "Processed": "1,200", "Duplicates": "300", "Parked": "10", "Queued": "0", "In flight": "0",
+            "Workers": "1 of 1", "Connections": "1"})
 
         def area(n):
             """Under the line of a chart, as it is drawn: a rate times seconds."""

@@ -36,7 +36,7 @@ class Search(Case):
     def test_an_order_has_one_timeline_and_one_chain_across_consumers(self) -> None:
         shop, b = self.begin(CONSUMERS)
         place_order(shop)
-        self.find(values="order=17")
+        self.find(values="17")  # the only name may be left out
         expected = [(m["consumer"], m["state"]) for m in json.loads(shop.ctl("find", "order=17", "--json").stdout)]
         self.assertEqual(len(expected), 9)
         wait_for(lambda: list(zip(self.column("Consumer"), self.column("Outcome"))), expected)
@@ -87,7 +87,7 @@ class Search(Case):
                             ({"text": "no ", "since": "1h", "consumer": "orders"}, "b")):
             self.find(**fields)
             self.lists(key)
-        for fields, text in (({"text": "x"}, "needs a time range"), ({"values": "17"}, "Write values as"),
+        for fields, text in (({"text": "x"}, "needs a time range"), ({"values": "order=17 18"}, "Write values as"),
                              ({"since": "2026-02-30"}, "Write a time"), ({"values": "oder=1"}, "Known names: order.")):
             self.find(**fields)
             b.shows(text, "main p")

@@ -6,7 +6,7 @@ set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 export INBOXD_TEST_MAKE=$1 INBOXD_TEST_BUILD=$2 PYTHONDONTWRITEBYTECODE=1
 cd "$here"
-python3 -m unittest test_links test_versions
+python3 -m unittest test_links test_reasons test_versions
 [ "${INBOXD_TEST_SLOW:-}" != skip ] || exit 0
 
 python3 -m unittest test_progress
