@@ -63,6 +63,7 @@ void broker_disconnect(struct publisher *p, bool is_polite)
 	p->is_blocked = false;
 	errors_set(&p->errors, PUBLISHER_BLOCKED, "");
 	p->channels++;
+	buf_clear(&p->bound);
 	p->slow_tag = 0;
 	end_spans(p, "unconfirmed");
 	confirms_reset(&p->confirms, NULL);
@@ -135,6 +136,7 @@ static void channel_closed(struct publisher *p, const struct mq_event *ev)
 	if (p->confirms.n_open > 1)
 		p->window = p->confirms.n_open > 4 ? (uint32_t)p->confirms.n_open / 4 : 1;
 	p->channels++;
+	buf_clear(&p->bound);
 	p->slow_tag = 0;
 	end_spans(p, p->confirms.n_open == 1 ? text : "unconfirmed");
 	confirms_reset(&p->confirms, text);
@@ -219,7 +221,8 @@ void broker_check_silence(struct publisher *p, uint64_t now_ms)
 		/* One queue may be stuck.  Failing these messages lets other messages go first. */
 		confirms_settle(&p->confirms, p->confirms.tag, true, text);
 		broker_lost(p, text);
-	} else if (p->confirms.n == 0 && now_ms >= p->answered_ms + IDLE_MS) {
+	} else if (p->confirms.n == 0 && now_ms >= p->answered_ms + IDLE_MS &&
+		p->config->n_consumers == 0) { /* A new connection would repeat the bindings. */
 		broker_disconnect(p, true);
 	}
 }

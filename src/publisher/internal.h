@@ -56,7 +56,7 @@ struct publisher {
 	/* The members below describe the consumers' bindings (topology.c). */
 	const struct config *config; /* Its consumers have only a queue and a topology. */
 	uint64_t declared_ms, declare_at_ms;
-	struct buf bound; /* Lists the exchanges bound since the last wait, each with a NUL. */
+	struct buf bound; /* Lists the exchanges bound on this channel, each with a NUL. */
 
 	struct schedule *schedules; /* The publisher owns the array. */
 	size_t n_schedules;
@@ -78,12 +78,10 @@ enum rc publisher_last_poll(struct publisher *p, struct err *err) MUST_CHECK;
 
 /* ---- topology.c ------------------------------------------------------------------------------ */
 
-/* Declares on a new connection, from time to time, and after topology_doubt.  The connection may
- * be lost. */
+/* Declares on a new connection, and after topology_doubt.  The connection may be lost. */
 void topology_declare_if_due(struct publisher *p);
-/* Precedes messages that are sent without a pause.  It may wait for the broker, and lose it. */
-void topology_begin_run(struct publisher *p);
-/* Repeats the bindings of an exchange in front of its first message of such a run. */
+/* Sends the bindings of an exchange in front of a message, unless this channel has made them.  The
+ * refusal of a binding then counts as that of the message. */
 enum rc topology_bind_ahead(struct publisher *p, struct bytes exchange, struct err *err) MUST_CHECK;
 /* Notes that a message has failed, perhaps because the broker has forgotten something. */
 void topology_doubt(struct publisher *p);
@@ -108,7 +106,7 @@ void broker_disconnect(struct publisher *p, bool is_polite);
 void broker_lost(struct publisher *p, const char *error);
 /* Handles all that the broker has sent; its answers go to p->confirms. */
 void broker_read(struct publisher *p);
-/* Ends a connection that is idle, or whose confirms do not come. */
+/* Ends a connection whose confirms do not come, or that is idle and has made no bindings. */
 void broker_check_silence(struct publisher *p, uint64_t now_ms);
 /* Waits a short time for the broker to answer the unconfirmed messages. */
 void broker_await_answers(struct publisher *p);

@@ -117,13 +117,11 @@ static bool publish_alone(struct publisher *p, const struct outbox_message *m)
 {
 	const uint32_t channel = p->channels;
 	broker_await_answers(p);
-	topology_begin_run(p);
 	if (channel != p->channels || !broker_may_publish(p))
 		return false;
 	if (!publish(p, m))
 		return true;
 	broker_await_answers(p);
-	topology_begin_run(p);
 	if (channel == p->channels && broker_may_publish(p))
 		destinations_note_taken(&p->destinations, destination_of(m));
 	return true;
@@ -132,7 +130,6 @@ static bool publish_alone(struct publisher *p, const struct outbox_message *m)
 void send_taken(struct publisher *p, const struct outbox_taken *taken, uint64_t until_ms)
 {
 	uint32_t channel = p->channels, n_alone = 0;
-	topology_begin_run(p);
 	topology_declare_if_due(p);
 	if (p->mq == NULL)
 		return;

@@ -4,17 +4,13 @@
  * One bound queue satisfies `mandatory`.  So if the broker has forgotten its bindings, a consumer
  * that binds later than another one would miss messages, and nobody would notice.
  *
- * The same holds for an exchange that is deleted and declared again.  Messages without a pause meet
- * the missing exchange, which closes the channel.  After each pause the bindings go first, and
- * their refusal counts as that of the message behind them. */
+ * With Khepri, each bind is a write to the broker's Raft log, even if the binding exists.  So the
+ * bindings are made only on a new connection, and after a message has failed.  A broker cannot be
+ * rebuilt under an open connection.  But an exchange can be replaced between two messages, and if
+ * another subscriber binds first, only the consumers themselves restore their bindings. */
 #include "publisher/internal.h"
 
 #include "base/clock.h"
-
-#include <sys/param.h>
-
-/* Publishing waits meanwhile, so many consumers are declared less often. */
-enum { DECLARE_EVERY_MS = 1000, FOR_EACH_CONSUMER_MS = 100 };
 
 static bool has_had_messages(const struct publisher *p, const struct config_consumer *c)
 {
@@ -22,16 +18,35 @@ static bool has_had_messages(const struct publisher *p, const struct config_cons
 	return slot != NULL && stats_get(slot, STATS_delivered) != 0;
 }
 
-/* A queue with other arguments can still be bound.  Its consumer reports all errors in full. */
-static void declare(struct publisher *p, const struct config_consumer *c)
+static bool is_bound(const struct publisher *p, struct bytes exchange)
+{
+	const char *names = (const char *)p->bound.data;
+	for (size_t at = 0; at < p->bound.size; at += strlen(names + at) + 1)
+		if (bytes_equal(bytes_str(names + at), exchange))
+			return true;
+	return false;
+}
+
+static void note_bound(struct publisher *p, const char *exchange)
+{
+	if (!is_bound(p, bytes_str(exchange)))
+		buf_add(&p->bound, exchange, strlen(exchange) + 1);
+}
+
+/* Returns whether all bindings were made.  A queue with other arguments can still be bound.  Its
+ * consumer reports all errors in full. */
+static bool declare(struct publisher *p, const struct config_consumer *c)
 {
 	const struct config_topology *t = &c->topology;
 	struct err err;
-	bool is_new;
+	bool is_new, has_all = true;
 	if (mq_ensure_queue(p->mq, c->queue, t, &is_new, &err) == RC_OK && is_new)
 		mq_log_new_queue(c->queue, has_had_messages(p, c));
-	for (size_t i = 0; i < t->n_bindings && !mq_is_lost(p->mq); i++)
-		(void)!mq_bind(p->mq, c->queue, &t->bindings[i], &err);
+	for (size_t i = 0; i < t->n_bindings && !mq_is_lost(p->mq); i++) {
+		has_all &= mq_bind(p->mq, c->queue, &t->bindings[i], &err) == RC_OK;
+		note_bound(p, t->bindings[i].exchange);
+	}
+	return has_all;
 }
 
 /* A refusal closes the channel, so nothing may be unconfirmed. */
@@ -44,11 +59,13 @@ void topology_declare_if_due(struct publisher *p)
 	if (!broker_may_publish(p) || p->confirms.n_open != 0)
 		return;
 	const uint32_t n_channels = mq_channels_opened(p->mq);
+	bool has_all = true;
 	for (size_t i = 0; i < p->config->n_consumers && !mq_is_lost(p->mq); i++)
-		declare(p, p->config->consumers[i]);
+		has_all &= declare(p, p->config->consumers[i]);
+	if (!has_all)
+		buf_clear(&p->bound);
 	p->declared_ms = clock_ms();
-	p->declare_at_ms = p->declared_ms +
-		MAX(DECLARE_EVERY_MS, p->config->n_consumers * FOR_EACH_CONSUMER_MS);
+	p->declare_at_ms = UINT64_MAX;
 	if (mq_is_lost(p->mq)) {
 		broker_lost(p, "the connection was lost while the topology was declared");
 	} else if (mq_channels_opened(p->mq) != n_channels) {
@@ -65,27 +82,10 @@ void topology_doubt(struct publisher *p)
 		p->declare_at_ms = p->declared_ms + DESTINATION_REFUSED_MS;
 }
 
-static bool is_listed(const struct buf *list, struct bytes exchange)
-{
-	const char *names = (const char *)list->data;
-	for (size_t at = 0; at < list->size; at += strlen(names + at) + 1)
-		if (bytes_equal(bytes_str(names + at), exchange))
-			return true;
-	return false;
-}
-
-/* Waiting for the last run keeps bindings from piling up in a broker that makes them slowly. */
-void topology_begin_run(struct publisher *p)
-{
-	if (p->bound.size != 0 && p->mq != NULL)
-		broker_await_answers(p);
-	buf_clear(&p->bound);
-}
-
 enum rc topology_bind_ahead(struct publisher *p, struct bytes exchange, struct err *err)
 {
 	const char *name = NULL;
-	if (exchange.size == 0 || is_listed(&p->bound, exchange))
+	if (exchange.size == 0 || is_bound(p, exchange))
 		return RC_OK;
 	for (size_t i = 0; i < p->config->n_consumers; i++) {
 		const struct config_consumer *c = p->config->consumers[i];
@@ -99,6 +99,6 @@ enum rc topology_bind_ahead(struct publisher *p, struct bytes exchange, struct e
 		}
 	}
 	if (name != NULL)
-		buf_add(&p->bound, name, strlen(name) + 1);
+		note_bound(p, name);
 	return RC_OK;
 }

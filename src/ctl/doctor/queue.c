@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "mq/limit.h"
+#include "publisher/publisher.h"
 
 #include <inttypes.h>
 
@@ -340,6 +341,23 @@ static bool connect_any(struct visit *v)
 	return v->mq != NULL && !mq_is_lost(v->mq);
 }
 
+/* AMQP tells nobody that an exchange was replaced; see publisher/topology.c. */
+static void check_bindings(
+	struct findings *f, const struct config *config, const struct config_broker *broker)
+{
+	bool has_bindings = false, has_outbox = false;
+	for (size_t i = 0; i < config->n_consumers; i++)
+		has_bindings |= config->consumers[i]->broker == broker &&
+			config->consumers[i]->topology.n_bindings != 0;
+	for (size_t i = 0; i < config->n_databases; i++)
+		has_outbox |= publisher_is_wanted(config, broker, config->databases[i]);
+	if (has_bindings && has_outbox)
+		findings_add(f, FINDING_NOTE, "bindings",
+			"if an exchange is deleted and declared again, the consumers may miss the "
+			"outbox's messages for up to 10 s" FINDING_NEXT
+			"stop the daemon before you replace an exchange");
+}
+
 void doctor_check_queues(
 	struct findings *f, const struct config *config, const struct config_broker *broker)
 {
@@ -366,6 +384,7 @@ void doctor_check_queues(
 			check_queue(&v, buf_bytes(&queue));
 	}
 	findings_about(f, "broker", broker->name);
+	check_bindings(f, config, broker);
 	if (v.mq != NULL && broker->management == NULL)
 		findings_add(f, FINDING_SKIPPED, "queue",
 			"AMQP cannot read policies, bindings and the consumer-timeout of "

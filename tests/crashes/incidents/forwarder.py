@@ -8,6 +8,7 @@ import threading
 class Forwarder:
     def __init__(self, port):
         self.target, self.pairs, self.is_open, self.orphans = ("127.0.0.1", int(port)), [], True, set()
+        self.recorded = None  # If a test sets a dictionary, it gets the bytes that each socket has received.
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.port = self.listener.getsockname()[1]
         threading.Thread(target=self.accept, daemon=True).start()
@@ -27,6 +28,8 @@ class Forwarder:
     def copy(self, source, sink):
         with contextlib.suppress(OSError):
             while data := source.recv(65536):
+                if self.recorded is not None:
+                    self.recorded.setdefault(source, bytearray()).extend(data)
                 sink.sendall(data)
         if sink not in self.orphans:
             self.end(sink)

@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shlex
+import time
 import unittest
 from unittest import mock
 
@@ -11,7 +12,7 @@ import harness
 from bank import Bank
 from harness import console
 
-SUBSCRIBERS, EVENTS = 4, 60
+SUBSCRIBERS, EVENTS, IDLE_S = 4, 60, 30
 BOUND = {"bindings": [{"exchange": "events", "routing_key": "paid"}]}
 
 
@@ -30,6 +31,7 @@ class Topology(unittest.TestCase):
         bank.servers["database"]["outbox"] = True
         bank.configure({**bank.servers, "consumers": {
             f"s{i}": {"queue": f"s{i}", "topology": BOUND, **note("body")} for i in range(SUBSCRIBERS)}})
+        bank.to_broker.recorded = {}
         bank.open()
         self.write_events(1)
         self.assert_each_has(1)
@@ -79,16 +81,43 @@ class Topology(unittest.TestCase):
         bank.publish("paid", "x", exchange="events", message_id="x")
         self.assert_each_has(2)
 
+    def publisher_binds(self):
+        queue_bind = b"\x00\x32\x00\x14\x00\x00\x02s"
+        return sum(sent.count(queue_bind) for sent in list(self.bank.to_broker.recorded.values())
+                   if b"inboxd publisher" in sent)
+
+    def test_the_outbox_binds_only_once_in_normal_work(self):
+        for count in range(2, 12):
+            self.write_events(1)
+            self.assert_each_has(count)
+        time.sleep(IDLE_S + 2)  # A publisher without bindings would close its connection.
+        self.write_events(EVENTS)
+        self.assert_each_has(11 + EVENTS)
+        self.assertEqual(self.publisher_binds(), SUBSCRIBERS)
+
+    def replace_exchange(self):
+        self.bank.channel.exchange_delete("events")
+        self.bank.channel.exchange_declare("events", "topic", durable=True)
+
     def test_events_reach_all_right_after_an_exchange_was_replaced(self):
+        for count in range(2, 5):
+            self.replace_exchange()
+            self.write_events(1)
+            self.assert_each_has(count)
+
+    def test_events_reach_all_if_one_has_met_the_missing_exchange(self):
         bank = self.bank
         bank.bind("another_service", "other")
-        for _ in range(10):
-            bank.channel.exchange_delete("events")
-            bank.channel.exchange_declare("events", "topic", durable=True)
-            bank.channel.queue_bind("another_service", "events", "#")
-            self.write_events(1)
-            bank.wait_for(lambda: bank.count("messaging.outbox") == 0, "an empty outbox")
-        self.assert_each_has(11)
+        bank.channel.exchange_delete("events")
+        self.write_events(EVENTS)
+        bank.wait_for(lambda: "event=publish_failed" in bank.log(), "a refusal")
+        self.replace_exchange()
+        bank.channel.queue_bind("another_service", "events", "#")
+        self.assert_each_has(1 + EVENTS)
+
+    def test_doctor_names_what_a_replaced_exchange_may_cost(self):
+        found = json.loads(self.bank.ctl("doctor", "--json", status=None).stdout)
+        self.assertEqual([each["level"] for each in found if each["check"] == "bindings"], ["note"])
 
     def test_events_wait_while_a_queue_cannot_be_bound(self):
         bank = self.bank
