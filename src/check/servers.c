@@ -65,7 +65,7 @@ static void check_limit(struct findings *f, const struct config_consumer *c, str
 {
 	struct mq_limit limit;
 	struct err ignored;
-	mq_limit_read(mq, at, c, false, &limit, &ignored);
+	mq_limit_read(mq, at, c, (struct mq_limit_past){0}, -1, &limit, &ignored);
 	if (limit.risk[0] != '\0')
 		findings_add(f, FINDING_WARNING, "delivery_limit", "%s" FINDING_NEXT "%s",
 			limit.risk, limit.remedy);

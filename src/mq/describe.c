@@ -160,6 +160,20 @@ enum rc mq_ask_management(const struct config_broker *broker, const char *kind, 
 	return rc == RC_OK ? RC_OK : err_ctx(err, "management API");
 }
 
+/* From 4.2.5 on, the first answer has the present policy.  Older versions have it only among the
+ * statistics, which come seconds later. */
+enum rc mq_ask_management_for_queue(
+	const struct config_broker *broker, const char *name, struct buf *ret, struct err *err)
+{
+	buf_clear(ret);
+	const enum rc rc =
+		mq_ask_management(broker, "queues", name, "?disable_stats=true", ret, err);
+	if (rc != RC_OK || mq_queue_has_policy(buf_bytes(ret)))
+		return rc;
+	buf_clear(ret);
+	return mq_ask_management(broker, "queues", name, "", ret, err);
+}
+
 /* ---- reading a description ------------------------------------------------------------------- */
 
 char *mq_text_at(struct bytes json, const char *before, const char *name)
@@ -180,6 +194,12 @@ int64_t mq_queue_number(struct bytes queue, const char *name)
 	int64_t a = argument != NULL ? strtoll(argument, NULL, 10) : MQ_NOT_SET;
 	int64_t p = policy != NULL ? strtoll(policy, NULL, 10) : MQ_NOT_SET;
 	return (a < 0 || p < 0) == (a > p) ? a : p;
+}
+
+bool mq_queue_has_policy(struct bytes queue)
+{
+	AUTO(free) char *policy = mq_text_at(queue, "/effective_policy_definition", "");
+	return policy != NULL;
 }
 
 bool mq_queue_has_type(struct bytes queue, const char *type)

@@ -1,23 +1,44 @@
 /* SPDX-License-Identifier: MIT */
 /* Of a queue's argument, its policy and its operator policy, the lowest limit holds.  So only the
- * management API or the user can say that the limit is high. */
+ * management API or the user can say that the limit is high.  The user says it by delivery_limit,
+ * or by the argument in `topology`. */
 #include "mq/limit.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "mq/internal.h"
+#include "mq/tcp.h"
 
 #include <stdio.h>
 #include <sys/param.h>
 
-enum { DEFAULT_LIMIT = 20 }; /* RabbitMQ 3 has none. */
+enum {
+	DEFAULT_LIMIT = 20,     /* RabbitMQ 3 has none. */
+	POLICY_WAIT_MS = 10000, /* By default, the broker collects statistics every 5 s. */
+	POLICY_EVERY_MS = 250,
+};
+
+static bool is_low(int64_t limit)
+{
+	return limit >= 0 && limit < MQ_LIMIT_FAR;
+}
+
+static int64_t declared_limit(const struct config_consumer *consumer)
+{
+	const struct config_argument *a = config_delivery_limit_argument(&consumer->topology);
+	return a != NULL ? a->integer : MQ_NOT_SET;
+}
 
 uint32_t mq_limit_assumed(const struct config_consumer *consumer)
 {
-	const struct config_argument *a = config_delivery_limit_argument(&consumer->topology);
+	const int64_t declared = declared_limit(consumer);
 	if (consumer->delivery_limit != 0)
 		return consumer->delivery_limit;
-	return a != NULL && a->integer > 0 ? (uint32_t)MIN(a->integer, MQ_LIMIT_ASSUMED)
-					   : MQ_LIMIT_ASSUMED;
+	if (declared == MQ_NOT_SET)
+		return MQ_LIMIT_ASSUMED;
+	if (is_low(declared))
+		return (uint32_t)MIN(declared, MQ_LIMIT_ASSUMED);
+	return declared < 0 ? MQ_LIMIT_NONE : (uint32_t)MIN(declared, MQ_LIMIT_NONE);
 }
 
 /* Only RabbitMQ 4 takes a negative number for no limit. */
@@ -45,37 +66,83 @@ static void add_quoted(struct buf *out, const char *text, const char *special)
 	}
 }
 
-static void advise(const char *vhost, const struct config_consumer *consumer, bool is_read,
-	struct mq_limit *ret)
+/* An operator policy is merged with the queue's ordinary policy.  But only one operator policy
+ * applies, so this one has a priority below the default, and displaces none. */
+static void advise_policy(
+	struct buf *text, const char *vhost, const struct config_consumer *consumer, bool is_read)
 {
-	AUTO(buf) struct buf text = {0};
-	buf_add_str(&text, "run `rabbitmqctl set_operator_policy -p '");
-	add_quoted(&text, vhost, "");
-	buf_add_str(&text, "' 'inboxd-");
-	add_quoted(&text, consumer->queue, "");
-	buf_add_str(&text, "' '^");
-	add_quoted(&text, consumer->queue, "\\^$.|?*+()[]{}");
-	buf_addf(&text,
-		"$' '{\"delivery-limit\": %d}'`, and remove a lower limit from the queue's policy "
-		"and arguments",
+	buf_add_str(text, "run `rabbitmqctl set_operator_policy --priority=-100 -p '");
+	add_quoted(text, vhost, "");
+	buf_add_str(text, "' 'inboxd-");
+	add_quoted(text, consumer->queue, "");
+	buf_add_str(text, "' '^");
+	add_quoted(text, consumer->queue, "\\^$.|?*+()[]{}");
+	buf_addf(text,
+		"$' '{\"delivery-limit\": %d}'`; on a hosted broker, or if the queue's effective "
+		"policy does not show that limit afterwards, set it in the queue's present policy "
+		"in the management UI",
 		MQ_LIMIT_NONE);
 	if (!is_read)
-		buf_addf(&text, "; then set `delivery_limit: %d`", MQ_LIMIT_NONE);
+		buf_addf(text, "; when the effective policy shows it, set `delivery_limit: %d`",
+			MQ_LIMIT_NONE);
+}
+
+static void advise(const char *vhost, const struct config_consumer *consumer, struct bytes queue,
+	bool is_read, struct mq_limit *ret)
+{
+	AUTO(buf) struct buf text = {0};
+	AUTO(free) char *argument = mq_text_at(queue, "/arguments/x-delivery-limit", "");
+	if (is_low(argument != NULL ? strtoll(argument, NULL, 10) : declared_limit(consumer)))
+		buf_addf(&text,
+			"no policy can raise the queue's argument x-delivery-limit; replace the "
+			"queue, once it is empty, by one with `x-delivery-limit: %d`",
+			MQ_LIMIT_NONE);
+	else
+		advise_policy(&text, vhost, consumer, is_read);
 	(void)snprintf(ret->remedy, sizeof ret->remedy, "%s", buf_str(&text));
 }
 
-/* The API names no policy during the first seconds of a queue. */
-static bool ask_management(const struct config_consumer *consumer, struct buf *ret, struct err *err)
+/* RC_RETRY: the API describes a quorum queue, but does not name its policy yet. */
+static enum rc ask_policy(const struct config_consumer *consumer, struct buf *ret, struct err *err)
 {
-	if (consumer->broker->management == NULL) {
-		(void)err_set(err, RC_FATAL, "broker.management is not set");
-		return false;
+	if (consumer->broker->management == NULL)
+		return err_set(err, RC_FATAL, "broker.management is not set");
+	if (mq_ask_management_for_queue(consumer->broker, consumer->queue, ret, err) != RC_OK)
+		return err->rc;
+	if (mq_queue_has_type(buf_bytes(ret), "quorum") && !mq_queue_has_policy(buf_bytes(ret)))
+		return err_set(err, RC_RETRY, "the management API does not name its policy");
+	return RC_OK;
+}
+
+/* Before 4.2.5, the API names no policy during the first seconds of a queue or a broker.  An API
+ * that has answered before may be starting with its broker.  Waiting in vain is not repeated.
+ * RC_UNKNOWN: a stop or the loss of the connection has ended the wait. */
+static enum rc await_policy(struct mq_conn *c, const struct config_consumer *consumer,
+	enum mq_api last, int interrupt_fd, struct buf *ret, struct err *why, struct err *err)
+{
+	const uint64_t until_ms = clock_ms() + POLICY_WAIT_MS;
+	struct err ignored;
+	for (;;) {
+		const enum rc rc = ask_policy(consumer, ret, why);
+		const bool may_come = rc == RC_RETRY
+			? last != MQ_API_FAILED
+			: rc != RC_OK && rc != RC_REJECT && last == MQ_API_ANSWERED;
+		if (!may_come || clock_ms() >= until_ms)
+			return rc;
+		const uint64_t next_ms = clock_ms() + POLICY_EVERY_MS;
+		if (mq_heartbeat(c, err) != RC_OK ||
+			mq_wait_fd(-1, 0, next_ms, interrupt_fd, &ignored) == RC_RETRY)
+			return RC_UNKNOWN;
 	}
-	if (mq_ask_management(consumer->broker, "queues", consumer->queue, "", ret, err) != RC_OK)
-		return false;
-	AUTO(free) char *policy = mq_text_at(buf_bytes(ret), "/effective_policy_definition", "");
-	(void)err_set(err, RC_RETRY, "the management API does not name its policy");
-	return policy != NULL;
+}
+
+/* A wrong URL of the API also gives the status 404, so the broker must agree. */
+static bool lacks_queue(struct mq_conn *c, const char *queue, struct err *err)
+{
+	const bool is_missing = mq_find_queue(c, queue, err) == RC_REJECT;
+	if (!c->is_channel_open && !c->is_lost)
+		(void)!mq_channel_reopen(c, err);
+	return is_missing;
 }
 
 /* A queue of unknown type counts as a quorum queue only where that has a limit by default. */
@@ -96,7 +163,7 @@ static bool ask_queue(struct mq_conn *c, const char *queue, struct buf *ret, str
 	if (!c->is_channel_open && !c->is_lost)
 		(void)!mq_channel_reopen(c, err);
 	if (c->is_lost && c->refusal.code == AMQP_NOT_ALLOWED) {
-		limit->lacks_channels = true;
+		limit->past.lacks_channels = true;
 	} else if (c->is_lost || rc == RC_REJECT) {
 		limit->is_lasting = false;
 		return false;
@@ -105,17 +172,26 @@ static bool ask_queue(struct mq_conn *c, const char *queue, struct buf *ret, str
 }
 
 void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
-	const struct config_consumer *consumer, bool lacks_channels, struct mq_limit *ret,
-	struct err *err)
+	const struct config_consumer *consumer, struct mq_limit_past past, int interrupt_fd,
+	struct mq_limit *ret, struct err *err)
 {
 	AUTO(buf) struct buf json = {0};
 	struct err why;
 	const char *type = consumer->stream ? "stream" : consumer->topology.type;
-	const bool is_read = ask_management(consumer, &json, &why);
+	const enum rc rc = await_policy(c, consumer, past.api, interrupt_fd, &json, &why, err);
+	const bool is_read = rc == RC_OK;
+	if (rc != RC_REJECT && rc != RC_UNKNOWN)
+		past.api = is_read ? MQ_API_ANSWERED : MQ_API_FAILED;
 	*ret = (struct mq_limit){.deliveries = mq_limit_assumed(consumer),
 		.is_lasting = consumer->broker->management == NULL,
-		.lacks_channels = lacks_channels};
-	if (json.size == 0 && type == NULL && ret->deliveries < MQ_LIMIT_FAR && !lacks_channels &&
+		.past = past};
+	if (rc == RC_UNKNOWN)
+		return;
+	/* The policy can be read once the queue exists. */
+	if (rc == RC_REJECT && !is_low(declared_limit(consumer)) &&
+		lacks_queue(c, consumer->queue, err))
+		return;
+	if (json.size == 0 && type == NULL && !past.lacks_channels &&
 		!ask_queue(c, consumer->queue, &json, ret, err))
 		return;
 	const struct bytes queue = buf_bytes(&json);
@@ -137,8 +213,8 @@ void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 			"queue \"%s\" may drop a message after a few restarts; inboxd assumes the "
 			"delivery limit %u, because it cannot read policies: %.300s%s",
 			consumer->queue, ret->deliveries, why.text,
-			ret->lacks_channels
+			ret->past.lacks_channels
 				? "; max-channels is too low to ask for the queue's type"
 				: "");
-	advise(place->vhost, consumer, is_read, ret);
+	advise(place->vhost, consumer, queue, is_read, ret);
 }

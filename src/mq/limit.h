@@ -11,10 +11,16 @@ enum {
 	MQ_LIMIT_NONE = 1000000, /* Stands for no limit, and is the value that inboxd advises. */
 };
 
+/* Holds what one reading tells the next one.  It is zero before the first. */
+struct mq_limit_past {
+	bool lacks_channels; /* The questions to the queue exceed the user's limit of channels. */
+	enum mq_api { MQ_API_NOT_ASKED, MQ_API_ANSWERED, MQ_API_FAILED } api;
+};
+
 struct mq_limit {
 	uint32_t deliveries; /* inboxd relies on so many. */
 	bool is_lasting;     /* Asking again would show no more. */
-	bool lacks_channels; /* The questions to the queue exceed the user's limit of channels. */
+	struct mq_limit_past past;
 	char risk[800];      /* Says how messages may be dropped, and is empty if they cannot. */
 	char remedy[3072];
 };
@@ -25,11 +31,11 @@ uint32_t mq_limit_assumed(const struct config_consumer *consumer);
 /* Returns the limit that a description of mq_describe_queue's form shows, or MQ_LIMIT_NONE. */
 uint32_t mq_limit_of(struct bytes queue, unsigned version);
 
-/* Asks the management API if there is one, and otherwise the queue, unless an earlier result had
- * lacks_channels.  Not while consuming.  The channel is open afterwards, unless the connection is
- * lost; then err says why. */
+/* Asks the management API if there is one, and otherwise the queue, unless past.lacks_channels.  It
+ * may wait 10 s for the API, or until interrupt_fd (>= 0) is readable.  Not while consuming.  The
+ * channel is open afterwards, unless the connection is lost; then err says why. */
 void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
-	const struct config_consumer *consumer, bool lacks_channels, struct mq_limit *ret,
-	struct err *err);
+	const struct config_consumer *consumer, struct mq_limit_past past, int interrupt_fd,
+	struct mq_limit *ret, struct err *err);
 
 #endif

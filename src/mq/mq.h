@@ -179,6 +179,9 @@ enum rc mq_describe_queue(
  * there is no such thing. */
 enum rc mq_ask_management(const struct config_broker *broker, const char *kind, const char *name,
 	const char *rest, struct buf *out, struct err *err) MUST_CHECK;
+/* The same for a queue, with its policy if the API knows that.  It replaces the content of ret. */
+enum rc mq_ask_management_for_queue(const struct config_broker *broker, const char *name,
+	struct buf *ret, struct err *err) MUST_CHECK;
 
 /* These read such a description.  mq_text_at joins a JSON pointer from two parts, and returns a
  * text that the caller frees, or NULL. */
@@ -187,6 +190,8 @@ char *mq_text_at(struct bytes json, const char *before, const char *name);
 #define MQ_NOT_SET INT64_MIN
 int64_t mq_queue_number(struct bytes queue, const char *name);
 bool mq_queue_has_type(struct bytes queue, const char *type);
+/* Returns whether the description names the effective policy, which may be empty. */
+bool mq_queue_has_policy(struct bytes queue);
 
 /* Repeats a binding on the channel of mq_ask_depth, without waiting.  Only if mq_may_rebind. */
 enum rc mq_rebind(struct mq_conn *c, const char *queue, const struct config_binding *b,

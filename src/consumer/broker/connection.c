@@ -195,7 +195,7 @@ void connection_open(struct connection *c, uint64_t now_ms)
 		c->opening = opening_begin(c->config,
 			(struct opening_request){.which = c->which_uri,
 				.reads_limit = !c->limit.is_lasting && !c->config->stream,
-				.lacks_channels = c->limit.lacks_channels,
+				.limit_past = c->limit.past,
 				.is_not_classic = is_not_classic(c),
 				.has_seen_queue = c->has_seen_queue});
 		c->state = CONNECTION_OPENING;

@@ -39,7 +39,8 @@ static enum rc declare(struct opening *o)
 
 static enum rc read_limit(struct opening *o)
 {
-	mq_limit_read(o->mq, &o->place, o->config, o->request.lacks_channels, &o->limit, &o->err);
+	mq_limit_read(
+		o->mq, &o->place, o->config, o->request.limit_past, o->stop_fd, &o->limit, &o->err);
 	return mq_is_lost(o->mq) ? err_ctx(&o->err, "reading the delivery limit") : RC_OK;
 }
 

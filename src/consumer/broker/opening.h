@@ -11,9 +11,9 @@ struct opening;
 struct opening_request {
 	size_t which;        /* index of the URI, modulo their number */
 	bool reads_limit;    /* of deliveries, unless the queue is a classic one of RabbitMQ 3 */
-	bool lacks_channels; /* as the last reading of the limit has found */
 	bool is_not_classic; /* as the broker or the configuration has said */
 	bool has_seen_queue;
+	struct mq_limit_past limit_past;
 };
 
 /* config must outlive the opening. */

@@ -4,7 +4,7 @@
 
 #include "base/fd.h"
 #include "base/json.h"
-#include "mq/limit.h"
+#include "mq/mq.h"
 #include "publisher/publisher.h"
 
 #include <inttypes.h>
@@ -46,7 +46,7 @@ static char *text_setting(struct bytes queue, const char *name)
 static enum rc describe(struct visit *v, const char *name, struct buf *ret)
 {
 	struct err err;
-	enum rc rc = v->has_management ? mq_ask_management(v->broker, "queues", name, "", ret, &err)
+	enum rc rc = v->has_management ? mq_ask_management_for_queue(v->broker, name, ret, &err)
 				       : RC_REJECT;
 	if (rc != RC_OK && rc != RC_REJECT) {
 		findings_add(v->f, FINDING_WARNING, "broker",
@@ -60,8 +60,7 @@ static enum rc describe(struct visit *v, const char *name, struct buf *ret)
 		findings_add(v->f, FINDING_SKIPPED, "queue",
 			"queue \"%s\" cannot be read: %s" FINDING_NEXT "set broker.management",
 			name, err.text);
-	AUTO(free) char *policy = mq_text_at(buf_bytes(ret), "/effective_policy_definition", "");
-	if (rc == RC_OK && v->has_management && policy == NULL)
+	if (rc == RC_OK && v->has_management && !mq_queue_has_policy(buf_bytes(ret)))
 		findings_add(v->f, FINDING_SKIPPED, "queue",
 			"the management API does not name the policy of queue \"%s\"" FINDING_NEXT
 			"if the queue is new, ask again in a few seconds",
@@ -243,21 +242,12 @@ static char *follow_from(struct visit *v, const char *name, struct bytes queue)
 
 /* ---- the queue of a consumer ----------------------------------------------------------------- */
 
+/* check_config has reported the delivery limit. */
 static void check_losses(struct visit *v, struct bytes queue)
 {
 	const char *name = v->consumer->queue;
 	AUTO(free) char *loss = follow_from(v, name, queue);
-	int64_t limit = mq_limit_of(queue, v->version),
-		ttl_ms = mq_queue_number(queue, "message-ttl");
-	/* A policy that AMQP does not show may have raised the default. */
-	if (!v->has_management && v->consumer->delivery_limit != 0 &&
-		mq_queue_number(queue, "delivery-limit") == MQ_NOT_SET && limit != MQ_LIMIT_NONE)
-		limit = v->consumer->delivery_limit;
-	if (loss != NULL && limit < MQ_LIMIT_FAR)
-		findings_add(v->f, FINDING_WARNING, "delivery_limit",
-			"queue \"%s\" drops a message after %" PRId64
-			" deliveries, and %s" FINDING_NEXT SET_TARGET,
-			name, limit, loss);
+	const int64_t ttl_ms = mq_queue_number(queue, "message-ttl");
 	if (loss != NULL && ttl_ms >= 0)
 		findings_add(v->f, FINDING_WARNING, "ttl",
 			"queue \"%s\" drops a message that has waited for %s, and %s" FINDING_NEXT
@@ -268,12 +258,6 @@ static void check_losses(struct visit *v, struct bytes queue)
 			"queue \"%s\" drops its oldest messages when it is full, and "
 			"%s" FINDING_NEXT "set its overflow to reject-publish, or " SET_TARGET,
 			name, loss);
-	if (limit < v->consumer->delivery_limit)
-		findings_add(v->f, FINDING_WARNING, "delivery_limit",
-			"queue \"%s\" has the delivery limit %" PRId64
-			", but inboxd expects %u, and "
-			"may park a message too late" FINDING_NEXT "set delivery_limit: %" PRId64,
-			name, limit, v->consumer->delivery_limit, limit);
 	check_retention(v, name, ttl_ms);
 }
 

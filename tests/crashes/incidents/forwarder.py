@@ -8,6 +8,7 @@ import threading
 class Forwarder:
     def __init__(self, port):
         self.target, self.pairs, self.is_open, self.orphans = ("127.0.0.1", int(port)), [], True, set()
+        self.refused = 0
         self.recorded = None  # If a test sets a dictionary, it gets the bytes that each socket has received.
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.port = self.listener.getsockname()[1]
@@ -18,6 +19,7 @@ class Forwarder:
             while client := self.listener.accept()[0]:
                 if not self.is_open:
                     client.close()
+                    self.refused += 1
                     continue
                 pair = client, socket.create_connection(self.target)
                 self.pairs.append(pair)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The broker forgets its topology, moves messages, or has limits."""
+import contextlib
 import json
 import os
 import re
@@ -10,6 +11,7 @@ from unittest import mock
 
 import harness
 from bank import Bank
+from forwarder import Forwarder
 from harness import console
 
 SUBSCRIBERS, EVENTS, IDLE_S = 4, 60, 30
@@ -22,6 +24,11 @@ def note(source):
 
 def warnings(bank):
     return {warning["event"] for warning in json.loads(bank.ctl("status", "--json", status=None).stdout)["warnings"]}
+
+
+def management(port=None):
+    console('rabbit_auth_backend_internal:set_tags(<<"inboxd">>, [management], <<"test">>)')
+    return {"management": f"http://127.0.0.1:{port or os.environ['INBOXD_TEST_MANAGEMENT_PORT']}"}
 
 
 class Topology(unittest.TestCase):
@@ -163,6 +170,7 @@ class DeliveryLimit(unittest.TestCase):
 
     def assert_advised(self, bank, is_advised):
         for text in (texts := self.advice(bank)):
+            self.assertEqual(text.count(" redeliveries") + text.count("assumes the"), is_advised, text)
             self.assertEqual("rabbitmqctl set_operator_policy" in text, is_advised, text)
         return texts[0]
 
@@ -176,20 +184,75 @@ class DeliveryLimit(unittest.TestCase):
         bank.declare("classic", **{"x-queue-type": "classic"})
         self.assert_advised(bank, False)
 
-    def test_a_policy_may_lower_an_argument(self):
-        topology = {"type": "quorum", "arguments": {"x-delivery-limit": -1}}
-        self.assert_advised(Bank(self, queue="new", topology=topology), True)
+    def assert_no_warning(self, bank):
+        """The check and doctor run before the queue exists, and afterwards."""
+        for _ in range(2):
+            check = harness.run([bank.build.inboxd, "--check", "--connect", "-c", bank.config])
+            self.assertNotIn("warning", check.stdout + check.stderr)
+            found = json.loads(bank.ctl("doctor", "--json", status=None).stdout)
+            self.assertEqual([each for each in found if each["level"] in ("warning", "error") and
+                              "fsync" not in each["text"]], [])
+            bank.open()
+            self.assertEqual(warnings(bank), set())
+            bank.daemon.stop()
+            self.assertNotIn("warning", bank.daemon.log())
 
-    def test_the_advised_command_ends_the_risk(self):
-        console('rabbit_auth_backend_internal:set_tags(<<"inboxd">>, [management], <<"test">>)')
-        name = "it's (a.b) $HOME"
-        bank = Bank(self, queue=name,
-                    broker={"management": f"http://127.0.0.1:{os.environ['INBOXD_TEST_MANAGEMENT_PORT']}"})
-        bank.declare(name)
-        bank.wait_for(lambda: "after 20 redeliveries" in self.advice(bank)[0], "the default limit")
+    def test_a_declared_queue_without_a_limit_gets_one_warning(self):
+        self.assert_advised(Bank(self, queue="new", topology={"type": "quorum"}), True)
+        self.assertIn("after 20", self.advice(Bank(self, broker=management()))[1])
+
+    def test_a_declared_high_limit_needs_no_second_statement(self):
+        for broker, limit in ({}, 1000000), (management(), 1000000), ({}, -1):
+            topology = {"type": "quorum", "arguments": {"x-delivery-limit": limit}}
+            self.assert_no_warning(Bank(self, queue="new", topology=topology, broker=broker))
+
+    def test_a_policy_may_lower_an_argument(self):
+        bank = Bank(self, topology={"type": "quorum", "arguments": {"x-delivery-limit": -1}}, broker=management())
+        bank.channel.queue_delete("q")
+        bank.set_policy({"delivery-limit": 5})
+        self.assertIn("after 5 redeliveries", bank.open().daemon.log())
+
+    def test_a_new_queue_causes_no_false_alarm(self):
+        bank = Bank(self, topology={"type": "quorum"}, broker=management())
+        bank.channel.queue_delete("q")
+        bank.set_policy({"delivery-limit": 1000000})
+        self.assert_no_warning(bank)
+
+    def test_an_api_that_starts_after_its_broker_causes_no_false_alarm(self):
+        api = self.enterContext(contextlib.closing(Forwarder(os.environ["INBOXD_TEST_MANAGEMENT_PORT"])))
+        bank = Bank(self, broker=management(api.port))
+        bank.set_policy({"delivery-limit": 1000000})
+        bank.open()
+        api.is_open = False
+        bank.to_broker.cut()
+        bank.wait_for(lambda: api.refused, "a question", every_s=0.05)
+        api.is_open = True
+        bank.wait_for(lambda: bank.log().count("event=consuming") == 2, "a new connection")
+        self.assertNotIn("event=delivery_limit", bank.log())
+        api.is_open = False
+        bank.to_broker.cut()
+        bank.wait_for(lambda: "cannot read policies" in bank.log(), "a true alarm")
+
+    def run_advice(self, bank):
         command = re.search("`rabbitmqctl (.*?)`", self.assert_advised(bank, True))[1]
         harness.Servers().rabbitmqctl(*shlex.split(command))
-        bank.wait_for(lambda: "rabbitmqctl" not in self.advice(bank)[0], "the new limit")
+
+    def test_the_advised_command_ends_the_risk(self):
+        name = "it's (a.b) $HOME"
+        bank = Bank(self, queue=name, broker=management())
+        bank.declare(name)
+        self.run_advice(bank)
+        self.assert_advised(bank, False)
+
+    def test_the_advised_command_displaces_no_policy(self):
+        bank = Bank(self, broker=management())
+        console(f'ok = rabbit_policy:parse_set_op(<<"{bank.name}">>, <<"size">>, <<".*">>, '
+                f'<<"{{\\"max-length\\": 77}}">>, 0, <<"queues">>, <<"test">>)')
+        self.run_advice(bank)
+        self.assertIn("77", console(f'{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"{bank.name}">>, queue, '
+                                    '<<"q">>)), rabbit_policy:get(<<"max-length">>, Q)'))
+        self.assertIn("hosted broker", self.assert_advised(bank, True))
+        bank.set_policy({"delivery-limit": 1000000})
         self.assert_advised(bank, False)
 
 

@@ -70,25 +70,25 @@ END_TEST
 
 START_TEST(queues_that_drop_messages_are_found_by_their_arguments)
 {
-	begin("drops", "    retention: {keep: 1h}\n    delivery_limit: 20\n");
+	begin("drops", "    retention: {keep: 1h}\n    delivery_limit: 1000000\n");
 	AUTO(free) char *dead = xasprintf("%s.dead", w.name);
 	DECLARE(w.queue, QUORUM, entry_int("x-delivery-limit", 5));
-	EXPECT(IN_REACH ", warning delivery_limit, warning delivery_limit",
-		"set delivery_limit: 5");
-	DECLARE(w.queue, QUORUM, entry_int("x-delivery-limit", 30), DLX("it's gone"));
-	EXPECT(IN_REACH ", warning delivery_limit", "exchange \\\"it's gone\\\" does not exist");
-	DECLARE(w.queue, QUORUM, entry_int("x-delivery-limit", 30), TTL(300), DLX_QUEUE(dead));
-	EXPECT(IN_REACH ", warning delivery_limit, warning ttl", "has waited for 300ms");
+	EXPECT(IN_REACH, "after 5 redeliveries");
+	ck_assert_ptr_nonnull(strstr(said, "replace the queue"));
+	DECLARE(w.queue, QUORUM, TTL(300), DLX("it's gone"));
+	EXPECT("warning ttl", "exchange \\\"it's gone\\\" does not exist");
+	DECLARE(w.queue, QUORUM, TTL(300), DLX_QUEUE(dead));
+	EXPECT("warning ttl", "has waited for 300ms");
 	queue_declare(&w, dead, NULL);
-	EXPECT(IN_REACH, "set_operator_policy");
+	EXPECT("", "");
 	DECLARE(dead, TTL(7200000), DLX_QUEUE(w.queue));
-	EXPECT(IN_REACH ", warning retention, warning delivery_limit, warning ttl", "in a circle");
+	EXPECT("warning retention, warning ttl", "in a circle");
 	ck_assert_ptr_nonnull(strstr(said, "for 2h, but its key is forgotten after 1h"));
 	DECLARE(dead, TTL(1000));
-	EXPECT(IN_REACH ", warning delivery_limit, warning ttl", "drops a message after 1s");
+	EXPECT("warning ttl", "drops a message after 1s");
 	DECLARE(dead, QUORUM, entry_int("x-max-length", 1),
 		entry_text("x-overflow", "reject-publish-dlx"));
-	EXPECT(IN_REACH ", warning delivery_limit, warning ttl", "drops a message when it is full");
+	EXPECT("warning ttl", "drops a message when it is full");
 	DECLARE(w.queue, entry_int("x-expires", 600000), entry_int("x-max-length", 9));
 	EXPECT("warning queue, warning queue", "no consumer for 10m");
 	DECLARE(w.queue, entry_int("x-max-length", 9), entry_text("x-overflow", "reject-publish"));
@@ -158,6 +158,12 @@ START_TEST(policies_and_bindings_are_read_from_the_management_api)
 	queue_bind(&w, dead, "amq.topic", "#.dead");
 	EXPECT("", "");
 	queue_delete(&w, dead);
+	/* The policy of a queue that is only just declared is known, too. */
+	(void)broker_eval("rabbit_policy:set(<<\"/\">>, <<\"p\">>, <<\"^%s$\">>, "
+			  "[{<<\"delivery-limit\">>, 7}], 0, <<\"queues\">>, <<\"test\">>)",
+		w.queue);
+	DECLARE(w.queue, QUORUM);
+	EXPECT(IN_REACH, "after 7 redeliveries");
 	(void)broker_eval("rabbit_policy:delete(<<\"/\">>, <<\"p\">>, <<\"test\">>)");
 	set_plugins("");
 	world_end(&w);

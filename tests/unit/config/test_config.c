@@ -186,6 +186,12 @@ START_TEST(takes_the_delivery_limit_from_the_declared_queue)
 		CONSUMER("    topology: {type: quorum, arguments: {x-delivery-limit: 3}}\n"));
 	ck_assert_uint_eq(mq_limit_assumed(c->consumers[0]), 3);
 	config_free(c);
+	c = config_of(CONSUMER("    topology: {arguments: {x-delivery-limit: 99999}}\n"));
+	ck_assert_uint_eq(mq_limit_assumed(c->consumers[0]), MQ_LIMIT_ASSUMED);
+	config_free(c);
+	c = config_of(CONSUMER("    topology: {arguments: {x-delivery-limit: 100000}}\n"));
+	ck_assert_uint_eq(mq_limit_assumed(c->consumers[0]), 100000);
+	config_free(c);
 	c = config_of(CONSUMER(
 		"    delivery_limit: 3\n    topology: {arguments: {x-delivery-limit: 6}}\n"));
 	ck_assert_uint_eq(mq_limit_assumed(c->consumers[0]), 3);

@@ -84,7 +84,7 @@ START_TEST(a_limit_of_channels_ends_the_questions_and_leaves_the_assumed_limit)
 			.broker = &f.broker, .queue = UNCONST("q")};
 		ck_assert_int_eq(mq_conn_open(&f.broker, 0, "test", -1, &c, &place, &err), RC_OK);
 		place.version = 4;
-		mq_limit_read(c, &place, &consumer, false, &limit, &err);
+		mq_limit_read(c, &place, &consumer, (struct mq_limit_past){0}, -1, &limit, &err);
 		ck_assert(mq_is_lost(c) && strstr(err.text, "no more channels") != NULL);
 		ck_assert_int_eq(err.rc, RC_UNAVAILABLE);
 		ck_assert_uint_eq(limit.deliveries, MQ_LIMIT_ASSUMED);
@@ -113,11 +113,11 @@ START_TEST(a_limit_of_channels_does_not_end_the_questions_to_the_management_api)
 	const struct config_consumer consumer = {.broker = &broker, .queue = UNCONST("q")};
 	ck_assert_int_eq(mq_conn_open(&broker, 0, "test", -1, &c, &place, &err), RC_OK);
 	place.version = 4;
-	mq_limit_read(c, &place, &consumer, false, &first, &err);
+	mq_limit_read(c, &place, &consumer, (struct mq_limit_past){0}, -1, &first, &err);
 	mq_conn_close(c, false);
-	ck_assert(first.lacks_channels && !first.is_lasting);
-	mq_limit_read(NULL, &place, &consumer, first.lacks_channels, &second, &err);
-	ck_assert(second.lacks_channels && !second.is_lasting && second.risk[0] != '\0');
+	ck_assert(first.past.lacks_channels && !first.is_lasting);
+	mq_limit_read(NULL, &place, &consumer, first.past, -1, &second, &err);
+	ck_assert(second.past.lacks_channels && !second.is_lasting && second.risk[0] != '\0');
 	ck_assert_str_eq(second.risk, first.risk);
 	fake_stop(&f);
 }
