@@ -70,6 +70,7 @@ struct mq_place {
 	char vhost[256];
 	char user[256];
 	unsigned version; /* of RabbitMQ, the first number; after the login */
+	unsigned minor_version;
 };
 
 /* Connects to the broker's URI number `which` (modulo their count), logs in and opens the channel.

@@ -51,7 +51,9 @@ void mq_find_origin(
 		if (e->value.kind == AMQP_FIELD_KIND_UTF8 && bytes_match(key, "version"))
 			mq_text(version, e->value.value.bytes);
 	}
-	place->version = (unsigned)strtoul(version, NULL, 10);
+	char *rest;
+	place->version = (unsigned)strtoul(version, &rest, 10);
+	place->minor_version = *rest == '.' ? (unsigned)strtoul(rest + 1, NULL, 10) : 0;
 	place->places[0] = '\0';
 	if (strchr(name, '@') != NULL) /* the name of the node */
 		add_place(place, name);

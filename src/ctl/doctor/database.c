@@ -22,6 +22,7 @@ struct visit {
 	const struct config *config;
 	const struct config_database *database;
 	struct db_conn *db;
+	bool is_neon;
 };
 
 /* The result is binary.  NULL: it has failed, which was reported. */
@@ -119,24 +120,38 @@ static void check_keys_over_time(const struct visit *v)
 
 /* ---- the server ------------------------------------------------------------------------------ */
 
+static bool is_neon(const struct visit *v)
+{
+	AUTO(result) struct db_result *res = query(v, "database",
+		"SELECT coalesce(current_setting('neon.timeline_id', true), '') <> ''", 0, NULL);
+	return res != NULL && db_result_int(res, 0, 0) != 0;
+}
+
+static void check_setting(
+	const struct visit *v, const char *name, enum finding_level level, const char *effect)
+{
+	AUTO(result) struct db_result *res = query(
+		v, "database", "SELECT current_setting($1) = 'off'", VALUES(value_text(name)));
+	if (res != NULL && db_result_int(res, 0, 0) != 0)
+		findings_add(v->f, level, "database",
+			"%s is off, so %s" FINDING_NEXT "ALTER SYSTEM SET %s = on, and reload",
+			name, effect, name);
+}
+
+/* Neon runs without fsync.  Its storage acts as a synchronous standby, and makes commits durable.
+ */
 static void check_settings(const struct visit *v)
 {
-	static const struct {
-		const char *name, *effect;
-		enum finding_level level;
-	} settings[] = {
-		{"fsync", "a power failure loses the work of acknowledged messages", FINDING_ERROR},
-		{"autovacuum", "the space of deleted rows is never used again", FINDING_WARNING},
-	};
-	for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++) {
-		AUTO(result) struct db_result *res = query(v, "database",
-			"SELECT current_setting($1) = 'off'", VALUES(value_text(settings[i].name)));
-		if (res != NULL && db_result_int(res, 0, 0) != 0)
-			findings_add(v->f, settings[i].level, "database",
-				"%s is off, so %s" FINDING_NEXT
-				"ALTER SYSTEM SET %s = on, and reload",
-				settings[i].name, settings[i].effect, settings[i].name);
-	}
+	if (!v->is_neon)
+		check_setting(v, "fsync", FINDING_ERROR,
+			"a power failure loses the work of acknowledged messages");
+	else if (strcmp(v->database->synchronous_commit, "local") == 0)
+		findings_add(v->f, FINDING_ERROR, "database",
+			"on Neon a local commit is not durable, so a crash loses the work of "
+			"acknowledged messages" FINDING_NEXT
+			"remove the option synchronous_commit");
+	check_setting(
+		v, "autovacuum", FINDING_WARNING, "the space of deleted rows is never used again");
 }
 
 static void check_clock(const struct visit *v)
@@ -342,7 +357,7 @@ void doctor_check_database(
 	struct findings *f, const struct config *config, const struct config_database *database)
 {
 	const struct db_limits limits = {.statement_ms = STATEMENT_MS, .idle_ms = STATEMENT_MS};
-	struct visit v = {f, config, database, NULL};
+	struct visit v = {.f = f, .config = config, .database = database};
 	struct err err = {.text = "it does not answer"};
 	findings_about(f, "database", database->name);
 	bool is_open = !findings_is_away(f, database) &&
@@ -355,12 +370,14 @@ void doctor_check_database(
 	if (!is_open)
 		return;
 	check_clock(&v);
+	v.is_neon = is_neon(&v);
 	if (!is_for_page)
 		check_settings(&v);
 	if (has_schema) {
 		check_missing_indexes(&v);
 		check_invalid_indexes(&v);
-		doctor_check_size(f, v.db);
+		if (!v.is_neon) /* Its users cannot change the settings that this would advise. */
+			doctor_check_size(f, v.db);
 		doctor_check_lineage(f, config, database, v.db);
 		check_abandoned(&v);
 		check_snapshot(&v);

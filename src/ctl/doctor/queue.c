@@ -12,6 +12,7 @@
 #define SET_TARGET "give it a dead-letter-exchange that leads to a queue, by rabbitmqctl set_policy"
 
 enum {
+	DISCONNECTED_TIMEOUT_MS = 60000,
 	HOPS_MAX = 8,
 	VISITS_MAX = 64, /* of exchanges, for one consumer */
 };
@@ -20,7 +21,7 @@ struct visit {
 	struct findings *f;
 	const struct config_broker *broker;
 	struct mq_conn *mq;
-	unsigned version;
+	bool waits_for_lost_nodes; /* The broker is RabbitMQ 4.3 or later. */
 	bool has_management; /* it is configured, and has not failed */
 	const struct config_consumer *consumer;
 	const char *way[HOPS_MAX]; /* the queues that a dead letter has left so far */
@@ -261,6 +262,32 @@ static void check_losses(struct visit *v, struct bytes queue)
 	check_retention(v, name, ttl_ms);
 }
 
+/* A quorum queue keeps the messages of a consumer whose node is unreachable.  These are notes,
+ * because neither the number of nodes nor the timeout in rabbitmq.conf is known. */
+static void check_lost_node(const struct visit *v, struct bytes queue, bool keeps_order)
+{
+	const int64_t timeout_ms = mq_queue_number(queue, "consumer-disconnected-timeout");
+	const bool is_single = is_at(queue, "/arguments/x-single-active-consumer", "true");
+	if (!v->waits_for_lost_nodes || !mq_queue_has_type(queue, "quorum"))
+		return;
+	if (is_single && timeout_ms == MQ_NOT_SET)
+		findings_add(v->f, FINDING_NOTE, "queue",
+			"if a cluster loses the node of the active consumer, queue \"%s\" stands "
+			"still for consumer_disconnected_timeout, by default 1m" FINDING_NEXT
+			"if that is too long, set consumer-disconnected-timeout in its policy",
+			v->consumer->queue);
+	else if (!is_single && keeps_order && timeout_ms != 0)
+		findings_add(v->f, FINDING_NOTE, "queue",
+			"if a cluster loses the consumer's node, queue \"%s\" keeps its "
+			"unacknowledged messages for %s%s, and later ones overtake "
+			"them" FINDING_NEXT
+			"if the order matters, use a queue with x-single-active-consumer, or set "
+			"consumer-disconnected-timeout to 0 in its policy",
+			v->consumer->queue,
+			timeout_ms < 0 ? "consumer_disconnected_timeout, by default " : "",
+			DURATION(timeout_ms < 0 ? DISCONNECTED_TIMEOUT_MS : timeout_ms));
+}
+
 static void check_queue(struct visit *v, struct bytes queue)
 {
 	const struct config_consumer *c = v->consumer;
@@ -278,14 +305,15 @@ static void check_queue(struct visit *v, struct bytes queue)
 			"make its consumer-timeout at least twice as long as that",
 			c->queue, DURATION(timeout_ms), DURATION(c->handler_timeout_ms));
 	AUTO(free) char *delays = text_setting(queue, "delayed-retry-type");
-	if (delays != NULL && strcmp(delays, "disabled") != 0 &&
-		(config_side_by_side(c) == 1 || config_is_ordered(c)))
+	const bool keeps_order = config_side_by_side(c) == 1 || config_is_ordered(c);
+	if (delays != NULL && strcmp(delays, "disabled") != 0 && keeps_order)
 		findings_add(v->f, FINDING_WARNING, "queue",
 			"queue \"%s\" delays messages that come back, so later ones overtake "
 			"them after a restart" FINDING_NEXT
 			"if the order matters, remove its delayed-retry-type; inboxd has delays of "
 			"its own",
 			c->queue);
+	check_lost_node(v, queue, keeps_order);
 	if (!mq_queue_has_type(queue, "stream"))
 		check_losses(v, queue);
 	if (mq_queue_has_type(queue, "stream") != c->stream)
@@ -307,6 +335,8 @@ static void describe_topology(const struct config_topology *t, struct buf *ret)
 		buf_add_str(ret, ": ");
 		if (a->kind == ARGUMENT_STRING)
 			json_add_string(ret, bytes_str(a->string));
+		else if (a->kind == ARGUMENT_BOOL)
+			buf_add_str(ret, a->integer != 0 ? "true" : "false");
 		else
 			buf_addf(ret, "%" PRId64, a->integer);
 	}
@@ -321,7 +351,8 @@ static bool connect_any(struct visit *v)
 		if (!findings_is_away(v->f, v->broker) &&
 			mq_conn_open(v->broker, i, "inboxctl doctor", -1, &v->mq, &place, &err) ==
 				RC_OK)
-			v->version = place.version;
+			v->waits_for_lost_nodes = place.version > 4 ||
+				(place.version == 4 && place.minor_version >= 3);
 	return v->mq != NULL && !mq_is_lost(v->mq);
 }
 

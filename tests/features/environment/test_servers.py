@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
-"""Tests what managed servers demand: short-lived tokens, and streams that withhold messages."""
+"""Tests what managed servers demand: short-lived tokens, no fsync, and streams that withhold messages."""
 import gzip
+import json
 import os
 import secrets
 import signal
@@ -171,6 +172,20 @@ class Tokens(Case):
         self.configure(database={"schema": "other"})
         self.site.ctl("migrate", "--conninfo", self.site.conninfo())
         self.assertEqual(self.site.count("other.inbox"), 0)
+
+
+class Neon(Case):
+    def errors(self):
+        found = json.loads(self.site.ctl("doctor", "--json", status=None).stdout)
+        return "\n".join(each["text"] for each in found if each["level"] == "error")
+
+    def test_only_neon_may_run_without_fsync(self):
+        """The test's server has no fsync.  The setting of the role stands for that of Neon's extension."""
+        self.assertIn("fsync is off", self.errors())
+        administer(f"ALTER ROLE {self.site.name} SET neon.timeline_id = 'b93d'")
+        self.assertEqual(self.errors(), "")
+        self.configure(database={"synchronous_commit": "local"})
+        self.assertIn("on Neon a local commit is not durable", self.errors())
 
 
 class Limits(Case):

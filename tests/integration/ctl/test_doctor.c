@@ -261,6 +261,49 @@ START_TEST(limits_and_settings_of_the_database_are_found)
 }
 END_TEST
 
+static void claim_version(const char *version)
+{
+	(void)broker_eval(
+		"application:set_env(rabbit, server_properties, [{version, \"%s\"}])", version);
+}
+
+static bool notes_lost_node(const char *consumer, const char *arguments, const char *text)
+{
+	config_main(&w,
+		"%s    topology: {type: quorum, arguments: {x-delivery-limit: 1000000%s}}\n",
+		consumer, arguments);
+	inboxctl_ok(&w, ARGS("doctor"));
+	return strstr(said, text) != NULL;
+}
+
+#define SINGLE ", x-single-active-consumer: true"
+#define LOST_FOR(ms) ", x-consumer-disconnected-timeout: " #ms
+
+START_TEST(from_rabbitmq_4_3_on_the_timeout_for_lost_consumers_gets_a_note)
+{
+	static const char any[] = "if a cluster loses";
+	const amqp_table_entry_t single = {amqp_cstring_bytes("x-single-active-consumer"),
+		{.kind = AMQP_FIELD_KIND_BOOLEAN, .value.boolean = true}};
+	world_begin(&w, "lost");
+	queue_delete(&w, w.queue);
+	claim_version("4.2.9");
+	ck_assert(!notes_lost_node("", "", any));
+	claim_version("4.3.0");
+	ck_assert(notes_lost_node("", "", "by default 1m, and later ones overtake"));
+	ck_assert(notes_lost_node("", LOST_FOR(5000), "for 5s, and later ones overtake"));
+	ck_assert(!notes_lost_node("", LOST_FOR(0), any));
+	ck_assert(!notes_lost_node("    workers: 2\n", "", any));
+	ck_assert(notes_lost_node("    workers: 2\n    order: {entity: json:/a}\n", "", any));
+	ck_assert(!notes_lost_node("", SINGLE LOST_FOR(5000), any));
+	claim_version("5.0.0");
+	ck_assert(notes_lost_node("", SINGLE, "stands still"));
+	DECLARE(w.queue, QUORUM, entry_int("x-delivery-limit", 1000000), single);
+	ck_assert(notes_lost_node("", SINGLE, "stands still"));
+	(void)broker_eval("application:set_env(rabbit, server_properties, [])");
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(time_limits_secrets_directories_and_the_clock_of_the_host_are_found)
 {
 	begin("host",
@@ -332,5 +375,6 @@ UNIT_SUITE_TIMEOUT(180, "integration/doctor", a_good_setup_has_no_finding_and_is
 	every_missing_index_and_an_invalid_one_are_found,
 	SLOW(a_large_inbox_of_random_keys_gets_settings_for_the_server),
 	limits_and_settings_of_the_database_are_found,
+	SLOW(from_rabbitmq_4_3_on_the_timeout_for_lost_consumers_gets_a_note),
 	a_program_with_several_workers_gets_a_note_until_commit_is_stated,
 	time_limits_secrets_directories_and_the_clock_of_the_host_are_found)
