@@ -59,17 +59,28 @@ void crash_report_free(struct crash_report *r)
 
 /* ---- in the process -------------------------------------------------------------------------- */
 
-static void record(void *context)
+static bool record(void *context)
 {
-	if (getpid() == watched.pid && !atomic_flag_test_and_set(&watched.is_recording))
-		stack_record(&watched.report->stack, context);
+	if (getpid() != watched.pid || atomic_flag_test_and_set(&watched.is_recording))
+		return false;
+	stack_record(&watched.report->stack, context);
+	return true;
 }
 
-/* A fault happens again after the return, so a core file and a sanitizer see the true one. */
+/* A fault happens again after the return, so a core file and a sanitizer see the true one.
+ *
+ * Go's runtime installs a handler, which calls this one for faults outside of Go.  The unwinder
+ * cannot pass that handler's frames.  So the fault is first repeated without them. */
 static void on_fatal_signal(int number, siginfo_t *info, void *context)
 {
-	record(context);
-	(void)sigaction(number, &watched.before[number], NULL);
+	const struct sigaction own = {
+		.sa_sigaction = on_fatal_signal, .sa_flags = SA_SIGINFO | SA_ONSTACK};
+	struct sigaction present;
+	const bool is_hidden = record(context) && watched.report->stack.n_frames == 0 &&
+		sigaction(number, NULL, &present) == 0 && present.sa_sigaction != on_fatal_signal;
+	if (is_hidden)
+		atomic_flag_clear(&watched.is_recording);
+	(void)sigaction(number, is_hidden ? &own : &watched.before[number], NULL);
 	if (info->si_code <= 0 || number == SIGTRAP || number == SIGSYS)
 		(void)raise(number);
 }
@@ -77,14 +88,14 @@ static void on_fatal_signal(int number, siginfo_t *info, void *context)
 static void on_interrupt(int number, siginfo_t *info, void *context)
 {
 	(void)number, (void)info;
-	record(context);
+	(void)record(context);
 	(void)kill(-getpid(), SIGKILL);
 	(void)raise(SIGKILL);
 }
 
 static void on_exit_call(void)
 {
-	record(NULL);
+	(void)record(NULL);
 	if (getpid() == watched.pid)
 		stack_drop_own_frames(&watched.report->stack);
 }

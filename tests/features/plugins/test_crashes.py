@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: MIT
 """Each way in which a plugin ends its process leaves a report with the message."""
 import os
+import shutil
 
-from author import Author, line_of, plugin
+from author import Author, line_of, plugin, probe
 from harness import run
 
 SOURCE = plugin(r"""
@@ -68,6 +69,18 @@ class Reports(Author):
         self.assertNotIn("Ann", self.daemon.log())
         self.assertRegex(self.daemon.log(), "level=warning event=handler_says .*Assertion")
         self.assertLess(len(self.events("handler_says")), 50000)
+
+    def test_beside_a_plugin_in_go(self):
+        """Go's runtime puts its own signal handlers in front of inboxd's."""
+        shutil.copy(probe("go"), self.handlers / "g.so")
+        self.configure(handler_timeout="3s", outbox=True, route="json:/in", routes={"c": {}, "go": {"handler": "g"}})
+        self.start()
+        for end in ENDS:
+            with self.subTest(end):
+                last = self.parked(self.send({"in": "go", "do": "fault", "v": 0}))["last_attempts"][0]
+                self.assertIn("nil pointer", last["error"])
+                last = self.parked(self.send({"in": "c", "do": end}))["last_attempts"][0]
+                self.assert_place(end, last["backtrace"] or "")
 
     def test_of_a_file_without_debugging_information(self):
         self.compile(SOURCE, "-s")
