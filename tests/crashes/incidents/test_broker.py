@@ -170,7 +170,7 @@ class DeliveryLimit(unittest.TestCase):
 
     def assert_advised(self, bank, is_advised):
         for text in (texts := self.advice(bank)):
-            self.assertEqual(text.count(" redeliveries") + text.count("assumes the"), is_advised, text)
+            self.assertEqual(text.count("drops a message after") + text.count("assumes the"), is_advised, text)
             self.assertEqual("rabbitmqctl set_operator_policy" in text, is_advised, text)
         return texts[0]
 
