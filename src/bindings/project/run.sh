@@ -29,7 +29,7 @@ await() {
 sql() { psql -Xq -v ON_ERROR_STOP=1 -h /tmp -p "$PG_PORT" "$@"; }
 
 echo "starting PostgreSQL and RabbitMQ"
-initdb -D "$data/postgres" -U postgres -E UTF8 --no-sync >"$data/postgres.log"
+initdb -D "$data/postgres" -U postgres -A trust -E UTF8 --no-sync >"$data/postgres.log"
 postgres -D "$data/postgres" -p "$PG_PORT" -k /tmp -h '' -c unix_socket_permissions=0700 >>"$data/postgres.log" 2>&1 &
 await postgres sql -U postgres -c 'CREATE ROLE inboxd LOGIN'
 sql -U postgres -c 'CREATE DATABASE shop OWNER inboxd'

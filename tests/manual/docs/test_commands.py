@@ -113,10 +113,10 @@ class Commands(unittest.TestCase):
         shell("make -C purchases install; systemctl reload inboxd")
         order("wrong", "ann")
         order("crashes", "bob")
-        await_value("SELECT count(*) FROM messaging.parked_view WHERE key = 'crashes' AND state = 'failed'", "1")
+        await_value("SELECT count(*) FROM messaging.parked_view WHERE key = 'order.placed, crashes' AND state = 'failed'", "1")
         await_value("SELECT cents FROM purchase_line WHERE article = 'wrong'", "101")
         sql("DELETE FROM purchase_line WHERE article = 'wrong'; DELETE FROM purchase WHERE id = 'wrong'")
-        self.assertRegex(shell(roll_back.text), r"purchases +done +history \d+ +wrong")
+        self.assertRegex(shell(roll_back.text), r"purchases +done +history \d+ +order.placed, wrong")
         await_value("SELECT count(*), sum(cents) FROM purchase_line", "3|300")
         shell("inboxctl status; rm /etc/inboxd/conf.d/purchases.yaml")
 
