@@ -93,6 +93,9 @@ rustc           command -v rustc
 cargo           command -v cargo
 rust-clippy     cargo clippy --version
 golang-go       command -v go
+golang-github-jackc-pgx-v4-dev -
+golang-github-lib-pq-dev -
+locales         -
 gdb             command -v gdb
 valgrind        command -v valgrind
 linux-perf      command -v perf

@@ -16,6 +16,7 @@ static const char *advice_for(const char *name)
 		{"extra_float_digits", forms},
 		{"idle_in_transaction_session_timeout", limits},
 		{"standard_conforming_strings", "write strings with backslash escapes as E'...'"},
+		{"array_nulls", "put the string NULL into double quotes in an array"},
 		{"synchronous_commit",
 			"inboxd's value is the database's option synchronous_commit"},
 	};

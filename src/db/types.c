@@ -74,7 +74,8 @@ static struct db_type_list *list_for(struct db_conn *c, const struct db_type *ty
 {
 	while (type->element != NULL)
 		type = type->element;
-	return type->form == DB_FORM_ROW ? &c->row_types : &c->lasting_types;
+	const bool may_change = type->form == DB_FORM_ROW || type->form == DB_FORM_MONEY;
+	return may_change ? &c->row_types : &c->lasting_types;
 }
 
 static const struct db_type *keep(struct db_conn *c, struct db_type type)
@@ -82,11 +83,14 @@ static const struct db_type *keep(struct db_conn *c, struct db_type type)
 	return memcpy(arena_alloc(&list_for(c, &type)->memory, sizeof type), &type, sizeof type);
 }
 
-/* A type has one row, or one for each of its fields. */
-enum { BASE, ELEMENT, DELIMITER, IS_ROW, FIELD_NAME, FIELD_TYPE };
+/* A type has one row, or one for each of its fields.  HAS_COMMA is NULL unless the type is money.
+ * A currency without decimal places shows its decimal comma only by the dot between thousands. */
+enum { BASE, ELEMENT, DELIMITER, IS_ROW, FIELD_NAME, FIELD_TYPE, IS_HSTORE, HAS_COMMA };
 static const char type_sql[] =
 	"SELECT t.typbasetype, CASE t.typinput WHEN 'pg_catalog.array_in'::pg_catalog.regproc "
-	"THEN t.typelem END, t.typdelim, t.typrelid <> 0, a.attname, a.atttypid "
+	"THEN t.typelem END, t.typdelim, t.typrelid <> 0, a.attname, a.atttypid, "
+	"(SELECT p.prosrc = 'hstore_in' FROM pg_catalog.pg_proc p WHERE p.oid = t.typinput), "
+	"CASE t.oid WHEN 790 THEN 1000.5::pg_catalog.money::pg_catalog.text ~ '0,5|1[.]00' END "
 	"FROM pg_catalog.pg_type t LEFT JOIN pg_catalog.pg_attribute a "
 	"ON a.attrelid = t.typrelid AND a.attnum > 0 AND NOT a.attisdropped "
 	"WHERE t.oid = $1::pg_catalog.oid ORDER BY a.attnum";
@@ -123,6 +127,11 @@ static enum rc read_type(
 		rc = db_type_ask(c, oid_at(res, 0, ELEMENT), &type.element, err);
 	} else if (db_result_int(res, 0, IS_ROW) != 0) {
 		rc = read_fields(c, res, &type, err);
+	} else if (db_result_int(res, 0, IS_HSTORE) != 0) {
+		type.form = DB_FORM_HSTORE;
+	} else if (db_result_text(res, 0, HAS_COMMA) != NULL) {
+		type.form = DB_FORM_MONEY;
+		type.has_decimal_comma = db_result_int(res, 0, HAS_COMMA) != 0;
 	}
 	if (rc == RC_OK)
 		*ret = keep(c, type);

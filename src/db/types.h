@@ -17,6 +17,8 @@ enum db_form {
 	DB_FORM_INTERVAL,
 	DB_FORM_ARRAY,
 	DB_FORM_ROW,
+	DB_FORM_MONEY,
+	DB_FORM_HSTORE,
 };
 
 struct db_field {
@@ -30,6 +32,7 @@ struct db_type {
 	const struct db_type *element; /* Only an array has one. */
 	const struct db_field *fields; /* Only a row has them. */
 	uint32_t n_fields;
+	bool has_decimal_comma; /* Money has it in some locales. */
 };
 
 /* Returns NULL if the server must be asked.  Types are valid until db_types_expire.  Without a
@@ -38,7 +41,8 @@ const struct db_type *db_type_find(const struct db_conn *c, uint32_t oid);
 /* Asks the server if that is necessary.  Nothing may be queued. */
 enum rc db_type_ask(
 	struct db_conn *c, uint32_t oid, const struct db_type **ret, struct err *err) MUST_CHECK;
-/* Forgets the types that contain a row, because ALTER TABLE and ALTER TYPE change them. */
+/* Forgets the types that contain a row, because ALTER TABLE and ALTER TYPE change them, and those
+ * that contain money, which depends on a setting. */
 void db_types_expire(struct db_conn *c);
 
 #endif

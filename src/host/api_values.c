@@ -4,6 +4,7 @@
 #include "host/internal.h"
 
 #include "base/fd.h"
+#include "base/json.h"
 #include "host/convert.h"
 
 /* ---- statements ------------------------------------------------------------------------------ */
@@ -76,6 +77,19 @@ struct inboxd_value lend_json_text(struct inboxd_call *call, const struct inboxd
 	return value_of_bytes(text);
 }
 
+/* `properties` is JSON, or absent. */
+static const char *with_content_type(struct arena *memory, struct bytes properties)
+{
+	const char *text = properties.data != NULL ? (const char *)properties.data : "{}";
+	struct json named;
+	if (*text != '{' || !json_find(bytes_str(text), "/content_type", &named) ||
+		named.kind != JSON_ABSENT)
+		return text;
+	text += 1 + strspn(text + 1, " \t\r\n");
+	return arena_printf(memory, "{\"content_type\": \"application/json\"%s%s",
+		*text != '}' ? "," : "", text);
+}
+
 int32_t lend_publish_value(struct inboxd_call *call, const char *exchange, const char *routing_key,
 	const struct inboxd_tree *body, const struct inboxd_tree *properties)
 {
@@ -85,10 +99,8 @@ int32_t lend_publish_value(struct inboxd_call *call, const char *exchange, const
 	if (!convert_to_body(&c, body, &content, &is_json) ||
 		(properties != NULL && !convert_to_json(&c, properties, &json)))
 		return refuse(call, &c);
-	if (properties == NULL && is_json)
-		json = bytes_str("{\"content_type\": \"application/json\"}");
 	return lend_publish(call, exchange, routing_key, value_of_bytes(content),
-		(const char *)json.data, NULL);
+		is_json ? with_content_type(c.memory, json) : (const char *)json.data, NULL);
 }
 
 int32_t lend_set_result_value(struct inboxd_call *call, const struct inboxd_tree *value)

@@ -56,7 +56,9 @@ void column_fill(struct arena *memory, struct inboxd_tree *node, struct bytes te
 		[DB_FORM_TIMESTAMP] = INBOXD_IS_STRING,
 		[DB_FORM_INTERVAL] = INBOXD_IS_STRING,
 		[DB_FORM_ARRAY] = INBOXD_IS_ARRAY,
-		[DB_FORM_ROW] = INBOXD_IS_RECORD};
+		[DB_FORM_ROW] = INBOXD_IS_RECORD,
+		[DB_FORM_MONEY] = INBOXD_IS_STRING,
+		[DB_FORM_HSTORE] = INBOXD_IS_STRING};
 	const enum db_form form = tree_branch_of(node)->type->form;
 	if (text.data == NULL) {
 		*node = (struct inboxd_tree){.name = node->name};
@@ -155,6 +157,27 @@ static bool open_row(struct arena *memory, struct inboxd_tree *node, size_t room
 	node->items = items;
 	node->count = type->n_fields;
 	return true;
+}
+
+/* The text is like "a"=>"1", "b"=>NULL. */
+struct inboxd_tree column_object_of_hstore(struct arena *memory, const struct inboxd_tree *node)
+{
+	AUTO(buf) struct buf members = {0};
+	for (const char *p = node->text.data; *p == '"'; p += strspn(p, ", ")) {
+		const char *arrow = find_end(p, '=', '='), *value = arrow + strspn(arrow, "=>");
+		struct inboxd_tree member = {.name = value_of_bytes(unquote(memory, p, arrow))};
+		p = find_end(value, ',', ',');
+		if (*value == '"') {
+			member.text = value_of_bytes(unquote(memory, value, p));
+			member.kind = INBOXD_IS_STRING;
+		}
+		buf_add(&members, &member, sizeof member);
+	}
+	const size_t n = members.size / sizeof(struct inboxd_tree);
+	struct inboxd_tree *items = tree_new_items(memory, n, NULL);
+	if (n != 0)
+		memcpy(items, members.data, members.size);
+	return (struct inboxd_tree){.items = items, .count = (uint32_t)n, .kind = INBOXD_IS_OBJECT};
 }
 
 static bool open_json(struct arena *memory, struct inboxd_tree *node, size_t *room)

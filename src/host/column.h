@@ -31,4 +31,7 @@ static inline bool column_is_closed(const struct inboxd_tree *node)
  * is, if *room has reached 0 or the text does not fit the type. */
 bool column_open(struct arena *memory, struct inboxd_tree *node, size_t *room);
 
+/* Returns the pairs of a column of the type hstore, whose own kind is a string. */
+struct inboxd_tree column_object_of_hstore(struct arena *memory, const struct inboxd_tree *node);
+
 #endif

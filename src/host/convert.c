@@ -11,6 +11,7 @@
 enum { MOST_DIMENSIONS = 6, MOST_DEPTH = 2 * JSON_MAX_DEPTH };
 
 static const struct db_type any_text = {DB_FORM_TEXT};
+static const char same_name[] = "two columns have the same name: rename one with AS";
 
 static bool refuse(struct conversion *c, const char *why)
 {
@@ -44,6 +45,20 @@ static bool is_whole_in_disguise(struct bytes number, int64_t *ret)
 	while (i > 1 && number.data[i - 1] >= '0' && number.data[i - 1] <= '9')
 		i--;
 	return i > 1 && decimal_read(number, 0, ret);
+}
+
+/* Returns where the decimal point is, or NULL if the text is not a number such as -12.30. */
+static const uint8_t *find_point(struct bytes text)
+{
+	const uint8_t *point = NULL;
+	for (size_t i = 0; i < text.size; i++) {
+		const uint8_t byte = text.data[i];
+		if (byte == '.' && point == NULL)
+			point = &text.data[i];
+		else if ((byte < '0' || byte > '9') && (byte != '-' || i != 0))
+			return NULL;
+	}
+	return point;
 }
 
 /* Returns whether text and bytea read these bytes alike. */
@@ -81,7 +96,8 @@ bool convert_needs_type(const struct inboxd_tree *v)
 	case INBOXD_IS_BOOL:
 		return column_form(v) == DB_FORM_JSON;
 	case INBOXD_IS_NUMBER:
-		return !is_finite(text) || is_whole_in_disguise(text, &whole);
+		return !is_finite(text) || find_point(text) != NULL ||
+			is_whole_in_disguise(text, &whole);
 	case INBOXD_OWN_TEXT:
 		return !is_plain_text(text);
 	case INBOXD_IS_BYTES:
@@ -199,7 +215,7 @@ static bool add_json_items(struct conversion *c, struct buf *out, const struct i
 		const struct inboxd_tree *item = &v->items[i];
 		const struct bytes name = bytes_of_value(item->name);
 		if (v->kind == INBOXD_IS_RECORD && name.size == 0)
-			return refuse(c, "two columns have the same name: rename one with AS");
+			return refuse(c, same_name);
 		if (has_names && tree_find(v, index, name) != item)
 			continue;
 		buf_add_str(out, comma);
@@ -220,6 +236,10 @@ static bool add_json(struct conversion *c, struct buf *out, const struct inboxd_
 	struct inboxd_tree v;
 	if (!resolve(c, given, &v))
 		return false;
+	if (column_form(&v) == DB_FORM_HSTORE) {
+		v = column_object_of_hstore(c->memory, &v);
+		return add_json_items(c, out, &v);
+	}
 	const struct bytes text = bytes_of_value(v.text);
 	switch (column_form(&v) == DB_FORM_JSON ? INBOXD_OWN_JSON : v.kind) {
 	case INBOXD_IS_NULL:
@@ -408,6 +428,29 @@ static bool add_row(struct conversion *c, struct buf *out, const struct inboxd_t
 	return true;
 }
 
+/* Of several members with one name, hstore would keep any. */
+static bool add_hstore(struct conversion *c, struct buf *out, const struct inboxd_tree *v)
+{
+	const uint32_t *index = tree_index(v, c->memory);
+	const char *comma = "";
+	for (uint32_t i = 0; i < v->count; i++) {
+		const struct inboxd_tree *item = &v->items[i];
+		const struct inboxd_tree name = {.text = item->name, .kind = INBOXD_IS_STRING};
+		if (v->kind == INBOXD_IS_RECORD && item->name.size == 0)
+			return refuse(c, same_name);
+		if (tree_find(v, index, bytes_of_value(item->name)) != item)
+			continue;
+		buf_add_str(out, comma);
+		comma = ",";
+		if (!add_quoted(c, out, &name, &any_text, ""))
+			return false;
+		buf_add_str(out, "=>");
+		if (!add_quoted(c, out, item, &any_text, "NULL"))
+			return false;
+	}
+	return true;
+}
+
 /* A string stands for its bytes, unless it is what PostgreSQL and to_jsonb print for a bytea. */
 static bool is_printed_bytea(const struct conversion *c, const struct inboxd_tree *v)
 {
@@ -434,11 +477,31 @@ static bool add_for_json(struct conversion *c, struct buf *out, const struct inb
 		: add_json(c, out, v);
 }
 
+/* Without its unit, the number would count the last field of a type such as `interval hour`. */
 static void add_duration(struct buf *out, struct bytes nanoseconds)
 {
 	int64_t n = 0;
 	(void)decimal_read(nanoseconds, 0, &n);
 	decimal_add(out, n, 9);
+	buf_add_str(out, " seconds");
+}
+
+/* Where money has a decimal comma, PostgreSQL skips each dot, so that 12.30 would be 1230.  In a
+ * string such as "1.230", the dot may be meant that way. */
+static bool add_with_comma(struct buf *out, const struct inboxd_tree *v)
+{
+	const struct bytes text = bytes_of_value(v->text);
+	const bool is_string = v->kind == INBOXD_IS_STRING && tree_type_of(v) == NULL;
+	const uint8_t *point = v->kind == INBOXD_IS_NUMBER || is_string ? find_point(text) : NULL;
+	if (point == NULL)
+		return false;
+	const size_t before = (size_t)(point - text.data), places = text.size - before - 1;
+	if (is_string && places == 3)
+		return false;
+	buf_add(out, text.data, before);
+	buf_add_byte(out, ',');
+	buf_add(out, point + 1, places);
+	return true;
 }
 
 static bool add_for_type(struct conversion *c, struct buf *out, const struct inboxd_tree *given,
@@ -453,7 +516,8 @@ static bool add_for_type(struct conversion *c, struct buf *out, const struct inb
 	if (type->form == DB_FORM_JSON && (v.kind != INBOXD_IS_NULL || v.text.data != NULL))
 		return add_for_json(c, out, &v);
 
-	const bool has_parts = type->form == DB_FORM_ARRAY || type->form == DB_FORM_ROW;
+	const bool has_parts = type->form == DB_FORM_ARRAY || type->form == DB_FORM_ROW ||
+		type->form == DB_FORM_HSTORE;
 	const bool is_single_json = column_form(&v) == DB_FORM_JSON && v.kind <= INBOXD_IS_STRING;
 	if (((has_parts && tree_type_of(&v) != type) || is_single_json) && !unpack(c, given, &v))
 		return false;
@@ -465,6 +529,10 @@ static bool add_for_type(struct conversion *c, struct buf *out, const struct inb
 		return find_shape(c, v, type, &shape) && add_array(c, out, &v, type, &shape, 0);
 	if (type->form == DB_FORM_ROW && is_object(&v) && tree_type_of(&v) != type)
 		return add_row(c, out, &v, type);
+	if (type->form == DB_FORM_HSTORE && is_object(&v))
+		return add_hstore(c, out, &v);
+	if (type->has_decimal_comma && add_with_comma(out, &v))
+		return true;
 
 	if (type->form == DB_FORM_BYTEA && !is_printed_bytea(c, &v))
 		*ret = WRITTEN_BYTES;

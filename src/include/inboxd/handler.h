@@ -369,7 +369,7 @@ typedef struct inboxd_value inboxd_json_text_fn(
 	struct inboxd_call *call, const struct inboxd_tree *value);
 
 /* These work as publish and set_result.  An array or object is sent as JSON, with that content type
- * unless there are properties.  `properties` is an object, or NULL. */
+ * unless the properties have one.  `properties` is an object, or NULL. */
 typedef int32_t inboxd_publish_value_fn(struct inboxd_call *call, const char *exchange,
 	const char *routing_key, const struct inboxd_tree *body,
 	const struct inboxd_tree *properties);

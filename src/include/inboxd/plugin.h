@@ -169,8 +169,8 @@ INBOXD_API int inboxd_mismatch(inboxd_context *in);
 #define inboxd_append(array, value) inboxd_put_(array, NULL, INBOXD_ARG_(value))
 INBOXD_API const char *inboxd_json_text(const inboxd_json *json);
 
-/* Publishes a message after the commit.  JSON gets its content type.  `properties` replaces that,
- * as in inboxd_object(in, "type", "paid", "headers", inboxd_object(in, "shop", 1)). */
+/* Publishes a message after the commit.  JSON gets its content type, unless `properties` has one.
+ * They are like inboxd_object(in, "type", "paid", "headers", inboxd_object(in, "shop", 1)). */
 #define inboxd_publish(in, exchange, routing_key, body) \
 	inboxd_publish_(in, exchange, routing_key, INBOXD_ARG_(body), NULL)
 #define inboxd_publish_with(in, exchange, routing_key, body, properties) \

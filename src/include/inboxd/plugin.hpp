@@ -542,8 +542,8 @@ class Context
 		return is_caught;
 	}
 
-	/* Publishes a message after the commit.  JSON gets its content type, unless there are
-	 * properties. */
+	/* Publishes a message after the commit.  JSON gets its content type, unless the properties
+	 * have one. */
 	void publish(const std::string &exchange, const std::string &routing_key, const Value &body,
 		const std::optional<Json> &properties = std::nullopt) const
 	{

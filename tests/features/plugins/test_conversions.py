@@ -2,6 +2,7 @@
 """Tests what the round trip of test_values.py leaves out: changing types, refusals, sizes and the log."""
 import json
 
+import values
 from author import Author, documents, plugin
 
 # A parameter's type, the member of a message, and the parameter as text.  A list has a part of the reason instead.
@@ -68,6 +69,40 @@ class Conversions(Author):
         cases = "".join(f"case {i}: return inboxd_set_result(in, {code});\n" for i, (code, _) in enumerate(WRITTEN))
         self.compile(plugin(f'switch (inboxd_int(inboxd_body(in), "n")) {{ {cases} }}'))
         self.assert_results(WRITTEN, [{"n": n, "s": "x"} for n in range(len(WRITTEN))])
+
+    def test_an_amount_is_money_in_each_locale(self):
+        """French has no dot at all, and Icelandic crowns have no decimal places."""
+        self.compile(plugin("""
+            inboxd_node body = inboxd_body(in);
+            inboxd_exec(in, "SELECT set_config('lc_monetary', $1, true)", inboxd_string(body, "locale"));
+            inboxd_set_result(in, inboxd_string(inboxd_query_row(in,
+                "SELECT concat_ws(' ', $1::money::numeric, $2::money::numeric, $3::money::numeric) AS t",
+                inboxd_decimal(in, 1230, 2), 12.3, inboxd_member(body, "v")), "t"));"""))
+        amounts = {"de_DE.UTF-8": "12.30", "fr_FR.UTF-8": "12.30", "is_IS.UTF-8": "12"}
+        for name in amounts:
+            values.make_locale(name)
+        cases = [(name, " ".join([amount] * 3)) for name, amount in (amounts | {"C": "12.30"}).items()]
+        cases.append(("nowhere", ["lc_monetary"]))
+        self.assert_results(cases, [{"locale": name, "v": "12.30"} for name, _ in cases])
+
+    def test_json_has_its_content_type_unless_the_properties_name_one(self):
+        self.compile(plugin("""
+            inboxd_node body = inboxd_body(in);
+            inboxd_json *properties = inboxd_object(in);
+            INBOXD_EACH_MEMBER (member, inboxd_member(body, "properties"))
+                inboxd_put(properties, inboxd_name(member), member);
+            inboxd_publish_with(in, "", "out", inboxd_member(body, "v"), properties);""",
+                            more=".flags = INBOXD_PUBLISHES"))
+        self.site.declare("out")
+        self.configure(outbox=True)
+        self.start()
+        cases = [([0], {"type": "paid"}, "application/json"), ([1], {}, "application/json"),
+                 ([2], {"content_type": "a/b"}, "a/b"), (3, {"type": "t"}, None)]
+        for v, properties, _ in cases:
+            self.send({"v": v, "properties": properties})
+        self.daemon.wait_for(lambda: self.site.count("messaging.outbox") == 0, "an empty outbox")
+        arrived = [(json.loads(body), got.type, got.content_type) for _, got, body in self.site.take("out")]
+        self.assertCountEqual(arrived, [(v, properties.get("type"), expected) for v, properties, expected in cases])
 
     def test_the_log_has_no_name_that_comes_from_a_message(self):
         self.compile(plugin("""

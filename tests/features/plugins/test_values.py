@@ -8,16 +8,14 @@
     raw               from the body to a bytea
 """
 import json
-import os
 import random
 import shutil
 from typing import NamedTuple
 
 import values
 from author import Author, built
+from values import SEED, SHARE
 
-SEED = int(os.environ.get("VALUES_SEED", os.environ.get("INBOXD_TEST_TURN", 0)))
-SHARE = 0.2 if os.environ.get("INBOXD_TEST_QUICK") == "1" else 1
 SAME_TEXT, SAME_JSON = "a.v::text IS NOT DISTINCT FROM s.v::text", "to_jsonb(a.v) IS NOT DISTINCT FROM to_jsonb(s.v)"
 # JSON has only one null, so a message cannot say that it means the one of jsonb.
 SAME_MESSAGE = "coalesce(to_jsonb(a.v), 'null') = coalesce(to_jsonb(s.v), 'null')"
@@ -36,13 +34,15 @@ class Trip(NamedTuple):
 
 
 class RoundTrip:
+    has_unusual_settings = True
+
     def setUp(self):
         super().setUp()
         shutil.copy(built("trip", self.language), self.handlers / "p.so")
         self.site.sql(values.DEFINITIONS)
         self.site.sql("CREATE TABLE raw (id text, v bytea); CREATE TABLE as_json (id int, v jsonb)")
-        for scope in "", f"ALTER DATABASE {self.site.name} ":  # This zone once had an offset with seconds.
-            self.site.sql(scope + "SET timezone = 'Europe/Amsterdam'")
+        if self.has_unusual_settings:
+            values.use_unusual_settings(self.site)
         self.site.declare("out")
         self.configure(outbox=True, workers=1)
         self.trips = []
@@ -54,7 +54,7 @@ class RoundTrip:
                  for way in ["message", "queued", "column", *AS_JSON, *(native if i < n_native else [])]
                  if rng.random() < SHARE]
         self.site.sql(f"CREATE TABLE source_{number} (id int PRIMARY KEY, v {of.name}); "
-                      f"CREATE TABLE arrived_{number} (id int, v {of.name})")
+                      f"CREATE TABLE arrived_{number} (id int, v {of.into or of.name})")
         rows = self.site.sql(f"INSERT INTO source_{number} SELECT id + %s - 1, v::{of.name} "
                              "FROM unnest(%s::text[]) WITH ORDINALITY u (v, id) RETURNING id, to_jsonb(v)::text",
                              len(self.trips), [trip.value for trip in trips])
@@ -73,9 +73,10 @@ class RoundTrip:
     def wrong_trips(self):
         reasons = dict(self.site.sql("SELECT key, detail FROM messaging.parked_view"))
         found = {}
-        for source, target in {(trip.source, trip.target) for trip in self.trips}:
+        for source, target, name in {(trip.source, trip.target, trip.type) for trip in self.trips}:
+            arrived = target if target == "as_json" else f"(SELECT id, v::{name} FROM {target})"
             for id, *facts in self.site.sql(f"SELECT id, a.v::text, {', '.join(COMPARISONS)} "
-                                            f"FROM {target} a JOIN {source} s USING (id)"):
+                                            f"FROM {arrived} a JOIN {source} s USING (id)"):
                 found.setdefault(id, []).append(facts)
         for id, trip in enumerate(self.trips):
             if [facts[1 + COMPARISONS.index(ORACLES[trip.way])] for facts in found.get(id, [])] != [True]:
@@ -102,6 +103,10 @@ class RoundTrip:
 
 class C(RoundTrip, Author):
     language = "c"
+
+
+class DefaultSettings(C):
+    has_unusual_settings = False
 
 
 class Cxx(RoundTrip, Author):

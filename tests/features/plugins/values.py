@@ -1,10 +1,28 @@
 # SPDX-License-Identifier: MIT
-"""Generates values of PostgreSQL's usual types, as texts for their input functions."""
+"""Generates values of the types of PostgreSQL and its extensions, as texts for their input functions."""
+import contextlib
 import json
+import os
 import struct
+import tempfile
+from pathlib import Path
 from typing import NamedTuple
 
+from harness import run
+
+SEED = int(os.environ.get("VALUES_SEED", os.environ.get("INBOXD_TEST_TURN", 0)))
+SHARE = 0.2 if os.environ.get("INBOXD_TEST_QUICK") == "1" else 1
+# The test's own session gets the first ones, too, because to_jsonb depends on them.  The zone once had an offset with
+# seconds.
+SHARED_SETTINGS = {"timezone": "Europe/Amsterdam", "lc_monetary": "de_DE.UTF-8"}
+SETTINGS = {"lc_numeric": "de_DE.UTF-8", "lc_time": "de_DE.UTF-8", "datestyle": "German, DMY",
+            "intervalstyle": "iso_8601", "bytea_output": "escape", "extra_float_digits": "-3",
+            "standard_conforming_strings": "off", "array_nulls": "off"}
 DEFINITIONS = """
+CREATE EXTENSION hstore; CREATE EXTENSION citext; CREATE EXTENSION ltree; CREATE EXTENSION cube;
+CREATE DOMAIN minutes AS interval hour to minute;
+CREATE DOMAIN price AS money;
+CREATE DOMAIN attributes AS hstore;
 CREATE TYPE mood AS ENUM ('ok', 'NULL', 'a "b", {c}', '1');
 CREATE DOMAIN cents AS bigint;
 CREATE DOMAIN document AS jsonb;
@@ -27,6 +45,28 @@ class Type(NamedTuple):
     values: list
     native: str = None  # Names the type of the languages that holds these values.
     delimiter: str = ","
+    into: str = None  # The values go to a parameter of this other type.
+
+
+def make_locale(name):
+    """Puts a locale where the server looks for it.  Another test may do the same at this moment."""
+    directory = Path(os.environ["INBOXD_TEST_PGDATA"]).parent / "locale"
+    if not (directory / name).exists():
+        directory.mkdir(exist_ok=True)
+        directory.chmod(0o755)
+        new = Path(tempfile.mkdtemp(dir=directory))
+        run(["localedef", "-i", name.split(".")[0], "-f", "UTF-8", new])
+        run(["chmod", "-R", "a+rX", new])
+        with contextlib.suppress(OSError):
+            new.rename(directory / name)
+
+
+def use_unusual_settings(site):
+    make_locale("de_DE.UTF-8")
+    for name, value in (SHARED_SETTINGS | SETTINGS).items():
+        site.sql(f"ALTER DATABASE {site.name} SET {name} = %s", value)
+    for name, value in SHARED_SETTINGS.items():
+        site.sql(f"SET {name} = %s", value)
 
 
 def text(random):
@@ -64,6 +104,11 @@ def scalars(random):
     def entry():
         return record(text(random), "12.30", random.choice(times), array([text(random), None]),
                       json.dumps({"k": document(random)}), random.choice(blobs))
+
+    def pairs():
+        return ", ".join(f"{quoted(text(random))}=>{quoted(text(random))}" for _ in range(random.randint(1, 40)))
+    amounts = ["12.30", "-0.05", "1230", "1234567.89", f"{random.randrange(10**6)}.{random.randrange(100):02}"]
+    stores = ["", 'a=>NULL, "NULL"=>"NULL", ""=>""', "n=>1, t=>true", *some(pairs)]
     texts = TEXTS + some(lambda: text(random))
     blobs = ["\\x" + value.hex() for value in BYTES + some(lambda: random.randbytes(9))]
     documents = ['"89073"', '"red"', "null", "1.10", "true", "[]", "{}", "[[1], 2]", '{"a": [1, {"b": null}]}', "1e400",
@@ -80,6 +125,10 @@ def scalars(random):
         Type("double precision", [*floats, "1.7976931348623157e308", "5e-324", *doubles], "double"),
         Type("numeric", ["0", "12.30", "-0.000001", "1e100", "0." + "123456789" * 9, "NaN", "Infinity"]),
         Type("numeric(12, 2)", ["12.00", "-9999999999.99"]), Type("money", ["12.30", "-1000000.01"], "string"),
+        Type("numeric(12, 2)", amounts, "double", into="money"), Type("numeric(12, 2)", amounts, into="price"),
+        Type("hstore", stores, "string"), Type("attributes", stores, "string"), Type("citext", texts, "string"),
+        Type("ltree", ["", "a.B.1"], "string"), Type("cube", ["(1, 2),(3, 4.5)"], "string"),
+        Type("minutes", ["90 minutes", "-1 day"], "string"),
         Type("text", texts, "string"), Type("varchar(40)", texts, "string"),
         Type("char(4)", ["", "ab", "1234"], "string"),
         Type("bytea", blobs, "bytes"), Type("blob", blobs, "bytes"),
@@ -104,10 +153,10 @@ def arrays(of, random):
     def some(count):
         return array(random.choices([*of.values, None], k=count), of.delimiter)
     values = ["{}", array([*of.values, None], of.delimiter), some(1)]
-    shaped = ["[0:1]=" + some(2)]
+    shaped = [] if of.into else ["[0:1]=" + some(2)]  # An array keeps its bounds only in its own type.
     if of.name != "tags":  # JSON cannot say where the dimensions end and such an element begins.
         shaped.append("{" + some(3) + of.delimiter + some(3) + "}")
-    return Type(of.name + "[]", values + shaped, of.native), len(values)
+    return Type(of.name + "[]", values + shaped, of.native, into=of.into and of.into + "[]"), len(values)
 
 
 def types(random):
