@@ -93,6 +93,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 	"unsafe"
 )
 
@@ -278,7 +279,40 @@ func (in *Context) plain(kind C.uint32_t, text string) C.tree {
 	return C.tree{kind: kind, text: in.copy(text)}
 }
 
-func (in *Context) value(x any) C.tree {
+var valuerType = reflect.TypeOf((*driver.Valuer)(nil)).Elem()
+
+// parameter follows database/sql and pgx: the method Value comes first, and a nil slice or map is NULL.
+func (in *Context) parameter(x any) C.tree {
+	r := reflect.ValueOf(x)
+	isNil := (r.Kind() == reflect.Pointer || r.Kind() == reflect.Slice || r.Kind() == reflect.Map) && r.IsNil()
+	valuer, isValuer := x.(driver.Valuer)
+	switch {
+	case isValuer && !(isNil && r.Kind() == reflect.Pointer && r.Type().Elem().Implements(valuerType)):
+		return in.valueOf(valuer, in.parameter)
+	case isNil:
+		return C.tree{}
+	}
+	return in.convert(x, in.parameter)
+}
+
+// value is for a body or a result.
+func (in *Context) value(x any) C.tree { return in.convert(x, in.value) }
+
+// The text of the error may quote the message, so it is stored and not logged.
+func (in *Context) valueOf(x driver.Valuer, inner func(any) C.tree) C.tree {
+	value, err := x.Value()
+	if err == nil && reflect.TypeOf(value) != reflect.TypeOf(x) {
+		return inner(value)
+	}
+	if err != nil {
+		in.attach("error", err.Error())
+	}
+	in.misuse("the method Value of %T has returned an error, or its own type", x)
+	return C.tree{}
+}
+
+// convert calls inner for what x points to or contains.
+func (in *Context) convert(x any, inner func(any) C.tree) C.tree {
 	switch x := x.(type) {
 	case Node:
 		return *x.tree
@@ -286,7 +320,14 @@ func (in *Context) value(x any) C.tree {
 		return in.plain(C.INBOXD_IS_BYTES, string(x))
 	case json.Number:
 		return in.plain(C.INBOXD_IS_NUMBER, string(x))
+	case json.RawMessage:
+		if json.Valid(x) && utf8.Valid(x) {
+			return in.plain(C.INBOXD_OWN_JSON, string(x))
+		}
 	case time.Time:
+		if _, offset := x.Zone(); offset%60 != 0 { // RFC 3339 would drop these seconds.
+			return in.plain(C.INBOXD_OWN_TEXT, x.Format(time.RFC3339Nano+":00"))
+		}
 		return in.plain(C.INBOXD_OWN_TEXT, x.Format(time.RFC3339Nano))
 	case time.Duration:
 		return in.plain(C.INBOXD_OWN_DURATION, strconv.FormatInt(int64(x), 10))
@@ -310,18 +351,25 @@ func (in *Context) value(x any) C.tree {
 		return in.plain(C.INBOXD_IS_NUMBER, strconv.FormatUint(r.Uint(), 10))
 	case r.CanFloat():
 		return in.plain(C.INBOXD_IS_NUMBER, strconv.FormatFloat(r.Float(), 'f', -1, r.Type().Bits()))
-	case r.Kind() == reflect.Pointer && r.Type().NumMethod() == r.Type().Elem().NumMethod():
-		return in.value(r.Elem().Interface())
+	case r.Kind() == reflect.Pointer && !needsPointer(r):
+		return inner(r.Elem().Interface())
 	}
-	return in.composite(x)
+	return in.composite(x, inner)
 }
 
-func (in *Context) composite(x any) C.tree {
+// needsPointer returns whether only a pointer has the methods that write the value, as for big.Int.
+func needsPointer(pointer reflect.Value) bool {
+	switch pointer.Elem().Interface().(type) {
+	case driver.Valuer, encoding.TextMarshaler, json.Marshaler:
+		return false
+	}
+	return pointer.NumMethod() != pointer.Type().Elem().NumMethod()
+}
+
+func (in *Context) composite(x any, inner func(any) C.tree) C.tree {
 	switch x := x.(type) {
 	case driver.Valuer:
-		if value, err := x.Value(); err == nil {
-			return in.value(value)
-		}
+		return in.valueOf(x, inner)
 	case encoding.TextMarshaler:
 		if text, err := x.MarshalText(); err == nil {
 			return in.value(string(text))
@@ -331,7 +379,7 @@ func (in *Context) composite(x any) C.tree {
 	}
 	switch r := reflect.ValueOf(x); {
 	case r.Kind() == reflect.Pointer:
-		return in.value(r.Elem().Interface())
+		return inner(r.Elem().Interface())
 	case r.Kind() == reflect.Map:
 		return in.value(JSON{x})
 	case r.Kind() == reflect.Slice || r.Kind() == reflect.Array:
@@ -342,17 +390,17 @@ func (in *Context) composite(x any) C.tree {
 			}
 			return in.value(bytes)
 		}
-		items := in.trees(r.Len(), func(i int) any { return r.Index(i).Interface() })
+		items := in.trees(r.Len(), func(i int) C.tree { return inner(r.Index(i).Interface()) })
 		return C.tree{kind: C.INBOXD_OWN_ARRAY, items: items, count: C.uint32_t(r.Len())}
 	}
 	in.misuse("a value of the type %T cannot be sent; for JSON, wrap it in inboxd.JSON{Value: ...}", x)
 	return C.tree{}
 }
 
-func (in *Context) trees(n int, item func(int) any) *C.tree {
+func (in *Context) trees(n int, item func(int) C.tree) *C.tree {
 	first := (*C.tree)(C.call_alloc(in.host, in.call, C.size_t(n+1)*C.sizeof_tree))
 	for i, all := 0, unsafe.Slice(first, n); i < n; i++ {
-		all[i] = in.value(item(i))
+		all[i] = item(i)
 	}
 	return first
 }
@@ -472,11 +520,11 @@ func (in *Context) Publish(exchange, routingKey string, body any) error {
 	return in.PublishWith(exchange, routingKey, body, nil)
 }
 
-// PublishWith takes properties such as {"type": "paid", "headers": {"shop": 1}} instead.
+// PublishWith takes properties such as {"type": "paid", "headers": {"shop": 1}}, too.
 func (in *Context) PublishWith(exchange, routingKey string, body any, properties map[string]any) error {
 	var more *C.tree
 	if properties != nil {
-		more = in.trees(1, func(int) any { return properties })
+		more = in.trees(1, func(int) C.tree { return in.value(properties) })
 	}
 	content := in.value(body)
 	return in.require(C.call_publish_value(in.host, in.call, in.text(exchange), in.text(routingKey), &content, more))
@@ -604,7 +652,7 @@ func (in *Context) misuse(format string, a ...any) error {
 }
 
 func (in *Context) send(how C.int32_t, sql string, values []any) (r C.reading, err error) {
-	trees := in.trees(len(values), func(i int) any { return values[i] })
+	trees := in.trees(len(values), func(i int) C.tree { return in.parameter(values[i]) })
 	err = in.require(C.call_execute(in.host, in.call, in.text(sql), C.uint32_t(len(values)), trees, how, &r))
 	if err != nil {
 		in.empty = r.node

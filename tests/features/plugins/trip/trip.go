@@ -49,7 +49,7 @@ func handle(in *inboxd.Context) error {
 	case "native":
 		return in.Queue(insert, id, native(body.Member("as").Text(), v))
 	}
-	var list []any
+	list := []any{}
 	for _, item := range v.Items() {
 		list = append(list, native(body.Member("as").Text(), item))
 	}
