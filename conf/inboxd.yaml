@@ -48,6 +48,7 @@ consumers:
     # Three handlers come with inboxd: sql runs statements, exec a program, and http a request.
     handler: sql
     options:
+      typed: true
       statement: INSERT INTO orders (id, total) VALUES ($1, $2)
       parameters: [json:/id, json:/total]
 

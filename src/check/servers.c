@@ -197,6 +197,17 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 		check_db_settings(f, c->database, limits);
 }
 
+/* What follows a semicolon in a handler's warning is its remedy. */
+static void report_warnings(struct findings *f, const struct buf *warnings)
+{
+	for (size_t at = 0; at < warnings->size;) {
+		const char *text = (const char *)warnings->data + at, *end = strchrnul(text, ';');
+		findings_add(f, FINDING_WARNING, "handler", "%.*s%s%s", (int)(end - text), text,
+			*end != '\0' ? FINDING_NEXT : "", end + strspn(end, "; "));
+		at += strlen(text) + 1;
+	}
+}
+
 void check_servers(struct findings *f, const struct config *config, const struct config_consumer *c,
 	const struct handlers *handlers)
 {
@@ -205,13 +216,15 @@ void check_servers(struct findings *f, const struct config *config, const struct
 	struct transactions_check transactions = transactions_begin(f, c, handlers);
 	check_broker(f, c, &place, &missing);
 	for (size_t i = 0; i < handlers->n_hosts; i++) {
-		AUTO(buf) struct buf application = {0};
+		AUTO(buf) struct buf application = {0}, warnings = {0};
 		struct host *host = handlers->hosts[i];
 		host_hooks(host)->application = &application;
+		host_hooks(host)->warnings = &warnings;
 		check_database(
 			f, c, host, i + 1 == handlers->n_hosts ? &place : NULL, &transactions);
-		host_hooks(host)->application = NULL;
+		host_hooks(host)->application = host_hooks(host)->warnings = NULL;
 		findings_about(f, "consumer", c->name);
+		report_warnings(f, &warnings);
 		if (place.vhost[0] != '\0')
 			application_check_broker(f, buf_bytes(&application), config, c);
 		application_check_routes(f, buf_bytes(&application), c, handlers, host);

@@ -22,6 +22,7 @@ static const struct {
 	{"statements", PRIVACY_OPEN},
 	{"parameters", PRIVACY_OPEN},
 	{"on_no_rows", PRIVACY_OPEN},
+	{"typed", PRIVACY_OPEN},
 	{"compare", PRIVACY_OPEN},
 	{"result", PRIVACY_OPEN},
 	{"publish", PRIVACY_OPEN},

@@ -43,7 +43,9 @@ static struct inboxd_value refuse(struct inboxd_call *call, const char *source, 
 	return inboxd_null();
 }
 
-struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
+/* *ret_kind says what the value is, if there is one. */
+static struct inboxd_value get(struct inboxd_call *call, const char *source, enum source_use use,
+	enum source_result *ret_kind)
 {
 	struct err err;
 	if (source == NULL)
@@ -52,19 +54,25 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 		return refuse(
 			call, source, "there is no message here; in handle_batch use batch_item");
 	const struct cached_text *s = cache_source(&call->host->cache, source);
+	if (s->error != NULL && strcmp(source, ALL_HEADERS) == 0) {
+		*ret_kind = SOURCE_STRUCTURE;
+		return lend_json_text(call, lend_header_tree(call));
+	}
 	if (s->error != NULL) {
 		(void)call_misuse(call, "get: %s", s->error);
 		return inboxd_null();
 	}
 	const struct source_message *sm = call->item->message;
-	if (source_has(&s->source, SOURCE_IS_BODY) && !source_has(&s->source, SOURCE_IS_AS_SENT) &&
-		sm->body.state == BODY_AS_SENT)
+	const bool is_body = source_has(&s->source, SOURCE_IS_BODY);
+	*ret_kind = SOURCE_BYTES;
+	if (is_body && !source_has(&s->source, SOURCE_IS_AS_SENT) && sm->body.state == BODY_AS_SENT)
 		return lend_body(call);
-	enum source_result result =
-		source_get(&s->source, message_to_read(call), SOURCE_AS_VALUE, scratch(call), &err);
+	enum source_result result = source_get(&s->source, message_to_read(call),
+		is_body ? SOURCE_AS_VALUE : use, scratch(call), &err);
 	if (result != SOURCE_UNUSABLE) {
 		const struct inboxd_value value =
-			result == SOURCE_PRESENT ? copy_scratch(call) : inboxd_null();
+			result != SOURCE_MISSING ? copy_scratch(call) : inboxd_null();
+		*ret_kind = is_body ? SOURCE_BYTES : result;
 		if (value.size != 0 && value.data[0] == '\\' && strstr(source, "json:") == NULL)
 			call_note_bytes(call, value);
 		return value;
@@ -72,6 +80,28 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 	call->item->is_too_large =
 		sm->body.state == BODY_TOO_LARGE && source_has(&s->source, SOURCE_NEEDS_BODY);
 	return refuse(call, source, err.text);
+}
+
+struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
+{
+	enum source_result ignored;
+	return get(call, source, SOURCE_AS_VALUE, &ignored);
+}
+
+const struct inboxd_tree *lend_get_node(struct inboxd_call *call, const char *source)
+{
+	static const uint8_t kinds[] = {[SOURCE_PRESENT] = INBOXD_IS_STRING,
+		[SOURCE_NUMBER] = INBOXD_IS_NUMBER,
+		[SOURCE_BOOL] = INBOXD_IS_BOOL,
+		[SOURCE_BYTES] = INBOXD_IS_BYTES};
+	enum source_result kind = SOURCE_MISSING;
+	const struct inboxd_value text = get(call, source, SOURCE_AS_TYPED, &kind);
+	if (text.data != NULL && kind == SOURCE_STRUCTURE)
+		return lend_json_tree(call, text);
+	struct inboxd_tree *node = arena_zalloc(&call->host->entry.arena, sizeof *node);
+	node->text = text;
+	node->kind = text.data != NULL ? kinds[kind] : INBOXD_IS_NULL;
+	return node;
 }
 
 struct inboxd_value lend_body_label(struct inboxd_call *call, const char *name)

@@ -50,6 +50,8 @@ static void wrap(struct reading *r, struct yaml_node *node, const char *name)
 static bool is_source(const char *text, struct err *err)
 {
 	struct source source = {0};
+	if (strcmp(text, ALL_HEADERS) == 0)
+		return true;
 	enum rc rc = source_parse(text, &source, err);
 	if (rc == RC_OK && source_has(&source, SOURCE_IS_PAIR))
 		rc = err_set(err, RC_FATAL,

@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "config/route.h"
 
 enum { CONTENT_TYPE_MAX = 127 };
 
@@ -211,7 +212,13 @@ int32_t lend_unprotected(struct inboxd_call *call, const char *reason)
 
 void lend_warn(struct inboxd_call *call, const char *reason)
 {
-	call->item->warning = copy_reason(call, reason);
+	const struct host *h = call->host;
+	const char *text = call->item->warning = copy_reason(call, reason);
+	if (h->entry.kind != ENTRY_OPEN || h->hooks.warnings == NULL || text == NULL)
+		return;
+	if (config_has_routes(h->consumer))
+		buf_addf(h->hooks.warnings, "route \"%s\": ", h->route->name);
+	buf_add(h->hooks.warnings, text, strlen(text) + 1);
 }
 
 /* Reports a handler that was done without any statement in our transaction.  Exempt are a message

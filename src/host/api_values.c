@@ -47,6 +47,12 @@ int32_t lend_execute(struct inboxd_call *call, const char *sql, uint32_t n,
 	return result;
 }
 
+int32_t lend_exec_values(struct inboxd_call *call, const char *sql, uint32_t n,
+	const struct inboxd_tree *values, struct inboxd_rows **rows)
+{
+	return sql_exec(call, sql, &(struct arguments){n, .values = values}, rows);
+}
+
 /* ---- JSON and messages ----------------------------------------------------------------------- */
 
 static int32_t refuse(struct inboxd_call *call, const struct conversion *c)

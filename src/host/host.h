@@ -116,6 +116,7 @@ struct host_hooks {
 	struct capture *output;  /* The worker's standard output and error are captured here. */
 	uint32_t worker;         /* The workers of a consumer are numbered from 0. */
 	struct buf *application; /* A check receives here what a program says about itself. */
+	struct buf *warnings;    /* It also receives those of open, each with a NUL behind it. */
 };
 
 /* What the handler can do, and what it needs.  Constant after host_check, which may omit entries.

@@ -436,11 +436,14 @@ void first_abi_adapt(struct host *h);
 	X(alloc) X(json_tree) X(rows_tree) X(option_tree) X(unexpected) X(misuse) X(sqlstate) \
 	X(count) X(backtrace) X(blame_handler) \
 	X(header_tree) X(read) X(execute) X(json_text) X(publish_value) X(set_result_value) \
-	X(waited)
+	X(waited) X(get_node) X(exec_values)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)
 #undef DECLARE
+
+/* Only handlers have this source, which message/source.h does not know. */
+#define ALL_HEADERS "headers"
 
 /* Reads the options by the handler's table; false, with errors added, if some are wrong. */
 bool host_read_options(struct host *h, struct buf *errors);

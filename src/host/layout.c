@@ -149,7 +149,9 @@ AT(host, json_text, 784);
 AT(host, publish_value, 792);
 AT(host, set_result_value, 800);
 AT(host, waited, 808);
-SIZE(host, 816);
+AT(host, get_node, 816);
+AT(host, exec_values, 824);
+SIZE(host, 832);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

@@ -16,17 +16,33 @@
 #include "message/props.h"
 
 /* What a value is wanted for. */
-enum source_use { SOURCE_AS_VALUE, SOURCE_AS_KEY, SOURCE_AS_FINGERPRINT };
+enum source_use {
+	SOURCE_AS_VALUE,
+	SOURCE_AS_KEY,
+	SOURCE_AS_FINGERPRINT,
+	SOURCE_AS_TYPED, /* It is like a value, but SOURCE_PRESENT then stands only for a string. */
+};
 
 enum source_result {
 	SOURCE_PRESENT,
 	SOURCE_MISSING,  /* absent, JSON null, AMQP void; for keys empty counts as missing too */
 	SOURCE_UNUSABLE, /* the body is not JSON, its encoding unknown, the header a table, … */
-	/* Only for fingerprints: an array or object, in the form of message/canonical_json.h. */
+	/* An array or object: for fingerprints in the form of message/canonical_json.h, and for
+	 * SOURCE_AS_TYPED as JSON. */
 	SOURCE_STRUCTURE,
 	/* Only of source_json_get: the JSON has another shape than the pointer expects. */
 	SOURCE_MISSHAPEN,
+	/* Only for SOURCE_AS_TYPED: */
+	SOURCE_NUMBER,
+	SOURCE_BOOL,
+	SOURCE_BYTES,
 };
+
+/* Returns the result for a value that is present, and of this kind. */
+static inline enum source_result source_found(enum source_use use, enum source_result kind)
+{
+	return use == SOURCE_AS_TYPED ? kind : SOURCE_PRESENT;
+}
 
 /* What other files need to know about a type of source. */
 enum source_flag {

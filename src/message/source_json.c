@@ -44,6 +44,11 @@ static const char *const kinds[] = {[JSON_NULL] = "null",
 	[JSON_STRING] = "a string",
 	[JSON_ARRAY] = "an array",
 	[JSON_OBJECT] = "an object"};
+static const enum source_result results[] = {[JSON_BOOL] = SOURCE_BOOL,
+	[JSON_NUMBER] = SOURCE_NUMBER,
+	[JSON_STRING] = SOURCE_PRESENT,
+	[JSON_ARRAY] = SOURCE_STRUCTURE,
+	[JSON_OBJECT] = SOURCE_STRUCTURE};
 
 /* Explains why a pointer cannot be followed beyond its first `reached` bytes.  An optional object
  * may be null, and PHP writes an empty object as [], so these two only make the value missing. */
@@ -96,7 +101,7 @@ static enum source_result add_found(const struct lookup *l, const struct json *v
 		return SOURCE_UNUSABLE;
 	}
 	json_text(v, l->out);
-	return SOURCE_PRESENT;
+	return source_found(l->use, results[v->kind]);
 }
 
 /* Follows the rest of the pointer in a JSON text, to which its first `done` bytes have led. */

@@ -75,6 +75,13 @@ static bool add_timestamp(struct head h, struct buf *out)
 }
 
 /* Returns false if the value has no text. */
+static enum source_result result_of(enum kind scalar)
+{
+	if (scalar == STRING || scalar == EXTENSION)
+		return SOURCE_PRESENT;
+	return scalar == BINARY ? SOURCE_BYTES : scalar == BOOLEAN ? SOURCE_BOOL : SOURCE_NUMBER;
+}
+
 static bool add_scalar(struct head h, struct buf *out)
 {
 	if (h.kind == BOOLEAN)
@@ -231,9 +238,9 @@ static enum source_result add_structure(const struct source *s, struct reader r,
 		return refuse(s, SOURCE_UNUSABLE,
 			"it contains a value that JSON cannot hold, so name its single fields",
 			err);
-	if (use == SOURCE_AS_VALUE) {
+	if (use != SOURCE_AS_FINGERPRINT) {
 		buf_add(out, text.data, text.size);
-		return SOURCE_PRESENT;
+		return source_found(use, SOURCE_STRUCTURE);
 	}
 	canonical_json_add(out, &json);
 	return SOURCE_STRUCTURE;
@@ -269,6 +276,6 @@ enum source_result source_msgpack_get(const struct source *s, const struct sourc
 	if (h.kind >= ARRAY)
 		return add_structure(s, value, use, out, err);
 	return add_scalar(h, out)
-		? SOURCE_PRESENT
+		? source_found(use, result_of(h.kind))
 		: refuse(s, SOURCE_UNUSABLE, "it is an extension other than a timestamp", err);
 }

@@ -208,6 +208,13 @@ static bool is_same_if_merged(struct path p, struct bytes body, bool is_present,
 
 /* 0.4.0 has merged the items of a list for the keys and fingerprints that it stored.  A copy of
  * such a message must neither get another key nor become a mismatch. */
+static enum source_result result_of(const struct type *type)
+{
+	if (type->form == BYTES || type->form == TIME)
+		return strcmp(type->name, "bytes") == 0 ? SOURCE_BYTES : SOURCE_PRESENT;
+	return type->form == BOOLEAN ? SOURCE_BOOL : SOURCE_NUMBER;
+}
+
 enum source_result source_protobuf_get(const struct source *s, struct bytes body,
 	enum source_use use, struct buf *out, struct err *err)
 {
@@ -222,7 +229,7 @@ enum source_result source_protobuf_get(const struct source *s, struct bytes body
 			bytes_of((const uint8_t *)buf_str(out) + start, out->size - start)))
 		f.error = "the field is in an earlier item of a list, but not in the last one";
 	if (f.error == NULL)
-		return f.has_parent ? SOURCE_PRESENT : SOURCE_MISSING;
+		return f.has_parent ? source_found(use, result_of(p.type)) : SOURCE_MISSING;
 	(void)err_set(err, RC_REJECT, "protobuf:%s: %s", s->argument, f.error);
 	return SOURCE_UNUSABLE;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Has the table of sources, and for each source the function that reads it from a message. */
 #include "base/fd.h"
+#include "base/utf8.h"
 #include "message/amqp1.h"
 #include "message/source.h"
 
@@ -227,21 +228,33 @@ static enum source_result field_value(const struct field *f, struct buf *out, st
 		(const char *)f->name.data, f->kind == FIELD_ARRAY ? "an array" : "a table");
 }
 
+static enum source_result result_of(const struct field *f)
+{
+	if (f->kind == FIELD_STRING && utf8_is_valid(f->content))
+		return SOURCE_PRESENT;
+	if (f->kind == FIELD_STRING || f->kind == FIELD_BYTES)
+		return SOURCE_BYTES;
+	return f->kind == FIELD_BOOL ? SOURCE_BOOL : SOURCE_NUMBER;
+}
+
 static enum source_result read_header(const struct source *s, const struct source_message *sm,
 	enum source_use use, struct buf *out, struct err *err)
 {
 	struct field header;
-	(void)use;
 	if (!source_header(sm, bytes_str(s->argument), &header))
 		return UNUSABLE(err, "the message's headers are malformed");
-	return field_value(&header, out, err);
+	const enum source_result result = field_value(&header, out, err);
+	return result == SOURCE_PRESENT && use == SOURCE_AS_TYPED ? result_of(&header) : result;
 }
 
 static enum source_result read_property(const struct source *s, const struct source_message *sm,
 	enum source_use use, struct buf *out, struct err *err)
 {
-	(void)use, (void)err;
-	return props_text(&sm->props, s->property, out) ? SOURCE_PRESENT : SOURCE_MISSING;
+	(void)err;
+	if (!props_text(&sm->props, s->property, out))
+		return SOURCE_MISSING;
+	return use == SOURCE_AS_TYPED && prop_number_size(s->property) != 0 ? SOURCE_NUMBER
+									    : SOURCE_PRESENT;
 }
 
 static enum source_result read_routing_key(const struct source *s, const struct source_message *sm,
@@ -431,11 +444,13 @@ enum source_result source_get(const struct source *s, const struct source_messag
 	if (!sm->has_props && !source_has(s, SOURCE_NEEDS_NO_PROPS))
 		return UNUSABLE(err, "the message's property list is malformed");
 	const enum source_result result = s->type.read(s, sm, use, out, err);
-	if (result == SOURCE_PRESENT || result == SOURCE_STRUCTURE)
+	if (result != SOURCE_MISSING && result != SOURCE_UNUSABLE && result != SOURCE_MISSHAPEN)
 		return result;
 	out->size = start;
 	if (result == SOURCE_MISSHAPEN)
-		return use == SOURCE_AS_VALUE || s->is_required ? SOURCE_UNUSABLE : SOURCE_MISSING;
+		return use == SOURCE_AS_VALUE || use == SOURCE_AS_TYPED || s->is_required
+			? SOURCE_UNUSABLE
+			: SOURCE_MISSING;
 	if (result == SOURCE_MISSING && s->is_required)
 		return UNUSABLE(err, "%s is missing or null", s->text + strlen("required:"));
 	return result;

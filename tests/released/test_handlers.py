@@ -394,6 +394,11 @@ class SecondHeader(Handlers):
                 self.add(f"joins_{header.name}", header, SOURCES / "joins.c")
         self.assert_one_effect_each()
 
+    def test_a_source_keeps_its_kind(self):
+        for header in headers_for(SOURCES / "nodes.c", SECOND):
+            self.add(f"nodes_{header.name}", header, SOURCES / "nodes.c")
+        self.assert_one_effect_each()
+
     def test_values_are_converted(self):
         for header in headers_for(SOURCES / "values.c", SECOND):
             self.add(f"values_{header.name}", header, SOURCES / "values.c", outbox=True)

@@ -139,7 +139,7 @@ pub mod abi {
         pub json_text: unsafe extern "C" fn(Call, *const Tree) -> Value,
         pub publish_value: unsafe extern "C" fn(Call, Text, Text, *const Tree, *const Tree) -> i32,
         pub set_result_value: unsafe extern "C" fn(Call, *const Tree) -> i32,
-        _from_waited: [usize; 1],
+        _from_waited: [usize; 3],
     }
 
     #[repr(C)]
@@ -981,7 +981,7 @@ fn offer<const WHICH: usize>(plugin: &Plugin) -> abi::Callback {
 #[allow(non_upper_case_globals)]
 static mut inboxd_handler: abi::Handler = abi::Handler {
     abi_major: 1,
-    abi_minor: 13,
+    abi_minor: 14,
     size: std::mem::size_of::<abi::Handler>(),
     version: null(),
     flags: 0,

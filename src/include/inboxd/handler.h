@@ -63,6 +63,7 @@
  * 1.12 INBOXD_BATCH_IF_ASKED and blame_handler.  Values that are converted by their types: read,
  *      execute and the functions beside them.
  * 1.13 INBOXD_JOIN_INSERTS and waited.
+ * 1.14 get_node, exec_values, and the source headers.
  *
  * struct inboxd_host shows which version has added each function.
  */
@@ -82,7 +83,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 13
+#define INBOXD_ABI_MINOR 14
 
 struct inboxd_call;   /* one run of a callback, for a message or a batch */
 struct inboxd_rows;   /* the result of a statement */
@@ -351,6 +352,10 @@ typedef void inboxd_unexpected_fn(struct inboxd_call *call, const char *function
 /* Returns the message's headers as an object.  A string that is not UTF-8 has the kind BYTES. */
 typedef const struct inboxd_tree *inboxd_header_tree_fn(struct inboxd_call *call);
 
+/* Returns what get returns, with the kind that it has in the message.  A missing value is a null,
+ * and a whole body is bytes.  Both also know the source `headers`, an object.  Since 1.14. */
+typedef const struct inboxd_tree *inboxd_get_node_fn(struct inboxd_call *call, const char *source);
+
 /* Reads the member `name` of a node, or the node itself if name.data is NULL.  `as` is one of
  * INBOXD_AS_..., and `function` the name that the author has called.  Returns INBOXD_DONE or
  * INBOXD_REJECT.  The items of a column are there only after this function has given them. */
@@ -362,6 +367,10 @@ typedef int32_t inboxd_read_fn(struct inboxd_call *call, struct inboxd_value fun
  * the type that the server gives its parameter.  `how` is INBOXD_QUEUE or one of the following. */
 typedef int32_t inboxd_execute_fn(struct inboxd_call *call, const char *sql, uint32_t n,
 	const struct inboxd_tree *values, int32_t how, struct inboxd_reading *ret);
+
+/* Writes the values as execute does, and gives the rows as exec does.  Since 1.14. */
+typedef int32_t inboxd_exec_values_fn(struct inboxd_call *call, const char *sql, uint32_t n,
+	const struct inboxd_tree *values, struct inboxd_rows **rows);
 
 /* Returns the value as JSON; after a failure data is NULL.  For a value without nodes, `call` may
  * be NULL, on any thread.  Then the caller frees the text. */
@@ -544,7 +553,8 @@ typedef uint64_t inboxd_time_left_fn(struct inboxd_call *call);
 typedef void inboxd_log_fn(struct inboxd_call *call, int32_t level, const char *text);
 
 /* If the message is done, this is logged and counted, and `inboxctl status` shows it to every user
- * of the host.  So it must quote nothing of the message. */
+ * of the host.  So it must quote nothing of the message.  In open, it is a warning of
+ * `inboxd --check --connect`, and a remedy may follow after a semicolon. */
 typedef void inboxd_warn_fn(struct inboxd_call *call, const char *reason);
 
 /* Adds n to one of the handler's `counters`.  This counts once for each attempt: not if the
@@ -893,6 +903,9 @@ struct inboxd_host {
 	inboxd_set_result_value_fn *set_result_value;
 	/* 1.13 */
 	inboxd_waited_fn *waited;
+	/* 1.14 */
+	inboxd_get_node_fn *get_node;
+	inboxd_exec_values_fn *exec_values;
 };
 
 enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };

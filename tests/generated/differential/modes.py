@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 import pika
 
-from case import script_of, statements_of
+from case import RUN, script_of, statements_of
 from databases import Database
 from harness import DEADLINE_S, Site, run, shared
 from program import LAST_READ, MARK
@@ -36,6 +36,7 @@ OPTIONS = {
     "each-workers": {"workers": 4, "batch": {"max": 1}},
     "sql-workers": {"workers": 4, "batch": {"max": 2}},
 }
+TYPED = ("sql-batch", "backlog-sql")  # The other modes of the handler sql do without the option `typed`.
 OUTCOMES = """PREPARE outcomes (text[]) AS
     SELECT key, at::text, NULL, NULL, NULL FROM messaging.inbox_view WHERE key = ANY ($1) UNION ALL
     SELECT key, NULL, reason, sqlstate, detail FROM messaging.parked_view WHERE key = ANY ($1) AND state <> 'waiting'"""
@@ -121,8 +122,10 @@ class Lane(Site):
         if case.setup.is_plugin:
             handler, options = "runs_statements", {"obstacle": self.obstacle}
         elif case.setup.is_sql:
-            handler, options = "sql", {"statements": [
-                {"statement": sql, "parameters": [f"json:/{number}/{place}" for place in range(len(values))]}
+            # The first value of RUN is JSON in a string.
+            handler, options = "sql", {"typed": case.setup.mode in TYPED, "statements": [
+                {"statement": sql, "parameters": [f"json:/{number}/{place}" + "~" * (sql == RUN and place == 0)
+                                                  for place in range(len(values))]}
                 if values else sql for number, (sql, values) in enumerate(statements_of(case.messages[0].work))]}
         elif case.setup.is_long_running:
             handler, options = "exec", {"command": [*self.command, "long"], "long_running": True}

@@ -133,6 +133,8 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 					      inboxd_text("limit"), INBOXD_AS_INT, 0, &reading)) \
 	X(execute,         "2000022", h->execute(c, "SELECT $1::jsonb", 1, &string, INBOXD_QUERY, \
 					      &reading)) \
+	X(get_node,        "0003030", h->get_node(c, "message_id")->kind) \
+	X(exec_values,     "2000022", h->exec_values(c, "SELECT $1::jsonb", 1, &string, NULL)) \
 	X(json_text,       "3333333", h->json_text(c, &string).size) \
 	X(publish_value,   "2220222", h->publish_value(c, "", "q", &string, NULL)) \
 	X(set_result_value, "2220202", h->set_result_value(c, &string))
