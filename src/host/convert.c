@@ -47,6 +47,15 @@ static bool is_whole_in_disguise(struct bytes number, int64_t *ret)
 	return i > 1 && decimal_read(number, 0, ret);
 }
 
+/* All types read such a number alike. */
+static bool is_plain_integer(struct bytes number)
+{
+	size_t i = number.size;
+	while (i != 0 && number.data[i - 1] >= '0' && number.data[i - 1] <= '9')
+		i--;
+	return i != number.size && (i == 0 || (i == 1 && number.data[0] == '-'));
+}
+
 /* Returns where the decimal point is, or NULL if the text is not a number such as -12.30. */
 static const uint8_t *find_point(struct bytes text)
 {
@@ -90,14 +99,12 @@ bool convert_looks_hexadecimal(struct bytes text)
 bool convert_needs_type(const struct inboxd_tree *v)
 {
 	const struct bytes text = bytes_of_value(v->text);
-	int64_t whole;
 	switch (v->kind) {
 	case INBOXD_IS_NULL:
 	case INBOXD_IS_BOOL:
 		return column_form(v) == DB_FORM_JSON;
 	case INBOXD_IS_NUMBER:
-		return !is_finite(text) || find_point(text) != NULL ||
-			is_whole_in_disguise(text, &whole);
+		return !is_plain_integer(text);
 	case INBOXD_OWN_TEXT:
 		return !is_plain_text(text);
 	case INBOXD_IS_BYTES:
