@@ -153,6 +153,8 @@ static int32_t refuse(const struct request *q, const struct inboxd_tree *node, s
 	add_to_both(&r, ": ");
 	if (node == &tree_of_no_row) {
 		add_to_both(&r, "the query has returned no row");
+		if (call->query_without_row != NULL)
+			buf_addf(&r.stored, ": %s", call->query_without_row);
 	} else {
 		const bool is_in_a_tree = describe_place(call->host, node, &r);
 		if (call_has_failed(call) && is_left_by_failure(node, is_in_a_tree))

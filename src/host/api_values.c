@@ -44,6 +44,8 @@ int32_t lend_execute(struct inboxd_call *call, const char *sql, uint32_t n,
 	result = read_rows(call, rows, &ret->node);
 	if (result == INBOXD_DONE && how == INBOXD_QUERY_ROW)
 		ret->node = ret->node->count != 0 ? ret->node->items : &tree_of_no_row;
+	if (ret->node == &tree_of_no_row)
+		call->query_without_row = call_copy(call, bytes_str(sql)).data;
 	return result;
 }
 

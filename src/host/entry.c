@@ -289,6 +289,7 @@ enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 	call->body = inboxd_null();
 	call->tree = call->header_tree = NULL;
 	call->later_refusal = NULL;
+	call->query_without_row = NULL;
 	h->entry.roots.size = h->entry.raw.size = h->entry.n_nodes = 0;
 	arena_clear(&h->entry.arena);
 	arena_clear(&h->entry.bytes);

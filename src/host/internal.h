@@ -40,6 +40,7 @@ struct inboxd_call {
 	/* In the arena: a call that was refused behind a failed statement.  It fails the message if
 	 * that statement is rolled back. */
 	const struct err *later_refusal;
+	const char *query_without_row; /* Is the last one, or NULL. */
 	bool is_marked_late; /* the batch had sent a statement before the handler marked it */
 };
 

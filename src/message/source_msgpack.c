@@ -74,7 +74,6 @@ static bool add_timestamp(struct head h, struct buf *out)
 		binary_add_time(out, (int64_t)(first & ((UINT64_C(1) << 34) - 1)), first >> 34);
 }
 
-/* Returns false if the value has no text. */
 static enum source_result result_of(enum kind scalar)
 {
 	if (scalar == STRING || scalar == EXTENSION)
@@ -82,6 +81,7 @@ static enum source_result result_of(enum kind scalar)
 	return scalar == BINARY ? SOURCE_BYTES : scalar == BOOLEAN ? SOURCE_BOOL : SOURCE_NUMBER;
 }
 
+/* Returns false if the value has no text. */
 static bool add_scalar(struct head h, struct buf *out)
 {
 	if (h.kind == BOOLEAN)

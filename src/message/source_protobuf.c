@@ -206,8 +206,6 @@ static bool is_same_if_merged(struct path p, struct bytes body, bool is_present,
 		bytes_equal(buf_bytes(&merged), value);
 }
 
-/* 0.4.0 has merged the items of a list for the keys and fingerprints that it stored.  A copy of
- * such a message must neither get another key nor become a mismatch. */
 static enum source_result result_of(const struct type *type)
 {
 	if (type->form == BYTES || type->form == TIME)
@@ -215,6 +213,8 @@ static enum source_result result_of(const struct type *type)
 	return type->form == BOOLEAN ? SOURCE_BOOL : SOURCE_NUMBER;
 }
 
+/* 0.4.0 has merged the items of a list for the keys and fingerprints that it stored.  A copy of
+ * such a message must neither get another key nor become a mismatch. */
 enum source_result source_protobuf_get(const struct source *s, struct bytes body,
 	enum source_use use, struct buf *out, struct err *err)
 {

@@ -96,7 +96,7 @@ STEPS_OF_PROGRAMS = [
     ["CREATE TEMP TABLE a (n integer) ON COMMIT DROP", "CREATE TEMP TABLE b (n integer) ON COMMIT DELETE ROWS",
      "INSERT INTO b VALUES (1)", "commit", "other", "CREATE TEMP TABLE b ()", "commit", "exec"]]
 # These commands open no session.
-WITHOUT_SQL = {"complete", "init", "publish", "metrics", "builds", "rollback", "restart"}
+WITHOUT_SQL = {"complete", "init", "publish", "metrics", "builds", "rollback", "restart", "reload"}
 
 
 class Traps(unittest.TestCase):
@@ -191,6 +191,7 @@ class Traps(unittest.TestCase):
                         f"replay --key {key} --yes", "replay --list",
                         f"rehearse --consumer single --key {key} --new-handler {plugins(site.build)}/steps.so",
                         f"erase entity={key} --yes", "database", "database lost", "recover --dry-run",
+                        "profile single --seconds 1", f"parked pass {failed}",
                         "migrate --print", "migrate", f"once --consumer job --key 1 --sql {job}",
                         f"once --consumer job --key 2 --commit real --sql {job}"):
             self.ctl(command, status=1)

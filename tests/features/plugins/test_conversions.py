@@ -31,7 +31,7 @@ WRITTEN = [
     ('inboxd_array(in, 0.0 / 0.0)', ["no NaN"]), ('inboxd_array(in, "\\xff")', ["not UTF-8"]),
     ('inboxd_query_row(in, "SELECT 1 AS a, 2 AS a")', ["same name"]), ('inboxd_decimal(in, 1, 19)', ["scale"]),
     ('inboxd_int(inboxd_query_row(in, "SELECT 1 AS a WHERE false"), "a")',
-     ["inboxd_int: the query has returned no row"]),
+     ["inboxd_int: the query has returned no row: SELECT 1 AS a WHERE false"]),
     ('inboxd_double(inboxd_parse(in, "1e999"), NULL)', ["a double can hold"]),
     ('inboxd_scaled(inboxd_query_row(in, "SELECT \'\\"1.5\\"\'::jsonb AS a"), "a", 1)', "15"),
     ('inboxd_int(inboxd_member(inboxd_query_row(in, "SELECT \'{\\"k\\": {}}\'::jsonb AS a"), "a"), "k")',
