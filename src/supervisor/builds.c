@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* A rollback holds for as long as the directory has the file of the newest accepted build.  So it
- * lasts over a restart, and ends when another file is installed. */
+ * lasts over a restart, and ends when another file is installed.  A file that is there at the
+ * rollback, but has never run, counts as the newest build. */
 #include "supervisor/builds.h"
 
 #include "base/fd.h"
@@ -34,6 +35,14 @@ static uint64_t stamp_of(const struct builds *b, const struct plugin_file *f)
 	return stamp;
 }
 
+static enum rc read_installed(const struct builds *b, struct plugin_file *f,
+	const struct handler_source *source, struct handler_copy *ret, struct err *err)
+{
+	return handler_find(&b->directories, f->name, &f->file, err) == RC_OK
+		? handler_copy_read(&f->file, f->name, source, ret, err)
+		: err->rc;
+}
+
 static enum rc take_plugin(struct builds *b, const struct config *config,
 	const struct build_choice *choice, struct plugin_file *f, struct handler_copy *ret,
 	struct err *err)
@@ -48,9 +57,14 @@ static enum rc take_plugin(struct builds *b, const struct config *config,
 		choice->handler != NULL && strcmp(choice->handler, f->name) == 0
 		? accepted_find(&list, f->name, choice->build)
 		: accepted_current(&list, f->name);
+	if (choice->handler != NULL && strcmp(choice->handler, f->name) == 0 && newest != NULL &&
+		read_installed(b, f, &source, ret, err) == RC_OK) {
+		if (!build_ids_share_file(ret->build, newest->id))
+			f->unloaded = ret->build;
+		handler_copy_done(ret);
+	}
 	if (!choice->is_kept) {
-		if (handler_find(&b->directories, f->name, &f->file, err) != RC_OK ||
-			handler_copy_read(&f->file, f->name, &source, ret, err) != RC_OK)
+		if (read_installed(b, f, &source, ret, err) != RC_OK)
 			return err->rc;
 		if (kept == newest || !build_ids_share_file(ret->build, newest->id))
 			return RC_OK;
@@ -58,7 +72,7 @@ static enum rc take_plugin(struct builds *b, const struct config *config,
 	}
 	if (kept == NULL)
 		return err_set(err, RC_FATAL, "no build of \"%s\" has been accepted yet", f->name);
-	f->state = kept != newest ? BUILD_ROLLED_BACK : BUILD_CURRENT;
+	f->state = kept != newest || f->unloaded.s[0] != '\0' ? BUILD_ROLLED_BACK : BUILD_CURRENT;
 	return handler_copy_kept(b->store, f->name, kept->id.s, &source, ret, err);
 }
 
@@ -138,12 +152,21 @@ void builds_stand_in(struct builds *b, const struct builds *refused)
 
 /* ---- while they run -------------------------------------------------------------------------- */
 
+/* Routes with other options have further copies of a plugin. */
+static const struct plugin_file *first_of(const struct builds *b, const char *handler)
+{
+	for (size_t i = 0; handler != NULL && i < b->copies.n; i++)
+		if (b->files[i].name != NULL && strcmp(b->files[i].name, handler) == 0)
+			return &b->files[i];
+	return NULL;
+}
+
 void builds_announce(const struct builds *b, struct stats *stats)
 {
 	stats_builds_clear(stats, b->consumer);
 	for (size_t i = 0; i < b->copies.n; i++) {
 		const struct plugin_file *f = &b->files[i];
-		if (f->name != NULL)
+		if (f == first_of(b, f->name))
 			stats_build_add(stats, b->consumer, f->name, b->copies.each[i].build.s,
 				f->state, f->state == BUILD_STANDS_IN ? b->refusal : "");
 	}
@@ -166,8 +189,9 @@ void builds_accept(struct builds *b, struct stats *stats)
 	b->is_accepted = true;
 	for (size_t i = 0; i < b->copies.n; i++) {
 		const struct plugin_file *f = &b->files[i];
-		const struct stats_build *shown =
-			f->name != NULL ? stats_build_find(stats, b->consumer, f->name) : NULL;
+		const struct stats_build *shown = f == first_of(b, f->name)
+			? stats_build_find(stats, b->consumer, f->name)
+			: NULL;
 		struct accepted_build build = {
 			.id = b->copies.each[i].build, .at_s = (uint64_t)time(NULL)};
 		if (shown == NULL)
@@ -187,10 +211,8 @@ void builds_accept(struct builds *b, struct stats *stats)
 
 const char *builds_id(const struct builds *b, const char *handler)
 {
-	for (size_t i = 0; i < b->copies.n; i++)
-		if (b->files[i].name != NULL && strcmp(b->files[i].name, handler) == 0)
-			return b->copies.each[i].build.s;
-	return "";
+	const struct plugin_file *f = first_of(b, handler);
+	return f != NULL ? b->copies.each[f - b->files].build.s : "";
 }
 
 const char *builds_choose(const struct builds *b, const char *handler, bool *is_stored)
@@ -199,6 +221,16 @@ const char *builds_choose(const struct builds *b, const char *handler, bool *is_
 	const char *id = builds_id(b, handler);
 	(void)accepted_inherit(&list, b->store, handler);
 	accepted_choose(&list, handler, id);
+	const struct plugin_file *f = first_of(b, handler);
+	if (f != NULL && f->unloaded.s[0] != '\0' && strcmp(f->unloaded.s, id) != 0) {
+		struct accepted_build installed = {.id = f->unloaded, .at_s = (uint64_t)time(NULL)};
+		(void)snprintf(installed.handler, sizeof installed.handler, "%s", handler);
+		const struct accepted_build *known = accepted_find(&list, handler, installed.id.s);
+		if (known != NULL)
+			memcpy(installed.version, known->version, sizeof installed.version);
+		(void)accepted_add(&list, &installed);
+		accepted_choose(&list, handler, id);
+	}
 	*is_stored &= write_list(b, &list);
 	return id;
 }

@@ -24,6 +24,7 @@ struct builds {
 		struct buf libraries; /* Lists their paths, each with a NUL. */
 		uint64_t stamp;       /* Sums up the sizes and times of all these files. */
 		enum build_state state;
+		struct build_id unloaded; /* A rollback has found this installed; or it is "". */
 	} * files;
 	struct string_list directories; /* owned */
 	bool has_plugins;

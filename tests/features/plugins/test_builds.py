@@ -53,6 +53,9 @@ class Builds(Author):
 
 
 class Reload(Builds):
+    def reload_unchecked(self, status):
+        return self.site.ctl("reload", "--runtime-directory", self.site.directory / "inboxd.run", status=status).stderr
+
     def test_the_command_waits_for_the_new_build_and_says_why_it_refuses_one(self):
         self.ship(booking(1, "1"))
         self.start()
@@ -60,7 +63,8 @@ class Reload(Builds):
         for name, cause in {"no object": "p.so", "a crash in open": "signal 6", "a wrong statement": '"x"'}.items():
             with self.subTest(name):
                 self.ship(BAD[name])
-                self.assertRegex(self.site.ctl("reload", status=78).stderr, f"(?s){cause}.*stays in force")
+                self.assertIn("stays in force", self.site.ctl("reload", status=78).stderr)
+                self.assertRegex(self.reload_unchecked(78), f"(?s){cause}.*stays in force")
                 self.assertRegex(self.site.ctl("status", status=None).stdout, f"reload_refused.*\n.*{cause}")
         self.assertEqual(self.booked(), 1)
         self.ship(booking(2, "2", "#include <unistd.h>\nstatic int f(inboxd_context *in) { sleep(1); return 0; }",
@@ -75,12 +79,17 @@ class Reload(Builds):
     def test_a_consumer_that_cannot_work_and_a_wrong_file(self):
         self.ship(booking(1, "1"))
         self.start()
+        for change in {"key": "json:/id"}, {"handler": "sql", "options": {"statement": "TABLE missing"}}:
+            self.configure(**change)
+            self.assertIn("stays in force", self.site.ctl("reload", status=78).stderr)
+        self.assertEqual(self.booked(), 1)
         self.configure(OTHER)
         self.site.channel.queue_delete("other")
-        self.assertRegex(self.site.ctl("reload", status=69).stderr, 'in force, but consumer "other" .*queue')
+        for _ in range(2):
+            self.assertRegex(self.reload_unchecked(69), 'in force, but consumer "other" .*queue')
         self.configure(worker=4)
-        for arguments in [], ["--runtime-directory", self.site.directory / "inboxd.run"]:
-            self.assertIn("consumers.c.worker", self.site.ctl("reload", *arguments, status=78).stderr)
+        for said in self.site.ctl("reload", status=78).stderr, self.reload_unchecked(78):
+            self.assertIn("consumers.c.worker", said)
 
 
 class Known(Builds):
@@ -180,6 +189,21 @@ class Known(Builds):
         self.assertEqual((named(), is_reload_advised()), (warned, False))
         self.daemon.stop()
         self.assertEqual(named(), [[]] * 4)
+
+    def test_a_rollback_also_holds_against_a_file_that_was_never_loaded(self):
+        """Two routes have a copy of the plugin each."""
+        table = 'static const struct inboxd_option o[] = {{"n", INBOXD_NUMBER, .help = "any"}, {0}};'
+        self.configure(route="routing_key", routes={"c": {}, "d": {"options": {"n": 1}}})
+        first = self.ship(booking(1, "1", table, ".options = o"))
+        self.start()
+        self.release(booking(2, "2", table, ".options = o"))
+        third = self.ship(booking(3, "3", table, ".options = o"))
+        self.site.ctl("rollback", "p")
+        self.site.ctl("reload")
+        self.restart()
+        self.assertEqual((self.booked(), self.shown()), (1, [(first, "1", "rolled back")]))
+        self.site.ctl("rollback", "p", "--to", third)
+        self.assertEqual(self.booked(), 3)
 
     def test_a_second_rollback_skips_the_build_of_the_first(self):
         self.ship(booking(1, "1"))
