@@ -33,6 +33,9 @@ void profile_add_shape(struct buf *out, const char *sql)
 			buf_add_byte(out, '?');
 		else
 			buf_add(out, word.data, word.size);
+		/* Without standard_conforming_strings, such a literal would go on. */
+		if (is_hidden && word.size > 1 && memcmp(word.data + word.size - 2, "\\'", 2) == 0)
+			return;
 	}
 }
 
@@ -59,8 +62,8 @@ static const char *handler_of(const struct profile *p, enum part part)
 static const char *keep_up(const struct profile *p, struct buf *out)
 {
 	buf_add_str(out,
-		p->has_backlog ? "Messages wait although the workers have time.  Look for a pause "
-				 "in `inboxctl status`, and at the options rate, group and order."
+		p->has_backlog ? "Messages wait although the workers have time.  Look at "
+				 "`inboxctl status`, and at the options rate, group and order."
 			       : "No step is needed: the consumer keeps up with its messages.");
 	return p->has_backlog ? "limits" : "none";
 }
@@ -75,10 +78,14 @@ static const char *add_workers(const struct profile *p, const char *why, struct 
 		buf_add_str(out, "A stream has one worker, so divide it into several streams.");
 		return "streams";
 	}
-	if (config_least_workers(c) < c->workers && p->workers < c->workers - 0.5) {
-		buf_add_str(out,
-			"More workers have not helped yet, or have got no connections.  "
-			"`inboxctl doctor` names the limit of connections.");
+	if (p->workers < c->workers - 0.5) {
+		if (config_least_workers(c) < c->workers)
+			buf_addf(out,
+				"More workers have not helped yet%s, or have got no connections.",
+				config_is_ordered(c) ? ", as with few entities under `order`" : "");
+		else
+			buf_add_str(out, "Some workers have got no connections.");
+		buf_add_str(out, "  `inboxctl doctor` names the limit of connections.");
 		return "connections";
 	}
 	buf_add_str(out,
@@ -92,6 +99,10 @@ static const char *add_workers(const struct profile *p, const char *why, struct 
 static const char *save_round_trips(const struct profile *p, struct buf *out)
 {
 	const struct usage *route = profile_heaviest(&p->routes, PART_ROUND_TRIPS);
+	if (p->is_pooled && p->workers >= 2 && p->busy >= BUSY)
+		buf_add_str(out,
+			"Round trips include waits for a connection of the pooler, so first see "
+			"whether its pool is too small.  ");
 	if (route == NULL || config_is_shipped(handler_of(p, PART_ROUND_TRIPS)) ||
 		route->messages == 0 || 2 * route->handler_waits < 3 * route->messages)
 		return add_workers(p, "round trips to the database", out);
@@ -165,11 +176,22 @@ static const char *speed_up_statement(const struct scan *scan, const char *sql, 
 const char *profile_advise(const struct profile *p, struct buf *out)
 {
 	enum part part = PART_HANDLER;
+	if (p->state != CONSUMER_CONSUMING && p->busy < BUSY) {
+		buf_addf(out, "The consumer's state is \"%s\".  `inboxctl status` says why.",
+			stats_state_name(p->state));
+		return "status";
+	}
 	for (enum part other = 0; other < PART_COUNT; other++)
 		part = p->total.seconds[other] > p->total.seconds[part] ? other : part;
 	if (p->total.seconds[part] == 0 || (p->busy < IDLE && part != PART_OUTSIDE))
 		return keep_up(p, out);
 	const struct usage *s = profile_heaviest(&p->statements, part);
+	if (part == PART_HANDLER && p->consumer->has_real_commits) {
+		buf_add_str(out,
+			"Most time goes to a program with real commits.  That includes its own "
+			"statements and waits for locks, so look for them in pg_stat_activity.");
+		return "program";
+	}
 	if (part == PART_ROUND_TRIPS)
 		return save_round_trips(p, out);
 	if (part == PART_OUTSIDE)

@@ -45,7 +45,9 @@ struct profile {
 	const struct config_consumer *consumer;
 	double seconds, workers; /* The second is the mean number that ran. */
 	double busy;             /* Holds the share of their time in which they had work. */
-	bool has_backlog;
+	bool has_backlog;        /* Messages wait in the queue, or in the database. */
+	bool is_pooled;
+	enum consumer_state state;
 	struct usage total;
 	struct usages routes, statements;
 	struct scan scan;

@@ -96,7 +96,8 @@ static enum part part_of_wait(const char *type, const char *event)
 static bool is_own_statement(struct watching *w, const char *sql)
 {
 	return strstr(sql, db_sql(w->ctl->db, "@.")) != NULL || strncmp(sql, "BEGIN", 5) == 0 ||
-		strncmp(sql, "SELECT pg_catalog.", 18) == 0 || strncmp(sql, "RESET", 5) == 0;
+		strncmp(sql, "SELECT pg_catalog.", 18) == 0 ||
+		strncmp(sql, "SELECT WHERE pg_catalog.", 24) == 0 || strncmp(sql, "RESET", 5) == 0;
 }
 
 static struct usage *statement_of(struct watching *w, const char *sql)
@@ -298,6 +299,23 @@ static void sum_up_statements(struct profile *p)
 		qsort(list->all, list->n, sizeof *list->all, by_time);
 }
 
+static void need_daemon(const struct watching *w)
+{
+	const struct stats_slot *supervisor =
+		stats_slot_find(UNCONST(w->stats), STATS_SUPERVISOR, "", 0);
+	if (supervisor == NULL || !stats_is_alive(supervisor))
+		ctl_fail(w->ctl, EX_UNAVAILABLE, "inboxd has ended");
+}
+
+static bool has_backlog(const struct watching *w)
+{
+	const uint64_t left = stats_get(w->place, STATS_work_left);
+	return (left != STATS_UNKNOWN && left > 2 * config_side_by_side(w->profile->consumer)) ||
+		stats_get(w->place, STATS_group_waiting) != 0 ||
+		(stats_get(w->place, STATS_parked) != 0 &&
+			stats_sum(w->stats, w->place, STATS_BIT(behind)) != 0);
+}
+
 /* The pauses vary, so that the samples cannot fall in step with the messages. */
 void profile_watch(struct ctl *ctl, const struct stats *stats, const struct stats_slot *place,
 	uint64_t seconds, struct profile *p)
@@ -309,16 +327,19 @@ void profile_watch(struct ctl *ctl, const struct stats *stats, const struct stat
 		(void)read_counters(w, number, &w->routes[number]);
 	const uint64_t begun_us = clock_us();
 	for (uint64_t i = 0; clock_us() < begun_us + seconds * 1000000; i++) {
-		if (i % ASK_EVERY == 0)
+		if (i % ASK_EVERY == 0) {
+			need_daemon(w);
 			ask_server(w);
+		}
 		(void)usleep(random_u32() % (2 * MEAN_PAUSE_US));
 		look_at_workers(w);
 	}
 	p->seconds = (double)(clock_us() - begun_us) / 1e6;
 	p->workers = w->n_workers / w->n_looks;
 	p->busy = w->n_workers != 0 ? w->n_busy / w->n_workers : 0;
-	const uint64_t left = stats_get(place, STATS_work_left);
-	p->has_backlog = left != STATS_UNKNOWN && left > 2 * config_side_by_side(p->consumer);
+	p->has_backlog = has_backlog(w);
+	p->is_pooled = db_is_shared(ctl->db);
+	p->state = stats_state(place);
 	sum_up_routes(w);
 	sum_up_statements(p);
 	find_scan(w, reads);

@@ -35,15 +35,15 @@ class Case(unittest.TestCase):
         self.site.sql(SCHEMA)
         self.site.declare("q")
 
-    def configure(self, consumer, conninfo=None):
-        self.site.configure({"database": {"conninfo": conninfo or self.site.conninfo()},
+    def configure(self, consumer, conninfo=None, **database):
+        self.site.configure({"database": {"conninfo": conninfo or self.site.conninfo(), **database},
                              "handlers": {"directory": [shared("causes", compile_plugin), self.site.build.handlers]},
                              "consumers": {"c": {"queue": "q", **consumer}}})
 
-    def start(self, consumer, count, conninfo=None, types=("",)):
+    def start(self, consumer, count, conninfo=None, types=("",), **database):
         self.configure(consumer)
         self.site.ctl("migrate")
-        self.configure(consumer, conninfo)
+        self.configure(consumer, conninfo, **database)
         with self.site.broker() as connection:
             channel = connection.channel()
             channel.tx_select()
@@ -77,8 +77,23 @@ class Profile(Case):
         self.assertEqual(self.expect("none")["messages"], 0)
         self.assertIn("from 1 to 600", self.daemon.ctl("profile", "c", "--seconds", "601", status=64).stderr)
         self.assertIn('did you mean "c"', self.daemon.ctl("profile", "cc", status=78).stderr)
-        self.daemon.stop()
-        self.daemon.ctl("profile", "c", status=69)
+        self.site.ctl("pause", "c")
+        self.daemon.wait_for(lambda: "paused" in self.daemon.ctl("status", status=None).stdout, "the pause")
+        self.expect("status", "paused")
+        watching = self.site.spawn(self.site.build.inboxctl, "-c", self.site.config, "profile", "c", "--seconds", "600")
+        self.site.wait_for(lambda: self.site.count("pg_stat_activity WHERE query LIKE 'WITH marked%%' AND "
+                                                   "datname = current_database()"), "the first samples")
+        self.daemon.kill()
+        self.assertEqual(watching.wait(), 69)
+
+    def test_workers_without_connections(self):
+        self.start({**plugin(ms=50), "workers": 8}, 3000, max_connections=2)
+        self.expect("connections", "Some workers have got no connections")
+
+    def test_an_entity_that_is_blocked(self):
+        self.start({**plugin(statement="SELECT $1::integer / 0"), "order": {"entity": "json:/n"}}, 5)
+        self.site.settle(self.daemon, "q")
+        self.expect("limits", "order")
 
     def test_a_rate(self):
         self.start({**plugin(), "rate": "5/s"}, 500)
@@ -109,9 +124,11 @@ class Profile(Case):
 
     def test_a_slow_statement_behind_a_pooler_shows_no_content(self):
         statement = "SELECT $1::integer, 'secret', $$secret$$, 4.711e3 FROM pg_sleep(0.05) /* secret */"
+        statement += r" WHERE 'a\' <> ' secret '"
         self.start(plugin(statement=statement), 500, self.site.start_pooler())
         profile = self.expect("statement", "EXPLAIN", "server")
-        self.assertEqual(profile["statements"][0]["statement"], "SELECT $1::integer, ?, ?, ? FROM pg_sleep(?)")
+        self.assertEqual(profile["statements"][0]["statement"],
+                         "SELECT $1::integer, ?, ?, ? FROM pg_sleep(?) WHERE ?")
         text = self.daemon.ctl("profile", "c", "--seconds", "1").stdout
         self.assertRegex(text, r"(?s)messages in 1 s.*ROUND_TRIPS.*STATEMENT.*pg_sleep.*EXPLAIN ANALYZE")
         self.assertNotRegex(text, "secret|711")
@@ -159,6 +176,7 @@ class Routes(Case):
         self.assertEqual({name for name, s in sums.items() if float(s) >= 3}, {"delivery", "transaction", "handler"})
 
     def test_a_time_limit_of_a_route_is_checked_like_the_consumers(self):
-        self.configure({"route": "property:type", "routes": {"a": {**plugin(), "handler_timeout": "1h"}}})
-        said = run([self.site.build.inboxd, "-c", self.site.config, "--check"], 78).stderr
-        self.assertRegex(said, "routes.*handler_timeout.*at most half")
+        for limit, more, error in ("1h", {}, "at most half"), ("1s", {"concurrency": 4}, "with concurrency"):
+            self.configure({"route": "property:type", "routes": {"a": {**plugin(), "handler_timeout": limit}}, **more})
+            said = run([self.site.build.inboxd, "-c", self.site.config, "--check"], 78).stderr
+            self.assertRegex(said, f"routes.*handler_timeout.*{error}")
