@@ -81,6 +81,9 @@ static struct config_route *read_route(struct reading *r, struct config_consumer
 	check_commit(r, c, route);
 	check_debounce(r, route);
 	const bool has_timeout = yaml_find(at.own, "handler_timeout") != NULL;
+	refuse_if(r, &at, has_timeout && config_is_concurrent(c), "handler_timeout",
+		"cannot be set for a route with concurrency, because a late call ends all calls of "
+		"its worker\nuse the option timeout of http, or a separate consumer");
 	if (has_timeout)
 		check_handler_timeout(r, c, route);
 	if (has_timeout || yaml_find(at.own, "retry") != NULL)

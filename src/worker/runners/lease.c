@@ -9,8 +9,6 @@
 
 #include "base/fd.h"
 
-#include <sys/param.h>
-
 /* A lease lasts for handler_timeout plus CLAIM_MS, RETURN_MS and KILL_MS.  For a handler that holds
  * the transaction, PROGRAM_MS replaces RETURN_MS. */
 enum {
@@ -26,12 +24,9 @@ void lease_renew(struct job *job)
 	job->wait_ms = 0;
 }
 
-struct lease lease_pattern(const struct worker *w, struct job **jobs, size_t n, uint64_t more_ms)
+struct lease lease_pattern(const struct worker *w, uint64_t more_ms)
 {
-	uint32_t longest_ms = 0;
-	JOBS_EACH (job, jobs, n)
-		longest_ms = MAX(longest_ms, job->route->handler_timeout_ms);
-	const uint64_t until_ms = clock_ms() + CLAIM_MS + longest_ms + more_ms;
+	const uint64_t until_ms = clock_ms() + CLAIM_MS + w->route->handler_timeout_ms + more_ms;
 	return (struct lease){.token = (int64_t)(random_u64() >> 2 | 1),
 		.effect = {.until_ms = until_ms,
 			.kill_at_ms = until_ms +
@@ -85,7 +80,7 @@ enum turn lease_turn(const struct job *job)
 
 enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *err)
 {
-	const struct lease pattern = lease_pattern(w, jobs, n, 0);
+	const struct lease pattern = lease_pattern(w, 0);
 	JOBS_EACH (job, jobs, n) /* No transaction locks the entity of a concurrent call. */
 		lease_prepare(job, &pattern, job->call != NULL);
 	if (lease_open(w, jobs, n, &pattern, err) != RC_OK)

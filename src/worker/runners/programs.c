@@ -81,7 +81,7 @@ static enum rc begin(struct worker *w, struct real_run *r, struct err *err)
 {
 	struct job **jobs = r->jobs;
 	const size_t n = r->n;
-	const struct lease pattern = lease_pattern(w, jobs, n, w->consumer->batch_time_ms);
+	const struct lease pattern = lease_pattern(w, w->consumer->batch_time_ms);
 	JOBS_EACH (job, jobs, n) {
 		if (job->is_left_out || !job->has_handler)
 			continue;

@@ -36,7 +36,7 @@ bool calls_can_advance(const struct worker *w);
 /* Replaces the job's lease by one that is not taken. */
 void lease_renew(struct job *job);
 /* Returns a token and the times for leases whose work may begin up to more_ms from now. */
-struct lease lease_pattern(const struct worker *w, struct job **jobs, size_t n, uint64_t more_ms);
+struct lease lease_pattern(const struct worker *w, uint64_t more_ms);
 uint64_t lease_duration_ms(const struct lease *pattern);
 /* Gives the job a lease that is not taken yet. */
 void lease_prepare(struct job *job, const struct lease *pattern, bool leases_entity);
