@@ -46,8 +46,9 @@ def collect(build):
 
 def neighbours(build, word):
     """Returns the texts of the source tables that contain this word, as candidates for a list that nothing prints."""
-    tables = [table for file in (build.source / "src").rglob("*.c")
-              for table in re.findall(r"\] = \{.*?\};", file.read_text(), re.S) if f'"{word}"' in table]
+    tables = [table for file in (build.source / "src").rglob("*.[ch]")
+              for table in re.findall(r"\] = \{.*?\};|#define \w+\(X\) .*?[^\\]\n", file.read_text(), re.S)
+              if f'"{word}"' in table]
     assert tables, f'no table in src/ has "{word}"'
     return {text for table in tables for text in re.findall(r'"([a-z][a-z0-9_-]*)"', table)}
 

@@ -751,10 +751,10 @@ START_TEST(shows_a_parked_message_whole_and_tries_it_again)
 		ctl(&w, ARGS("parked", "list", "--json", "--consumer", "main")));
 	EXPECT(0, "[]", ctl(&w, ARGS("parked", "list", "--json", "--state", "waiting")));
 	(void)snprintf(id, sizeof id, "%s", sql_text(&w, "SELECT id FROM parked"));
+	EXPECT(0, "REASON", ctl(&w, ARGS("parked", "list", "--reason", "recovered")));
 	EXPECT(0, "  n (int32): 7\n", ctl(&w, ARGS("parked", "show", id)));
 	EXPECT(0, "\nbody ", ctl(&w, ARGS("parked", "show", id)));
 	EXPECT(0, "\nnext ", ctl(&w, ARGS("parked", "show", id)));
-	EXPECT(0, "REASON", ctl(&w, ARGS("parked", "list", "--reason", "recovered")));
 	ck_assert_ptr_nonnull(strstr(said, "t (timestamp): 1700000000"));
 	ck_assert_ptr_nonnull(strstr(said, "type: a\\x1bb"));
 

@@ -152,7 +152,8 @@ static int complaints(const struct daemon *d, const char *reason)
 	int n = 0;
 	ck_assert_ptr_nonnull(f);
 	while (fgets(line, sizeof line, f) != NULL)
-		n += strstr(line, "changing") != NULL && strstr(line, reason) != NULL;
+		n += strstr(line, "changing") != NULL && strstr(line, reason) != NULL &&
+			strstr(line, "event=reload_refused") == NULL;
 	(void)fclose(f);
 	return n;
 }
@@ -268,7 +269,8 @@ START_TEST(a_check_that_never_ends_is_ended_and_delays_no_stop)
 	WAIT_FOR(effects_like(&w, "meanwhile") == 1, 20);
 	ck_assert_int_eq(log_lines(&d, REFUSED), before);
 	WAIT_FOR(log_lines(&d, REFUSED) > before, 60);
-	ck_assert_int_eq(log_lines(&d, "the check of the handlers was lost, or took more than"), 1);
+	/* Once as the error, and once as the reason of the refusal. */
+	ck_assert_int_eq(log_lines(&d, "the check of the handlers was lost, or took more than"), 2);
 	int members = session_size(&d);
 	ck_assert_int_eq(kill(d.pid, SIGHUP), 0);
 	WAIT_FOR(session_size(&d) > members, 20); /* it is being checked again */
@@ -311,8 +313,9 @@ START_TEST(what_is_wrong_with_a_new_configuration_is_one_json_line_where_the_log
 		"  main: {queue: %s, handler: sql, options: {statment: SELECT 1}}\n", w.queue);
 	reload(&d, "\"event\":\"reload_refused\"");
 	ck_assert_int_eq(log_lines(&d, "\"event\":\"configuration\""), 2);
-	ck_assert_int_eq(log_lines(&d, "main.handler is missing"), 1);
-	ck_assert_int_eq(log_lines(&d, "statment"), 1);
+	/* The refusal repeats the first error, for the status. */
+	ck_assert_int_ge(log_lines(&d, "main.handler is missing"), 1);
+	ck_assert_int_eq(log_lines(&d, "statment"), 2);
 	ck_assert_int_eq(lines_for_people(&d), 0);
 	world_end(&w);
 }

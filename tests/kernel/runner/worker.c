@@ -31,6 +31,7 @@ static struct {
 	struct config *config;
 	struct process process;
 	bool is_dev, is_ready, is_refused, is_together;
+	bool was_refused; /* A refused login may be reported after logins work again. */
 	struct delivery deliveries[MOST_DELIVERIES];
 	size_t n_deliveries;
 	struct retry_ref taken;
@@ -105,8 +106,10 @@ static void take_notice(const struct notice *m)
 		[FROM_DELAYED] = "delayed "};
 	w.awaited += (m->type == FROM_RETRY_BEGUN) - (m->type == FROM_RETRY_CALL) -
 		(m->type == FROM_SUMMARY);
-	if (names[m->type] == NULL || (m->type == FROM_DOWN && w.is_refused && !w.is_ready))
+	if (names[m->type] == NULL || (m->type == FROM_DOWN && w.was_refused && !w.is_ready))
 		return;
+	if (m->type == FROM_READY)
+		w.was_refused = w.is_refused;
 	buf_addf(&w.answers, "%s%s", w.answers.size != 0 ? "; " : "", names[m->type]);
 	if (m->type == FROM_READY || m->type == FROM_DOWN)
 		w.is_ready = m->type == FROM_READY;
@@ -606,6 +609,7 @@ static void run_logins(char *how)
 {
 	(void)start();
 	w.is_refused = strcmp(how, "fail") == 0;
+	w.was_refused = w.is_refused || !w.is_ready;
 	statements_refuse(w.is_refused);
 	exchange(0);
 }

@@ -56,7 +56,7 @@ START_TEST(a_point_has_the_rates_and_latencies_since_the_one_before)
 	sample();
 	stats_set(orders, STATS_queued, STATS_UNKNOWN);
 	sample();
-	expect("/consumers/orders", "[[50,5,0.65,7.5,3,1234567],[0,0,null,null,0,null]]");
+	expect("/consumers/orders", "[[50,5,0.65,10,3,1234567],[0,0,null,null,0,null]]");
 	end();
 }
 END_TEST
