@@ -59,16 +59,17 @@ class Switching(unittest.TestCase):
         site.sql("INSERT INTO processed SELECT 'old-' || generate_series(1, %s)", self.KEYS)
         site.declare("orders")
         site.configure({"consumers": {"orders": {"queue": "orders", "handler": "sql", "options": {
-            "statement": "INSERT INTO work VALUES ($1, 1 / $2::integer)", "parameters": ["message_id", "header:n"]}}}})
+            "statement": "INSERT INTO work VALUES ($1, 1 / $2::integer)", "parameters": ["message_id", "header:n"]},
+            "order": {"entity": "header:e"}}}})
         site.ctl("migrate")
 
         def shell(text):
             run(["bash", "-euo", "pipefail", "-c", f'inboxctl() {{ "$0" -c {site.config} "$@"; }}\n{text}',
-                 site.build.inboxctl], env=site.environment)
+                 site.build.inboxctl], env=site.environment | site.libpq_variables())
 
         def send(*keys, n=1):
             for key in keys:
-                site.publish("orders", "", message_id=key, headers={"n": n})
+                site.publish("orders", "", message_id=key, headers={"n": n, "e": key[:3]})
 
         def old_consumer(messages):
             for key, n in messages:
@@ -86,17 +87,21 @@ class Switching(unittest.TestCase):
         for key in both:
             send(key)
             old_consumer([(key, 1)])
-        send("early", "old-1", f"old-{self.KEYS}", "new")
+        odd = ["DOM\\user", "a, b", "?x", "sha256:ab", "tab\tx", "ä", "6f9619ff-8b86-d011-b42d-00c04fc964ff"]
+        send("early", "old-1", f"old-{self.KEYS}", "new", *odd)
         send("bad", n=0)
+        send("bad-2", "bad-3")
         site.settle(daemon, "orders")
         old_consumer([("new", 1)])
         daemon.stop()
         shell(give_back)
         site.sql(leave)
-        send("new", *both)
-        old_consumer(queued())
-        self.assertEqual(sorted(site.sql("SELECT * FROM work")),
-                         sorted([("bad", 0), *((key, 1) for key in ["early", "new", *both])]))
+        send("new", *both, *odd)
+        messages = queued()
+        self.assertEqual([key for key, _ in messages[:3]], ["bad", "bad-2", "bad-3"])
+        old_consumer(messages)
+        self.assertEqual(sorted(site.sql("SELECT * FROM work")), sorted([
+            ("bad", 0), *((key, 1) for key in ["early", "new", "bad-2", "bad-3", *both, *odd])]))
 
 
 class Kubernetes(unittest.TestCase):
