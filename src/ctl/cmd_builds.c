@@ -88,7 +88,7 @@ static int roll_back(struct ctl *ctl)
 	const struct stats *running = daemon_counters(ctl, b->directory);
 	AUTO(free) char *request = xasprintf(
 		REQUEST_ROLLBACK "%.200s %.200s", ctl->operands[0], b->to != NULL ? b->to : "");
-	AUTO(free) struct daemon_before *before = daemon_look_before(running);
+	AUTO(free) struct daemon_before *before = daemon_look_before(running, false);
 	AUTO(fd) int fd = daemon_connect(ctl, b->directory);
 	AUTO(table) struct table t = {0};
 	char reply[REQUEST_TEXT_MAX];

@@ -4,18 +4,39 @@
 #include "ctl/common/daemon.h"
 
 #include "base/fd.h"
+#include "check/check.h"
 #include "ipc/request.h"
+
+#include <errno.h>
+#include <sys/wait.h>
 
 struct reload {
 	struct ctl ctl;
 	const char *directory;
 };
 
+/* systemd's unit runs the same check.  A server that is down refuses no reload, and the daemon
+ * finds a handler that crashes. */
+static void check_against_servers(const struct ctl *ctl)
+{
+	int status;
+	(void)fflush(NULL);
+	const pid_t pid = fork();
+	if (pid == 0)
+		_exit(check_main(ctl->config_path, true, true));
+	if (pid < 0 || waitpid(pid, &status, 0) != pid)
+		ctl_fail(ctl, EX_OSERR, "cannot check the configuration: %s", strerror(errno));
+	if (WIFEXITED(status) && WEXITSTATUS(status) == EX_CONFIG)
+		ctl_fail(ctl, EX_CONFIG, "the old configuration stays in force");
+}
+
 static int run(struct ctl *ctl)
 {
 	const char *directory = ((const struct reload *)ctl)->directory;
 	const struct stats *running = daemon_counters(ctl, directory);
-	AUTO(free) struct daemon_before *before = daemon_look_before(running);
+	if (directory == NULL)
+		check_against_servers(ctl);
+	AUTO(free) struct daemon_before *before = daemon_look_before(running, true);
 	AUTO(fd) int fd = daemon_connect(ctl, directory);
 	daemon_ask(ctl, fd, REQUEST_RELOAD);
 	const unsigned changed = daemon_await_change(ctl, running, before);
@@ -26,7 +47,7 @@ static int run(struct ctl *ctl)
 }
 
 static const struct ctl_option options[] = {
-	{0, "runtime-directory", "DIR", "the daemon's runtime directory; skips the configuration",
+	{0, "runtime-directory", "DIR", "the daemon's directory; no check against the servers",
 		offsetof(struct reload, directory)},
 };
 
@@ -35,7 +56,7 @@ const struct ctl_command ctl_reload = {.name = "reload",
 	.summary = "Puts a changed configuration or plugin into force, and waits for the result",
 	.details = "\nRun this on each host.  If inboxd refuses the change, nothing changes: the\n"
 		   "command prints the cause, and the exit code is 78.  It is 69 if the change is\n"
-		   "in force, but a new or changed consumer cannot work.",
+		   "in force, but a consumer cannot work.",
 	.options = options,
 	.n_options = 1,
 	.size = sizeof(struct reload),

@@ -201,9 +201,10 @@ static void tell_builds(
 	for (size_t i = 0; i < t->copies.n; i++) {
 		const char *id = t->copies.each[i].build.s;
 		const char *version = trial != NULL ? trial_version(trial, i) : NULL;
-		if (id[0] != '\0')
-			buf_addf(&text, "%s%s", text.size != 0 ? ", " : "", id);
-		if (id[0] != '\0' && version != NULL)
+		if (strstr(buf_str(&text), id) != NULL) /* It is shipped, or a further copy. */
+			continue;
+		buf_addf(&text, "%s%s", text.size != 0 ? ", " : "", id);
+		if (version != NULL)
 			buf_addf(&text, " (%s)", version);
 	}
 	if (text.size != 0)

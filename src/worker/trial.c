@@ -248,6 +248,8 @@ static enum trial_outcome outcome_of(enum outcome v, const struct inbox_trace *t
 		[OUTCOME_PRESENT] = TRIAL_PARKED,
 		[OUTCOME_STALE] = TRIAL_STALE,
 		[OUTCOME_BEHIND] = TRIAL_BEHIND,
+		[OUTCOME_FOLLOWS] = TRIAL_BEHIND,
+		[OUTCOME_LOCKED] = TRIAL_BUSY,
 		[OUTCOME_BUSY] = TRIAL_BUSY,
 		[OUTCOME_PARKED_DUE] = TRIAL_PARKED,
 		[OUTCOME_CRASHED] = TRIAL_CRASHED,
@@ -325,6 +327,10 @@ enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say
 	if (v == OUTCOME_LOST || v == OUTCOME_CRASHED) {
 		say(arg, "reason",
 			bytes_str(err.text[0] != '\0' ? err_words(&err) : w->session.down.text));
+	} else if (outcome == TRIAL_BEHIND) {
+		say(arg, "reason",
+			bytes_str("an older message of its entity is parked, perhaps by an earlier "
+				  "test"));
 	} else if (outcome == TRIAL_PARKED) {
 		say_parked(t, &trace);
 	} else if (v == OUTCOME_PARKED || v == OUTCOME_UNROUTED) {

@@ -261,6 +261,8 @@ BEGIN
     RETURN 'it is debounced, so an older message would replace it: discard that one';
   ELSIF r.not_before > clock_timestamp() AND NOT r.is_released THEN
     RETURN 'its time has not come';
+  ELSIF v_first.state = 'waiting' AND v_first.lane = 'urgent' THEN -- Several passes would reverse their order.
+    RETURN format('message %s was passed or retried, and runs next: try again afterwards', v_first.id);
   ELSIF v_first.place = 0 THEN
     RETURN format('message %s has no place in the order yet: retry that first', v_first.id);
   END IF;
@@ -280,6 +282,8 @@ BEGIN
   END LOOP;
   PERFORM @schema@.remark(format('it runs before message %s', v_first.id) ||
     CASE WHEN v_first.state <> 'waiting' THEN format(', which stays %s', v_first.state) ELSE '' END);
+  PERFORM @schema@.remark('it waits until the lease of that call is over') WHERE v_first.state = 'unresolved';
+  PERFORM @schema@.remark('messages with older versions will then be skipped as stale') WHERE r.version IS NOT NULL;
   RETURN NULL;
 END $$;
 REVOKE ALL ON FUNCTION @schema@.parked_pass FROM PUBLIC;

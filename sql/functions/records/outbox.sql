@@ -154,7 +154,10 @@ BEGIN
       WHEN p.key = 'answer' THEN p.value = 'true' AND exchange = '' AND NOT properties ? 'delay'
       ELSE @schema@.is_valid_property(p.key, p.value)
     END LIMIT 1;
-    IF FOUND THEN
+    IF v_wrong = 'delay' THEN
+      RAISE EXCEPTION 'properties: delay must be a string with its unit, such as "10 minutes"'
+        USING ERRCODE = 'invalid_parameter_value';
+    ELSIF FOUND THEN
       RAISE EXCEPTION 'properties: % is no property of AMQP, or not of its type and size', v_wrong
         USING ERRCODE = 'invalid_parameter_value',
               HINT = 'texts have at most 255 bytes; headers is an object; delivery_mode, priority and timestamp are numbers; '

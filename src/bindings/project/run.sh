@@ -33,7 +33,9 @@ initdb -D "$data/postgres" -U postgres -A trust -E UTF8 --no-sync >"$data/postgr
 postgres -D "$data/postgres" -p "$PG_PORT" -k /tmp -h '' -c unix_socket_permissions=0700 >>"$data/postgres.log" 2>&1 &
 await postgres sql -U postgres -c 'CREATE ROLE inboxd LOGIN'
 sql -U postgres -c 'CREATE DATABASE shop OWNER inboxd'
-sql -U inboxd -d shop -f schema.sql -c "INSERT INTO customer VALUES ('ann', 1000)"
+sql -U inboxd -d shop -f schema.sql
+sql -U inboxd -d shop -c "INSERT INTO customer VALUES ('ann', 1000)" ||
+	echo "run.sh: change this first row and the first message to fit your tables" >&2
 
 export ERL_EPMD_ADDRESS=127.0.0.1 ERL_EPMD_PORT=$((AMQP_PORT + 1))
 epmd >/dev/null 2>&1 &

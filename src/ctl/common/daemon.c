@@ -137,17 +137,19 @@ void daemon_ask(const struct ctl *ctl, int fd, const char *request)
 
 struct daemon_before {
 	int32_t pids[STATS_SLOTS];
+	bool awaits_all;
 };
 
-struct daemon_before *daemon_look_before(const struct stats *running)
+struct daemon_before *daemon_look_before(const struct stats *running, bool awaits_all)
 {
 	struct daemon_before *before = xcalloc(1, sizeof *before);
+	before->awaits_all = awaits_all;
 	for (size_t i = 0; i < running->n_slots; i++)
 		before->pids[i] = atomic_load(&running->slot[i].pid);
 	return before;
 }
 
-/* Returns a consumer that has another process than before, and does not work yet; or NULL. */
+/* Returns a consumer that is waited for, and does not work yet; or NULL. */
 static const struct stats_slot *find_starting(
 	const struct stats *running, const struct daemon_before *before, unsigned *ret_n_changed)
 {
@@ -156,10 +158,11 @@ static const struct stats_slot *find_starting(
 	for (size_t i = 0; i < running->n_slots; i++) {
 		const struct stats_slot *slot = &running->slot[i];
 		const enum consumer_state state = stats_state(slot);
+		const bool is_changed = atomic_load(&slot->pid) != before->pids[i];
 		if (atomic_load(&slot->role) != STATS_CONSUMER ||
-			atomic_load(&slot->pid) == before->pids[i])
+			!(is_changed || before->awaits_all))
 			continue;
-		++*ret_n_changed;
+		*ret_n_changed += is_changed;
 		if (!stats_state_is_well(state) && state != CONSUMER_PARKED_FULL &&
 			state != CONSUMER_BREAKER_OPEN &&
 			(starting == NULL || stats_state(starting) == CONSUMER_STARTING))

@@ -30,9 +30,10 @@ int daemon_connect(const struct ctl *ctl, const char *directory);
 void daemon_ask(const struct ctl *ctl, int fd, const char *request);
 
 /* Notes the processes of consumers before a reload or rollback.  The caller frees the result. */
-struct daemon_before *daemon_look_before(const struct stats *running);
-/* Waits until the old processes have ended, and the consumers that have new ones work.  Returns the
- * number of these, or ends the command if one of them cannot work. */
+struct daemon_before *daemon_look_before(const struct stats *running, bool awaits_all);
+/* Waits until the old processes have ended, and the consumers that have new ones work, or with
+ * awaits_all all consumers.  Returns the number of the former, or ends the command after trouble.
+ */
 unsigned daemon_await_change(
 	const struct ctl *ctl, const struct stats *running, const struct daemon_before *before);
 

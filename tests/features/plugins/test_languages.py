@@ -179,6 +179,11 @@ class Language:
         self.assertNotIn("warning", done.stderr)
         self.assertEqual(re.findall(r"(?m)^outcome +(\w+)", done.stdout),
                          ["done", "duplicate", "reject", "reject", "done"])
+        unknown = {"body": {"type": "order.placed", "id": "o-9", "customer": "zoe", "lines": []}}
+        tests = json.loads((project / "test.json").read_text())
+        (project / "test.json").write_text(json.dumps([*tests, {"message": unknown, "expect": "retry"}, {
+            "message": {"body": unknown["body"] | {"id": "o-10"}}, "expect": "behind", "reason": "earlier test"}]))
+        run(["make", "-C", project, "test", *self.variables], **options)
         (project / "schema.sql").write_text((project / "schema.sql").read_text().replace("cents > 0", "cents > 200"))
         self.assertIn("tests failed", run(["make", "-C", project, "test", *self.variables], 2, **options).stdout)
 

@@ -149,7 +149,11 @@ START_TEST(an_operator_lets_a_message_pass_those_that_it_waits_behind)
 	ck_assert_ptr_nonnull(strstr(said, "it does not wait behind another message"));
 	(void)inboxctl(&w, "inboxd", ARGS("status"));
 	ck_assert_ptr_nonnull(strstr(said, "inboxctl parked pass ID"));
-	WAIT_FOR(inboxctl(&w, "inboxd", ARGS("parked", "pass", "3")) == 0, 20);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	inboxctl_ok(&w, ARGS("parked", "pass", "3"));
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("parked", "pass", "4")), 1);
+	ck_assert_ptr_nonnull(strstr(said, "message 3 was passed or retried, and runs next"));
+	daemon_start_main(&w, &d);
 	wait_for_parked_states(&w, "1.1 failed, 1.2 waiting, 1.4 waiting");
 	ck_assert_str_eq(
 		sql_text(&w, "SELECT action || ' ' || detail FROM action"), "pass before 1");
