@@ -9,7 +9,7 @@ enum {
 	PERIOD_US = 600000,
 	LONG_PERIOD_US = 1500000, /* After so long, few messages are enough. */
 	ENOUGH_MESSAGES = 20,
-	FIRST_REST_US = 1000000,
+	FIRST_REST_US = 4000000,
 	LONGEST_REST_US = 30000000,
 	SPARE_US =
 		15000000, /* Without a backlog for so long, half of the workers are given back. */

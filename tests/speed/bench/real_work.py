@@ -174,6 +174,23 @@ def pooled(measure):
     return measure_pooled
 
 
+def after_a_backlog(stage, count):
+    """Measures how long `workers: auto` keeps its further workers.  Returns a line for the report."""
+    def sessions():
+        return stage.sql("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'inboxd bench'")[0][0]
+
+    auto = bench.Defaults("auto", handler="wholesale")
+    with checked_sales(stage, auto, is_for_backlog=True) as sales:
+        sales.send(count)
+        with bench.distant(stage, 1000), running(stage, auto):
+            bench.until(lambda: stage.queued("bench") == 0, 0.2)
+            sales.wait_until_done()
+            most, ended = sessions(), time.monotonic()
+            seconds = bench.until(lambda: sessions() == 1, 0.5, 300) - ended
+    verdict = "undecided" if most == 1 else "met" if seconds <= 120 else "missed"
+    return f"auto after a backlog: from {most} workers to 1 in {seconds:.0f} s  <= 120  {verdict}"
+
+
 def under_kills(stage, count):
     """Checks the tables after kills during backlogs of `count` messages.  Returns a line for the report."""
     def crash_postgres(_daemon):

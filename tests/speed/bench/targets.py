@@ -25,6 +25,7 @@ from real_work import SMALL, pooled
 PAIRS = 6  # Fewer pairs give no interval at 95 %.
 CONTROL_WIDTH, MEMORY_MIB = 0.1, 30
 QUICK_TURN = 16000  # A contestant that only inserts gets so many messages.
+OTHERS = ("auto after a backlog", real_work.after_a_backlog, 4000), ("kills", real_work.under_kills, 800)
 
 
 @dataclasses.dataclass
@@ -140,7 +141,7 @@ def parse_arguments():
 
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("out", type=Path, help="the file that gets all measurements as JSON")
-    parser.add_argument("--only", default="", help='a regular expression for the names of the ratios, and "kills"')
+    parser.add_argument("--only", default="", help='a regular expression for the ratios, "kills" and "after a backlog"')
     parser.add_argument("--seconds", type=int, default=540, help="the time limit of the ratios")
     parser.add_argument("--pairs", type=int, help="so many pairs for each ratio, without a time limit")
     parser.add_argument("--scale", type=float, default=1, help="multiplies the number of messages in a turn")
@@ -157,8 +158,8 @@ def parse_arguments():
 def main():
     options, begun, steal = parse_arguments(), time.monotonic(), bench.steal_meter()
     chosen = [ratio for ratio in ratios(options.scale) if re.search(options.only, ratio.name)]
-    has_kills = re.search(options.only, "kills")
-    if not chosen and not has_kills:
+    others = [(measure, count) for name, measure, count in OTHERS if re.search(options.only, name)]
+    if not chosen and not others:
         sys.exit(f"no ratio matches {options.only}")
     if options.against:
         chosen = [ratio if ratio.is_control else against(options.against, ratio) for ratio in chosen]
@@ -176,8 +177,8 @@ def main():
             play(stage, chosen, begun + options.seconds)
         report(chosen)
         options.out.write_text(json.dumps({ratio.name: ratio.pairs for ratio in chosen}, indent=1))
-        if has_kills:
-            print(real_work.under_kills(stage, int(800 * options.scale)))
+        for measure, count in others:
+            print(measure(stage, int(count * options.scale)))
     print(f"took {time.monotonic() - begun:.0f} s; steal time {steal():.0f} %")
 
 
