@@ -6,7 +6,7 @@ set -eu
 cd "$(dirname "$0")/../.."
 
 missing=$(
-	find Makefile .ci src conf sql systemd tests -type d \
+	find Makefile .ci .github src conf sql systemd tests -type d \
 		\( -name node_modules -o -name __pycache__ -o -path tests/released/recordings -o -path src/bindings/project \) \
 		 -prune -o \
 		-type f ! -name '*.md' ! -name '*.json' ! -name '*.png' \
