@@ -361,7 +361,7 @@ check-programs: $(INTEGRATION) $(B)/tests/unit faults-programs
 KERNEL_TARGETS := check-kernel check-coverage check-mutants
 $(call once,KERNEL_TESTS,grep '^[a-z]' tests/kernel/tests.txt)
 
-# The target check is what every change must pass, within five minutes on two cores: large tests at a smaller size, of
+# The target check is what every change must pass, in six to nine minutes on two cores: large tests at a smaller size, of
 # the faults a part of the grid (another one for each row), and no test that is marked SLOW.  Its lanes keep all
 # processors busy, so deadlines are longer.
 check check-slow $(KERNEL_TARGETS): export INBOXD_TEST_QUICK ?= 1
@@ -499,7 +499,7 @@ check-image:
 # ---- help ------------------------------------------------------------------------------------
 define HELP_KINDS
   demo                a plugin and two other handlers get duplicates, and book each message once
-  check               the tests that every change must pass, within five minutes on two cores
+  check               the tests that every change must pass, in six to nine minutes on two cores
   check-slow          the tests that check leaves out, because they wait long or need much data
   check-all           all tests at their full size, for hours; ends with a list of the results
   lint                all linters

@@ -45,7 +45,7 @@ CALLS_GROUPS = $(call obj,src/main.c $(ROLE_SRC) $(LIB_SRC)) -- $(call obj,$(CTL
   -- $(EXEC_SRC:%.c=$(B)/pic/%.o) -- $(HTTP_SRC:%.c=$(B)/pic/%.o)
 lint-calls:
 	$(call prepare,lint-new,all)
-	$(Q)NM="$(NM)" tests/lint/calls.py --layers docs/internals.md $(B) $(CALLS_GROUPS)
+	$(Q)NM="$(NM)" tests/lint/calls.py --layers src/README.md $(B) $(CALLS_GROUPS)
 	$(Q)tests/lint/sql_calls.py sql
 
 lint-rules:
@@ -88,6 +88,10 @@ $(B)/lint/%.tidy: %.c $(B)/obj/%.o .clang-tidy
 	$(Q)$(CLANG_TIDY) --quiet $< -- $(PLAIN_FLAGS) 2>$@.log || { cat $@.log >&2; exit 1; }
 	@touch $@
 
+COMPILE_COMMANDS ?= compile_commands.json
+compile_commands.json: | $(B)/.libraries
+	$(Q)tests/lint/compile_commands.py $(CC) $(PLAIN_FLAGS) $(WARNINGS) -- $(SOURCES) >$(COMPILE_COMMANDS)
+
 format:
 	$(Q)$(CLANG_FORMAT) -i $(SOURCES) $(HEADERS)
 
@@ -110,9 +114,10 @@ Linters
   lint-cppcheck       cppcheck over src/
   lint-tidy           clang-tidy, file by file
   format              clang-format all sources in place
+  compile_commands.json   the compiler's command for each file, for clangd and other editors' tools
 with the variables
   CLANG_FORMAT CLANG_TIDY CPPCHECK SHELLCHECK NM   programs used
 endef
 
 .PHONY: lint lint-tools lint-new check-lint lint-licence lint-scripts lint-includes lint-calls lint-headers
-.PHONY: lint-rules lint-kernel lint-cppcheck lint-tidy format
+.PHONY: lint-rules lint-kernel lint-cppcheck lint-tidy format compile_commands.json

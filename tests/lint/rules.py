@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""`make lint-rules`: checks what docs/internals.md says of all files in src/ and sql/."""
+"""`make lint-rules`: checks what src/README.md and docs/internals.md say of all files in src/ and sql/."""
 import os
 import re
 import sys
@@ -60,7 +60,7 @@ def main():
     os.chdir(Path(__file__).resolve().parents[2])
     new_files, older_files, _ = older.split()
     found = list(findings(new_files + older_files, set(older_files)))
-    print(*found, f"lint-rules: {len(found)} found; see Folders and The SQL in docs/internals.md", sep="\n")
+    print(*found, f"lint-rules: {len(found)} found; see src/README.md, and The SQL in docs/internals.md", sep="\n")
     return 1 if found else 0
 
 

@@ -18,7 +18,7 @@ struct program {
 	 * programs use the same, so there is no end of file. */
 	int output_fd, errors_fd;
 	int output_end, errors_end;
-	int lifeline[2]; /* see open_lifeline */
+	int lifeline[2]; /* see proc_tie */
 	struct program *next; /* of those that run */
 };
 

@@ -7,6 +7,7 @@ from pages import PAGES, ROOT, anchors, headings, prose
 
 LINK = re.compile(r"\]\(([^)]*)\)")
 MANUAL = r"(inbox[\w.-]+)\((\d)\)"
+FOR_CONTRIBUTORS = "CONTRIBUTING.md", "docs/internals.md", "src/README.md"
 
 
 def targets(page):
@@ -51,6 +52,26 @@ class Links(unittest.TestCase):
         known = {path.name for path in [*sources(), *(ROOT / "tests").rglob("*")]}
         self.assertEqual([], [f"{page.name}: {name}" for page in PAGES
                               for name in re.findall(r"`(\w+\.(?:[ch]|sql|py|js))`", prose(page)) if name not in known])
+
+    def test_each_name_in_the_pages_for_contributors_exists_where_they_say(self):
+        """The forms are `a_name`, `struct name`, and "`name` in `place`", where the place is a file or a function."""
+        def text_of(place):
+            if "." in place:
+                return "".join(text for path, text in texts.items() if path.match(place))
+            return "".join(re.findall(rf"^\w[^\n;(]*\b{place}\([^;{{]*\{{.*?^\}}", code, re.M | re.S))
+
+        files = [*sources(), ROOT / "Makefile", ROOT / ".ci/run", *(ROOT / "tests").glob("*.*"),
+                 *(path for suffix in ("c", "h", "py") for path in (ROOT / "tests").rglob(f"*.{suffix}"))]
+        texts = {path: path.read_text(errors="replace") for path in files
+                 if path.suffix != ".md" and not {"recordings", "node_modules"} & set(path.parts)}
+        code = "".join(text for path, text in texts.items() if path.suffix == ".c")
+        words = set(re.findall(r"\w+", "\n".join(texts.values())))
+        pages = " ".join(" ".join(prose(ROOT / name) for name in FOR_CONTRIBUTORS).split())
+        name = r"`(?:struct |enum )?(\w+)`"
+        placed = re.findall(rf"{name} (?:in|of) `([\w/]+\.\w+|[a-z]+_\w+)`", pages)
+        self.assertGreater(len(placed), 8)
+        self.assertEqual([], [word for word in re.findall(name, pages) if word not in words])
+        self.assertEqual([], [pair for pair in placed if not re.search(rf"\b{pair[0]}\b", text_of(pair[1]))])
 
     def test_each_manual_and_section_that_a_program_names_exists(self):
         """The forms are "see SECTION in inboxd(8)" and "inboxd(8), Section"."""
