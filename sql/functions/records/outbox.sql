@@ -155,7 +155,7 @@ BEGIN
       ELSE @schema@.is_valid_property(p.key, p.value)
     END LIMIT 1;
     IF v_wrong = 'delay' THEN
-      RAISE EXCEPTION 'properties: delay must be a string with its unit, such as "10 minutes"'
+      RAISE EXCEPTION 'properties: delay must be an interval with its unit, as a string such as "10 minutes"'
         USING ERRCODE = 'invalid_parameter_value';
     ELSIF FOUND THEN
       RAISE EXCEPTION 'properties: % is no property of AMQP, or not of its type and size', v_wrong
