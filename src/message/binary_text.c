@@ -8,8 +8,9 @@
 #include <stdlib.h>
 #include <time.h>
 
-bool binary_add_real(struct buf *out, uint64_t pattern, unsigned bits)
+bool binary_add_real(struct buf *out, uint64_t pattern, unsigned bits, enum source_use use)
 {
+	const bool is_stored = use == SOURCE_AS_KEY || use == SOURCE_AS_FINGERPRINT;
 	char text[40] = "";
 	float single;
 	double value;
@@ -28,7 +29,7 @@ bool binary_add_real(struct buf *out, uint64_t pattern, unsigned bits)
 	}
 	/* JavaScript sends large integers as floating-point numbers. */
 	if (strstr(text, "e+") != NULL && value > -1e19 && value < 1e19)
-		buf_addf(out, "%.0f", strtod(text, NULL));
+		buf_addf(out, "%.0f", is_stored ? strtod(text, NULL) : value);
 	else
 		buf_add_str(out, text);
 	return true;

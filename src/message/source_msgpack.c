@@ -82,7 +82,7 @@ static enum source_result result_of(enum kind scalar)
 }
 
 /* Returns false if the value has no text. */
-static bool add_scalar(struct head h, struct buf *out)
+static bool add_scalar(struct head h, enum source_use use, struct buf *out)
 {
 	if (h.kind == BOOLEAN)
 		buf_add_str(out, h.number != 0 ? "true" : "false");
@@ -91,7 +91,7 @@ static bool add_scalar(struct head h, struct buf *out)
 	else if (h.kind == SIGNED)
 		buf_addf(out, "%" PRId64, (int64_t)h.number);
 	else if (h.kind == REAL)
-		(void)binary_add_real(out, h.number, 8U * h.size);
+		(void)binary_add_real(out, h.number, 8U * h.size, use);
 	else if (h.kind == STRING || h.kind == BINARY)
 		buf_add(out, h.content.data, h.content.size);
 	else
@@ -104,7 +104,7 @@ static bool add_json_string(struct head h, struct buf *out)
 	AUTO(buf) struct buf text = {0};
 	if (h.kind == BINARY)
 		base64_encode(h.content, &text);
-	else if (!add_scalar(h, &text) || !utf8_is_valid(buf_bytes(&text)))
+	else if (!add_scalar(h, SOURCE_AS_KEY, &text) || !utf8_is_valid(buf_bytes(&text)))
 		return false;
 	json_add_string(out, bytes_or_empty(buf_bytes(&text)));
 	return true;
@@ -119,7 +119,7 @@ static bool add_json_name(struct head h, struct buf *out)
 }
 
 /* Returns false if JSON has no form for the next value. */
-static bool add_json(struct reader *r, unsigned depth, struct buf *out)
+static bool add_json(struct reader *r, unsigned depth, enum source_use use, struct buf *out)
 {
 	const struct head h = read_head(r);
 	if (h.kind == NIL) {
@@ -127,16 +127,16 @@ static bool add_json(struct reader *r, unsigned depth, struct buf *out)
 		return true;
 	}
 	if (h.kind == REAL)
-		return binary_add_real(out, h.number, 8U * h.size);
+		return binary_add_real(out, h.number, 8U * h.size, use);
 	if (h.kind < ARRAY)
-		return h.kind < STRING ? add_scalar(h, out) : add_json_string(h, out);
+		return h.kind < STRING ? add_scalar(h, use, out) : add_json_string(h, out);
 	bool is_good = depth < JSON_MAX_DEPTH;
 	buf_add_byte(out, h.kind == MAP ? '{' : '[');
 	for (uint64_t i = 0; i < h.number && is_good; i++) {
 		buf_add_str(out, i != 0 ? "," : "");
 		is_good = h.kind == ARRAY || add_json_name(read_head(r), out);
 		buf_add_str(out, h.kind == MAP ? ":" : "");
-		is_good = is_good && add_json(r, depth + 1, out);
+		is_good = is_good && add_json(r, depth + 1, use, out);
 	}
 	buf_add_byte(out, h.kind == MAP ? '}' : ']');
 	return is_good;
@@ -158,7 +158,7 @@ static bool enter(struct reader *r, struct head container, struct bytes token)
 		buf_clear(&name);
 		if (add_scalar(
 			    container.kind == MAP ? read_head(&key) : (struct head){UNSIGNED, 0, i},
-			    &name) &&
+			    SOURCE_AS_KEY, &name) &&
 			bytes_equal(buf_bytes(&name), token)) {
 			*r = each;
 			is_found = true;
@@ -179,7 +179,7 @@ static void list_items(struct bytes value, struct arena *memory, struct buf *out
 		struct message_item item = {0};
 		if (container.kind == MAP) {
 			skip(&r);
-			if (add_scalar(read_head(&key), &name))
+			if (add_scalar(read_head(&key), SOURCE_AS_KEY, &name))
 				item.name = arena_copy(memory, bytes_or_empty(buf_bytes(&name)));
 		}
 		item.value.data = r.p;
@@ -234,7 +234,7 @@ static enum source_result add_structure(const struct source *s, struct reader r,
 	if (use == SOURCE_AS_KEY)
 		return refuse(
 			s, SOURCE_UNUSABLE, "it is an array or a map, not a single value", err);
-	if (!add_json(&r, 0, &text) || !json_find(buf_bytes(&text), "", &json))
+	if (!add_json(&r, 0, use, &text) || !json_find(buf_bytes(&text), "", &json))
 		return refuse(s, SOURCE_UNUSABLE,
 			"it contains a value that JSON cannot hold, so name its single fields",
 			err);
@@ -275,7 +275,7 @@ enum source_result source_msgpack_get(const struct source *s, const struct sourc
 		return SOURCE_MISSING;
 	if (h.kind >= ARRAY)
 		return add_structure(s, value, use, out, err);
-	return add_scalar(h, out)
+	return add_scalar(h, use, out)
 		? source_found(use, result_of(h.kind))
 		: refuse(s, SOURCE_UNUSABLE, "it is an extension other than a timestamp", err);
 }

@@ -33,6 +33,7 @@ struct path {
 	const struct type *type;
 	bool is_optional;
 	bool merges_lists;
+	enum source_use use;
 };
 
 static const char *read_path(const char *text, struct path *p)
@@ -153,15 +154,16 @@ static void find(const struct path *p, size_t depth, struct bytes message, struc
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
-static void add_scalar(const struct type *t, struct record f, struct buf *out)
+static void add_scalar(const struct path *p, struct record f, struct buf *out)
 {
+	const struct type *t = p->type;
 	const uint64_t value = t->bits == 32 ? (uint32_t)f.value : f.value;
 	if (t->form == BYTES)
 		buf_add(out, f.content.data, f.content.size);
 	else if (t->form == BOOLEAN)
 		buf_add_str(out, value != 0 ? "true" : "false");
 	else if (t->form == REAL)
-		binary_add_real(out, value, t->bits);
+		binary_add_real(out, value, t->bits, p->use);
 	else if (t->form == UNSIGNED)
 		buf_addf(out, "%" PRIu64, value);
 	else if (t->form == ZIGZAG)
@@ -194,7 +196,7 @@ static struct found add_value(const struct path *p, struct bytes body, struct bu
 	find(p, 0, body, &f);
 	f.has_parent &= f.last.number != 0 || !p->is_optional;
 	if (f.has_parent)
-		add_scalar(p->type, f.last, out);
+		add_scalar(p, f.last, out);
 	return f;
 }
 
@@ -219,7 +221,7 @@ enum source_result source_protobuf_get(const struct source *s, struct bytes body
 	enum source_use use, struct buf *out, struct err *err)
 {
 	const size_t start = out->size;
-	struct path p = {.merges_lists = use == SOURCE_AS_FINGERPRINT};
+	struct path p = {.merges_lists = use == SOURCE_AS_FINGERPRINT, .use = use};
 	struct found f = {.error = read_path(s->argument, &p)};
 	p.is_optional |= s->needs_presence;
 	if (f.error == NULL)
