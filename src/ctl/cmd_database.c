@@ -111,12 +111,13 @@ static int show(struct ctl *ctl)
 	(ctl->json ? table_print : table_print_row)(&t, &out);
 	ctl_write(buf_bytes(&out));
 	(void)fflush(stdout);
+	const bool needs_command = has_state(res, "not adopted") || ctl_text(res, 0, GAP) != NULL;
 	if (!ctl->json)
 		advise(res);
-	return has_state(res, "unavailable") || has_state(res, "not adopted") ||
-			ctl_text(res, 0, GAP) != NULL
-		? CTL_NO
-		: EX_OK;
+	if (!ctl->json && needs_command && ctl->database != NULL)
+		(void)fprintf(
+			stderr, "Add --database %s to each of these commands.\n", ctl->database);
+	return needs_command || has_state(res, "unavailable") ? CTL_NO : EX_OK;
 }
 
 static int list_lost(struct ctl *ctl)

@@ -193,13 +193,14 @@ static void show_gap(const struct lineage *l, const struct db_result *res)
 	}
 	if (atomic_exchange(&l->witness->seen.logged, state) == state)
 		return;
+	AUTO(free) char *next = stats_gap_next(l->database->name);
 	if (since_s == 0)
 		log_event(L_INFO, "gap_resolved", LS("database", l->database->name));
 	else
 		log_event(L_ERROR, "commits_lost", LS("database", l->database->name),
 			LS("since", clock_text(since_s).s), LS("until", clock_text(until_s).s),
 			LU(is_partial ? "at_least_messages" : "messages", messages),
-			LU("held_timeouts", timeouts), LS("next", STATS_GAP_NEXT));
+			LU("held_timeouts", timeouts), LS("next", next));
 }
 
 /* Somebody else has committed the trace, and may not have waited for the disk or a standby. */

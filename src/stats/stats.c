@@ -286,3 +286,11 @@ const char *stats_state_name(enum consumer_state state)
 	};
 	return names[state];
 }
+
+char *stats_gap_next(const char *database)
+{
+	const bool is_default = strcmp(database, "default") == 0;
+	return xasprintf("deliveries go on; `inboxctl database%s%s` shows what is lost and what "
+			 "waits for you",
+		is_default ? "" : " --database ", is_default ? "" : database);
+}

@@ -184,8 +184,8 @@ enum stats_counter {
 	"AMQP 0-9-1 gets no compressed sub-entries, so turn that compression off in the " \
 	"publishers; offsets that other clients store also count as entries"
 
-#define STATS_GAP_NEXT \
-	"deliveries go on; `inboxctl database` shows what is lost and what waits for you"
+/* Returns the advice for a gap in this database.  The caller frees it. */
+char *stats_gap_next(const char *database);
 
 /* Distributions.  Times are observed in microseconds. */
 enum stats_histogram {

@@ -487,6 +487,7 @@ static void add_database(struct table *t, struct buf *notes, const struct stats_
 	static const char synchronize[] = "synchronize both clocks, by NTP for example";
 	AUTO(buf) struct buf gap = {0}, clock = {0};
 	const uint64_t unserved = stats_get(slot, STATS_unserved);
+	AUTO(free) char *gap_next = stats_gap_next(slot->name);
 	describe_gap(slot, &gap);
 	if (stats_get(slot, STATS_clock_differs_s) != 0)
 		buf_addf(&clock,
@@ -497,7 +498,7 @@ static void add_database(struct table *t, struct buf *notes, const struct stats_
 	add_text(t, slot->name);
 	table_add_number(t, unserved);
 	add_text(t,
-		gap.size != 0             ? STATS_GAP_NEXT
+		gap.size != 0             ? gap_next
 			: unserved != 0   ? serve
 			: clock.size != 0 ? synchronize
 					  : "");
@@ -513,7 +514,7 @@ static void add_database(struct table *t, struct buf *notes, const struct stats_
 			? "parked messages wait for a consumer that no daemon runs"
 			: "",
 		"see inboxctl doctor");
-	add_database_note(notes, slot->name, buf_str(&gap), STATS_GAP_NEXT);
+	add_database_note(notes, slot->name, buf_str(&gap), gap_next);
 	add_database_note(notes, slot->name,
 		unserved != 0 ? "messages of the outbox have no publisher" : "", serve);
 	add_database_note(notes, slot->name, buf_str(&clock), synchronize);
