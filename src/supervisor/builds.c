@@ -53,12 +53,10 @@ static enum rc take_plugin(struct builds *b, const struct config *config,
 		.store = b->store,
 		.ret_libraries = &f->libraries};
 	const struct accepted_build *newest = accepted_newest(&list, f->name);
-	const struct accepted_build *kept =
-		choice->handler != NULL && strcmp(choice->handler, f->name) == 0
-		? accepted_find(&list, f->name, choice->build)
-		: accepted_current(&list, f->name);
-	if (choice->handler != NULL && strcmp(choice->handler, f->name) == 0 && newest != NULL &&
-		read_installed(b, f, &source, ret, err) == RC_OK) {
+	const bool is_chosen = choice->handler != NULL && strcmp(choice->handler, f->name) == 0;
+	const struct accepted_build *kept = is_chosen ? accepted_find(&list, f->name, choice->build)
+						      : accepted_current(&list, f->name);
+	if (is_chosen && newest != NULL && read_installed(b, f, &source, ret, err) == RC_OK) {
 		if (!build_ids_share_file(ret->build, newest->id))
 			f->unloaded = ret->build;
 		handler_copy_done(ret);
@@ -66,7 +64,8 @@ static enum rc take_plugin(struct builds *b, const struct config *config,
 	if (!choice->is_kept) {
 		if (read_installed(b, f, &source, ret, err) != RC_OK)
 			return err->rc;
-		if (kept == newest || !build_ids_share_file(ret->build, newest->id))
+		if (newest == NULL || kept == newest ||
+			!build_ids_share_file(ret->build, newest->id))
 			return RC_OK;
 		handler_copy_done(ret);
 	}

@@ -12,8 +12,8 @@ struct change {
 	struct config *config; /* owned; NULL: there is no change */
 	struct unit *units;    /* all that it asks for; none is started */
 	/* A rollback has no configuration, and only the units that it replaces. */
-	char *handler; /* owned; NULL: it is no rollback */
-	int client;    /* of inboxctl; -1: nobody waits for the result */
+	char *handler;   /* owned; NULL: it is no rollback */
+	int client;      /* of inboxctl; -1: nobody waits for the result */
 	struct buf said; /* Holds the errors or warnings of a reload, for its client. */
 };
 

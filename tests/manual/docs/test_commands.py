@@ -94,7 +94,8 @@ class Commands(unittest.TestCase):
                 time.sleep(0.1)
 
         def order(name, customer):
-            body = {"type": "order.placed", "id": name, "customer": customer, "lines": [{"article": name, "cents": 100}]}
+            lines = [{"article": name, "cents": 100}]
+            body = {"type": "order.placed", "id": name, "customer": customer, "lines": lines}
             shell(f"inboxctl publish purchases -m '{json.dumps(body)}'")
 
         tested = shell(start.text)
@@ -113,7 +114,7 @@ class Commands(unittest.TestCase):
         shell("make -C purchases install; systemctl reload inboxd")
         order("wrong", "ann")
         order("crashes", "bob")
-        await_value("SELECT count(*) FROM messaging.parked_view WHERE key = 'order.placed, crashes' AND state = 'failed'", "1")
+        await_value("SELECT state FROM messaging.parked_view WHERE key = 'order.placed, crashes'", "failed")
         await_value("SELECT cents FROM purchase_line WHERE article = 'wrong'", "101")
         sql("DELETE FROM purchase_line WHERE article = 'wrong'; DELETE FROM purchase WHERE id = 'wrong'")
         self.assertRegex(shell(roll_back.text), r"purchases +done +history \d+ +order.placed, wrong")
