@@ -621,7 +621,7 @@ impl Context {
 
     /// In `check`: with these options there is no outside call, so only `handle` runs.
     pub fn omit_perform(&self) {
-        unsafe { (self.host.omit_entry)(self.call, b"perform\0".as_ptr().cast()) }
+        unsafe { (self.host.omit_entry)(self.call, c("perform").as_ptr()) }
     }
 
     /// For `dedup: own_key`: the message's row is there already, with the same content.
