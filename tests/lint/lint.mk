@@ -117,6 +117,7 @@ Linters
   compile_commands.json   the compiler's command for each file, for clangd and other editors' tools
 with the variables
   CLANG_FORMAT CLANG_TIDY CPPCHECK SHELLCHECK NM   programs used
+  COMPILE_COMMANDS=compile_commands.json   the file that this target writes
 endef
 
 .PHONY: lint lint-tools lint-new check-lint lint-licence lint-scripts lint-includes lint-calls lint-headers
