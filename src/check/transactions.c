@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "db/faster_ways.h"
 #include "db/grants.h"
+#include "host/series.h"
 
 #include <stdio.h>
 
@@ -116,11 +117,13 @@ static enum rc explain_rule(const struct visit *v, enum sharing_rule rule, struc
 
 static enum rc explain_flush(const struct visit *v, struct err *err)
 {
-	const char *why = handler_why_no_series(host_traits(v->host), v->route->consumer);
-	if (why != NULL)
-		buf_addf(v->line, "; no shared flush, because %s", why);
-	else if (host_traits(v->host)->has_perform)
+	const enum series_end end = series_end_of(&(struct series_facts){
+		.consumer = v->route->consumer, .traits = host_traits(v->host)});
+	const char *why;
+	if (end == SERIES_OUTSIDE_CALL)
 		buf_add_str(v->line, "; each commit waits for the disk");
+	else if (end != SERIES_GOES_ON)
+		buf_addf(v->line, "; no shared flush, because %s", series_end_text(end));
 	else if (db_why_no_shared_flush(v->db, v->route->consumer, &why, err) != RC_OK)
 		return err->rc;
 	else if (why != NULL)

@@ -139,17 +139,6 @@ static inline bool handler_acts_outside(const struct handler_traits *t)
 	return t->has_perform || t->has_after_commit || t->holds_transaction;
 }
 
-/* Returns why a commit of this handler must be reported before its next transaction, or NULL. */
-static inline const char *handler_why_no_series(
-	const struct handler_traits *t, const struct config_consumer *c)
-{
-	if (t->has_after_commit)
-		return "the handler has after_commit";
-	if (c->stream) /* Its offset shows what is committed. */
-		return NULL;
-	return c->dedup == DEDUP_NONE || c->dedup == DEDUP_SHADOW ? "duplicates would run" : NULL;
-}
-
 /* What happened in one transaction.  host_handle and host_perform write all of it, whatever they
  * return.  host_collect_results writes all of it again; only failed and suspects_join can differ
  * then.  Nothing later changes these facts: not a failed COMMIT, a rollback, or a reset or loss of

@@ -92,20 +92,15 @@ static void flush(struct worker *w, uint64_t session, struct job **jobs, size_t 
 			job_offer_again(jobs[i], OUTCOME_AGAIN);
 }
 
-/* After a failure, the consumer decides what runs next.  A suspended message is resumed first. */
-static bool are_good(struct job **jobs, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		if (!outcome_traits[jobs[i]->outcome].settles ||
-			jobs[i]->outcome == OUTCOME_PARKED || jobs[i]->is_suspended)
-			return false;
-	return true;
-}
-
-/* If the handler has changed this process, the next messages run in another worker. */
 static bool goes_on(const struct batch *b)
 {
-	return !b->is_last && !b->w->has_returned && are_good(b->jobs, b->n);
+	const enum series_moment moment = b->tx.next != NULL ? NEXT_HAS_BEGUN : AFTER_COMMIT;
+	if (b->next == NULL)
+		return false;
+	const enum series_end end = series_end_after(b->w, b->jobs, b->n, moment);
+	if (end != SERIES_GOES_ON)
+		log_event(L_DEBUG, "series_ended", LS("reason", series_end_text(end)));
+	return end == SERIES_GOES_ON;
 }
 
 /* Looks for the keys of a series at once, so that its duplicates need no transaction each. */
@@ -150,13 +145,13 @@ static bool may_share_flush(struct worker *w)
 static bool needs_own_flush(const struct worker *w, struct job **jobs, size_t n)
 {
 	JOBS_EACH (job, jobs, n)
-		if (job->has_handler && would_run_twice(w, job))
+		if (series_end_foreseen(w, job) == SERIES_NO_KEY)
 			return true;
 	return false;
 }
 
 /* A series of several batches is flushed once at its end, where that changes no result. */
-bool series_run(struct worker *w, struct series *s)
+void series_run(struct worker *w, struct series *s)
 {
 	struct job **jobs = s->jobs;
 	const size_t n = s->n;
@@ -185,19 +180,17 @@ bool series_run(struct worker *w, struct series *s)
 			.rule = rule,
 			.is_mixed = s->is_mixed,
 			.tries = {.is_reopened = w->trial.is_on}, /* a trial is one transaction */
-			.next = at + size < n ? &batches[i + 1] : NULL,
-			.next_until_us = s->until_us};
+			.next = at + size < n ? &batches[i + 1] : NULL};
 		transact_prepare(&batches[i]);
 	}
 	struct batch *b = batches;
-	for (run(b); b->next != NULL && goes_on(b); run(b))
+	for (run(b); goes_on(b); run(b))
 		b = b->next;
 	if (b->next != NULL && w->session.db != NULL)
 		inbox_cancel(w->session.inbox, &b->next->tx);
 	if (is_async)
 		flush(w, session, jobs, n);
 	after_commit_note(w, jobs, n);
-	return true;
 }
 
 /* Runs a handler in the transaction that claims its key. */
@@ -253,20 +246,17 @@ static struct series first_series(const struct worker *w, struct job **jobs, siz
 
 void batch_run_jobs(struct worker *w, struct job **jobs, size_t n)
 {
-	const uint64_t until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
 	assert(n != 0);
-	w->has_held_back = w->has_returned = false;
+	w->frame = (struct frame_progress){
+		.until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000};
 	for (;;) {
 		struct series s = first_series(w, jobs, n);
-		s.until_us = until_us;
 		if (s.route != w->route)
 			session_choose(w, s.route);
-		if (!s.runner->run(w, &s))
-			return;
+		s.runner->run(w, &s);
 		jobs += s.n;
 		n -= s.n;
-		if (n == 0 || !are_good(s.jobs, s.n) || w->has_held_back || w->has_returned ||
-			w->process.is_changed || clock_us() >= until_us)
+		if (n == 0 || series_ends_frame(series_end_after(w, s.jobs, s.n, AFTER_COMMIT)))
 			return;
 	}
 }

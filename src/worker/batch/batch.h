@@ -4,6 +4,7 @@
 #ifndef INBOXD_WORKER_BATCH_H
 #define INBOXD_WORKER_BATCH_H
 
+#include "host/series.h"
 #include "worker/features/features.h"
 
 /* Remembers what the earlier tries of a batch have led to. */
@@ -27,18 +28,9 @@ struct batch {
 	struct job *first;       /* Points to the handler's first job in the last try. */
 	struct tries tries;
 	enum sharing_rule rule;
-	bool is_mixed; /* The jobs may have different handlers. */
-
-	struct batch *next;     /* Points to the next batch of the same frame, or is NULL. */
-	uint64_t next_until_us; /* Holds the deadline for beginning the next batch. */
-	bool is_last;           /* The next batch does not run. */
+	bool is_mixed;      /* The jobs may have different handlers. */
+	struct batch *next; /* Points to the next batch of the series, or is NULL. */
 };
-
-/* Returns whether a second delivery of the job would not be recognized, unlike those of others. */
-static inline bool would_run_twice(const struct worker *w, const struct job *job)
-{
-	return job->item.key.size == 0 && w->consumer->dedup == DEDUP_INBOX && !w->consumer->stream;
-}
 
 /* Describes the result of one try to run and commit a batch. */
 struct tx_result {
@@ -69,17 +61,15 @@ struct series {
 	const struct config_route *route;
 	const struct runner *runner;
 	bool has_no_handler;
-	bool is_mixed;     /* The jobs have more than one plugin. */
-	uint64_t until_us; /* After until_us, only its first message may begin. */
+	bool is_mixed; /* The jobs have more than one plugin. */
 };
 
 /* A runner is one way to run a handler.  transaction_runner is the usual one, and runners/ has the
  * others.  They build on the same functions: every runner commits by transact. */
 struct runner {
 	bool runs_alone; /* Each message is a series by itself. */
-	/* Runs a series, and may shorten it.  Returns false if the consumer must hear its outcomes
-	 * before other messages run.  Only series_run needs the further members. */
-	bool (*run)(struct worker *w, struct series *s);
+	/* Runs a series, and may shorten it.  Only series_run needs the further members. */
+	void (*run)(struct worker *w, struct series *s);
 	/* Makes one try of a batch, and sets t->rc. */
 	void (*transact)(struct batch *b, struct tx_result *t);
 	/* Returns whether a claimed job may run.  If may_call is NULL, all may. */
@@ -121,15 +111,29 @@ bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct re
 
 /* Executes TO_BATCH. */
 void batch_run(struct worker *w, const struct command *m);
-/* Runs admitted jobs in their order, until one fails or batch.time is over. */
+/* Runs admitted jobs in their order, until a series ends the frame. */
 void batch_run_jobs(struct worker *w, struct job **jobs, size_t n);
 /* Reads and validates the delivery jobs[i], whose item is set.  The job may be left out. */
 void batch_prepare(struct worker *w, struct job **jobs, size_t i);
 /* Runs jobs of the chosen route as one batch. */
 void batch_run_together(struct worker *w, const struct runner *runner, struct job **jobs, size_t n,
 	enum sharing_rule rule);
-/* Runs the batches of a series, until one fails or its time is over.  Returns true. */
-bool series_run(struct worker *w, struct series *s);
+/* Runs the batches of a series, until series_end_after ends it. */
+void series_run(struct worker *w, struct series *s);
+
+/* ---- series_end.c ---------------------------------------------------------------------------- */
+
+enum series_moment {
+	BEFORE_COMMIT,  /* The jobs have no outcomes yet. */
+	AFTER_COMMIT,   /* They have, also if the transaction has failed. */
+	NEXT_HAS_BEGUN, /* The same, and the next transaction has begun while there was time. */
+};
+
+/* Says whether further messages may follow these jobs, whose handlers have run. */
+enum series_end series_end_after(
+	const struct worker *w, struct job **jobs, size_t n, enum series_moment moment);
+/* Says what will end the series behind a job that has not run yet, even if all goes well. */
+enum series_end series_end_foreseen(const struct worker *w, const struct job *job);
 
 /* ---- transact.c ------------------------------------------------------------------------------ */
 

@@ -126,9 +126,10 @@ struct recovery recover_decide(
 static void prepare_again(struct batch *b, const struct tx_result *t)
 {
 	bool is_clean = session_clean(b->w);
-	b->is_last = t->report.has_ended_batch;
+	const bool has_ended = t->report.has_ended_batch;
+	b->w->frame.has_handler_ended |= has_ended;
 	JOBS_EACH (job, b->jobs, b->n)
-		job->is_left_out |= !is_clean || (b->is_last && !job->is_already_done);
+		job->is_left_out |= !is_clean || (has_ended && !job->is_already_done);
 	transact_prepare(b);
 }
 

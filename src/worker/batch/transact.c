@@ -135,14 +135,13 @@ static void restore_process(struct running *r)
 {
 	if (!r->w->traits->holds_transaction)
 		process_check_restore(r->w);
-	r->b->is_last |= r->w->process.is_changed;
 }
 
 /* Later messages overtake one that is singled out, so no order may be promised. */
 static bool may_single_out(const struct batch *b)
 {
 	const struct config_consumer *c = b->w->consumer;
-	return c->workers > 1 && !config_is_ordered(c) && !b->tx.retry.is_on && !b->w->trial.is_on;
+	return c->workers > 1 && !config_is_ordered(c) && !b->tx.retry.is_on;
 }
 
 enum rc transact_call_handle(struct batch *b, struct host_try *how, struct tx_result *t)
@@ -184,14 +183,6 @@ static enum rc call_handler(struct running *r)
 	return rc;
 }
 
-/* If the next message crashes the worker, this one is delivered again.  Then it must be recognized,
- * and must not miss a callback. */
-static bool ends_series(const struct worker *w, const struct job *job)
-{
-	return job->is_suspended || handler_why_no_series(traits_of(w, job), w->consumer) != NULL ||
-		would_run_twice(w, job);
-}
-
 static enum rc handle(struct running *r)
 {
 	struct batch *b = r->b;
@@ -202,14 +193,12 @@ static enum rc handle(struct running *r)
 		rc = RC_RETRY; /* Some code has caught the cancellation. */
 	if (rc != RC_OK) /* After a success, the process is restored while the server commits. */
 		restore_process(r);
-	b->is_last |= hold_back_announce(r->w, b->jobs, b->n);
+	(void)hold_back_announce(r->w, b->jobs, b->n);
 	r->is_lost_inside = rc == RC_UNAVAILABLE;
 	FAULT("handled");
 	JOBS_EACH (job, b->jobs, b->n)
-		if (job->run != NULL) {
+		if (job->run != NULL)
 			job_read_item(job, rc == RC_OK);
-			b->is_last |= ends_series(r->w, job);
-		}
 	if (rc == RC_OK)
 		batch_size_note(r->w, b->items, r->t->n_runnable, &r->t->report);
 	return rc;
@@ -234,15 +223,15 @@ static enum rc collect_results(void *arg, struct err *err)
 	return rc;
 }
 
-/* Decides whether the next batch may run.  If all claims of the current batch are handled or seem
- * to be duplicates, the next transaction begins in the round trip of the current COMMIT. */
+/* If all claims of the current batch are handled or seem to be duplicates, the next transaction
+ * begins in the round trip of the current COMMIT. */
 static void choose_next(struct batch *b)
 {
-	bool may_chain = !db_is_dropping_statements(b->w->session.db);
+	bool may_chain = b->next != NULL && b->next->tx.n != 0 &&
+		!db_is_dropping_statements(b->w->session.db);
 	for (const struct claim *c = b->tx.claims; c < b->tx.claims + b->tx.n; c++)
 		may_chain = may_chain && (c->is_handled || c->state == CLAIM_EXISTS);
-	b->is_last |= b->next == NULL || b->w->process.is_changed || clock_us() >= b->next_until_us;
-	if (!b->is_last && may_chain && b->next->tx.n != 0)
+	if (may_chain && series_end_after(b->w, b->jobs, b->n, BEFORE_COMMIT) == SERIES_GOES_ON)
 		b->tx.next = &b->next->tx;
 }
 

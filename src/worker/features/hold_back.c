@@ -16,7 +16,7 @@ bool hold_back_announce(struct worker *w, struct job **jobs, size_t n)
 	const struct host_hold *hold = host_take_hold(w->host);
 	if (hold == NULL)
 		return false;
-	w->has_held_back = true;
+	w->frame.has_held_back = true;
 	if (!config_has_groups(w->consumer) || w->trial.is_on) {
 		if (!breaker_takes_refusal(w, jobs[0], hold->least_ms))
 			REPORT(w, FROM_HELD_BACK,

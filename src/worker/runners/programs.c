@@ -19,7 +19,6 @@ enum { CLAIM_WAIT_MS = 25, CLAIM_WAITS = 200 };
 struct real_run {
 	struct job **jobs;
 	size_t n;
-	uint64_t until_us; /* After until_us, only the first program may begin. */
 
 	size_t n_passed;    /* The first n_passed jobs are finished, or have got no attempt. */
 	struct job *failed; /* Points to the job behind these if its program has failed. */
@@ -184,14 +183,15 @@ static enum rc note_finished(struct worker *w, struct real_run *r, struct job *j
 /* Runs programs until one fails or the time is over.  An error means that the session is lost. */
 static enum rc run_programs(struct worker *w, struct real_run *r, struct err *err)
 {
-	for (bool is_first = true; r->n_passed < r->n; r->n_passed++) {
+	for (struct job *last = NULL; r->n_passed < r->n; r->n_passed++) {
 		struct job *job = r->jobs[r->n_passed];
 		if (job->turn != TURN_NOW)
 			continue;
-		if ((!is_first && (clock_us() >= r->until_us || consumer_is_stopping(w))) ||
-			!lease_has_time(w, job))
+		if (last != NULL && series_end_after(w, &last, 1, BEFORE_COMMIT) != SERIES_GOES_ON)
 			break;
-		is_first = false;
+		if (!lease_has_time(w, job))
+			break;
+		last = job;
 		const enum rc rc = run_program(w, job, r, err);
 		r->failed = rc != RC_OK ? job : NULL;
 		r->has_met_outage = rc == RC_UNAVAILABLE;
@@ -347,17 +347,16 @@ static void conclude_all(struct worker *w, struct real_run *r)
 
 /* ---- a series -------------------------------------------------------------------------------- */
 
-/* With an order, each message needs the commit of the one before it.  Returns false if the
- * last message has left no record: only its acknowledgement keeps a crash from repeating it. */
-static bool run(struct worker *w, struct series *s)
+/* With an order, each message needs the commit of the one before it.  No attempt is opened for a
+ * message that the series cannot reach. */
+static void run(struct worker *w, struct series *s)
 {
-	s->n = config_is_ordered(w->consumer) ? 1 : s->n;
-	bool is_recorded = true;
-	for (size_t i = 0; i < s->n; i++) {
-		is_recorded = w->consumer->dedup == DEDUP_INBOX && s->jobs[i]->item.key.size != 0;
-		s->n = is_recorded ? s->n : i + 1;
-	}
-	struct real_run r = {.jobs = s->jobs, .n = s->n, .until_us = s->until_us};
+	size_t n = 1;
+	while (n < s->n && !config_is_ordered(w->consumer) &&
+		series_end_foreseen(w, s->jobs[n - 1]) == SERIES_GOES_ON)
+		n++;
+	s->n = n;
+	struct real_run r = {.jobs = s->jobs, .n = n};
 	const uint64_t begun_us = clock_us();
 	run_all(w, &r);
 	w->size.work_us += clock_us() - begun_us;
@@ -366,7 +365,6 @@ static bool run(struct worker *w, struct series *s)
 	while (await_claim(w, &r))
 		batch_run_together(w, &transaction_runner, &r.jobs[r.n_passed - 1], 1, SHARING_ALL);
 	conclude_all(w, &r);
-	return is_recorded;
 }
 
 const struct runner programs_runner = {.run = run};

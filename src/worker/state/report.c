@@ -8,6 +8,7 @@
 #include "base/fd.h"
 #include "base/proc.h"
 #include "base/threads.h"
+#include "host/series.h"
 
 enum { MEMORY_EVERY_MS = 10 };
 
@@ -70,12 +71,13 @@ static enum batching batching_of(const struct worker *w)
 		if (route->is_ignored)
 			continue;
 		const struct handler_place *place = &w->handlers.places[route->plugin];
-		if (has_real_commits(w, route))
-			has_series = true;
-		else if (host_sharing(w->handlers.hosts[place->host], route, false) != SHARING_NONE)
+		const struct series_facts facts = {.consumer = c,
+			.has_real_commits = has_real_commits(w, route),
+			.traits = place->traits};
+		if (!facts.has_real_commits &&
+			host_sharing(w->handlers.hosts[place->host], route, false) != SHARING_NONE)
 			return BATCHING_TOGETHER;
-		has_series |= !place->traits->has_perform &&
-			handler_why_no_series(place->traits, c) == NULL;
+		has_series |= series_end_of(&facts) == SERIES_GOES_ON;
 	}
 	return has_series ? BATCHING_SERIES : BATCHING_NONE;
 }
@@ -111,7 +113,7 @@ void report_rest_unstarted(struct worker *w)
 		if (job->is_returned)
 			unstarted[n++] = job;
 	}
-	w->has_returned = true;
+	w->frame.has_returned = true;
 	report_outcomes(w, FROM_UNSTARTED, unstarted, n);
 	(void)!channel_flush(&w->report.channel);
 }

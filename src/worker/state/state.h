@@ -562,6 +562,12 @@ struct failing_group {
 };
 enum { FAILING_GROUPS = 4096 };
 
+/* Says what has happened since batch_run_jobs began; see struct series_facts. */
+struct frame_progress {
+	uint64_t until_us; /* batch.time is over then. */
+	bool has_held_back, has_returned, has_handler_ended;
+};
+
 /* Both texts are empty for a handler that is no plugin. */
 struct named_build {
 	char id[16], version[64];
@@ -626,8 +632,7 @@ struct worker {
 		struct due_list list;
 	} retry;
 	struct waits waits;
-	bool has_held_back; /* A handler has called hold_back during this command. */
-	bool has_returned;  /* report_rest_unstarted has ended the frame. */
+	struct frame_progress frame;
 	struct failing_group failing_groups[FAILING_GROUPS];
 	bool has_outbox_rows;  /* The current command may have written to the outbox. */
 	bool has_counted;      /* This worker has counted attempts of redelivered messages. */
