@@ -14,6 +14,7 @@ struct trial {
 	struct worker worker;
 	const struct trial_parked *parked; /* of the message that runs; or NULL */
 	const struct bytes *performed;     /* See trial_skip_call. */
+	struct buf key;                    /* of the last message */
 	trial_say_fn *say;
 	void *arg;
 };
@@ -43,13 +44,28 @@ struct trial *trial_begin(const struct config_consumer *consumer, struct handler
 	return NULL;
 }
 
+/* A dry run is one transaction, so it starts again when a route needs another session. */
+static void use_route(struct worker *w, const struct config_route *route)
+{
+	struct db_conn *former = w->session.db;
+	struct err err;
+	session_choose(w, route);
+	if (w->session.db == former)
+		return;
+	db_conn_end_trial(former);
+	w->trial.has_outcome = false;
+	w->session.inbox->isolation = host_isolation(w->host);
+	if (inbox_try(w->session.inbox, &err) != RC_OK)
+		session_lost(w, &err);
+}
+
 enum rc trial_connect(struct trial *t, const struct message *m, struct err *err)
 {
 	struct worker *w = &t->worker;
 	struct job job = {.item = {.message = *m}};
 	job_read(&w->jobs, &job);
 	if ((w->session.db != NULL || session_connect(w)) && job.has_handler)
-		session_choose(w, job.route);
+		use_route(w, job.route);
 	job_done(&job);
 	if (w->session.db != NULL)
 		return RC_OK;
@@ -69,7 +85,7 @@ void trial_end(struct trial *t)
 		return;
 	trial_roll_back(t);
 	worker_end(&t->worker);
-	buf_done(&t->worker.trial.key);
+	buf_done(&t->key);
 	free(t);
 }
 
@@ -156,7 +172,7 @@ static void choose_session(struct trial *t, const struct config_route *route)
 {
 	struct worker *w = &t->worker;
 	const bool had_outcome = w->trial.has_outcome;
-	session_choose(w, route);
+	use_route(w, route);
 	if (had_outcome && !w->trial.has_outcome)
 		t->say(t->arg, "note",
 			bytes_str("this route has another session, so the messages before it are "
@@ -200,7 +216,6 @@ static enum outcome run_job(struct trial *t, struct job *job)
 		job->earlier_result = t->performed;
 	if (t->parked != NULL)
 		unclaim(t, job);
-	buf_add(&w->trial.key, job->item.key.data, job->item.key.size);
 	if (admit_decide(w, &job, 0, &refusal))
 		batch_run_jobs(w, &job, 1);
 	return job->outcome;
@@ -209,11 +224,15 @@ static enum outcome run_job(struct trial *t, struct job *job)
 static enum outcome run(struct trial *t, const struct message *m)
 {
 	struct job job = {.item = {.message = *m}, .attempts = 1};
-	buf_clear(&t->worker.trial.key);
 	job_begin(&t->worker.jobs, &job);
 	const enum outcome outcome = run_job(t, &job);
+	buf_clear(&t->key);
+	buf_add(&t->key, job.item.key.data, job.item.key.size);
 	job_done(&job);
-	return outcome;
+	/* These differ from a plain parking only for the consumer. */
+	const bool is_parked = outcome == OUTCOME_INVALID || outcome == OUTCOME_OWN_FAILURE ||
+		outcome == OUTCOME_SET_BACK || outcome == OUTCOME_QUEUED;
+	return is_parked ? OUTCOME_PARKED : outcome;
 }
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
@@ -312,8 +331,7 @@ enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say
 	if (w->session.db == NULL)
 		err = w->session.down;
 	if ((w->session.db == NULL ||
-		    inbox_trace(w->session.inbox, buf_bytes(&w->trial.key), &trace, &err) !=
-			    RC_OK) &&
+		    inbox_trace(w->session.inbox, buf_bytes(&t->key), &trace, &err) != RC_OK) &&
 		v != OUTCOME_CRASHED)
 		v = OUTCOME_LOST;
 	bool is_unprotected = v == OUTCOME_DONE && trial_was_unprotected(t);

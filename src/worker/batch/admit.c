@@ -138,7 +138,7 @@ bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct re
 	/* An ignored message needs a transaction only to move the offset of a stream, or to delete
 	 * its parked row. */
 	job->is_already_done = true;
-	if (job->row.id != 0 || job->item.offsets.to != 0 || w->trial.is_on)
+	if (!job_is_delivery(w, job) || job->item.offsets.to != 0)
 		return true;
 	job_ignore(&w->jobs, job);
 	job->is_left_out = true;

@@ -158,7 +158,7 @@ void breaker_at_failure(const struct worker *w, const struct job *job, struct pa
 void breaker_spare(const struct worker *w, struct job *job)
 {
 	const struct host_item *item = job->run;
-	if (item->spares_breaker && !w->trial.is_on)
+	if (item->spares_breaker)
 		parking_refine(job, OUTCOME_OWN_FAILURE);
 	else if (item->outcome == HOST_REJECT && !item->blames_handler && job->wait_ms == 0)
 		parking_refine(job, parking_outcome_of_bad_data(w));

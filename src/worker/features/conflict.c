@@ -44,7 +44,7 @@ static bool keeps_place(const struct worker *w, const struct job *job)
 {
 	const struct config_consumer *c = w->consumer;
 	return (c->stream || !config_is_ordered(c)) && !config_is_concurrent(c) &&
-		!w->trial.is_on && (job->row.id == 0 || job->is_in_queue_order);
+		(job_is_delivery(w, job) || job->is_in_queue_order);
 }
 
 enum lock_rule conflict_lock_rule(const struct worker *w, const struct job *job)
@@ -77,7 +77,7 @@ void conflict_conclude_lock(struct worker *w, struct job *job, const struct err 
 	was_long = was_long || (job->item.flags & ITEM_OFTEN_BUSY) != 0;
 	if (keeps_place(w, job) && (was_long || job->row.id == 0))
 		job_offer_again(job, OUTCOME_LOCKED);
-	else if (was_long && job->row.id == 0 && job->call == NULL && !w->trial.is_on)
+	else if (was_long && job_is_delivery(w, job) && job->call == NULL)
 		park_locked(w, job);
 	else
 		job_offer_again(job, OUTCOME_BUSY);

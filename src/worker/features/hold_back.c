@@ -114,8 +114,8 @@ bool hold_back_conclude(struct worker *w, struct job *job)
 	if (item->outcome != HOST_RETRY || !item->is_held_back ||
 		(is_unknown && !w->traits->has_reconcile))
 		return false;
-	if (job->row.id == 0 && !is_unknown && !w->trial.is_on &&
-		(job->item.flags & ITEM_REFUSED) == 0 && item->delay_ms < LONG_HOLD_MS) {
+	if (job_is_delivery(w, job) && !is_unknown && (job->item.flags & ITEM_REFUSED) == 0 &&
+		item->delay_ms < LONG_HOLD_MS) {
 		job_offer_again(job, OUTCOME_REFUSED);
 		return true;
 	}
@@ -133,7 +133,6 @@ bool hold_back_conclude(struct worker *w, struct job *job)
 	if (waits_with_group)
 		park.delay_ms = 0;
 	parking_store(w, job, &park);
-	if (!w->trial.is_on)
-		parking_refine(job, waits_with_group ? OUTCOME_QUEUED : OUTCOME_SET_BACK);
+	parking_refine(job, waits_with_group ? OUTCOME_QUEUED : OUTCOME_SET_BACK);
 	return true;
 }

@@ -131,8 +131,7 @@ static enum outcome conclude_delayed(
 /* With `breaker.failures: auto`, bad data does not open the breaker of its route. */
 enum outcome parking_outcome_of_bad_data(const struct worker *w)
 {
-	return w->consumer->breaker_failures == 0 && !w->trial.is_on ? OUTCOME_INVALID
-								     : OUTCOME_PARKED;
+	return w->consumer->breaker_failures == 0 ? OUTCOME_INVALID : OUTCOME_PARKED;
 }
 
 static enum outcome conclude_answer(
@@ -251,7 +250,7 @@ static bool ran_in_gap(struct worker *w, struct bytes key)
 {
 	struct err err;
 	bool has_run = false;
-	if (w->session.db != NULL && !w->trial.is_on &&
+	if (w->session.db != NULL &&
 		inbox_ran_in_gap(w->session.inbox, key, &has_run, &err) != RC_OK)
 		session_lost(w, &err);
 	return has_run;
@@ -296,10 +295,6 @@ void parking_store(struct worker *w, struct job *job, const struct park *park)
 	if (w->session.db == NULL)
 		return;
 	const struct park clean = complete(w, job, park, &memory);
-	if (w->trial.is_on) {
-		buf_clear(&w->trial.key);
-		buf_add(&w->trial.key, park->key.data, park->key.size);
-	}
 	/* If a handler has ended the transaction of a trial, the consumer is not registered any
 	 * more. */
 	if ((w->trial.is_on && inbox_try(w->session.inbox, &err) != RC_OK) ||

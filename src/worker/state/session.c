@@ -25,7 +25,7 @@ static void use(struct worker *w, size_t host)
 	stats_set(w->slot, STATS_mark, (uint64_t)id.mark);
 }
 
-static void use_route(struct worker *w, const struct config_route *route)
+void session_choose(struct worker *w, const struct config_route *route)
 {
 	const struct handler_place *place = &w->handlers.places[route->plugin];
 	use(w, place->host);
@@ -54,7 +54,7 @@ static void disconnect(struct worker *w)
 		db_conn_close(s->db);
 		s->db = s->inbox->db = NULL;
 	}
-	use_route(w, w->route);
+	session_choose(w, w->route);
 	s->is_standby_awaited = false;
 }
 
@@ -71,21 +71,6 @@ void session_lost(struct worker *w, const struct err *err)
 	/* The first lost session is replaced at once.  Then the delay grows until a commit. */
 	s->next_try_ms =
 		clock_ms() + (s->losses++ != 0 ? backoff_next_ms(&s->backoff, random_u32()) : 0);
-}
-
-/* A dry run is one transaction, so it starts again when a route needs another session. */
-void session_choose(struct worker *w, const struct config_route *route)
-{
-	struct db_conn *former = w->session.db;
-	struct err err;
-	use_route(w, route);
-	if (!w->trial.is_on || w->session.db == former)
-		return;
-	db_conn_end_trial(former);
-	w->trial.has_outcome = false;
-	w->session.inbox->isolation = host_isolation(w->host);
-	if (inbox_try(w->session.inbox, &err) != RC_OK)
-		session_lost(w, &err);
 }
 
 void session_watch(struct worker *w)
@@ -211,7 +196,7 @@ static enum rc log_in_each(struct worker *w, struct err *err)
 	}
 	stats_set(w->slot, STATS_sessions, rc == RC_OK ? w->handlers.n_hosts : 0);
 	stats_set(w->slot, STATS_logins, 0);
-	return rc == RC_OK && !w->trial.is_on ? capacity_measure(w, err) : rc;
+	return rc;
 }
 
 static enum rc log_in_all(struct worker *w, struct err *err)
@@ -225,12 +210,17 @@ static enum rc log_in_all(struct worker *w, struct err *err)
 	if (!s->has_server_restarted)
 		db_end_orphan(s->db, s->orphan);
 	s->orphan.backend = 0;
-	if (!w->trial.is_on &&
-		(lineage_enter(&s->lineage, s->db, err) != RC_OK ||
-			register_consumer(w, err) != RC_OK))
+	return RC_OK;
+}
+
+static enum rc enter_service(struct worker *w, struct err *err)
+{
+	struct session *s = &w->session;
+	if (capacity_measure(w, err) != RC_OK || lineage_enter(&s->lineage, s->db, err) != RC_OK ||
+		register_consumer(w, err) != RC_OK)
 		return err->rc;
 	for (size_t i = 0; i < w->handlers.n_hosts; i++) {
-		s->all[i].lineage = w->trial.is_on ? NULL : &s->lineage;
+		s->all[i].lineage = &s->lineage;
 		s->all[i].id = s->inbox->id;
 		s->all[i].key_form = s->inbox->key_form;
 	}
@@ -246,7 +236,7 @@ static enum rc open_all(struct worker *w, struct err *err)
 		w->session.inbox->isolation = host_isolation(w->host);
 	}
 	stats_set(w->slot, STATS_opening, OPENING_DONE);
-	use_route(w, w->route);
+	session_choose(w, w->route);
 	return RC_OK;
 }
 
@@ -255,8 +245,7 @@ static void say_pause(struct worker *w)
 {
 	struct parked_summary summary;
 	struct err ignored;
-	if (!w->trial.is_on &&
-		inbox_summarize_parked(w->session.inbox, false, &summary, &ignored) == RC_OK)
+	if (inbox_summarize_parked(w->session.inbox, false, &summary, &ignored) == RC_OK)
 		REPORT(w, FROM_PAUSE, .pause = bytes_str(summary.pause));
 }
 
@@ -289,7 +278,7 @@ static enum rc register_rules(struct worker *w, struct err *err)
  * first, until it has lost a session itself. */
 static enum rc probe(struct worker *w, struct err *err)
 {
-	if (w->trial.is_on || stats_get(w->slot, STATS_can_store) != 0)
+	if (stats_get(w->slot, STATS_can_store) != 0)
 		return RC_OK;
 	const struct stats_slot *first = stats_slot_find(w->stats, STATS_WORKER, w->slot->name, 0);
 	if (first != NULL && stats_get(first, STATS_can_store) != 0 && w->session.losses == 0)
@@ -299,30 +288,43 @@ static enum rc probe(struct worker *w, struct err *err)
 	return rc;
 }
 
-static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err *err)
+static enum rc load_state(struct worker *w, struct err *err)
+{
+	w->database_ms = 0; /* Another server may have another clock. */
+	w->jobs.has_first_form = w->session.inbox->key_form == KEY_FORM_FIRST;
+	return fingerprint_rules_load(w->session.inbox, &w->jobs.former, err);
+}
+
+static enum rc prepare_service(struct worker *w, struct parked_summary *ret, struct err *err)
 {
 	uint32_t deliveries = 0;
-	if (log_in_all(w, err) != RC_OK ||
-		pending_write(&w->pending, w->session.inbox, err) != RC_OK)
-		return err->rc;
-	if (!w->trial.is_on && begin_stream(w, err) != RC_OK)
+	if (log_in_all(w, err) != RC_OK || enter_service(w, err) != RC_OK ||
+		pending_write(&w->pending, w->session.inbox, err) != RC_OK ||
+		begin_stream(w, err) != RC_OK)
 		return err->rc;
 	if (probe(w, err) != RC_OK || open_all(w, err) != RC_OK) {
 		say_pause(w);
 		return err->rc;
 	}
 	struct inbox *x = w->session.inbox;
-	w->database_ms = 0; /* Another server may have another clock. */
-	if ((w->trial.is_on ? inbox_try(x, err) : register_rules(w, err)) != RC_OK ||
-		fingerprint_rules_load(x, &w->jobs.former, err) != RC_OK ||
+	if (register_rules(w, err) != RC_OK || load_state(w, err) != RC_OK ||
 		inbox_summarize_parked(x, true, ret, err) != RC_OK)
 		return err->rc;
 	if (ret->has_never_run && inbox_last_deliveries(x, &deliveries, err) != RC_OK)
 		return err->rc;
 	if (deliveries != 0)
 		REPORT(w, FROM_AT_RISK, .deliveries = deliveries);
-	w->jobs.has_first_form = x->key_form == KEY_FORM_FIRST;
 	return RC_OK;
+}
+
+/* A dry run registers nothing for good, and enters no lineage. */
+static enum rc prepare_dry_run(struct worker *w, struct err *err)
+{
+	if (log_in_all(w, err) != RC_OK ||
+		pending_write(&w->pending, w->session.inbox, err) != RC_OK ||
+		open_all(w, err) != RC_OK || inbox_try(w->session.inbox, err) != RC_OK)
+		return err->rc;
+	return load_state(w, err);
 }
 
 bool session_connect(struct worker *w)
@@ -330,7 +332,9 @@ bool session_connect(struct worker *w)
 	struct session *s = &w->session;
 	struct err err = {.rc = RC_UNAVAILABLE};
 	struct parked_summary summary = {0};
-	if (prepare(w, &summary, &err) == RC_OK) {
+	const enum rc rc =
+		w->trial.is_on ? prepare_dry_run(w, &err) : prepare_service(w, &summary, &err);
+	if (rc == RC_OK) {
 		s->is_standby_awaited = false;
 		FAULT("database-connected");
 		if (w->consumer->stream)
@@ -339,7 +343,7 @@ bool session_connect(struct worker *w)
 		/* The worker has connected only to finish its calls. */
 		if (w->leaving.is_announced)
 			REPORT(w, FROM_LEAVING);
-		use_route(w, w->route);
+		session_choose(w, w->route);
 		return true;
 	}
 	disconnect(w);

@@ -611,11 +611,10 @@ struct worker {
 		uint64_t first_data;      /* Holds the allocated memory of the first check, or 0. */
 		bool is_announced;        /* FROM_LEAVING was sent: the next answer is the last. */
 	} leaving;
-	/* `inboxctl try` commits nothing, and keeps the last message's key and warnings here. */
+	/* `inboxctl try` commits nothing, and keeps the last message's warnings here. */
 	struct {
 		bool is_on;
 		bool has_outcome; /* The dry run's transaction holds the outcome of a message. */
-		struct buf key;
 		const char *unprotected, *warning;
 	} trial;
 	struct {
@@ -663,6 +662,12 @@ static inline uint32_t job_show(
 static inline bool has_real_commits(const struct worker *w, const struct config_route *route)
 {
 	return route->commit == COMMIT_REAL && !w->trial.is_on;
+}
+
+/* Returns whether a consumer has the message, and offers it again unless it is settled. */
+static inline bool job_is_delivery(const struct worker *w, const struct job *job)
+{
+	return job->row.id == 0 && !w->trial.is_on;
 }
 
 static inline const struct handler_traits *traits_of(const struct worker *w, const struct job *job)
