@@ -11,7 +11,7 @@ struct identity {
 	struct buf key;         /* The key is empty if the message has none. */
 	struct buf fingerprint;
 	struct buf entity;      /* The entity is empty without `order`. */
-	const char *route;      /* `route` is NULL if the consumer has none for the message. */
+	const char *route;      /* NULL if the consumer has none for the message */
 	uint64_t not_before_ms; /* Holds a Unix time, or 0. */
 	bool is_ignored;
 	bool is_debounced;

@@ -2,6 +2,10 @@
 /* Loads the handlers of a worker and checks their options, and frees the worker at its end. */
 #include "worker/setup.h"
 
+#include "worker/state/process_state.h"
+#include "worker/state/session.h"
+#include "worker/state/waits.h"
+
 #include <stdlib.h>
 
 static enum rc check_handlers(struct worker *w, struct buf *errors)

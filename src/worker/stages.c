@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Lists the stages at each point of a message's way, in the order in which they run, and chooses
- * those that a consumer needs.  state/stages.h describes the points. */
+ * those that a consumer needs.  state/points.h describes the points. */
 #include "worker/features/stages.h"
 #include "worker/setup.h"
 
@@ -116,11 +116,11 @@ STAGES(tx_stage, before_commit) = {
 };
 
 /* Of several reasons why a message is busy, the last one decides. */
-STAGES(job_stage, after_commit) = {
-	{order_after_commit, is_ordered},
-	{lease_after_commit, worker_has_calls},
-	{earlier_commits_after_commit, is_in_service},
-	{outbox_after_commit, publishes},
+STAGES(job_stage, at_outcome) = {
+	{order_at_outcome, is_ordered},
+	{lease_at_outcome, worker_has_calls},
+	{earlier_commits_at_outcome, is_in_service},
+	{outbox_at_outcome, publishes},
 };
 
 STAGES(park_stage, at_failure) = {
@@ -149,7 +149,7 @@ void stages_choose(struct worker *w)
 	CHOOSE(w, before_claim);
 	CHOOSE(w, after_claim);
 	CHOOSE(w, before_commit);
-	CHOOSE(w, after_commit);
+	CHOOSE(w, at_outcome);
 	CHOOSE(w, at_failure);
 	CHOOSE(w, at_parking);
 }

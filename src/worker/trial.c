@@ -6,6 +6,7 @@
 #include "config/scalar.h"
 #include "host/statement.h"
 #include "worker/setup.h"
+#include "worker/state/session.h"
 
 #include <fcntl.h>
 #include <string.h>

@@ -5,6 +5,12 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "worker/setup.h"
+#include "worker/state/attempts.h"
+#include "worker/state/plugins.h"
+#include "worker/state/process_state.h"
+#include "worker/state/report.h"
+#include "worker/state/session.h"
+#include "worker/state/waits.h"
 
 #include <assert.h>
 #include <poll.h>
@@ -19,7 +25,7 @@ static void retry(struct worker *w, const struct command *m)
 }
 
 static void (*const commands[])(struct worker *w, const struct command *m) = {
-	[TO_ORIGIN] = session_set_origin,
+	[TO_ORIGIN] = session_set_broker,
 	[TO_BATCH] = batch_run,
 	[TO_PARK] = park_request_run,
 	[TO_PARK_BEGIN] = large_body_begin,

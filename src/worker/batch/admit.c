@@ -9,6 +9,8 @@
 
 #include "base/utf8.h"
 #include "config/route.h"
+#include "worker/state/parking.h"
+#include "worker/state/warnings.h"
 
 static void refuse_with(struct refusal *r, enum park_reason reason, const char *why)
 {

@@ -4,6 +4,10 @@
 #include "worker/batch/batch.h"
 
 #include "base/fault.h"
+#include "worker/state/parking.h"
+#include "worker/state/session.h"
+#include "worker/state/waits.h"
+#include "worker/state/warnings.h"
 
 void conclude_failed(struct worker *w, struct job *job)
 {
@@ -128,7 +132,7 @@ static void conclude_committed(struct batch *b)
 		if (job->row.id != 0 && job->claim->is_handled)
 			parking_note_finished(w, job, b->tx.retry.copies);
 		conclude_turn(w, job);
-		RUN_STAGES(w, after_commit, b->jobs, i);
+		RUN_STAGES(w, at_outcome, b->jobs, i);
 	}
 }
 

@@ -7,6 +7,8 @@
 #include "base/fd.h"
 #include "config/route.h"
 #include "db/faster_ways.h"
+#include "worker/state/report.h"
+#include "worker/state/session.h"
 
 #include <assert.h>
 

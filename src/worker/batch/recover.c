@@ -4,6 +4,7 @@
 #include "worker/batch/batch.h"
 
 #include "db/classify.h"
+#include "worker/state/session.h"
 
 /* A message is postponed after MOST_TRIES tries that conflicted with other transactions. */
 enum { MOST_TRIES = 5 };

@@ -5,6 +5,7 @@
 
 #include "base/catalog.h"
 #include "base/fd.h"
+#include "worker/state/session.h"
 
 #include <sys/param.h>
 

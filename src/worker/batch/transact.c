@@ -5,6 +5,9 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "worker/state/parking.h"
+#include "worker/state/process_state.h"
+#include "worker/state/waits.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

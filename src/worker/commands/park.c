@@ -9,6 +9,10 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "worker/state/parking.h"
+#include "worker/state/plugins.h"
+#include "worker/state/report.h"
+#include "worker/state/session.h"
 
 #include <assert.h>
 

@@ -5,6 +5,8 @@
 
 #include "base/fd.h"
 #include "message/resend.h"
+#include "worker/state/parking.h"
+#include "worker/state/session.h"
 
 enum { WORK_MS = 250 };
 

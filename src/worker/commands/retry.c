@@ -4,6 +4,11 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "worker/state/attempts.h"
+#include "worker/state/parking.h"
+#include "worker/state/plugins.h"
+#include "worker/state/report.h"
+#include "worker/state/session.h"
 
 #include <stdio.h>
 #include <sys/param.h>

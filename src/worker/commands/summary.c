@@ -2,6 +2,9 @@
 /* Answers commands with a summary of the parked messages, and updates rows with outdated rules. */
 #include "worker/commands/commands.h"
 
+#include "worker/state/report.h"
+#include "worker/state/session.h"
+
 enum { FEW_PARKED = 200, COUNT_EVERY_MS = 2000 };
 
 /* When many messages are parked, they are not counted for each answer.  Otherwise the time for

@@ -3,6 +3,10 @@
  * The messages are copied, because their frame is gone by then. */
 #include "worker/features/features.h"
 
+#include "worker/state/process_state.h"
+#include "worker/state/session.h"
+#include "worker/state/warnings.h"
+
 static enum rc collect_results(void *host, struct err *err)
 {
 	struct host_report ignored;

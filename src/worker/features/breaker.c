@@ -7,6 +7,8 @@
  * once in each pause.  consumer/limits/breaker.h says when the whole queue pauses. */
 #include "worker/features/stages.h"
 
+#include "worker/state/parking.h"
+
 #include <sys/param.h>
 
 enum {

@@ -3,6 +3,8 @@
  * conflict with other transactions, after a wait for a lock, or during a migration. */
 #include "worker/features/features.h"
 
+#include "worker/state/parking.h"
+
 enum { LOCKED_MS = 1000 }; /* A message that is parked for a lock is due again after this. */
 
 enum rc conflict_choose_level(struct worker *w, struct err *err)

@@ -5,6 +5,8 @@
 
 #include "base/fd.h"
 #include "message/resend.h"
+#include "worker/state/parking.h"
+#include "worker/state/session.h"
 
 void delay_admit_time(struct worker *w, struct job **jobs, size_t i, struct refusal *refusal)
 {

@@ -4,6 +4,8 @@
 #include "worker/features/stages.h"
 
 #include "base/fd.h"
+#include "worker/state/parking.h"
+#include "worker/state/session.h"
 
 enum { SWEEP_EVERY_MS = 1500 };
 
@@ -125,7 +127,7 @@ static void conclude_barred(struct worker *w, struct job *job)
 	earlier_commits_park(w, job, park);
 }
 
-void earlier_commits_after_commit(struct worker *w, struct job **jobs, size_t i)
+void earlier_commits_at_outcome(struct worker *w, struct job **jobs, size_t i)
 {
 	struct job *job = jobs[i];
 	if (job->review == NULL)

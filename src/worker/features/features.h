@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Declares what other folders call of the features by name, because every consumer needs it.  All
- * else is a stage, and is declared in stages.h. */
+/* Declares what other folders call of the features by name, because they need an answer or no point
+ * fits.  For a consumer without that feature, such a call does nothing.  stages.h has all else. */
 #ifndef INBOXD_WORKER_FEATURES_H
 #define INBOXD_WORKER_FEATURES_H
 

@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "message/omit.h"
 #include "message/terms.h"
+#include "worker/state/plugins.h"
 
 static void add_row(struct worker *w, const struct job *job, struct history_rows *rows)
 {

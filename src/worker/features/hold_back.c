@@ -6,6 +6,9 @@
 
 #include "base/fd.h"
 #include "base/hash.h"
+#include "worker/state/parking.h"
+#include "worker/state/report.h"
+#include "worker/state/session.h"
 
 /* A delivery that must wait LONG_HOLD_MS or more is parked.  Another message then runs first after
  * the wait, in case the called service refuses only the parked one. */

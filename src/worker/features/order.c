@@ -4,6 +4,8 @@
  * message that this transaction does not finish holds back the younger ones. */
 #include "worker/features/stages.h"
 
+#include "worker/state/parking.h"
+
 static bool read_entity(
 	const struct config_consumer *c, struct job **jobs, size_t i, struct err *err)
 {
@@ -180,7 +182,7 @@ static void note_stale(struct worker *w, struct job *job)
 	job_log(L_WARNING, "same_version", job, same, NULL);
 }
 
-void order_after_commit(struct worker *w, struct job **jobs, size_t i)
+void order_at_outcome(struct worker *w, struct job **jobs, size_t i)
 {
 	struct job *job = jobs[i];
 	switch (job->turn) {

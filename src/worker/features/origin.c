@@ -5,6 +5,8 @@
  * and its copy would run again. */
 #include "worker/features/stages.h"
 
+#include "worker/state/session.h"
+
 enum { LOOK_EVERY_MS = 1000 };
 
 /* A route with the name of the queue says that such messages are expected, and so does an operator

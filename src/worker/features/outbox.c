@@ -34,7 +34,7 @@ void outbox_address_replies(struct worker *w, struct job **jobs, size_t n, struc
 			job->claim->props = &job->message.props;
 }
 
-void outbox_after_commit(struct worker *w, struct job **jobs, size_t i)
+void outbox_at_outcome(struct worker *w, struct job **jobs, size_t i)
 {
 	(void)jobs, (void)i;
 	w->has_outbox_rows = true;

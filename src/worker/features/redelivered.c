@@ -4,6 +4,8 @@
 
 #include "base/fd.h"
 #include "stats/alone.h"
+#include "worker/state/parking.h"
+#include "worker/state/session.h"
 
 #include <stdio.h>
 #include <time.h>

@@ -28,7 +28,7 @@ tx_stage earlier_commits_before_claim;
 /* Keeps the handler from running if a program has finished the message, or may have begun it. */
 tx_stage earlier_commits_after_claim;
 /* Logs an interruption that the claim has found, and parks a message that is barred by it. */
-job_stage earlier_commits_after_commit;
+job_stage earlier_commits_at_outcome;
 
 /* ---- history.c ------------------------------------------------------------------------------- */
 
@@ -49,7 +49,7 @@ tx_stage order_after_claim;
  * of the entities, and the position that a stream has reached. */
 tx_stage order_before_commit;
 /* Counts a message that was skipped, and parks one that is behind a parked message. */
-job_stage order_after_commit;
+job_stage order_at_outcome;
 /* Decides whether a parked message with a version holds back its entity. */
 park_stage order_at_parking;
 
@@ -68,6 +68,6 @@ tx_stage outbox_name_cause;
 /* Gives each claim the properties that address its reply. */
 tx_stage outbox_address_replies;
 /* Wakes the outbox publisher at the end of the command. */
-job_stage outbox_after_commit;
+job_stage outbox_at_outcome;
 
 #endif

@@ -12,6 +12,10 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "worker/state/attempts.h"
+#include "worker/state/process_state.h"
+#include "worker/state/report.h"
+#include "worker/state/session.h"
 
 #include <assert.h>
 #include <stdlib.h>

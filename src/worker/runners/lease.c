@@ -8,6 +8,8 @@
 #include "worker/runners/runners.h"
 
 #include "base/fd.h"
+#include "worker/state/parking.h"
+#include "worker/state/waits.h"
 
 /* A lease lasts for handler_timeout plus CLAIM_MS, RETURN_MS and KILL_MS.  For a handler that holds
  * the transaction, PROGRAM_MS replaces RETURN_MS. */
@@ -171,7 +173,7 @@ void lease_end_try(struct batch *b, struct tx_result *t)
 
 /* ---- stages ---------------------------------------------------------------------------------- */
 
-void lease_after_commit(struct worker *w, struct job **jobs, size_t i)
+void lease_at_outcome(struct worker *w, struct job **jobs, size_t i)
 {
 	struct job *job = jobs[i];
 	if (job->is_mismatch && job->turn == TURN_BUSY && !job_is_barred(job))

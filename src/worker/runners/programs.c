@@ -8,6 +8,10 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "worker/state/parking.h"
+#include "worker/state/session.h"
+#include "worker/state/waits.h"
+#include "worker/state/warnings.h"
 
 #include <inttypes.h>
 #include <poll.h>

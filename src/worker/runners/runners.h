@@ -66,7 +66,7 @@ enum rc lease_end(struct worker *w, struct job **jobs, size_t n, struct err *err
 void lease_end_try(struct batch *b, struct tx_result *t);
 
 /* Parks a message as a mismatch if a call for other content of its key may have had its effect. */
-job_stage lease_after_commit;
+job_stage lease_at_outcome;
 /* Lets a message whose call has an unknown outcome wait for the end of its lease. */
 park_stage lease_at_failure;
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Gives back attempts that do not count, because an outage, a busy key or an orderly stop has ended
  * them. */
-#include "worker/state/state.h"
+#include "worker/state/attempts.h"
 
 #include "base/fault.h"
 #include "base/fd.h"

@@ -2,7 +2,7 @@
 /* Measures how many sessions the server leaves to this daemon: see stats/capacity.h. */
 #include "stats/capacity.h"
 #include "db/connection_limits.h"
-#include "worker/state/state.h"
+#include "worker/state/session.h"
 
 #include <sys/param.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Rules for attempts that failed. */
-#include "worker/state/state.h"
+#include "worker/state/parking.h"
 
 #include "ipc/protocol.h"
 

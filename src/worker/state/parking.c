@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /* The function park_row in sql/ decides; this file tells operators what it has done, and gives
  * a message the outcome of its parking once that is committed. */
-#include "worker/state/state.h"
+#include "worker/state/parking.h"
 
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "worker/state/plugins.h"
+#include "worker/state/session.h"
+#include "worker/state/warnings.h"
 
 static enum stats_counter counter_of(const struct park *park)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Knows the builds of a worker's plugins, and adds them and crash reports to what is stored. */
-#include "worker/state/state.h"
+#include "worker/state/plugins.h"
 
 #include "base/fd.h"
 #include "base/utf8.h"

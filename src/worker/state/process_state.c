@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* Needs only a few system calls, because this happens after every batch. */
-#include "worker/state/state.h"
+#include "worker/state/process_state.h"
 
-#include "base/threads.h"
 #include "base/fd.h"
+#include "base/threads.h"
+#include "worker/state/waits.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -2,7 +2,7 @@
 /* Encodes what a worker tells its consumer, and decides when the worker has itself replaced: after
  * worker.recycle_after messages, near worker.memory_max, or if a handler has changed the
  * process. */
-#include "worker/state/state.h"
+#include "worker/state/report.h"
 
 #include "base/fault.h"
 #include "base/fd.h"

@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 /* Keeps the worker's sessions with PostgreSQL: connects, registers the consumer and opens the
  * handlers.  After an error it tries again, with a growing delay. */
-#include "worker/state/state.h"
+#include "worker/state/session.h"
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "worker/state/attempts.h"
+#include "worker/state/plugins.h"
+#include "worker/state/process_state.h"
+#include "worker/state/report.h"
+#include "worker/state/waits.h"
 
 enum { RECONNECT_FIRST_MS = 200, RECONNECT_CAP_MS = 5000 };
 
@@ -139,9 +144,9 @@ static enum rc register_consumer(struct worker *w, struct err *err)
 {
 	struct session *s = &w->session;
 	AUTO(buf) struct buf rival = {0};
-	if (inbox_register(s->inbox, &s->origin, err) != RC_OK ||
+	if (inbox_register(s->inbox, &s->broker, err) != RC_OK ||
 		(!s->has_found_rival &&
-			inbox_find_rival(s->inbox, &s->origin, &rival, err) != RC_OK))
+			inbox_find_rival(s->inbox, &s->broker, &rival, err) != RC_OK))
 		return err->rc;
 	if (rival.size == 0)
 		return RC_OK;
@@ -354,7 +359,7 @@ bool session_connect(struct worker *w)
 
 static bool must_connect(const struct session *s)
 {
-	return s->db == NULL && s->origin.cluster != NULL;
+	return s->db == NULL && s->broker.cluster != NULL;
 }
 
 int session_wait_ms(const struct session *s)
@@ -368,16 +373,16 @@ void session_connect_if_due(struct worker *w)
 		(void)session_connect(w);
 }
 
-void session_set_origin(struct worker *w, const struct command *m)
+void session_set_broker(struct worker *w, const struct command *m)
 {
 	struct session *s = &w->session;
 	struct err err;
-	buf_clear(&s->origin_texts);
-	buf_addf(&s->origin_texts, "%s%c%s%c%s", m->origin.cluster, 0, m->origin.places, 0,
+	buf_clear(&s->broker_texts);
+	buf_addf(&s->broker_texts, "%s%c%s%c%s", m->origin.cluster, 0, m->origin.places, 0,
 		m->origin.vhost);
-	s->origin.cluster = buf_str(&s->origin_texts);
-	s->origin.places = s->origin.cluster + strlen(s->origin.cluster) + 1;
-	s->origin.vhost = s->origin.places + strlen(s->origin.places) + 1;
+	s->broker.cluster = buf_str(&s->broker_texts);
+	s->broker.places = s->broker.cluster + strlen(s->broker.cluster) + 1;
+	s->broker.vhost = s->broker.places + strlen(s->broker.places) + 1;
 	if (s->db != NULL && register_consumer(w, &err) != RC_OK)
 		session_lost(w, &err);
 }
@@ -401,5 +406,5 @@ void session_done(struct worker *w)
 	disconnect(w);
 	free(w->session.all);
 	lineage_done(&w->session.lineage);
-	buf_done(&w->session.origin_texts);
+	buf_done(&w->session.broker_texts);
 }

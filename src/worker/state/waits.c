@@ -12,9 +12,10 @@
  *
  * db_interrupt is the only way to cancel, and its transaction never commits.  Where it is too late
  * for that, the session is given up. */
-#include "worker/state/state.h"
+#include "worker/state/waits.h"
 
 #include "base/fd.h"
+#include "worker/state/report.h"
 
 #include <poll.h>
 #include <sys/param.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "worker/state/state.h"
+#include "worker/state/parking.h"
 
 #include "ipc/protocol.h"
 #include "unit.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "worker/state/state.h"
+#include "worker/state/process_state.h"
 
 #include "unit.h"
 

@@ -4,8 +4,8 @@
  *
  * A stage can delay or refuse a message, but cannot settle one.  It may ask for a parking, or say
  * that a claim needs no handler; the kernel then commits that, and assigns the outcome. */
-#ifndef INBOXD_WORKER_STAGES_H
-#define INBOXD_WORKER_STAGES_H
+#ifndef INBOXD_WORKER_POINTS_H
+#define INBOXD_WORKER_POINTS_H
 
 #include "inbox/tx.h"
 
@@ -48,7 +48,7 @@ struct stages {
 	tx_stage *before_commit[STAGES_MAX];
 	/* The transaction is committed, and the job has its outcome.  If it did not have the turn,
 	 * a stage may park it. */
-	job_stage *after_commit[STAGES_MAX];
+	job_stage *at_outcome[STAGES_MAX];
 	/* A failure counts as an attempt.  A stage may change how long the message waits. */
 	park_stage *at_failure[STAGES_MAX];
 	/* A message is parked, for whatever reason.  A stage may change what is stored with it. */
