@@ -124,7 +124,7 @@ struct host_hooks {
 struct handler_traits {
 	bool has_batch; /* it has handle_batch, and the consumer's order allows calling it */
 	bool has_perform, has_reconcile, has_collect, has_after_commit;
-	/* It uses the raw connection: the caller writes the guard row in each transaction. */
+	/* It uses the raw connection: the caller makes a COMMIT of its own fail. */
 	bool uses_conn;
 	/* It lets no COMMIT through: messages share transactions, and programs use its session.
 	 * Implies uses_conn. */

@@ -358,7 +358,7 @@ static inline const struct config_route *route_of(const struct host *h, size_t i
 		: h->route;
 }
 
-/* Whether the session has other forms of values than the handler of this call expects. */
+/* Returns true if the session's output formats differ from those that the handler expects. */
 static inline bool needs_plain_forms(const struct inboxd_call *call)
 {
 	const struct host *h = call->host;

@@ -43,7 +43,9 @@ static enum rc check_kind(struct bytes file, struct err *err)
 			"-shared -fPIC");
 	if (file.size < sizeof e)
 		return err_set(err, RC_FATAL,
-			"it is cut off within its first %zu bytes: copy it again", sizeof e);
+			"the file is truncated: it has %zu bytes, expected at least %zu; copy it "
+			"again",
+			file.size, sizeof e);
 	memcpy(&e, file.data, sizeof e);
 	if (e.e_machine != ours->e_machine || e.e_ident[EI_CLASS] != ours->e_ident[EI_CLASS] ||
 		e.e_ident[EI_DATA] != ours->e_ident[EI_DATA])
@@ -92,8 +94,8 @@ enum rc object_check(struct bytes file, struct err *err)
 	}
 	if (end > file.size)
 		return err_set(err, RC_FATAL,
-			"it is cut off: %zu bytes are here, at least %" PRIu64
-			" belong to it; copy it again",
+			"the file is truncated: it has %zu bytes, expected at least %" PRIu64
+			"; copy it again",
 			file.size, end);
 	if (!is_dynamic)
 		return err_set(

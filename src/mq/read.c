@@ -204,7 +204,7 @@ static enum rc keep_alive(struct mq_conn *c, bool *ret_may_read, struct err *err
 		return RC_OK;
 	}
 	c->is_lost = true;
-	return err_set(err, RC_UNAVAILABLE, "the broker took nothing for %u s",
+	return err_set(err, RC_UNAVAILABLE, "writing to the broker timed out after %u s",
 		(unsigned)(idle_ms / 1000));
 }
 

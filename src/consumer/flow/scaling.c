@@ -69,7 +69,7 @@ static bool is_worth_it(struct scaling_point more, struct scaling_point fewer)
 	return more.rate > fewer.rate * (1 + GAIN * (more.workers - fewer.workers) / fewer.workers);
 }
 
-static void begin_trial(struct scaling *s, struct scaling_point now)
+static void begin_experiment(struct scaling *s, struct scaling_point now)
 {
 	const uint32_t n = MAX(now.workers, s->least);
 	s->tries_fewer = n > s->least && (s->tries_fewer || n >= s->most);
@@ -78,8 +78,8 @@ static void begin_trial(struct scaling *s, struct scaling_point now)
 				   : MIN(n + (s->is_near ? (n + 1) / 2 : n), s->most);
 }
 
-/* Returns whether the next trial follows at once, in the same direction. */
-static bool end_trial(struct scaling *s, struct scaling_point now, uint64_t now_us)
+/* Returns whether the next experiment follows at once, in the same direction. */
+static bool end_experiment(struct scaling *s, struct scaling_point now, uint64_t now_us)
 {
 	const struct scaling_point before = s->before;
 	const bool is_more = now.workers > before.workers;
@@ -100,7 +100,7 @@ static bool end_trial(struct scaling *s, struct scaling_point now, uint64_t now_
 static void give_back_spare(struct scaling *s, double working, uint64_t now_us)
 {
 	const uint32_t needed = (uint32_t)(1.5 * working / s->calls_each + 0.9);
-	if (s->before.workers != 0) /* The budget has not allowed that trial. */
+	if (s->before.workers != 0) /* The budget has not allowed that experiment. */
 		s->wanted = MAX(MIN(s->wanted, s->before.workers), s->least);
 	s->before.workers = 0;
 	if (needed >= s->wanted)
@@ -124,7 +124,7 @@ uint32_t scaling_decide(struct scaling *s, const struct scaling_facts *f)
 	s->period = (struct scaling_period){.since_us = f->now_us};
 	if (s->before.workers != 0 && now.workers != 0 && now.workers != s->before.workers) {
 		s->needed_us = f->now_us;
-		if (!end_trial(s, now, f->now_us))
+		if (!end_experiment(s, now, f->now_us))
 			return s->wanted;
 	}
 	if ((double)p.saturated_us < BACKLOG * us || p.done == 0) {
@@ -135,6 +135,6 @@ uint32_t scaling_decide(struct scaling *s, const struct scaling_facts *f)
 	if (now.rate > CHANGE * s->kept_rate || CHANGE * now.rate < s->kept_rate)
 		s->rest_us = s->try_at_us = 0;
 	if (f->now_us >= s->try_at_us)
-		begin_trial(s, now);
+		begin_experiment(s, now);
 	return s->wanted;
 }

@@ -30,11 +30,11 @@ struct scaling {
 		uint32_t workers; /* Is 0 unless another number is being tried. */
 		double rate;
 	} before;
-	double kept_rate;   /* Is that of the number that the last failed trial has confirmed. */
-	bool tries_fewer;   /* The next trial goes down. */
-	bool is_near;       /* A trial has failed, so the next steps are smaller. */
-	uint64_t rest_us;   /* Grows with each trial that fails. */
-	uint64_t try_at_us; /* No trial begins earlier. */
+	double kept_rate; /* Is that of the number that the last failed experiment has confirmed. */
+	bool tries_fewer; /* The next experiment goes down. */
+	bool is_near;     /* An experiment has failed, so the next steps are smaller. */
+	uint64_t rest_us; /* Grows with each experiment that fails. */
+	uint64_t try_at_us; /* No experiment begins earlier. */
 	uint64_t needed_us; /* Says when all workers were last needed. */
 };
 

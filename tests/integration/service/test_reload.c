@@ -165,7 +165,7 @@ START_TEST(a_bad_file_is_refused_by_name_and_reason_and_the_old_handler_works_on
 		void (*make)(const struct world *w);
 		const char *reason;
 	} bad[] = {
-		{"short", make_short, "cut off"},
+		{"short", make_short, "is truncated"},
 		{"text", make_text, "ELF"},
 		{"symbol", make_no_symbol, "exports no constant inboxd_handler"},
 		{"abi", make_other_abi, "is built for ABI"},

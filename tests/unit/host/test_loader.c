@@ -248,7 +248,7 @@ START_TEST(every_truncation_is_refused)
 		ck_assert_msg(object_check(bytes_of(b.data, n), &err) == RC_FATAL,
 			"%zu of %zu bytes were taken for the whole", n, b.size);
 	put("orders", bytes_of(b.data, 2000));
-	refused_with("orders", "cut off: 2000 bytes are here");
+	refused_with("orders", "truncated: it has 2000 bytes");
 	put("orders", bytes_of(b.data, 0));
 	refused_with("orders", "empty");
 	end();

@@ -468,9 +468,7 @@ static void publish_to_frozen(int which)
 	ck_assert_int_eq(mq_publish(c, bytes_str(""), bytes_str("q"), bytes_of(no_properties, 2),
 				 bytes_of(body, 16 << 20), &err),
 		RC_UNAVAILABLE);
-	ck_assert_msg(
-		strstr(err.text, "took nothing") != NULL || strstr(err.text, "timed out") != NULL,
-		"%s", err.text);
+	ck_assert_msg(strstr(err.text, "timed out") != NULL, "%s", err.text);
 	ck_assert_uint_lt(clock_ms() - begin, 2000 + SOON);
 	ck_assert_int_eq(mq_heartbeat(c, &err), RC_UNAVAILABLE); /* at once now */
 	ck_assert_uint_lt(clock_ms() - begin, 2000 + SOON);
@@ -503,7 +501,7 @@ static void publish_headers_to_frozen(int which)
 	while (mq_publish(c, bytes_str(""), bytes_str("q"), buf_bytes(&properties), bytes_str(""),
 		       &err) == RC_OK);
 	ck_assert_uint_lt(clock_ms() - last, 2000 + SOON);
-	ck_assert_msg(strstr(err.text, "took nothing") != NULL, "%s", err.text);
+	ck_assert_msg(strstr(err.text, "writing to the broker timed out") != NULL, "%s", err.text);
 	stop_frozen(&f, c);
 }
 
@@ -527,9 +525,7 @@ static void ack_to_frozen(int which)
 	}
 	ck_assert_uint_lt(clock_ms() - last, 2000 + SOON);
 	/* Sometimes the kernel's own limit comes first. */
-	ck_assert_msg(
-		strstr(err.text, "took nothing") != NULL || strstr(err.text, "timed out") != NULL,
-		"%s", err.text);
+	ck_assert_msg(strstr(err.text, "timed out") != NULL, "%s", err.text);
 	begin = clock_ms();
 	mq_conn_close(c, true);
 	ck_assert_uint_lt(clock_ms() - begin, 1000 + SOON);
