@@ -70,9 +70,9 @@ faults-programs: all $(addprefix $(B)/faults/,inboxd inboxctl tests/faults) $(TE
 
 # The variant `kernel` counts the branches of the kernel's files, for tests/kernel/trials.py.
 ifeq ($(VARIANT),kernel)
-KERNEL_SRC := $(sort $(filter src/%.c,$(file <tests/kernel/files.txt)))
+KERNEL_SRC := $(sort $(filter src/%.c,$(file <tests/kernel/files.txt) $(file <tests/kernel/beside.txt)))
 KERNEL_OBJECTS := $(call obj,$(KERNEL_SRC)) $(KERNEL_SRC:%.c=$(B)/faults/obj/%.o)
-$(KERNEL_OBJECTS): tests/kernel/files.txt
+$(KERNEL_OBJECTS): tests/kernel/files.txt tests/kernel/beside.txt
 $(KERNEL_OBJECTS): MODE += -fprofile-instr-generate -fcoverage-mapping -fprofile-update=atomic \
   -mllvm -runtime-counter-relocation
 OUR_LDFLAGS += -fprofile-instr-generate -fuse-ld=lld

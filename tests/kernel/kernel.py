@@ -55,9 +55,9 @@ def sql_code(text):
     return re.sub(r"--[^\n]*|'[^']*'", without_content, text)
 
 
-def sources(root):
-    """Returns the kernel's files by their paths."""
+def sources(root, name="files.txt"):
+    """Returns the files of a list by their paths."""
     chosen = {}
-    for path, *functions in map(str.split, read_list(root, "files.txt")):
+    for path, *functions in map(str.split, read_list(root, name)):
         chosen.setdefault(path, []).extend(functions)
     return {path: Source(root, path, functions) for path, functions in chosen.items()}

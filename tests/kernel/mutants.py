@@ -111,14 +111,14 @@ class Hunt:
             self.copy.template += source.is_sql
 
 
-def report_mutants(copy, sources, reaches, options):
+def report_mutants(copy, sources, reaches, count, options):
     defects = {name: (source, defect) for source in sources for name, defect in defects_of(
         source, [span for span in conditions_of(source, reaches) if not is_label(source, span)]).items()
         if re.search(options.only, name)}
     harmless = kernel.read_list(ROOT, "harmless.txt")
     hunt, counts = Hunt(copy, reaches), collections.Counter()
     for name in sorted(defects, key=lambda name: hashlib.sha256(f"{options.seed} {name}".encode()).digest()):
-        if counts.total() - counts["invalid"] == options.count:
+        if counts.total() - counts["invalid"] == count:
             break
         source, defect = defects[name]
         begun = time.monotonic()
@@ -135,7 +135,8 @@ def report_mutants(copy, sources, reaches, options):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=0)
-    parser.add_argument("--count", type=int, default=60, help="the number of mutants; 0 only measures the coverage")
+    parser.add_argument("--count", type=int, default=60, help="the kernel's mutants; 0 only measures the coverage")
+    parser.add_argument("--beside", type=int, help="the mutants from beside.txt; by default half as many")
     parser.add_argument("--files", default="", metavar="PATTERN", help="only the files whose paths match")
     parser.add_argument("--only", default="", metavar="PATTERN", help="only the defects whose names match")
     parser.add_argument("tests", nargs="*", help="suites or tests, in place of those of tests.txt")
@@ -146,12 +147,14 @@ def main():
         sources = [source for path, source in copy.sources.items() if re.search(options.files, path)]
         tests = copy.tests(options.tests or kernel.read_list(ROOT, "tests.txt"))
         if not sources or not tests:
-            parser.error("no file of files.txt matches" if tests else "no test of that name")
+            parser.error("no listed file matches" if tests else "no test of that name")
         reaches = copy.measure(tests)
-        is_good = report_coverage(copy, sources, reaches)
-        if options.count:
-            is_good = report_mutants(copy, sources, reaches, options)
-        return 0 if is_good and len(reaches) == len(tests) else 1
+        inside = [source for source in sources if source.path not in copy.beside]
+        beside = [source for source in sources if source.path in copy.beside]
+        is_covered = report_coverage(copy, inside or beside, reaches)
+        samples = (inside, options.count), (beside, options.count // 2 if options.beside is None else options.beside)
+        results = [report_mutants(copy, some, reaches, count, options) for some, count in samples if some and count]
+        return 0 if all(results or [is_covered]) and len(reaches) == len(tests) else 1
 
 
 if __name__ == "__main__":

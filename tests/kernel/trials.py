@@ -57,7 +57,8 @@ class Copy(contextlib.ExitStack):
         self.lanes = [None] * lanes
         self.template = 1  # The lanes migrate their databases again when this number changes.
         self.synchronize()
-        self.sources = kernel.sources(self.root)
+        self.beside = kernel.sources(self.root, "beside.txt")
+        self.sources = kernel.sources(self.root) | self.beside
         if (made := self.make("check-programs")).returncode != 0:
             raise SystemExit(made.stdout)
 

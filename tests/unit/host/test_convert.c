@@ -1,0 +1,291 @@
+/* SPDX-License-Identifier: MIT */
+/* Tests each rule by which values are written and columns are read.  `make check-plugins` compares
+ * the results with a server's. */
+#include "host/convert.h"
+
+#include "base/fd.h"
+#include "host/column.h"
+#include "unit.h"
+
+static const struct db_type text = {DB_FORM_TEXT}, boolean = {DB_FORM_BOOL};
+static const struct db_type integer = {DB_FORM_INTEGER}, numeric = {DB_FORM_NUMBER};
+static const struct db_type bytea = {DB_FORM_BYTEA}, json = {DB_FORM_JSON};
+static const struct db_type timestamp = {DB_FORM_TIMESTAMP}, interval = {DB_FORM_INTERVAL};
+static const struct db_type hstore = {DB_FORM_HSTORE}, dollars = {DB_FORM_MONEY};
+static const struct db_type euros = {DB_FORM_MONEY, .has_decimal_comma = true};
+static const struct db_type texts = {DB_FORM_ARRAY, ',', &text};
+static const struct db_type boxes = {DB_FORM_ARRAY, ';', &text};
+static const struct db_type integers = {DB_FORM_ARRAY, ',', &integer};
+static const struct db_type byteas = {DB_FORM_ARRAY, ',', &bytea};
+static const struct db_type jsons = {DB_FORM_ARRAY, ',', &json};
+static const struct db_type lists = {DB_FORM_ARRAY, ',', &integers}; /* of a domain */
+static const struct db_field fields[] = {{"n", &integer}, {"s", &text}};
+static const struct db_type pair = {DB_FORM_ROW, .fields = fields, .n_fields = 2};
+static const struct db_type other_pair = {DB_FORM_ROW, .fields = fields, .n_fields = 2};
+static const struct db_type pairs = {DB_FORM_ARRAY, ',', &pair};
+static const struct db_type nothing = {DB_FORM_ROW};
+/* These two stand for convert_to_json and convert_to_body. */
+static const struct db_type as_json, as_body;
+
+enum { PARSED = 100, COLUMN };
+
+struct value {
+	uint32_t kind;
+	const char *text;
+	const struct db_type *type;
+	uint32_t scale;
+};
+
+/* clang-format off */
+#define J(text) {PARSED, text}
+#define OF(type, text) {COLUMN, text, &(type)}
+#define TEXT(text) {INBOXD_OWN_TEXT, text}
+#define BYTES(text) {INBOXD_IS_BYTES, text}
+#define NUMBER(text) {INBOXD_IS_NUMBER, text}
+/* clang-format on */
+
+/* A result begins with "!" for a refusal, with "bytes " for the binary format, and with "json " for
+ * a body that is JSON. */
+static const struct {
+	struct value value;
+	const struct db_type *to;
+	const char *expected;
+} rows[] = {
+	{J("null"), &text, "NULL"},
+	{J("true"), &text, "true"},
+	{J("\"true\""), &json, "\"true\""},
+	{J("null"), &json, "NULL"},
+	{J("[1, 2]"), &text, "[1, 2]"},
+	{J("[1, 2]"), &json, "[1, 2]"},
+	{J("3.0"), &integer, "3"},
+	{J("-1e3"), &integer, "-1000"},
+	{J("3.5"), &integer, "3.5"},
+	{J("3.0"), &numeric, "3.0"},
+	{J("\"3.0\""), &integer, "3.0"},
+	{TEXT("{\"a\": 1}"), &json, "{\"a\": 1}"},
+	{BYTES("[]"), &json, "[]"},
+	{{INBOXD_OWN_JSON, "[1]"}, &integers, "{\"1\"}"},
+	{{INBOXD_OWN_JSON, "["}, &integers, "!is not JSON"},
+	{{INBOXD_OWN_DECIMAL, "-1230", .scale = 2}, &numeric, "-12.30"},
+	{{INBOXD_OWN_DECIMAL, "1", .scale = 19}, &numeric, "!scale from 0 to 18"},
+	{{INBOXD_OWN_DECIMAL, "x"}, &as_json, "!scale from 0 to 18"},
+	{{INBOXD_OWN_DURATION, "1500000000"}, &interval, "1.500000000 seconds"},
+	{{INBOXD_OWN_DURATION, "15"}, &integer, "15"},
+	{{INBOXD_OWN_DURATION, "15"}, &as_json, "15"},
+	{J("15"), &interval, "15"},
+
+	{J("12.30"), &dollars, "12.30"},
+	{J("-12.30"), &euros, "-12,30"},
+	{J("1.230"), &euros, "1,230"},
+	{J("\"12.30\""), &euros, "12,30"},
+	{J("\"1.230\""), &euros, "1.230"},
+	{J("\"1.230.000\""), &euros, "1.230.000"},
+	{J("\"1.20-\""), &euros, "1.20-"},
+	{J("\"1.20 EUR\""), &euros, "1.20 EUR"},
+	{J("12"), &euros, "12"},
+	{TEXT("12.30"), &euros, "12.30"},
+	{OF(text, "12.30"), &euros, "12.30"},
+
+	{J("\"ab\""), &bytea, "bytes ab"},
+	{J("\"\\\\x61 62\""), &bytea, "\\x61 62"},
+	{J("\"\\\\x6\""), &bytea, "bytes \\x6"},
+	{J("\"\\\\xg6\""), &bytea, "bytes \\xg6"},
+	{J("\"\\\\x6g\""), &bytea, "bytes \\x6g"},
+	{J("\"\\\\y61\""), &bytea, "bytes \\y61"},
+	{J("\"0x61\""), &bytea, "bytes 0x61"},
+	{BYTES("\\x61"), &bytea, "bytes \\x61"},
+	{TEXT("\\x61"), &bytea, "\\x61"},
+	{TEXT("\\x00"), &bytea, "bytes \\x00"}, /* The conversion knows it as raw. */
+	{J("\"\\\\x00\""), &bytea, "\\x00"},
+	{OF(bytea, "\\x6162"), &bytea, "bytes ab"},
+	{OF(bytea, "a\\001"), &bytea, "a\\001"},
+	{OF(bytea, "\\x6100"), &text, "!has a NUL inside"},
+
+	{J("[]"), &texts, "{}"},
+	{J("[ \"a\\\"\\\\\", null, \"NULL\" ]"), &texts, "{\"a\\\"\\\\\",NULL,\"NULL\"}"},
+	{J("[\"a\",\"b\"]"), &boxes, "{\"a\";\"b\"}"},
+	{J("[[1,2.0],[3,4]]"), &integers, "{{\"1\",\"2\"},{\"3\",\"4\"}}"},
+	{J("[[1],[2,3]]"), &integers, "!must have one length"},
+	{J("[[1],2]"), &integers, "!must have one length"},
+	{J("[1,[2]]"), &integers, "!must have one length"},
+	{J("[[]]"), &integers, "!must have one length"},
+	{J("[[[[[[[1]]]]]]]"), &integers, "!more than 6 dimensions"},
+	{J("[ [1], \"s\", null ]"), &jsons, "{\"[1]\",\"\\\"s\\\"\",NULL}"},
+	{J("[[1],[]]"), &lists, "{\"{\\\"1\\\"}\",\"{}\"}"},
+	{J("[\"ab\"]"), &byteas, "{\"\\\\x6162\"}"},
+	{J("\"{1}\""), &integers, "{1}"},
+	{J("{\"s\":\"a\",\"n\":1,\"s\":\"b\"}"), &pair, "(\"1\",\"b\")"},
+	{J("{\"s\":null}"), &pair, "(,)"},
+	{J("{\"t\":1}"), &pair, "!no field of the composite type"},
+	{J("[{\"t\":1}]"), &pairs, "!no field of the composite type"},
+	{J("{\"a\":1,\"b\":null,\"a\":2}"), &hstore, "\"b\"=>NULL,\"a\"=>\"2\""},
+	{J("\"a=>1\""), &hstore, "a=>1"},
+
+	{OF(integers, "[0:1]={7,8}"), &integers, "[0:1]={7,8}"},
+	{OF(integers, "[0:1]={7,8}"), &texts, "{\"7\",\"8\"}"},
+	{OF(integers, "{7,8}"), &text, "{7,8}"},
+	{OF(integers, "{7,8}"), &json, "[7,8]"},
+	{OF(pair, "(1,a)"), &pair, "(1,a)"},
+	{OF(pair, "(1,a)"), &other_pair, "(\"1\",\"a\")"},
+	{OF(pair, "(1,a)"), &hstore, "\"n\"=>\"1\",\"s\"=>\"a\""},
+	{OF(text, "a"), &json, "\"a\""},
+	{OF(text, NULL), &json, "NULL"},
+	{OF(bytea, "\\x61"), &json, "\"\\\\x61\""},
+	{OF(json, "null"), &json, "null"},
+	{OF(json, "null"), &text, "NULL"},
+	{OF(json, "\"a\\n\""), &text, "a\n"},
+	{OF(json, "[1]"), &integers, "{\"1\"}"},
+
+	{J("\"a\\n\\\"\\\\\""), &as_json, "\"a\\u000a\\\"\\\\\""},
+	{J("{\"a\": 1, \"b\": [null, true], \"a\": 2}"), &as_json, "{\"b\":[null,true],\"a\":2}"},
+	{TEXT("\xff"), &as_json, "!not UTF-8"},
+	{BYTES("ab"), &as_json, "\"ab\""},
+	{NUMBER("NaN"), &as_json, "!no NaN"},
+	{{INBOXD_IS_INVALID, ""}, &as_json, "!unknown kind"},
+	{OF(numeric, "Infinity"), &as_json, "\"Infinity\""},
+	{OF(numeric, "1.50"), &as_json, "1.50"},
+	{OF(boolean, "t"), &as_json, "true"},
+	{OF(boolean, "f"), &as_json, "false"},
+	{OF(timestamp, "2027-01-02 03:04:05+01"), &as_json, "\"2027-01-02T03:04:05+01:00\""},
+	{OF(timestamp, "0044-03-15 03:04:05-01 BC"), &as_json, "\"0044-03-15T03:04:05-01:00 BC\""},
+	{OF(timestamp, "2027-01-02 03:04:05+05:30"), &as_json, "\"2027-01-02T03:04:05+05:30\""},
+	{OF(timestamp, "infinity"), &as_json, "\"infinity\""},
+	{OF(json, " {\"a\": 1}"), &as_json, " {\"a\": 1}"},
+	{OF(texts, "{}"), &as_json, "[]"},
+	{OF(texts, "{NULL,\"NULL\",\"a,\\\"}\",NULLS,null}"), &as_json,
+		"[null,\"NULL\",\"a,\\\"}\",\"NULLS\",\"null\"]"},
+	{OF(boxes, "{1,2;3}"), &as_json, "[\"1,2\",\"3\"]"},
+	{OF(integers, "{{1,2},{3,NULL}}"), &as_json, "[[1,2],[3,null]]"},
+	{OF(integers, "{1,2"), &as_json, "!has changed"},
+	{OF(pair, "(,\"a\"\"),\")"), &as_json, "{\"n\":null,\"s\":\"a\\\"),\"}"},
+	{OF(pair, "(1,{)"), &as_json, "{\"n\":1,\"s\":\"{\"}"},
+	{OF(pair, "(1)"), &as_json, "!has changed"},
+	{OF(pair, "(1,a,b)"), &as_json, "!has changed"},
+	{OF(nothing, "()"), &as_json, "{}"},
+	{OF(pairs, "{\"(1,a)\"}"), &as_json, "[{\"n\":1,\"s\":\"a\"}]"},
+	{OF(hstore, "\"a=\"=>\"1,\", \"b\"=>NULL"), &as_json, "{\"a=\":\"1,\",\"b\":null}"},
+	{OF(hstore, ""), &as_json, "{}"},
+
+	{J("\"a\""), &as_body, "a"},
+	{J("null"), &as_body, "NULL"},
+	{J("[1, 2]"), &as_body, "json [1, 2]"},
+	{J("{}"), &as_body, "json {}"},
+	{{INBOXD_OWN_JSON, "1"}, &as_body, "json 1"},
+	{OF(json, "null"), &as_body, "json null"},
+	{OF(integers, "{1}"), &as_body, "json [1]"},
+	{OF(integers, "{"), &as_body, "!has changed"},
+};
+
+static struct inboxd_tree node_of(struct arena *memory, const struct value *v)
+{
+	const struct bytes bytes = v->text != NULL ? bytes_str(v->text) : bytes_of(NULL, 0);
+	if (v->kind == COLUMN) {
+		struct inboxd_tree column = column_blank(memory, v->type);
+		column_fill(memory, &column, bytes);
+		return column;
+	}
+	if (v->kind != PARSED)
+		return (struct inboxd_tree){
+			.text = value_of_bytes(bytes), .count = v->scale, .kind = v->kind};
+	AUTO(buf) struct buf scratch = {0};
+	size_t room = SIZE_MAX;
+	const struct inboxd_tree *parsed = tree_parse(bytes, memory, &scratch, &room);
+	ck_assert_msg(parsed != NULL, "%s", v->text);
+	return *parsed;
+}
+
+static void describe(struct arena *memory, const struct inboxd_tree *node, const struct db_type *to,
+	struct buf *out)
+{
+	AUTO(buf) struct buf raw = {0};
+	const struct bytes known = bytes_str("\\x00");
+	buf_add(&raw, &known, sizeof known);
+	struct conversion c = {memory, &raw};
+	struct bytes result = {0};
+	struct db_value parameter = {0};
+	bool is_json = false;
+	const bool is_done = to == &as_json ? convert_to_json(&c, node, &result)
+		: to == &as_body            ? convert_to_body(&c, node, &result, &is_json)
+					    : convert_to_parameter(&c, node, to, &parameter);
+	if (parameter.data != NULL)
+		result = bytes_of(parameter.data, parameter.size);
+	if (!is_done)
+		buf_addf(out, "!%s", c.error);
+	else
+		buf_addf(out, "%s%s",
+			is_json                    ? "json "
+				: parameter.binary ? "bytes "
+						   : "",
+			result.data != NULL ? (const char *)result.data : "NULL");
+}
+
+static void expect(struct arena *memory, const struct inboxd_tree *node, const struct db_type *to,
+	const char *expected)
+{
+	AUTO(buf) struct buf got = {0};
+	describe(memory, node, to, &got);
+	ck_assert_msg(expected[0] == '!'
+			? got.data[0] == '!' && strstr(buf_str(&got), expected + 1) != NULL
+			: strcmp(buf_str(&got), expected) == 0,
+		"%s, expected %s", buf_str(&got), expected);
+}
+
+START_TEST(each_value_is_written_for_its_type)
+{
+	struct arena memory = {0};
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		const struct inboxd_tree node = node_of(&memory, &rows[i].value);
+		const struct inboxd_tree link = {.items = &node, .kind = INBOXD_OWN_LINK};
+		expect(&memory, &node, rows[i].to, rows[i].expected);
+		expect(&memory, &link, rows[i].to, rows[i].expected);
+	}
+	arena_done(&memory);
+}
+END_TEST
+
+START_TEST(values_that_a_plugin_has_built_are_checked)
+{
+	struct arena memory = {0};
+	const struct inboxd_tree word = {
+		inboxd_text("w"), inboxd_text("1"), .kind = INBOXD_OWN_TEXT};
+	const struct inboxd_tree list = {.items = &word, .count = 1, .kind = INBOXD_OWN_ARRAY};
+	const struct inboxd_tree object = {.items = &word, .count = 1, .kind = INBOXD_OWN_OBJECT};
+	expect(&memory, &list, &jsons, "{\"\\\"1\\\"\"}");
+	expect(&memory, &list, &text, "[\"1\"]");
+	expect(&memory, &object, &as_body, "json {\"w\":\"1\"}");
+
+	struct inboxd_tree circle = {.items = &circle, .count = 1, .kind = INBOXD_OWN_ARRAY};
+	expect(&memory, &circle, &as_json, "!contains itself");
+
+	struct inboxd_tree *nameless = tree_new_items(&memory, 1, NULL);
+	const struct inboxd_tree row = {.items = nameless, .count = 1, .kind = INBOXD_IS_RECORD};
+	*nameless = (struct inboxd_tree){0};
+	expect(&memory, &row, &as_json, "!the same name");
+	expect(&memory, &row, &hstore, "!the same name");
+	arena_done(&memory);
+}
+END_TEST
+
+START_TEST(the_server_is_asked_for_a_type_only_if_that_matters)
+{
+	static const struct {
+		struct value value;
+		bool needs_type;
+	} cases[] = {{J("null")}, {J("true")}, {J("12")}, {J("-12")}, {TEXT("a \xc3\xa4")},
+		{BYTES("a")}, {OF(boolean, "t")}, {J("1.0"), true}, {J("1e3"), true},
+		{NUMBER("-"), true}, {NUMBER(".5"), true}, {J("\"a\""), true}, {J("[]"), true},
+		{TEXT("\\"), true}, {TEXT("\xff"), true}, {BYTES("\\"), true},
+		{OF(bytea, "\\x61"), true}, {OF(json, "null"), true}, {OF(json, "true"), true}};
+	struct arena memory = {0};
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		const struct inboxd_tree node = node_of(&memory, &cases[i].value);
+		ck_assert_msg(convert_needs_type(&node) == cases[i].needs_type, "%s",
+			cases[i].value.text);
+	}
+	arena_done(&memory);
+}
+END_TEST
+
+UNIT_SUITE("host/convert", each_value_is_written_for_its_type,
+	values_that_a_plugin_has_built_are_checked,
+	the_server_is_asked_for_a_type_only_if_that_matters)
