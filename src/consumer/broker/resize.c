@@ -9,6 +9,8 @@
 
 #include "base/log.h"
 
+#include <sys/param.h>
+
 enum {
 	ASK_EVERY_MS = 100,
 	STARVED_ANSWERS = 5, /* One answer proves nothing, because it can overtake deliveries. */
@@ -167,6 +169,20 @@ static void replace(struct resize *r, struct connection *c, uint16_t cap, bool n
 	}
 }
 
+/* Once the witness holds a message, the older consumer must end before the next ack makes room in
+ * it, whether or not another cap is still wanted.  Returns false if that is not needed. */
+static bool replace_behind_witness(
+	struct resize *r, struct connection *c, const struct resize_facts *f)
+{
+	const size_t n_held = f->window->n_held;
+	if (mq_marks(c->mq).witness == 0 || !is_full(c, f->window))
+		return false;
+	const size_t room = n_held < c->prefetch ? c->prefetch - n_held : 1;
+	r->holds_acks = true;
+	connection_set_cap(c, (uint16_t)MIN(f->cap, room), f->now_ms);
+	return true;
+}
+
 void resize_step(struct resize *r, struct connection *c, const struct resize_facts *f)
 {
 	const bool is_old_classic = connection_is_old_classic(c);
@@ -184,7 +200,8 @@ void resize_step(struct resize *r, struct connection *c, const struct resize_fac
 			fix_if_unsafe(r, c, f);
 		r->is_untried = r->is_untried && mq_marks(c->mq).first == 0;
 		needs_witness = !r->is_fixed && !c->has_witness && mq_marks(c->mq).witness == 0;
-		if (c->has_witness && !hear_witness(r, c, f->window))
+		if (c->has_witness &&
+			(!hear_witness(r, c, f->window) || replace_behind_witness(r, c, f)))
 			return;
 	}
 	const uint16_t cap = r->is_fixed ? c->prefetch : f->cap;

@@ -31,7 +31,7 @@ SCHEMA = f"""
 CREATE TABLE world AS SELECT '' AS act, 0 AS sleep_ms;
 CREATE TABLE account (id integer PRIMARY KEY, balance bigint DEFAULT 0, is_audited boolean);
 CREATE TABLE entry (id text, account integer REFERENCES account, amount integer CHECK (amount > 0),
-  at timestamptz DEFAULT clock_timestamp());
+  at timestamptz DEFAULT clock_timestamp(), turn bigint GENERATED ALWAYS AS IDENTITY);
 INSERT INTO account SELECT generate_series(0, {ACCOUNTS - 1})"""
 
 Sent = collections.namedtuple("Sent", "at account")
@@ -160,7 +160,7 @@ class Bank(Site):
     # ---- the oracle
 
     def done(self):
-        return dict(self.sql("SELECT id, extract(epoch FROM at)::float8 FROM entry ORDER BY at"))
+        return dict(self.sql("SELECT id, extract(epoch FROM at)::float8 FROM entry ORDER BY turn"))
 
     def delay_s(self, sent, done_at):
         return done_at - max([sent.at, *(excuse.until for excuse in self.excuses if sent.account in excuse.accounts)])
