@@ -93,6 +93,8 @@ static void note_outcomes(
 	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
 	size_t n_unhandled = 0; /* Counts the task's messages that are exempt from `rate`. */
 	uint32_t n_done = 0;
+	bool has_lock = false;
+	const struct status before = c->status;
 	FAULT("outcomes-read");
 	tasks_retry_in(&c->tasks, m->outcomes.next_due_ms, now_ms);
 	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0;) {
@@ -110,6 +112,7 @@ static void note_outcomes(
 			scaling_note(&c->scaling, since_us, c->now_us, v == OUTCOME_DONE);
 		has_failed |= traits->adds_parked;
 		has_conflict |= traits->is_conflict;
+		has_lock |= v == OUTCOME_LOCKED;
 		if (traits->settles && !traits->adds_parked)
 			status_note_progress(&c->status, v == OUTCOME_DONE ? since_us : 0, now_ms);
 		/* After backpressure, each call that is done lets one more call begin. */
@@ -126,6 +129,8 @@ static void note_outcomes(
 	note_progress(c, p, has_done, has_settled);
 	if (is_calls)
 		return;
+	if (has_lock && n_done != 0)
+		status_note_lock(&c->status, &before, p->since_us);
 	if (has_settled)
 		backpressure_answered(&c->limits.backpressure, has_done, now_ms);
 	p->is_success = has_done && !has_failed;

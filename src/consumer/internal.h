@@ -56,6 +56,8 @@ static inline void status_note_progress(struct status *r, uint64_t since_us, uin
 	if (since_us != 0 && since_us / 1000 <= now_ms)
 		r->usual_ms = now_ms - since_us / 1000;
 }
+/* Corrects that for a task that has ended with a wait for a lock: its work was done before. */
+void status_note_lock(struct status *r, const struct status *before, uint64_t since_us);
 /* Notes the outcome of a message that had waited for its time or its group. */
 void status_note_delayed(struct status *r, enum outcome v, uint64_t since_us, uint64_t now_ms);
 void status_note_summary(struct status *r, uint8_t flags, uint32_t late_s, uint64_t now_ms);

@@ -106,6 +106,13 @@ static void watch_stall(
 	stats_set(r->slot, STATS_stalled_s, is_stalled ? for_ms / 1000 : 0);
 }
 
+void status_note_lock(struct status *r, const struct status *before, uint64_t since_us)
+{
+	r->usual_ms = before->usual_ms;
+	if (before->waiting_since_ms != 0)
+		r->waiting_since_ms = MAX(before->waiting_since_ms, since_us / 1000);
+}
+
 /* Behind a lock such messages are given back without a failure, while new ones are parked as usual.
  * The next attempt ends after the longest backoff, and takes about as long as this one. */
 void status_note_delayed(struct status *r, enum outcome v, uint64_t since_us, uint64_t now_ms)

@@ -430,6 +430,26 @@ START_TEST(all_taken_messages_count_against_the_rate_and_a_delayed_one_tries_the
 }
 END_TEST
 
+START_TEST(work_that_was_done_in_front_of_a_wait_for_a_lock_does_not_end_a_stall)
+{
+	AUTO(buf) struct buf entries = {0};
+	rig_begin(&c, "");
+	rig_deliver("ab");
+	const struct worker_process *p = rig_give(0, TASK_BATCH, 2);
+	const uint64_t begun_ms = p->since_us / 1000;
+	c.status.waiting_since_ms = 1;
+	rig_pass_ms(20000);
+	outcome_entry_encode(&entries, (struct outcome_entry){{.tag = 1}, OUTCOME_DONE});
+	outcome_entry_encode(&entries, (struct outcome_entry){{.tag = 2}, OUTCOME_LOCKED});
+	rig_tell(p,
+		(struct notice){FROM_OUTCOMES,
+			.outcomes = {2, UINT64_MAX, {.size = 8}, buf_bytes(&entries)}});
+	ck_assert_uint_eq(c.status.waiting_since_ms, begun_ms);
+	ck_assert_uint_eq(c.status.usual_ms, 0);
+	rig_end();
+}
+END_TEST
+
 START_TEST(the_call_of_a_retry_is_in_flight_until_its_outcome)
 {
 	static const enum outcome outcomes[] = {OUTCOME_DONE, OUTCOME_PARKED, OUTCOME_CRASHED};
@@ -619,6 +639,7 @@ UNIT_SUITE("consumer/from_workers", only_a_new_resume_lets_an_open_breaker_try_a
 	a_ready_worker_brings_a_summary_which_holds_until_the_database_answers_again,
 	an_answer_ends_the_task_and_only_a_retry_that_has_run_tests_a_busy_service,
 	all_taken_messages_count_against_the_rate_and_a_delayed_one_tries_the_breaker,
+	work_that_was_done_in_front_of_a_wait_for_a_lock_does_not_end_a_stall,
 	the_call_of_a_retry_is_in_flight_until_its_outcome,
 	pauses_risks_and_refusals_reach_the_limits,
 	the_messages_of_a_dead_worker_run_again_alone_and_a_single_one_is_blamed,
