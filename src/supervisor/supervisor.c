@@ -27,6 +27,7 @@ enum {
 	SAME_SIGNAL_MS = 300,
 	READY_AT_LATEST_MS = 10000,
 	READY_EVERY_MS = 50,
+	ORPHANS_EVERY_MS = 500,
 };
 
 /* ---- units ----------------------------------------------------------------------------------- */
@@ -42,15 +43,44 @@ static struct process *find_process(const struct supervisor *s, pid_t pid)
 	return NULL;
 }
 
-static bool is_ours(void *arg, pid_t pid)
+static int by_pid(const void *a, const void *b)
 {
-	const struct supervisor *s = arg;
-	return find_process(s, pid) != NULL || probe_find(s->probes, pid) != NULL;
+	return *(const pid_t *)a - *(const pid_t *)b;
 }
 
-/* Reaps all children that have ended. */
-static void reap(const struct supervisor *s)
+static bool is_among(void *pids, pid_t pid)
 {
+	const struct buf *sorted = pids;
+	return sorted->size != 0 &&
+		bsearch(&pid, sorted->data, sorted->size / sizeof pid, sizeof pid, by_pid) != NULL;
+}
+
+/* Kills the children that we have adopted.  With hundreds of processes, that is the largest part
+ * of a step. */
+static void kill_orphans(struct supervisor *s, uint64_t now_ms)
+{
+	AUTO(buf) struct buf pids = {0};
+	const struct unit *u;
+	const struct probe *probe;
+	DL_FOREACH (s->units, u) {
+		for (uint32_t i = 0; i <= u->n_workers; i++)
+			if (u->lead[i].pid != 0)
+				buf_add(&pids, &u->lead[i].pid, sizeof(pid_t));
+	}
+	LL_FOREACH(s->probes, probe)
+	{
+		buf_add(&pids, &probe->pid, sizeof(pid_t));
+	}
+	if (pids.size != 0)
+		qsort(pids.data, pids.size / sizeof(pid_t), sizeof(pid_t), by_pid);
+	(void)proc_kill_children(is_among, &pids);
+	s->orphans_at_ms = now_ms + ORPHANS_EVERY_MS;
+}
+
+/* Reaps all children that have ended, and returns whether there were any. */
+static bool reap(const struct supervisor *s)
+{
+	bool has_reaped = false;
 	siginfo_t si = {0};
 	struct rusage usage;
 	while (waitid(P_ALL, 0, &si, WEXITED | WNOHANG | WNOWAIT) == 0 && si.si_pid != 0) {
@@ -64,7 +94,9 @@ static void reap(const struct supervisor *s)
 		if (probe != NULL)
 			probe_process_ended(probe, &si);
 		si.si_pid = 0;
+		has_reaped = true;
 	}
+	return has_reaped;
 }
 
 /* During a stop.  Programs with real commits may run for hours, and their messages must be
@@ -161,7 +193,7 @@ static uint64_t step(struct supervisor *s)
 	uint64_t now = clock_ms();
 	if (is_stopping(s))
 		drain_units(s, now);
-	reap(s);
+	const bool has_reaped = reap(s);
 	change_finish(s, now);
 	const uint64_t restarts_at = restarts_step(&s->restarts, s->units, now);
 	const uint64_t grants_at = grants_step(s, now);
@@ -174,7 +206,8 @@ static uint64_t step(struct supervisor *s)
 	next = builds_at < next ? builds_at : next;
 	next = restarts_at < next ? restarts_at : next;
 	next = dev_at < next ? dev_at : next;
-	(void)proc_kill_children(is_ours, s);
+	if (has_reaped || now >= s->orphans_at_ms)
+		kill_orphans(s, now);
 	notify_ready(s, now);
 	notify_status(s, now);
 	notify_delay(s);
