@@ -14,6 +14,7 @@
 #include <inttypes.h>
 #include <link.h>
 #include <stdio.h>
+#include <sys/syscall.h>
 #include <ucontext.h>
 #include <unwind.h>
 
@@ -71,6 +72,58 @@ static void leave_wild_call(mcontext_t *m)
 #endif
 }
 
+#if defined(__x86_64__)
+
+/* Reads through a pipe, so that a wrong address gives an error and no signal. */
+static bool peek(const int ends[2], uintptr_t address, void *ret, size_t size)
+{
+	const void *from = (const void *)address; /* NOLINT(performance-no-int-to-ptr) */
+	return syscall(SYS_write, ends[1], from, size) == (long)size &&
+		read(ends[0], ret, size) == (ssize_t)size;
+}
+
+static bool add_caller(struct stack *s, const int ends[2], uintptr_t slot, uintptr_t callee)
+{
+	uintptr_t address = 0;
+	if (s->n_frames == STACK_FRAMES || !peek(ends, slot, &address, sizeof address) ||
+		object_at(address) != object_at(callee))
+		return false;
+	add_frame(s, address - 1);
+	return true;
+}
+
+/* Go has no tables for the unwinder, but frame pointers.  At the first two instructions of a
+ * function and at its last, the frame pointer is the caller's, and would skip the caller.  That is
+ * no rare case: a signal that waits while Go's own one preempts the thread arrives at the first
+ * instruction of runtime.asyncPreempt. */
+static void follow_frame_pointers(struct stack *s, const mcontext_t *m)
+{
+	const uintptr_t pc = (uintptr_t)m->gregs[REG_RIP], sp = (uintptr_t)m->gregs[REG_RSP];
+	uint8_t code[4] = {0}; /* It begins one byte before pc. */
+	int ends[2];
+	if (object_at(pc) == NULL || pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0)
+		return;
+	(void)peek(ends, pc - 1, code, sizeof code);
+	if (code[1] == 0x55 || code[1] == 0xc3) /* push %rbp, or ret */
+		(void)add_caller(s, ends, sp, pc);
+	else if (memcmp(code, "\x55\x48\x89\xe5", sizeof code) == 0) /* mov %rsp, %rbp */
+		(void)add_caller(s, ends, sp + 8, pc);
+	for (uintptr_t frame = (uintptr_t)m->gregs[REG_RBP];
+		add_caller(s, ends, frame + 8, pc) && peek(ends, frame, &frame, sizeof frame);)
+		continue;
+	(void)close(ends[0]);
+	(void)close(ends[1]);
+}
+
+#else
+
+static void follow_frame_pointers(struct stack *s, const mcontext_t *m)
+{
+	(void)s, (void)m;
+}
+
+#endif
+
 void stack_record(struct stack *s, void *context)
 {
 	ucontext_t *interrupted = context;
@@ -83,6 +136,8 @@ void stack_record(struct stack *s, void *context)
 	leave_wild_call(&interrupted->uc_mcontext);
 	(void)_Unwind_Backtrace(visit, &(struct walk){s, true});
 	interrupted->uc_mcontext = registers;
+	if (s->n_frames == 1)
+		follow_frame_pointers(s, &registers);
 }
 
 void stack_drop_own_frames(struct stack *s)
@@ -295,6 +350,13 @@ static void print_frame(struct printer *p, const struct file *f, uint64_t addres
 	print(p, f, address, at);
 }
 
+/* Go preempts a function by pretending that it has called runtime.asyncPreempt. */
+static bool is_preemption(const struct file *f, uint64_t address)
+{
+	const char *symbol = dwfl_module_addrname(f->module, address);
+	return symbol != NULL && fnmatch("runtime.asyncPreempt?(.abi0)", symbol, FNM_EXTMATCH) == 0;
+}
+
 /* A handler may have overwritten the stack's memory, so no number or text in it is trusted. */
 void backtrace_describe(const struct stack *s, struct buf *lines, struct buf *top)
 {
@@ -312,8 +374,12 @@ void backtrace_describe(const struct stack *s, struct buf *lines, struct buf *to
 			end = i + 1; /* How inboxd has called the handler is of no interest. */
 	}
 	struct printer p = {lines, top};
-	for (size_t i = 0; i < end; i++)
-		print_frame(&p, of[i], s->frames[i].address);
+	size_t first = 0; /* The frames of Go's scheduler are left out. */
+	for (size_t i = 0; first == 0 && i + 1 < end; i++)
+		first = is_preemption(of[i], s->frames[i].address) ? i + 1 : 0;
+	/* A preempted function is at its return address, and not in a call before that. */
+	for (size_t i = first; i < end; i++)
+		print_frame(&p, of[i], s->frames[i].address + (i == first && first != 0));
 	for (size_t i = 0; i < STACK_FILES; i++)
 		dwfl_end(files[i].dwfl);
 }

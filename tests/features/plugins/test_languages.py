@@ -106,7 +106,8 @@ class Language:
         self.configure(outbox=True, handler_timeout="2s")
         for _ in range(5):
             backtrace = self.attempt({"do": "spin", "v": 0}, "--expect", "timed_out")["backtrace"]
-            if " runtime." not in backtrace:  # A timeout that meets Go's scheduler shows only the scheduler's frame.
+            # Go's scheduler has a stack of its own, from which the frame pointers may not lead back.
+            if not re.match(r"#0 +runtime\.(?!asyncPreempt)", backtrace):
                 break
         self.assert_at("spin", backtrace)
 
@@ -210,6 +211,19 @@ class Go(Language, Author):
     own_cases = [("usual", 0, [{"a": "00:01:30", "b": 90 * 10**9, "c": "Ann", "d": None, "e": "192.0.2.1",
                                 "f": {"a": 1}, "g": ["\\x00ff"], "h": 7}]), ("not_utf8", 0, "cannot hold"),
                  ("struct", 0, "the type struct .* inboxd.JSON")]
+
+    def test_a_timeout_has_its_line_when_the_worker_waits_for_a_processor(self):
+        """Go's signal for preemption and the signal of the timeout then tend to arrive together."""
+        self.configure(outbox=True, handler_timeout="300ms")
+        on_one = "taskset", "-c", str(min(os.sched_getaffinity(0)))
+        self.site.spawn(*on_one, "sh", "-c", "while :; do :; done")
+        n_found, line = 0, line_of(source_of("probe", "go")[0].read_text(), "spin")
+        for _ in range(12):  # On a loaded machine, the time of some is over before the loop.
+            report = self.attempt({"do": "spin", "v": 0}, "--expect", "timed_out", front=on_one)
+            if "asyncPreempt" in (report.get("backtrace") or ""):
+                self.assert_at("spin", report["backtrace"])
+            n_found += f"main.go:{line}" in (report.get("backtrace") or "")
+        self.assertGreater(n_found, 0)
 
     def test_go_vet_finds_nothing(self):
         run(["go", "vet", "./..."], cwd=probe("go").parent, env=environment(), timeout=BUILD_S)
