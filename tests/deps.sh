@@ -89,6 +89,7 @@ g++             command -v c++
 clang           -
 libc++-dev      -
 libc++abi-dev   -
+libpython3-dev  -
 rustc           command -v rustc
 cargo           command -v cargo
 rust-clippy     cargo clippy --version

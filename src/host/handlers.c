@@ -4,6 +4,7 @@
 #include "host/handlers.h"
 
 #include "base/fd.h"
+#include "plugin/symbols.h"
 #include "plugin/tools.h"
 
 #include <stdlib.h>
@@ -98,6 +99,7 @@ void handler_copies_done(struct handler_copies *copies)
 enum rc handlers_load(const struct config_consumer *c, struct handler_copies *copies,
 	struct handlers *ret, struct err *err)
 {
+	const struct link_map *mark = symbols_mark();
 	size_t shared = SIZE_MAX;
 	ret->loaded = xcalloc(copies->n, sizeof *ret->loaded);
 	ret->hosts = xcalloc(c->n_routes, sizeof(struct host *));
@@ -106,6 +108,7 @@ enum rc handlers_load(const struct config_consumer *c, struct handler_copies *co
 		if (handler_load_and_check(&copies->each[i], &ret->loaded[i], &ret->foreign, err) !=
 			RC_OK)
 			return err->rc;
+	symbols_share_interpreters(mark);
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct config_route *route = c->routes[i];
 		if (!route->owns_plugin)

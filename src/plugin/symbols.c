@@ -70,6 +70,38 @@ bool symbols_are_linked(uintptr_t code, const char *name)
 	return is_there;
 }
 
+/* Returns the object behind the mark that defines the symbol, or NULL if none or several do. */
+static const struct link_map *find_only_owner(const struct link_map *mark, const char *name)
+{
+	const struct link_map *owner = NULL;
+	size_t n = 0;
+	for (const struct link_map *map = mark->l_next; map != NULL; map = map->l_next) {
+		void *handle = dlopen(map->l_name, RTLD_LAZY | RTLD_NOLOAD);
+		if (handle == NULL)
+			continue;
+		if (object_at((uintptr_t)dlsym(handle, name)) == map) {
+			owner = map;
+			n++;
+		}
+		(void)dlclose(handle);
+	}
+	return n == 1 ? owner : NULL;
+}
+
+void symbols_share_interpreters(const struct link_map *mark)
+{
+	static const char *const signs[] = {
+		"Py_Initialize", "perl_alloc", "lua_newstate", "ruby_init", "php_embed_init"};
+	for (size_t i = 0; mark != NULL && i < sizeof signs / sizeof signs[0]; i++) {
+		const struct link_map *owner = find_only_owner(mark, signs[i]);
+		void *handle = owner != NULL
+			? dlopen(owner->l_name, RTLD_LAZY | RTLD_NOLOAD | RTLD_GLOBAL)
+			: NULL;
+		if (handle != NULL)
+			(void)dlclose(handle);
+	}
+}
+
 static bool is_new(const struct link_map *mark, const struct link_map *map)
 {
 	while (mark != NULL && mark->l_next != map)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
-"""A plugin may bring another C++ library, many threads, and memory that it never touches."""
+"""A plugin may bring another C++ library, an interpreter, many threads, and memory that it never touches."""
 from author import Author, booking, plugin
+from harness import run
 
 THROWS = """#include <inboxd/handler.h>
 #include <stdexcept>
@@ -29,8 +30,22 @@ static int hoard(inboxd_context *in)
     return INBOXD_DONE;
 }"""
 
+IMPORTS = """#include <Python.h>
+static int imports(void)
+{
+    Py_InitializeEx(0);
+    return PyRun_SimpleString("import _ssl, _decimal");
+}"""
+
 
 class Runtimes(Author):
+    def test_an_embedded_python_imports_its_extension_modules(self):
+        flags = run(["pkg-config", "--cflags", "--libs", "python3-embed"]).stdout.split()
+        self.compile(booking("(long)imports()", "1", IMPORTS), *flags)
+        self.attempt({}, "--query", "SELECT value FROM booked", "--value", 0)
+        self.start()
+        self.assertEqual(self.booked(), 0)
+
     def test_an_exception_of_llvms_library_is_caught(self):
         self.compile(THROWS, "-std=c++20", "-stdlib=libc++", "-Wno-deprecated", compiler="clang++")
         self.assertIn("stoi", self.attempt({}, "--expect", "reject")["reason"])
