@@ -152,6 +152,10 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 	const struct task_facts facts = task_facts_of(c, NULL);
 	if (facts.workers.busy + facts.workers.calls != 0 || tasks_must_park_in_drain(&facts))
 		return false;
+	/* Until its crash is counted, a retry keeps its lease, and its group or entity waits. */
+	if (c->tasks.crashes != NULL &&
+		(facts.workers.ready != 0 || workers_trouble(&c->workers) == NULL))
+		return false;
 	if (c->window.n_decided != 0 && c->window.entry > c->window.confirmed &&
 		c->journal_state.trouble[0] == '\0')
 		return false;
@@ -321,6 +325,9 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 	const int code = run(&c);
 	deliveries_give_back(&c, clock_ms());
 	deliveries_forget_if_lost(&c);
+	for (const struct crash *crash = c.tasks.crashes; crash != NULL; crash = crash->next)
+		log_event(L_WARNING, "crash_not_counted", LS("detail", crash->detail),
+			LS("next", "the message and its group wait until its lease is over"));
 	log_event(L_INFO, "stopped", LU("delivered", stats_get(slot, STATS_delivered)),
 		LU("acked", stats_get(slot, STATS_acked)));
 	if (!connection_done(&c.connection) || !journal_end(c.journal))

@@ -626,6 +626,17 @@ static uint64_t start_if_due(struct unit *u, uint64_t now_ms)
 	return next;
 }
 
+/* A consumer that drains without any worker waits for one to count a crash. */
+static uint64_t start_for_drain(struct unit *u, uint64_t now_ms)
+{
+	struct process *p = u->workers;
+	if (!unit_consumes(u) || u->lead->pid == 0 || any_worker(u, false) || p->is_cut_off)
+		return UINT64_MAX;
+	if (now_ms >= p->start_at_ms)
+		start(p);
+	return p->pid == 0 ? p->start_at_ms : UINT64_MAX;
+}
+
 /* An attempt that a stop has cut off does not count.  Its worker may have been stuck, so the worker
  * is started once more, only to take the attempt back.  Returns false if there is nothing to take
  * back, or if that was done. */
@@ -703,7 +714,7 @@ uint64_t unit_step(struct unit *u, uint64_t now_ms)
 	else if (now_ms >= u->drain_until_ms)
 		unit_kill(u);
 	else
-		next = smaller(next, u->drain_until_ms);
+		next = smaller(smaller(next, u->drain_until_ms), start_for_drain(u, now_ms));
 	return next;
 }
 

@@ -40,7 +40,7 @@ struct process {
 
 enum unit_state {
 	UNIT_RUNNING,
-	UNIT_DRAINING, /* the leader finishes its work; nothing is started again */
+	UNIT_DRAINING, /* the leader finishes its work, and keeps at least one worker */
 	UNIT_DOWN,     /* no process runs, and none will be started */
 };
 

@@ -207,11 +207,13 @@ struct assignment tasks_next(struct tasks *s, const struct task_facts *f)
 		return (struct assignment){.task = TASK_SUMMARY};
 	if (is_large_next(f))
 		return assign_delivery(s, f);
-	if (f->is_draining)
-		return tasks_must_park_in_drain(f) ? assign_delivery(s, f) : nothing;
+	if (f->is_draining && tasks_must_park_in_drain(f))
+		return assign_delivery(s, f);
 	for (struct crash *crash = s->crashes; crash != NULL; crash = crash->next)
 		if (crash->count_at_ms <= f->now_ms)
 			return (struct assignment){.task = TASK_CRASH, .crash = crash};
+	if (f->is_draining)
+		return nothing;
 	if (s->has_other_rules || (s->readmit_at_ms != 0 && !s->has_readmitted))
 		return nothing;
 	return assign_in_turn(s, f);

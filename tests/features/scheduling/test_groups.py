@@ -6,8 +6,11 @@ import signal
 import time
 
 import pika
-from harness.consumers import Case
+from harness.consumers import SQL, Case
 from harness import console
+from harness.servers import administer
+
+WAITS_FOR_GO = "INSERT INTO t (id, tenant, n) SELECT $1, $2, $3 FROM pg_sleep($4), await_go()"
 
 
 def group(**limits):
@@ -70,6 +73,40 @@ class Groups(Case):
         self.drained()
         self.assertEqual(self.site.count("messaging.inbox") + self.site.count("messaging.parked"), 420)
         self.assertEqual(max(call.beside for call in endpoint.calls), 2)
+
+    def kill_the_worker_and(self, change):
+        """The lease of the first message would last for ten minutes."""
+        options = {"group": group(concurrency=1), "handler_timeout": "10m", "batch": {"max": 1},
+                   "retry": {"delays": ["1s"]}, "options": SQL | {"statement": WAITS_FOR_GO}}
+        self.site.sql("CREATE TABLE go (); GRANT ALL ON go TO PUBLIC; CREATE FUNCTION await_go() RETURNS void "
+                      "LANGUAGE plpgsql AS 'BEGIN WHILE NOT EXISTS (SELECT FROM go) LOOP PERFORM pg_sleep(0.02); "
+                      "END LOOP; END'")
+        self.start(**options)
+        self.send("a", range(3))
+        (backend,), = self.daemon.wait_for(lambda: self.site.sql(
+            "SELECT pid FROM pg_locks WHERE relation = 'go'::regclass"))
+        self.configure(**options, prefetch=7)
+
+        def kill():
+            os.kill(self.daemon.pids("worker")[0], signal.SIGKILL)
+            administer("SELECT pg_terminate_backend(%s)", backend)  # It has the COMMIT already.
+        change(kill)
+        self.site.sql("INSERT INTO go DEFAULT VALUES")
+        self.drained()
+        self.assert_once(3)
+        self.assertEqual(self.site.log().count("event=crash_counted"), 1)
+
+    def test_a_worker_that_is_killed_before_a_reload_holds_up_no_group(self):
+        self.kill_the_worker_and(lambda kill: (kill(), self.daemon.reload()))
+
+    def test_a_worker_that_is_killed_during_a_stop_holds_up_no_group(self):
+        def stop(kill):
+            self.daemon.terminate()
+            self.daemon.wait_for(lambda: "event=draining" in self.daemon.log())
+            kill()
+            self.site.wait_for(lambda: self.daemon.poll() is not None)
+            self.daemon = self.site.start()
+        self.kill_the_worker_and(stop)
 
     def refuse_one(self, concurrency):
         endpoint = self.endpoint()

@@ -193,8 +193,9 @@ static const struct {
 	{"nn", BREAKER_OPEN, TASK_BATCH, 1, 32},
 	{"nn", FULL, TASK_BATCH, 1, 32},
 
-	/* During a drain, workers only park messages. */
-	{"p", DRAINING | SUMMARY_STALE | CRASH_DUE | RETRY_DUE, TASK_NONE, 0, 0},
+	/* During a drain, workers only park messages and count crashes. */
+	{"p", DRAINING | SUMMARY_STALE | RETRY_DUE, TASK_NONE, 0, 0},
+	{"p", DRAINING | SUMMARY_STALE | CRASH_DUE | RETRY_DUE, TASK_CRASH, 0, 0},
 	{"pl", DRAINING, TASK_PARK, 2, 0},
 	{"n", DRAINING, TASK_BATCH, 1, 32},
 	{"n", DRAINING | FULL, TASK_BATCH, 1, 32},
