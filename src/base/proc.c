@@ -20,7 +20,7 @@ enum { MOST_LIST = 1 << 20, END_MS = 2000 };
 struct proc_memory proc_memory(pid_t pid)
 {
 	char path[32], text[128];
-	unsigned long long pages[6]; /* the second is resident, the last data */
+	unsigned long long pages[6]; /* the second is resident, the third shared, the last data */
 	(void)snprintf(path, sizeof path, "/proc/%d/statm", (int)pid);
 	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC);
 	ssize_t n = fd >= 0 ? read(fd, text, sizeof text - 1) : -1;
@@ -29,7 +29,9 @@ struct proc_memory proc_memory(pid_t pid)
 	for (size_t i = 0; i < 6; i++)
 		pages[i] = strtoull(at, &at, 10);
 	const uint64_t page = (uint64_t)sysconf(_SC_PAGESIZE);
-	return (struct proc_memory){.resident = pages[1] * page, .data = pages[5] * page};
+	return (struct proc_memory){.resident = pages[1] * page,
+		.anonymous = (pages[1] - pages[2]) * page,
+		.data = pages[5] * page};
 }
 
 /* A container may see only a part of its group's path, so each beginning of the path is tried. */

@@ -8,10 +8,10 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Memory of a process in bytes: resident, and the data that RLIMIT_DATA limits.  All 0: the process
- * has ended. */
+/* Memory of a process in bytes: resident, the part of that which is neither a file nor shared
+ * memory, and the data that RLIMIT_DATA limits.  All 0: the process has ended. */
 struct proc_memory {
-	uint64_t resident, data;
+	uint64_t resident, anonymous, data;
 };
 struct proc_memory proc_memory(pid_t pid);
 

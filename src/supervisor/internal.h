@@ -33,8 +33,7 @@ struct supervisor {
 	uint32_t stop_timeout_ms;
 	uint64_t stopping_since_ms; /* 0: not stopping */
 	uint64_t ready_until_ms;    /* 0: READY=1 was sent */
-	uint64_t status_at_ms, builds_at_ms;
-	uint64_t orphans_at_ms;
+	uint64_t status_at_ms, builds_at_ms, memory_at_ms, orphans_at_ms;
 	char status[2048];
 };
 

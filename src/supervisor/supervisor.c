@@ -9,6 +9,7 @@
 #include "plugin/accepted.h"
 #include "stats/warnings.h"
 #include "supervisor/internal.h"
+#include "supervisor/memory.h"
 #include "tracer/tracer.h"
 
 #include <signal.h>
@@ -61,16 +62,13 @@ static void kill_orphans(struct supervisor *s, uint64_t now_ms)
 {
 	AUTO(buf) struct buf pids = {0};
 	const struct unit *u;
-	const struct probe *probe;
 	DL_FOREACH (s->units, u) {
 		for (uint32_t i = 0; i <= u->n_workers; i++)
 			if (u->lead[i].pid != 0)
 				buf_add(&pids, &u->lead[i].pid, sizeof(pid_t));
 	}
-	LL_FOREACH(s->probes, probe)
-	{
-		buf_add(&pids, &probe->pid, sizeof(pid_t));
-	}
+	for (const struct probe *p = s->probes; p != NULL; p = p->next)
+		buf_add(&pids, &p->pid, sizeof(pid_t));
 	if (pids.size != 0)
 		qsort(pids.data, pids.size / sizeof(pid_t), sizeof(pid_t), by_pid);
 	(void)proc_kill_children(is_among, &pids);
@@ -123,7 +121,9 @@ static void drain_units(struct supervisor *s, uint64_t now_ms)
 
 static uint64_t step_units(struct supervisor *s, uint64_t now_ms)
 {
-	uint64_t next = UINT64_MAX;
+	if (now_ms >= s->memory_at_ms)
+		s->memory_at_ms = memory_watch(s->units, now_ms);
+	uint64_t next = s->memory_at_ms;
 	struct unit *u, *tmp;
 	bool is_changing = false;
 	DL_FOREACH_SAFE (s->units, u, tmp) {

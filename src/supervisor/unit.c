@@ -654,6 +654,14 @@ static bool undo_attempts(struct unit *u, uint64_t now_ms)
 
 /* ---- watching ------------------------------------------------------------------------------- */
 
+uint64_t unit_stop_handler(struct process *p, uint64_t now_ms)
+{
+	if (p->unit->builds.has_plugins && crash_interrupt(p->pid))
+		return p->kill_at_ms = now_ms + CRASH_INTERRUPT_MS;
+	kill_group(p);
+	return UINT64_MAX;
+}
+
 /* Returns when the handler's time will be over. */
 static uint64_t watch_handler(struct process *p, uint64_t now_ms)
 {
@@ -669,12 +677,7 @@ static uint64_t watch_handler(struct process *p, uint64_t now_ms)
 	until += KILL_GRACE_MS;
 	p->timed_out = now_ms >= until;
 	p->over_memory = proc_memory(p->pid).resident > p->unit->memory_limit;
-	if (!p->timed_out && !p->over_memory)
-		return until;
-	if (p->unit->builds.has_plugins && crash_interrupt(p->pid))
-		return p->kill_at_ms = now_ms + CRASH_INTERRUPT_MS;
-	kill_group(p);
-	return UINT64_MAX;
+	return p->timed_out || p->over_memory ? unit_stop_handler(p, now_ms) : until;
 }
 
 static void watch_lead(struct unit *u, uint64_t now_ms)

@@ -135,6 +135,10 @@ void unit_grant(struct unit *u, uint32_t n);
 /* Starts the processes that are due, and kills those that hang.  Returns when to call it again. */
 uint64_t unit_step(struct unit *u, uint64_t now_ms);
 
+/* Ends a worker whose handler runs; a plugin first records its stack.  Set timed_out or over_memory
+ * before.  Returns when unit_step will kill the worker, or UINT64_MAX if that is done. */
+uint64_t unit_stop_handler(struct process *p, uint64_t now_ms);
+
 /* Lets the unit finish within timeout_ms and its overtime_ms, then kills what still runs;
  * UNIT_DOWN follows. */
 void unit_drain(struct unit *u, uint64_t now_ms, uint64_t timeout_ms);

@@ -28,7 +28,9 @@ struct death death_of(const struct worker_process *p, const struct control *m)
 			: 0,
 		.report = buf_bytes(&p->report),
 	};
-	const char *memory = m->over_memory ? "; it held more than worker.memory_max" : "";
+	const char *memory = m->over_memory
+		? "; it held more than worker.memory_max or its share of memory"
+		: "";
 	if (m->timed_out)
 		(void)snprintf(death.detail, sizeof death.detail,
 			"handler over its time limit of %u ms, killed", (unsigned)m->timeout_ms);

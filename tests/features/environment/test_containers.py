@@ -4,13 +4,24 @@ import json
 import subprocess
 import unittest
 
-from harness import run
+from harness import ROOT, run
 from harness.consumers import Case
 from harness.processes import proportional_mib
 
 # Only the started process sees this limit, and no kernel enforces it.
 LIMITED = ["unshare", "--mount", "sh", "-c",
            'mount -t tmpfs tmpfs /sys/fs/cgroup && echo "$0" >/sys/fs/cgroup/memory.max && exec "$@"']
+GROWS = """#include <inboxd/plugin.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+static int handle(inboxd_context *in)
+{
+    for (int mib = 1;; mib++, usleep(mib > 150 ? 50000 : 0))
+        memset(malloc(1 << 20), 1, 1 << 20);
+}
+INBOXD_PLUGIN(.handle = handle)
+"""
 
 
 @unittest.skipIf(run([*LIMITED, "max", "true"], None).returncode, "it needs a mount namespace")
@@ -25,6 +36,24 @@ class Memory(Case):
         daemon, sizes = self.site.spawn(*self.inboxd(256 << 20)), []
         daemon.wait_for(lambda: sizes.append(proportional_mib(daemon.pid)) or self.site.count("t") == 300)
         self.assertTrue(10 < max(sizes) < 128, max(sizes))
+
+    def assert_stopped_in_time(self, **options):
+        handlers = self.site.directory / "handlers"
+        handlers.mkdir(mode=0o755)
+        run(["cc", "-shared", "-fPIC", "-I", ROOT / "src/include", "-o", handlers / "p.so", "-xc", "-"], input=GROWS)
+        self.site.configure({"handlers": {"directory": handlers}, "consumers": {"c": {
+            "queue": "q", "handler": "p", "crash_limit": 1, "retry": {"immediate": 0, "delays": []}, **options}}})
+        self.send("a")
+        daemon, sizes = self.site.spawn(*self.inboxd(256 << 20)), []
+        daemon.wait_for(lambda: sizes.append(proportional_mib(daemon.pid)) or "event=process_died" in daemon.log())
+        self.assertTrue(192 < max(sizes) < 250, max(sizes))
+        daemon.wait_for(lambda: self.site.count("messaging.parked WHERE detail ~ 'worker.memory_max'") == 1)
+
+    def test_a_growing_worker_is_stopped_before_the_limit(self):
+        self.assert_stopped_in_time()
+
+    def test_that_holds_with_a_memory_max_above_the_limit(self):
+        self.assert_stopped_in_time(worker={"memory_max": "400MiB"})
 
     def test_only_defaults_follow_the_limit(self):
         for limit, size in ("max", "256MiB"), (64 << 30, "256MiB"), (256 << 20, "32MiB"):
