@@ -290,8 +290,8 @@ void deliveries_request(struct consumer *c, uint64_t now_ms)
 			w->n_held - w->n_ready - w->n_running, &facts);
 	if (action == PAUSE_ENDED)
 		connection_log_consuming(&c->connection);
-	if (action == PAUSE_GIVE_BACK)
+	if (action == PAUSE_GIVE_BACK && !connection_must_keep_consumer(&c->connection))
 		deliveries_give_back(c, now_ms);
-	else if (action != PAUSE_WAIT)
+	else if (action != PAUSE_GIVE_BACK && action != PAUSE_WAIT)
 		consume(c, &facts);
 }

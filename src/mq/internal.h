@@ -25,7 +25,15 @@ struct mq_content {
 };
 
 /* Of the channel that asks for the depth of the queue. */
-enum mq_depth_state { DEPTH_CLOSED, DEPTH_ASKED, DEPTH_BINDING, DEPTH_ANSWERED, DEPTH_REFUSED };
+enum mq_depth_state {
+	DEPTH_CLOSED,
+	DEPTH_ASKED,
+	DEPTH_BINDING,
+	DEPTH_ASKED_TYPE,
+	DEPTH_RENEWING,
+	DEPTH_ANSWERED,
+	DEPTH_REFUSED,
+};
 
 struct mq_conn {
 	amqp_connection_state_t amqp;
@@ -49,6 +57,12 @@ struct mq_conn {
 	enum mq_depth_state depth_state;
 	int64_t depth; /* see mq_depth */
 	uint32_t n_consumers;
+	enum {
+		QUEUE_UNKNOWN,
+		QUEUE_CLASSIC,
+		QUEUE_NOT_CLASSIC
+	} queue_type;              /* see mq_renew_queue */
+	const char *renewed_queue; /* borrowed */
 	uint64_t n_depth_answers;
 	char rebind_refusal[MQ_TEXT_SIZE];
 	char replaced_tag[MQ_SHORT_MAX + 1]; /* see mq_consume_anew; "" once it has ended */

@@ -197,6 +197,7 @@ void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 	const struct bytes queue = buf_bytes(&json);
 	if (!may_have_limit(type, queue, place->version))
 		return;
+	ret->may_expire = !is_read || mq_queue_number(queue, "expires") != MQ_NOT_SET;
 	if (is_read || mq_queue_number(queue, "delivery-limit") != MQ_NOT_SET) {
 		const uint32_t found = mq_limit_of(queue, place->version);
 		ret->deliveries = is_read ? found : MIN(found, ret->deliveries);

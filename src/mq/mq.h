@@ -204,6 +204,12 @@ const char *mq_rebind_refusal(const struct mq_conn *c);
 /* Asks how many messages are ready in the queue, on a second channel.  mq_read takes the answer
  * without an event. */
 enum rc mq_ask_depth(struct mq_conn *c, const char *queue, struct err *err) MUST_CHECK;
+/* Does the same, and keeps a queue with `expires` from being deleted.  The question itself does
+ * that for a classic queue.  A quorum queue also gets a consumer without credit for a moment, which
+ * only RabbitMQ 3 has.  Unless is_quorum, the first call only asks for the type, and the broker
+ * logs a refusal.  It needs only the permission to read.  `queue` must outlive the connection. */
+enum rc mq_renew_queue(
+	struct mq_conn *c, const char *queue, bool is_quorum, struct err *err) MUST_CHECK;
 /* The last answer, or one of these.  An answer waits behind the deliveries that are not read. */
 enum { MQ_NO_DEPTH = -1, MQ_NO_QUEUE = -2 };
 int64_t mq_depth(const struct mq_conn *c);

@@ -16,7 +16,8 @@ enum {
 	STABLE_AFTER_MS = 10000, /* then the back-off of earlier failures ends */
 	REBIND_EVERY_MS = 10000,
 	DEPTH_EVERY_MS = 2000,
-	BACKLOG_EVERY_MS = 100, /* see is_depth_due */
+	BACKLOG_EVERY_MS = 100,   /* see is_depth_due */
+	EXPIRY_WARNING_MS = 5000, /* A start or a change of the prefetch is over by then. */
 	NOT_ALLOWED = 530,
 	INTERNAL_ERROR = 541,
 };
@@ -137,6 +138,7 @@ static void opened(struct connection *c)
 	c->received_at_ms = clock_ms();
 	c->rebinding.at_ms = c->received_at_ms + REBIND_EVERY_MS;
 	c->rebinding.n_sent = 0;
+	c->expiry_warning_ms = c->received_at_ms + EXPIRY_WARNING_MS;
 	if (!c->config->stream) /* Each consumer of a stream gets all messages. */
 		mq_set_priority(c->mq, (int32_t)c->config->consumer_priority);
 	watch_begin(&c->watch, c->event, mq_conn_fd(c->mq));
@@ -271,6 +273,7 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 	case MQ_CANCEL_OK:
 		c->asked_at_ms = 0;
 		c->state = CONNECTION_IDLE;
+		c->expiry_warning_ms = clock_ms() + EXPIRY_WARNING_MS;
 		break;
 	case MQ_CHANNEL_CLOSED:
 		channel_closed(c, ev);
@@ -474,6 +477,50 @@ void connection_reduce_prefetch(struct connection *c)
 		c->usable_prefetch--;
 }
 
+/* ---- a queue that expires -------------------------------------------------------------------- */
+
+/* The broker deletes a queue with `expires` that is unused for so long.  AMQP does not show
+ * policies, so any queue but a stream may be such a queue. */
+static bool is_unused(const struct connection *c)
+{
+	return c->state == CONNECTION_IDLE && !c->config->stream && mq_consumers(c->mq) == 0 &&
+		mq_depth(c->mq) != MQ_NO_QUEUE;
+}
+
+static bool may_ask_depth(const struct connection *c)
+{
+	return !c->has_no_depth && mq_may_ask_depth(c->mq);
+}
+
+/* See mq_renew_queue. */
+static bool needs_real_consumer(const struct connection *c)
+{
+	return c->place.version != 3 && c->limit.may_expire;
+}
+
+/* The number of consumers is known only while we read. */
+bool connection_must_keep_consumer(const struct connection *c)
+{
+	return c->state == CONNECTION_CONSUMING && needs_real_consumer(c) && may_ask_depth(c) &&
+		c->watch.asked != 0 && mq_consumers(c->mq) == 1;
+}
+
+static void warn_of_expiry(struct connection *c, uint64_t now_ms)
+{
+	if (now_ms < c->expiry_warning_ms || !is_unused(c) ||
+		(may_ask_depth(c) && !needs_real_consumer(c)))
+		return;
+	c->expiry_warning_ms = UINT64_MAX;
+	log_event(L_WARNING, "queue_may_expire", LS("queue", c->config->queue),
+		LS("reason",
+			may_ask_depth(c)
+				? "it has no consumer, and nothing else renews a quorum queue"
+				: "inboxd does not consume, and may not ask for the queue"),
+		LS("next",
+			"if the queue has `expires`, the broker will delete it with its messages: "
+			"remove that from its policy, or let inboxd consume in time"));
+}
+
 /* ---- lost without a sign --------------------------------------------------------------------- */
 
 /* A node that is cut off from its cluster still sends heartbeats, but nothing from the queue. */
@@ -528,9 +575,14 @@ static void ask_depth(struct connection *c, uint64_t now_ms)
 		stats_set_error(c->slot, "the broker has no queue %s (404)", c->config->queue);
 	c->is_queue_gone = is_gone;
 	c->depth_asked_ms = now_ms;
-	if (is_gone && c->config->topology.declare)
+	if (is_gone && c->config->topology.declare) {
 		connection_close(c, next_wait_ms(c));
-	else if (mq_ask_depth(c->mq, c->config->queue, &err) != RC_OK)
+		return;
+	}
+	const enum rc rc = is_unused(c) && mq_depth(c->mq) >= 0 && c->watch.asked != 0
+		? mq_renew_queue(c->mq, c->config->queue, is_not_classic(c), &err)
+		: mq_ask_depth(c->mq, c->config->queue, &err);
+	if (rc != RC_OK)
 		connection_fail(c, err.text);
 }
 
@@ -583,6 +635,7 @@ void connection_check(struct connection *c, bool holds_none, uint64_t now_ms)
 		send_heartbeat(c, now_ms); /* the library sends them only while it reads */
 	if (c->mq == NULL || c->state == CONNECTION_UNREADABLE)
 		return;
+	warn_of_expiry(c, now_ms);
 	if (c->asked_at_ms != 0 && now_ms >= c->asked_at_ms + timeout_ms && is_reading)
 		give_up(c, timeout_ms);
 	else if (!c->config->stream && /* a probe would get copies */

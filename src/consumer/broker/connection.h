@@ -55,12 +55,13 @@ struct connection {
 	uint64_t heartbeat_at_ms;    /* when to send our next one, while nothing is read */
 	uint64_t last_read_ms;       /* when all input had been read */
 	uint64_t depth_asked_ms;     /* when the broker was last asked for the depth of the queue */
-	bool has_no_depth;           /* the broker allows no second channel for that */
-	bool has_one_consumer;       /* the broker allows no second consumer on the channel */
+	uint64_t expiry_warning_ms; /* when to warn that an idle connection cannot keep the queue */
+	bool has_no_depth;          /* the broker allows no second channel for that */
+	bool has_one_consumer;      /* the broker allows no second consumer on the channel */
 	bool has_seen_queue;
-	bool has_consumed;           /* on any connection */
-	bool is_queue_gone;          /* by its last answer */
-	bool has_input;              /* there may be something to read */
+	bool has_consumed;  /* on any connection */
+	bool is_queue_gone; /* by its last answer */
+	bool has_input;     /* there may be something to read */
 
 	struct mq_limit limit;
 	struct {
@@ -113,6 +114,9 @@ void connection_end_witness(struct connection *c);
 bool connection_is_old_classic(const struct connection *c);
 /* Whether the change to this prefetch needs a new connection for that reason. */
 bool connection_must_not_cancel(const struct connection *c, uint16_t prefetch);
+/* Returns whether only our consumer keeps the queue from expiring, and no other one waits for the
+ * messages that we hold. */
+bool connection_must_keep_consumer(const struct connection *c);
 void connection_log_consuming(const struct connection *c);
 /* A message will be held for long and fills one slot of the prefetch.  Once no slot is free,
  * connection_consume begins anew with all of them. */

@@ -336,6 +336,57 @@ START_TEST(a_pause_keeps_the_deliveries_unless_no_worker_is_ready_for_two_heartb
 }
 END_TEST
 
+static void report_consumers(char n)
+{
+	const char declare_ok[9] = {[8] = n};
+	send_method(2, METHOD(50, 11), declare_ok, sizeof declare_ok);
+}
+
+START_TEST(the_only_consumer_stays_if_nothing_else_keeps_its_queue_from_expiring)
+{
+	rig_begin(&c, "workers: 1, prefetch: 100");
+	c.connection.place.version = 4;
+	c.connection.limit.may_expire = true;
+	consume();
+	rig_deliver("a");
+	report_consumers(1);
+	rig_tell(c.workers.all, (struct notice){FROM_LEAVING});
+	ck_assert_str_eq(request(), "");
+	rig_pass_ms(120000);
+	ck_assert_str_eq(request(), "");
+	report_consumers(2);
+	ck_assert_str_eq(request(), "close");
+	rig_end();
+}
+END_TEST
+
+START_TEST(the_log_warns_once_if_a_queue_without_a_consumer_cannot_be_renewed)
+{
+	static const struct {
+		unsigned version;
+		bool may_expire, has_no_depth;
+		char n_consumers;
+		int n_warnings;
+	} rows[] = {{4, true, false, 0, 1}, {4, true, false, 1, 0}, {4, false, false, 0, 0},
+		{3, true, false, 0, 0}, {3, false, true, 0, 1}};
+	for (EACH(row, rows)) {
+		rig_begin(&c, "");
+		const int before = rig_logged("queue_may_expire");
+		c.connection.place.version = row->version;
+		c.connection.limit.may_expire = row->may_expire;
+		c.connection.has_no_depth = row->has_no_depth;
+		report_consumers(row->n_consumers);
+		const uint64_t at_ms = c.connection.expiry_warning_ms;
+		connection_check(&c.connection, true, at_ms - 1);
+		ck_assert_int_eq(rig_logged("queue_may_expire"), before);
+		connection_check(&c.connection, true, at_ms);
+		connection_check(&c.connection, true, at_ms + 1);
+		ck_assert_int_eq(rig_logged("queue_may_expire"), before + row->n_warnings);
+		rig_end();
+	}
+}
+END_TEST
+
 START_TEST(a_wait_near_the_timeout_of_the_broker_gives_the_deliveries_back_once_none_runs)
 {
 	rig_begin(&c, "prefetch: 100");
@@ -530,6 +581,8 @@ UNIT_SUITE("consumer/deliveries", a_delivery_with_an_unexpected_tag_ends_the_con
 	a_new_consumer_waits_until_at_most_half_a_prefetch_and_ten_are_held,
 	a_stream_begins_at_the_stored_offset_once_that_is_fresh, a_drain_asks_for_nothing,
 	a_pause_keeps_the_deliveries_unless_no_worker_is_ready_for_two_heartbeats,
+	the_only_consumer_stays_if_nothing_else_keeps_its_queue_from_expiring,
+	the_log_warns_once_if_a_queue_without_a_consumer_cannot_be_renewed,
 	a_wait_near_the_timeout_of_the_broker_gives_the_deliveries_back_once_none_runs,
 	the_facts_say_how_the_free_worker_runs_messages,
 	a_single_worker_first_awaits_the_depth_of_the_queue_unless_it_is_limited_or_has_a_retry,
