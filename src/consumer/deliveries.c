@@ -243,7 +243,7 @@ static bool follow_work(struct consumer *c, const struct limit *limit, uint64_t 
 		c->resize.holds_acks &= may_read(c) && !is_near_limit;
 		/* The queue has returned messages, and those near the delivery limit may stand
 		 * behind others.  The full prefetch reaches them, too. */
-		if (facts.is_returned && !limit->holds_widening && !connection->is_trial &&
+		if (facts.is_returned && !limit->holds_widening && !connection->is_tentative &&
 			connection->prefetch < c->config->prefetch &&
 			connection->cap >= connection->prefetch)
 			connection->cap = (uint16_t)c->config->prefetch;

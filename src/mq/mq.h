@@ -230,17 +230,17 @@ enum rc mq_consume_anew(
 /* Returns true until the broker has confirmed the cancel of mq_consume_anew. */
 bool mq_is_replacing(const struct mq_conn *c);
 
-/* Adds a second consumer with a prefetch of 1; MQ_CONSUMING follows.  A delivery to this witness
+/* Adds a second consumer with a prefetch of 1; MQ_CONSUMING follows.  A delivery to this sentinel
  * proves that the queue has no single active consumer.  Without takes_turns its priority is lower.
  */
-enum rc mq_witness_begin(
+enum rc mq_sentinel_begin(
 	struct mq_conn *c, const char *queue, bool takes_turns, struct err *err) MUST_CHECK;
-enum rc mq_witness_end(struct mq_conn *c, struct err *err) MUST_CHECK;
+enum rc mq_sentinel_end(struct mq_conn *c, struct err *err) MUST_CHECK;
 
 /* Holds delivery tags, or 0 where nothing was delivered. */
 struct mq_marks {
 	uint64_t first;   /* The present consumer got this delivery first. */
-	uint64_t witness; /* The witness got this delivery last. */
+	uint64_t sentinel; /* The sentinel got this delivery last. */
 };
 struct mq_marks mq_marks(const struct mq_conn *c);
 

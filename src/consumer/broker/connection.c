@@ -49,7 +49,7 @@ static void drop(struct connection *c, bool is_polite)
 	c->mq = NULL;
 	c->state = CONNECTION_DOWN;
 	c->asked_at_ms = 0;
-	c->has_witness = false;
+	c->has_sentinel = false;
 	c->n_ended++;
 }
 
@@ -340,11 +340,12 @@ static enum rc limit_channel(struct connection *c, struct err *err)
 	return mq_limit_channel(c->mq, c->cap < c->prefetch ? c->cap : 0, err);
 }
 
-static void start_consuming(struct connection *c, uint16_t prefetch, bool is_trial, uint64_t now_ms)
+static void start_consuming(
+	struct connection *c, uint16_t prefetch, bool is_tentative, uint64_t now_ms)
 {
 	struct err err;
 	c->prefetch = c->usable_prefetch = prefetch;
-	c->is_trial = is_trial;
+	c->is_tentative = is_tentative;
 	c->is_widened = false;
 	const char *queue = c->config->queue;
 	enum rc rc;
@@ -373,8 +374,8 @@ static void start_consuming(struct connection *c, uint16_t prefetch, bool is_tri
 static void stop_consuming(struct connection *c, uint64_t now_ms)
 {
 	struct err err;
-	if (c->has_witness)
-		connection_end_witness(c);
+	if (c->has_sentinel)
+		connection_end_sentinel(c);
 	if (c->mq == NULL)
 		return;
 	if (mq_cancel(c->mq, &err) != RC_OK) {
@@ -402,12 +403,12 @@ bool connection_must_not_cancel(const struct connection *c, uint16_t prefetch)
 		mq_consumers(c->mq) > 1;
 }
 
-void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, uint64_t now_ms)
+void connection_consume(struct connection *c, uint16_t prefetch, bool is_tentative, uint64_t now_ms)
 {
 	if (needs_new_consumer(c, prefetch))
 		stop_consuming(c, now_ms);
 	else if (c->state == CONNECTION_IDLE && prefetch != 0)
-		start_consuming(c, prefetch, is_trial, now_ms);
+		start_consuming(c, prefetch, is_tentative, now_ms);
 }
 
 static void replace_consumer(struct connection *c, uint64_t now_ms)
@@ -421,7 +422,7 @@ static void replace_consumer(struct connection *c, uint64_t now_ms)
 
 void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms)
 {
-	if (c->state != CONNECTION_CONSUMING || c->is_trial || prefetch <= c->prefetch)
+	if (c->state != CONNECTION_CONSUMING || c->is_tentative || prefetch <= c->prefetch)
 		return;
 	const uint16_t before = connection_granted(c);
 	c->prefetch = c->usable_prefetch = prefetch;
@@ -448,27 +449,27 @@ void connection_rest(struct connection *c, uint64_t now_ms)
 		mq_set_priority(c->mq, priority);
 }
 
-void connection_begin_witness(struct connection *c, bool takes_turns, uint64_t now_ms)
+void connection_begin_sentinel(struct connection *c, bool takes_turns, uint64_t now_ms)
 {
 	struct err err;
-	c->has_witness = c->is_widened = true;
+	c->has_sentinel = c->is_widened = true;
 	c->asked_at_ms = now_ms;
-	if (mq_witness_begin(c->mq, c->config->queue, takes_turns, &err) != RC_OK)
+	if (mq_sentinel_begin(c->mq, c->config->queue, takes_turns, &err) != RC_OK)
 		write_failed(c, &err);
 }
 
-void connection_end_witness(struct connection *c)
+void connection_end_sentinel(struct connection *c)
 {
 	struct err err;
-	c->has_witness = false;
-	if (mq_witness_end(c->mq, &err) != RC_OK)
+	c->has_sentinel = false;
+	if (mq_sentinel_end(c->mq, &err) != RC_OK)
 		write_failed(c, &err);
 }
 
 void connection_log_consuming(const struct connection *c)
 {
-	log_event(c->is_trial ? L_DEBUG : L_INFO, "consuming", LS("queue", c->config->queue),
-		LU("prefetch", c->is_trial ? c->prefetch : c->config->prefetch));
+	log_event(c->is_tentative ? L_DEBUG : L_INFO, "consuming", LS("queue", c->config->queue),
+		LU("prefetch", c->is_tentative ? c->prefetch : c->config->prefetch));
 }
 
 void connection_reduce_prefetch(struct connection *c)

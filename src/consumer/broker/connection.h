@@ -44,8 +44,8 @@ struct connection {
 	uint16_t prefetch;           /* of our consumer at the broker */
 	uint16_t usable_prefetch;    /* prefetch less the messages that will be held for long */
 	uint16_t cap;                /* lowers prefetch, unless 0; see resize.h */
-	bool has_witness;            /* see mq_witness_begin */
-	bool is_trial;               /* it asks for one message, to see whether work is possible */
+	bool has_sentinel;           /* see mq_sentinel_begin */
+	bool is_tentative;           /* it asks for one message, to see whether work is possible */
 	bool is_widened;             /* it has replaced one with a smaller prefetch */
 	bool is_not_classic;         /* the queue, as the broker has said */
 	bool is_reopened;            /* only for that reason, so it counts as the same connection */
@@ -90,7 +90,8 @@ uint64_t connection_queue_depth(const struct connection *c);
 
 /* Consumes with this prefetch; 0: does not consume.  Call it until the state is as wanted: a change
  * waits for answers of the broker. */
-void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, uint64_t now_ms);
+void connection_consume(
+	struct connection *c, uint16_t prefetch, bool is_tentative, uint64_t now_ms);
 /* Asks for a larger prefetch, in addition to what we hold.  The queue is never without a consumer
  * meanwhile, so it is not deleted for that. */
 void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms);
@@ -105,9 +106,9 @@ void connection_set_cap(struct connection *c, uint16_t cap, uint64_t now_ms);
  * published meanwhile fills the new one, so further ones keep their order if they are taken back.
  */
 void connection_rest(struct connection *c, uint64_t now_ms);
-/* Unless the witness takes turns, it gets a message only when all other consumers are full. */
-void connection_begin_witness(struct connection *c, bool takes_turns, uint64_t now_ms);
-void connection_end_witness(struct connection *c);
+/* Unless the sentinel takes turns, it gets a message only when all other consumers are full. */
+void connection_begin_sentinel(struct connection *c, bool takes_turns, uint64_t now_ms);
+void connection_end_sentinel(struct connection *c);
 /* Whether the queue is a classic one of RabbitMQ 3; before the first answer to a consume, whether
  * it may be.  Such a queue counts no deliveries.  And it can crash when its single active consumer
  * is cancelled while another one waits. */

@@ -63,7 +63,7 @@ bool resize_prepare(struct resize *r, struct connection *c, const struct resize_
 /* Says whether the queue keeps its backlog from a consumer of ours that has never got a message. */
 static bool is_starved(struct resize *r, struct connection *c, uint64_t now_ms)
 {
-	const bool is_waiting = r->is_untried || (c->has_witness && mq_marks(c->mq).witness == 0);
+	const bool is_waiting = r->is_untried || (c->has_sentinel && mq_marks(c->mq).sentinel == 0);
 	if (!is_waiting || mq_depth(c->mq) <= 0) {
 		r->starved = 0;
 		return false;
@@ -85,7 +85,7 @@ static void fix_if_unsafe(struct resize *r, struct connection *c, const struct r
 		why = "returned messages must keep their order";
 	/* A quorum queue does not count the consumers that wait to become active. */
 	else if (is_starved(r, c, f->now_ms) ||
-		(c->has_witness && has_fresh_answer(r, c) && mq_consumers(c->mq) == 1))
+		(c->has_sentinel && has_fresh_answer(r, c) && mq_consumers(c->mq) == 1))
 		why = "the queue seems to have a single active consumer";
 	r->is_fixed = why != NULL;
 	if (r->is_fixed)
@@ -93,17 +93,17 @@ static void fix_if_unsafe(struct resize *r, struct connection *c, const struct r
 			LU("prefetch", c->config->prefetch), LS("reason", why));
 }
 
-/* Ends the witness and returns true if it has got a message, or the queue has no third consumer.
+/* Ends the sentinel and returns true if it has got a message, or the queue has no third consumer.
  * Without one, acks wait meanwhile: the older consumer must get no message behind that of the
- * witness, because a quorum queue takes messages back consumer by consumer. */
-static bool hear_witness(struct resize *r, struct connection *c, const struct window *w)
+ * sentinel, because a quorum queue takes messages back consumer by consumer. */
+static bool hear_sentinel(struct resize *r, struct connection *c, const struct window *w)
 {
 	const struct delivery_ref last = {
-		.generation = w->generation, .tag = mq_marks(c->mq).witness};
+		.generation = w->generation, .tag = mq_marks(c->mq).sentinel};
 	const bool is_fresh = has_fresh_answer(r, c);
 	const bool is_alone = is_fresh && mq_consumers(c->mq) == 2;
 	if (r->is_fixed || window_find(w, &last) != NULL || (is_alone && mq_depth(c->mq) == 0)) {
-		connection_end_witness(c);
+		connection_end_sentinel(c);
 		return connection_is_open(c);
 	}
 	r->holds_acks = !is_fresh || is_alone;
@@ -120,7 +120,7 @@ static bool is_full(const struct connection *c, const struct window *w)
 	if (marks.first == 0 || w->n_held + w->n_decided < c->cap)
 		return false;
 	for (const struct delivery *d = w->by_tag; d != NULL; d = d->tag_hh.next)
-		n += d->tag >= marks.first && d->tag != marks.witness;
+		n += d->tag >= marks.first && d->tag != marks.sentinel;
 	return n >= c->cap;
 }
 
@@ -147,21 +147,21 @@ static bool await_idle(struct resize *r, const struct connection *c, uint64_t no
 	return now_ms >= r->next_ms && mq_depth(c->mq) <= 0;
 }
 
-static void replace(struct resize *r, struct connection *c, uint16_t cap, bool needs_witness,
+static void replace(struct resize *r, struct connection *c, uint16_t cap, bool needs_sentinel,
 	const struct resize_facts *f)
 {
 	const struct delivery *oldest = f->window->by_tag;
 	/* The broker may count a replaced consumer until its deliveries are acknowledged. */
-	if (needs_witness && oldest != NULL && oldest->tag < mq_marks(c->mq).first)
+	if (needs_sentinel && oldest != NULL && oldest->tag < mq_marks(c->mq).first)
 		return;
 	const bool is_due = oldest != NULL ? await_full(r, c, cap, f)
 					   : cap < c->cap && await_idle(r, c, f->now_ms);
 	if (!is_due)
 		return;
-	if (needs_witness) {
+	if (needs_sentinel) {
 		const bool has_others = mq_consumers(c->mq) > 1;
 		r->fresh = 0;
-		connection_begin_witness(c, has_others, f->now_ms);
+		connection_begin_sentinel(c, has_others, f->now_ms);
 	} else if (oldest != NULL) {
 		connection_set_cap(c, cap, f->now_ms);
 	} else {
@@ -169,13 +169,13 @@ static void replace(struct resize *r, struct connection *c, uint16_t cap, bool n
 	}
 }
 
-/* Once the witness holds a message, the older consumer must end before the next ack makes room in
+/* Once the sentinel holds a message, the older consumer must end before the next ack makes room in
  * it, whether or not another cap is still wanted.  Returns false if that is not needed. */
-static bool replace_behind_witness(
+static bool replace_behind_sentinel(
 	struct resize *r, struct connection *c, const struct resize_facts *f)
 {
 	const size_t n_held = f->window->n_held;
-	if (mq_marks(c->mq).witness == 0 || !is_full(c, f->window))
+	if (mq_marks(c->mq).sentinel == 0 || !is_full(c, f->window))
 		return false;
 	const size_t room = n_held < c->prefetch ? c->prefetch - n_held : 1;
 	r->holds_acks = true;
@@ -186,9 +186,9 @@ static bool replace_behind_witness(
 void resize_step(struct resize *r, struct connection *c, const struct resize_facts *f)
 {
 	const bool is_old_classic = connection_is_old_classic(c);
-	bool needs_witness = false;
+	bool needs_sentinel = false;
 	if (c->asked_at_ms != 0 || mq_is_replacing(c->mq)) {
-		r->holds_acks = c->has_witness || mq_is_replacing(c->mq);
+		r->holds_acks = c->has_sentinel || mq_is_replacing(c->mq);
 		return;
 	}
 	if (r->busy_ms == 0) /* The last count of consumers does not include ours. */
@@ -199,9 +199,9 @@ void resize_step(struct resize *r, struct connection *c, const struct resize_fac
 		if (!r->is_fixed)
 			fix_if_unsafe(r, c, f);
 		r->is_untried = r->is_untried && mq_marks(c->mq).first == 0;
-		needs_witness = !r->is_fixed && !c->has_witness && mq_marks(c->mq).witness == 0;
-		if (c->has_witness &&
-			(!hear_witness(r, c, f->window) || replace_behind_witness(r, c, f)))
+		needs_sentinel = !r->is_fixed && !c->has_sentinel && mq_marks(c->mq).sentinel == 0;
+		if (c->has_sentinel &&
+			(!hear_sentinel(r, c, f->window) || replace_behind_sentinel(r, c, f)))
 			return;
 	}
 	const uint16_t cap = r->is_fixed ? c->prefetch : f->cap;
@@ -213,5 +213,5 @@ void resize_step(struct resize *r, struct connection *c, const struct resize_fac
 	if (is_old_classic || (r->is_fixed && r->is_untried))
 		connection_set_cap(c, cap, f->now_ms);
 	else
-		replace(r, c, cap, needs_witness, f);
+		replace(r, c, cap, needs_sentinel, f);
 }
