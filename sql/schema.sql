@@ -83,9 +83,14 @@ CREATE TABLE consumer (
   resumed_at              timestamptz,
   -- the longest time for which a daemon has kept a journal; NULL: none has
   journal_s               bigint,
+  -- keys from before this time may have been deleted under an earlier keep_s
+  expired_until           timestamptz,
   PRIMARY KEY (id),
   UNIQUE (name)
 );
+CREATE TRIGGER consumer_retention BEFORE UPDATE OF keep_s ON consumer
+  FOR EACH ROW WHEN (old.keep_s <> 0 AND old.keep_s IS DISTINCT FROM new.keep_s)
+  EXECUTE FUNCTION note_expiry();
 
 -- further entries of a consumer; the columns are as in consumer
 -- An entry is a consumer as a configuration names it.  With the option identity it has the keys of another name.

@@ -5,6 +5,9 @@
 -- Returns what the command must know before it reads a journal.  Times are in seconds since 1970.  `waiting` counts the
 -- parked messages that have had no attempt yet, but not those that have arrived after the gap.  It is 0 if all of them are
 -- behind a message that has failed, or wait for the end of the recovery.
+--
+-- Keys from before kept_s may have been deleted on purpose: by the present retention, by an earlier one, or with a removed
+-- consumer.  That one may have had this queue under any name, unless this consumer has only registered again after a gap.
 CREATE OR REPLACE FUNCTION @schema@.recovery_facts(p_name text, OUT key_form smallint, OUT key_rule text,
   OUT fingerprint_rule text, OUT gap_s bigint, OUT found_s bigint, OUT kept_s bigint, OUT rekeyed_s bigint, OUT waiting bigint,
   OUT is_ready boolean)
@@ -21,7 +24,10 @@ BEGIN
   fingerprint_rule := c.fingerprint_rule;
   SELECT floor(extract(epoch FROM min(g.since))), ceil(extract(epoch FROM max(g.found_at))) INTO gap_s, found_s
   FROM @schema@.gap g WHERE g.resolved_at IS NULL;
-  kept_s := ceil(extract(epoch FROM now())) - nullif(c.keep_s, 0);
+  kept_s := ceil(extract(epoch FROM greatest(now() - nullif(c.keep_s, 0) * interval '1 second', c.expired_until, (
+    SELECT max(a.at) FROM @schema@.action a
+    WHERE a.action = 'remove' AND (a.consumer = c.id OR
+      a.at < c.registered_at AND (a.detail = 'it was ' || p_name OR (a.at > to_timestamp(gap_s)) IS NOT TRUE))))));
   rekeyed_s := ceil(extract(epoch FROM greatest(c.rekeyed_at,
     CASE WHEN @schema@.former_name(c.vhost, c.queue, c.id) IS NOT NULL THEN c.registered_at END)));
   waiting := 0;

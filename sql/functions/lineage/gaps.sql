@@ -256,6 +256,8 @@ DECLARE
   c_trace  CONSTANT integer := 5;
   l        @schema@.lineage;
   c_pruned CONSTANT bigint := coalesce((SELECT d.pruned FROM @schema@.daemon d WHERE d.id = p_daemon), 0);
+  -- expired_until may be a mere upper bound, so it does not excuse a key that is missing from a gap.
+  c_whole  CONSTANT timestamptz := (SELECT min(g.since) FROM @schema@.gap g WHERE g.resolved_at IS NULL);
   v_lost   record;
   v_gap    integer;
 BEGIN
@@ -265,7 +267,9 @@ BEGIN
     SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
     WHERE n.at > now() - interval '30 days' AND CASE n.kind
       WHEN c_done THEN (@LOOKUP@ FROM @schema@.inbox i WHERE i.consumer = n.consumer AND i.key = n.key) IS NULL AND
-        (n.at < l.swept_at - nullif(n.keep_s, 0) * interval '1 second') IS NOT TRUE
+        (n.at < l.swept_at - nullif(n.keep_s, 0) * interval '1 second' OR n.at < l.swept_at AND
+          n.at < coalesce(c_whole, 'infinity') AND
+          n.at < (SELECT c.expired_until FROM @schema@.consumer c WHERE c.id = n.consumer)) IS NOT TRUE
       WHEN c_trace THEN n.proof >= l.pruned AND (@LOOKUP@ FROM @schema@.witness w WHERE w.daemon = 0 AND w.tick = n.proof) IS NULL
       ELSE n.proof >= c_pruned AND (@LOOKUP@ FROM @schema@.witness w WHERE w.daemon = p_daemon AND w.tick = n.proof) IS NULL
     END),

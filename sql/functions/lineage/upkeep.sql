@@ -7,6 +7,15 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   UPDATE @schema@.lineage SET swept_at = now() + interval '1 second' WHERE (swept_at >= now()) IS NOT TRUE
 $$;
 
+-- Records which keys the former retention of a consumer may have deleted, because a longer one does not bring them back.  The
+-- minute is for a janitor that reads the former value before this change is committed.
+CREATE OR REPLACE FUNCTION @schema@.note_expiry() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  NEW.expired_until := greatest(NEW.expired_until, clock_timestamp() - greatest(OLD.keep_s - 60, 0) * interval '1 second');
+  RETURN NEW;
+END $$;
+
 -- Deletes old traces, daemons that are gone, and the keys of resolved gaps.  has_more: call it again.
 CREATE OR REPLACE FUNCTION @schema@.forget_witnesses(OUT has_more boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
@@ -73,6 +82,7 @@ BEGIN
     UPDATE @schema@.group_turn t SET at = now() WHERE t.at <@ v_ahead;
     UPDATE @schema@.group_limit g SET free_at = now() WHERE g.free_at <@ v_ahead;
     UPDATE @schema@.daemon d SET seen_at = now() WHERE d.seen_at > c_soon;
+    UPDATE @schema@.consumer c SET expired_until = now() WHERE c.expired_until > c_soon;
     DELETE FROM @schema@.witness w WHERE w.daemon = 0 AND w.tick > (extract(epoch FROM c_soon) * 1000000)::bigint * 1024;
   END IF;
 END $$;

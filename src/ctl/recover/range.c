@@ -52,10 +52,31 @@ void range_refuse(struct ctl *ctl, const struct part *p)
 {
 	ctl_fail(ctl, CTL_NO,
 		"the keys of consumer \"%s\" from before %s %s, so messages that are done could "
-		"run again; give a later time by --since",
+		"run again; give a later time by --since, and have earlier messages published "
+		"again only if the application lacks their work",
 		p->consumer->name, clock_text((uint64_t)p->known_s + 1).s,
 		p->is_rekeyed ? "were made by other rules, or under another name"
-			      : "have expired (retention.keep)");
+			      : "may have expired or been removed, which a longer retention.keep "
+				"does not undo");
+}
+
+/* The database has these times from its own clock, and the journal from that of the daemons. */
+static void note_known(const struct recover *r, struct part *p, const struct db_result *facts)
+{
+	const int64_t kept_s = ctl_integer(facts, 0, KEPT);
+	const int64_t rekeyed_s = ctl_integer(facts, 0, REKEYED);
+	p->is_rekeyed = rekeyed_s > kept_s;
+	p->known_s = MAX(kept_s, rekeyed_s);
+	if (p->known_s != 0)
+		p->known_s -= MIN(r->server_ahead_s, 0);
+}
+
+void range_check_keys(struct recover *r, struct part *p, uint64_t oldest_us)
+{
+	AUTO(result) struct db_result *facts = read_facts(&r->ctl, p->consumer);
+	note_known(r, p, facts);
+	if ((int64_t)(oldest_us / US) < p->known_s)
+		range_refuse(&r->ctl, p);
 }
 
 enum { FIRST, WHOLE, HAS_REPORTS };
@@ -106,16 +127,21 @@ void range_find(struct recover *r, struct part *p)
 	check_rules(ctl, c, facts);
 	p->key_form = (enum key_form)ctl_integer(facts, 0, KEY_FORM);
 	p->has_gap = ctl_integer(facts, 0, GAP) != 0;
-	p->known_s = MAX(ctl_integer(facts, 0, KEPT), ctl_integer(facts, 0, REKEYED));
-	p->is_rekeyed = ctl_integer(facts, 0, REKEYED) > ctl_integer(facts, 0, KEPT);
+	note_known(r, p, facts);
 	if (p->has_gap) {
 		/* The gap has the database's time, and the journal that of the daemons. */
 		p->needed_s = p->since_s = ctl_integer(facts, 0, GAP) - MAX(r->server_ahead_s, 0);
 		p->until_s = ctl_integer(facts, 0, FOUND) - MIN(r->server_ahead_s, 0);
 		p->from_s = MIN(p->since_s, MAX(p->since_s - MARGIN_S, p->known_s));
 	} else {
-		const int64_t oldest_s = MAX(time(NULL) - (int64_t)c->journal_s, p->known_s);
-		p->from_s = p->since_s = MAX(oldest_s, ctl_integer(range, 0, FIRST));
+		const int64_t oldest_s =
+			MAX(time(NULL) - (int64_t)c->journal_s, ctl_integer(range, 0, FIRST));
+		p->from_s = p->since_s = MAX(oldest_s, p->known_s);
+		if (r->since == NULL && p->known_s > oldest_s + MARGIN_S)
+			(void)fprintf(stderr,
+				"%s: messages from before %s are not checked, because their keys "
+				"may have been deleted, or made by other rules\n",
+				c->name, clock_text((uint64_t)p->known_s).s);
 		p->until_s = INT64_MAX / US;
 	}
 	if (r->since != NULL) {

@@ -55,6 +55,8 @@ void range_find(struct recover *r, struct part *p);
 bool range_counts_as_loss(const struct recover *r, const struct part *p, uint64_t at_us);
 /* Ends the command, because the keys from before p->known_s cannot show what is done. */
 void range_refuse(struct ctl *ctl, const struct part *p);
+/* Does that if the key of a message from this time may have been deleted by now. */
+void range_check_keys(struct recover *r, struct part *p, uint64_t oldest_us);
 /* Counts the recovered messages of a consumer that the daemons have not run yet. */
 uint64_t recover_count_waiting(struct ctl *ctl, const struct config_consumer *c);
 

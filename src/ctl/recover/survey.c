@@ -65,13 +65,18 @@ static void read_part(struct recover *r, struct part *p, struct step *s)
 	const int64_t begins_s = (int64_t)journal_begins_s(&r->ctl, p->consumer);
 	struct journal_reader *reader =
 		journal_reader_open(&r->ctl, p->consumer, (uint64_t)p->from_s - MARGIN_S);
+	uint64_t oldest_us = UINT64_MAX; /* of the messages that the database lacks */
 	for (bool has_more = true; has_more; step_clear(s)) {
 		has_more = step_read(r, s, p, reader);
 		step_judge(&r->ctl, s, p);
 		step_find_causes(&r->ctl, s, p);
-		for (const struct candidate *c = s->all; c < s->all + s->n; c++)
+		for (const struct candidate *c = s->all; c < s->all + s->n; c++) {
 			add_to_plan(r, p, c);
+			if (c->verdict != VERDICT_NONE)
+				oldest_us = MIN(oldest_us, c->at_us);
+		}
 	}
+	range_check_keys(r, p, oldest_us); /* The janitor has worked on meanwhile. */
 	p->is_covered = covers_gap(p, begins_s,
 		journal_reader_hole_s(reader, (uint64_t)p->needed_s, (uint64_t)p->until_s));
 	p->is_read = true;

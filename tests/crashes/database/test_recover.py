@@ -511,6 +511,62 @@ class Recover(Case):
         shop.daemon.wait_until_ready()
 
 
+class DeletedKeys(Case):
+    """Tests that a key that was deleted on purpose is not taken for a lost one."""
+
+    def begin_with_keys(self, shop=None):
+        shop = self.start(shop or Shop(self, ["c"], journal="1h", retention={"keep": "1h"}))
+        self.deliver(shop, range(10))
+        return shop
+
+    def expire(self, shop):
+        """The janitor deletes the keys under a short retention.  The next start of a daemon raises that again."""
+        shop.sql("UPDATE messaging.consumer SET keep_s = 1")
+        wait_for(lambda: shop.sql("SELECT messaging.forget_keys('{1}')") and not shop.count("messaging.inbox"),
+                 "the expiry")
+
+    def assert_nothing_runs_again(self, shop):
+        self.assertIn("give a later time", shop.ctl("recover", "--since", "10m", "--yes", status=1).stderr)
+        self.assertIn("are not checked", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual(list(range(10)), sorted(shop.effects("c")))
+
+    def test_a_longer_retention_does_not_make_them_lost(self):
+        shop = self.begin_with_keys()
+        shop.daemon.stop()
+        self.expire(shop)
+        self.assertIn("have expired", shop.ctl("recover", "--since", "10m", "--yes", status=1).stderr)
+        shop.daemon = shop.start().wait_until_ready()
+        self.assert_nothing_runs_again(shop)
+
+    def test_they_open_no_gap_after_a_restart_of_the_server(self):
+        shop = self.begin_with_keys()
+        shop.daemon.kill()
+        self.expire(shop)
+        shop.sql("UPDATE messaging.consumer SET keep_s = 3600")
+        shop.server.stop()
+        shop.server.start()
+        shop.start().wait_for(lambda: shop.count("messaging.daemon WHERE former_seen_at IS NOT NULL"), "its report")
+        self.assertEqual(0, shop.count("messaging.gap"))
+
+    def test_those_of_a_removed_consumer_are_not_lost(self):
+        shop = self.begin_with_keys()
+        shop.daemon.stop()
+        consumers, shop.consumers = shop.consumers, {"other": shop.consumers["c"] | {"queue": "other"}}
+        shop.write_configuration()
+        shop.ctl("consumers", "remove", "c", "--yes")
+        shop.consumers = consumers
+        shop.write_configuration()
+        shop.daemon = shop.start().wait_until_ready()
+        self.assert_nothing_runs_again(shop)
+
+    def test_the_clock_of_the_database_is_behind(self):
+        shop = Shop(self, ["c"], journal="1h", retention={"keep": "1h"})
+        shop.server.step_clock(-120)
+        self.begin_with_keys(shop)
+        self.expire(shop)
+        self.assert_nothing_runs_again(shop)
+
+
 class Daemons(Case):
     """Tests what is known of a loss when daemons come and go."""
 

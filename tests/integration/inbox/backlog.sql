@@ -350,6 +350,7 @@ INSERT INTO cases (name, statement) VALUES
   ('misdated_within', $$SELECT misdated_within('1 day')$$),
   ('note_misdated', $$SELECT note_misdated(now(), now())$$),
   ('next_gap', $$SELECT next_gap()$$),
+  ('note_expiry', $$UPDATE consumer SET keep_s = keep_s + 1$$),
   ('note_sweep', $$SELECT note_sweep()$$),
   ('outside_of', $$SELECT outside_of(1, 'r')$$),
   ('ran_in_gap', $$SELECT ran_in_gap('c', 'new')$$),
