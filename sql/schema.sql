@@ -190,6 +190,8 @@ CREATE TABLE gap (
   corrected     text[] NOT NULL DEFAULT '{}'::text[],
   -- the consumers whose lost messages inboxctl recover has parked, all of them
   recovered     text[] NOT NULL DEFAULT '{}'::text[],
+  -- the resolved gap in which all its commits were lost; a daemon has reported them late
+  part_of       integer,
   PRIMARY KEY (id)
 );
 

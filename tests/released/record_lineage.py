@@ -19,7 +19,7 @@ from record_commits import REAL
 from recorder import Recorder
 from witness import Message
 
-LAST_MIGRATION = 19  # This migration has last changed what is stored of a loss.
+LAST_MIGRATION = 20  # This migration has last changed what is stored of a loss.
 SCHEDULES = {missed: {"cron": "0 * * * *", "time_zone": "Europe/Berlin", "missed": missed, "routing_key": "ticks"}
              for missed in ("all", "last")}
 

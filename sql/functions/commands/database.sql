@@ -115,7 +115,7 @@ BEGIN
   UPDATE @schema@.outbox_delayed d SET due_at = d.held_due_at, held_due_at = NULL
   WHERE d.held_due_at IS NOT NULL AND p_timeouts = 'send';
   PERFORM @schema@.delete_timeout(d.name) FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL;
-  UPDATE @schema@.gap g SET resolved_at = clock_timestamp() WHERE g.resolved_at IS NULL;
+  UPDATE @schema@.gap g SET resolved_at = clock_timestamp(), is_presumed = false WHERE g.resolved_at IS NULL;
   UPDATE @schema@.daemon d SET left_at = clock_timestamp()
   WHERE d.left_at IS NULL AND d.incarnation <> (SELECT @schema@.incarnation());
   PERFORM @schema@.record_action('resolve gap', 0,

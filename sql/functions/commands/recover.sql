@@ -45,7 +45,7 @@ END $$;
 -- have lost commits after whole_s.  has_reports: the daemons have checked this database, or have had the time to.
 CREATE OR REPLACE FUNCTION @schema@.recovery_range(p_name text, OUT first_s bigint, OUT whole_s bigint, OUT has_reports boolean)
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-  SELECT floor(extract(epoch FROM (SELECT max(g.resolved_at) FROM @schema@.gap g))),
+  SELECT floor(extract(epoch FROM (SELECT max(g.resolved_at) FROM @schema@.gap g WHERE g.part_of IS NULL))),
     floor(extract(epoch FROM coalesce(
       @schema@.whole_until(), (SELECT c.registered_at FROM @schema@.consumer c WHERE c.name = p_name)))),
     (SELECT bool_or(d.incarnation = (SELECT @schema@.incarnation())) FROM @schema@.daemon d) IS NOT FALSE AND

@@ -188,6 +188,9 @@ END $$;
 
 -- Records that the commits from p_first to p_last are lost, and returns the gap.  Any timeout may have been cancelled in a
 -- new gap, and any program may have committed in it.
+--
+-- A daemon may report commits of a gap that is resolved.  The operator has decided about the timeouts of that time, and later
+-- ones cannot have been cancelled in it.  So the new gap holds none, until a commit of another time is lost, too.
 CREATE OR REPLACE FUNCTION @schema@.open_gap(p_first timestamptz, p_last timestamptz) RETURNS integer
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -195,23 +198,31 @@ DECLARE
   c_since  CONSTANT timestamptz := least(p_first, coalesce(
     @schema@.whole_until(), (SELECT max(d.seen_at) FROM @schema@.daemon d WHERE d.seen_at <= p_first),
     (SELECT max(m.applied_at) FROM @schema@.migration m)));
+  -- A note has the time at which its transaction began, which may be before the gap.
+  c_whole  CONSTANT integer := (
+    SELECT max(g.id) FROM @schema@.gap g
+    WHERE g.resolved_at IS NOT NULL AND NOT g.is_presumed AND g.part_of IS NULL AND
+      p_first >= g.since - interval '5 minutes' AND p_last < g.found_at);
   v_gap    integer := @schema@.current_gap();
-  v_held   bigint;
+  v_held   bigint := 0;
 BEGIN
+  IF c_whole IS NULL AND (SELECT g.part_of IS NOT NULL FROM @schema@.gap g WHERE g.id = v_gap) IS NOT FALSE THEN
+    UPDATE @schema@.outbox_delayed d SET held_due_at = d.due_at, due_at = 'infinity'
+    WHERE d.name IS NOT NULL AND d.held_due_at IS NULL;
+    GET DIAGNOSTICS v_held = ROW_COUNT;
+  END IF;
   IF v_gap IS NOT NULL THEN
     UPDATE @schema@.gap g
     SET since = CASE WHEN p_first < g.since THEN c_since ELSE g.since END, until = greatest(g.until, p_last), is_settled = false,
-        is_presumed = false, recovered = '{}'
+        is_presumed = false, recovered = '{}', timeouts = g.timeouts + v_held,
+        part_of = CASE WHEN c_whole IS NOT NULL THEN g.part_of END
     WHERE g.id = v_gap;
     RETURN v_gap;
   END IF;
-  UPDATE @schema@.outbox_delayed d SET held_due_at = d.due_at, due_at = 'infinity'
-  WHERE d.name IS NOT NULL AND d.held_due_at IS NULL;
-  GET DIAGNOSTICS v_held = ROW_COUNT;
   PERFORM @schema@.doubt_key(i.consumer, i.key, 'program', i.began_at, p_last, true)
   FROM @schema@.in_progress i WHERE i.backend IS NOT NULL AND i.key < '\xfd';
-  INSERT INTO @schema@.gap (id, incarnation, since, until, timeouts, first_place)
-  VALUES (@schema@.next_gap(), @schema@.incarnation(), c_since, p_last, v_held,
+  INSERT INTO @schema@.gap (id, incarnation, since, until, timeouts, part_of, first_place)
+  VALUES (@schema@.next_gap(), @schema@.incarnation(), c_since, p_last, v_held, c_whole,
     setval('@schema@.parked_token', nextval('@schema@.parked_token') + c_places) - c_places)
   RETURNING id INTO v_gap;
   RETURN v_gap;
@@ -469,6 +480,27 @@ BEGIN
   WHERE NOT g.has_all_calls AND c.paused_at IS NULL AND EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = c.id) AND
     EXISTS (SELECT FROM @schema@.rules r, jsonb_each(r.traits) t
       WHERE r.consumer = c.id AND r.daemons <> '{}' AND @schema@.outside_of(c.id, t.key) IN ('call', 'program'));
+END $$;
+
+-- Resolves a settled gap that is part of a resolved one, unless it shows an operator something new.
+CREATE OR REPLACE FUNCTION @schema@.resolve_late_gap(p_gap integer) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  w @schema@.gap;
+BEGIN
+  SELECT x.* INTO w FROM @schema@.gap g JOIN @schema@.gap x ON x.id = g.part_of WHERE g.id = p_gap;
+  IF NOT FOUND THEN
+    RETURN;
+  END IF;
+  -- A journal has covered that gap, so a delivery that was not parked again was a mere copy, as in end_recovery.
+  UPDATE @schema@.gap_key k SET is_acknowledged = false FROM @schema@.consumer c
+  WHERE NOT w.has_all_keys AND k.gap = p_gap AND k.consumer = ANY (w.recovered) AND c.name = k.consumer AND k.is_stored AND (
+    SELECT bool_and(p.changed_at < k.at) FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key);
+  UPDATE @schema@.gap g SET resolved_at = clock_timestamp()
+  WHERE g.id = p_gap AND g.resolved_at IS NULL AND (g.has_all_keys OR NOT w.has_all_keys) AND
+    NOT EXISTS (SELECT FROM @schema@.lost_view v WHERE v.gap = p_gap) AND
+    NOT EXISTS (SELECT FROM @schema@.action a WHERE a.action IN ('lost', 'doubt') AND a.at >= g.found_at) AND
+    NOT EXISTS (SELECT FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL);
 END $$;
 
 -- ---- what waits for the recovery

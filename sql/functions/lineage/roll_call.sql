@@ -66,7 +66,10 @@ BEGIN
     UPDATE @schema@.gap g SET resolved_at = clock_timestamp() WHERE g.resolved_at IS NULL;
     UPDATE @schema@.outbox_delayed d SET due_at = d.held_due_at, held_due_at = NULL WHERE d.held_due_at IS NOT NULL;
   END IF;
-  PERFORM @schema@.settle_gap(g.id) FROM @schema@.gap g WHERE NOT g.is_settled;
+  FOR v_gap IN SELECT g.id FROM @schema@.gap g WHERE NOT g.is_settled LOOP
+    PERFORM @schema@.settle_gap(v_gap);
+    PERFORM @schema@.resolve_late_gap(v_gap);
+  END LOOP;
 END $$;
 
 -- Records that the daemon's notes below p_tick are checked, unless that is NULL.  Rows of `witness` are deleted one such

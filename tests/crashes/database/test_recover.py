@@ -611,6 +611,57 @@ class Daemons(Case):
         shop.daemon.wait_for(lambda: not shop.count("messaging.gap_view WHERE resolved_at IS NULL"), "its end")
         self.assertEqual(0, shop.count("messaging.timeout_view WHERE is_held"))
 
+    def remind(self, shop, name):
+        shop.sql("SELECT messaging.set_timeout(%s, '1 hour', '', 'reminders', '')", name)
+
+    def return_after_the_gap(self, shop):
+        """Resolves the gap of the lost host, sets a timeout, and lets the host report."""
+        shop.ctl("database", "resolve", "--timeouts", "send", "--yes")
+        self.remind(shop, "later")
+        shop.start(config=shop.write_configuration())
+        shop.daemon.wait_for(lambda: not shop.count("messaging.daemon WHERE incarnation <> messaging.incarnation()"),
+                             "its report")
+
+    def open_gaps_and_held_timeouts(self, shop):
+        return shop.count("messaging.gap WHERE resolved_at IS NULL"), shop.count("messaging.timeout_view WHERE is_held")
+
+    def test_a_host_that_returns_after_the_recovery_holds_nothing(self):
+        shop = self.begin("history", not_before="json:/at")
+        self.remind(shop, "earlier")
+        self.remind(shop, "cancelled")
+        later = int(time.time()) + 3600
+        send(shop.channel, 1, at=later)
+        shop.settle(shop.daemon, "history")
+        shop.server.cut_replication()
+        shop.sql("SELECT messaging.cancel_timeout('cancelled')")
+        send(shop.channel, 1, at=later)  # The recovery has nothing to do for this copy.
+        self.postpone(shop, 2, 3600)
+        send(shop.channel, 3, at=0)
+        shop.daemon.wait_for(lambda: shop.effects("history") == [3], "the due message")
+        shop.settle(shop.daemon, "history")
+        shop.daemon.kill()
+        shop.fail_over()
+        self.start_pod(shop, "new")
+        shop.daemon.wait_for(shop.has_gap, "the gap")
+        self.assertIn("timeouts are held", shop.ctl("recover", "--yes").stderr)
+        self.return_after_the_gap(shop)
+        self.assertEqual((0, 0), self.open_gaps_and_held_timeouts(shop))
+        self.assertEqual([3], shop.effects("history"))
+
+    def test_a_host_that_returns_late_names_what_is_still_lost(self):
+        shop = self.begin("http", journal="off")
+        self.lose_host(shop, range(3))
+        self.start_pod(shop, "new")
+        shop.daemon.wait_for(shop.has_gap, "the gap")
+        self.return_after_the_gap(shop)
+        self.assertEqual((1, 0), self.open_gaps_and_held_timeouts(shop))
+        self.assertEqual(3, shop.count("messaging.lost_view"))
+        self.deliver(shop, range(3))
+        self.assertEqual(({0, 1, 2}, [0, 1, 2]), (shop.unresolved("http"), sorted(shop.calls["http"])))
+        # A loss outside of the resolved gap may have cancelled any timeout.
+        shop.sql("SELECT messaging.open_gap(now(), now())")
+        self.assertEqual((1, 1), self.open_gaps_and_held_timeouts(shop))
+
     def postpone(self, shop, number, seconds):
         send(shop.channel, number, at=int(time.time()) + seconds)
         shop.daemon.wait_for(lambda: shop.count(f"messaging.parked_view WHERE key = '{number}'"), "its row")

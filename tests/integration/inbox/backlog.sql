@@ -307,6 +307,7 @@ INSERT INTO cases (name, statement) VALUES
   ('begin_recovery', $$SELECT begin_recovery(0)$$),
   ('begin_roll_call', $$SELECT begin_roll_call()$$),
   ('call_roll', $$SELECT call_roll(7)$$),
+  ('resolve_late_gap', $$SELECT resolve_late_gap(1)$$),
   ('end_roll_call', $$SELECT end_roll_call()$$),
   ('enter_database', $$SELECT enter_database(now(), now(), 'a:1', '{a:1}')$$),
   ('find_lacking', $$SELECT find_lacking('c', '{new}', '{""}', '{""}', '{""}', '{0}', '{0}', '{0}', '{""}', '{""}', '{""}')$$),
