@@ -188,6 +188,18 @@ static void choose_workers(
 	(void)kill(getppid(), SIGCHLD);
 }
 
+/* A consumer that no limit holds back, and that the broker has accepted, may still do no work. */
+static struct limit_reason reason_to_show(
+	const struct consumer *c, struct limit_reason of_limit, bool is_accepted)
+{
+	if (of_limit.text != NULL || !is_accepted)
+		return of_limit;
+	if (c->journal_state.trouble[0] != '\0')
+		return (struct limit_reason){CONSUMER_NO_WORKER, c->journal_state.trouble};
+	const char *trouble = stream_trouble(&c->stream);
+	return trouble != NULL ? (struct limit_reason){CONSUMER_CONNECTING, trouble} : of_limit;
+}
+
 /* Returns when to run the next step, if no event comes before. */
 static uint64_t step(struct consumer *c, uint64_t now_ms)
 {
@@ -219,11 +231,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	if (config_least_workers(c->config) != c->config->workers)
 		choose_workers(c, &facts, &limit);
 	const struct status_facts shown = {
-		.reason = limit.reason.text == NULL && facts.is_accepted &&
-				c->journal_state.trouble[0] != '\0'
-			? (struct limit_reason){.state = CONSUMER_NO_WORKER,
-				  .text = c->journal_state.trouble}
-			: limit.reason,
+		.reason = reason_to_show(c, limit.reason, facts.is_accepted),
 		.is_draining = c->is_draining,
 		.n_queued = connection_queue_depth(&c->connection),
 		.running_us = workers_longest_task_us(&c->workers, c->now_us),

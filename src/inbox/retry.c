@@ -398,6 +398,8 @@ enum rc inbox_summarize_parked(
 	ret->parked = (uint32_t)db_result_int(res, 0, 1);
 	ret->position.offset = (uint64_t)db_result_int(res, 0, 4);
 	ret->position.mark = (uint64_t)db_result_int(res, 0, 5);
+	if (ret->position.mark == 0 && db_result_value(res, 0, 5).data != NULL)
+		ret->position.mark = MARK_ANY;
 	ret->resumed_at = db_result_int(res, 0, SUMMARY_RESUMED);
 	ret->gap_hold = (enum gap_hold)db_result_int(res, 0, SUMMARY_GAP);
 	ret->has_never_run = db_result_int(res, 0, 2) != 0;

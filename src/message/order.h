@@ -41,6 +41,7 @@ struct offsets {
 struct position {
 	uint64_t offset, mark;
 };
+#define MARK_ANY UINT64_C(1) /* A message was committed there, but it has no hash. */
 /* Where a stream begins while nothing of it is committed. */
 struct stream_start {
 	uint64_t time_s; /* 0: with its oldest message */

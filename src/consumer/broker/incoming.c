@@ -52,6 +52,8 @@ static enum stream_problem check_stream(
 	struct incoming *in, const struct mq_event *ev, const struct message *head)
 {
 	if (in->config->stream) {
+		if (ev->kind == MQ_UNDECODABLE && in->stream->awaited_mark != 0)
+			return stream_check_unreadable(in->stream);
 		/* The offset of an undecodable message cannot be read. */
 		uint64_t offset =
 			ev->kind == MQ_UNDECODABLE ? in->stream->next : receive_offset(head);

@@ -10,6 +10,11 @@
 
 enum { SMALL_GAP = 10, AGAIN_MS = 30000, LAG_MS = 8000 };
 
+#define LACKS_MARK "the stream does not have the last message that was committed"
+#define REPLACED_NEXT                                                                         \
+	"if it was recreated, set next_offset to 0 in the table stream: see stream_replaced " \
+	"in inboxd-trouble(7)"
+
 bool stream_note_stored(struct stream *s, struct position stored)
 {
 	bool has_gone_back = stored.offset < s->settled;
@@ -17,17 +22,21 @@ bool stream_note_stored(struct stream *s, struct position stored)
 		log_event(L_WARNING, "stream_rewound", LS("queue", s->queue),
 			LU("from", s->settled), LU("to", stored.offset),
 			LS("next", "reading again from there"));
+	const bool has_changed = stored.offset != s->stored.offset || stored.mark != s->stored.mark;
+	const bool must_begin = has_gone_back || (s->is_silent && has_changed);
+	if (has_changed)
+		s->is_silent = s->skips_mark = false;
 	s->stored = stored;
 	s->settled = stored.offset;
-	return has_gone_back;
+	return must_begin;
 }
 
 bool stream_begin(struct stream *s, uint64_t *ret_offset)
 {
 	if (s->settled != s->stored.offset)
 		return false;
-	s->is_silent = s->has_delivered = false;
-	s->awaited_mark = s->stored.mark;
+	s->has_delivered = false;
+	s->awaited_mark = s->skips_mark ? 0 : s->stored.mark;
 	*ret_offset = s->next = s->stored.offset - (s->awaited_mark != 0);
 	return true;
 }
@@ -63,6 +72,7 @@ enum stream_problem stream_accept(struct stream *s, uint64_t offset, struct offs
 		return STREAM_BAD_OFFSET;
 	if (s->awaited_mark != 0 && offset != s->next) { /* retention has deleted it */
 		s->awaited_mark = 0;
+		s->is_silent = false;
 		s->next++;
 	}
 	*ret = (struct offsets){.from = s->next, .to = offset + 1};
@@ -77,25 +87,44 @@ enum stream_problem stream_check_mark(struct stream *s, struct bytes message, bo
 {
 	struct reader r = reader_of(message);
 	struct message m;
-	bool is_same = is_large || (message_decode(&r, &m) && order_mark(&m) == s->awaited_mark);
+	/* A message that was not there at first has been published since. */
+	const bool is_same = is_large || s->awaited_mark == MARK_ANY
+		? !s->is_silent
+		: message_decode(&r, &m) && order_mark(&m) == s->awaited_mark;
 	s->awaited_mark = 0;
-	return is_same ? STREAM_OK : STREAM_REPLACED;
+	if (!is_same)
+		return STREAM_REPLACED;
+	s->is_silent = false;
+	return STREAM_OK;
+}
+
+enum stream_problem stream_check_unreadable(struct stream *s)
+{
+	s->skips_mark = s->awaited_mark == MARK_ANY && !s->is_silent;
+	s->awaited_mark = 0;
+	return s->skips_mark ? STREAM_UNREADABLE : STREAM_REPLACED;
 }
 
 /* A stream that is shorter than the stored offset sends nothing, but so does one that retention has
  * emptied.  Its next delivery will tell. */
 void stream_expect_mark(struct stream *s, const struct connection *connection, uint64_t now_ms)
 {
-	static const char text[] = "the stream does not have the last message that was committed: "
-				   "it is empty, or it was recreated";
-	if (s->awaited_mark == 0 || s->is_silent || connection->consuming_since_ms == 0 ||
+	if (s->awaited_mark == 0 || s->is_silent || s->has_delivered ||
+		connection->state != CONNECTION_CONSUMING || connection->consuming_since_ms == 0 ||
 		now_ms <
 			connection->received_at_ms + connection->config->broker->connect_timeout_ms)
 		return;
 	s->is_silent = true;
-	stats_set_error(s->slot, "%s", text);
+	stats_set_error(s->slot, "%s", stream_trouble(s));
 	log_event(L_WARNING, "stream_silent", LS("queue", s->queue),
-		LU("stored_offset", s->stored.offset), LS("error", text), LS("next", "waiting"));
+		LU("stored_offset", s->stored.offset), LS("error", stream_trouble(s)),
+		LS("next", "waiting; nothing below the stored offset is read"));
+}
+
+const char *stream_trouble(const struct stream *s)
+{
+	return s->is_silent ? LACKS_MARK ", so it is empty or shorter than before; " REPLACED_NEXT
+			    : NULL;
 }
 
 /* The broker's figure lags behind, so it counts only some time after the last delivery. */
@@ -139,9 +168,8 @@ enum stream_problem stream_check_first(struct stream *s, bool is_like_stream)
 static void leave_replaced(const struct stream *s, struct connection *connection)
 {
 	connection_close(connection, AGAIN_MS);
-	(void)snprintf(connection->error, sizeof connection->error, "%s",
-		"the stream does not have the last message that was committed: if it was "
-		"recreated, see stream_replaced in inboxd-trouble(7)");
+	(void)snprintf(
+		connection->error, sizeof connection->error, "%s", LACKS_MARK "; " REPLACED_NEXT);
 	stats_set_error(s->slot, "%s", connection->error);
 	log_event(L_ERROR, "stream_replaced", LS("queue", s->queue),
 		LU("stored_offset", s->stored.offset), LS("error", connection->error),
@@ -173,6 +201,9 @@ void stream_leave(
 		break;
 	case STREAM_REPLACED:
 		leave_replaced(s, connection);
+		break;
+	case STREAM_UNREADABLE:
+		connection_close(connection, 0);
 		break;
 	case STREAM_SUSPECTED:
 	case STREAM_REFUSED:

@@ -12,13 +12,15 @@ struct stream {
 	struct stats_slot *slot;
 	struct position stored; /* as a worker has read it last */
 	uint64_t settled;       /* its offset, or a later one that we have committed since */
+	/* The marked message has not come in time, and nothing has explained that since. */
+	bool is_silent;
+	bool skips_mark; /* The next connection begins behind that message. */
 	/* Without `stream: true`: connections in a row that began like a stream. */
 	unsigned n_signs;
 
 	/* Of the connection. */
 	uint64_t next;
 	uint64_t awaited_mark; /* of the first message, which is done already; 0: none */
-	bool is_silent;        /* that message has not come in time */
 	bool has_delivered;
 	uint64_t largest_gap; /* that is not logged again */
 
@@ -33,11 +35,13 @@ enum stream_problem {
 	STREAM_OK,
 	STREAM_BAD_OFFSET, /* a message has no offset, or a lower one than before */
 	STREAM_REPLACED,   /* another message stands where the last committed one was */
+	STREAM_UNREADABLE, /* the last committed message is there, but is undecodable */
 	STREAM_SUSPECTED,  /* without `stream: true`: the queue may be a stream */
 	STREAM_REFUSED,    /* without `stream: true`: it is one */
 };
 
-/* A worker has read the position.  True: it has gone back, so the connection must begin anew. */
+/* A worker has read the position.  True: the connection must begin anew, because the position has
+ * gone back, or has changed while the stream was silent. */
 bool stream_note_stored(struct stream *s, struct position stored);
 
 /* Where a connection begins.  False: a worker must read the position again first. */
@@ -47,10 +51,15 @@ bool stream_begin(struct stream *s, uint64_t *ret_offset);
 enum stream_problem stream_accept(struct stream *s, uint64_t offset, struct offsets *ret);
 
 /* Compares the first delivery with awaited_mark, and ends the wait for it.  message: encoded.  A
- * large one has no body here, and passes. */
+ * large one has no body here.  Without a hash to compare, it passes unless the stream was silent.
+ */
 enum stream_problem stream_check_mark(struct stream *s, struct bytes message, bool is_large);
+/* The same for an undecodable delivery, after which the connection can read nothing. */
+enum stream_problem stream_check_unreadable(struct stream *s);
 /* Warns once if that delivery has not come within the broker's connect_timeout. */
 void stream_expect_mark(struct stream *s, const struct connection *connection, uint64_t now_ms);
+/* Says why the stream is not read although the broker lets us consume, or returns NULL. */
+const char *stream_trouble(const struct stream *s);
 
 /* Warns if the stream grows, although the consumer waits for deliveries and gets none. */
 void stream_watch_growth(

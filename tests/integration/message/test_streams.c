@@ -150,6 +150,69 @@ START_TEST(a_stream_that_was_made_anew_is_not_read_until_the_offset_is_set_back)
 }
 END_TEST
 
+static bool status_names_the_remedy(void)
+{
+	return inboxctl(&w, "inboxd", ARGS("status")) == 1 && strstr(said, "next_offset") != NULL;
+}
+
+/* Replaces a stream of three messages, of which this is the last, by one with a single message. */
+static void shorten_stream(const char *name, const struct msg *last)
+{
+	begin(name, ONLY_OFFSETS);
+	publish_many(&w, w.queue, "old", 2);
+	publish(&w, w.queue, last);
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(stored_offset() == 3, 30);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	renew_stream();
+	publish_text(&w, "first", "x");
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(status_names_the_remedy(), 25);
+	ck_assert_int_eq(log_lines(&d, "event=stream_silent"), 1);
+}
+
+START_TEST(a_shorter_stream_fails_the_status_until_the_offset_is_set_back)
+{
+	shorten_stream("streamshort", &(struct msg){.id = "last", .body = "x"});
+	sql(&w, "UPDATE stream SET next_offset = 0");
+	WAIT_FOR(stored_offset() == 1, 30);
+	ck_assert_str_eq(effects_in_order(&w), "old0 old1 last first");
+	WAIT_FOR(inboxctl(&w, "inboxd", ARGS("status")) == 0, 10);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_shorter_stream_is_noticed_although_the_last_message_had_no_body)
+{
+	shorten_stream("streamnobody", &(struct msg){.id = "last", .body = ""});
+	publish_many(&w, w.queue, "new", 3);
+	WAIT_FOR(log_lines(&d, "event=stream_replaced") == 1, 30);
+	ck_assert_int_eq(effects(&w), 3);
+	sql(&w, "UPDATE stream SET next_offset = 0");
+	WAIT_FOR(stored_offset() == 4, 30);
+	ck_assert_str_eq(effects_in_order(&w), "old0 old1 last first new0 new1 new2");
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_last_message_without_a_hash_is_not_handled_again_after_a_restart)
+{
+	static char large[500000];
+	const struct msg all[] = {{.id = "empty", .body = ""},
+		{.id = "large", .body = large, .size = sizeof large}, {.id = "last"}};
+	begin("streamnohash", ONLY_OFFSETS "    max_message_bytes: 1KiB\n");
+	for (int i = 0; i < 3; i++) {
+		publish(&w, w.queue, &all[i]);
+		daemon_start(&w, "inboxd", &d);
+		WAIT_FOR(stored_offset() == i + 1, 30);
+		ck_assert_int_eq(daemon_stop(&d), 0);
+	}
+	ck_assert_str_eq(effects_in_order(&w), "empty last");
+	ck_assert_int_eq(parked(&w, "too_large"), 1);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(messages_that_retention_has_deleted_show_as_a_gap)
 {
 	static char body[10000];
@@ -189,4 +252,7 @@ UNIT_SUITE_TIMEOUT(300, "integration/streams", messages_that_retention_has_delet
 	SLOW(two_daemons_on_one_stream_handle_each_message_once),
 	SLOW(what_fails_is_parked_and_the_stream_goes_on),
 	a_message_that_ends_the_daemon_is_parked_in_the_end,
+	SLOW(a_shorter_stream_fails_the_status_until_the_offset_is_set_back),
+	SLOW(a_shorter_stream_is_noticed_although_the_last_message_had_no_body),
+	SLOW(a_last_message_without_a_hash_is_not_handled_again_after_a_restart),
 	SLOW(a_stream_that_was_made_anew_is_not_read_until_the_offset_is_set_back))

@@ -94,7 +94,8 @@ START_TEST(a_marked_message_that_does_not_come_is_reported_after_the_timeout)
 {
 	struct config_broker broker = {.connect_timeout_ms = 5000};
 	const struct config_consumer config = {.broker = &broker};
-	struct connection connection = {.config = &config, .received_at_ms = 1000};
+	struct connection connection = {
+		.config = &config, .state = CONNECTION_CONSUMING, .received_at_ms = 1000};
 	(void)begin(100, 7);
 	stream_expect_mark(&s, &connection, 6000);
 	connection.consuming_since_ms = 1000;
@@ -105,6 +106,40 @@ START_TEST(a_marked_message_that_does_not_come_is_reported_after_the_timeout)
 	(void)begin(100, 0);
 	stream_expect_mark(&s, &connection, 6000);
 	ck_assert(!s.is_silent);
+}
+END_TEST
+
+START_TEST(a_silence_lasts_until_the_position_changes_or_a_later_message_comes)
+{
+	uint64_t first;
+	struct offsets at;
+	(void)begin(100, MARK_ANY);
+	ck_assert_int_eq(stream_check_mark(&s, bytes_str(""), false), STREAM_OK);
+	s.is_silent = true;
+	for (int connections = 0; connections < 2; connections++) {
+		ck_assert(!stream_note_stored(&s, (struct position){100, MARK_ANY}));
+		ck_assert(stream_begin(&s, &first) && first == 99);
+		ck_assert_int_eq(stream_check_mark(&s, bytes_str(""), false), STREAM_REPLACED);
+		ck_assert_ptr_nonnull(stream_trouble(&s));
+	}
+	ck_assert(stream_note_stored(&s, (struct position){100, 0}));
+	ck_assert_ptr_null(stream_trouble(&s));
+	(void)begin(100, 7);
+	s.is_silent = true;
+	ck_assert_int_eq(stream_accept(&s, 100, &at), STREAM_OK);
+	ck_assert_ptr_null(stream_trouble(&s));
+}
+END_TEST
+
+START_TEST(the_next_connection_begins_behind_an_undecodable_last_message)
+{
+	uint64_t first;
+	ck_assert_uint_eq(begin(100, MARK_ANY), 99);
+	ck_assert_int_eq(stream_check_unreadable(&s), STREAM_UNREADABLE);
+	ck_assert(stream_begin(&s, &first) && first == 100);
+	ck_assert(!stream_note_stored(&s, (struct position){101, 7}));
+	ck_assert(stream_begin(&s, &first) && first == 100);
+	ck_assert_int_eq(stream_check_unreadable(&s), STREAM_REPLACED);
 }
 END_TEST
 
@@ -147,5 +182,7 @@ UNIT_SUITE("consumer/stream",
 	an_offset_may_leave_a_gap_but_may_not_go_back,
 	the_first_message_must_have_the_stored_mark_unless_it_is_large,
 	a_marked_message_that_does_not_come_is_reported_after_the_timeout,
+	a_silence_lasts_until_the_position_changes_or_a_later_message_comes,
+	the_next_connection_begins_behind_an_undecodable_last_message,
 	two_connections_in_a_row_that_begin_like_a_stream_show_one,
 	only_a_suspicion_connects_again_at_once)
