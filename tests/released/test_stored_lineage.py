@@ -16,7 +16,7 @@ class Lineage(Base):
     """Uses the folder lineage/ of a release."""
     runs_with_its_daemon = True
 
-    def upgraded(self, state, age="2 hours"):
+    def upgraded(self, state, age="2 hours", has_swept=False):
         site = self.enterContext(stored.Site(self.folder / "lineage" / state, self.daemon_build()))
         site.restore(age)
         directory = site.options["state_directory"] = site.directory / "state"
@@ -27,6 +27,8 @@ class Lineage(Base):
             site.declare(stream, **lineage_files.STREAM)
             for kind, page in pages:
                 site.publish(stream, lineage_files.moved_page(bytes.fromhex(page), site.shift_us), content_type=kind)
+        if has_swept:
+            site.sql("UPDATE @.lineage SET swept_at = now()")
         site.migrate()
         site.mend()
         return site
@@ -74,6 +76,16 @@ class Lineage(Base):
             self.assert_effects(site, [message for message in site.apart("lost")[:3] if message.name not in failed])
         self.assertEqual(self.states(site, *QUEUES),
                          {"orders.discarded": "failed", "calls.1": "unresolved", "real.1": "unresolved", **failed})
+        self.assertEqual(site.count("@.lost_view"), 0)
+
+    @needs("lineage/gap")
+    def test_a_sweep_of_the_release_may_have_deleted_any_key(self):
+        site = self.upgraded("gap", has_swept=True)
+        daemon = site.run(QUEUES)
+        daemon.wait_for(lambda: "event=commits_lost" in daemon.log(), "the report")
+        self.assertIn("may have expired", site.operate("recover", "--yes", status=1).stderr)
+        site.sql("UPDATE @.consumer SET expired_until = NULL")
+        site.operate("recover", "--yes")
         self.assertEqual(site.count("@.lost_view"), 0)
 
     @needs("lineage/recovered")
