@@ -8,10 +8,11 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-const struct config_argument *config_delivery_limit_argument(const struct config_topology *t)
+const struct config_argument *config_find_argument(
+	const struct config_topology *t, const char *name)
 {
 	for (size_t i = 0; i < t->n_arguments; i++)
-		if (strcmp(t->arguments[i].name, "x-delivery-limit") == 0)
+		if (strcmp(t->arguments[i].name, name) == 0)
 			return &t->arguments[i];
 	return NULL;
 }
@@ -481,7 +482,8 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 	c->defaults.consumer = c;
 	c->handler_timeout_ms = c->defaults.handler_timeout_ms;
 	const struct level *at = &c->origin->level;
-	const struct config_argument *limit = config_delivery_limit_argument(&c->topology);
+	const struct config_argument *limit =
+		config_find_argument(&c->topology, "x-delivery-limit");
 	bool loses = limit != NULL &&
 		(limit->kind != ARGUMENT_INTEGER || limit->integer < -1 || limit->integer == 0);
 	bool is_quorum = c->topology.type != NULL && strcmp(c->topology.type, "quorum") == 0;

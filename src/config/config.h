@@ -247,8 +247,15 @@ static inline uint32_t config_breaker_failures(const struct config_consumer *c)
 	return c->breaker_failures != 0 ? c->breaker_failures : 10;
 }
 
-/* The argument x-delivery-limit of a queue that is declared; NULL: none. */
-const struct config_argument *config_delivery_limit_argument(const struct config_topology *t);
+/* An argument of a queue that is declared, such as x-delivery-limit; NULL: it has none. */
+const struct config_argument *config_find_argument(
+	const struct config_topology *t, const char *name);
+
+static inline bool config_declares_single_consumer(const struct config_topology *t)
+{
+	const struct config_argument *a = config_find_argument(t, "x-single-active-consumer");
+	return a != NULL && a->integer != 0;
+}
 
 /* Parses a rate such as "5/s" or "100/10m". */
 bool config_parse_rate(const char *text, struct config_rate *ret);

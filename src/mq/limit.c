@@ -25,7 +25,8 @@ static bool is_low(int64_t limit)
 
 static int64_t declared_limit(const struct config_consumer *consumer)
 {
-	const struct config_argument *a = config_delivery_limit_argument(&consumer->topology);
+	const struct config_argument *a =
+		config_find_argument(&consumer->topology, "x-delivery-limit");
 	return a != NULL ? a->integer : MQ_NOT_SET;
 }
 
@@ -171,6 +172,20 @@ static bool ask_queue(struct mq_conn *c, const char *queue, struct buf *ret, str
 	return true;
 }
 
+/* A quorum queue does not count the consumers that wait to become the single active one. */
+static void note_expiry(struct mq_limit *limit, const struct config_topology *t, struct bytes queue,
+	bool has_policy)
+{
+	AUTO(free) char *single = mq_text_at(queue, "/arguments/", "x-single-active-consumer");
+	const bool expires = mq_queue_number(queue, "expires") != MQ_NOT_SET ||
+		config_find_argument(t, "x-expires") != NULL;
+	const bool may_have_standby = queue.size != 0
+		? single != NULL && strcmp(single, "true") == 0
+		: !t->declare || config_declares_single_consumer(t);
+	limit->may_expire = expires || !has_policy;
+	limit->needs_consumer = expires || (!has_policy && !may_have_standby);
+}
+
 void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 	const struct config_consumer *consumer, struct mq_limit_past past, int interrupt_fd,
 	struct mq_limit *ret, struct err *err)
@@ -197,7 +212,7 @@ void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 	const struct bytes queue = buf_bytes(&json);
 	if (!may_have_limit(type, queue, place->version))
 		return;
-	ret->may_expire = !is_read || mq_queue_number(queue, "expires") != MQ_NOT_SET;
+	note_expiry(ret, &consumer->topology, queue, is_read);
 	if (is_read || mq_queue_number(queue, "delivery-limit") != MQ_NOT_SET) {
 		const uint32_t found = mq_limit_of(queue, place->version);
 		ret->deliveries = is_read ? found : MIN(found, ret->deliveries);

@@ -80,7 +80,7 @@ static enum rc declare_queue(struct mq_conn *c, const char *queue, const struct 
 {
 	struct err as_classic;
 	const char *type = t->type == NULL && !t->durable ? "classic" : t->type;
-	const struct config_argument *limit = config_delivery_limit_argument(t);
+	const struct config_argument *limit = config_find_argument(t, "x-delivery-limit");
 	if (limit != NULL && limit->integer < 0 && c->version < 4)
 		return err_set(err, RC_FATAL,
 			"declaring queue %s: with x-delivery-limit -1, RabbitMQ 3 drops each "

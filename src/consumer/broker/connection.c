@@ -502,8 +502,9 @@ static bool needs_real_consumer(const struct connection *c)
 /* The number of consumers is known only while we read. */
 bool connection_must_keep_consumer(const struct connection *c)
 {
-	return c->state == CONNECTION_CONSUMING && needs_real_consumer(c) && may_ask_depth(c) &&
-		c->watch.asked != 0 && mq_consumers(c->mq) == 1;
+	return c->state == CONNECTION_CONSUMING && needs_real_consumer(c) &&
+		c->limit.needs_consumer && may_ask_depth(c) && c->watch.asked != 0 &&
+		mq_consumers(c->mq) == 1;
 }
 
 static void warn_of_expiry(struct connection *c, uint64_t now_ms)

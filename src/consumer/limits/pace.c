@@ -5,7 +5,6 @@
 
 #include "base/log.h"
 
-#include <string.h>
 #include <sys/param.h>
 
 enum {
@@ -28,11 +27,8 @@ static const char *why_fixed(const struct config_consumer *config)
 		return "group is set";
 	if (config_is_ordered(config))
 		return "order is set";
-	for (size_t i = 0; i < config->topology.n_arguments; i++) {
-		const struct config_argument *a = &config->topology.arguments[i];
-		if (strcmp(a->name, "x-single-active-consumer") == 0 && a->integer != 0)
-			return "the queue has a single active consumer";
-	}
+	if (config_declares_single_consumer(&config->topology))
+		return "the queue has a single active consumer";
 	return NULL;
 }
 

@@ -31,7 +31,7 @@ class Expiry(Case):
         administer("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = %s", self.role)
 
     def assert_outlives(self):
-        """The daemon has no consumer.  The messages come now, so that none has been delivered."""
+        """The messages come now, so that none has been delivered to a daemon without a consumer."""
         self.send("a", range(50))
         self.expire()
         if self.needs_real_consumer:
@@ -39,7 +39,6 @@ class Expiry(Case):
             return
         time.sleep(PAST_EXPIRY_S)
         self.assertNotIn("event=queue_gone", self.daemon.log())
-        self.assertEqual(self.site.queued("q"), 50)
         administer(f"ALTER ROLE {self.role} LOGIN")
         self.drained()
         self.assert_once(50)
@@ -65,11 +64,15 @@ class Expiry(Case):
         self.prepare(QUORUM | {"x-single-active-consumer": True})
         self.daemon = self.site.start().wait_until_ready()
         self.take_database_away()
-        # On RabbitMQ 4 it leaves only for another consumer.
-        other = self.needs_real_consumer and self.site.channel.basic_consume("q", print)
         self.daemon.wait_for(lambda: self.daemon.log().count("event=connected") == 2)
-        if other:
-            self.site.channel.basic_cancel(other)
+        self.assert_outlives()
+
+    def test_a_quorum_queue_whose_only_consumer_loses_its_database(self):
+        self.prepare(QUORUM)
+        self.daemon = self.site.start().wait_until_ready()
+        self.take_database_away()
+        self.daemon.wait_for(lambda: "event=paused" in self.daemon.log())
+        self.needs_real_consumer = False  # It stays.
         self.assert_outlives()
 
     def test_a_queue_with_auto_delete_gets_no_consumer(self):

@@ -346,7 +346,7 @@ START_TEST(the_only_consumer_stays_if_nothing_else_keeps_its_queue_from_expiring
 {
 	rig_begin(&c, "workers: 1, prefetch: 100");
 	c.connection.place.version = 4;
-	c.connection.limit.may_expire = true;
+	c.connection.limit.may_expire = c.connection.limit.needs_consumer = true;
 	consume();
 	rig_deliver("a");
 	report_consumers(1);
