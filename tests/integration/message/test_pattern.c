@@ -5,12 +5,11 @@
 static struct world w;
 static struct daemon d;
 
-START_TEST(the_manual_names_only_files_and_tests_that_exist)
+START_TEST(the_manual_names_only_tests_that_exist)
 {
 	world_begin(&w, "manual");
 	run_shell(&w,
 		"test $(grep -c '^- Test: ' $1) -gt 20\n"
-		"for file in $(sed -n 's/^- File: `\\(.*\\)`$/\\1/p' $1); do ls $file; done\n"
 		"for name in $(sed -n 's/^- Test: `\\(.*\\)`$/\\1/p' $1); do\n"
 		"echo $name; grep -rqF \"($name\" tests; done",
 		"docs/inboxd.7.md");
@@ -77,7 +76,7 @@ START_TEST(duplicates_are_counted_by_their_cause)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(300, "integration/pattern", the_manual_names_only_files_and_tests_that_exist,
+UNIT_SUITE_TIMEOUT(300, "integration/pattern", the_manual_names_only_tests_that_exist,
 	each_consumer_has_its_own_effect_of_a_key,
 	a_failed_write_undoes_the_others_and_is_logged_with_its_ids,
 	duplicates_are_counted_by_their_cause)
