@@ -399,6 +399,7 @@ class Driver(contextlib.ExitStack):
         before = self.look()
         if isinstance(target, int):
             rows = [row for row in before.rows if row.content.number == target]
+            rows = rows[-1:] if verb == "pass" else rows
             selection = [row.id for row in rows]
         else:
             rows = [row for row in before.rows if model.is_selected(verb, target, row, before) or
@@ -427,6 +428,9 @@ class Driver(contextlib.ExitStack):
             self.act("discard", target, "--reason" if by == "reason" else "")
         elif (content := self.record.contents.get(target)) and (key := model.key_of(content, self.loaded)):
             self.act("discard", key, "--key")
+
+    def do_pass(self, target: int) -> None:
+        self.act("pass", target)
 
     def do_restore(self, target: int | str) -> None:
         self.act("restore", target)

@@ -60,6 +60,7 @@ class Generator(random.Random):
         self.has_dump = seed % 3 == 2
         self.batch = random.Random(f"batch {seed}").choice(["auto", "auto", "auto", "asked", "asked", "flushed"])
         self.has_default_breaker = random.Random(f"breaker {seed}").random() < 0.4
+        self.passes = random.Random(f"pass {seed}")
         self.features = {name for name, share in FEATURES.items() if self.random() < share}
         if seed % 5 == 4:
             self.features |= {"database", self.choice(list(DATABASE_FEATURES)[:3])}
@@ -294,5 +295,8 @@ class Generator(random.Random):
                 weights.pop(verb, None)
             verb, = self.choices(list(weights), list(weights.values()))
             yield self.next_step(verb, driver)
+            rows = [row for row in driver.record.snapshots[-1].rows if not row.content.lacks_body]
+            if self.has("retry") and any(row.is_behind for row in rows) and self.passes.random() < 0.25:
+                yield step("pass", self.passes.choice([row for row in rows if row.is_behind] * 4 + rows).content.number)
         if driver.soon > driver.record.snapshots[-1].ended:
             yield step("wait")

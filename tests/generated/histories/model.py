@@ -369,7 +369,7 @@ def older_messages_first(record: Record) -> Iterator[Violation]:
             continue
         place = place_of(record, older)
         sent_from = min(each.begun for each in record.arrivals if each.content.message == content.message)
-        if sent_from < place or was_sent_too_large(record, older):
+        if sent_from < place or was_sent_too_large(record, older) or record.commands_on(content, "pass", ended=time):
             continue
         # A correction has its place only from the moment when inboxd takes it.
         if record.first_sent(older) > record.first_sent(content) and record.arrivals_of(older)[0].ended > time:
@@ -397,6 +397,23 @@ def older_messages_first(record: Record) -> Iterator[Violation]:
             other.content == older and other.begun > time for other in effects(record))
         if is_ordered and is_pending and not is_settled and was_always_open(record, older, time):
             yield Violation("{} is booked ahead of {}", content, older)
+
+
+def passed_message_first(record: Record) -> Iterator[Violation]:
+    """A message that has passed others holds them back, until an operator or the settings change the order again."""
+    for command, effect in itertools.product(record.commands, effects(record)):
+        since, other = command.after.begun, effect.content
+        for passed in command.contents if command.verb == "pass" and effect.begun > since else ():
+            settings = set(record.settings(0, effect.ended))
+            is_kept = len(settings) == 1 and not any(each.is_debounced or has_versions(each) for each in settings)
+            is_undone = any(each.verb not in ("retry", "age") and each.contents and
+                            since < each.after.begun and each.before.ended < effect.ended for each in record.commands)
+            was_parked = command.after.is_open(other)
+            is_pending = record.after(effect.ended).is_open(passed) or passed in completed(record)
+            if (is_kept and was_parked and is_pending and not is_undone and other.account == passed.account and
+                    other.message != passed.message and
+                    not any(each.message == passed.message for each in completed(record, effect.begun))):
+                yield Violation("{} is booked ahead of {}, which has passed it", other, passed)
 
 
 def versions_only_rise(record: Record) -> Iterator[Violation]:
@@ -703,7 +720,7 @@ def key_selects_all_contents(record: Record) -> Iterator[Violation]:
 
 
 def commands_follow_the_table(record: Record) -> Iterator[Violation]:
-    for command in (each for each in record.commands if record.transitions and each.verb != "erase"):
+    for command in (each for each in record.commands if record.transitions and each.verb not in ("erase", "pass")):
         before, after = command.before, command.after
         event = "resolve" if command.verb in ("done", "again") else command.verb
         # The state in which the command has found the row is certain only if no daemon has had work.
@@ -742,6 +759,8 @@ def everything_ends(record: Record) -> Iterator[Violation]:
     for row in last.rows:
         if row.is_open:
             yield Violation(f"{{}} is still {row.state} ({row.reason}) after all repairs", row.content)
+        elif record.commands_on(row.content, "mark") and len({each.key for each in record.settings()}) > 1:
+            continue  # The mark stands for work under its old key, whose content inboxd does not know.
         elif row.state == "mismatch" and not any(other.message == row.content.message and other != row.content
                                                  for other in record.contents.values()) and len({
                                                      each.fingerprint for each in record.settings()}) == 1:
@@ -749,12 +768,12 @@ def everything_ends(record: Record) -> Iterator[Violation]:
 
 
 RULES = [at_most_one_effect, no_effect_after_discard, not_before_its_time, unusable_messages_fail, older_messages_first,
-         versions_only_rise, behind_has_a_cause, newest_content_first, nothing_is_lost, nothing_is_silent,
-         records_match_effects, limits_hold_for_delayed, late_shows, late_selects_the_late, key_selects_all_contents,
-         commands_follow_the_table, daemons_follow_the_table, commits_last_as_configured, attempts_do_not_overlap,
-         parked_rows_tell_of_commits, interruptions_are_reported, resends_follow_the_work, timeouts_follow_the_work,
-         each_keyless_copy_runs_once, busy_is_no_attempt, busy_holds_back, breaker_is_spared, groups_keep_their_limit,
-         debounce_waits_and_skips, everything_ends]
+         passed_message_first, versions_only_rise, behind_has_a_cause, newest_content_first, nothing_is_lost,
+         nothing_is_silent, records_match_effects, limits_hold_for_delayed, late_shows, late_selects_the_late,
+         key_selects_all_contents, commands_follow_the_table, daemons_follow_the_table, commits_last_as_configured,
+         attempts_do_not_overlap, parked_rows_tell_of_commits, interruptions_are_reported, resends_follow_the_work,
+         timeouts_follow_the_work, each_keyless_copy_runs_once, busy_is_no_attempt, busy_holds_back, breaker_is_spared,
+         groups_keep_their_limit, debounce_waits_and_skips, everything_ends]
 
 
 def check(record: Record, rules: list, names: list[str] | None) -> dict[str, Violation]:

@@ -19,6 +19,7 @@ retry | discard R by=reason
                           the same with --reason R
 resolve N | all | late    inboxctl parked resolve done or again, whichever is true.  The work of a program is done if
                           it has ended well or committed twice
+pass N                    inboxctl parked pass, with the id of the last row of content N
 edit N M FIELD=VALUE...   inboxctl parked edit: content M replaces content N
 mark | forget N           inboxctl message, with the key of content N
 erase N                   inboxctl erase, with the search value of content N
