@@ -130,19 +130,41 @@ BEGIN
   RETURN CASE WHEN d.orders_differ THEN 4 ELSE 1 END;
 END $$;
 
--- Returns the earliest p_most messages of each lane of these rules, except the messages of other entries.
+-- Returns the row that runs in place of those that p_id has replaced, if it may have had its effect.
+CREATE OR REPLACE FUNCTION @schema@.winner_with_effect(p_id bigint) RETURNS @schema@.parked
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+BEGIN
+  RETURN (SELECT w FROM @schema@.parked w WHERE w.id = (SELECT @schema@.root_of(p_id)) AND
+    (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = w.consumer AND i.key = w.key));
+END $$;
+
+-- Returns the earliest p_most messages of each lane of these rules, except the messages of other entries.  Such a winner comes
+-- in place of the messages that it has replaced, because readmit compares them with its new facts.
 CREATE OR REPLACE FUNCTION @schema@.parked_under(p_consumer integer, p_rules integer, p_most integer)
 RETURNS TABLE (id bigint, next_at timestamptz, body_size bigint)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
   v_identity CONSTANT text := (SELECT c.name FROM @schema@.consumer c WHERE c.id = p_consumer);
   v_lane     text;
+  v_ids      bigint[] := '{}';
+  m          record;
+  w          @schema@.parked;
 BEGIN
   FOR v_lane IN SELECT l.lane FROM @schema@.parked_lanes(p_consumer) l WHERE l.rules = p_rules LOOP
-    RETURN QUERY SELECT x.id, x.next_at, x.body_size FROM @schema@.parked x
-    WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = v_lane AND
-      (p_rules <> 0 OR coalesce(x.entry, v_identity) <> ALL (@schema@.other_entries()))
-    ORDER BY x.next_at LIMIT p_most;
+    FOR m IN
+      SELECT x.id, x.next_at, x.body_size, x.replaced_by FROM @schema@.parked x
+      WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = v_lane AND
+        (p_rules <> 0 OR coalesce(x.entry, v_identity) <> ALL (@schema@.other_entries()))
+      ORDER BY x.next_at LIMIT p_most
+    LOOP
+      w := @schema@.winner_with_effect(m.replaced_by);
+      id := CASE WHEN w.rules = p_rules THEN w.id ELSE m.id END;
+      next_at := CASE WHEN id = w.id THEN w.next_at ELSE m.next_at END;
+      body_size := CASE WHEN id = w.id THEN w.body_size ELSE m.body_size END;
+      CONTINUE WHEN id = ANY (v_ids);
+      v_ids := v_ids || id;
+      RETURN NEXT;
+    END LOOP;
   END LOOP;
 END $$;
 
@@ -258,9 +280,8 @@ BEGIN
   RETURN (r.debounce_until IS NOT NULL AND r.rules <> p_rules OR r.is_unread AND r.replaces > 0) AND (
     (r.entity, r.route) IS DISTINCT FROM (p_entity, p_route) OR r.rules <> p_rules AND (
       SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) > 1 OR count(*) < 2 OR
-        bool_and((u.definition -> 'routes' -> coalesce(r.route, '#') ? 'debounce') = (u.id = r.rules)) AND (
-          SELECT (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = w.consumer AND i.key = w.key)
-          FROM @schema@.parked w WHERE w.id = (SELECT @schema@.root_of(r.replaced_by))) IS NULL
+        bool_and((u.definition -> 'routes' -> coalesce(r.route, '#') ? 'debounce') = (u.id = r.rules)) AND
+          (@schema@.winner_with_effect(r.replaced_by)).id IS NULL
       FROM @schema@.rules u WHERE u.id IN (r.rules, p_rules)));
 END $$;
 
@@ -282,6 +303,7 @@ DECLARE
   c_has_version CONSTANT boolean := EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND u.definition ? 'version');
   r             @schema@.parked;
   v_was         @schema@.parked;
+  v_winner      @schema@.parked;
   v_outcome     text := 'parked';
   v_must_unfold boolean;
 BEGIN
@@ -305,6 +327,11 @@ BEGIN
 
   v_was := r;
   v_must_unfold := @schema@.must_unfold(r, p_rules, p_entity, p_route);
+  v_winner := @schema@.winner_with_effect(r.replaced_by);
+  IF v_must_unfold AND v_winner.rules = p_rules THEN -- r could undo that effect, so it stays superseded if it can.
+    v_must_unfold := (v_winner.entity, v_winner.route) IS DISTINCT FROM (p_entity, p_route) OR (
+      SELECT count(DISTINCT coalesce(u.definition -> 'version', 'null')) > 1 FROM @schema@.rules u WHERE u.id IN (r.rules, p_rules));
+  END IF;
   IF p_key IS NOT NULL AND
     (r.is_unread OR (p_key, p_fingerprint) IS DISTINCT FROM (r.key, @schema@.plain_fingerprint(r.fingerprint))) THEN
     IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) OR
@@ -347,7 +374,7 @@ BEGIN
       r.place := nextval('@schema@.parked_token');
     END IF;
     r.entity := p_entity;
-    r.next_at := coalesce(r.next_at, clock_timestamp());
+    r.next_at := coalesce(r.next_at, CASE WHEN v_must_unfold OR v_winner.id IS NULL THEN clock_timestamp() END);
   END IF;
 
   IF r.state = 'waiting' AND NOT r.is_released AND p_not_before > clock_timestamp() AND

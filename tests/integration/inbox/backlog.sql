@@ -117,6 +117,7 @@ INSERT INTO cases (name, statement) VALUES
   ('parked_resolve', $$SELECT parked_resolve(1000004, true)$$),
   ('parked_restore', $$SELECT parked_restore(1000003)$$),
   ('parked_retry', $$SELECT parked_retry(1000001)$$),
+  ('winner_with_effect', $$SELECT winner_with_effect(1)$$),
   ('parked_under', $$SELECT parked_under(1, 1, 20), parked_under(1, 2, 20)$$),
   ('parked_view', $$SELECT * FROM parked_view WHERE id IN (2, 1000002)$$),
   ('pause_consumer', $$SELECT pause_consumer('c')$$),
