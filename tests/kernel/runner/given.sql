@@ -144,3 +144,26 @@ LANGUAGE plpgsql AS $$ BEGIN PERFORM FROM parked WHERE id = p_id FOR UPDATE; END
 
 CREATE FUNCTION script.lock_key(p_key text) RETURNS void LANGUAGE sql
 RETURN pg_advisory_xact_lock(key_lock(1, key_of(p_key)));
+
+-- Returns the first value of a query after some statements, and undoes them.
+CREATE FUNCTION script.after(p_statements text, p_query text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+  v text;
+BEGIN
+  EXECUTE p_statements;
+  EXECUTE p_query INTO v;
+  RAISE SQLSTATE 'UNDO0';
+EXCEPTION WHEN SQLSTATE 'UNDO0' THEN
+  RETURN v;
+END $$;
+
+-- Returns the sorted names of the objects in a catalog, or "none".  Of another OID it returns "?", and of 0 "0".
+CREATE FUNCTION script.names(p_catalog regclass, p_objects oid[]) RETURNS text LANGUAGE sql AS $$
+  SELECT coalesce(string_agg(n, ' ' ORDER BY n COLLATE "C"), 'none') FROM unnest(p_objects) o, coalesce(
+    regexp_replace((pg_identify_object(p_catalog, o, 0)).identity, '^scratch\.|\(.*|_\d+$', '', 'g'),
+    CASE o WHEN 0 THEN '0' ELSE '?' END) n
+$$;
+
+-- Records a dependency.  An OID is unique only in its catalog, so this can imitate another object with the same OID.
+CREATE FUNCTION script.depend(p_catalog regclass, p_object oid, p_on_catalog regclass, p_on oid, p_type "char") RETURNS void
+LANGUAGE sql AS $$ INSERT INTO pg_depend VALUES (p_catalog, p_object, 0, p_on_catalog, p_on, 0, p_type) $$;
