@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Runs the choice of the number of workers on simulated loads, in steps of a millisecond. */
+/* Runs the choice of the number of workers on simulated loads, in steps of a millisecond, and
+ * on single periods. */
 #include "consumer/flow/scaling.h"
 
 #include "unit.h"
@@ -173,6 +174,212 @@ START_TEST(it_keeps_asking_for_what_the_budget_withholds)
 }
 END_TEST
 
+/* ---- single periods -------------------------------------------------------------------------- */
+
+#define SECOND UINT64_C(1000000)
+
+static struct scaling scaling_at(uint32_t wanted)
+{
+	struct scaling s;
+	scaling_init(&s, 1, MOST, 1);
+	s.wanted = wanted;
+	s.last.now_us = s.period.since_us = 1000 * SECOND;
+	return s;
+}
+
+/* Lets the facts hold for some time behind the warm-up.  Then the tasks end, which have done so
+ * many messages together. */
+static uint32_t pass(
+	struct scaling *s, struct scaling_facts f, uint32_t ms, uint32_t tasks, uint32_t done)
+{
+	f.now_us = s->last.now_us;
+	(void)scaling_decide(s, &f);
+	const uint64_t since_us = MAX(f.now_us, s->period.since_us);
+	f.now_us = since_us + ms * UINT64_C(1000);
+	for (uint32_t i = 0; i < tasks; i++)
+		scaling_note(s, since_us, f.now_us, i == 0 ? done : 0);
+	return scaling_decide(s, &f);
+}
+
+static struct scaling_facts backlog(uint32_t workers)
+{
+	return (struct scaling_facts){.ready = workers, .working = workers, .is_saturated = true};
+}
+
+/* These two let a second pass, with and without a backlog. */
+static uint32_t busy(struct scaling *s, uint32_t workers, uint32_t rate)
+{
+	return pass(s, backlog(workers), 1000, workers, rate);
+}
+
+static uint32_t calm(struct scaling *s, uint32_t workers, uint32_t working)
+{
+	return pass(s, (struct scaling_facts){0, workers, working}, 1000, working, 100 * working);
+}
+
+/* Expects that the number stays for so many seconds, and then becomes `next`.  Without a rate,
+ * there is no backlog. */
+static void expect_change(
+	struct scaling *s, uint32_t working, uint32_t rate, uint32_t seconds, uint32_t next)
+{
+	const uint32_t n = s->wanted;
+	for (uint32_t i = 1; i <= seconds; i++) {
+		const uint32_t wanted = rate != 0 ? busy(s, n, rate) : calm(s, n, working);
+		ck_assert_msg(wanted == (i < seconds ? n : next), "%u after %u s of %u, from %u",
+			wanted, i, seconds, n);
+	}
+}
+
+/* Returns a state in which two workers do 200 messages, and four have just failed to do more. */
+static struct scaling after_failure(void)
+{
+	struct scaling s = scaling_at(2);
+	ck_assert_uint_eq(busy(&s, 2, 200), 4);
+	ck_assert_uint_eq(busy(&s, 4, 219), 2);
+	return s;
+}
+
+START_TEST(experiments_go_on_in_one_direction_and_pause_at_its_end)
+{
+	struct scaling s = scaling_at(1);
+	for (uint32_t n = 1; n < MOST; n *= 2)
+		ck_assert_uint_eq(busy(&s, n, 100 * n), 2 * n);
+	expect_change(&s, 0, 100 * MOST, 2, 21);
+	static const uint32_t fewer[] = {14, 9, 6, 4, 2, 1};
+	for (size_t i = 0; i < sizeof fewer / sizeof fewer[0]; i++)
+		expect_change(&s, 0, 100 * MOST, 1, fewer[i]);
+	expect_change(&s, 0, 100 * MOST, 2, 2);
+}
+END_TEST
+
+START_TEST(failed_experiments_alternate_and_become_rarer)
+{
+	static const uint32_t rests[] = {4, 8, 16, 30, 30};
+	struct scaling s = after_failure();
+	for (size_t i = 0; i < sizeof rests / sizeof rests[0]; i++) {
+		expect_change(&s, 0, 200, rests[i], i % 2 == 0 ? 1 : 3);
+		expect_change(&s, 0, i % 2 == 0 ? 100 : 200, 1, 2);
+	}
+	/* A success ends that. */
+	expect_change(&s, 0, 200, 30, 3);
+	expect_change(&s, 0, 250, 1, 5);
+	expect_change(&s, 0, 250, 1, 3);
+	expect_change(&s, 0, 250, 4, 2);
+}
+END_TEST
+
+START_TEST(another_load_ends_the_rest)
+{
+	struct scaling faster = after_failure(), slower = after_failure();
+	ck_assert_uint_eq(busy(&faster, 2, 299), 2);
+	ck_assert_uint_eq(busy(&faster, 2, 301), 1);
+	ck_assert_uint_eq(busy(&slower, 2, 134), 2);
+	ck_assert_uint_eq(busy(&slower, 2, 133), 1);
+}
+END_TEST
+
+START_TEST(spare_workers_are_given_back_by_halves)
+{
+	struct scaling s = scaling_at(MOST);
+	ck_assert_uint_eq(calm(&s, MOST, MOST), MOST);
+	expect_change(&s, 4, 0, 15, 16);
+	expect_change(&s, 4, 0, 15, 8);
+	expect_change(&s, 4, 0, 15, 6);
+	for (int second = 0; second < 20; second++)
+		ck_assert_uint_eq(calm(&s, 6, 4), 6);
+	s.calls_each = 4;
+	expect_change(&s, 4, 0, 15, 3);
+
+	/* A backlog needs all workers, also in a rest. */
+	s = after_failure();
+	expect_change(&s, 0, 0, 15, 1);
+	s = after_failure();
+	ck_assert_uint_eq(busy(&s, 2, 200), 2);
+	expect_change(&s, 0, 0, 15, 1);
+}
+END_TEST
+
+START_TEST(after_that_the_next_backlog_begins_anew)
+{
+	struct scaling s = scaling_at(8);
+	s.tries_fewer = s.is_near = true;
+	s.kept_rate = 200.0 / SECOND;
+	s.rest_us = 30 * SECOND;
+	s.try_at_us = s.last.now_us + s.rest_us;
+	ck_assert_uint_eq(calm(&s, 8, 0), 4);
+	ck_assert_uint_eq(busy(&s, 4, 200), 8);
+}
+END_TEST
+
+START_TEST(an_experiment_without_its_workers_or_its_work_is_given_up)
+{
+	for (uint32_t ready = 0; ready <= 2; ready += 2) {
+		struct scaling s = scaling_at(2);
+		ck_assert_uint_eq(busy(&s, 2, 200), 4);
+		ck_assert_uint_eq(calm(&s, ready, 0), 2);
+		ck_assert_uint_eq(busy(&s, 1, 100), 2);
+		ck_assert_uint_eq(busy(&s, 2, 200), 4);
+	}
+	struct scaling s = scaling_at(MOST);
+	ck_assert_uint_eq(busy(&s, MOST, 200), 21);
+	ck_assert_uint_eq(calm(&s, 21, 0), MOST);
+}
+END_TEST
+
+START_TEST(workers_that_finish_no_message_are_spare)
+{
+	struct scaling s = scaling_at(8);
+	ck_assert_uint_eq(busy(&s, 8, 0), 8);
+	ck_assert_uint_eq(busy(&s, 8, 0), 4);
+}
+END_TEST
+
+START_TEST(a_fixed_number_never_changes)
+{
+	struct scaling s;
+	scaling_init(&s, 2, 2, 1);
+	ck_assert_uint_eq(busy(&s, 8, 200), 2);
+}
+END_TEST
+
+START_TEST(a_period_needs_time_messages_and_a_task_of_each_worker)
+{
+	static const struct {
+		uint32_t ms, tasks, done, wanted;
+	} cases[] = {{600, 2, 20, 4}, {599, 2, 20, 2}, {1499, 2, 19, 2}, {1500, 2, 1, 4},
+		{9000, 1, 20, 2}};
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		struct scaling s = scaling_at(2);
+		ck_assert_msg(pass(&s, backlog(2), cases[i].ms, cases[i].tasks, cases[i].done) ==
+				cases[i].wanted,
+			"case %zu", i);
+	}
+	/* A task from the warm-up does not count. */
+	struct scaling s = scaling_at(2);
+	const uint64_t begun_us = s.last.now_us;
+	ck_assert_uint_eq(pass(&s, backlog(2), 1000, 1, 20), 2);
+	scaling_note(&s, begun_us, s.last.now_us, 20);
+	ck_assert_uint_eq(pass(&s, backlog(2), 1, 0, 0), 2);
+}
+END_TEST
+
+START_TEST(a_backlog_fills_most_of_a_period)
+{
+	for (uint32_t ms = 790; ms <= 810; ms += 20) {
+		struct scaling s = scaling_at(2);
+		(void)pass(&s, backlog(2), ms, 0, 0);
+		ck_assert_uint_eq(pass(&s, (struct scaling_facts){0, 2, 2}, 1000 - ms, 2, 100),
+			ms > 800 ? 4 : 2);
+	}
+}
+END_TEST
+
 UNIT_SUITE("consumer/scaling", it_nears_the_best_number_in_ten_seconds_and_is_back_in_two_minutes,
 	workers_that_do_not_help_are_given_back, it_follows_a_load_that_changes,
-	a_lock_adds_no_worker, it_keeps_asking_for_what_the_budget_withholds)
+	a_lock_adds_no_worker, it_keeps_asking_for_what_the_budget_withholds,
+	experiments_go_on_in_one_direction_and_pause_at_its_end,
+	failed_experiments_alternate_and_become_rarer, another_load_ends_the_rest,
+	spare_workers_are_given_back_by_halves, after_that_the_next_backlog_begins_anew,
+	an_experiment_without_its_workers_or_its_work_is_given_up,
+	workers_that_finish_no_message_are_spare, a_fixed_number_never_changes,
+	a_period_needs_time_messages_and_a_task_of_each_worker, a_backlog_fills_most_of_a_period)

@@ -34,6 +34,7 @@ struct value {
 	const char *text;
 	const struct db_type *type;
 	uint32_t scale;
+	size_t size; /* With 0, the text ends at its NUL. */
 };
 
 /* clang-format off */
@@ -57,8 +58,21 @@ static const struct {
 	{J("null"), &json, "NULL"},
 	{J("[1, 2]"), &text, "[1, 2]"},
 	{J("[1, 2]"), &json, "[1, 2]"},
+	{J("{\"a\": 1}"), &text, "{\"a\": 1}"},
+	{J("{\"a\": 1}"), &json, "{\"a\": 1}"},
+	{J("true"), NULL, "true"},
+	{J("\"\""), &text, ""},
+	{TEXT("a"), &text, "a"},
+	{BYTES("\xff"), &text, "\xff"},
+	{NUMBER("NaN"), &numeric, "NaN"},
+	{{INBOXD_IS_ARRAY, ""}, &text, "[]"},
+	{{INBOXD_IS_INVALID, "x"}, &text, "!unknown kind"},
 	{J("3.0"), &integer, "3"},
 	{J("-1e3"), &integer, "-1000"},
+	{J("1e3"), &integer, "1000"},
+	{J("10.0"), &integer, "10"},
+	{NUMBER(&"x1007"[2]), &integer, "007"}, /* The digit in front is no part of it. */
+	{NUMBER("-007"), &integer, "-007"},
 	{J("3.5"), &integer, "3.5"},
 	{J("3.0"), &numeric, "3.0"},
 	{J("\"3.0\""), &integer, "3.0"},
@@ -69,6 +83,9 @@ static const struct {
 	{{INBOXD_OWN_DECIMAL, "-1230", .scale = 2}, &numeric, "-12.30"},
 	{{INBOXD_OWN_DECIMAL, "1", .scale = 19}, &numeric, "!scale from 0 to 18"},
 	{{INBOXD_OWN_DECIMAL, "x"}, &as_json, "!scale from 0 to 18"},
+	{{INBOXD_OWN_DECIMAL, "x"}, &as_body, "!scale from 0 to 18"},
+	{{INBOXD_OWN_DECIMAL, "150", .scale = 1}, &as_json, "15.0"},
+	{{INBOXD_OWN_DECIMAL, "150", .scale = 1}, &as_body, "15.0"},
 	{{INBOXD_OWN_DURATION, "1500000000"}, &interval, "1.500000000 seconds"},
 	{{INBOXD_OWN_DURATION, "15"}, &integer, "15"},
 	{{INBOXD_OWN_DURATION, "15"}, &as_json, "15"},
@@ -82,6 +99,9 @@ static const struct {
 	{J("\"1.230.000\""), &euros, "1.230.000"},
 	{J("\"1.20-\""), &euros, "1.20-"},
 	{J("\"1.20 EUR\""), &euros, "1.20 EUR"},
+	{J("\"1.20E\""), &euros, "1.20E"},
+	{J("\"$1.20\""), &euros, "$1.20"},
+	{J("\"1.2.30\""), &euros, "1.2.30"},
 	{J("12"), &euros, "12"},
 	{TEXT("12.30"), &euros, "12.30"},
 	{OF(text, "12.30"), &euros, "12.30"},
@@ -93,6 +113,12 @@ static const struct {
 	{J("\"\\\\x6g\""), &bytea, "bytes \\x6g"},
 	{J("\"\\\\y61\""), &bytea, "bytes \\y61"},
 	{J("\"0x61\""), &bytea, "bytes 0x61"},
+	{J("\"\\\\x61\\u0000\""), &bytea, "bytes \\x61"},
+	{{INBOXD_OWN_TEXT, "\\x61", .size = 1}, &bytea, "bytes \\"},
+	{{INBOXD_OWN_TEXT, "\\x61", .size = 3}, &bytea, "bytes \\x6"},
+	{OF(bytea, "\\x6100"), &bytea, "bytes a"},
+	{OF(bytea, "a"), &bytea, "a"},
+	{OF(bytea, "abcd"), &as_json, "\"abcd\""},
 	{BYTES("\\x61"), &bytea, "bytes \\x61"},
 	{TEXT("\\x61"), &bytea, "\\x61"},
 	{TEXT("\\x00"), &bytea, "bytes \\x00"}, /* The conversion knows it as raw. */
@@ -120,6 +146,14 @@ static const struct {
 	{J("[{\"t\":1}]"), &pairs, "!no field of the composite type"},
 	{J("{\"a\":1,\"b\":null,\"a\":2}"), &hstore, "\"b\"=>NULL,\"a\"=>\"2\""},
 	{J("\"a=>1\""), &hstore, "a=>1"},
+	{J("[1]"), &hstore, "[1]"},
+	{J("[1]"), &pair, "[1]"},
+	{J("{\"n\":1}"), &integers, "{\"n\":1}"},
+	{J("{\"\":1}"), &hstore, "\"\"=>\"1\""},
+	{J("{\"\":1}"), &as_json, "{\"\":1}"},
+	{{INBOXD_OWN_JSON, "{\"n\":1}"}, &pair, "(\"1\",)"},
+	{{INBOXD_OWN_JSON, "{\"n\":1}"}, &hstore, "\"n\"=>\"1\""},
+	{{INBOXD_OWN_JSON, "[1, 2]"}, &text, "[1, 2]"},
 
 	{OF(integers, "[0:1]={7,8}"), &integers, "[0:1]={7,8}"},
 	{OF(integers, "[0:1]={7,8}"), &texts, "{\"7\",\"8\"}"},
@@ -128,6 +162,15 @@ static const struct {
 	{OF(pair, "(1,a)"), &pair, "(1,a)"},
 	{OF(pair, "(1,a)"), &other_pair, "(\"1\",\"a\")"},
 	{OF(pair, "(1,a)"), &hstore, "\"n\"=>\"1\",\"s\"=>\"a\""},
+	{OF(pair, "(1,a)"), &json, "{\"n\":1,\"s\":\"a\"}"},
+	{OF(pair, "(1,a)"), &text, "(1,a)"},
+	{OF(pair, "(1)"), &text, "(1)"}, /* These two are not parsed. */
+	{OF(pair, "(1)"), &pair, "(1)"},
+	{OF(pair, "(1)"), &other_pair, "!has changed"},
+	{OF(json, "{\"n\": 1}"), &pair, "(\"1\",)"},
+	{OF(json, "[1, 2]"), &text, "[1, 2]"},
+	{OF(json, " false"), &text, "false"},
+	{OF(json, "3.0"), &integer, "3"},
 	{OF(text, "a"), &json, "\"a\""},
 	{OF(text, NULL), &json, "NULL"},
 	{OF(bytea, "\\x61"), &json, "\"\\\\x61\""},
@@ -150,6 +193,8 @@ static const struct {
 	{OF(timestamp, "0044-03-15 03:04:05-01 BC"), &as_json, "\"0044-03-15T03:04:05-01:00 BC\""},
 	{OF(timestamp, "2027-01-02 03:04:05+05:30"), &as_json, "\"2027-01-02T03:04:05+05:30\""},
 	{OF(timestamp, "infinity"), &as_json, "\"infinity\""},
+	{OF(timestamp, "2027-01-02 03:04:05"), &as_json, "\"2027-01-02T03:04:05\""},
+	{NUMBER(&"1"[1]), &as_json, "!no NaN"},
 	{OF(json, " {\"a\": 1}"), &as_json, " {\"a\": 1}"},
 	{OF(texts, "{}"), &as_json, "[]"},
 	{OF(texts, "{NULL,\"NULL\",\"a,\\\"}\",NULLS,null}"), &as_json,
@@ -157,6 +202,12 @@ static const struct {
 	{OF(boxes, "{1,2;3}"), &as_json, "[\"1,2\",\"3\"]"},
 	{OF(integers, "{{1,2},{3,NULL}}"), &as_json, "[[1,2],[3,null]]"},
 	{OF(integers, "{1,2"), &as_json, "!has changed"},
+	{OF(integers, "1"), &as_json, "!has changed"},
+	{OF(texts, "{a\\\0}"), &as_json, "!has changed"},
+	{OF(texts, "{abcd}"), &as_json, "[\"abcd\"]"},
+	{OF(texts, "{{\"}\",a},{b,c}}"), &as_json, "[[\"}\",\"a\"],[\"b\",\"c\"]]"},
+	{OF(pair, "(1\0a)"), &as_json, "!has changed"},
+	{OF(pair, "(1,\"\\\\\")"), &as_json, "{\"n\":1,\"s\":\"\\\\\"}"},
 	{OF(pair, "(,\"a\"\"),\")"), &as_json, "{\"n\":null,\"s\":\"a\\\"),\"}"},
 	{OF(pair, "(1,{)"), &as_json, "{\"n\":1,\"s\":\"{\"}"},
 	{OF(pair, "(1)"), &as_json, "!has changed"},
@@ -170,6 +221,9 @@ static const struct {
 	{J("null"), &as_body, "NULL"},
 	{J("[1, 2]"), &as_body, "json [1, 2]"},
 	{J("{}"), &as_body, "json {}"},
+	{TEXT("\xff"), &as_body, "\xff"},
+	{OF(text, "a"), &as_body, "a"},
+	{OF(pair, "(1,a)"), &as_body, "json {\"n\":1,\"s\":\"a\"}"},
 	{{INBOXD_OWN_JSON, "1"}, &as_body, "json 1"},
 	{OF(json, "null"), &as_body, "json null"},
 	{OF(integers, "{1}"), &as_body, "json [1]"},
@@ -178,7 +232,8 @@ static const struct {
 
 static struct inboxd_tree node_of(struct arena *memory, const struct value *v)
 {
-	const struct bytes bytes = v->text != NULL ? bytes_str(v->text) : bytes_of(NULL, 0);
+	const struct bytes bytes =
+		v->text != NULL && v->size == 0 ? bytes_str(v->text) : bytes_of(v->text, v->size);
 	if (v->kind == COLUMN) {
 		struct inboxd_tree column = column_blank(memory, v->type);
 		column_fill(memory, &column, bytes);
@@ -207,6 +262,7 @@ static void describe(struct arena *memory, const struct inboxd_tree *node, const
 	const bool is_done = to == &as_json ? convert_to_json(&c, node, &result)
 		: to == &as_body            ? convert_to_body(&c, node, &result, &is_json)
 					    : convert_to_parameter(&c, node, to, &parameter);
+	ck_assert(!is_done || c.depth == 0);
 	if (parameter.data != NULL)
 		result = bytes_of(parameter.data, parameter.size);
 	if (!is_done)
@@ -266,6 +322,86 @@ START_TEST(values_that_a_plugin_has_built_are_checked)
 }
 END_TEST
 
+START_TEST(a_bad_value_is_refused_wherever_it_is)
+{
+	struct arena memory = {0};
+	const struct inboxd_tree good = {
+		inboxd_text("n"), inboxd_text("1"), .kind = INBOXD_IS_NUMBER};
+	const struct inboxd_tree bad = {
+		inboxd_text("s"), inboxd_text("x"), .kind = INBOXD_OWN_DECIMAL};
+	const struct inboxd_tree items[] = {good, bad, good};
+	for (size_t i = 0; i < 2; i++) {
+		struct inboxd_tree v = {.items = items + i, .count = 2, .kind = INBOXD_OWN_ARRAY};
+		expect(&memory, &v, &integers, "!scale from");
+		expect(&memory, &v, &jsons, "!scale from");
+		expect(&memory, &v, &as_json, "!scale from");
+		v.kind = INBOXD_OWN_OBJECT;
+		expect(&memory, &v, &pair, "!scale from");
+		expect(&memory, &v, &hstore, "!scale from");
+	}
+	/* An element is parsed to find out whether it is another dimension. */
+	const struct inboxd_tree broken[] = {
+		good, {.text = inboxd_text("["), .kind = INBOXD_OWN_JSON}};
+	const struct inboxd_tree list = {.items = broken, .count = 2, .kind = INBOXD_OWN_ARRAY};
+	expect(&memory, &list, &integers, "!is not JSON");
+
+	const struct inboxd_tree member = {.name = inboxd_text("\xff")};
+	const struct inboxd_tree object = {.items = &member, .count = 1, .kind = INBOXD_OWN_OBJECT};
+	expect(&memory, &object, &as_json, "!not UTF-8");
+	arena_done(&memory);
+}
+END_TEST
+
+START_TEST(the_list_of_raw_strings_is_optional)
+{
+	struct arena memory = {0};
+	struct conversion c = {&memory};
+	const struct inboxd_tree node = node_of(&memory, &(struct value)TEXT("\\x00"));
+	struct db_value parameter;
+	ck_assert(convert_to_parameter(&c, &node, &bytea, &parameter) && !parameter.binary);
+	arena_done(&memory);
+}
+END_TEST
+
+START_TEST(a_column_has_its_kind_and_is_opened_if_there_is_room)
+{
+	static const struct {
+		struct value value;
+		uint32_t kind, count;
+		size_t room; /* With 0, it has nothing to open. */
+	} cases[] = {{OF(json, "1"), INBOXD_IS_NUMBER}, {OF(json, "true"), INBOXD_IS_BOOL},
+		{OF(json, "false"), INBOXD_IS_BOOL}, {OF(json, "\"\""), INBOXD_IS_STRING},
+		{OF(text, NULL), INBOXD_IS_NULL}, {OF(json, " [1, 2]"), INBOXD_IS_ARRAY, 2, 3},
+		{OF(json, "{\"a\": 1}"), INBOXD_IS_OBJECT, 1, 2},
+		{OF(json, "[]"), INBOXD_IS_ARRAY, 0, 1},
+		{OF(integers, "{1,2}"), INBOXD_IS_ARRAY, 2, 2},
+		{OF(pair, "(1,a)"), INBOXD_IS_RECORD, 2, 2}};
+	struct arena memory = {0};
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		struct inboxd_tree node = node_of(&memory, &cases[i].value);
+		size_t room = cases[i].room, too_little = room - 1;
+		ck_assert_msg(node.kind == cases[i].kind, "case %zu", i);
+		if (room == 0)
+			continue;
+		ck_assert(!column_open(&memory, &node, &too_little) && column_is_closed(&node));
+		ck_assert_msg(column_open(&memory, &node, &room) && room == 0, "case %zu", i);
+		ck_assert(
+			node.count == cases[i].count && tree_type_of(&node) == cases[i].value.type);
+		ck_assert(node.count == 0 || inboxd_is(node.items[0].text, "1"));
+	}
+	/* A loop over an empty array opens it each time, and compares its items. */
+	struct inboxd_tree empty = node_of(&memory, &(struct value)OF(integers, "{}"));
+	const struct inboxd_tree *items = empty.items;
+	ck_assert(column_open(&memory, &empty, &(size_t){0}) && empty.items == items);
+
+	/* An opened column is passed on as it was printed, too. */
+	struct inboxd_tree list = node_of(&memory, &(struct value)OF(integers, "{1,2}"));
+	ck_assert(column_open(&memory, &list, &(size_t){2}));
+	expect(&memory, &list, &integers, "{1,2}");
+	arena_done(&memory);
+}
+END_TEST
+
 START_TEST(the_server_is_asked_for_a_type_only_if_that_matters)
 {
 	static const struct {
@@ -275,7 +411,9 @@ START_TEST(the_server_is_asked_for_a_type_only_if_that_matters)
 		{BYTES("a")}, {OF(boolean, "t")}, {J("1.0"), true}, {J("1e3"), true},
 		{NUMBER("-"), true}, {NUMBER(".5"), true}, {J("\"a\""), true}, {J("[]"), true},
 		{TEXT("\\"), true}, {TEXT("\xff"), true}, {BYTES("\\"), true},
-		{OF(bytea, "\\x61"), true}, {OF(json, "null"), true}, {OF(json, "true"), true}};
+		{OF(bytea, "\\x61"), true}, {OF(json, "null"), true}, {OF(json, "true"), true},
+		{NUMBER(&"x112"[2])}, {NUMBER("1-2"), true}, {NUMBER("-1e3"), true},
+		{NUMBER("-1.5"), true}, {{INBOXD_OWN_TEXT, "a\0b", .size = 3}, true}};
 	struct arena memory = {0};
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		const struct inboxd_tree node = node_of(&memory, &cases[i].value);
@@ -287,5 +425,6 @@ START_TEST(the_server_is_asked_for_a_type_only_if_that_matters)
 END_TEST
 
 UNIT_SUITE("host/convert", each_value_is_written_for_its_type,
-	values_that_a_plugin_has_built_are_checked,
+	values_that_a_plugin_has_built_are_checked, a_bad_value_is_refused_wherever_it_is,
+	the_list_of_raw_strings_is_optional, a_column_has_its_kind_and_is_opened_if_there_is_room,
 	the_server_is_asked_for_a_type_only_if_that_matters)

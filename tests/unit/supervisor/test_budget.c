@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Simulates daemons that share a server with 100 connections, in steps of 20 ms. */
+/* Simulates daemons that share a server with 100 connections, in steps of 20 ms, and
+ * tests single decisions. */
 #include "supervisor/budget.h"
 
 #include "unit.h"
@@ -133,7 +134,111 @@ START_TEST(without_a_server_only_first_workers_run)
 }
 END_TEST
 
+/* ---- single decisions ------------------------------------------------------------------------ */
+
+enum { NOW = 100000 };
+
+/* clang-format off */
+#define SERVER(age_ms, sessions) .capacity = {NOW - (age_ms), sessions, RESERVE}
+#define POOLER(age_ms) .capacity = {NOW - (age_ms), .is_unlimited = true}
+#define HAS(n, wanted) {wanted, n, 1, n}
+#define NEW(cost) {1, 0, cost, 0}
+
+static const struct decision {
+	const char *title;
+	struct budget before;
+	struct budget_facts facts;
+	struct claimant all[3];
+	uint32_t granted[3];
+	struct budget after;
+	bool is_soon;
+} decisions[] = {
+	{"nobody wants more", {.held_ms = NOW - 1}, {SERVER(0, 100)}, {HAS(1, 1)}, {1}},
+	{"a round takes a third", {0}, {SERVER(1499, 20)}, {HAS(1, 20)}, {4}, {NOW}, true},
+	{"draining sessions count", {0}, {SERVER(0, 20), .draining = 6}, {HAS(1, 20)},
+		{2}, {NOW}, true},
+	{"ending workers count", {0}, {SERVER(0, 20)}, {{20, 7, 1, 1}}, {2}, {NOW}, true},
+	{"the reserve stays free", {0}, {SERVER(0, 11)}, {HAS(1, 20)}, {1}},
+	{"a round waits for its logins", {NOW - 2999}, {SERVER(0, 20), .is_logging_in = true},
+		{HAS(1, 20)}, {1}, {NOW - 2999}, true},
+	{"but not for ever", {NOW - 3000}, {SERVER(0, 20), .is_logging_in = true},
+		{HAS(1, 20)}, {4}, {NOW}, true},
+	{"the capacity is older than the round", {NOW - 100}, {SERVER(101, 20)}, {HAS(1, 20)},
+		{1}, {NOW - 100}},
+	{"the capacity is not fresh", {0}, {SERVER(1500, 20)}, {HAS(1, 20)}, {1}},
+	{"the machine has just started", {0}, {.now_ms = 1000}, {HAS(3, 20)}, {3}},
+	{"connections were lacking", {.calm_until_ms = NOW + 1}, {SERVER(0, 20)}, {HAS(1, 20)},
+		{1}, {.calm_until_ms = NOW + 1}},
+	{"a pooler admits all at once", {0}, {POOLER(9999), .most = 12}, {HAS(1, 20)},
+		{12}, {NOW}, true},
+	{"unless its answer is stale", {0}, {POOLER(10000)}, {HAS(1, 20)}, {1}},
+	{"the fewest workers come first", {0}, {SERVER(0, 18)}, {HAS(3, 9), HAS(2, 9)},
+		{3, 3}, {NOW}, true},
+	{"in either order", {0}, {SERVER(0, 18)}, {HAS(2, 9), HAS(3, 9)}, {3, 3}, {NOW}, true},
+	{"unless they are enough", {0}, {SERVER(0, 18)}, {HAS(2, 2), HAS(3, 9)},
+		{2, 4}, {NOW}, true},
+	{"all sessions of a worker must fit", {0}, {POOLER(0), .most = 10},
+		{{9, 1, 2, 1}, {1, 5, 1, 1}}, {2, 1}, {NOW}, true},
+
+	{"a lack takes workers back", {0}, {SERVER(9999, 12)}, {HAS(5, 5)},
+		{2}, {.calm_until_ms = NOW + 5000}},
+	{"unless it is stale", {0}, {SERVER(10000, 12)}, {HAS(5, 5)}, {5}},
+	{"or may come from our logins", {0}, {.capacity = {NOW, 13, RESERVE, .unsure = 2}},
+		{HAS(5, 9)}, {5}},
+	{"a first worker stays", {0}, {SERVER(0, 10)}, {HAS(1, 5)}, {1}},
+	{"unwanted workers are no lack", {0}, {SERVER(0, 14)}, {HAS(5, 2)}, {2}},
+	{"nor is an uneven share", {0}, {SERVER(0, 16)}, {HAS(5, 9), HAS(1, 9)}, {3, 1}},
+	{"also beside unwanted workers", {0}, {SERVER(0, 17)}, {HAS(5, 9), HAS(1, 9), HAS(4, 1)},
+		{3, 1, 1}},
+
+	{"few first workers log in blindly", {0}, {0}, {NEW(2), NEW(2), NEW(2)},
+		{1, 1, 0}, {NOW, NOW}, true},
+	{"the others wait for them", {NOW - 1}, {.is_logging_in = true}, {NEW(1)},
+		{0}, {NOW - 1, NOW}, true},
+	{"for one round", {NOW - 1, NOW - 3000}, {.is_logging_in = true}, {NEW(5), NEW(5)},
+		{1, 1}, {NOW, NOW}, true},
+	{"they may use half of the reserve", {0}, {SERVER(0, 11)}, {NEW(1), NEW(1), NEW(1)},
+		{1, 1, 0}, {NOW, NOW}, true},
+	{"they wait for another daemon", {0, NOW - 5999}, {SERVER(0, 5)}, {NEW(1)},
+		{0}, {0, NOW - 5999}, true},
+	{"until it should have yielded", {0, NOW - 6000}, {SERVER(0, 5)}, {NEW(5), NEW(5)},
+		{1, 1}, {NOW, NOW}, true},
+	{"a pooler admits them all", {0}, {POOLER(0)}, {NEW(5), HAS(3, 9), NEW(5)},
+		{1, 3, 1}, {NOW, NOW}, true},
+};
+/* clang-format on */
+
+START_TEST(each_fact_has_its_effect_on_a_decision)
+{
+	for (size_t i = 0; i < sizeof decisions / sizeof decisions[0]; i++) {
+		struct decision d = decisions[i];
+		size_t n = 0;
+		while (n < 3 && d.all[n].cost != 0)
+			n++;
+		d.facts.now_ms = d.facts.now_ms != 0 ? d.facts.now_ms : NOW;
+		const bool is_soon = budget_decide(&d.before, &d.facts, d.all, n);
+		for (size_t k = 0; k < n; k++)
+			ck_assert_msg(d.all[k].granted == d.granted[k], "%s: consumer %zu has %u",
+				d.title, k, d.all[k].granted);
+		ck_assert_msg(memcmp(&d.before, &d.after, sizeof d.after) == 0, "%s", d.title);
+		ck_assert_msg(is_soon == d.is_soon, "%s", d.title);
+	}
+}
+END_TEST
+
+START_TEST(sessions_are_allowed_unless_they_are_known_not_to_fit)
+{
+	struct budget_facts f = {NOW, {NOW, 20, RESERVE, .unsure = 2}};
+	ck_assert(budget_allows(&f, 12) && !budget_allows(&f, 13));
+	f.most = 50;
+	ck_assert(!budget_allows(&f, 13));
+	f.capacity.at_ms = 0;
+	ck_assert(budget_allows(&f, 50) && !budget_allows(&f, 51));
+}
+END_TEST
+
 UNIT_SUITE("supervisor/budget", a_second_daemon_gets_its_first_workers_and_the_server_is_never_full,
 	further_workers_yield_to_the_application_and_first_ones_do_not,
 	consumers_share_the_option_evenly_by_their_sessions,
-	without_a_server_only_first_workers_run)
+	without_a_server_only_first_workers_run, each_fact_has_its_effect_on_a_decision,
+	sessions_are_allowed_unless_they_are_known_not_to_fit)
