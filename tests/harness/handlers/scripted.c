@@ -68,6 +68,10 @@ static int32_t take(host_t *host, struct inboxd_call *call, char *step)
 	const struct inboxd_value argument = inboxd_text(value);
 	STEP("error", host->exec(call, "SELECT raise($1)", 1, &argument, NULL));
 	STEP("late", host->queue(call, "SELECT raise($1)", 1, &argument));
+	/* This row has the value as a text, a NULL, and the value as bytes. */
+	STEP("row",
+		host->queue(call, "INSERT INTO t VALUES ($1, $2, $3)", 3,
+			(struct inboxd_value[]){argument, {0}, host->bytea(call, argument)}));
 	/* The parameter $1 of a statement follows its text behind "|". */
 	char *bar = strchr(value, '|');
 	const uint32_t n = bar != NULL && strstr(value, "$1") != NULL;

@@ -292,8 +292,8 @@ static void deflate_body(struct draft *draft, struct bytes body)
 
 static void read_detail(char *text, struct draft *draft, struct item *item)
 {
-	static const char *const flags[] = {
-		"alone", "concurrent", "near_limit", "", "resumed", "solo", "", "refused"};
+	static const char *const flags[] = {"alone", "concurrent", "near_limit", "", "resumed",
+		"solo", "often_busy", "refused"};
 	static const char filler[1 << 16];
 	const char *value = strchr(text, '=') != NULL ? strchr(text, '=') + 1 : "";
 	const uint16_t n = (uint16_t)strtoul(value, NULL, 10);
