@@ -53,6 +53,12 @@ struct tx_result {
 	bool must_wait;    /* The runner allows no other try now. */
 };
 
+/* Returns whether a try has failed in a session that is still usable. */
+static inline bool is_rolled_back(enum rc rc)
+{
+	return rc == RC_RETRY || rc == RC_REJECT;
+}
+
 /* A series has consecutive messages of a frame that one runner runs in one session.  Its
  * transactions share a flush. */
 struct series {

@@ -80,7 +80,7 @@ static enum step step_of(
 	if (t->rc == RC_RETRY && t->n_runnable == 1 && t->items[0].is_again &&
 		!before->is_performing_again)
 		return STEP_PERFORM_AGAIN;
-	if (t->must_wait || (t->rc != RC_RETRY && t->rc != RC_REJECT))
+	if (t->must_wait || !is_rolled_back(t->rc))
 		return STEP_STOP;
 	if (may_be_race(route, before, t))
 		return STEP_REPEAT;

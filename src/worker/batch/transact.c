@@ -314,6 +314,8 @@ static void excuse_if_outdated(struct running *r)
 	if (!r->t->was_outdated)
 		return;
 	r->b->items[0].outcome = HOST_NOT_RUN;
+	if (!db_conn_is_alive(r->w->session.db, false)) /* The guard has not answered. */
+		return;
 	log_event(L_INFO, "statements_outdated",
 		LS("reason", "a table, function or setting has changed"),
 		LS("next", "preparing them again, which does not count as an attempt"));
@@ -374,14 +376,14 @@ static enum rc run_transaction(struct running *r)
 		rc = commit(r);
 	else
 		roll_back(w);
-	if ((rc == RC_RETRY || rc == RC_REJECT) && r->t->n_runnable != 0) {
+	if (is_rolled_back(rc) && r->t->n_runnable != 0) {
 		const enum db_interruption why = db_interruption(w->session.db);
 		if (why != DB_NOT_INTERRUPTED)
 			rc = fail_interrupted(r, why);
 		else
 			rc = explain_cancel(r, rc);
 	}
-	if (rc == RC_RETRY || rc == RC_REJECT)
+	if (is_rolled_back(rc))
 		excuse_if_outdated(r);
 	count(r, rc == RC_OK, begun_us);
 	return rc;
