@@ -75,7 +75,7 @@ static bool decide(struct supervisor *s, const struct config_database *database,
 	n = 0;
 	DL_FOREACH (s->units, u) {
 		if (!u->has_handlers || strcmp(u->database, database->name) != 0 ||
-			(u->lead->life == 0 && is_waiting(s, u)))
+			is_waiting(s, u))
 			continue;
 		all[n] = claimant_of(u, b->budget.round_ms, &f.is_logging_in);
 		if (u->state == UNIT_RUNNING)

@@ -45,7 +45,7 @@ static inline bool is_stopping(const struct supervisor *s)
 /* After a reload, a new unit waits until the old one of the same name has ended. */
 static inline bool is_waiting(const struct supervisor *s, const struct unit *u)
 {
-	return unit_find_like(s->units, u) != u;
+	return u->lead->life == 0 && unit_find_like(s->units, u) != u;
 }
 
 static inline bool has_real_commits(const struct supervisor *s)
