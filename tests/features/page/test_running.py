@@ -27,10 +27,10 @@ class Running(Case):
         shop.sql(HOLDING)
         # A batch that hangs is split after a fifth of this time.
         administer(f"ALTER DATABASE {shop.value('SELECT current_database()')} SET deadlock_timeout = '10 min'")
+        for n in range(500):  # Batches grow only in a backlog of quick messages.
+            shop.send(str(n), type="placed")
         shop.process = shop.start()
         b.click("Running")
-        for n in range(500):  # Batches grow only with quick messages.
-            shop.send(str(n), type="placed")
         wait_for(lambda: shop.count("orders"), 500)
         shop.send("SECRET", type="placed")
         wait_for(lambda: self.rows("Consumer", "Worker", "Key", "Route", "Runs as"),
