@@ -174,17 +174,21 @@ static const char reads_sql[] = "SELECT array_agg(relid), array_agg(" ROWS_READ
 /* Finds a table of which $4 messages have read a thousand rows each since reads_sql.  The statement
  * $3 must name it, since other sessions count, too. */
 static const char scan_sql[] =
-	"SELECT relid::regclass, n / $4::bigint, compared.names, compared.have_index AND "
-	"current_setting('plan_cache_mode') <> 'force_custom_plan' FROM pg_stat_user_tables "
+	"SELECT relid::regclass, n / $4::bigint, relname FROM pg_stat_user_tables "
 	"LEFT JOIN unnest($1::oid[], $2::bigint[]) earlier (relid, was) USING (relid), "
-	"LATERAL (SELECT " ROWS_READ " - coalesce(was, 0) AS n) later, "
-	"LATERAL (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) AS names, "
-	"bool_and(EXISTS (SELECT FROM pg_index WHERE indrelid = relid AND indisvalid AND "
-	"attnum = ANY (indkey))) AS have_index FROM pg_attribute WHERE attrelid = relid AND "
-	"attname IN (SELECT m[1] FROM regexp_matches(substring(lower($3) FROM '\\mwhere\\M.*'), "
-	"'(\\w+)\"? ?(?:[<=>]+|in |between ) ?(?:any)? ?\\(?[$?]', 'g') m)) compared "
+	"LATERAL (SELECT " ROWS_READ " - coalesce(was, 0) AS n) later "
 	"WHERE n >= 1000 * $4::bigint AND "
 	"lower(relname) = ANY (regexp_split_to_array(lower($3), '\\W+')) ORDER BY n DESC LIMIT 1";
+
+/* Finds the columns of the table $1 among the names $2, and whether an index could serve them. */
+static const char columns_sql[] =
+	"SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum), "
+	"bool_and(indexed.is_in_any) AND bool_or(indexed.is_first) AND "
+	"current_setting('plan_cache_mode') <> 'force_custom_plan' FROM pg_attribute, "
+	"LATERAL (SELECT count(*) > 0 AS is_in_any, bool_or(attnum = indkey[0]) AS is_first "
+	"FROM pg_index WHERE indrelid = attrelid AND indisvalid AND attnum = ANY (indkey)) indexed "
+	"WHERE attrelid = (SELECT relid FROM pg_stat_user_tables WHERE relid::regclass::text = $1) "
+	"AND attname = ANY (string_to_array($2, E'\\n'))";
 
 static void find_scan(struct watching *w, const struct db_result *reads)
 {
@@ -201,10 +205,14 @@ static void find_scan(struct watching *w, const struct db_result *reads)
 		false);
 	if (db_result_rows(res) == 0)
 		return;
+	AUTO(buf) struct buf names = {0};
+	profile_add_compared(&names, statement->name, ctl_text(res, 0, 2));
+	AUTO(result) struct db_result *found = ctl_query(w->ctl, columns_sql,
+		VALUES(value_text(ctl_text(res, 0, 0)), value_text(buf_str(&names))), false);
 	p->scan = (struct scan){.table = xstrdup(ctl_text(res, 0, 0)),
 		.rows_each = ctl_integer(res, 0, 1),
-		.columns = ctl_text(res, 0, 2) != NULL ? xstrdup(ctl_text(res, 0, 2)) : NULL,
-		.has_index = bytes_equal(db_result_value(res, 0, 3), bytes_str("t")) &&
+		.columns = ctl_text(found, 0, 0) != NULL ? xstrdup(ctl_text(found, 0, 0)) : NULL,
+		.has_index = bytes_equal(db_result_value(found, 0, 1), bytes_str("t")) &&
 			p->consumer->database->prepared_statements};
 }
 

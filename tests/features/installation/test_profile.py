@@ -117,6 +117,12 @@ class Profile(Case):
         self.start(plugin(statement="SELECT * FROM event WHERE reference = $1"), 3000)
         self.expect("index", r"rows of public.event.*index on public.event \(reference\)", "server")
 
+    def test_columns_of_other_tables_and_a_useless_index_do_not_mislead(self):
+        self.site.sql("CREATE TABLE owner (id) AS VALUES (1); CREATE INDEX ON event ((id + 0), reference)")
+        self.start(plugin(statement="SELECT (SELECT count(*) FROM event WHERE reference = $1) FROM owner WHERE id = $1"),
+                   3000)
+        self.expect("index", r"index on public.event \(reference\)", "server")
+
     def test_a_generic_plan(self):
         self.site.sql(f"ALTER DATABASE {self.site.name} SET plan_cache_mode = force_generic_plan")
         self.start(plugin(statement="SELECT * FROM event WHERE tenant = $1 ORDER BY id DESC LIMIT 1"), 3000)
