@@ -10,7 +10,6 @@
 #include "ctl/rehearse/report.h"
 
 #include <errno.h>
-#include <libgen.h>
 #include <sys/param.h>
 
 enum { LIMIT = 100, LIMIT_MAX = 1000000, SCAN_BYTES = 64 * 1024 * 1024 };
@@ -36,27 +35,29 @@ static const struct config *load_new_config(const struct rehearsal *r)
 	ctl_exit(&r->selection.ctl, EX_CONFIG);
 }
 
-static enum rc copy_with_new_handler(
-	struct rehearsal *r, const struct config *config, struct err *err)
+static void read_new_handler(struct rehearsal *r, struct handler_file *ret_file, struct build *ret)
 {
-	struct side *side = &r->sides[SIDE_NEW];
-	AUTO(free) char *path = xstrdup(r->new_handler);
-	const char *file = basename(path), *suffix = strrchr(file, '.');
+	const char *suffix = strrchr(r->new_handler, '.');
 	if (suffix == NULL || strcmp(suffix, ".so") != 0)
 		ctl_fail(&r->selection.ctl, EX_USAGE,
 			"--new-handler takes a file NAME.so; for another statement or program, use "
 			"--new-config");
-	AUTO(free) char *name = xstrndup(file, strlen(file) - strlen(".so"));
-	AUTO(free) char *directory = realpath(dirname(path), NULL);
-	if (directory == NULL || access(r->new_handler, R_OK) != 0)
+	if (access(r->new_handler, R_OK) != 0)
 		ctl_fail(&r->selection.ctl, EX_NOINPUT, "--new-handler: cannot read %s: %s",
 			r->new_handler, strerror(errno));
-	const struct string_list beside = {&directory, 1};
+	try_read_file(&r->selection.ctl, r->new_handler, ret_file, ret);
+}
+
+static enum rc copy_with_new_handler(struct rehearsal *r, const struct config *config,
+	const struct handler_file *file, struct build *take, struct err *err)
+{
+	struct side *side = &r->sides[SIDE_NEW];
+	const char *slash = strrchr(r->new_handler, '/');
+	const char *base = slash != NULL ? slash + 1 : r->new_handler;
+	AUTO(free) char *name = xstrndup(base, strlen(base) - strlen(".so"));
 	const char *replaced =
 		try_find_replaced(&r->selection.ctl, side->consumer, "--new-handler", name);
-	struct handler_copy copy;
-	if (handler_copy_take(&beside, name, config->runtime_directory, &copy, err) != RC_OK)
-		return err->rc;
+	struct handler_copy copy = try_copy_file(&r->selection.ctl, file, take);
 	return handler_copies_read(config, side->consumer,
 		&(struct handler_source){config->runtime_directory}, replaced, &copy, &side->copies,
 		err);
@@ -69,7 +70,11 @@ static void prepare_sides(struct rehearsal *r)
 	struct side *present = &r->sides[SIDE_PRESENT], *new = &r->sides[SIDE_NEW];
 	struct err err;
 	try_restart_for_sanitizers(ctl, r->new_handler, NULL, r->selection.consumer);
-	/* The new file comes first, because reading the present one makes us the service's user. */
+	/* The new files come first, because reading the present one makes us the service's user. */
+	struct handler_file file;
+	struct build build;
+	if (r->new_handler != NULL)
+		read_new_handler(r, &file, &build);
 	const struct config *config = r->new_config != NULL ? load_new_config(r) : ctl_config(ctl);
 	const struct config_consumer *c = ctl_find_consumer(ctl, r->selection.consumer);
 	*present = (struct side){.name = "present", .consumer = c};
@@ -87,7 +92,7 @@ static void prepare_sides(struct rehearsal *r)
 	if (handler_copies_take(ctl->config, c, &present->copies, &err) != RC_OK)
 		ctl_fail(ctl, ctl_exit_code(&err), "%s: %s", ctl->config->path, err_words(&err));
 	daemon_warn_of_other_builds(ctl, c, &present->copies, NULL);
-	if ((r->new_handler != NULL ? copy_with_new_handler(r, config, &err)
+	if ((r->new_handler != NULL ? copy_with_new_handler(r, config, &file, &build, &err)
 				    : handler_copies_take(
 					      config, new->consumer, &new->copies, &err)) != RC_OK)
 		ctl_fail(ctl, ctl_exit_code(&err), "%s: %s", config->path, err_words(&err));
@@ -175,7 +180,8 @@ static void run_both(struct rehearsal *r, const struct try_parked *stored, struc
 				return;
 		}
 		m->findings = findings_of(facts, n);
-		if (!m->sides[SIDE_PRESENT].has_met_key || !m->sides[SIDE_NEW].has_met_key)
+		if (!m->sides[SIDE_PRESENT].has_met_key || !m->sides[SIDE_NEW].has_met_key ||
+			m->sides[SIDE_PRESENT].shape != m->sides[SIDE_NEW].shape)
 			findings_drop(&m->findings, SUBJECT_SENT);
 		if (m->findings.n == 0 || has_outcome(m, "timed_out"))
 			return;

@@ -14,6 +14,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
+#include <pwd.h>
 #include <link.h>
 #include <stdio.h>
 #include <sys/mman.h>
@@ -54,6 +55,19 @@ static enum rc not_found(const struct string_list *directories, const char *name
 		name, buf_str(&searched), buf_str(&names));
 }
 
+/* Commands that root starts become the service's user, which may surprise. */
+static enum rc cannot_look(const char *path, struct err *err)
+{
+	const int cause = errno;
+	const struct passwd *user = cause == EACCES ? getpwuid(geteuid()) : NULL;
+	if (user == NULL)
+		return err_set(err, RC_FATAL, "cannot look at %s: %s", path, strerror(cause));
+	return err_set(err, RC_FATAL,
+		"cannot look at %s: %s for the user %s; move the handler to where that user can "
+		"read it",
+		path, strerror(cause), user->pw_name);
+}
+
 enum rc handler_find(const struct string_list *directories, const char *name,
 	struct handler_file *ret, struct err *err)
 {
@@ -66,8 +80,7 @@ enum rc handler_find(const struct string_list *directories, const char *name,
 		if (n >= (int)sizeof this.path || stat(this.path, &this.st) != 0) {
 			if (errno == ENOENT || errno == ENOTDIR)
 				continue;
-			return err_set(
-				err, RC_FATAL, "cannot look at %s: %s", this.path, strerror(errno));
+			return cannot_look(this.path, err);
 		}
 		if (found.path[0] == '\0')
 			found = this;
@@ -124,8 +137,7 @@ enum rc handler_check_directories(const char *path, struct err *err)
 		AUTO(free) char *directory = xstrndup(path, p == path ? 1 : (size_t)(p - path));
 		struct stat st;
 		if (stat(directory, &st) != 0)
-			return err_set(
-				err, RC_FATAL, "cannot look at %s: %s", directory, strerror(errno));
+			return cannot_look(directory, err);
 		if (check_owner(directory, &st, err) != RC_OK)
 			return err->rc;
 	}
@@ -139,7 +151,7 @@ static enum rc check_trust(int fd, const char *path, struct err *err)
 	struct stat st;
 	AUTO(free) char *real = realpath(path, NULL);
 	if (real == NULL || fstat(fd, &st) != 0)
-		return err_set(err, RC_FATAL, "cannot look at %s: %s", path, strerror(errno));
+		return cannot_look(path, err);
 	if (!S_ISREG(st.st_mode))
 		return err_set(err, RC_FATAL, "%s is no regular file", path);
 	if (check_owner(path, &st, err) != RC_OK)

@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/hash.h"
 #include "base/json.h"
 
 #include <errno.h>
@@ -77,6 +78,7 @@ static void note_fact(void *run, const char *name, struct bytes value)
 static void note_sent(struct run *r, size_t n, const struct db_value *args)
 {
 	AUTO(free) char *subject = xasprintf(SUBJECT_SENT " %u", ++r->n_statements);
+	r->result.shape = hash_quick(r->result.shape + HASH_QUICK_START, bytes_of(&n, sizeof n));
 	for (size_t i = 0; i < n; i++) {
 		AUTO(free) char *name = xasprintf("$%zu", i + 1);
 		AUTO(buf) struct buf value = {0};

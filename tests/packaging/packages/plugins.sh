@@ -27,6 +27,7 @@ install_and_start() {
 	DEBIAN_FRONTEND=noninteractive quietly apt-get install -y --no-install-recommends ./build/deb/inboxd{,-dev}_*.deb
 	test -s "$(pkg-config --variable=bindingdir inboxd)/inboxd.rs"
 	useradd --create-home author
+	chmod 700 /home/author
 	cd /home/author
 	set_up_service
 	quietly sql "$(cat /usr/src/src/bindings/project/schema.sql); INSERT INTO customer VALUES ('ann', 9), ('bob', 9)"
@@ -63,6 +64,7 @@ author() {
 	quietly inboxctl replay --consumer "$name" --build 2.0.0 --yes
 	within 30 prints 1 purchases "$name-2"
 	within 30 prints 2 purchases "$name-1"
+	says '[0-9]+ same' inboxctl rehearse --consumer "$name" --new-handler "$name/$name.so"
 }
 
 a_plugin_in_c() { author c in_c in_c.c 'if (name[0] == 98) *(volatile int *)inboxd_state(in) = 1;'; }
