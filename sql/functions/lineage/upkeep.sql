@@ -7,12 +7,13 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   UPDATE @schema@.lineage SET swept_at = now() + interval '1 second' WHERE (swept_at >= now()) IS NOT TRUE
 $$;
 
--- Records which keys the former retention of a consumer may have deleted, because a longer one does not bring them back.  The
--- minute is for a janitor that reads the former value before this change is committed.
+-- Records which keys the former retention of a consumer may have deleted until the last sweep, because a longer one does not
+-- bring them back.  The minute is for a janitor that reads the former value before this change is committed.
 CREATE OR REPLACE FUNCTION @schema@.note_expiry() RETURNS trigger
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  NEW.expired_until := greatest(NEW.expired_until, clock_timestamp() - greatest(OLD.keep_s - 60, 0) * interval '1 second');
+  NEW.expired_until := greatest(NEW.expired_until, (
+    SELECT l.swept_at - greatest(OLD.keep_s - 60, 0) * interval '1 second' FROM @schema@.lineage l));
   RETURN NEW;
 END $$;
 
@@ -88,5 +89,5 @@ BEGIN
 END $$;
 
 REVOKE ALL ON FUNCTION
-  @schema@.note_sweep, @schema@.forget_witnesses, @schema@.note_misdated, @schema@.misdated_within, @schema@.mend_times
+  @schema@.note_sweep, @schema@.note_expiry, @schema@.forget_witnesses, @schema@.note_misdated, @schema@.misdated_within, @schema@.mend_times
   FROM PUBLIC;

@@ -538,6 +538,12 @@ class DeletedKeys(Case):
         shop.daemon = shop.start().wait_until_ready()
         self.assert_nothing_runs_again(shop)
 
+    def test_a_shorter_retention_that_has_deleted_nothing_refuses_nothing(self):
+        shop = self.begin_with_keys()
+        shop.sql("UPDATE messaging.consumer SET keep_s = 1; UPDATE messaging.consumer SET keep_s = 3600")
+        shop.ctl("recover", "--since", "10m", "--yes")
+        self.assertEqual(list(range(10)), sorted(shop.effects("c")))
+
     def test_they_open_no_gap_after_a_restart_of_the_server(self):
         shop = self.begin_with_keys()
         shop.daemon.kill()
