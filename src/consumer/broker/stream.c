@@ -87,10 +87,11 @@ enum stream_problem stream_check_mark(struct stream *s, struct bytes message, bo
 {
 	struct reader r = reader_of(message);
 	struct message m;
-	/* A message that was not there at first has been published since. */
-	const bool is_same = is_large || s->awaited_mark == MARK_ANY
-		? !s->is_silent
-		: message_decode(&r, &m) && order_mark(&m) == s->awaited_mark;
+	/* A message that has come late may have been published since, so it must lack a hash, too.
+	 */
+	const bool is_any = s->awaited_mark == MARK_ANY;
+	const bool is_same = is_large || (is_any && !s->is_silent) ||
+		(message_decode(&r, &m) && order_mark(&m) == (is_any ? 0 : s->awaited_mark));
 	s->awaited_mark = 0;
 	if (!is_same)
 		return STREAM_REPLACED;
@@ -100,7 +101,8 @@ enum stream_problem stream_check_mark(struct stream *s, struct bytes message, bo
 
 enum stream_problem stream_check_unreadable(struct stream *s)
 {
-	s->skips_mark = s->awaited_mark == MARK_ANY && !s->is_silent;
+	s->skips_mark = s->awaited_mark == MARK_ANY;
+	s->is_silent &= !s->skips_mark;
 	s->awaited_mark = 0;
 	return s->skips_mark ? STREAM_UNREADABLE : STREAM_REPLACED;
 }

@@ -51,8 +51,7 @@ bool stream_begin(struct stream *s, uint64_t *ret_offset);
 enum stream_problem stream_accept(struct stream *s, uint64_t offset, struct offsets *ret);
 
 /* Compares the first delivery with awaited_mark, and ends the wait for it.  message: encoded.  A
- * large one has no body here.  Without a hash to compare, it passes unless the stream was silent.
- */
+ * large one has no body here, and passes. */
 enum stream_problem stream_check_mark(struct stream *s, struct bytes message, bool is_large);
 /* The same for an undecodable delivery, after which the connection can read nothing. */
 enum stream_problem stream_check_unreadable(struct stream *s);

@@ -124,6 +124,10 @@ START_TEST(a_silence_lasts_until_the_position_changes_or_a_later_message_comes)
 	}
 	ck_assert(stream_note_stored(&s, (struct position){100, 0}));
 	ck_assert_ptr_null(stream_trouble(&s));
+	(void)begin(100, MARK_ANY);
+	s.is_silent = true; /* The delivery was only slow, and has no hash either. */
+	ck_assert_int_eq(stream_check_mark(&s, bytes_str(""), true), STREAM_OK);
+	ck_assert_ptr_null(stream_trouble(&s));
 	(void)begin(100, 7);
 	s.is_silent = true;
 	ck_assert_int_eq(stream_accept(&s, 100, &at), STREAM_OK);
