@@ -3,6 +3,7 @@
 #ifndef INBOXD_SUPERVISOR_INTERNAL_H
 #define INBOXD_SUPERVISOR_INTERNAL_H
 
+#include "supervisor/memory.h"
 #include "supervisor/restart.h"
 #include "supervisor/unit.h"
 #include "supervisor/watcher.h"
@@ -34,6 +35,7 @@ struct supervisor {
 	uint64_t stopping_since_ms; /* 0: not stopping */
 	uint64_t ready_until_ms;    /* 0: READY=1 was sent */
 	uint64_t status_at_ms, builds_at_ms, memory_at_ms, orphans_at_ms;
+	struct memory_suspect suspect;
 	char status[2048];
 };
 

@@ -6,8 +6,14 @@
 
 #include "supervisor/unit.h"
 
-/* Near the limit, stops the largest worker whose handler runs, if it has more than its share.
- * Returns when to call it again. */
-uint64_t memory_watch(struct unit *units, uint64_t now_ms);
+/* Holds the largest worker, and its memory when the daemon came near the limit. */
+struct memory_suspect {
+	pid_t pid; /* 0: there is none */
+	uint64_t bytes;
+};
+
+/* Near the limit, stops the largest worker if its handler lets it grow further.  Returns when to
+ * call it again. */
+uint64_t memory_watch(struct memory_suspect *suspect, struct unit *units, uint64_t now_ms);
 
 #endif

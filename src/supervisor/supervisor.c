@@ -9,7 +9,6 @@
 #include "plugin/accepted.h"
 #include "stats/warnings.h"
 #include "supervisor/internal.h"
-#include "supervisor/memory.h"
 #include "tracer/tracer.h"
 
 #include <signal.h>
@@ -122,7 +121,7 @@ static void drain_units(struct supervisor *s, uint64_t now_ms)
 static uint64_t step_units(struct supervisor *s, uint64_t now_ms)
 {
 	if (now_ms >= s->memory_at_ms)
-		s->memory_at_ms = memory_watch(s->units, now_ms);
+		s->memory_at_ms = memory_watch(&s->suspect, s->units, now_ms);
 	uint64_t next = s->memory_at_ms;
 	struct unit *u, *tmp;
 	bool is_changing = false;

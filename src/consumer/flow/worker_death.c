@@ -29,7 +29,7 @@ struct death death_of(const struct worker_process *p, const struct control *m)
 		.report = buf_bytes(&p->report),
 	};
 	const char *memory = m->over_memory
-		? "; it held more than worker.memory_max or its share of memory"
+		? "; it held more than worker.memory_max, or than the container has left"
 		: "";
 	if (m->timed_out)
 		(void)snprintf(death.detail, sizeof death.detail,

@@ -22,6 +22,20 @@ static int handle(inboxd_context *in)
 }
 INBOXD_PLUGIN(.handle = handle)
 """
+STAYS = """#include <inboxd/plugin.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+static int fill(inboxd_context *in)
+{
+    return memset(malloc(225 << 20), 1, 225 << 20) == NULL;
+}
+static int handle(inboxd_context *in)
+{
+    return usleep(700000);
+}
+INBOXD_PLUGIN(.open = fill, .handle = handle)
+"""
 
 
 @unittest.skipIf(run([*LIMITED, "max", "true"], None).returncode, "it needs a mount namespace")
@@ -37,12 +51,22 @@ class Memory(Case):
         daemon.wait_for(lambda: sizes.append(proportional_mib(daemon.pid)) or self.site.count("t") == 300)
         self.assertTrue(10 < max(sizes) < 128, max(sizes))
 
-    def assert_stopped_in_time(self, **options):
+    def configure_plugin(self, source, **options):
         handlers = self.site.directory / "handlers"
         handlers.mkdir(mode=0o755)
-        run(["cc", "-shared", "-fPIC", "-I", ROOT / "src/include", "-o", handlers / "p.so", "-xc", "-"], input=GROWS)
+        run(["cc", "-shared", "-fPIC", "-I", ROOT / "src/include", "-o", handlers / "p.so", "-xc", "-"], input=source)
         self.site.configure({"handlers": {"directory": handlers}, "consumers": {"c": {
             "queue": "q", "handler": "p", "crash_limit": 1, "retry": {"immediate": 0, "delays": []}, **options}}})
+
+    def test_a_large_worker_that_does_not_grow_is_left_alone(self):
+        self.configure_plugin(STAYS, worker={"memory_max": "400MiB"})
+        self.send("a", range(3))
+        daemon = self.site.spawn(*self.inboxd(256 << 20))
+        daemon.wait_for(lambda: self.site.count("messaging.inbox") == 3 or "event=memory_low" in daemon.log())
+        self.assertNotIn("event=memory_low", daemon.log())
+
+    def assert_stopped_in_time(self, **options):
+        self.configure_plugin(GROWS, **options)
         self.send("a")
         daemon, sizes = self.site.spawn(*self.inboxd(256 << 20)), []
         daemon.wait_for(lambda: sizes.append(proportional_mib(daemon.pid)) or "event=process_died" in daemon.log())

@@ -16,8 +16,8 @@ START_TEST(the_detail_says_how_the_worker_ended)
 		{{.status = SIGSEGV, .was_killed = 1}, "worker killed by signal 11 (SIGSEGV)"},
 		{{.status = 200, .was_killed = 1}, "worker killed by signal 200 (SIG?)"},
 		{{.status = SIGKILL, .was_killed = 1, .over_memory = 1},
-			"worker killed by signal 9 (SIGKILL); it held more than worker.memory_max "
-			"or its share of memory"},
+			"worker killed by signal 9 (SIGKILL); it held more than worker.memory_max, "
+			"or than the container has left"},
 		{{.status = SIGKILL, .was_killed = 1, .timed_out = 1, .timeout_ms = 1500},
 			"handler over its time limit of 1500 ms, killed"},
 	};
