@@ -18,6 +18,7 @@
 enum {
 	STEP_EVERY_MS = 1000,
 	WAIT_LOG_EVERY_MS = 60000,
+	NEW_WORKER_MS = 5000, /* A drain waits so long for a worker that can count a crash. */
 	OUTCOME_MS =
 		15000, /* Gives a worker time to end a late program and to store the outcome. */
 };
@@ -153,9 +154,11 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 	if (facts.workers.busy + facts.workers.calls != 0 || tasks_must_park_in_drain(&facts))
 		return false;
 	/* Until its crash is counted, a retry keeps its lease, and its group or entity waits. */
-	if (c->tasks.crashes != NULL &&
-		(facts.workers.ready != 0 || workers_trouble(&c->workers) == NULL))
-		return false;
+	for (const struct crash *crash = c->tasks.crashes; crash != NULL; crash = crash->next)
+		if (facts.workers.ready != 0 ||
+			(workers_trouble(&c->workers) == NULL &&
+				now_ms < crash->at_ms + NEW_WORKER_MS))
+			return false;
 	if (c->window.n_decided != 0 && c->window.entry > c->window.confirmed &&
 		c->journal_state.trouble[0] == '\0')
 		return false;

@@ -44,6 +44,7 @@ void stats_build_add(struct stats *s, const char *consumer, const char *handler,
 	SET_TEXT(b->id, id);
 	SET_TEXT(b->refusal, refusal);
 	b->version[0] = '\0';
+	atomic_store(&b->is_listed, false);
 	atomic_store(&b->state, state);
 	atomic_store(&b->is_taken, true);
 }

@@ -295,6 +295,7 @@ enum build_state {
 
 struct stats_build {
 	_Atomic bool is_taken;
+	_Atomic bool is_listed; /* It has run, and the list of builds has it. */
 	_Atomic uint32_t state;
 	char consumer[64], handler[64], id[16];
 	char version[64]; /* by the workers */

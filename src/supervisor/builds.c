@@ -206,6 +206,9 @@ void builds_accept(struct builds *b, struct stats *stats)
 	}
 	if (has_news)
 		(void)write_list(b, &list);
+	for (struct stats_build *shown = stats->build; shown < stats->build + STATS_BUILDS; shown++)
+		if (stats_build_is_of(shown, b->consumer))
+			atomic_store(&shown->is_listed, true);
 }
 
 const char *builds_id(const struct builds *b, const char *handler)

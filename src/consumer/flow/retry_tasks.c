@@ -3,6 +3,8 @@
  * until a worker has counted them.  The time of each single retry is stored in the database. */
 #include "consumer/flow/flow.h"
 
+#include "base/clock.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -130,7 +132,10 @@ static void add_crash(struct tasks *s, struct retry_ref retry, bool timed_out, c
 	struct bytes report)
 {
 	struct crash *crash = xcalloc(1, sizeof *crash + report.size);
-	*crash = (struct crash){.retry = retry, .timed_out = timed_out, .report_size = report.size};
+	*crash = (struct crash){.retry = retry,
+		.timed_out = timed_out,
+		.at_ms = clock_ms(),
+		.report_size = report.size};
 	if (report.size != 0)
 		memcpy(crash->report, report.data, report.size);
 	(void)snprintf(crash->detail, sizeof crash->detail, "%s", detail);

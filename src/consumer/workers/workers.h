@@ -45,6 +45,7 @@ struct crash {
 	struct retry_ref retry;
 	bool timed_out;
 	char detail[128];
+	uint64_t at_ms;
 	uint64_t count_at_ms; /* UINT64_MAX: a worker is counting it */
 	struct crash *next;
 	size_t report_size;

@@ -171,6 +171,17 @@ static const struct stats_slot *find_starting(
 	return starting;
 }
 
+/* The supervisor notices with its next step that a build runs.  In a pause it may never run. */
+static void await_list_of_builds(const struct stats *running)
+{
+	enum { EVERY_MS = 20, MOST_MS = 3000 };
+	const uint64_t until_ms = clock_ms() + MOST_MS;
+	for (const struct stats_build *b = running->build; b < running->build + STATS_BUILDS; b++)
+		while (atomic_load(&b->is_taken) && !atomic_load(&b->is_listed) &&
+			clock_ms() < until_ms)
+			(void)poll(NULL, 0, EVERY_MS);
+}
+
 /* The daemon has its own limits for the end of old processes and for the start of a worker.  A
  * server that refuses is tried for ever. */
 unsigned daemon_await_change(
@@ -186,8 +197,10 @@ unsigned daemon_await_change(
 				"inboxd has ended; the change holds at its next start");
 		const bool is_draining = stats_get(supervisor, STATS_changing) != 0;
 		const struct stats_slot *c = find_starting(running, before, &n_changed);
-		if (!is_draining && c == NULL)
+		if (!is_draining && c == NULL) {
+			await_list_of_builds(running);
 			return n_changed;
+		}
 		if (until_ms == 0 || is_draining || stats_state(c) == CONSUMER_STARTING)
 			until_ms = clock_ms() + TROUBLE_MS;
 		else if (clock_ms() >= until_ms)

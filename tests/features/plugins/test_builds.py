@@ -5,6 +5,7 @@ import os
 import re
 import shutil
 import signal
+from datetime import datetime
 
 from author import Author, booking, plugin
 from harness import Daemon, query
@@ -71,10 +72,27 @@ class Reload(Builds):
                           ".open = f"))
         self.assertEqual(self.json("reload"), {"reloaded": True, "started": 1})
         self.assertEqual(self.json("status")["builds"][0]["version"], "2")
+        self.assertEqual([(b["version"], b["state"]) for b in self.json("builds")], [("2", "running"), ("1", "kept")])
         self.ship(booking(3, "3"))
         self.site.ctl("reload")
+        self.assertEqual(self.json("builds")[0]["version"], "3")
         self.site.ctl("rollback", "p")
         self.assertEqual(self.json("status")["builds"][0]["version"], "2")
+
+    def test_a_plugin_that_crashes_and_then_cannot_open_does_not_delay_its_replacement(self):
+        flag = self.site.directory / "crashed"
+        self.ship(booking(f'(creat("{flag}", 0600), abort(), 1)', "1", "#include <fcntl.h>\n#include <unistd.h>\n"
+                          f'static int f(inboxd_context *in) {{ if (!access("{flag}", 0)) abort(); return 0; }}',
+                          ".open = f"))
+        self.configure(group={"by": "message_id"})
+        self.start()
+        self.send()
+        self.daemon.wait_for(lambda: len(self.events("process_died")) >= 2)
+        self.ship(booking(2, "2"))
+        self.site.ctl("reload")
+        began, ended = (datetime.fromisoformat(re.match(r"time=(\S+)", self.events(name)[0])[1])
+                        for name in ("draining", "stopped"))
+        self.assertLess((ended - began).total_seconds(), 15)
 
     def test_a_consumer_that_cannot_work_and_a_wrong_file(self):
         self.ship(booking(1, "1"))
