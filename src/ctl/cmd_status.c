@@ -59,8 +59,8 @@ static int run_status(struct ctl *ctl)
 	status_add(&out, s, ctl->json ? STATUS_JSON : STATUS_TEXT, (uint64_t)time(NULL));
 	ctl_write(buf_bytes(&out));
 	if (!ctl->json && st->place.is_configured && ctl->config == NULL && geteuid() == 0)
-		(void)printf("\n%s has errors; inboxd runs with what it read earlier: see inboxd "
-			     "--check\n",
+		(void)printf("\n%s, or a file that it includes, has errors; inboxd runs with what "
+			     "it read earlier: see inboxd --check\n",
 			ctl->config_path);
 	return is_ready ? EX_OK : CTL_NO;
 }

@@ -295,7 +295,8 @@ static int32_t read_scaled(
 	if (decimal_read(bare_text(node), (unsigned)scale, ret))
 		return INBOXD_DONE;
 	(void)snprintf(wanted, sizeof wanted,
-		"a decimal with at most %d decimal places that fits into 64 bits", (int)scale);
+		"%s with at most %d decimal places that fits into 64 bits",
+		node->kind == INBOXD_IS_NUMBER ? "one" : "a decimal", (int)scale);
 	return refuse_kind(q, node, wanted);
 }
 

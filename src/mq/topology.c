@@ -32,7 +32,8 @@ static const char *remedy(uint16_t code, enum mq_cause cause)
 		       "on it and `read` on the exchange; without `topology:`, `read` on the queue "
 		       "is enough";
 	if (code == AMQP_NOT_FOUND)
-		return "inboxd makes no exchanges: make it, or correct the binding";
+		return "inboxd makes no exchanges: correct the binding, or declare the exchange in "
+		       "its publisher or by `rabbitmqctl import_definitions`";
 	return "see the broker's log";
 }
 
