@@ -87,8 +87,7 @@ enum stream_problem stream_check_mark(struct stream *s, struct bytes message, bo
 {
 	struct reader r = reader_of(message);
 	struct message m;
-	/* A message that has come late may have been published since, so it must lack a hash, too.
-	 */
+	/* A late message may have been published since, so it must lack a hash, too. */
 	const bool is_any = s->awaited_mark == MARK_ANY;
 	const bool is_same = is_large || (is_any && !s->is_silent) ||
 		(message_decode(&r, &m) && order_mark(&m) == (is_any ? 0 : s->awaited_mark));

@@ -119,8 +119,8 @@ class Profile(Case):
 
     def test_columns_of_other_tables_and_a_useless_index_do_not_mislead(self):
         self.site.sql("CREATE TABLE owner (id) AS VALUES (1); CREATE INDEX ON event ((id + 0), reference)")
-        self.start(plugin(statement="SELECT (SELECT count(*) FROM event WHERE reference = $1) FROM owner WHERE id = $1"),
-                   3000)
+        statement = "SELECT (SELECT count(*) FROM event WHERE reference = $1) FROM owner WHERE id = $1"
+        self.start(plugin(statement=statement), 3000)
         self.expect("index", r"index on public.event \(reference\)", "server")
 
     def test_a_generic_plan(self):
