@@ -442,7 +442,7 @@ static void read_all(struct trying *t)
 		replaced = try_copy_build(ctl, t->consumer, t->build, &copy);
 	}
 	try_copy_all(ctl, t->consumer, replaced, &copy, &t->copies);
-	daemon_warn_of_other_builds(ctl, t->consumer, &t->copies, replaced);
+	daemon_warn_of_other_builds(ctl, t->consumer, &t->copies, replaced, "--build");
 	for (size_t i = 0; i < t->n; i++)
 		complete(t, i);
 }

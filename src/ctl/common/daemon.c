@@ -230,8 +230,18 @@ char *daemon_find_store(struct ctl *ctl)
 	return accepted_store(state);
 }
 
+/* Routes with different options may each own a copy of one handler. */
+static bool is_first_with_handler(const struct config_consumer *c, size_t route)
+{
+	for (size_t i = 0; i < route; i++)
+		if (c->routes[i]->owns_file &&
+			strcmp(c->routes[i]->handler, c->routes[route]->handler) == 0)
+			return false;
+	return c->routes[route]->owns_file;
+}
+
 void daemon_warn_of_other_builds(struct ctl *ctl, const struct config_consumer *c,
-	const struct handler_copies *copies, const char *chosen)
+	const struct handler_copies *copies, const char *chosen, const char *option)
 {
 	struct daemon_place place = {ctl->config->runtime_directory, .is_configured = true};
 	struct err ignored;
@@ -241,15 +251,16 @@ void daemon_warn_of_other_builds(struct ctl *ctl, const struct config_consumer *
 	struct stats *running = daemon_map_counters(ctl, &place, &ignored);
 	for (size_t i = 0; running != NULL && i < c->n_routes; i++) {
 		const struct config_route *route = c->routes[i];
-		if (!route->owns_file || (chosen != NULL && strcmp(route->handler, chosen) == 0))
+		if (!is_first_with_handler(c, i) ||
+			(chosen != NULL && strcmp(route->handler, chosen) == 0))
 			continue;
 		const struct stats_build *b = stats_build_find(running, c->name, route->handler);
 		const char *installed = copies->each[route->file].build.s;
 		if (b != NULL && strcmp(b->id, installed) != 0)
 			(void)fprintf(stderr,
 				"warning: this command uses the installed %s.so, build %s, but "
-				"inboxd runs build %.12s; inboxctl status says why\n",
-				route->handler, installed, b->id);
+				"inboxd runs build %.12s; to use that, add %s %.12s\n",
+				route->handler, installed, b->id, option, b->id);
 	}
 	stats_unmap(running);
 }

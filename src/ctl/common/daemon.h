@@ -42,8 +42,8 @@ unsigned daemon_await_change(
 char *daemon_find_store(struct ctl *ctl);
 
 /* Warns of each plugin of which the daemon runs another build than the copy, as after a rollback.
- * `chosen` is the handler whose file the user has named, or NULL. */
+ * `chosen` is the handler whose file the user has named, or NULL; `option` chooses a build. */
 void daemon_warn_of_other_builds(struct ctl *ctl, const struct config_consumer *c,
-	const struct handler_copies *copies, const char *chosen);
+	const struct handler_copies *copies, const char *chosen, const char *option);
 
 #endif

@@ -183,28 +183,39 @@ class Known(Builds):
         self.assertEqual((self.booked(), self.shown()), (4, [(fourth, "4", "current")]))
 
     def test_commands_say_if_the_installed_file_is_not_what_runs(self):
-        first = self.ship(booking(1, "1"))
+        """Two routes have a copy of the plugin each."""
+        def build(n):
+            table = 'static const struct inboxd_option o[] = {{"n", INBOXD_NUMBER, .help = "any"}, {0}};'
+            return booking(n, str(n), table, ".options = o")
+
+        self.configure(route="routing_key", routes={"c": {}, "d": {"options": {"n": 1}}})
+        first = self.ship(build(1))
         self.start()
         self.send()
         file = self.handlers / "p.so"
+        rehearse = ["rehearse", "--consumer", "c", "--new-handler", file]
 
         def named():
             said = [self.attempt({}, *options)["stderr"] for options in ([], ["--build", "1"], ["--handler", file])]
-            said.append(self.site.ctl("rehearse", "--consumer", "c", "--new-handler", file).stderr)
-            return [re.findall(r"warning: .* build (\w+).* build (\w+)", text) for text in said]
+            said.append(self.site.ctl(*rehearse).stderr)
+            return [re.findall(r"warning: .* build (\w+).* build (\w+).* add (.*)", text) for text in said]
 
         def is_reload_advised():
             return "is not loaded" in self.site.ctl("doctor", status=None).stdout
 
         self.assertEqual((named(), is_reload_advised()), ([[]] * 4, False))
-        second = self.ship(booking(2, "2"))
-        warned = [[(second, first)], [], [], [(second, first)]]
+        second = self.ship(build(2))
+        warned = [[(second, first, f"--build {first}")], [], [], [(second, first, f"--present-build {first}")]]
         self.assertEqual(named(), warned)
         self.daemon.wait_for(is_reload_advised)
-        self.release(booking(2, "2"))
+        self.release(build(2))
         self.assertEqual((named(), is_reload_advised()), ([[]] * 4, False))
         self.site.ctl("rollback", "p")
         self.assertEqual((named(), is_reload_advised()), (warned, False))
+        compared = self.site.ctl(*rehearse, "--present-build", first, status=1)
+        self.assertRegex(compared.stdout, r"value +1 -> 2")
+        self.assertNotIn("warning", compared.stderr)
+        self.assertIn("names no build", self.site.ctl(*rehearse, "--present-build", "3", status=1).stderr)
         self.daemon.stop()
         self.assertEqual(named(), [[]] * 4)
 
