@@ -72,7 +72,7 @@ struct delivery_ref window_ref(const struct window *w, const struct delivery *d)
 
 /* ---- ready, running, waiting ----------------------------------------------------------------- */
 
-/* Unless it must wait for an older delivery. */
+/* A delivery is ready at once, unless an older one with its key or entity is unsettled. */
 static void make_ready(struct window *w, struct delivery *d)
 {
 	struct delivery *at = w->ready;
