@@ -219,6 +219,8 @@ BEGIN
   ELSIF r.lane IN ('delayed', 'awaited') AND r.not_before > clock_timestamp() THEN
     r.state := 'waiting';
     r.next_at := r.not_before;
+    r.reason := 'not_before'; -- It may have been superseded.
+    r.detail := 'its time has not come';
   ELSE
     r.state := 'failed';
   END IF;
