@@ -236,7 +236,8 @@ BEGIN
 END $$;
 
 -- A parked message holds back its entity no longer, so the next one is due.  If that is still behind another one, its
--- claim finds it.  In a group it gets its old place, ahead of its own followers.
+-- claim finds it.  In a group it gets its old place, ahead of its own followers.  Debounced messages that wait for their time
+-- are passed over, because the one behind them may replace them.
 CREATE OR REPLACE FUNCTION @schema@.wake_next() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
@@ -251,7 +252,8 @@ BEGIN
       (p.id @UNINDEXED_NUMBER@ < OLD.id OR p.state @UNINDEXED@ <> 'waiting');
   END IF;
   SELECT p.place INTO v_place FROM @schema@.parked p
-  WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND @IS_IN_ORDER@ AND p.place >= OLD.place
+  WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND @IS_IN_ORDER@ AND p.place >= OLD.place AND
+    (p.debounce_until IS NOT NULL AND p.next_at = p.not_before) IS NOT TRUE
   ORDER BY p.place LIMIT 1 FOR NO KEY UPDATE;
   FOR v_id IN -- Variants share a place.  BETWEEN keeps the place in ORDER BY, so that the index parked_entity is used.
     SELECT p.id FROM @schema@.parked p

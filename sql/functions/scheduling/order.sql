@@ -33,18 +33,24 @@ END $$;
 
 -- Lets a waiting message sleep behind an older one of its stored entity.  Returns false if there is none.  A debounced message
 -- looks again while it may yet replace those before it.  It never replaces one that has committed work or an unanswered call.
+-- Those that only wait for their time do not count, because a fold passes them.
 CREATE OR REPLACE FUNCTION @schema@.wait_behind(r @schema@.parked) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
   c_may_replace CONSTANT boolean[] := ARRAY(
-    SELECT r.debounce_until IS NOT NULL AND p.debounce_until IS NOT NULL AND p.state = 'waiting' AND
-      p.route IS NOT DISTINCT FROM r.route AND (
-        SELECT i.committed_at IS NOT NULL OR i.was_unknown FROM @schema@.in_progress i
-        WHERE i.consumer = p.consumer AND i.key = p.key) IS NOT TRUE
-    FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place < r.place
-    ORDER BY p.place LIMIT 2);
+    SELECT o.may_replace FROM (
+      SELECT p.next_at = p.not_before AS is_delayed,
+        r.debounce_until IS NOT NULL AND p.debounce_until IS NOT NULL AND p.state = 'waiting' AND
+        p.route IS NOT DISTINCT FROM r.route AND (
+          SELECT i.committed_at IS NOT NULL OR i.was_unknown FROM @schema@.in_progress i
+          WHERE i.consumer = p.consumer AND i.key = p.key) IS NOT TRUE AS may_replace
+      FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place < r.place
+      ORDER BY p.place @FENCE@) o
+    WHERE (o.is_delayed AND o.may_replace) IS NOT TRUE LIMIT 2);
 BEGIN
-  IF c_may_replace = '{}' THEN
+  IF c_may_replace = '{}' AND (
+    SELECT true FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place < r.place
+    ORDER BY p.place LIMIT 1) IS NULL THEN
     RETURN false;
   END IF;
   PERFORM @schema@.put_behind(r, CASE WHEN NOT @schema@.will_be_woken(r.consumer, r.entity, r.place) OR true = ALL (c_may_replace)

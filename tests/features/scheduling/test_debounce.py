@@ -99,6 +99,32 @@ class Debounce(Case):
         self.end_quiet_time()
         self.assertEqual(self.done(), ["a:0", "a:1"])
 
+    def test_delayed_messages_are_superseded_when_the_other_route_has_gone(self):
+        """Until then, the newest message sleeps.  The failed one stands in each place among the delayed ones."""
+        self.start(route="json:/kind", not_before="json:/at", debounce={"quiet": "10ms"},
+                   routes={"moved": {}, "paid": {"debounce": {"quiet": "off"}}})
+        far = {"kind": "moved", "at": "2099-01-01T00:00:00Z"}
+        for before, tenant in enumerate("abcd"):
+            self.send(tenant, range(before), **far)
+            self.send(tenant, [-1], kind="paid")
+            self.send(tenant, range(before, 3), **far)
+            self.send(tenant, [3], kind="moved")
+        self.until("count(*) = 4 FROM messaging.parked_view WHERE key LIKE '_:3' AND next_at IS NULL")
+        self.site.sql("SELECT messaging.parked_discard(id) FROM messaging.parked_view WHERE key LIKE '_:-1'")
+        self.drained()
+        self.assertCountEqual(self.done(), ["a:3", "b:3", "c:3", "d:3"])
+
+    def test_a_superseded_message_that_is_restored_waits_for_its_time(self):
+        self.start(not_before="json:/at", debounce={"quiet": "10ms"})
+        self.send("a", [0], at="2099-01-01T00:00:00Z")
+        self.send("a", [-1])
+        self.until("EXISTS (SELECT FROM messaging.parked_view WHERE state = 'failed')")
+        self.site.ctl("message", "mark", "c", "a:-1", "--yes")
+        first = "SELECT state, reason FROM messaging.parked_view WHERE key = 'a:0'"
+        self.assertEqual(self.site.sql(first), [("discarded", "superseded")])
+        self.site.sql("SELECT messaging.parked_restore(id) FROM messaging.parked_view WHERE key = 'a:0'")
+        self.assertEqual(self.site.sql(first), [("delayed", "not_before")])
+
     def test_a_timeout_of_the_application_supersedes_nothing(self):
         self.start(outbox=True)
         self.send("a")
