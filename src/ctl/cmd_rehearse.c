@@ -16,7 +16,7 @@ enum { LIMIT = 100, LIMIT_MAX = 1000000, SCAN_BYTES = 64 * 1024 * 1024 };
 
 struct rehearsal {
 	struct selection selection;
-	char *new_config, *new_handler, *present_build, *copy;
+	char *new_config, *new_handler, *against, *copy;
 	uint64_t limit;
 	struct buf ignored;
 	struct run_options options;
@@ -69,14 +69,13 @@ static void copy_present(struct rehearsal *r)
 	struct side *side = &r->sides[SIDE_PRESENT];
 	struct handler_copy copy;
 	struct err err;
-	const char *chosen = r->present_build != NULL
-		? try_copy_build(ctl, side->consumer, r->present_build, &copy)
-		: NULL;
+	const char *chosen =
+		r->against != NULL ? try_copy_build(ctl, side->consumer, r->against, &copy) : NULL;
 	if (handler_copies_read(ctl->config, side->consumer,
 		    &(struct handler_source){ctl->config->runtime_directory}, chosen, &copy,
 		    &side->copies, &err) != RC_OK)
 		ctl_fail(ctl, ctl_exit_code(&err), "%s: %s", ctl->config->path, err_words(&err));
-	daemon_warn_of_other_builds(ctl, side->consumer, &side->copies, chosen, "--present-build");
+	daemon_warn_of_other_builds(ctl, side->consumer, &side->copies, chosen, "--against");
 }
 
 /* The files are copied once, so a build during the rehearsal does not change it. */
@@ -85,7 +84,7 @@ static void prepare_sides(struct rehearsal *r)
 	struct ctl *ctl = &r->selection.ctl;
 	struct side *present = &r->sides[SIDE_PRESENT], *new = &r->sides[SIDE_NEW];
 	struct err err;
-	try_restart_for_sanitizers(ctl, r->new_handler, r->present_build, r->selection.consumer);
+	try_restart_for_sanitizers(ctl, r->new_handler, r->against, r->selection.consumer);
 	/* The new files come first, because reading the present one makes us the service's user. */
 	struct handler_file file;
 	struct build build;
@@ -320,8 +319,8 @@ static enum rc take_ignored(void *to, const char *option, const char *argument, 
 static const struct ctl_option options[] = {
 	{0, "new-config", "FILE", "the configuration that has the new handler", TO(new_config)},
 	{0, "new-handler", "FILE", "the new build of a handler, NAME.so", TO(new_handler)},
-	{0, "present-build", "BUILD", "compare with this kept build, not the installed file",
-		TO(present_build)},
+	{0, "against", "BUILD", "compare with this kept build, not the installed file",
+		TO(against)},
 	SELECTION_OPTIONS,
 	{0, "limit", "N", "only the newest N messages (default 100)", TO(limit), ctl_take_number},
 	{0, "copy", "CONNINFO", "run the handlers on this copy of the database", TO(copy)},

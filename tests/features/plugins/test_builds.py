@@ -205,17 +205,17 @@ class Known(Builds):
 
         self.assertEqual((named(), is_reload_advised()), ([[]] * 4, False))
         second = self.ship(build(2))
-        warned = [[(second, first, f"--build {first}")], [], [], [(second, first, f"--present-build {first}")]]
+        warned = [[(second, first, f"--build {first}")], [], [], [(second, first, f"--against {first}")]]
         self.assertEqual(named(), warned)
         self.daemon.wait_for(is_reload_advised)
         self.release(build(2))
         self.assertEqual((named(), is_reload_advised()), ([[]] * 4, False))
         self.site.ctl("rollback", "p")
         self.assertEqual((named(), is_reload_advised()), (warned, False))
-        compared = self.site.ctl(*rehearse, "--present-build", first, status=1)
+        compared = self.site.ctl(*rehearse, "--against", first, status=1)
         self.assertRegex(compared.stdout, r"value +1 -> 2")
         self.assertNotIn("warning", compared.stderr)
-        self.assertIn("names no build", self.site.ctl(*rehearse, "--present-build", "3", status=1).stderr)
+        self.assertIn("names no build", self.site.ctl(*rehearse, "--against", "3", status=1).stderr)
         self.daemon.stop()
         self.assertEqual(named(), [[]] * 4)
 
