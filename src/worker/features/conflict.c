@@ -85,8 +85,9 @@ void conflict_conclude_lock(struct worker *w, struct job *job, const struct err 
 		job_offer_again(job, OUTCOME_BUSY);
 }
 
-/* A migration may leave a table missing for a moment, as between two RENAMEs.  If it stays missing,
- * the messages of the route are parked, and do not wait again while that goes on. */
+/* A migration may leave a table missing for a moment, as between two RENAMEs.  Parking would cost a
+ * whole retry delay, also with `order`.  If the table stays missing, the messages of the route are
+ * parked, and do not wait again while that goes on. */
 static bool may_be_migration(const struct worker *w, const struct job *job)
 {
 	enum { MOMENT_MS = 5000, NEXT_TRY_MS = 2000, OVER_MS = 60000 };
@@ -113,8 +114,8 @@ bool conflict_conclude(struct worker *w, struct job *job)
 		conflict_postpone(w, job, &job->run->err);
 	else if (outcome_is_lock_wait(job->route, job->run))
 		conflict_conclude_lock(w, job, &job->run->err, job->run->is_lock_wait);
-	else if (outcome_misses_object(job->route, job->run) && keeps_place(w, job) &&
-		job->row.id == 0 && may_be_migration(w, job))
+	else if (outcome_misses_object(job->route, job->run) && job_is_delivery(w, job) &&
+		!config_is_concurrent(w->consumer) && may_be_migration(w, job))
 		job_offer_again(job, OUTCOME_LOCKED);
 	else
 		return false;
