@@ -267,7 +267,8 @@ BEGIN
 END $$;
 
 -- A row that replaces others will not do their work: it is deleted, discarded or a mismatch, or has left its entity.  They pass
--- to the row that replaces it, or else are due again.  If it has only failed, its variants wake, so that they fail too.
+-- to the row that replaces it, or else are due again.  If it has only failed, its variants wake, so that they fail too.  They wake
+-- only once, because debounce folds them into it again.
 -- If it is discarded but may have had its effect, they are discarded too, because they would undo that.
 CREATE OR REPLACE FUNCTION @schema@.release_replaced() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
@@ -290,6 +291,7 @@ BEGIN
   UPDATE @schema@.parked p
   SET replaced_by = c_heir, next_at = CASE WHEN c_heir IS NULL AND p.state = 'waiting'
     THEN greatest(clock_timestamp(), CASE WHEN NOT p.is_released THEN p.not_before END) END
-  WHERE p.replaced_by = OLD.id AND (c_is_out OR NEW.state <> 'waiting' AND p.key = OLD.key AND p.replaces = 0);
+  WHERE p.replaced_by = OLD.id AND
+    (c_is_out OR NEW.state NOT IN ('waiting', OLD.state) AND p.key = OLD.key AND p.replaces = 0);
   RETURN NULL;
 END $$;

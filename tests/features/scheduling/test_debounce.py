@@ -64,6 +64,18 @@ class Debounce(Case):
         self.drained()
         self.assertEqual((self.done(), self.site.count("messaging.parked")), (["a:3"], 0))
 
+    def test_a_message_rests_behind_its_correction_that_has_failed(self):
+        self.start(debounce={"quiet": "10ms"}, retry={"delays": ["1h"], "sqlstates": {"23514": "retry"}})
+        self.send("a", [-1])
+        self.until("EXISTS (SELECT FROM messaging.parked WHERE last_outcome = 'failed')")
+        self.send("a", ["no number"], id="a:-1")
+        self.stored()
+        self.come_due()
+        self.until("bool_or(state = 'failed') AND bool_and(next_at IS NULL) FROM messaging.parked")
+        self.send("a", [1], id="a:-1")
+        self.until("EXISTS (SELECT FROM t) AND NOT EXISTS (SELECT FROM messaging.parked WHERE state = 'waiting')")
+        self.assertEqual(self.site.sql("SELECT id, n FROM t"), [("a:-1", 1)])
+
     def test_only_consecutive_messages_of_a_route_are_folded(self):
         self.start(route="json:/kind", routes={"moved": {}, "renamed": {}, "paid": {"debounce": {"quiet": "off"}}})
         for n, kind in enumerate(["moved", "moved", "paid", "moved", "renamed", "renamed", "paid", "paid"]):
