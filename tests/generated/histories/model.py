@@ -241,6 +241,12 @@ def has_groups(record: Record) -> bool:
     return any(each.group != "none" for each in record.settings())
 
 
+def may_stand_alone(record: Record, content: Content) -> bool:
+    """Returns whether a copy may have waited only for its turn.  Without the inbox, each such copy runs."""
+    return has_groups(record) or any(row.reason == "behind" and row.content.message == content.message
+                                     for each in record.snapshots for row in each.rows)
+
+
 def may_be_debounced(record: Record, content: Content, until: float) -> bool:
     """Returns whether a newer message of the same entity and route may have superseded the content."""
     return bool(record.arrivals_of(content)) and any(
@@ -302,7 +308,7 @@ def at_most_one_effect(record: Record) -> Iterator[Violation]:
         if settings[0].dedup in ("none", "shadow"):  # only the copies of a parked message have one effect together
             settings = settings_since_sent(record, [a, b], second.ended)
             is_protected = (are_copies(a, b, *settings) and not is_new and unknown_since(record, a) > second.ended and
-                            all(is_usable(b, each) for each in settings))
+                            all(is_usable(b, each) for each in settings) and not may_stand_alone(record, b))
         else:
             has_kept_key = all(is_usable(b, each) and share_key(a, b, each, *settings) for each in record.settings())
             is_forgotten = record.commands_on(a, "age", first.begun, second.ended) and (is_new or not has_kept_key)
