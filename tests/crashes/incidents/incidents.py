@@ -17,7 +17,8 @@ def trigger(statement):
             "CREATE TRIGGER t BEFORE INSERT ON entry FOR EACH ROW EXECUTE FUNCTION f()")
 
 
-def bad_messages(bank, count=1000 // FACTOR, cause=None, delay_s=45, **members):
+def bad_messages(bank, count=1000 // FACTOR, cause="parked one after another", delay_s=45, **members):
+    """A thousand in a row pause the queue, which only a good message that is already delivered ends at once."""
     bank.expect(cause, delay_s / FACTOR)
     for number in range(count):
         bank.send(**{name: value(number) if callable(value) else value for name, value in members.items()})
