@@ -43,7 +43,8 @@ DECLARE
         r.debounce_until IS NOT NULL AND p.debounce_until IS NOT NULL AND p.state = 'waiting' AND
         p.route IS NOT DISTINCT FROM r.route AND (
           SELECT i.committed_at IS NOT NULL OR i.was_unknown FROM @schema@.in_progress i
-          WHERE i.consumer = p.consumer AND i.key = p.key) IS NOT TRUE AS may_replace
+          WHERE i.consumer = p.consumer AND i.key = p.key) IS NOT TRUE AND
+        (@LOOKUP@ FROM @schema@.inbox i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL AS may_replace
       FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place < r.place
       ORDER BY p.place @FENCE@) o
     WHERE (o.is_delayed AND o.may_replace) IS NOT TRUE LIMIT 2);

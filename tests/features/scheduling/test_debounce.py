@@ -126,6 +126,16 @@ class Debounce(Case):
         self.drained()
         self.assertCountEqual(self.done(), ["a:3", "b:3", "c:3", "d:3"])
 
+    def test_a_message_sleeps_behind_a_delayed_one_whose_key_is_done(self):
+        self.start(not_before="json:/at", debounce={"quiet": "10ms"})
+        self.send("a", [0], at="2099-01-01T00:00:00Z")
+        self.stored()
+        self.site.sql("INSERT INTO messaging.inbox SELECT now(), consumer, key, fingerprint FROM messaging.parked")
+        self.send("a", [1])
+        self.until("EXISTS (SELECT FROM messaging.parked_view WHERE key = 'a:1' AND next_at IS NULL)")
+        self.end_quiet_time()
+        self.assertEqual(self.done(), ["a:1"])
+
     def test_a_superseded_message_that_is_restored_waits_for_its_time(self):
         self.start(not_before="json:/at", debounce={"quiet": "10ms"})
         self.send("a", [0], at="2099-01-01T00:00:00Z")
