@@ -509,9 +509,9 @@ def records_match_effects(record: Record) -> Iterator[Violation]:
     for content in (effect.content for effect in effects(record) if not is_partial(effect)):
         if not is_recorded(content, settings[0]):
             continue
-        # The key waits behind an older message that an operator has restored while the program ran.
-        has_waited = any(row.content == content and row.is_behind for run in record.runs(content) if run.is_real
-                         for each in record.snapshots if each.begun > run.ended for row in each.rows)
+        # The key waits behind an older message that an operator has restored while the call or the program ran.
+        has_waited = any(row.is_behind for call in record.calls if call.content == content and call.is_booked
+                         for each in record.snapshots if each.begun > call.ended for row in each.rows_of(content))
         verbs = "forget age discard" if has_waited or unknown_since(record, content) < math.inf else "forget age"
         if not {key_of(content, each) for each in settings} & {*record.keys} and not record.commands_on(content, verbs):
             yield Violation("{} is booked, but its key is not in the inbox", content)
