@@ -384,6 +384,8 @@ static void open_is_tried_again_only_if_that_may_help(void)
 	size_t n_watched;
 	(void)host_watched(steps.host, &n_watched);
 	ck_assert_uint_eq(n_watched, 0);
+	host_close(steps.host); /* Calls in flight go on without a session. */
+	EXPECT(run_idle("done"), "ok");
 }
 
 static void statements_are_parsed_before_open(void)

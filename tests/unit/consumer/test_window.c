@@ -797,6 +797,21 @@ START_TEST(busy_keys_share_one_wait_but_a_lock_holds_up_for_as_long_as_it_lasts)
 }
 END_TEST
 
+START_TEST(a_locked_message_runs_again_every_second_and_a_busy_one_less_often)
+{
+	for (int is_lock = 0; is_lock < 2; is_lock++) {
+		setup();
+		(void)deliver("");
+		for (int i = 0; i < 12; i++) {
+			(void)window_wake(&w, UINT64_MAX);
+			(void)outcome(take(), is_lock ? OUTCOME_LOCKED : OUTCOME_BUSY);
+		}
+		ck_assert_uint_eq(window_wake(&w, 0), is_lock ? 1000 : 5000);
+		done();
+	}
+}
+END_TEST
+
 START_TEST(repeated_outcomes_are_counted)
 {
 	setup();
@@ -1168,6 +1183,7 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	a_message_runs_after_the_older_ones_of_its_entity_or_behind_them_in_their_batch,
 	neither_a_copy_nor_a_message_with_a_busy_key_follows_in_a_batch,
 	a_waiting_message_holds_up_only_younger_ones_and_only_if_it_will_run_soon,
+	a_locked_message_runs_again_every_second_and_a_busy_one_less_often,
 	repeated_outcomes_are_counted,
 	a_crash_after_a_failure_is_not_counted_and_its_message_may_run_again,
 	busy_keys_share_one_wait_but_a_lock_holds_up_for_as_long_as_it_lasts,
