@@ -585,6 +585,15 @@ static void run_wish(char *nothing)
 	say("%u %s", w.wish.size, names[w.wish.batching]);
 }
 
+static void run_early(char *nothing)
+{
+	int64_t tick = 0;
+	(void)nothing;
+	for (size_t i = 0; i < WITNESS_ACQUAINTANCES; i++)
+		tick |= atomic_exchange(&w.process.witness->known[i].early, 0);
+	say("%s", tick != 0 ? "yes" : "no");
+}
+
 static void run_breaker(char *state)
 {
 	(void)start();
@@ -637,4 +646,4 @@ const struct script_command worker_commands[] = {{"top", run_top}, {"database", 
 	{"retry", run_retry}, {"crashed", run_crashed}, {"failure", run_failure},
 	{"summarize", run_summarize}, {"backlog", run_backlog}, {"repeat", run_repeat},
 	{"wish", run_wish}, {"migration", run_migration}, {"logins", run_logins},
-	{"breaker", run_breaker}, {"shell", run_shell_line}, {NULL}};
+	{"breaker", run_breaker}, {"shell", run_shell_line}, {"early", run_early}, {NULL}};

@@ -238,6 +238,21 @@ START_TEST(a_lost_connection_voids_its_deliveries_and_an_incomplete_body)
 }
 END_TEST
 
+START_TEST(a_cap_outlasts_its_connection_unless_the_broker_allows_only_one_consumer)
+{
+	for (int is_single = 0; is_single < 2; is_single++) {
+		rig_begin(&c, "");
+		c.connection.has_one_consumer = is_single;
+		c.limits.pace.cap = c.connection.cap = 7;
+		ck_assert_int_eq(limit_facts_of(&c).is_uncounted, is_single);
+		connection_fail(&c.connection, "reset by peer");
+		deliveries_forget_if_lost(&c);
+		ck_assert_uint_eq(c.limits.pace.cap, is_single ? 0 : 7);
+		rig_end();
+	}
+}
+END_TEST
+
 /* ---- asking for deliveries ------------------------------------------------------------------- */
 
 START_TEST(a_connection_asks_for_few_deliveries_until_one_is_settled)
@@ -576,6 +591,7 @@ UNIT_SUITE("consumer/deliveries", a_delivery_with_an_unexpected_tag_ends_the_con
 	an_ack_never_covers_an_older_delivery_that_still_runs,
 	giving_back_acknowledges_what_is_done_and_closes_once,
 	a_lost_connection_voids_its_deliveries_and_an_incomplete_body,
+	a_cap_outlasts_its_connection_unless_the_broker_allows_only_one_consumer,
 	a_connection_asks_for_few_deliveries_until_one_is_settled,
 	a_consumer_is_cancelled_only_when_no_held_delivery_can_be_overtaken,
 	a_new_consumer_waits_until_at_most_half_a_prefetch_and_ten_are_held,

@@ -174,6 +174,21 @@ START_TEST(each_message_of_a_batch_has_its_own_outcome_and_an_unknown_one_settle
 }
 END_TEST
 
+START_TEST(a_message_that_a_waiting_worker_returns_may_go_to_another_one)
+{
+	rig_begin(&c, "");
+	rig_deliver("ab");
+	const struct worker_process *p = rig_give(0, TASK_BATCH, 2);
+	rig_tell(p, rig_outcome(FROM_UNSTARTED, 2, OUTCOME_DONE));
+	ck_assert(rig_delivery(2)->state == DELIVERY_READY && !workers_is_free(p));
+	(void)rig_give(1, TASK_BATCH, 1);
+	rig_tell(p, rig_outcome(FROM_UNSTARTED, 2, OUTCOME_AGAIN));
+	ck_assert_uint_eq(c.window.n_running, 2);
+	ck_assert_str_eq(rig_settle(), "");
+	rig_end();
+}
+END_TEST
+
 START_TEST(an_outcome_settles_only_a_running_delivery_of_the_same_connection)
 {
 	rig_begin(&c, "");
@@ -627,6 +642,7 @@ UNIT_SUITE("consumer/from_workers", only_a_new_resume_lets_an_open_breaker_try_a
 	each_outcome_of_a_batch_has_its_effects_and_no_others,
 	each_outcome_of_a_call_has_the_same_effects_but_ends_no_task,
 	each_message_of_a_batch_has_its_own_outcome_and_an_unknown_one_settles_nothing,
+	a_message_that_a_waiting_worker_returns_may_go_to_another_one,
 	an_outcome_settles_only_a_running_delivery_of_the_same_connection,
 	a_duplicate_that_the_handler_has_found_counts_against_the_rate,
 	only_a_call_of_the_present_task_is_credited_to_the_rate,

@@ -812,6 +812,28 @@ START_TEST(a_locked_message_runs_again_every_second_and_a_busy_one_less_often)
 }
 END_TEST
 
+START_TEST(locked_messages_are_counted_and_run_at_once_when_one_of_them_is_done)
+{
+	struct delivery *all[5];
+	setup();
+	take_many(all, 5);
+	(void)outcome(all[0], OUTCOME_LOCKED);
+	ck_assert_uint_eq(window_wake(&w, UINT64_MAX), UINT64_MAX);
+	ck_assert_ptr_eq(take(), all[0]);
+	(void)outcome(all[1], OUTCOME_LOCKED);
+	(void)outcome(all[2], OUTCOME_BUSY);
+	(void)outcome(all[4], OUTCOME_LOCKED);
+	ck_assert_uint_eq(window_count_locked(&w, all[3]), 1);
+	(void)outcome(all[3], OUTCOME_DONE);
+	(void)window_wake(&w, 0);
+	ck_assert_uint_eq(w.n_ready, 0);
+	(void)outcome(all[0], OUTCOME_DONE);
+	(void)window_wake(&w, 0);
+	ck_assert(take() == all[1] && take() == all[4] && w.ready == NULL);
+	done();
+}
+END_TEST
+
 START_TEST(repeated_outcomes_are_counted)
 {
 	setup();
@@ -1184,6 +1206,7 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	neither_a_copy_nor_a_message_with_a_busy_key_follows_in_a_batch,
 	a_waiting_message_holds_up_only_younger_ones_and_only_if_it_will_run_soon,
 	a_locked_message_runs_again_every_second_and_a_busy_one_less_often,
+	locked_messages_are_counted_and_run_at_once_when_one_of_them_is_done,
 	repeated_outcomes_are_counted,
 	a_crash_after_a_failure_is_not_counted_and_its_message_may_run_again,
 	busy_keys_share_one_wait_but_a_lock_holds_up_for_as_long_as_it_lasts,

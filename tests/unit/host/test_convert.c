@@ -325,6 +325,27 @@ START_TEST(values_that_a_plugin_has_built_are_checked)
 }
 END_TEST
 
+/* A search through all members for each of them would exceed the time limit of the suite. */
+START_TEST(an_object_with_many_members_is_written_quickly)
+{
+	enum { N = 300000 };
+	static char names[N][8];
+	static struct inboxd_tree members[N];
+	struct arena memory = {0};
+	struct conversion c = {.memory = &memory};
+	struct bytes written;
+	for (int i = 0; i < N; i++) {
+		(void)snprintf(names[i], sizeof names[i], "%06d", i);
+		members[i] = (struct inboxd_tree){
+			inboxd_text(names[i]), inboxd_text("1"), .kind = INBOXD_IS_NUMBER};
+	}
+	const struct inboxd_tree object = {.items = members, .count = N, .kind = INBOXD_OWN_OBJECT};
+	ck_assert(convert_to_json(&c, &object, &written));
+	ck_assert_uint_eq(written.size, N * strlen("\"000000\":1,") + 1);
+	arena_done(&memory);
+}
+END_TEST
+
 START_TEST(a_bad_value_is_refused_wherever_it_is)
 {
 	struct arena memory = {0};
@@ -429,5 +450,6 @@ END_TEST
 
 UNIT_SUITE("host/convert", each_value_is_written_for_its_type,
 	values_that_a_plugin_has_built_are_checked, a_bad_value_is_refused_wherever_it_is,
-	the_list_of_raw_strings_is_optional, a_column_has_its_kind_and_is_opened_if_there_is_room,
+	an_object_with_many_members_is_written_quickly, the_list_of_raw_strings_is_optional,
+	a_column_has_its_kind_and_is_opened_if_there_is_room,
 	the_server_is_asked_for_a_type_only_if_that_matters)

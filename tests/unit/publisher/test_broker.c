@@ -110,6 +110,7 @@ START_TEST(a_message_is_published_only_if_the_broker_acknowledges_it_without_a_r
 		/* A message is blamed for a closed channel only if it was open alone. */
 		{2, {"ack 1", "close channel 404"}, "1 published; 2 404 NO; poll; up"},
 		{3, {"ack 2", "close channel 404"}, "2 published; window 1; poll; up"},
+		{8, {"close channel 406"}, "window 2; poll; up"},
 		{1, {"close channel 403"}, "poll; down "},
 		{1, {"close 541"}, "1 541 NO; poll; down "},
 		{0, {"close 541"}, "down closed by the broker: 541 NO"},
@@ -134,6 +135,27 @@ START_TEST(a_message_is_published_only_if_the_broker_acknowledges_it_without_a_r
 }
 END_TEST
 
+START_TEST(only_the_exchange_of_the_blamed_message_is_refused)
+{
+	AUTO(buf) struct buf frames = {0};
+	const struct destination good = {1, 2}, missing = {3, 4};
+	const char *error = NULL;
+	begin(2);
+	p.confirms.items[0].to = good;
+	p.confirms.items[1].to = missing;
+	add_event(&frames, "ack 1");
+	add_event(&frames, "close channel 404");
+	recorder_send(&broker, p.mq, &frames);
+	broker_read(&p);
+	ck_assert_int_ne(
+		destinations_choose(&p.destinations, good, REFUSAL_NONE, 0, &error), SEND_NOT);
+	ck_assert_int_eq(
+		destinations_choose(&p.destinations, missing, REFUSAL_NONE, 0, &error), SEND_NOT);
+	ck_assert_str_eq(error, "404 NO");
+	end();
+}
+END_TEST
+
 START_TEST(a_message_without_an_answer_fails_after_30_seconds)
 {
 	AUTO(buf) struct buf result = {0};
@@ -149,4 +171,5 @@ END_TEST
 
 UNIT_SUITE("publisher/broker",
 	a_message_is_published_only_if_the_broker_acknowledges_it_without_a_return,
+	only_the_exchange_of_the_blamed_message_is_refused,
 	a_message_without_an_answer_fails_after_30_seconds)
