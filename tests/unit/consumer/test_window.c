@@ -823,6 +823,8 @@ START_TEST(locked_messages_are_counted_and_run_at_once_when_one_of_them_is_done)
 	(void)outcome(all[1], OUTCOME_LOCKED);
 	(void)outcome(all[2], OUTCOME_BUSY);
 	(void)outcome(all[4], OUTCOME_LOCKED);
+	ck_assert_uint_eq(window_count_locked(&w, all[0]), 0);
+	ck_assert_uint_eq(window_count_locked(&w, all[2]), 1);
 	ck_assert_uint_eq(window_count_locked(&w, all[3]), 1);
 	(void)outcome(all[3], OUTCOME_DONE);
 	(void)window_wake(&w, 0);
