@@ -129,6 +129,7 @@ struct db_conn {
 	struct db_type_list lasting_types, row_types;
 
 	enum link_kind link;
+	bool hides_discard;               /* This may be Pgpool-II, and the role may run DO. */
 	bool is_shared, keeps_statements; /* See db_is_shared and db_keeps_statements. */
 	bool has_options;                 /* Our settings are startup options. */
 	struct buf settings;  /* gives our settings to a transaction of a shared session */
@@ -197,7 +198,7 @@ static inline bool db_is_for_handlers(struct db_limits limits)
 
 /* ---- link.c ---------------------------------------------------------------------------------- */
 
-/* In a new session: sets link, backend and has_options. */
+/* In a new session: sets link, backend, has_options and hides_discard. */
 enum rc db_find_link(
 	struct db_conn *c, const struct config_database *database, struct err *err) MUST_CHECK;
 

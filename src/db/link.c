@@ -42,21 +42,23 @@ static enum rc find_renaming(struct db_conn *c, bool *ret, struct err *err)
 
 struct process {
 	int pid, port;
-	bool has_options;
+	bool has_options, may_use_do;
 };
 
 static enum rc ask_process(struct db_conn *c, struct process *ret, struct err *err)
 {
 	static const char sql[] = DB_QUALIFIED DB_FOR_PRIMARY PID_SQL
 		", pg_catalog.current_setting('port')::integer, "
-		"pg_catalog.current_setting('inboxd.options', true)";
+		"pg_catalog.current_setting('inboxd.options', true), "
+		"pg_catalog.has_language_privilege('plpgsql', 'USAGE')";
 	AUTO(result) struct db_result *res = NULL;
 	db_queue_unlimited(c);
 	db_queue(c, sql, 0, NULL, true, &res);
 	if (db_exec(c, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
 		return err->rc;
 	*ret = (struct process){(int)db_result_int(res, 0, 0), (int)db_result_int(res, 0, 1),
-		bytes_equal(db_result_value(res, 0, 2), bytes_str("sent"))};
+		bytes_equal(db_result_value(res, 0, 2), bytes_str("sent")),
+		db_result_int(res, 0, 3) != 0};
 	return RC_OK;
 }
 
@@ -120,6 +122,7 @@ enum rc db_find_link(struct db_conn *c, const struct config_database *database, 
 	if (first.pid == PQbackendPID(c->pg)) {
 		const bool is_same = first.port == strtol(pg_port_of(PQport(c->pg)), NULL, 10);
 		c->link = is_same ? LINK_DIRECT : LINK_FORWARDED;
+		c->hides_discard = !is_same && first.may_use_do;
 		return RC_OK;
 	}
 	c->link = LINK_POOLER;

@@ -59,7 +59,8 @@ static void queue_discard_plans(struct db_conn *c)
 	c->idle_since_us = 0;
 	if (now_us - c->planned_us >= PLAN_US) {
 		c->planned_us = now_us;
-		db_queue_as(c, AWAIT_QUERY, "DO 'BEGIN DISCARD PLANS; END'");
+		db_queue_as(c, AWAIT_QUERY,
+			c->hides_discard ? "DO 'BEGIN DISCARD PLANS; END'" : "DISCARD PLANS");
 	}
 }
 
