@@ -128,7 +128,7 @@ def report_mutants(copy, sources, reaches, count, options):
         print(f"{'':10}line {source.line(defect.start)}, {time.monotonic() - begun:.0f} s: {remark}", flush=True)
     judged = counts["found"] + counts["SURVIVED"]
     print(f"seed {options.seed}, of {len(defects)} possible defects: {counts['found']} found, {counts['SURVIVED']} "
-          f"survived, {counts['harmless']} harmless: {100 * counts['found'] / max(judged, 1):.0f} %")
+          f"survived, {counts['harmless']} harmless: {100 * counts['found'] // max(judged, 1)} %")
     return bool(defects) and 100 * counts["found"] >= LEAST_FOUND * judged
 
 

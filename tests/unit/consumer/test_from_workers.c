@@ -204,6 +204,7 @@ START_TEST(an_outcome_settles_only_a_running_delivery_of_the_same_connection)
 	rig_deliver("aa");
 	for (uint64_t tag = 1; tag <= 3; tag++)
 		rig_tell(c.workers.all, rig_outcome(FROM_OUTCOMES, tag, OUTCOME_DONE));
+	rig_tell(c.workers.all, rig_outcome(FROM_OUTCOMES, 3, OUTCOME_PARKED));
 	ck_assert_str_eq(rig_settle(), "");
 	ck_assert_uint_eq(c.window.n_held, 2);
 	rig_end();
