@@ -222,8 +222,7 @@ static struct park complete(
 	struct worker *w, const struct job *job, const struct park *park, struct park_memory *m)
 {
 	struct park clean = *park;
-	utf8_clean(
-		bytes_str(park->detail != NULL ? park->detail : ""), m->detail, sizeof m->detail);
+	utf8_clean(bytes_str(park->detail), m->detail, sizeof m->detail);
 	clean.detail = m->detail;
 	if (park->attached != NULL) {
 		m->attached = plugins_complete(w, job->route, park->attached);
