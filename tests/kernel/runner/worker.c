@@ -488,7 +488,11 @@ static void run_stopping(char *beside)
 
 void worker_peek(void)
 {
+	const uint64_t tag = stats_get(w.process.slot, STATS_running_tag);
 	process_say_running(&w.process);
+	if (tag != 0)
+		say("a timeout would blame %.*s", (int)strcspn(w.deliveries[tag].text, ":,"),
+			w.deliveries[tag].text);
 }
 
 static void run_send(char *texts)

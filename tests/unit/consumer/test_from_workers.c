@@ -115,6 +115,7 @@ static void check_counts(enum outcome v)
 	EXPECT(c.limits.backpressure.awaits_answer == !HAS(ACK));
 	EXPECT(c.limits.backpressure.room == (v == OUTCOME_DONE ? 2 : 1));
 	EXPECT(c.tasks.has_older_retry == (v == OUTCOME_PARKED_DUE));
+	EXPECT(c.scaling.period.tasks == 1);
 }
 
 static void check_each_outcome(enum task task)
@@ -132,6 +133,8 @@ static void check_each_outcome(enum task task)
 		check_delivery(v);
 		check_counts(v);
 		EXPECT(before - rated() == HAS(UNRATED | KNOWN));
+		EXPECT(c.scaling.period.done ==
+			(is_batch ? HAS(ACK) && !HAS(PARKED) : v == OUTCOME_DONE));
 		EXPECT((c.tasks.dispatch.in_turn_until_us != 0) == (is_batch && HAS(IN_TURN)));
 		EXPECT(workers_is_free(p) == is_batch && p->calls.n == 0);
 		rig_end();
@@ -422,6 +425,8 @@ START_TEST(an_answer_ends_the_task_and_only_a_retry_that_has_run_tests_a_busy_se
 		EXPECT((stats_get(c.slot, STATS_processed_at_s) != 0) == (v == OUTCOME_DONE));
 		EXPECT(stats_get(c.slot, STATS_parked) == 4);
 		EXPECT(c.tasks.retry_at_ms == rig_now_ms() + 300);
+		EXPECT(c.scaling.period.tasks == (k->task == TASK_RETRY && v != OUTCOME_CALLING));
+		EXPECT(c.scaling.period.done == (v == OUTCOME_DONE));
 		rig_end();
 	}
 }
