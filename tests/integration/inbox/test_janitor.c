@@ -140,6 +140,28 @@ START_TEST(only_old_rows_of_its_own_consumers_go_and_none_after_an_error)
 }
 END_TEST
 
+START_TEST(keys_are_left_to_another_janitor_that_works_for_the_same_consumers)
+{
+	begin();
+	sql(&w,
+		"INSERT INTO inbox SELECT now() - interval '2 h', id, int4send(i), '' "
+		"FROM consumer, generate_series(1, 20) i WHERE name = 'own'");
+	sql(&w, "BEGIN");
+	sql(&w,
+		"SELECT forget_keys(array_agg(id ORDER BY id), p_most => 5) FROM consumer "
+		"WHERE name IN ('own', 'claimed')");
+	run_sweep(0, 0);
+	ck_assert_int_eq(inbox_rows(&w), 15);
+	ck_assert_int_eq(log_lines(&janitor, "event=keys_forgotten"), 0);
+	sql(&w, "ROLLBACK");
+	run_sweep(0, 0);
+	ck_assert_int_eq(inbox_rows(&w), 0);
+	ck_assert_int_eq(log_lines(&janitor, "consumer=own keys=20"), 1);
+	ck_assert_int_eq(log_lines(&janitor, "event=retention_failed"), 0);
+	end();
+}
+END_TEST
+
 START_TEST(nothing_goes_while_the_clocks_differ_or_for_an_hour_after_a_jump_ahead)
 {
 	static const struct {
@@ -186,5 +208,6 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/janitor",
 	only_old_rows_of_its_own_consumers_go_and_none_after_an_error,
+	keys_are_left_to_another_janitor_that_works_for_the_same_consumers,
 	nothing_goes_while_the_clocks_differ_or_for_an_hour_after_a_jump_ahead,
 	nothing_goes_after_a_jump_of_the_servers_clock_in_the_middle_of_a_sweep)

@@ -13,7 +13,8 @@
 #define KEEP_1H "    retention: {keep: 1h}\n"
 #define JANITOR "inboxd: janitor"
 
-/* Its next life begins with a sweep. */
+/* Its next life begins with a sweep.  It may die between a deletion and the log line for it, so a
+ * test that reads the log stops the daemon instead, before it makes rows old. */
 static void sweep_again(const struct daemon *d)
 {
 	WAIT_FOR(role_pid(d, JANITOR) > 0, 20);
@@ -76,9 +77,10 @@ START_TEST(old_keys_go_and_young_ones_stay_and_a_copy_of_one_that_is_forgotten_i
 	publish_many(&w, w.queue, "old", 5);
 	publish_many(&w, w.queue, "young", 5);
 	WAIT_FOR(effects(&w) == 10 && is_settled(w.queue), 20);
+	ck_assert_int_eq(daemon_stop(&d), 0);
 	age(&w, "old%", "1 hour 1 second");
 	age(&w, "young%", "59 minutes");
-	sweep_again(&d);
+	daemon_start_main(&w, &d);
 	WAIT_FOR(log_lines(&d, "event=keys_forgotten") == 1, 20);
 	ck_assert_str_eq(known(&w), "young0 young1 young2 young3 young4");
 	ck_assert_int_eq(log_lines(&d, "consumer=main keys=5"), 1);
@@ -141,6 +143,7 @@ START_TEST(a_discarded_message_leaves_the_list_and_later_the_database_with_its_b
 	struct daemon d;
 	begin(&w, "discarded", &d);
 	add_old(&w, "k", 1);
+	ck_assert_int_eq(daemon_stop(&d), 0);
 	sql(&w,
 		"INSERT INTO parked (consumer, state, reason, changed_at, key, fingerprint, "
 		"queue, exchange, routing_key, redelivered, properties, body_size) "
@@ -155,7 +158,7 @@ START_TEST(a_discarded_message_leaves_the_list_and_later_the_database_with_its_b
 	ck_assert_ptr_nonnull(strstr(said, "failed"));
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("parked", "list", "--state", "discarded")), 0);
 	ck_assert_ptr_nonnull(strstr(said, "discarded"));
-	sweep_again(&d);
+	daemon_start_main(&w, &d);
 	WAIT_FOR(log_lines(&d, "event=discarded_deleted") == 1, 20);
 	ck_assert_int_eq(log_lines(&d, "consumer=main messages=2"), 1);
 	ck_assert_str_eq(
@@ -189,43 +192,6 @@ START_TEST(a_locked_key_is_left_for_the_next_time_and_nobody_waits)
 	sql(&w, "COMMIT");
 	sweep_again(&d);
 	WAIT_FOR(inbox_rows(&w) == 0, 20);
-	world_end(&w);
-}
-END_TEST
-
-START_TEST(one_at_a_time_works_in_a_schema_and_the_others_leave_it_to_it)
-{
-	struct world w;
-	struct daemon d;
-	begin(&w, "onejanitor", &d);
-	add_old(&w, "k", 20);
-	sql(&w, "BEGIN");
-	/* The daemon's janitor may still be at its first sweep. */
-	WAIT_FOR(sql_int(&w,
-			 "SELECT forgotten FROM forget_keys(ARRAY(SELECT id FROM consumer), p_most "
-			 "=> 5)") == 5,
-		20);
-	ck_assert_int_eq(inbox_rows(&w), 15);
-	/* Its whole sweep passes: the session that it makes comes and goes. */
-	int64_t swept = sql_int(
-		&w, "SELECT sessions FROM pg_stat_database WHERE datname = current_database()");
-	sweep_again(&d);
-	sql(&w, "SELECT pg_stat_clear_snapshot()");
-	WAIT_FOR((sql(&w, "SELECT pg_stat_clear_snapshot()"),
-			 sql_int(&w,
-				 "SELECT sessions FROM pg_stat_database WHERE datname = "
-				 "current_database()")) > swept &&
-			sql_int(&w,
-				"SELECT count(*) FROM pg_stat_activity WHERE application_name = "
-				"'inboxd janitor'") == 0,
-		20);
-	ck_assert_int_eq(inbox_rows(&w), 15);
-	ck_assert_int_eq(log_lines(&d, "event=keys_forgotten"), 0);
-	sql(&w, "ROLLBACK");
-	sweep_again(&d);
-	WAIT_FOR(inbox_rows(&w) == 0, 20);
-	WAIT_FOR(log_lines(&d, "keys=20") == 1, 20);
-	ck_assert_int_eq(log_lines(&d, "event=retention_failed"), 0);
 	world_end(&w);
 }
 END_TEST
@@ -458,16 +424,22 @@ START_TEST(a_database_restarted_in_the_midst_of_a_sweep_is_said_once_and_the_swe
 }
 END_TEST
 
+static void start_with_wrong_clock(struct world *w, struct daemon *d)
+{
+	ck_assert_int_eq(setenv("LD_PRELOAD", built("tests/handlers/preload_clock.so"), 1), 0);
+	daemon_start_main(w, d);
+	ck_assert_int_eq(unsetenv("LD_PRELOAD"), 0);
+}
+
 START_TEST(what_is_old_is_told_by_the_databases_clock_unless_the_hosts_is_far_from_it)
 {
 	static const int64_t offsets_s[] = {240, -240, 2 * 86400, -2 * 86400};
 	struct world w;
 	struct daemon d;
-	char file[320], preload[640];
+	char file[320];
 	world_begin(&w, "skewed");
 	config_main(&w, "%s", KEEP_1H);
 	(void)snprintf(file, sizeof file, "%s/clock", w.dir);
-	(void)snprintf(preload, sizeof preload, "%s/preload_clock.so", built("tests/handlers"));
 	ck_assert_int_eq(setenv("INBOXD_FAULT_CLOCK", file, 1), 0);
 	for (int i = 0; i < 4; i++) {
 		const int64_t seconds = offsets_s[i];
@@ -476,9 +448,7 @@ START_TEST(what_is_old_is_told_by_the_databases_clock_unless_the_hosts_is_far_fr
 		(void)close(fd);
 		if (i >= 2)
 			add_old(&w, i == 2 ? "ahead" : "behind", 10);
-		ck_assert_int_eq(setenv("LD_PRELOAD", preload, 1), 0);
-		daemon_start_main(&w, &d);
-		ck_assert_int_eq(unsetenv("LD_PRELOAD"), 0);
+		start_with_wrong_clock(&w, &d);
 		if (i >= 2) { /* A janitor sweeps at its start. */
 			WAIT_FOR(log_lines(&d, "event=clock_differs") == i - 1, 20);
 			STAYS_TRUE(inbox_rows(&w) == 10 * i, 20, 50);
@@ -487,9 +457,10 @@ START_TEST(what_is_old_is_told_by_the_databases_clock_unless_the_hosts_is_far_fr
 		}
 		publish_many(&w, w.queue, i == 0 ? "a" : "b", 5);
 		WAIT_FOR(inbox_rows(&w) == 5 * (i + 1) && is_settled(w.queue), 20);
+		ck_assert_int_eq(daemon_stop(&d), 0);
 		age(&w, "%", "59 minutes");
 		add_old(&w, "old", 10);
-		sweep_again(&d);
+		start_with_wrong_clock(&w, &d);
 		WAIT_FOR(log_lines(&d, "event=keys_forgotten") == i + 1, 20);
 		ck_assert_str_eq(
 			known(&w), i == 0 ? "a0 a1 a2 a3 a4" : "a0 a1 a2 a3 a4 b0 b1 b2 b3 b4");
@@ -526,7 +497,6 @@ UNIT_SUITE_TIMEOUT(180, "integration/retention",
 	SLOW(the_key_of_a_parked_message_is_kept_whatever_its_state_for_as_long_as_it_is_parked),
 	SLOW(a_discarded_message_leaves_the_list_and_later_the_database_with_its_body),
 	SLOW(a_locked_key_is_left_for_the_next_time_and_nobody_waits),
-	SLOW(one_at_a_time_works_in_a_schema_and_the_others_leave_it_to_it),
 	SLOW(keys_that_are_kept_for_ever_stay_until_an_operator_accepts_a_shorter_time),
 	SLOW(each_consumer_has_its_own_retention_and_those_of_other_daemons_are_left_alone),
 	large_results_make_the_steps_small,
