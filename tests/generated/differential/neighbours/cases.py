@@ -106,8 +106,13 @@ class Hold(NamedTuple):
     fails_statements: bool = False  # It causes other errors than the end of a wait, and these may use attempts.
 
 
-def lock_rows(seconds, count=LOCKED_ROWS):
-    return Hold(f"BEGIN; UPDATE state SET updates = updates + 100 WHERE id % 2 = 1 AND id < {2 * count}", seconds)
+def lock_rows(seconds):
+    return Hold(f"BEGIN; UPDATE state SET updates = updates + 100 WHERE id % 2 = 1 AND id < {2 * LOCKED_ROWS}", seconds)
+
+
+def lock_one_row(seconds):
+    """Both updates of the row wait at once.  PostgreSQL keeps their order only if the row is unchanged."""
+    return Hold("BEGIN; SELECT FROM state WHERE id = 1 FOR UPDATE", seconds)
 
 
 def lock_table(seconds, table="entry"):
@@ -225,7 +230,7 @@ FIXED = {
     "savepoint_catches_cancel": beside(create_index(8), catcher=("savepoint", "query_canceled")),
     "trigger_and_unused_function": beside(create_index(35), catcher=("trigger", "OTHERS"), has_unused_catcher=True),
     "rows_and_unused_function": beside(lock_rows(25), has_unused_catcher=True),
-    "one_row_is_locked": beside(lock_rows(20, count=1)),
+    "one_row_is_locked": beside(lock_one_row(20)),
     "rows_are_locked_for_long": beside(lock_rows(40)),
     "rows_are_locked_after_quick_messages": {  # Then each worker gets many messages at once.
         "rounds": [Round([], readings(range(2), 150)), Round([lock_rows(40)])], "modes": ["four"]},
