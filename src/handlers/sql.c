@@ -13,12 +13,8 @@
 enum { MOST_PARAMETERS = 1024 };
 
 /* PostgreSQL never changes these OIDs. */
-enum { BYTEA = 17, TEXT = 25, JSON = 114, CHAR = 1042, VARCHAR = 1043, DATE = 1082 };
-enum { NUMERIC = 1700, UUID = 2950, JSONB = 3802 };
-
-/* How a value becomes a parameter.  While inboxd runs, ALTER TABLE may change a column between the
- * types of FORM_STRING and bytea: they hold characters, or bytes, as they are. */
-enum form { FORM_TEXT, FORM_STRING, FORM_BYTEA };
+enum { BYTEA = 17, DATE = 1082, NUMERIC = 1700, UUID = 2950, JSONB = 3802 };
+enum { FIRST_USER_TYPE = 16384 };
 
 /* Whether a parameter has dates that the server reads month first only by default.  In a row type,
  * what looks like a date may belong to another column. */
@@ -32,7 +28,6 @@ struct statement {
 	char path[64]; /* of its text in the options */
 	struct parameter {
 		const char *source;
-		enum form form;
 		enum dates dates;
 	} * parameters;
 	uint32_t first; /* Its values begin here among those of all statements. */
@@ -61,10 +56,7 @@ struct sql {
 	uint32_t n, n_with_compare;
 	uint32_t parameters; /* of all statements together */
 	int can_queue;       /* there are only statements, and nobody waits for their results */
-	int is_typed;
-	/* A message's values for all parameters are in `nodes` if is_typed, and else in `args`. */
-	struct inboxd_value *args;
-	struct inboxd_tree *nodes;
+	struct inboxd_tree *nodes; /* Has a message's values for all parameters. */
 };
 
 static int is_queued(const struct statement *st)
@@ -130,8 +122,7 @@ static const struct inboxd_option options[] = {
 		.help = "several statements, in this order"},
 	{"parameters", INBOXD_SOURCE, INBOXD_LIST, .def = "body", .help = SOURCES_HELP},
 	{"on_no_rows", INBOXD_WORD, .words = outcomes, .def = "done", .help = ON_NO_ROWS_HELP},
-	{"typed", INBOXD_BOOLEAN,
-		.help = "true: values keep their kinds, and are converted as for a plugin"},
+	{"typed", INBOXD_BOOLEAN, .help = "has no effect, and can only be true"},
 	{"compare", INBOXD_OPTIONS, .options = comparison,
 		.help = "for own_key: whether the existing row has the same content"},
 	{"result", INBOXD_BOOLEAN, .def = "false",
@@ -170,6 +161,11 @@ static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	int has_one = host->option_count(call, "statement") != 0;
 	int has_list = host->option_count(call, "statements") != 0;
+	if (host->option_number(call, "typed") == 0)
+		return host->bad_option(call, "typed",
+			"values are always converted for their parameters: remove this option. To "
+			"store a string that contains JSON as JSON, end its pointer with ~, or write "
+			"$1::text::jsonb");
 	if (has_one && has_list)
 		return host->bad_option(call, "", "statement and statements exclude each other");
 	if (!has_one && !has_list)
@@ -298,22 +294,6 @@ static int32_t match_parameters(const struct inboxd_host *host, struct inboxd_ca
 	return host->bad_option(call, st->path, text);
 }
 
-static enum form form_of(uint32_t type)
-{
-	if (type == TEXT || type == JSON || type == CHAR || type == VARCHAR)
-		return FORM_STRING;
-	return type == BYTEA ? FORM_BYTEA : FORM_TEXT;
-}
-
-/* Only a bytea can hold the body as it was sent. */
-static void set_type(struct parameter *p, uint32_t type)
-{
-	p->form = form_of(type);
-	if (p->form != FORM_BYTEA &&
-		(strcmp(p->source, "body") == 0 || strcmp(p->source, "required:body") == 0))
-		p->source = "decoded_body";
-}
-
 /* Looks into domains, arrays, ranges and rows.  initdb writes MDY into the configuration file, so
  * there it is not the user's choice. */
 static int32_t find_dates(
@@ -353,85 +333,31 @@ static int32_t find_dates(
 	return result;
 }
 
-/* Describes the type of a parameter, or the base type of its domain. */
-struct base {
-	uint32_t type;
-	int is_array, has_members;
-	int has_comma; /* It is money with a decimal comma. */
-};
-
-static int32_t find_base(
-	const struct inboxd_host *host, struct inboxd_call *call, uint32_t type, struct base *ret)
+/* Only a bytea, or a domain over it, can hold the body as it was sent. */
+static int32_t choose_body(const struct inboxd_host *host, struct inboxd_call *call,
+	struct parameter *p, uint32_t type)
 {
-	static const uint32_t usual[] = {16, BYTEA, 20, 21, 23, TEXT, JSON, 700, 701, CHAR, VARCHAR,
-		DATE, 1114, 1184, NUMERIC, UUID, JSONB};
 	static const char query[] =
 		"WITH RECURSIVE part (id) AS (SELECT $1::pg_catalog.oid UNION "
 		"SELECT typbasetype FROM part JOIN pg_catalog.pg_type ON oid" EQUALS "id) "
-		"SELECT id, typcategory" EQUALS "'A', "
-		"typcategory" EQUALS "'C' OR typname" EQUALS "'hstore', id" EQUALS "'790' AND "
-		"pg_catalog.textregexeq(1000.5::pg_catalog.money::pg_catalog.text, '0,5|1[.]00') "
-		"FROM part JOIN pg_catalog.pg_type ON oid" EQUALS "id AND typbasetype" EQUALS "'0'";
-	struct inboxd_rows *rows;
+		"SELECT FROM part WHERE id" EQUALS "'17'";
+	struct inboxd_rows *rows = NULL;
 	char number[16];
-	*ret = (struct base){type};
-	for (size_t i = 0; i < sizeof usual / sizeof usual[0]; i++)
-		if (type == usual[i])
-			return INBOXD_DONE;
+	if (type == BYTEA ||
+		(strcmp(p->source, "body") != 0 && strcmp(p->source, "required:body") != 0))
+		return INBOXD_DONE;
 	(void)snprintf(number, sizeof number, "%u", (unsigned)type);
 	const struct inboxd_value arg = inboxd_text(number);
-	const int32_t result = host->exec(call, query, 1, &arg, &rows);
-	if (result == INBOXD_DONE && host->rows_count(rows) != 0)
-		*ret = (struct base){(uint32_t)strtoul(host->rows_value(rows, 0, 0).data, NULL, 10),
-			inboxd_is(host->rows_value(rows, 0, 1), "t"),
-			inboxd_is(host->rows_value(rows, 0, 2), "t"),
-			inboxd_is(host->rows_value(rows, 0, 3), "t")};
+	const int32_t result =
+		type >= FIRST_USER_TYPE ? host->exec(call, query, 1, &arg, &rows) : INBOXD_DONE;
+	if (host->rows_count(rows) == 0)
+		p->source = "decoded_body";
 	return result;
-}
-
-static int begins(const char *text, const char *prefix)
-{
-	return strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
-/* Returns what happens to a parameter only without `typed`, or NULL.  That an integer type refuses
- * 3.0 is left out, because nearly each statement has such a parameter. */
-static const char *find_difference(const char *source, uint32_t type, const struct base *base)
-{
-	source += begins(source, "required:") ? strlen("required:") : 0;
-	const int is_headers = strcmp(source, "headers") == 0;
-	const int is_body = strchr(source, ':') == NULL && strstr(source, "body") != NULL;
-	const int has_parts = strstr(source, "json:") != NULL || strstr(source, "msgpack:") != NULL;
-	const int is_string = !is_body && !is_headers &&
-		(!begins(source, "protobuf:") || strstr(source, "string") != NULL);
-	if ((base->type == JSON || base->type == JSONB) && is_string)
-		return "parses a string as JSON, so that \"true\" becomes a boolean";
-	if (base->type == BYTEA && type != BYTEA)
-		return "takes a backslash for an escape";
-	if (base->type == BYTEA && is_string)
-		return "stores the letters of a hexadecimal string";
-	if (base->is_array && has_parts)
-		return "refuses a JSON array";
-	if (base->has_members && (has_parts || is_headers))
-		return "refuses a JSON object";
-	return base->has_comma && !is_body ? "does not read a dot as the decimal point" : NULL;
-}
-
-static void warn_of_difference(const struct inboxd_host *host, struct inboxd_call *call,
-	const struct statement *st, uint32_t i, const char *difference)
-{
-	char text[400];
-	(void)snprintf(text, sizeof text,
-		"%s: without the option typed, $%u (%.100s) %s; set `typed: true`, or `typed: "
-		"false` to keep this",
-		st->path, (unsigned)i + 1, st->parameters[i].source, difference);
-	host->warn(call, text);
 }
 
 static int32_t prepare(
 	const struct inboxd_host *host, struct inboxd_call *call, struct statement *st)
 {
-	const int64_t typed = host->option_number(call, "typed"); /* It is negative if unset. */
 	uint32_t types[MOST_PARAMETERS], taken = MOST_PARAMETERS;
 	int32_t result = host->prepare(call, st->text, st->path, types, &taken);
 	if (result != INBOXD_DONE)
@@ -441,12 +367,7 @@ static int32_t prepare(
 	result = match_parameters(host, call, st, taken);
 	for (uint32_t i = 0; result == INBOXD_DONE && i < st->n; i++) {
 		struct parameter *p = &st->parameters[i];
-		struct base base;
-		result = find_base(host, call, types[i], &base);
-		const char *difference = find_difference(p->source, types[i], &base);
-		if (typed < 0 && difference != NULL)
-			warn_of_difference(host, call, st, i, difference);
-		set_type(p, typed == 1 ? base.type : types[i]);
+		result = choose_body(host, call, p, types[i]);
 		if (result == INBOXD_DONE)
 			result = find_dates(host, call, types[i], &p->dates);
 	}
@@ -466,7 +387,6 @@ static int32_t open_session(const struct inboxd_host *host, struct inboxd_call *
 	read_publications(host, call, s);
 	s->statements[s->n - 1].has_result = host->option_number(call, "result") == 1;
 	s->can_queue = s->n_publications == 0;
-	s->is_typed = host->option_number(call, "typed") == 1;
 	for (uint32_t i = 0; i < s->n_with_compare; i++) {
 		struct statement *st = &s->statements[i];
 		(void)snprintf(prefix, sizeof prefix, "statements/%u/", (unsigned)i);
@@ -480,7 +400,6 @@ static int32_t open_session(const struct inboxd_host *host, struct inboxd_call *
 		s->parameters += st->n;
 		s->can_queue = s->can_queue && is_queued(st);
 	}
-	s->args = allocate(s->parameters, sizeof *s->args);
 	s->nodes = allocate(s->parameters, sizeof *s->nodes);
 	return result;
 }
@@ -494,17 +413,11 @@ static void close_session(const struct inboxd_host *host, struct inboxd_call *ca
 		free(s->publications[i].properties.data);
 	free(s->publications);
 	free(s->statements);
-	free(s->args);
 	free(s->nodes);
 	free(s);
 }
 
 /* ---- messages ------------------------------------------------------------------------ */
-
-static int has_byte(struct inboxd_value v, char byte)
-{
-	return v.size != 0 && memchr(v.data, byte, v.size) != NULL;
-}
 
 #define DIGITS "0123456789"
 #define BETWEEN_DATES ",{}[]()" /* of an array, a range or a row */
@@ -569,19 +482,12 @@ static void take_values(
 		const struct statement *st = &s->statements[i];
 		for (uint32_t k = 0; k < st->n; k++) {
 			const char *source = st->parameters[k].source;
-			if (s->is_typed)
-				s->nodes[st->first + k] = *host->get_node(call, source);
-			if (s->is_typed && st->parameters[k].dates == DATES_NONE)
+			s->nodes[st->first + k] = *host->get_node(call, source);
+			if (st->parameters[k].dates == DATES_NONE)
 				continue;
 			struct inboxd_value v = host->get(call, source);
-			if (st->parameters[k].dates != DATES_NONE && v.data != NULL)
+			if (v.data != NULL)
 				check_dates(host, call, &st->parameters[k], v.data);
-			/* A string that a bytea would read in another way. */
-			int is_odd = st->parameters[k].form == FORM_STRING &&
-				(has_byte(v, '\\') || has_byte(v, '\0'));
-			s->args[st->first + k] = st->parameters[k].form == FORM_BYTEA || is_odd
-				? host->bytea(call, v)
-				: v;
 		}
 	}
 }
@@ -592,30 +498,16 @@ static int32_t set_result(
 	return v.data != NULL ? host->set_result(call, v.data, v.size, NULL) : INBOXD_DONE;
 }
 
-static int32_t queue(const struct inboxd_host *host, struct inboxd_call *call, const struct sql *s,
-	const struct statement *st)
-{
-	struct inboxd_reading ignored;
-	return s->is_typed
-		? host->execute(call, st->text, st->n, s->nodes + st->first, INBOXD_QUEUE, &ignored)
-		: host->queue(call, st->text, st->n, s->args + st->first);
-}
-
-static int32_t exec(const struct inboxd_host *host, struct inboxd_call *call, const struct sql *s,
-	const struct statement *st, struct inboxd_rows **rows)
-{
-	return s->is_typed ? host->exec_values(call, st->text, st->n, s->nodes + st->first, rows)
-			   : host->exec(call, st->text, st->n, s->args + st->first, rows);
-}
-
 static int32_t run(const struct inboxd_host *host, struct inboxd_call *call, const struct sql *s,
 	const struct statement *st)
 {
 	struct inboxd_rows *rows;
+	struct inboxd_reading ignored;
 	char reason[128];
 	if (is_queued(st))
-		return queue(host, call, s, st);
-	int32_t result = exec(host, call, s, st, &rows);
+		return host->execute(
+			call, st->text, st->n, s->nodes + st->first, INBOXD_QUEUE, &ignored);
+	int32_t result = host->exec_values(call, st->text, st->n, s->nodes + st->first, &rows);
 	if (result != INBOXD_DONE)
 		return result;
 	if (st->on_no_rows == INBOXD_DONE || host->rows_affected(rows) != 0)
@@ -637,7 +529,7 @@ static int32_t compare(
 	struct inboxd_rows *rows;
 	if (s->n_with_compare == s->n)
 		return host->duplicate(call);
-	int32_t result = exec(host, call, s, st, &rows);
+	int32_t result = host->exec_values(call, st->text, st->n, s->nodes + st->first, &rows);
 	if (result != INBOXD_DONE)
 		return result;
 	struct inboxd_value is_same = host->rows_value(rows, 0, 0);

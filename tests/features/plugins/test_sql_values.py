@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""With `typed: true`, the handler sql stores what a plugin stores.  Without it, it stores what it always has."""
+"""The handler sql stores what a plugin stores."""
 import json
 import random
 import shutil
@@ -14,28 +14,25 @@ STRANGERS = ['"cus_1"', '"15550100"', '"true"', '"{\\"a\\": 1}"', '"\\\\x00ff10"
 MSGPACK = b"\x95\xa4true\xc3\x07\xc4\x04\\x41\x92\xa1a\x01"
 PROTOBUF = b"\x0a\x04true\x10\x07\x1a\x04\\x41"
 HEADERS = {"s": "true", "n": 7, "b": True, "t": {"l": [1, "x"]}}
-# A source, a body, the parameter's type, and what is stored with and without the option.  False: the message fails.
+# A source, a body, the parameter's type, and what is stored.  False: the message fails.
 SOURCES = [
-    ("json:/v", '{"v": ["a", "b c"]}', "text[]", '{a,"b c"}', False),
-    ("json:/v", '{"v": "{a,b}"}', "text[]", "{a,b}", "{a,b}"),
-    ("json:/v", '{"v": "cus_1"}', "jsonb", '"cus_1"', False),
-    ("json:/v", '{"v": "15550100"}', "jsonb", '"15550100"', "15550100"),
-    ("json:/v", '{"v": "true"}', "document", '"true"', "true"),
-    ("json:/v", '{"v": "\\\\x00ff10"}', "bytea", "\\x00ff10", "\\x5c78303066663130"),
-    ("json:/v~", '{"v": "{\\"a\\": 1}"}', "jsonb", '{"a": 1}', '{"a": 1}'),
-    ("json:/w", '{"v": 1}', "jsonb", None, None), ("required:json:/w", '{"v": 1}', "jsonb", False, False),
-    ("first:json:/w|header:s", "{}", "jsonb", '"true"', "true"), ("first:header:w|json:/0", "[1]", "jsonb", "1", "1"),
-    ("body", '{"a": 1}', "jsonb", '{"a": 1}', '{"a": 1}'), ("body", "a\\b", "text", "a\\b", "a\\b"),
-    ("body", "\\x41", "bytea", "\\x5c783431", "\\x5c783431"), ("body", "\\x41", "blob", "\\x5c783431", "\\x41"),
-    ("header:s", "", "jsonb", '"true"', "true"), ("header:n", "", "jsonb", "7", "7"),
-    ("header:b", "", "jsonb", "true", "true"), ("property:type", "", "jsonb", '"1"', "1"),
-    ("property:priority", "", "jsonb", "2", "2"),
-    ("headers", "", "jsonb", *[json.dumps(HEADERS, sort_keys=True)] * 2),
-    ("msgpack:/0", MSGPACK, "jsonb", '"true"', "true"), ("msgpack:/1", MSGPACK, "jsonb", "true", "true"),
-    ("msgpack:/2", MSGPACK, "jsonb", "7", "7"), ("msgpack:/3", MSGPACK, "bytea", "\\x5c783431", "\\x5c783431"),
-    ("msgpack:/4", MSGPACK, "text[]", "{a,1}", False),
-    ("protobuf:1:string", PROTOBUF, "jsonb", '"true"', "true"), ("protobuf:2:int32", PROTOBUF, "jsonb", "7", "7"),
-    ("protobuf:3:bytes", PROTOBUF, "bytea", "\\x5c783431", "\\x5c783431"),
+    ("json:/v", '{"v": ["a", "b c"]}', "text[]", '{a,"b c"}'), ("json:/v", '{"v": "{a,b}"}', "text[]", "{a,b}"),
+    ("json:/v", '{"v": "cus_1"}', "jsonb", '"cus_1"'), ("json:/v", '{"v": "15550100"}', "jsonb", '"15550100"'),
+    ("json:/v", '{"v": "true"}', "document", '"true"'), ("json:/v", '{"v": "null"}', "json", '"null"'),
+    ("json:/v", '{"v": "\\\\x00ff10"}', "bytea", "\\x00ff10"),
+    ("json:/v~", '{"v": "{\\"a\\": 1}"}', "jsonb", '{"a": 1}'), ("header:s", "", "text::jsonb", "true"),
+    ("json:/w", '{"v": 1}', "jsonb", None), ("required:json:/w", '{"v": 1}', "jsonb", False),
+    ("first:json:/w|header:s", "{}", "jsonb", '"true"'), ("first:header:w|json:/0", "[1]", "jsonb", "1"),
+    ("body", '{"a": 1}', "jsonb", '{"a": 1}'), ("body", "a\\b", "text", "a\\b"),
+    ("body", "\\x41", "bytea", "\\x5c783431"), ("body", "\\x41", "blob", "\\x5c783431"),
+    ("header:s", "", "jsonb", '"true"'), ("header:n", "", "jsonb", "7"), ("header:b", "", "jsonb", "true"),
+    ("property:type", "", "jsonb", '"1"'), ("property:priority", "", "jsonb", "2"),
+    ("headers", "", "jsonb", json.dumps(HEADERS, sort_keys=True)),
+    ("msgpack:/0", MSGPACK, "jsonb", '"true"'), ("msgpack:/1", MSGPACK, "jsonb", "true"),
+    ("msgpack:/2", MSGPACK, "jsonb", "7"), ("msgpack:/3", MSGPACK, "bytea", "\\x5c783431"),
+    ("msgpack:/4", MSGPACK, "text[]", "{a,1}"),
+    ("protobuf:1:string", PROTOBUF, "jsonb", '"true"'), ("protobuf:2:int32", PROTOBUF, "jsonb", "7"),
+    ("protobuf:3:bytes", PROTOBUF, "bytea", "\\x5c783431"),
 ]
 
 
@@ -60,7 +57,7 @@ class SqlValues(Author):
         for number, (of, _) in enumerate(values.types(rng)):
             self.site.sql(f"CREATE TABLE c_{number} (id int, v {of.into or of.name}); "
                           f"CREATE TABLE s_{number} (LIKE c_{number})")
-            routes[f"r{number}"] = sql(f"INSERT INTO s_{number} VALUES ($1, $2)", ["json:/id", "json:/v"], typed=True)
+            routes[f"r{number}"] = sql(f"INSERT INTO s_{number} VALUES ($1, $2)", ["json:/id", "json:/v"])
             own = [given or "null" for given, in self.site.sql(
                 f"SELECT to_jsonb(v::{of.name})::text FROM unnest(%s::text[]) v", [*of.values, None])]
             for given in own + rng.sample(STRANGERS, 4):
@@ -83,10 +80,10 @@ class SqlValues(Author):
         self.assertGreater(len(by_sql), len(cases) / 2)
         self.assertEqual(self.site.count("messaging.parked"), 2 * (len(cases) - len(by_sql)))
 
-    def test_each_source_has_its_kind_only_with_the_option(self):
+    def test_each_source_has_its_kind(self):
         self.site.sql("CREATE TABLE kept (id text, v text)")
-        cases = {f"{n} {is_typed}": (source, body, name, is_typed, stored[not is_typed])
-                 for n, (source, body, name, *stored) in enumerate(SOURCES) for is_typed in (True, False)}
+        cases = {f"{n} {is_typed}": (source, body, name, is_typed, stored)
+                 for n, (source, body, name, stored) in enumerate(SOURCES) for is_typed in (True, False)}
         self.configure_routes({id: sql(f"INSERT INTO kept VALUES ($1, $2::{name}::text)", ["message_id", source],
                                        **({"typed": True} if is_typed else {}))
                                for id, (source, _, name, is_typed, _) in cases.items()}, "message_id")
@@ -101,7 +98,7 @@ class SqlValues(Author):
     def test_plain_inserts_are_joined_beside_a_refused_value(self):
         self.site.sql("CREATE TABLE kept (id int, name text, doc jsonb, paid money)")
         self.configure(workers=1, batch={"time": "5s"},
-                       **sql("INSERT INTO kept VALUES ($1, $2, $3, $4)", [f"json:/{n}" for n in range(4)], typed=True))
+                       **sql("INSERT INTO kept VALUES ($1, $2, $3, $4)", [f"json:/{n}" for n in range(4)]))
         for n in range(100):
             self.site.publish("c", [float(n), "\0" if n == 50 else "a", str(n), 12.5], message_id=str(n))
         self.start()
@@ -116,7 +113,7 @@ class SqlValues(Author):
         statements = [{"statement": "INSERT INTO booked VALUES ($1)", "parameters": "message_id"},
                       {"statement": "INSERT INTO kept VALUES ($1)", "parameters": "json:"}]
         self.configure(workers=1, batch={"max": 100, "time": "5s"}, handler="sql",
-                       options={"typed": True, "statements": statements})
+                       options={"statements": statements})
         for n in range(30):
             self.site.publish("c", ["a", ["b"] if n % 10 == 5 else "b"], message_id=str(n))
         self.start()
@@ -124,10 +121,10 @@ class SqlValues(Author):
         self.assertCountEqual(self.site.sql("SELECT id::int FROM booked"), [(n,) for n in range(30) if n % 10 != 5])
         self.assertEqual((self.site.count("kept"), self.site.count("messaging.parked")), (27, 3))
 
-    def test_results_comparisons_and_dates_work_with_the_option(self):
+    def test_results_comparisons_and_dates_get_converted_values(self):
         self.site.sql("CREATE TABLE kept (id text PRIMARY KEY, days date[])")
         self.configure(dedup="own_key", **sql(
-            "INSERT INTO kept VALUES ($1, $2) ON CONFLICT DO NOTHING", ["json:/id", "json:/days"], typed=True,
+            "INSERT INTO kept VALUES ($1, $2) ON CONFLICT DO NOTHING", ["json:/id", "json:/days"],
             compare="SELECT days = $2 FROM kept WHERE id = $1"))
         self.start()
         keys = [self.send({"id": id, "days": [day]}) for id, day in
@@ -136,25 +133,10 @@ class SqlValues(Author):
         self.assertEqual(self.parked(keys[2])["reason"], "mismatch")
         self.assertIn("day and month can be swapped", self.parked(keys[3])["detail"])
         self.assertEqual(self.site.count("messaging.parked"), 2)
-        self.configure(**sql("SELECT $1::jsonb = '\"1\"'", "json:/v", typed=True, result=True))
+        self.configure(**sql("SELECT $1::jsonb = '\"1\"'", "json:/v", result=True))
         self.assertEqual(self.attempt({"v": "1"})["stored"], "t")
 
-    def test_the_check_warns_only_where_the_option_matters(self):
-        differing = [("json:/v", name) for name in ("jsonb", "json", "document", "bytea", "blob", "text[]", "tags",
-                                                    "entry", "hstore")]
-        differing += [("header:h", "jsonb"), ("body", "blob"), ("first:header:h|msgpack:/v", "int[]")]
-        alike = [("json:/v", name) for name in ("text", "bigint", "numeric", "timestamptz", "mood", "cents", "citext")]
-        alike += [("json:/v", "money")]
-        alike += [("body", "jsonb"), ("required:body", "bytea"), ("headers", "jsonb"), ("header:h", "text[]"),
-                  ("json:/v~", "text"), ("protobuf:1:bytes", "bytea"), ("protobuf:1:int32", "jsonb")]
-        cases = differing + alike
-        statement = "SELECT " + ", ".join(f"${n}::{name}" for n, (_, name) in enumerate(cases, 1))
-        for options, expected in ({}, differing), ({"typed": True}, []), ({"typed": False}, []):
-            self.configure(**sql(statement, [source for source, _ in cases], **options))
-            done = run([self.site.build.inboxd, "-c", self.site.config, "--check", "--connect"])
-            self.assertEqual([case for n, case in enumerate(cases, 1)
-                              if f"${n} ({case[0]})" in done.stdout + done.stderr], expected, done.stderr)
-        values.use_unusual_settings(self.site)
-        self.configure_routes({"paid": sql("SELECT $1::price", "json:/v")}, "message_id")
-        done = run([self.site.build.inboxd, "-c", self.site.config, "--check", "--connect"])
-        self.assertRegex(done.stdout + done.stderr, r"paid.*\$1 \(json:/v\) does not read a dot")
+    def test_typed_false_is_refused_with_the_next_step(self):
+        self.configure(**sql("SELECT $1::jsonb", "json:/v", typed=False))
+        done = run([self.site.build.inboxd, "-c", self.site.config, "--check"], 78)
+        self.assertRegex(done.stdout + done.stderr, r"remove this option.*\$1::text::jsonb")

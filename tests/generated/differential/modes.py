@@ -36,7 +36,6 @@ OPTIONS = {
     "each-workers": {"workers": 4, "batch": {"max": 1}},
     "sql-workers": {"workers": 4, "batch": {"max": 2}},
 }
-TYPED = ("sql-batch", "backlog-sql")  # The other modes of the handler sql do without the option `typed`.
 OUTCOMES = """PREPARE outcomes (text[]) AS
     SELECT key, at::text, NULL, NULL, NULL FROM messaging.inbox_view WHERE key = ANY ($1) UNION ALL
     SELECT key, NULL, reason, sqlstate, detail FROM messaging.parked_view WHERE key = ANY ($1) AND state <> 'waiting'"""
@@ -123,7 +122,7 @@ class Lane(Site):
             handler, options = "runs_statements", {"obstacle": self.obstacle}
         elif case.setup.is_sql:
             # The first value of RUN is JSON in a string.
-            handler, options = "sql", {"typed": case.setup.mode in TYPED, "statements": [
+            handler, options = "sql", {"statements": [
                 {"statement": sql, "parameters": [f"json:/{number}/{place}" + "~" * (sql == RUN and place == 0)
                                                   for place in range(len(values))]}
                 if values else sql for number, (sql, values) in enumerate(statements_of(case.messages[0].work))]}
