@@ -513,7 +513,7 @@ Tests by kind: check-NAME runs the folder tests/NAME/
   check-crashes       killed processes, lost connections, failovers and restores
   check-generated     generated programs and histories, models, and fuzzing
   check-clients       frameworks, database drivers and publishers of other projects
-  check-released      the data, handlers and names of each release still work
+  check-released      the data of each release, and the programs of the last one, still work
   check-manual        the links and examples of the manual, and the demo
   check-packaging     installation, systemd units, Debian packages and the image; needs root
   check-speed         instructions, statements, WAL and buffers for each message

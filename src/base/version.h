@@ -3,6 +3,6 @@
 #ifndef INBOXD_BASE_VERSION_H
 #define INBOXD_BASE_VERSION_H
 
-#define INBOXD_VERSION "0.6.0"
+#define INBOXD_VERSION "0.7.0"
 
 #endif

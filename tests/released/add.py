@@ -15,24 +15,19 @@ import record
 import record_extremes
 import record_lineage
 import record_plugins
-from release import RECORDINGS, built, extended_by, git
+from release import RECORDINGS, built, git
 
 
 def copy_handlers(source, out):
     """Copies the public headers and the example handlers, unchanged, for test_handlers.py."""
-    shutil.copytree(next(source.glob("src/*/inboxd/handler.h")).parent, out / "include/inboxd")
+    shutil.copytree(source / "src/include/inboxd", out / "include/inboxd")
     (out / "examples").mkdir()
-    known = {file.read_bytes() for folder in extended_by(out) for file in folder.glob("examples/*")}
-    # sql.c is not installed as an example, but it is the largest handler that needs the header only.
-    for file in source.glob("src/handlers/**/*"):
-        if file.suffix in (".c", ".sql", ".json") and file.parent.name not in ("exec", "http") and \
-                file.read_bytes() not in known:
-            shutil.copy(file, out / "examples")
+    for file in source.glob("src/handlers/examples/*"):
+        shutil.copy(file, out / "examples")
 
 
 PARTS = {
-    "names": lambda build, out: names.write(
-        names.without_known(names_sql.promised(build, names.collect(build)), out), out),
+    "names": lambda build, out: names.write(names_sql.promised(build, names.collect(build)), out),
     "configs": lambda build, out: configs.record(build, names.read(out), out),
     "rows": record.record,
     "extremes": record_extremes.record,
@@ -50,7 +45,7 @@ def main(name, *parts):
         sys.exit(f"only a recorded release has parts, and they are: {' '.join(PARTS)}")
     build, out = built(commit), Path(os.environ["INBOXD_TEST_DIR"], commit)
     out.mkdir()
-    if parts:
+    if "configs" in parts:
         shutil.copy(RECORDINGS / commit / "names.txt", out)
     (out / "position").write_text(git("rev-list", "--count", commit).stdout)
     for part in parts or PARTS:

@@ -13,7 +13,7 @@ import yaml
 
 from names_options import SECTIONS, SHIPPED_HANDLERS
 from harness import run
-from release import HERE, extended_by, is_whole, position, releases
+from release import HERE, last
 
 
 def of(folder):
@@ -72,21 +72,15 @@ def used(config):
 def unused(folder, names):
     """Returns the options among names, and their words, that no configuration in the folder uses."""
     options = {name for name in names if name.startswith("option ")}
-    known = options.union(*((each / "names.txt").read_text().splitlines() for each in extended_by(folder)))
-    words = {name for name in names if name.startswith("word ") and f"option {name.split()[1]}" in known}
+    words = {name for name in names if name.startswith("word ") and f"option {name.split()[1]}" in options}
     return sorted((options | words).difference(*map(used, of(folder))))
 
 
 def record(build, names, out):
-    """Writes out/configs/ from the configurations of this release, and new ones in new-configs/ beside this file.
-
-    A whole recording also has those of earlier releases.
-    """
-    earlier = [folder for folder in releases()
-               if position(folder) == position(out) or (is_whole(out) and position(folder) < position(out))]
+    """Writes out/configs/ from the configurations of the last release, and from new-configs/ beside this file."""
     new = HERE / "new-configs"
-    for source in (*(folder / "configs" for folder in earlier), new):
-        if source.is_dir() and source != out / "configs":
+    for source in last() / "configs", new:
+        if source.is_dir():
             shutil.copytree(source, out / "configs", dirs_exist_ok=True)
     if missing := unused(out, names):
         sys.exit("No configuration uses these:\n  " + "\n  ".join(missing) +

@@ -8,7 +8,7 @@ import shlex
 from pathlib import Path
 
 from harness import ROOT, run
-from release import releases
+from release import last
 
 LANGUAGES = {"c": [*shlex.split(os.environ.get("CC", "cc")), "-std=gnu11", "-x", "c"],
              "cxx": [*shlex.split(os.environ.get("CXX", "g++")), "-std=c++20", "-x", "c++"]}
@@ -16,7 +16,7 @@ LANGUAGES = {"c": [*shlex.split(os.environ.get("CC", "cc")), "-std=gnu11", "-x",
 
 @dataclasses.dataclass(frozen=True)
 class Header:
-    """Represents the present header, or that of a release.  A release's header is named by its commit."""
+    """Represents the present header, or that of the last release, which is named by its commit."""
     name: str
     directory: Path
 
@@ -68,4 +68,4 @@ class Header:
 
 
 PRESENT = Header("present", ROOT / "src" / "include")
-RELEASED = [Header(folder.name, folder / "include") for folder in releases()]
+RELEASED = Header(last().name, last() / "include")

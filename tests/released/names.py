@@ -6,7 +6,6 @@ import names_log
 import names_options
 import names_running
 import names_sql
-from release import extended_by
 
 
 def collect(build):
@@ -20,17 +19,6 @@ def collect(build):
 def read(folder):
     """Returns the names that are recorded in the folder of a release."""
     return set((folder / "names.txt").read_text().splitlines())
-
-
-def of_release(folder):
-    """Returns them together with those that the folder does not repeat."""
-    return read(folder).union(*map(read, extended_by(folder)))
-
-
-def without_known(names, folder):
-    """Internal names are repeated, because they are promised only while the release can run on the schema."""
-    return set(names) - {name for each in extended_by(folder) for name in read(each)
-                         if not name.startswith("internal ")}
 
 
 def write(names, folder):

@@ -116,7 +116,7 @@ class Scene:
             consumers = self.options["consumers"]
             consumers["real"] |= {"commit": "real", "interrupted": "retry", "history": history,
                                   "retry": {"immediate": 0, "delays": []}}
-            consumers["batched"] |= {"batch": {"max": 10, "time": "10s"}}
+            consumers["batched"] |= {"commit": "at_end", "batch": {"max": 10, "time": "10s"}}
             consumers["kept"] |= {"history": history, "group": {"by": "header:tenant"}}
             consumers["limited"] = {"queue": "limited", "handler": "sql", "options": {"statement": "SELECT 1"},
                                     "group": {"by": "header:tenant", "rate": "1/1h"}}

@@ -11,14 +11,14 @@
 A function has these lines for each number of arguments that it can be called with.  So arguments with a default,
 and columns of a result, may be added at the end.
 
-A function or view is public if a manual names it, if --grant-client or --grant-read gives it, or if a release has
-recorded it as public.  The lines of any other begin with `internal`.  A release records only those internal ones that
+A function or view is public if a manual names it, if --grant-client or --grant-read gives it, or if the last release
+has recorded it as public.  The lines of any other begin with `internal`.  A release records only those internal ones that
 its programs call, because these must stay while it can run on the schema.
 """
 import re
 
 from harness import Site
-from release import releases
+from release import last
 
 PAGES_FOR_CONTRIBUTORS = {"internals.md", "kernel.md", "testing.md", "releases.md"}
 
@@ -70,8 +70,7 @@ def collect(build, commands):
     lines = list(describe(build, commands))
     public = {*named_by_manuals(build.source),
               *(subject(line) for line in lines if line.startswith(("grant client ", "grant read "))),
-              *(subject(line) for folder in releases() for line in recorded(folder)
-                if not line.startswith("internal "))}
+              *(subject(line) for line in recorded(last()) if not line.startswith("internal "))}
     return [line if subject(line) in public else f"internal {line}" for line in lines]
 
 

@@ -5,13 +5,12 @@ import json
 import time
 
 import harness
-import release
 import witness
 from record_commits import Commits
 from record_history import History
 from record_origins import Origins
 from record_scheduling import Scheduling
-from recorder import DEFAULTS, Recorder
+from recorder import BY_VERSION, Recorder
 from witness import Message
 
 # Each rule for keys has its values of the headers a and b.  A list is hashed above 255 bytes, lengths included; a
@@ -33,8 +32,6 @@ KEYS = {
     "body": ({"key": "body"}, {"body": []}),
     "missing": ({"key": "header:a", "on_missing_key": "body"}, {"given": ["k-1"], "body": []}),
 }
-# These kinds of rows are newer than the last whole recording.  Each has the last migration that it needs.
-ADDED = [(Origins, 18)]
 FINGERPRINTS = {"body": "body", "fields": ["header:amount", "header:absent"], "none": "none"}
 
 
@@ -47,7 +44,7 @@ def keyed_message(queue, case, values, digit, **headers):
 
 
 class Rows(Recorder):
-    """Stores the kinds of rows that the releases up to 0.2.0 have introduced."""
+    """Stores keys, parked messages, leases, the outbox and the positions in streams."""
 
     def deliver_each_state(self, queue, name=None, **headers):
         for state, fault in ("done", {}), ("failed", {"fault": "reject"}), ("waiting", {"fault": "retry"}):
@@ -110,8 +107,6 @@ class Rows(Recorder):
             self.deliver_each_state("dead_own")
 
     def store_identities(self):
-        if not self.has_options(identity="other"):
-            return
         self.facts["identities"] = True
         options = {"queue": "renamed", "dead_letter": {"exchange": "renamed_letters", "routing_key": "fixed"}}
         with self.running(self.add("old_name", **options)):
@@ -125,24 +120,13 @@ class Rows(Recorder):
                 self.deliver_each_state(side)
 
     def store_attempts_that_ended_with_the_daemon(self):
-        """A release counts such attempts in `started`, or parks a redelivered message before its attempt."""
-        is_counted = self.has_table("started")
-        for name in ("ended", "ended_often") if is_counted else ("ended",):
-            message = Message(self.add(name), f"{name}.hang", {"fault": "hang"})
-            with self.noting(message):
-                self.site.send_redelivered(message)
-                for _ in range(DEFAULTS["crash_limit"] + 2 if is_counted else 1):
-                    self.start(name)
-                    self.kill_while_hanging()
-                if name == "ended_often":
-                    with self.running(name):
-                        self.site.settle(self.daemon, name)
-            if not message.state:
-                self.facts["started"] = dataclasses.asdict(message)
+        """A redelivered message is parked before its attempt."""
+        with self.noting(message := Message(self.add("ended"), "ended.hang", {"fault": "hang"})):
+            self.site.send_redelivered(message)
+            self.start("ended")
+            self.kill_while_hanging()
 
     def store_leases(self):
-        if not self.has_table("in_progress"):
-            return
         self.start(self.add("outside", handler="outside"), self.add("performed", handler="outside"))
         self.deliver(Message("outside", "outside.done"), "done")
         for name in "outside.happened", "outside.lost":
@@ -162,10 +146,8 @@ class Rows(Recorder):
                 self.site.settle(self.daemon, "expired")
 
     def store_order(self):
-        if not self.has_options(order={"entity": "header:entity"}):
-            return
         self.facts["order"] = True
-        with self.running(self.add("versions", order={"entity": "header:entity", "version": "header:version"}),
+        with self.running(self.add("versions", order=BY_VERSION),
                           self.add("bookings", order={"entity": "header:entity"})):
             self.deliver(Message("versions", "versions.5", {"entity": "e", "version": "5"}), "done")
             self.deliver(Message("bookings", "bookings.1", {"entity": "e", "fault": "reject"}), "failed")
@@ -173,8 +155,6 @@ class Rows(Recorder):
                 self.deliver(Message("bookings", name, {"entity": "e"}), "behind")
 
     def store_stream(self):
-        if not self.has_options(stream=True):
-            return
         messages = [Message("stream", f"stream.{i}") for i in range(3)]
         with self.running(self.add("stream", stream=True, dedup="none")):
             self.site.send(*messages)
@@ -182,8 +162,6 @@ class Rows(Recorder):
         self.facts["stream"] = [dataclasses.asdict(message) for message in messages]
 
     def store_actions(self):
-        if not self.has_command("actions"):
-            return
         with self.running(self.add("paused"), self.add("operated")):
             self.deliver(Message("paused", "paused.done"), "done")
             original = self.deliver(Message("operated", "operated.edited", {"fault": "reject"}), "failed")
@@ -196,8 +174,6 @@ class Rows(Recorder):
         original.state = "discarded"
 
     def store_claims(self):
-        if not self.has_function("claim"):
-            return
         keys = ["k-1", "0f8fad5b-d9cb-469f-a165-70867728950e", "x" * 256, "gr\xfcn, \\"]
         for key in keys:
             self.sql("SELECT @.claim('job', %s, 'content'); SELECT @.set_result('job', %s, %s)", key, key, key[:40])
@@ -206,8 +182,6 @@ class Rows(Recorder):
 
     def store_outbox(self):
         """Stores messages that stay in the outbox: their exchange is missing, or the queue for answers refuses them."""
-        if not self.has_function("publish"):
-            return
         self.site.declare("answers", **{"x-max-length": 0, "x-overflow": "reject-publish"})
         self.facts["outbox"] = [{"routing_key": f"key.{i}", "body": f"\x00\xff{i}", "order_key": "e" if i else None,
                                  "properties": {"message_id": f"sent-{i}", "headers": {"number": i}}} for i in range(4)]
@@ -222,8 +196,6 @@ class Rows(Recorder):
 
     def store_delayed_messages(self):
         """Stores delayed messages, of which the first become due soon after their daemon has stopped."""
-        if not self.has_options(not_before="header:at"):
-            return
         queue = self.add("delayed", not_before="header:at", order={"entity": "header:entity"})
         soon, far = str(int(time.time()) + 20), "2099-01-01T00:00:00Z"
         with self.apart("delayed"), self.running(queue):
@@ -238,8 +210,6 @@ class Rows(Recorder):
     def store_routes(self):
         options = {"route": "header:kind", "routes": {
             "shared": {"handler": "witness"}, "own": {"key": "header:name"}, "noise": "ignore"}}
-        if not self.has_options(**options):
-            return
         with self.running(self.add("routed", **options), self.add("unrouted", **options)):
             for kind in "shared", "own":
                 self.deliver_each_state("routed", f"routed.{kind}", kind=kind)
@@ -247,8 +217,6 @@ class Rows(Recorder):
                 self.deliver(Message("unrouted", "unrouted.new", {"kind": "new"}), "no_route")
 
     def store_copies_that_differ_outside_the_fingerprint(self):
-        if not self.has_function("message_digest"):
-            return
         with self.apart("copies"), self.running(self.add("copies", fingerprint="header:amount")):
             for payee in "wrong", "right":
                 self.deliver(Message("copies", "copies.1", {"amount": "1", "fault": "reject"}, payee), "failed")
@@ -261,8 +229,6 @@ class Rows(Recorder):
 
     def store_revisions(self):
         """Stores corrections of rejected calls.  A row has its revision from its second attempt on."""
-        if not self.has_column("parked", "revision"):
-            return
         queue = self.add("revised", handler="outside")
         with self.apart("revisions"), self.running(queue):
             for name, fault, state, command in (("once", "reject", "failed", []),
@@ -277,8 +243,6 @@ class Rows(Recorder):
                     self.await_attempts(queue)
 
     def store_a_message_of_an_older_key_rule(self):
-        if not self.has_column("consumer", "rekeyed_at"):
-            return
         with self.apart("rekeyed"), self.running(self.add("rekeyed")):
             self.deliver(Message("rekeyed", "rekeyed.1", {"a": "new-key", "fault": "reject"}), "failed")
         self.configure({self.add("rekeyed", key="header:a"): self.consumers["rekeyed"]})
@@ -286,8 +250,6 @@ class Rows(Recorder):
 
     def store_calls_in_flight(self):
         """Stores running calls of deliveries and of parked messages.  Each has leased its key and its entity."""
-        if not self.has_function("take_leases"):
-            return
         queues = [self.add(name, handler="exec", concurrency=4, not_before="header:at",
                            order={"entity": "header:entity"},
                            options={"command": witness.CALLER, "long_running": True, "outside": True,
@@ -307,8 +269,6 @@ class Rows(Recorder):
 
     def store_calls_that_wait(self):
         """Stores a call that has had two unknown outcomes, and a call that has met a busy endpoint."""
-        if "idempotent" not in self.consumers:
-            return
         queue = self.add("repeated", handler="exec", concurrency=4, options=self.consumers["idempotent"]["options"],
                          retry={"delays": ["1h", "1h"]})
         with self.apart("repeated"), self.running(queue):
@@ -322,8 +282,6 @@ class Rows(Recorder):
 
     def store_former_names(self):
         """Stores the former names of renamed consumers.  An operator has freed one name for a new consumer."""
-        if not self.has_function("renamed_to"):
-            return
         self.facts["former_names"] = True
         for name in "former", "freed":
             with self.running(self.add(name)):
@@ -333,24 +291,18 @@ class Rows(Recorder):
         self.ctl("consumers", "accept", "freed")
 
     def store_last_attempts(self):
-        if not self.has_column("parked", "last_attempts"):
-            return
-        with self.running(self.add("attempts", retry={"delays": ["10ms", "10ms"]}, handler="exec",
+        with self.running(self.add("attempts", retry={"delays": ["10ms", "10ms"]}, handler="exec", commit="at_end",
                                    options={"command": ["/bin/sh", "-c", "echo a stack trace >&2; exit 1"]})):
             message = self.deliver(Message("attempts", "attempts.1"), "failed")
         self.facts["attempts"] = json.loads(self.ctl("parked", "show", str(message.parked), "--json").stdout)
 
     def store_delayed_outbox(self):
-        if not self.has_table("outbox_delayed"):
-            return
         self.facts["outbox_delayed"] = ["1 hour", "90 minutes", "30 days"]
         for delay in self.facts["outbox_delayed"]:
             self.sql("SELECT @.publish('later', 'key', %s, %s, order_key => %s)", b"\x00\xff",
                      json.dumps({"message_id": delay, "delay": delay}), None if "days" in delay else "later")
 
     def store_the_start_of_a_stream(self):
-        if not self.has_options(stream=True, stream_start="end"):
-            return
         self.facts["stream_starts"] = [self.add(name, stream=True, stream_start=start)
                                        for name, start in (("from_end", "end"), ("from_time", "2020-01-01T00:00:00Z"))]
         with self.running(*self.facts["stream_starts"]):
@@ -364,10 +316,7 @@ class Recording(Origins, Commits, Scheduling, History, Rows):
 def record(build, out):
     with witness.Site("record") as site:
         recording = Recording(build, site)
-        if release.is_whole(out):
-            # The leases of Rows must be young at the end, and no janitor may run after the gap in the counts.
-            recording.store(Commits, Scheduling, History, Rows)
-            recording.leave_a_gap_in_the_counts()
-        else:
-            recording.store(*(kind for kind, migration in ADDED if release.adds_migration(out, migration)))
+        # The leases of Rows must be young at the end, and no janitor may run after the gap in the counts.
+        recording.store(Origins, Commits, Scheduling, History, Rows)
+        recording.leave_a_gap_in_the_counts()
         recording.write(out)

@@ -11,8 +11,6 @@ REAL = {"handler": "exec", "commit": "real", "options": {"command": witness.COMM
 
 class Commits(Recorder):
     def store_attempts_that_have_committed(self):
-        if not self.has_table("commit_mark"):
-            return
         with self.apart("real"), self.running(self.add("real", **REAL),
                                               self.add("real_again", interrupted="retry", **REAL)):
             self.deliver(Message("real", "real.done"), "done")
@@ -27,8 +25,6 @@ class Commits(Recorder):
 
     def store_attempts_whose_daemon_has_died(self):
         """Stores open attempts with and without a mark, and one that was closed before its message came back."""
-        if not self.has_table("commit_mark"):
-            return
         messages = [Message(self.add(queue, order={"entity": "header:entity"}, **REAL), f"{queue}.1",
                             {"entity": "e", "fault": fault})
                     for queue, fault in (("marked", "hang"), ("unmarked", "early"), ("undecided", "hang"))]
@@ -45,8 +41,6 @@ class Commits(Recorder):
 
     def store_jobs(self):
         """The key of each job is the fault of its program."""
-        if not self.has_table("commit_mark"):
-            return
 
         def once(key):
             return ("once", "--consumer", "jobs", "--key", key, "--fingerprint", "content", "--commit", "real", "--",

@@ -14,7 +14,6 @@ import pika
 import psycopg2
 
 import extremes
-import release
 import witness
 from recorder import Recorder
 from witness import Message, sized, table
@@ -22,6 +21,7 @@ from witness import Message, sized, table
 LONGEST_NAME, LONGEST_QUEUE = "n" * 63, "q" * 255
 # Each value is sent in these copies, with these faults.  An operator discards the copy `discarded`.
 COPIES = {"done": None, "failed": "reject", "waiting": "retry", "discarded": "reject"}
+HISTORY = {"keep": "36500d", "search": {"copy": "header:copy", "value": "header:value"}}
 PROPERTIES = ["content_type", "content_encoding", "headers", "delivery_mode", "priority", "correlation_id", "reply_to",
               "expiration", "message_id", "timestamp", "type", "user_id", "app_id"]
 
@@ -103,7 +103,7 @@ DOCUMENTS = {
     **{f"charset-{label}": {"body": document(id="ID\xfc+-"), "content_type": f"text/json; charset={label}".encode()}
        for label in ("utf-16", "utf-7", "iso-2022-jp", "IBM037", "latin1", "no//such")},
 }
-# 0.3.0 has corrected how this body is decoded, so a handler with body.decode gets other bytes than before.
+# Releases differ in how they decode this body, so only a consumer without body.decode gets it.
 SHIFT_JIS = {"body": document('"~"', "ID\u65e5~", "shift_jis"), "content_encoding": b"shift_jis"}
 
 KEYS = ["", "\x00", "\xff{255}", "x{20000}", " , \\", "(replay 1 of history 1)", ", resend 1", "\n\r\t"]
@@ -165,11 +165,6 @@ class Extremes(Recorder):
     def __init__(self, build, site):
         super().__init__(build, site)
         self.offered, self.facts["later"] = [], []
-        history = {"history": {"keep": "36500d", "search": {"copy": "header:copy", "value": "header:value"}}}
-        self.history = history if self.has_options(**history) else {}
-
-    def add_if_known(self, name, **options):
-        return self.has_options(**options) and self.add(name, **options)
 
     def offer(self, consumer, case, body=b"body", headers=None, copies=COPIES, **properties):
         """Publishes the copies of a case.  The body, and each header, may be a function of the message's name."""
@@ -187,21 +182,20 @@ class Extremes(Recorder):
         self.facts["later"].append(dataclasses.asdict(Message(*arguments)))
 
     def store_shapes(self):
-        self.add("shapes", dead_letter={"exchange": "letters"}, **self.history)
+        self.add("shapes", dead_letter={"exchange": "letters"}, history=HISTORY)
         for case, parts in SHAPES.items():
             self.offer("shapes", case, **parts)
 
     def store_documents(self):
         options = {"key": "json:/id", "fingerprint": ["json:/value"]}
-        for consumer in filter(None, [self.add("json", **options),
-                                      self.add_if_known("decoded", body={"decode": True}, **options)]):
+        for consumer in self.add("json", **options), self.add("decoded", body={"decode": True}, **options):
             for case, parts in DOCUMENTS.items():
                 self.offer(consumer, case, **parts)
         self.offer("json", "shift-jis", **SHIFT_JIS)
 
     def store_keys(self):
         self.add(LONGEST_NAME, queue=LONGEST_QUEUE, key="header:value", retention={"keep": "36500d"},
-                 retry={"delays": ["30d"]}, **self.history)
+                 retry={"delays": ["30d"]}, history=HISTORY)
         for number, key in enumerate(KEYS):
             self.offer(LONGEST_NAME, number, headers={"value": lambda name: text(name + key)},
                        copies=["failed"] if "{20000}" in key else COPIES)
@@ -209,9 +203,7 @@ class Extremes(Recorder):
         self.send_later(LONGEST_QUEUE, "copy", {"value": name + KEYS[2]}, "body")
 
     def store_times(self):
-        if not self.add_if_known("times", not_before="header:value", order={"entity": "header:entity"}, **self.history):
-            return
-        # 0.3.0 accepts up to 100 years.
+        self.add("times", not_before="header:value", order={"entity": "header:entity"}, history=HISTORY)
         named = {"duration": "60000", "year-2999": "2999-01-01T00:00:00Z",
                  "in-99-years": f"{datetime.date.today().year + 99}-01-01"}
         for case, time in (dict(enumerate(TIMES)) | named).items():
@@ -221,10 +213,9 @@ class Extremes(Recorder):
                        copies=["failed" if case == "first" else "done"])
 
     def store_versions(self):
-        order = {"entity": "header:entity", "version": "header:value"}
+        order = {"entity": "header:entity", "version": "header:value", "same_version": "skip"}
         debounce = {"quiet": "1d", "max_wait": "30d"}
-        for consumer in filter(None, [self.add_if_known("versions", order=order),
-                                      self.add_if_known("debounced", order=order, debounce=debounce)]):
+        for consumer in self.add("versions", order=order), self.add("debounced", order=order, debounce=debounce):
             for number, version in enumerate(VERSIONS):
                 self.offer(consumer, number, headers={"value": text(version), "entity": text},
                            copies=COPIES if consumer == "versions" else ["waiting"])
@@ -237,16 +228,16 @@ class Extremes(Recorder):
 
     def store_routes(self):
         routes = {route: {"key": "header:name"} for route in ROUTES}
-        if self.add_if_known("routes", route="header:value", routes=routes):
-            for number, route in enumerate(ROUTES):
-                self.offer("routes", number, headers={"value": text(route.encode())})
+        self.add("routes", route="header:value", routes=routes)
+        for number, route in enumerate(ROUTES):
+            self.offer("routes", number, headers={"value": text(route.encode())})
 
     def store_groups(self):
         group = {"by": "header:value", "concurrency": 1000000, "max_waiting": 100000000}
-        if self.add_if_known("groups", group=group):
-            for number, name in enumerate(KEYS):
-                self.offer("groups", number, headers={"value": text(name)},
-                           copies=["waiting"] if "{20000}" in name else COPIES)
+        self.add("groups", group=group)
+        for number, name in enumerate(KEYS):
+            self.offer("groups", number, headers={"value": text(name)},
+                       copies=["waiting"] if "{20000}" in name else COPIES)
 
     def store_all_offered(self):
         queues = [options["queue"] for options in self.consumers.values()]
@@ -258,18 +249,14 @@ class Extremes(Recorder):
         self.facts["letters"] = len(self.sql("SELECT FROM @.parked_view WHERE queue = 'shapes' AND state = 'failed'"))
 
     def store_claims(self):
-        if self.has_function("claim"):
-            self.facts["claims"] = [["c" * 63, "k" * 5000], ["0", " "]]
-            for (consumer, key), keep in zip(self.facts["claims"], ("100 years", None)):
-                self.sql("SELECT @.claim(%s, %s, ''); SELECT @.set_result(%s, %s, ''); SELECT @.keep_keys(%s, %s)",
-                         consumer, key, consumer, key, consumer, keep)
+        self.facts["claims"] = [["c" * 63, "k" * 5000], ["0", " "]]
+        for (consumer, key), keep in zip(self.facts["claims"], ("100 years", None)):
+            self.sql("SELECT @.claim(%s, %s, ''); SELECT @.set_result(%s, %s, ''); SELECT @.keep_keys(%s, %s)",
+                     consumer, key, consumer, key, consumer, keep)
 
     def store_outbox(self):
-        if not self.has_function("publish"):
-            return
         self.facts["outbox"] = []
-        if self.has_table("outbox_delayed"):
-            self.facts["outbox_delayed"] = True
+        self.facts["outbox_delayed"] = True
         for case, row in OUTBOX.items():
             try:
                 self.sql("SELECT @.publish(%s, %s, %s, %s, order_key => %s)", extremes.EXCHANGE,
@@ -280,11 +267,10 @@ class Extremes(Recorder):
             self.facts["outbox"].append(case)
 
     def store_timeouts(self):
-        if self.has_function("set_timeout"):
-            self.facts["timeouts"] = [name for name, delay in TIMEOUTS.items() if delay == "290000 years"]
-            for name, delay in TIMEOUTS.items():
-                self.sql("SELECT @.set_timeout(%s, %s, %s, '', '', %s, order_key => %s)", name, delay,
-                         extremes.EXCHANGE, json.dumps({"app_id": f"timeout {delay}", "priority": 255}), name)
+        self.facts["timeouts"] = [name for name, delay in TIMEOUTS.items() if delay == "290000 years"]
+        for name, delay in TIMEOUTS.items():
+            self.sql("SELECT @.set_timeout(%s, %s, %s, '', '', %s, order_key => %s)", name, delay,
+                     extremes.EXCHANGE, json.dumps({"app_id": f"timeout {delay}", "priority": 255}), name)
 
     def run_all(self):
         """Returns what the release itself makes of the stored messages."""
@@ -299,8 +285,6 @@ class Extremes(Recorder):
 
 
 def record(build, out):
-    if not release.is_whole(out):
-        return
     out /= extremes.FOLDER
     out.mkdir()
     with witness.Site("extremes") as site:

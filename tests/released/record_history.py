@@ -6,7 +6,7 @@ import json
 
 import harness
 import witness
-from recorder import Recorder
+from recorder import BY_VERSION, Recorder
 from witness import Message
 
 HISTORY = {"keep": "30d", "search": {"order": "header:order", "customer": "json:/customer"}}
@@ -35,13 +35,11 @@ class History(Recorder):
 
     def store_handled_messages(self):
         """Stores each outcome of a handled message, in the table history itself and in partitions."""
-        if not self.has_table("history"):
-            return
 
         def kept(name, kind="plain", **headers):
             return Message("kept", f"kept.{name}", {"kind": kind, "entity": name, "version": "5", "group": "g",
                                                     "order": "17", "secret": "4711", **headers}, BODY, is_typed=True)
-        self.add("kept", history=HISTORY, order={"entity": "header:entity", "version": "header:version"},
+        self.add("kept", history=HISTORY, order=BY_VERSION,
                  group={"by": "header:group"}, retry={"delays": ["10ms"]}, route="header:kind", routes={
                      "plain": {"handler": "witness"}, "brief": {"history": {"keep": "1h"}},
                      "private": {"history": {"omit": ["json:/card", "header:secret"]}}})
@@ -59,13 +57,11 @@ class History(Recorder):
 
     def store_follow_ups(self):
         """Stores follow-ups that were sent, cancelled or withheld, and some that still wait."""
-        if not self.has_table("history"):
-            return
         self.site.collect("delivered")
         statement = (f"SELECT {self.schema}.publish($1, 'next', $2::text), "
                      f"{self.schema}.set_timeout($2, '1 hour', 'follow_ups', 'late', $2::text)")
-        with self.running(self.add("sender", handler="sql", outbox=True, history=HISTORY,
-                                   options={"statement": statement, "parameters": ["header:to", "message_id"]})):
+        options = {"statement": statement, "parameters": ["header:to", "message_id"], "typed": True}
+        with self.running(self.add("sender", handler="sql", outbox=True, history=HISTORY, options=options)):
             self.handle(Message("sender", "sender.sent", {"to": "delivered", "order": "17"}),
                         Message("sender", "sender.waits", {"to": "follow_ups", "order": "18"}))
             self.daemon.wait_for(lambda: self.sql("SELECT exchange, error <> '' FROM @.outbox_view") ==
@@ -85,23 +81,20 @@ class History(Recorder):
         command = self.site.spawn(self.build.inboxctl, "-c", self.site.config, "replay", *arguments)
 
         def has_parked():
-            if self.has_table("replay_count"):  # A daemon parks them, but it would also run them.
-                self.sql("SELECT @.feed_replay(id) FROM @.replay_view WHERE consumer = %s", queue)
+            # A daemon parks them, but it would also run them.
+            self.sql("SELECT @.feed_replay(id) FROM @.replay_view WHERE consumer = %s", queue)
             return self.sql("SELECT FROM @.parked_view WHERE queue = %s", queue)
         command.wait_for(has_parked, "parked messages")
         command.kill()
         return str(self.sql("SELECT max(id) FROM @.replay_view")[0][0])
 
     def store_a_replay_that_is_under_way(self):
-        if self.has_table("replay"):
-            queue = self.add_replayable("replayed", order={"entity": "header:entity"})
-            self.kill_replay(queue, "--consumer", queue, "--rate", "1/s", "--yes")
+        queue = self.add_replayable("replayed", order={"entity": "header:entity"})
+        self.kill_replay(queue, "--consumer", queue, "--rate", "1/s", "--yes")
 
     def store_a_stopped_replay(self):
         """Its handler has outside effects, and its first message was erased before its turn."""
-        if not self.has_table("replay"):
-            return
-        queue = self.add_replayable("stopped", handler="exec", options={"command": witness.COMMITTER})
+        queue = self.add_replayable("stopped", handler="exec", commit="at_end", options={"command": witness.COMMITTER})
         replay = self.kill_replay(queue, "--consumer", queue, "--rate", "1/s", "--follow-ups", "--effects", "exec",
                                   "--yes")
         self.ctl("replay", "--stop", replay)
@@ -109,8 +102,6 @@ class History(Recorder):
         self.ctl("replay", "--stop", self.kill_replay(queue, "--resume", replay))
 
     def store_a_replayed_message_that_has_failed(self):
-        if not self.has_table("replay"):
-            return
         with self.apart("rejected"), self.running(self.add("rejected", history=HISTORY)):
             self.site.mend()
             self.handle(message := Message("rejected", "rejected.1", {"fault": "reject"}))
@@ -119,9 +110,7 @@ class History(Recorder):
                 self.ctl("replay", "--consumer", "rejected", "--yes", status=1)
 
     def store_a_replay_of_stale_messages_and_a_forgotten_run(self):
-        if not self.has_table("replay_count"):
-            return
-        queue = self.add("outdated", history=HISTORY, order={"entity": "header:entity", "version": "header:version"})
+        queue = self.add("outdated", history=HISTORY, order=BY_VERSION)
         self.facts[queue] = True
         with self.running(queue):
             self.handle(*(Message(queue, f"outdated.{n}", {"entity": "e", "version": n}) for n in "123"))
@@ -131,8 +120,6 @@ class History(Recorder):
 
     def leave_a_gap_in_the_counts(self):
         """Commits a row that the janitor has passed, and notes what inboxctl shows of the whole history."""
-        if not self.has_table("history_gap"):
-            return
         # A handler's session has this setting.
         cause = json.dumps({"history": 30 * 86400, "headers": {"inboxd-consumer": "sender", "inboxd-key": "late"}})
         with self.transaction(f"SET LOCAL inboxd.cause = '{cause}'; SELECT @.publish('delivered', 'late', '')"):

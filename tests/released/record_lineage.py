@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: MIT
 """Records a database that loses commits, for test_stored_lineage.py.  It writes these folders in lineage/:
 
-lost/   the database after the loss, which no daemon has seen yet; it also has schedules
-gap/    the same when the release has reported the gap
-copy/   the same as an adopted copy; only in a whole recording
-recovered/   the same after `inboxctl recover`; only in the others
+lost/       the database after the loss, which no daemon has seen yet; it also has schedules
+gap/        the same when the release has reported the gap
+recovered/  the same after `inboxctl recover`
+copy/       the same as an adopted copy
 
 Each has the witness file of that moment.  The pages of the journals are beside them.
 """
@@ -13,13 +13,11 @@ import gzip
 import json
 
 import lineage_files
-import release
 import witness
 from record_commits import REAL
 from recorder import Recorder
 from witness import Message
 
-LAST_MIGRATION = 20  # This migration has last changed what is stored of a loss.
 SCHEDULES = {missed: {"cron": "0 * * * *", "time_zone": "Europe/Berlin", "missed": missed, "routing_key": "ticks"}
              for missed in ("all", "last")}
 
@@ -95,18 +93,13 @@ class Loss(Recorder):
         journals = {f"{queue}.journal": list(self.pages(f"{queue}.journal")) for queue in self.consumers}
         (out / "journals.json.gz").write_bytes(gzip.compress(json.dumps(journals).encode(), mtime=0))
 
-        if release.is_whole(out.parent):
-            self.ctl("database", "adopt", "--copy", "--force", "--yes")
-            self.write_state(out / "copy")
-        else:
-            with self.running(*self.consumers):
-                self.ctl("recover", "--yes")
-            self.write_state(out / "recovered")
+        with self.running(*self.consumers):
+            self.ctl("recover", "--yes")
+        self.write_state(out / "recovered")
+        self.ctl("database", "adopt", "--copy", "--force", "--yes")
+        self.write_state(out / "copy")
 
 
 def record(build, out):
-    if not release.adds_migration(out, LAST_MIGRATION):
-        return
     with witness.Site("lineage") as site:
-        if (loss := Loss(build, site)).has_table("lineage"):
-            loss.record(out / "lineage")
+        Loss(build, site).record(out / "lineage")

@@ -10,9 +10,10 @@ from witness import Message
 class Origins(History):
     def store_a_delay_that_was_asked_for(self):
         options = {"command": witness.CALLER, "long_running": True, "outside": True, "idempotent": True}
-        with self.apart("asked"), self.running(self.add("asked", handler="exec", concurrency=4, options=options)):
-            self.deliver(Message("asked", "asked.1", {"outcome": "retry"}), "waiting")
-            self.ctl("resume", "asked", status=None)
+        queue = self.add("postponed", handler="exec", concurrency=4, options=options)
+        with self.apart("asked"), self.running(queue):
+            self.deliver(Message(queue, "postponed.1", {"outcome": "retry"}), "waiting")
+            self.ctl("resume", queue, status=None)
 
     def store_a_refused_message(self):
         with self.apart("refused"), self.running(self.add("refused", key="header:a")):

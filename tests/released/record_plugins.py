@@ -76,12 +76,11 @@ def record_builds(build, out):
 
 def record(build, out):
     tests, out = build.source / "tests/features/plugins", out / "plugins"
-    if not tests.is_dir():
-        return
     shutil.copytree(tests / "probe", out / "probe")
     for language in LANGUAGES:
         run([build.inboxctl, "init", language, out / "orders"])
-        (out / "orders").rename(out / language)
+        config = (out / "orders").rename(out / language) / "inboxd.yaml"
+        config.write_text(config.read_text().replace(str(build.handlers), "/usr/lib/inboxd/handlers"))
     cases = run([sys.executable, "-Bc", "import json, test_languages as t; [print(json.dumps(c)) for c in t.CASES]"],
                 cwd=tests, env=os.environ | {"PYTHONPATH": str(build.source / "tests")}).stdout
     (out / "cases.json").write_text("[" + ",\n".join(cases.splitlines()) + "]\n")

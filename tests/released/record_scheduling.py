@@ -5,7 +5,7 @@ import json
 import time
 
 import witness
-from recorder import Recorder
+from recorder import BY_VERSION, Recorder
 from witness import Message
 
 BY_GROUP = {"by": "header:group"}
@@ -23,8 +23,6 @@ class Scheduling(Recorder):
         return message
 
     def store_groups_that_have_used_their_rate(self):
-        if not self.has_table("group_limit"):
-            return
         with self.apart("limited"), self.running(self.add("limited", group=BY_GROUP | {"rate": "1/1h"})):
             for group in {"group": "a"}, {}:
                 name = group.get("group", "none")
@@ -34,8 +32,6 @@ class Scheduling(Recorder):
                     self.park(Message("limited", f"{name}.{number}", group))
 
     def store_equal_messages_without_deduplication(self):
-        if not self.has_column("parked", "stands_alone"):
-            return
         with self.apart("equal"), self.running(self.add("equal", dedup="none", group=BY_GROUP | {"rate": "1/1h"})):
             self.site.send(Message("equal", "equal.1"))
             self.daemon.wait_for(lambda: "equal.1" in self.site.effects(), "the first message of the group")
@@ -44,8 +40,6 @@ class Scheduling(Recorder):
         assert self.sql("SELECT FROM @.parked WHERE stands_alone")
 
     def store_a_group_that_is_held_back(self):
-        if not self.has_table("group_limit"):
-            return
         queue = self.add("held", handler="exec", concurrency=4, group=BY_GROUP | {"concurrency": 1},
                          options={"command": witness.CALLER, "long_running": True, "outside": True})
         with self.apart("held"), self.running(queue):
@@ -76,9 +70,7 @@ class Scheduling(Recorder):
 
     def store_batches_of_parked_messages(self):
         """Stores batches that were taken when their daemon died, and messages whose batch has failed."""
-        if not self.has_table("due_batch"):
-            return
-        options = {"not_before": "header:at", "batch": {"time": "10s"}}
+        options = {"not_before": "header:at", "batch": {"max": 100, "time": "10s"}}
         with self.running(self.add("alone", **options)):
             messages = self.send_due_together("alone", "retry")
             self.site.settle(self.daemon, "alone")
@@ -94,12 +86,10 @@ class Scheduling(Recorder):
         self.facts["batches"] = [dataclasses.asdict(message) for message in messages if message.name not in done]
 
     def store_debounced_messages(self):
-        if not self.has_column("parked", "debounce_until"):
-            return
         options = {"debounce": {"quiet": "1h", "max_wait": "1h"}, "history": {"keep": "30d"}}
         with self.apart("debounced"), self.running(
                 self.add("quiet", order=BY_ENTITY, **options),
-                self.add("quiet_versions", order=BY_ENTITY | {"version": "header:version"}, **options)):
+                self.add("quiet_versions", order=BY_VERSION, **options)):
             self.park(Message("quiet", "quiet.1", {"entity": "a"}))
             self.site.send(Message("quiet", "quiet.2", {"entity": "a"}), *(
                 Message("quiet_versions", f"{entity}.{version}", {"entity": entity, "version": version})
@@ -107,8 +97,6 @@ class Scheduling(Recorder):
             self.site.settle(self.daemon, "quiet", "quiet_versions")
 
     def store_a_debounced_message_whose_successor_has_failed(self):
-        if not self.has_column("parked", "replaced_by"):
-            return
         with self.apart("folded"), self.running(self.add("folded", order=BY_ENTITY, debounce={"quiet": "5s"})):
             self.park(Message("folded", "folded.1", {"entity": "e"}))
             self.park(Message("folded", "folded.2", {"entity": "e", "fault": "reject"}))
@@ -116,8 +104,6 @@ class Scheduling(Recorder):
                 "SELECT FROM @.parked WHERE queue = 'folded' AND state = 'failed' AND replaces > 0"), "its failure")
 
     def store_timeouts(self):
-        if not self.has_function("set_timeout"):
-            return
         self.facts["timeouts"] = True
         for name, delay in ("due", "1 hour"), ("cancelled", "1 hour"), ("moved", "1 hour"), ("far", "30 days"):
             self.sql("SELECT @.set_timeout(%s, %s, 'reminders', %s, %s, %s, order_key => 'o')", name, delay, name,
@@ -125,8 +111,6 @@ class Scheduling(Recorder):
 
     def store_released_messages(self):
         """Stores messages whose wait an operator has ended.  One of them has failed since."""
-        if not self.has_column("parked", "is_released"):
-            return
         with self.apart("released"):
             with self.running(self.add("released", not_before="header:at")):
                 failed = self.deliver(Message("released", "released.failed", {"at": FAR, "fault": "reject"}), "delayed")
@@ -137,8 +121,6 @@ class Scheduling(Recorder):
 
     def store_a_replaced_message(self):
         """Stores a failed message whose correction has run in its place in the order."""
-        if not self.has_column("parked", "is_replaced"):
-            return
         with self.apart("replaced"), self.running(self.add("replaced", order=BY_ENTITY)):
             self.deliver(Message("replaced", "replaced.1", {"entity": "e", "fault": "reject"}), "failed")
             correction = self.deliver(Message("replaced", "replaced.1", {"entity": "e", "fault": "once"}, "corrected"),
@@ -147,8 +129,6 @@ class Scheduling(Recorder):
             self.await_attempts("replaced")
 
     def store_a_message_that_has_lost_its_session_and_its_daemon(self):
-        if not self.has_table("rules"):
-            return
         with self.apart("unanswered"):
             self.start(self.add("unanswered", not_before="header:at", crash_limit=3))
             message = self.deliver(Message("unanswered", "unanswered.1", {"at": FAR, "fault": "hang"}), "delayed")
@@ -161,8 +141,6 @@ class Scheduling(Recorder):
             self.kill_while_hanging()
 
     def store_a_call_under_an_older_key_rule(self):
-        if not self.has_column("in_progress", "called_key"):
-            return
         with self.apart("called"), self.running(self.add("called", handler="outside")):
             self.deliver(Message("called", "called.1", {"a": "new-key", "fault": "unknown"}), "unresolved")
         self.configure({self.add("called", handler="outside", key="header:a"): self.consumers["called"]})
@@ -172,9 +150,8 @@ class Scheduling(Recorder):
 
     def store_rules_in_a_rollout(self):
         """Stores a message under the rules of a daemon from which one with another order awaits a sign of life."""
-        if not self.has_table("rules"):
-            return
         with self.apart("rollout"), self.running(self.add("rollout", order=BY_ENTITY), config="other"):
             self.deliver(Message("rollout", "rollout.1", {"entity": "e", "account": "a", "fault": "reject"}), "failed")
         with self.running(self.add("rollout", order={"entity": "header:account"})):
-            self.daemon.wait_for(lambda: self.sql("SELECT FROM @.rules WHERE asked_at IS NOT NULL"), "the question")
+            self.daemon.wait_for(lambda: self.sql(
+                "SELECT FROM @.rules WHERE entry = 'rollout' AND asked_at IS NOT NULL"), "the question")

@@ -11,10 +11,9 @@ import json
 import os
 import re
 
-import harness
-
 DEFAULTS = {"retry": {"immediate": 0, "delays": ["1h"], "jitter": "0%"}, "breaker": {"failures": 1000},
             "crash_limit": 1, "handler_timeout": "10m"}
+BY_VERSION = {"entity": "header:entity", "version": "header:version", "same_version": "skip"}
 HANGING = "FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'"
 
 
@@ -24,7 +23,10 @@ def without_host(text):
 
 
 class Recorder:
-    """In a subclass, each method store_* adds consumers and their rows, if the release has the feature."""
+    """In a subclass, each method store_* adds consumers and their rows.
+
+    A consumer states each option that its rows or its tests rely on, because a later release may have other defaults.
+    """
 
     def __init__(self, build, site):
         self.build, self.site = build, site
@@ -47,23 +49,6 @@ class Recorder:
 
     def sql(self, statement, *parameters):
         return self.site.sql(statement.replace("@", self.schema), *parameters)
-
-    def has_options(self, **options):
-        config = self.configure({"asked": self.consumer("asked", **options)})
-        return harness.run([self.build.inboxd, "-c", config, "--check"], None).returncode == 0
-
-    def has_command(self, name):
-        return self.ctl(name, "--help", status=None).returncode == 0
-
-    def has_table(self, name):
-        return self.site.value("SELECT to_regclass(%s) IS NOT NULL", f"{self.schema}.{name}")
-
-    def has_column(self, table, name):
-        return bool(self.sql("SELECT FROM pg_attribute WHERE attrelid = to_regclass(%s) AND attname = %s",
-                             f"{self.schema}.{table}", name))
-
-    def has_function(self, name):
-        return bool(self.sql("SELECT FROM pg_proc WHERE pronamespace = '@'::regnamespace AND proname = %s", name))
 
     def add(self, name, **options):
         """Adds a consumer, by default with a classic queue of its name."""
@@ -143,11 +128,9 @@ class Recorder:
 
     def write(self, out):
         head = "-- SPDX-License-Identifier: MIT\n-- Written by this release for tests/released/record.py: {}.\n"
-        if self.has_table("history"):
-            self.sql("UPDATE @.history SET host = 'recorded_host' WHERE host IS NOT NULL")
-        if self.has_table("lineage"):
-            self.facts["lineage"] = True
-            self.sql("UPDATE @.daemon SET host = 'recorded_host'")
+        self.sql("UPDATE @.history SET host = 'recorded_host' WHERE host IS NOT NULL")
+        self.sql("UPDATE @.daemon SET host = 'recorded_host'")
+        self.facts["lineage"] = True
         dump = self.site.dump("--schema", self.schema, "--no-privileges")
         (out / "dump.sql").write_text(head.format("every kind of row") + without_host(dump), "utf-8")
         grants = re.findall(r"(?m)^(?:GRANT|REVOKE) .*;\n", self.site.dump("--schema", self.schema, "--schema-only"))

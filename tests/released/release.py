@@ -14,8 +14,6 @@ IS_QUICK = os.environ.get("INBOXD_TEST_QUICK") == "1"
 TURN = int(os.environ.get("INBOXD_TEST_TURN") or 0)
 # Quick runs with so many successive values of INBOXD_TEST_TURN cover all tests of the older releases.
 TURNS = 4
-# Later releases record only what is new in them.
-LAST_WHOLE = RECORDINGS / "4996dae"
 
 
 def releases():
@@ -30,30 +28,14 @@ def position(folder):
     return int((folder / "position").read_text())
 
 
-def is_whole(folder):
-    return position(folder) <= position(LAST_WHOLE)
-
-
-def extended_by(folder):
-    """Returns the earlier folders whose content this one does not repeat."""
-    return [each for each in releases() if position(LAST_WHOLE) <= position(each) < position(folder)]
-
-
-def adds_migration(folder, number):
-    """Returns whether the folder is to have the rows that this migration has introduced."""
-    return not any(git("ls-tree", "--name-only", each.name, "sql/migrations/").stdout.count(f"/{number:04}_")
-                   for each in extended_by(folder))
+def last():
+    """Returns the folder of the last release.  Only this one has programs, configurations and names."""
+    return releases()[-1]
 
 
 def has_turn(number):
     """Returns whether this run has the part with this number, among parts that quick runs take in turn."""
     return not IS_QUICK or number % TURNS == TURN % TURNS
-
-
-def may_build(commit):
-    """A quick run builds the last release, and older ones in turn.  Some tests need the first two together."""
-    older = [folder.name for folder in releases()[:-1]]
-    return commit not in older or has_turn(max(older.index(commit), 1))
 
 
 def git(*arguments, **options):
@@ -73,18 +55,11 @@ def extract(commit, directory):
     run(["tar", "-x", "-C", directory], input=git("archive", commit, text=False).stdout, text=False)
 
 
-def source_of(commit):
-    """Returns a directory with the files of a commit, for tests that need no build."""
-    return made_once(ROOT / "build/released" / f"{commit}-source", lambda source: extract(commit, source))
-
-
 def built(commit):
-    """Returns the build of a commit, made once in build/released/COMMIT/.  Skips the test if it may not be built."""
+    """Returns the build of a commit, made once in build/released/COMMIT/."""
     def build(source):
         extract(commit, source)
         # Optimising would take longer than the tests that use it.
         make(source, f"-j{len(os.sched_getaffinity(0))}", "CFLAGS=-O0 -g0 -U_FORTIFY_SOURCE", "all")
-    if not may_build(commit):
-        raise unittest.SkipTest(f"it builds the release {commit}, which has another INBOXD_TEST_TURN")
     source = made_once(ROOT / "build/released" / commit, build)
     return Build(source, source / "build/release")

@@ -16,9 +16,9 @@ def facts_of(folder):
 class Site(witness.Site):
     """The owner migrates.  Daemons and operators log in with the roles that the release has granted."""
 
-    def __init__(self, folder, daemon_build=None):
+    def __init__(self, folder):
         super().__init__("stored")
-        self.folder, self.daemon_build = folder, daemon_build
+        self.folder = folder
         self.facts = json.loads(self.read(folder / "stored.json"))
         self.schema = self.facts["schema"]
         self.consumers = self.facts["consumers"]
@@ -79,12 +79,12 @@ class Site(witness.Site):
         """Returns the JSON that inboxctl prints for an operator."""
         return json.loads(self.operate("--json", *arguments, **options).stdout)
 
-    def run(self, queues, **defaults):
+    def run(self, queues, build=None, **defaults):
         """Starts a daemon for these queues."""
         queues = set(queues)
         self.declare(*queues - {options["queue"] for options in self.consumers.values() if "stream" in options})
-        self.configure_consumers(queues, role=self.role_of["run"], build=self.daemon_build, **defaults)
-        return self.start(self.daemon_build)
+        self.configure_consumers(queues, role=self.role_of["run"], build=build, **defaults)
+        return self.start(build)
 
     def select(self, *states, queues=None, but=()):
         """Returns the messages that are in one of these states."""

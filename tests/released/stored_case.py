@@ -23,7 +23,7 @@ def in_each_turn(test):
 
 
 def for_each_recording(test):
-    """Marks a test that needs no particular rows.  Without this or `needs`, a test runs for whole recordings only."""
+    """Marks a test that needs no particular rows.  Without this or `needs`, a test needs the rows of class Rows."""
     test.fact = "at"
     return test
 
@@ -44,15 +44,10 @@ def queues(messages):
 class Base:
     """cases() gives this class the folder of a release."""
     folder = None
-    has_old_daemon = False  # the daemon is that of the last release, as during a rolling upgrade
-    runs_with_its_daemon = False  # the tests of what the last release can store also run with has_old_daemon
     maxDiff = 4000
 
-    def daemon_build(self):
-        return release.built(release.releases()[-1].name) if self.has_old_daemon else None
-
     def restored(self, age="0"):
-        site = self.enterContext(stored.Site(self.folder, self.daemon_build()))
+        site = self.enterContext(stored.Site(self.folder))
         site.restore(age)
         return site
 
@@ -94,25 +89,18 @@ class Base:
 def cases(*groups):
     """Returns the tests of these subclasses of Base, in one class for each of them and each release.
 
-    A quick run has all tests of the last whole recording and of later ones with the present daemon, and the others
-    in turn.
+    A quick run has all tests of the last release, and the others in turn.
     """
     suite, numbers = unittest.TestSuite(), itertools.count()
     for folder in release.releases():
-        facts = {*stored.facts_of(folder), *(["whole"] if release.is_whole(folder) else []),
-                 *(f"lineage/{state.name}" for state in folder.glob("lineage/*/"))}
-        is_last = release.position(folder) >= release.position(release.LAST_WHOLE)
+        facts = {*stored.facts_of(folder), *(f"lineage/{state.name}" for state in folder.glob("lineage/*/"))}
         for group in groups:
             tests = {name: test for name, test in vars(group).items()
-                     if name.startswith("test_") and getattr(test, "fact", "whole") in facts}
+                     if name.startswith("test_") and getattr(test, "fact", "seen") in facts}
             chosen = [name for name, test in tests.items()
-                      if (not hasattr(test, "is_for_older_releases") if is_last else
+                      if (not hasattr(test, "is_for_older_releases") if folder == release.last() else
                           hasattr(test, "is_in_each_turn") or release.has_turn(next(numbers)))]
             case = type(f"{group.__name__}_{folder.name}", (group, unittest.TestCase),
                         {"folder": folder, "__module__": group.__module__})
             suite.addTests(map(case, chosen))
-            if is_last and group.runs_with_its_daemon:
-                case = type(f"{case.__name__}_with_its_daemon", (case,),
-                            {"has_old_daemon": True, "__module__": group.__module__})
-                suite.addTests(case(name) for name in chosen if release.has_turn(next(numbers)))
     return suite

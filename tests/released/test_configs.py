@@ -1,23 +1,13 @@
 # SPDX-License-Identifier: MIT
-"""The configurations of all releases are accepted, and mean what they meant."""
+"""The configurations of the last release are accepted, and mean what they meant."""
 import fnmatch
 import unittest
 
+import breaks
 import configs
 import names
 from harness import present
-from release import releases
-
-# These defaults have changed.  The table has the reason for each release, configuration and option.
-CHANGED = {
-    ("*", "*", "consumers.*.batch.max"): "a batch changes the results of some programs, so exec has none by default",
-    ("*", "*", "consumers.*.breaker.failures"): "invalid messages must not stop the others",
-    ("*", "*", "consumers.*.delivery_limit"): "a policy may set a lower one, so it is read or assumed to be low",
-    ("*", "*", "consumers.*.topology.type"): "a new queue gets the default of its virtual host; a classic one opens",
-    ("*", "*", "database*.schema"): "without the option, the database says which schema has the inbox",
-    ("6a8179b", "*", "consumers.*.identity"): "it is printed only where it is set",
-    ("6a8179b", "least", "consumers.computed.prefetch"): "d704742 holds at least 64 messages for each worker",
-}
+from release import last
 
 
 def values(value, path=""):
@@ -33,35 +23,43 @@ def values(value, path=""):
     return {name: text for inner_path, item in inner.items() for name, text in values(item, inner_path).items()}
 
 
-def is_excused(release, config, option):
-    """Returns whether CHANGED names the option, and the configuration leaves it to its default."""
-    written = {name for file in configs.files(config) for name in values(configs.load(file.read_text()))}
-    return option not in written and any(
-        all(map(fnmatch.fnmatchcase, (release.name, config.name, option), patterns)) for patterns in CHANGED)
+def written(config):
+    return {name: text for file in configs.files(config) for name, text in values(configs.load(file.read_text())).items()}
+
+
+def changes(config):
+    """Lists the options of a configuration that have another value, unless an upgrade step has edited them.
+
+    Each has a description, and says whether the configuration leaves it to its default.
+    """
+    upgraded = breaks.recording() / "configs" / config.name
+    before, after = written(config), written(upgraded)
+    new = values(configs.load(configs.printed(present(), upgraded)))
+    for option, value in values(configs.load((config / "printed.yaml").read_text())).items():
+        if new.get(option) != value and before.get(option) == after.get(option):
+            yield option, f"{config.name}: {option}: was {value}, is {new.get(option)}", option not in before
 
 
 class Configs(unittest.TestCase):
     maxDiff = None
 
-    def test_they_use_all_options_of_their_release(self):
-        for release in releases():
-            with self.subTest(release.name):
-                self.assertEqual(configs.unused(release, names.read(release)), [])
+    def test_they_use_all_options_of_the_release(self):
+        self.assertEqual(configs.unused(last(), names.read(last())), [])
 
-    def test_their_release_has_accepted_them_as_they_are(self):
-        for release in releases():
-            for config in configs.of(release):
-                with self.subTest(f"{release.name} {config.name}"), open(config / "printed.yaml") as printed:
-                    self.assertEqual(printed.readline(), configs.first_line(config),
-                                     f"run `make release-record COMMIT={release.name}`")
+    def test_the_release_has_accepted_them_as_they_are(self):
+        for config in configs.of(last()):
+            with self.subTest(config.name), open(config / "printed.yaml") as printed:
+                self.assertEqual(printed.readline(), configs.first_line(config),
+                                 f"run `make release-record COMMIT={last().name}`")
 
-    def test_they_are_accepted_and_give_each_option_the_same_value(self):
-        for release in releases():
-            for config in configs.of(release):
-                with self.subTest(f"{release.name} {config.name}"):
-                    # 0.4.0 has printed a masked boolean without quotes, which is not YAML.
-                    old = values(configs.load((config / "printed.yaml").read_text().replace(
-                        ": ********\n", ': "********"\n')))
-                    new = values(configs.load(configs.printed(present(), config)))
-                    self.assertEqual([f"{option}: was {value}, is {new.get(option)}" for option, value in old.items()
-                                      if new.get(option) != value and not is_excused(release, config, option)], [])
+    def test_they_are_accepted_and_only_the_defaults_in_the_list_of_breaks_have_changed(self):
+        patterns, needed = breaks.of_kind("default"), set()
+        for config in configs.of(last()):
+            with self.subTest(config.name):
+                unexcused = []
+                for option, description, is_default in changes(config):
+                    fitting = {pattern for pattern in patterns if is_default and fnmatch.fnmatchcase(option, pattern)}
+                    needed |= fitting
+                    unexcused += [] if fitting else [description]
+                self.assertEqual(unexcused, [])
+        self.assertEqual(set(patterns) - needed, set(), f"{breaks.FILE} does not need these defaults")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The plugins of a release work as binaries and as source, and so do the builds that its daemon has kept."""
+"""The plugins of the last release work as binaries and as source, and so do the builds that its daemon has kept."""
 import itertools
 import json
 import os
@@ -7,6 +7,7 @@ import re
 import shutil
 import unittest
 
+import breaks
 import release
 from harness import ROOT, Site, present, run
 from record_plugins import KEPT, LANGUAGES, Shop
@@ -16,12 +17,12 @@ BUILD_S = 600
 
 class Project:
     """A binary is built with the headers and bindings of the release, and a source with the present ones."""
-    folder = language = form = None
+    language = form = None
 
     def setUp(self):
         self.site = self.enterContext(Site("plugins"))
-        self.project = shutil.copytree(self.folder / self.language, self.site.directory / "orders")
-        include = self.folder.parent / "include"
+        self.project = shutil.copytree(breaks.recording() / "plugins" / self.language, self.site.directory / "orders")
+        include = release.last() / "include"
         if self.form == "source":
             include, new = ROOT / "src/include", self.site.directory / "new"
             run([present().inboxctl, "init", self.language, new])
@@ -38,11 +39,11 @@ class Project:
 
     def test_the_project_passes_its_own_tests(self):
         self.assertEqual(re.findall(r"(?m)^outcome +(\w+)", self.make("test")),
-                         ["done", "duplicate", "reject", "reject"])
+                         ["done", "duplicate", "reject", "reject", "done"])
 
     def test_the_daemon_gets_the_same_answers_from_the_probe(self):
         site, (probe, source) = self.site, LANGUAGES[self.language]
-        shutil.copy(self.folder / "probe" / probe, self.project / source)
+        shutil.copy(breaks.recording() / "plugins/probe" / probe, self.project / source)
         self.make()
         site.sql("CREATE TABLE seen (n integer PRIMARY KEY CHECK (n > 0)); INSERT INTO seen VALUES (1)")
         (site.directory / "token").touch(0o600)
@@ -53,7 +54,7 @@ class Project:
             "retry": {"immediate": 0, "delays": []}, "breaker": {"failures": 1000}}}})
         site.ctl("migrate")
         daemon = site.start()
-        cases = json.loads((self.folder / "cases.json").read_text())
+        cases = json.loads((breaks.recording() / "plugins/cases.json").read_text())
         for number, (what, value, _) in enumerate([*cases, ("publish", [1], None)]):
             site.publish("probe", {"do": what, "v": value}, message_id=str(number), headers={"h": "x"})
         site.settle(daemon, "probe")
@@ -68,8 +69,8 @@ class Project:
         self.assertIn("inboxd_plugin_things_total", site.ctl("metrics").stdout)
 
 
-class Kept:
-    folder = None
+class Kept(unittest.TestCase):
+    folder = release.last() / "plugins"
 
     def setUp(self):
         if not (self.folder / KEPT).exists():
@@ -94,14 +95,9 @@ class Kept:
 
 def load_tests(loader, suite, _pattern):
     """In a quick run, the languages take turns."""
-    def add(group, *words, **members):
-        suite.addTests(loader.loadTestsFromTestCase(type(
-            "_".join((group.__name__, *words)), (group, unittest.TestCase), {"__module__": __name__, **members})))
-
-    for folder in sorted(release.RECORDINGS.glob("*/plugins")):
-        add(Kept, folder.parent.name, folder=folder)
-        for (number, language), form in itertools.product(enumerate(LANGUAGES), ("binary", "source")):
-            if release.has_turn(number):
-                add(Project, folder.parent.name, language.replace("+", "x"), form,
-                    folder=folder, language=language, form=form)
+    for (number, language), form in itertools.product(enumerate(LANGUAGES), ("binary", "source")):
+        if release.has_turn(number):
+            suite.addTests(loader.loadTestsFromTestCase(type(
+                f"Project_{language.replace('+', 'x')}_{form}", (Project, unittest.TestCase),
+                {"__module__": __name__, "language": language, "form": form})))
     return suite

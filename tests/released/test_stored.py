@@ -19,7 +19,7 @@ import harness
 import release
 import stored
 import witness
-from stored_case import Base, cases, for_each_recording, in_each_turn, names, needs, queues
+from stored_case import Base, cases, for_each_recording, in_each_turn, names, needs, only_for_older_releases, queues
 from witness import Message
 
 # The migration of the first release was replaced by another one with the same number, so no file has its checksum.
@@ -30,7 +30,7 @@ NOT_RECORDED = """consumer.cluster consumer_entry.cluster outbox_lease.broker ou
     parked_chunk.seq original_queue.cluster lineage.swept_at lineage.pruned lineage.misdated lineage.misdated_at
     lineage.drop_after lineage.drop_asked_at gap.has_early_run replay.skipped replay.known_failures
     replay_count.duplicates daemon.is_synchronous daemon.former_seen_at daemon.asked_at lineage.awaited_since
-    gap.is_presumed gap.corrected gap_key.failed_at""".split()
+    gap.is_presumed gap.corrected gap_key.failed_at gap.part_of consumer.expired_until""".split()
 
 # Each statement describes one kind of object in the schema @.
 TABLES = "FROM pg_class c WHERE c.relnamespace = '@'::regnamespace"
@@ -229,7 +229,7 @@ class Migration(Base):
                 self.assertEqual(hashlib.sha256(file.read_bytes()).digest(), checksum, f"{file} was released")
 
     def test_views_of_users_survive(self):
-        site = self.restored()
+        site = self.restored("40 minutes")  # no lease or delay ends near this age
         views = [name for name, in site.sql("SELECT viewname FROM pg_views WHERE schemaname = '@'")]
         for view in views:
             site.sql(f"CREATE VIEW public.my_{view} AS SELECT * FROM @.{view}")
@@ -408,12 +408,10 @@ class Keys(Base):
         self.assertEqual(site.effects(), ["new"])
 
     @in_each_turn
-    def test_keys_are_known_after_an_upgrade_by_way_of_each_later_release(self):
-        site, folders = self.restored(), release.releases()
-        # The second release cannot migrate the schema of the first.
-        for folder in folders[max(folders.index(self.folder) + 1, 2):]:
-            if release.may_build(folder.name):
-                harness.run([release.built(folder.name).inboxctl, "migrate", "--conninfo", site.conninfo()])
+    @only_for_older_releases
+    def test_keys_are_known_after_an_upgrade_by_way_of_the_last_release(self):
+        site = self.restored()
+        harness.run([release.built(release.last().name).inboxctl, "migrate", "--conninfo", site.conninfo()])
         site.migrate()
         done, before = site.select("done", queues=["list_body", "mixed_fields"]), site.parked()
         daemon = site.run(queues(done))
@@ -436,7 +434,6 @@ class Keys(Base):
 
 class Parked(Base):
     """Tests messages that wait for an attempt or for a person."""
-    runs_with_its_daemon = True
 
     def test_waiting_messages_run_once_when_they_are_due(self):
         site = self.migrated("2 hours")
@@ -702,7 +699,6 @@ class Parked(Base):
 
 class Progress(Base):
     """Tests that consumers and publishers continue where the release has stopped."""
-    runs_with_its_daemon = True
 
     @needs("outbox")
     def test_the_outbox_is_sent_once_and_in_order(self):
@@ -788,9 +784,8 @@ class Recording(unittest.TestCase):
 
     def test_the_last_release_has_stored_a_value_in_each_column(self):
         """If a column has no value, the modules record*.py lack a kind of row."""
-        last, with_value = release.releases()[-1], set()
-        recordings = *release.extended_by(last), last
-        for folder in (part for each in recordings for part in (each, *each.glob("lineage/*/"))):
+        with_value = set()
+        for folder in release.last(), *release.last().glob("lineage/*/"):
             with stored.Site(folder) as site:
                 site.restore(None)
                 columns = site.sql(f"SELECT relname, attname FROM (SELECT oid, relname {TABLES} AND relkind = 'r' AND "

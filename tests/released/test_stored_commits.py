@@ -7,7 +7,6 @@ from witness import Message
 
 class Commits(Base):
     """The effects of the recording are not restored, so each effect is a run after the migration."""
-    runs_with_its_daemon = True
 
     def migrated(self, age="2 hours"):
         site = super().migrated(age)
@@ -65,7 +64,7 @@ class Commits(Base):
         def once(key, *flags, fingerprint="content"):
             return site.ctl("once", "--conninfo", site.conninfo(site.role_of["client"]), "--schema", site.schema,
                             "--consumer", "jobs", "--key", key, "--fingerprint", fingerprint, "--commit", "real",
-                            *flags, "--", *witness.COMMITTER, build=site.daemon_build, status=None).returncode
+                            *flags, "--", *witness.COMMITTER, status=None).returncode
         keys = "done", "fail", "kill", "hang", "early"
         self.assertEqual([once(key) for key in keys], [0, 1, 1, 1, 0])
         self.assertEqual(once("done", fingerprint="other"), 65)

@@ -65,15 +65,13 @@ class Extremes(Base):
     @only_for_older_releases
     @needs("delayed")
     def test_they_run_after_the_daemon_of_the_last_release_has_read_them(self):
-        site, last = self.restored(), release.built(release.releases()[-1].name)
+        site, last = self.restored(), release.built(release.last().name)
         harness.run([last.inboxctl, "migrate", "--conninfo", site.conninfo()])
-        site.daemon_build = last
         site.collect(extremes.EXCHANGE)
-        daemon = site.run(["times"])
+        daemon = site.run(["times"], last)
         daemon.wait_for(lambda: "event=consuming" in daemon.log(), "its start")
         daemon.wait_for(lambda: not site.sql("SELECT FROM @.parked WHERE queue = 'times' AND rules = 0"), "the rules")
         self.assertEqual(daemon.stop(), 0)
-        site.daemon_build = None
         site.migrate()
         self.assert_all_run(site, self.start(site))
 

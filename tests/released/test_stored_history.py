@@ -47,8 +47,6 @@ class Records(Base):
 
 
 class History(Base):
-    runs_with_its_daemon = True
-
     @needs("history")
     def test_new_records_join_the_old_ones_and_each_is_counted_once(self):
         site = self.migrated()
@@ -93,8 +91,6 @@ class History(Base):
 
 
 class Replays(Base):
-    runs_with_its_daemon = True
-
     @staticmethod
     def replay_of(site, consumer):
         return next(replay for replay in site.show("replay", "--list") if replay["consumer"] == consumer)

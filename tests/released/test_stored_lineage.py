@@ -4,7 +4,6 @@ import gzip
 import json
 
 import lineage_files
-import release
 import stored
 from stored_case import Base, cases, names, needs
 from witness import Message
@@ -14,10 +13,9 @@ QUEUES = "orders", "calls", "real"
 
 class Lineage(Base):
     """Uses the folder lineage/ of a release."""
-    runs_with_its_daemon = True
 
     def upgraded(self, state, age="2 hours", has_swept=False):
-        site = self.enterContext(stored.Site(self.folder / "lineage" / state, self.daemon_build()))
+        site = self.enterContext(stored.Site(self.folder / "lineage" / state))
         site.restore(age)
         directory = site.options["state_directory"] = site.directory / "state"
         directory.mkdir()
@@ -29,6 +27,8 @@ class Lineage(Base):
                 site.publish(stream, lineage_files.moved_page(bytes.fromhex(page), site.shift_us), content_type=kind)
         if has_swept:
             site.sql("UPDATE @.lineage SET swept_at = now()")
+            if "expired_until" in site.read(site.folder / "dump.sql"):  # Without it, migrate assumes the worst.
+                site.sql("UPDATE @.consumer SET expired_until = now()")
         site.migrate()
         site.mend()
         return site
@@ -70,7 +70,7 @@ class Lineage(Base):
         daemon = site.run(QUEUES)
         daemon.wait_for(lambda: "event=commits_lost" in daemon.log(), "the report")
         # 0.4.0 has not stored that a lost message had failed, so that one runs again.
-        failed = {key: "failed" for key in ["orders.failed"] if not release.is_whole(self.folder)}
+        failed = {key: "failed" for key in ["orders.failed"] if self.folder.name != "4996dae"}
         for _ in range(2):
             site.operate("recover", "--yes")
             self.assert_effects(site, [message for message in site.apart("lost")[:3] if message.name not in failed])
@@ -120,8 +120,8 @@ class Lineage(Base):
         hours = [f"{hour:%Y-%m-%dT%H}:00:00Z" for hour, in site.sql(
             "SELECT (%s + n * interval '1 hour') AT TIME ZONE 'UTC' FROM generate_series(1, 5) n", since)]
         self.assertEqual(ticks[:5], [f"all@{hour}" for hour in hours])
-        # A sixth hour may have begun meanwhile.
-        self.assertGreaterEqual(min(tick for tick in ticks if tick.startswith("last@")), f"last@{hours[-1]}")
+        # A sixth hour may have begun meanwhile, and in the first moments of an hour its tick is not a missed one.
+        self.assertGreaterEqual(min(tick for tick in ticks if tick.startswith("last@")), f"last@{hours[-2]}")
 
 
 def load_tests(_loader, _suite, _pattern):

@@ -1,21 +1,20 @@
 # SPDX-License-Identifier: MIT
 """What a release has stored of the origin of a parked message, and of the progress of a replay, keeps its meaning."""
-from stored_case import Base, cases, names, needs
+from stored_case import Base, cases, names, needs, queues
 from witness import Message
 
 
 class Origins(Base):
-    runs_with_its_daemon = True
-
     @needs("asked")
     def test_a_delay_that_the_handler_has_asked_for_holds_until_its_end(self):
-        for age, left in ("0", {"asked.1": "waiting"}), ("2 hours", {}):
+        for age, left in ("0", ["waiting"]), ("2 hours", []):
             site = self.migrated(age)
             site.environment["ANSWERS"] = "1"
-            daemon = site.run(["asked"])
-            site.send(Message("asked", "new"))
-            site.settle(daemon, "asked")
-            daemon.wait_for(lambda: self.states(site, "asked") == left, "the attempts that are due")
+            queue, = queues(site.apart("asked"))
+            daemon = site.run([queue])
+            site.send(Message(queue, "new"))
+            site.settle(daemon, queue)
+            daemon.wait_for(lambda: [*self.states(site, queue).values()] == left, "the attempts that are due")
 
     @needs("refused")
     def test_a_refused_message_is_checked_again(self):
@@ -48,7 +47,8 @@ class Origins(Base):
     def test_a_replay_goes_on_and_does_not_forget_what_it_has_left_behind(self):
         site = self.migrated("2 hours")
         site.mend()
-        site.run(["passed"]).wait_for(lambda: site.sql("SELECT FROM @.replay_view WHERE state = 'finished'"), "its end")
+        site.run(["passed"]).wait_for(lambda: site.sql(
+            "SELECT FROM @.replay_view WHERE consumer = 'passed' AND state = 'finished'"), "its end")
         self.assertCountEqual(site.effects() + site.facts["passed_already"], names(site.apart("passed")))
 
 

@@ -6,8 +6,6 @@ from witness import Message
 
 
 class Groups(Base):
-    runs_with_its_daemon = True
-
     @staticmethod
     def waiting(site, consumer):
         return dict(site.ask("read", "SELECT group_name, waiting FROM @.group_view WHERE consumer = %s", consumer))
@@ -49,7 +47,6 @@ class Groups(Base):
 
 
 class Debounce(Base):
-    runs_with_its_daemon = True
     QUEUES = "quiet", "quiet_versions"
 
     @needs("debounced")
@@ -87,8 +84,6 @@ class Debounce(Base):
 
 
 class Waiting(Base):
-    runs_with_its_daemon = True
-
     @needs("batches")
     def test_messages_that_were_taken_when_their_daemon_died_or_their_batch_failed_run_once(self):
         site = self.migrated("2 hours")
@@ -160,9 +155,9 @@ class Waiting(Base):
         daemon = site.run(["asked"])
         daemon.wait_for(lambda: site.queued("reminders"), "the timeout that is due")
         self.assertEqual(daemon.stop(), 0)
-        entity = {"inboxd-entity": "timeout-without-entity"} if "lineage" in site.facts else {}  # 0.4.0 stores it.
-        self.assertEqual([(method.routing_key, got.type, got.headers, body) for method, got, body in
-                          site.take("reminders")], [("due", "reminder", {"number": 1, **entity}, b"\x00\xff")])
+        (method, got, body), = site.take("reminders")
+        own = {name: value for name, value in got.headers.items() if not name.startswith("inboxd-")}
+        self.assertEqual((method.routing_key, got.type, own, body), ("due", "reminder", {"number": 1}, b"\x00\xff"))
         waiting = "SELECT name FROM @.timeout_view WHERE exchange = 'reminders' ORDER BY due_at"
         self.assertEqual(site.ask("read", waiting), [("moved",), ("far",)])
         self.assertEqual(site.ask("client", "SELECT @.cancel_timeout('due')"), [(False,)])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Tests upgrades from real builds of releases under load, and which schema is chosen if no option names one."""
+"""Tests a rolling upgrade under load, from a real build of the last release."""
 import itertools
 import json
 import re
@@ -7,19 +7,12 @@ import threading
 import unittest
 
 import harness
-import names
 import release
 import witness
 from witness import Message
 
-# The daemons of the first release must be stopped before a migration, and its schema is `inboxd` by default.
-FIRST = "6a8179b"
-# This is the first release whose default schema is `messaging`.
-SECOND = "d704742"
-
-ORDERS = {"queue": "orders", "handler": "witness"}
-BUSY_ORDERS = {**ORDERS, "key": ["message_id", "header:shop"], "workers": 2, "prefetch": 20,
-               "dead_letter": {"exchange": "letters"}, "retry": {"immediate": 0, "delays": ["100ms"] * 3}}
+ORDERS = {"queue": "orders", "handler": "witness", "key": ["message_id", "header:shop"], "workers": 2, "prefetch": 20,
+          "dead_letter": {"exchange": "letters"}, "retry": {"immediate": 0, "delays": ["100ms"] * 3}}
 LONGEST_WAIT_S = 5
 
 
@@ -71,12 +64,12 @@ class Traffic(threading.Thread):
 
 
 class UnderLoad(unittest.TestCase):
-    """A daemon of a release works, with a role of its own, while the present inboxctl migrates."""
+    """A daemon of the release works, with a role of its own, while the present inboxctl migrates."""
 
-    def begin(self, commit):
-        self.old = release.built(commit)
+    def begin(self):
+        self.old = release.built(release.last().name)
         site = self.site = self.enterContext(witness.Site("load"))
-        options = {"consumers": {"orders": BUSY_ORDERS}}
+        options = {"consumers": {"orders": ORDERS}}
         self.old_config = site.configure(options, self.old, "old", site.role_of["run"])
         self.new_config = site.configure(options, None, "new", site.role_of["run"])
         site.ctl("migrate", *site.grant_options(self.old), build=self.old, config=site.configure(options, self.old))
@@ -122,8 +115,8 @@ class UnderLoad(unittest.TestCase):
     def assert_none_parked_by_the_upgrade(self):
         self.assertEqual(self.site.sql("SELECT * FROM parking WHERE reason NOT IN ('retry', 'rejected')"), [])
 
-    def roll(self, commit):
-        old = self.begin(commit)
+    def test_an_old_daemon_goes_on_while_a_new_one_starts_beside_it(self):
+        old = self.begin()
         self.site.ctl("migrate")
         self.traffic.await_progress(old)
         self.assertEqual(old.stop(), 0)
@@ -136,25 +129,11 @@ class UnderLoad(unittest.TestCase):
         self.assert_none_lost_or_doubled(new)
         self.assert_none_parked_by_the_upgrade()
 
-    def test_an_old_daemon_goes_on_while_a_new_one_starts_beside_it(self):
-        for folder in release.releases():
-            if folder.name != FIRST and release.may_build(folder.name):
-                with self.subTest(folder.name):
-                    self.roll(folder.name)
-
-    def test_a_daemon_of_the_first_release_that_was_left_running_loses_and_doubles_nothing(self):
-        old = self.begin(FIRST)
-        self.site.ctl("migrate")
-        since = len(self.traffic.sent)
-        harness.wait_for(lambda: len(self.traffic.sent) > since + 50, "messages for the old daemon alone")
-        new = self.start_new()
-        self.traffic.await_progress(new)
-        old.stop()
-        self.assert_none_lost_or_doubled(new)
-
     def test_a_migration_that_waits_says_so_and_lets_daemons_work(self):
-        old = self.begin(release.releases()[-1].name)
+        old = self.begin()
         site = self.site
+        # The migration must have work even if nothing has changed since the release.
+        site.sql(f"UPDATE {self.schema}.migration SET sha256 = '' WHERE version = 0")
         # This session holds a lock, as a long report does.  Each migration replaces the views, so it waits even if it
         # changes no table.
         report = site.connect()
@@ -181,7 +160,7 @@ class UnderLoad(unittest.TestCase):
 
 
 class Features(unittest.TestCase):
-    """The features of 0.3.0 work in its daemon while the present inboxctl migrates, and beside a present daemon."""
+    """The features work in the release's daemon while the present inboxctl migrates, and beside a present one."""
     TIMEOUTS = ("SELECT messaging.set_timeout('soon ' || $1, '10 ms', '', 'reminders', $1::text), "
                 "messaging.set_timeout('late', '1 day', '', 'reminders', $1::text)")
     CONSUMERS = {
@@ -190,7 +169,7 @@ class Features(unittest.TestCase):
                      "debounce": {"quiet": "300ms"}},
         "real": {"handler": "exec", "commit": "real", "options": {"command": witness.COMMITTER}},
         "timeouts": {"handler": "sql", "outbox": True,
-                     "options": {"statement": TIMEOUTS, "parameters": ["message_id"]}}}
+                     "options": {"statement": TIMEOUTS, "parameters": ["message_id"], "typed": True}}}
     OPTIONS = {"defaults": {"retry": {"immediate": 0, "delays": ["100ms"]}, "breaker": {"failures": 1000},
                             "history": {"keep": "1d", "search": {"name": "header:name"}}},
                "consumers": {name: {"queue": name, **options} for name, options in CONSUMERS.items()}}
@@ -219,7 +198,8 @@ class Features(unittest.TestCase):
         self.send_round()
         self.await_rounds(daemon)
 
-    def roll(self, build):
+    def test_groups_debounce_real_commits_timeouts_and_the_history_go_on(self):
+        build = release.built(release.last().name)
         site = self.site = self.enterContext(witness.Site("features"))
         self.sent = []
         old_config = site.configure(self.OPTIONS, build, "old", site.role_of["run"])
@@ -264,125 +244,3 @@ class Features(unittest.TestCase):
         reminders = {properties.message_id: body.decode() for _, properties, body in site.take("reminders")}
         self.assertCountEqual(reminders.values(), timeouts)
         self.assertEqual(site.sql("SELECT name FROM messaging.timeout_view"), [("late",)])
-
-    def test_groups_debounce_real_commits_timeouts_and_the_history_go_on(self):
-        for folder in release.releases():
-            if "option consumer.history" in names.of_release(folder) and release.may_build(folder.name):
-                with self.subTest(folder.name):
-                    self.roll(release.built(folder.name))
-
-
-class Schema(unittest.TestCase):
-    """Tests which schema the programs use if the configuration names none."""
-
-    def setUp(self):
-        self.site = self.enterContext(witness.Site("schema"))
-        self.site.declare("orders")
-        self.site.configure({"consumers": {"orders": ORDERS}})
-
-    def install(self, build, *names, **database):
-        """Lets a build create its schema, and handle messages."""
-        config = self.site.configure({"database": database, "consumers": {"orders": ORDERS}}, build, "installed")
-        self.site.ctl("migrate", build=build, config=config)
-        if names:
-            self.handle(names, build, config)
-
-    def handle(self, names, build=None, config=None):
-        daemon = self.site.start(build, config)
-        self.site.send(*(Message("orders", name) for name in names))
-        self.site.settle(daemon, "orders")
-        self.assertEqual(daemon.stop(), 0)
-
-    def assert_chosen(self, schema, *known):
-        """Asserts that migrate, daemon and inboxctl use this schema, which knows these keys, and change no other."""
-        site = self.site
-        schemas, others, effects = site.schemas(), site.dump("-N", schema, "-N", "public"), site.effects()
-        self.assertIn(f"schema {schema} ", site.ctl("migrate").stdout)
-        new = f"new-{len(effects)}"
-        self.handle([*known, new])
-        self.assertEqual(site.effects(), [*effects, new])
-        self.assertTrue(site.sql(f"SELECT FROM {schema}.inbox_view WHERE key = %s", new))
-        site.ctl("message", "show", "orders", new)
-        self.assertEqual(site.schemas(), sorted({*schemas, schema}))
-        self.assertEqual(site.dump("-N", schema, "-N", "public"), others)
-        return new
-
-    def test_an_empty_database_gets_messaging(self):
-        self.assert_chosen("messaging")
-
-    def test_a_schema_inboxd_without_an_inbox_is_left_alone(self):
-        self.site.sql("CREATE SCHEMA inboxd; CREATE TABLE inboxd.orders (); CREATE TABLE inboxd.migration ()")
-        self.assert_chosen("messaging")
-
-    def test_all_programs_ask_for_migrate_and_then_use_the_inbox_in_inboxd(self):
-        site = self.site
-        self.install(release.built(FIRST), "old")
-        message = site.directory / "message.json"
-        message.write_text(json.dumps({"properties": {"message_id": "old"}, "body_base64": "Ym9keSAA/w=="}))
-        commands = [[harness.present().inboxd, "-c", site.config, "--check", "--connect"], *(
-            [harness.present().inboxctl, "-c", site.config, *arguments] for arguments in (
-                ["consumers"], ["parked"], ["actions"], ["message", "show", "orders", "old"], ["pause", "orders"],
-                ["resume", "orders"], ["try", "orders", message, "--expect", "duplicate"],
-                ["once", "--consumer", "orders", "--key", "old", "--", "false"]))]
-        for command in commands:
-            with self.subTest(command[3]):
-                refused = harness.run(command, None)
-                self.assertNotEqual(refused.returncode, 0)
-                self.assertIn("inboxctl migrate", refused.stdout + refused.stderr)
-        self.assertIn("inboxctl migrate", site.ctl("doctor", status=1).stdout)
-        daemon = site.start()
-        site.send(Message("orders", "old"))
-        harness.wait_for(lambda: "inboxctl migrate" in daemon.log(), "the daemon's refusal", daemon.log)
-        daemon.stop()
-        self.assertEqual((site.schemas(), site.effects(), site.queued("orders")), (["inboxd"], ["old"], 1))
-
-        self.assert_chosen("inboxd", "old")
-        for command in commands:
-            with self.subTest(command[3]):
-                harness.run(command)
-        self.assertNotIn("inboxctl migrate", site.ctl("doctor", status=None).stdout)
-
-    def test_an_inbox_that_the_second_release_has_put_into_inboxd_is_found(self):
-        self.install(release.built(SECOND), "old", schema="inboxd")
-        self.assert_chosen("inboxd", "old")
-
-    def test_a_messaging_that_was_never_used_is_passed_over(self):
-        self.install(release.built(FIRST), "old")
-        self.install(release.built(SECOND))
-        self.assert_chosen("inboxd", "old")
-
-    def test_a_messaging_that_has_a_consumer_and_no_keys_needs_the_option(self):
-        self.install(release.built(FIRST), "old")
-        self.install(release.built(SECOND))
-        daemon = self.site.start(release.built(SECOND), self.site.directory / "installed.yaml")
-        daemon.wait_for(lambda: self.site.sql("SELECT FROM messaging.consumer"), "its consumer")
-        self.assertIn('option "schema"', self.site.ctl("migrate", status=78).stderr)
-
-    def test_a_messaging_that_has_taken_over_stays(self):
-        self.install(release.built(FIRST), "old")
-        self.install(release.built(SECOND), "later")
-        self.assert_chosen("messaging", "later")
-
-    def test_two_schemas_that_were_used_side_by_side_need_the_option(self):
-        site = self.site
-        self.install(release.built(SECOND), "in-messaging")
-        self.install(release.built(FIRST), "in-inboxd")
-        before = site.dump()
-        refused = site.ctl("migrate", status=78)
-        for word in "inboxd", "messaging", "option", "schema":
-            self.assertIn(word, refused.stderr)
-        self.assertEqual(site.dump(), before)
-        for schema in "inboxd", "messaging":
-            site.configure({"database": {"schema": schema}, "consumers": {"orders": ORDERS}})
-            self.assert_chosen(schema, f"in-{schema}")
-
-    def test_a_view_on_a_table_that_goes_is_named_with_the_next_step(self):
-        self.install(release.built(FIRST))
-        self.site.sql("CREATE VIEW public.mine AS SELECT * FROM inboxd.outgoing")
-        self.assertRegex(self.site.ctl("migrate", status=78).stderr, "view public.mine .*hint: drop what depends on it")
-
-    def test_a_later_messaging_does_not_change_the_choice(self):
-        self.install(release.built(FIRST), "old")
-        new = self.assert_chosen("inboxd", "old")
-        self.install(release.built(SECOND), "elsewhere")
-        self.assert_chosen("inboxd", "old", new)

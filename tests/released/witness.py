@@ -113,8 +113,7 @@ class Properties(pika.BasicProperties):
 
 def compiled(build, name):
     """Returns a directory with the handler witness or outside, compiled with the header of a build."""
-    # The folder of the header differs between releases.
-    include = next(build.source.glob("src/*/inboxd")).parent
+    include = build.source / "src/include"
     return harness.shared(f"{name}-{build.source.name}", lambda directory: harness.run([
         "cc", "-shared", "-fPIC", "-I", include, f"-D{name.upper()}", "-o", directory / f"{name}.so",
         release.HERE / "witness.c"]))

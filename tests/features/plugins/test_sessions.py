@@ -24,10 +24,6 @@ LEFTOVERS = {
 OPENS = """
 #include <inboxd/handler.h>
 #include <stdlib.h>
-#ifdef OLDER
-#undef INBOXD_ABI_MINOR
-#define INBOXD_ABI_MINOR 12
-#endif
 static int32_t open_session(const struct inboxd_host *host, struct inboxd_call *call)
 {
     const struct inboxd_value name = inboxd_text("app.given");
@@ -56,14 +52,6 @@ class Open(Author):
             with self.subTest(statements):
                 self.assertRegex(self.check(statements, 78 if what else 0),
                                  f"open has left {what} in the session.*ALTER ROLE" if what else "^$")
-
-    def test_an_older_plugin_gets_a_warning_and_works(self):
-        self.compile(OPENS, "-DOLDER")
-        self.assertIn("open has left a LISTEN", self.check("LISTEN news", 0))
-        self.start(STATEMENTS="SET TIME ZONE 'Asia/Tokyo'")
-        self.send()
-        self.assertEqual(self.site.count("booked"), 1)
-        self.assertIn("open has left the setting TimeZone", self.events("handler_misuse")[0])
 
 
 # Each ends the period of the old row at now(), in its own way.

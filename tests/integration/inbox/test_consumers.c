@@ -222,13 +222,6 @@ START_TEST(a_daemon_that_has_missed_a_renaming_does_not_begin_without_keys)
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(log_lines(&d, "it was renamed to 'orders'") != 0 || effects(&w) != 3, 30);
 	ck_assert_int_eq(effects(&w), 3);
-	/* Daemons of earlier releases call this function. */
-	ck_assert_int_eq(
-		sql_int(&w,
-			"SELECT count(refused) FROM register('main', NULL, NULL, '/', '%s', "
-			"'message_id', 'body', 0)",
-			w.queue),
-		1);
 	inboxctl_ok(&w, ARGS("consumers", "accept", "main"));
 	WAIT_FOR(effects(&w) == 6, 30);
 	world_end(&w);

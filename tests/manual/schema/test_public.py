@@ -10,7 +10,6 @@ from harness import ROOT, present
 
 sys.path.append(str(ROOT / "tests/released"))
 import names_sql  # noqa: E402
-from release import releases  # noqa: E402
 
 PAGE = (ROOT / "docs/sql-reference.md").read_text()
 OBJECTS = """
@@ -73,10 +72,6 @@ class Public(unittest.TestCase):
         old = {name for file in ROOT.glob("sql/functions/old/*.sql")
                for name in re.findall(r"CREATE OR REPLACE FUNCTION @schema@\.(\w+)", file.read_text())}
         self.assertEqual(self.unused_besides(self.in_tables), old)
-
-    def test_an_internal_function_stays_only_while_a_program_calls_it(self):
-        released = {names_sql.subject(line) for folder in releases() for line in names_sql.recorded(folder)}
-        self.assertEqual(self.unused_besides(self.public | released), set())
 
     def test_a_function_of_a_user_gets_no_comment(self):
         for signature in "messaging.mine()", "messaging.error_pattern(integer)":

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* This handler uses each function and entry of the second header, and compiles as C and as C++. */
+/* This handler uses each callback and many functions of the header, and compiles as C and as C++. */
 #include "common.h"
 
 #include <unistd.h>

@@ -1,0 +1,28 @@
+# For sanitizers: make -B test CXXFLAGS='-g -fsanitize=address,undefined'
+CXXFLAGS = -O2 -g -Wall -Wextra
+
+orders.so: orders.cc
+	$(CXX) -std=c++17 $(CXXFLAGS) $$(pkg-config --cflags inboxd) -shared -fPIC -Wl,-z,defs -o $@ $^ $(LDFLAGS) $(LDLIBS)
+
+# inboxd may be installed under any prefix.
+PREFIX := $(dir $(shell command -v inboxctl))..
+export PKG_CONFIG_PATH := $(PKG_CONFIG_PATH):$(PREFIX)/lib/pkgconfig
+export PATH := $(PATH):$(PREFIX)/sbin
+
+# Starts a private PostgreSQL, and needs neither a broker nor root.
+TRY = inboxctl -c inboxd.yaml try --handler orders.so --setup schema.sql orders test.json
+test: orders.so
+	$(TRY)
+
+debug: orders.so
+	$(TRY) --gdb
+
+# Runs the service with private servers, until Ctrl-C.  It loads each new build.
+run: orders.so
+	bash run.sh
+
+# Reload the service afterwards.
+install: orders.so
+	install -m 644 orders.so $(DESTDIR)$$(pkg-config --variable=handlerdir inboxd)/
+
+.PHONY: test debug run install

@@ -1,3 +1,0 @@
-module example.invalid/plugin
-
-go 1.19
