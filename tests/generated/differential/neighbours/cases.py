@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 MODES = {"one": {}, "four": {"workers": 4}, "order": {"workers": 4, "order": {"entity": "json:/entity"}}}
+QUEUE_TYPES = "classic", "quorum"
 # Four workers without `order` keep the order of two updates only if these are far apart: by so many messages, each of
 # which takes so long.  That leaves a worker more than a second to fall behind.
 FAR_APART, PACE_S = 200, 0.02
@@ -165,6 +166,8 @@ class Case:
     queues: bool = True  # The plugin does not wait for the INSERT into the table entry.
     pace_s: float = 0
     has_updates: bool = True
+    daemons: int = 1  # They start at the same time, and have the same configuration.
+    queue_type: str = "classic"
 
     def __post_init__(self):
         self.options = MODES[self.mode]
@@ -206,6 +209,8 @@ class Case:
         numbers, result = itertools.count(1), []
         for each in [None, *self.rounds]:
             messages = updates(rows) + each.extra + updates(rows) if each else updates(rows[:20]) or [Message("good")]
+            if each and self.daemons > 1:  # A broker serves consumers in turn, so an odd number splits each entity.
+                messages += updates(rows[:19]) * 10
             result.append((each or Round([]), [
                 {"n": n, "kind": kind, "entity": f"message {n}" if row is None else f"row {row}",
                  "steps": steps if row is None else self.steps_of_update(n, row, role)}
@@ -253,6 +258,8 @@ FIXED = {
     "long_run_of_failures": flowing(between([raising("P0001", 900)], 20), modes=["one"]),
     "endpoint_of_one_route_is_down": flowing(between([calling(12)] * 3, 20)),
     "cached_lookup": flowing(readings(range(4), 1500)),
+    **{f"two_daemons_on_a_{kind}_queue": beside(lock_rows(17), daemons=2, queue_type=kind, modes=["order"])
+       for kind in QUEUE_TYPES},
 }
 
 
@@ -275,5 +282,7 @@ def generated(seed):
                 lines_before_their_order(number, draw.randint(1, 30)), readings(draw.sample(range(16), 2), 150)]
         quiet_s = 3 if "idle_session_timeout" in limits and number == 1 else 0
         rounds.append(Round([hold], sum(draw.sample(runs, draw.randint(0, 2)), []), quiet_s))
-    return Case([*MODES][seed % len(MODES)], rounds, catcher, tuple(limits), sets_role=draw.random() < 0.3,
-                queues=draw.random() < 0.5, has_unused_catcher=draw.random() < 0.2)
+    mode = [*MODES][seed % len(MODES)]
+    return Case(mode, rounds, catcher, tuple(limits), sets_role=draw.random() < 0.3,
+                queues=draw.random() < 0.5, has_unused_catcher=draw.random() < 0.2,
+                daemons=2 if mode == "order" and draw.random() < 0.7 else 1, queue_type=draw.choice(QUEUE_TYPES))

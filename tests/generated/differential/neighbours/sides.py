@@ -116,14 +116,17 @@ class Inboxd(Side):
             consumer |= {"route": "json:/steps/0/0", "routes": routes}
         if self.case.publishes:
             consumer["outbox"] = True
-        self.site.declare("q", "out")
+        self.site.declare("q", **{"x-queue-type": self.case.queue_type})
+        self.site.declare("out")
         options = {"consumers": {"c": consumer},
                    "handlers": {"directory": [harness.shared("steps", compile_plugin), self.site.build.handlers]}}
         self.site.ctl("migrate", config=self.site.configure(options))
         self.set_limits()
         self.start_pooler()
-        self.site.configure({"database": {"conninfo": self.conninfo}, **options})
-        self.daemon = self.site.start().wait_until_ready()
+        configs = [self.site.configure({"database": {"conninfo": self.conninfo}, **options}, name=name)
+                   for name in ("inboxd", "second")[:self.case.daemons]]
+        daemons = [self.site.start(config=config) for config in configs]
+        self.daemon, *_ = [daemon.wait_until_ready() for daemon in daemons]
 
     def send(self, bodies):
         with self.site.broker() as connection:

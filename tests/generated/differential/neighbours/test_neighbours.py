@@ -74,7 +74,7 @@ def differences(name, case, backlogs, inboxd, plain):
 
     # Sessions that are ended when they are idle come back all the time.
     seconds = inboxd.seconds if "idle_session_timeout" in case.limits else sum(each.seconds for each in case.rounds)
-    if inboxd.logins > (allowed := plain.logins + SPARE_LOGINS + round(case.workers * seconds)):
+    if inboxd.logins > (allowed := plain.logins + case.daemons * (SPARE_LOGINS + round(case.workers * seconds))):
         yield f"logins: {inboxd.logins}, where {allowed} are allowed; the plain consumer needs {plain.logins}"
     print(f"{name}: {len(ours)} messages, at most {max(longer_s.values(), default=0):.1f} s of "
           f"{bound_s:.0f} s longer, {inboxd.logins} of {allowed} logins", flush=True)
