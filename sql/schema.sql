@@ -688,6 +688,14 @@ CREATE TABLE parked_chunk (
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 ALTER TABLE parked_chunk ALTER data SET STORAGE EXTERNAL;
 
+-- the daemon that may subscribe to a queue with `order`, if that has no consumer
+CREATE TABLE queue_lease (
+  queue text NOT NULL,
+  token bigint NOT NULL,
+  until timestamptz NOT NULL,
+  PRIMARY KEY (queue)
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
+
 -- the requests to run handled messages again
 CREATE TABLE replay (
   id             integer GENERATED ALWAYS AS IDENTITY,

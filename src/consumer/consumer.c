@@ -195,6 +195,12 @@ static void choose_workers(
 static struct limit_reason reason_to_show(
 	const struct consumer *c, struct limit_reason of_limit, bool is_accepted)
 {
+	const bool is_idle = c->connection.state == CONNECTION_IDLE;
+	if (of_limit.text == NULL && is_idle && c->standby.trouble != NULL)
+		return (struct limit_reason){CONSUMER_CONNECTING, c->standby.trouble};
+	if (of_limit.text == NULL && is_idle && c->standby.is_on)
+		return (struct limit_reason){CONSUMER_STANDBY,
+			"`order` allows one consumer, and the queue has another one"};
 	if (of_limit.text != NULL || !is_accepted)
 		return of_limit;
 	if (c->journal_state.trouble[0] != '\0')
@@ -228,6 +234,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	if (!c->resize.holds_acks)
 		next = earlier(next, deliveries_settle(c, now_ms, hold_ms));
 	next = earlier(next, if_future(now_ms, c->resize.next_ms));
+	next = earlier(next, if_future(now_ms, c->standby.next_ms));
 
 	const struct limit_facts facts = limit_facts_of(c);
 	const struct limit limit = limits_strictest(&c->limits, &facts);

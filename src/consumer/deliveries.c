@@ -75,7 +75,8 @@ struct task_facts task_facts_of(const struct consumer *c, const struct worker_pr
 		.n_queued = connection_queue_depth(&c->connection),
 		.may_read = may_read(c),
 		.is_large_held = c->incoming.receive.state == RECEIVE_HELD,
-		.must_wake = c->limits.wake_since_ms != 0,
+		.must_wake = c->limits.wake_since_ms != 0 ||
+			standby_needs_worker(&c->standby, &c->connection),
 		.is_draining = c->is_draining,
 		.drain_tag = c->drain_tag,
 	};
@@ -265,6 +266,9 @@ static void consume(struct consumer *c, const struct limit_facts *f)
 					  : f->n_held <= c->config->prefetch / 2 + HELD_SPARE;
 	if (connection->state == CONNECTION_IDLE && !stream_begin(&c->stream, &connection->offset))
 		return;
+	if (connection->state == CONNECTION_IDLE && limit.prefetch != 0 &&
+		!standby_may_consume(&c->standby, connection, f->now_ms))
+		return;
 	if (c->limits.pace.cap != 0 && !follow_work(c, &limit, f->now_ms))
 		return;
 	if (!limit.holds_widening)
@@ -278,6 +282,12 @@ static void consume(struct consumer *c, const struct limit_facts *f)
 void deliveries_request(struct consumer *c, uint64_t now_ms)
 {
 	const struct window *w = &c->window;
+	if (standby_update(&c->standby, &c->connection, w, now_ms) && !c->is_draining) {
+		log_event(L_WARNING, "second_consumer", LS("queue", c->config->queue),
+			LS("reason", "another program has subscribed, and may break the order"),
+			LS("next", "standing by until the queue has no consumer"));
+		deliveries_give_back(c, now_ms);
+	}
 	if (w->n_held != 0 && w->n_running == 0 &&
 		backpressure_gives_back(
 			&c->limits.backpressure, w->by_tag->received_at_us / 1000, now_ms))

@@ -254,6 +254,9 @@ static void take_notice(
 	case FROM_START:
 		c->connection.start = m->start;
 		break;
+	case FROM_LEASE:
+		standby_note_lease(&c->standby, &c->connection, m->is_leased, p->since_us / 1000);
+		break;
 	case FROM_AT_RISK:
 		slow_start_note_risk(
 			&c->limits.slow_start, m->deliveries, c->connection.limit.deliveries);

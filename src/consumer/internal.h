@@ -7,6 +7,7 @@
 #include "consumer/broker/broker.h"
 #include "consumer/broker/journal.h"
 #include "consumer/broker/resize.h"
+#include "consumer/broker/standby.h"
 #include "consumer/flow/scaling.h"
 
 /* ---- status.c -------------------------------------------------------------------------------- */
@@ -75,6 +76,7 @@ struct consumer {
 
 	struct connection connection;
 	struct resize resize;
+	struct standby standby;
 	struct incoming incoming;
 	struct large large;
 	struct stream stream;

@@ -41,8 +41,11 @@ static void give_summary(struct consumer *c, struct worker_process *p, uint64_t 
 {
 	enum { REPORT_MS = 5000 }; /* A message is parked some time before its outcome arrives. */
 	const uint64_t since_ms = c->limits.wake_since_ms;
+	const struct lease_request lease = workers_count(&c->workers).summarizing == 0
+		? standby_take_request(&c->standby, &c->connection, now_ms)
+		: (struct lease_request){0};
 	workers_summarize(
-		p, c->window.n_held != 0, since_ms != 0 ? now_ms - since_ms + REPORT_MS : 0);
+		p, c->window.n_held != 0, since_ms != 0 ? now_ms - since_ms + REPORT_MS : 0, lease);
 	c->limits.wake_since_ms = 0;
 }
 

@@ -77,8 +77,9 @@ const struct ctl_command ctl_status = {.name = "status",
 	.summary = "Shows what the inboxd on this host does, what is wrong, and what to do",
 	.details = "\nAny user may run this command.  --json prints all counters.  The exit code "
 		   "is 0\n"
-		   "if each consumer is consuming or was paused by an operator, nothing is\n"
-		   "stalled, and no database has a gap; 1 otherwise; 69 if inboxd is not running.",
+		   "if each consumer is consuming, stands by or was paused by an operator, nothing\n"
+		   "is stalled, and no database has a gap; 1 otherwise; 69 if inboxd is not "
+		   "running.",
 	.options = options,
 	.n_options = 2,
 	.size = sizeof(struct status),

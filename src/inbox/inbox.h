@@ -329,6 +329,10 @@ enum rc inbox_summarize_parked(
  * much those that are still in the queue have left. */
 enum rc inbox_last_deliveries(struct inbox *x, uint32_t *ret, struct err *err) MUST_CHECK;
 
+/* Asks for the lease under which the consumer subscribes to its queue; lease_ms 0 ends it. */
+enum rc inbox_lease_queue(
+	struct inbox *x, int64_t token, uint32_t lease_ms, bool *ret, struct err *err) MUST_CHECK;
+
 /* Ends the backoff of the messages that have failed within this time. */
 enum rc inbox_wake_failed(struct inbox *x, uint64_t within_ms, struct err *err) MUST_CHECK;
 

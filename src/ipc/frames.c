@@ -100,6 +100,8 @@ static bool command_fields(struct codec *c, struct command *m)
 	case TO_SUMMARIZE:
 		NUMBER(c, m->summarize.has_deliveries);
 		NUMBER(c, m->summarize.wake_ms);
+		NUMBER(c, m->summarize.lease.token);
+		NUMBER(c, m->summarize.lease.ms);
 		return true;
 	case TO_PARK_END:
 	case TO_PARK_ABORT:
@@ -167,6 +169,9 @@ static bool notice_fields(struct codec *c, struct notice *m)
 		return true;
 	case FROM_DELAYED:
 		ENUM(c, m->delayed, OUTCOME_COUNT - 1);
+		return true;
+	case FROM_LEASE:
+		NUMBER(c, m->is_leased);
 		return true;
 	case FROM_AT_RISK:
 		NUMBER(c, m->deliveries);

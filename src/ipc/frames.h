@@ -45,7 +45,8 @@ struct command {
 		struct {
 			bool has_deliveries;
 			uint64_t wake_ms; /* See inbox_wake_failed. */
-		} summarize;              /* TO_SUMMARIZE */
+			struct lease_request lease;
+		} summarize; /* TO_SUMMARIZE */
 	};
 };
 
@@ -100,6 +101,7 @@ struct notice {
 		} retry_call;         /* FROM_RETRY_BEGUN, FROM_RETRY_CALL */
 		enum outcome delayed; /* FROM_DELAYED */
 		uint32_t deliveries;  /* FROM_AT_RISK */
+		bool is_leased;       /* FROM_LEASE */
 	};
 };
 

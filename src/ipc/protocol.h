@@ -66,6 +66,7 @@ enum notice_type {
 	FROM_RETRY_BEGUN, /* a retry goes on as a call; before the answer OUTCOME_CALLING */
 	FROM_GROUP_HELD,  /* in place of FROM_HELD_BACK: one group is held back */
 	FROM_UNSTARTED,   /* as FROM_OUTCOMES and before it, for items that it will not have */
+	FROM_LEASE,       /* before FROM_SUMMARY: whether the queue is leased */
 };
 
 enum summary_flag {
@@ -75,6 +76,12 @@ enum summary_flag {
 	SUMMARY_LATE_ELSEWHERE = 8, /* the oldest due message is left to another daemon */
 	SUMMARY_GAP_HOLDS_PARKED = 16, /* see enum gap_hold */
 	SUMMARY_GAP_HOLDS_ALL = 32,
+};
+
+/* Asks for the lease of the queue; see consumer/broker/standby.h. */
+struct lease_request {
+	int64_t token; /* 0: nothing is asked */
+	uint32_t ms;   /* 0: the lease ends; otherwise FROM_LEASE answers */
 };
 
 /* See the function need_to_readmit in sql/. */

@@ -139,6 +139,7 @@ static void advise(struct advice *c)
 {
 	switch (c->state) {
 	case CONSUMER_CONSUMING:
+	case CONSUMER_STANDBY: /* It runs parked messages, too. */
 		advise_consuming(c);
 		break;
 	case CONSUMER_CONNECTING:

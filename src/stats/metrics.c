@@ -195,8 +195,12 @@ static void add_states(struct buf *out, const struct stats *s)
 		const char *name, *help;
 		unsigned states; /* in which it is 1 */
 	} metrics[] = {
-		{"inboxd_consumer_up", "Whether the consumer takes messages.",
-			1u << CONSUMER_CONSUMING | 1u << CONSUMER_HELD_BACK},
+		{"inboxd_consumer_up", "Whether the consumer takes messages, or stands by.",
+			1u << CONSUMER_CONSUMING | 1u << CONSUMER_HELD_BACK |
+				1u << CONSUMER_STANDBY},
+		{"inboxd_consumer_standby",
+			"Whether the consumer leaves its queue to another one, to keep the order.",
+			1u << CONSUMER_STANDBY},
 		{"inboxd_consumer_breaker_open",
 			"Whether so many messages were parked in a row that one is tried at a "
 			"time.",

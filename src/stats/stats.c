@@ -282,6 +282,7 @@ const char *stats_state_name(enum consumer_state state)
 		[CONSUMER_PAUSING] = "pausing",
 		[CONSUMER_PAUSED_BY_OPERATOR] = "paused by operator",
 		[CONSUMER_DRAINING] = "draining",
+		[CONSUMER_STANDBY] = "standby",
 		[CONSUMER_NOT_RUNNING] = "not running",
 	};
 	return names[state];

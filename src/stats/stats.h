@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 25
+#define STATS_VERSION 26
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
@@ -218,6 +218,7 @@ enum consumer_state {
 	CONSUMER_PAUSING,      /* by an operator, but some work still runs */
 	CONSUMER_PAUSED_BY_OPERATOR,
 	CONSUMER_DRAINING,
+	CONSUMER_STANDBY, /* for `order`, the queue is left to another consumer */
 	CONSUMER_NOT_RUNNING,
 };
 
@@ -449,8 +450,9 @@ const char *stats_state_name(enum consumer_state state);
 /* Whether a consumer does what it was asked to do. */
 static inline bool stats_state_is_well(enum consumer_state state)
 {
-	return state == CONSUMER_CONSUMING || state == CONSUMER_HELD_BACK ||
-		state == CONSUMER_PAUSING || state == CONSUMER_PAUSED_BY_OPERATOR;
+	return state == CONSUMER_CONSUMING || state == CONSUMER_STANDBY ||
+		state == CONSUMER_HELD_BACK || state == CONSUMER_PAUSING ||
+		state == CONSUMER_PAUSED_BY_OPERATOR;
 }
 
 static inline void stats_add(struct stats_slot *slot, enum stats_counter c, uint64_t n)

@@ -139,8 +139,9 @@ static void add_note(struct buf *out, const struct advice *c, uint64_t now_s)
 	const uint64_t n_waiting = stats_get(c->slot, STATS_group_waiting);
 	const uint64_t n_queued = stats_get(c->slot, STATS_parked_queued);
 	const uint64_t n_missing = stats_get(c->slot, STATS_small_gaps);
-	if (c->next[0] == '\0' && n_waiting + n_queued + n_missing == 0 &&
-		c->slot->groups[0] == '\0' && c->error_at_s + RECENT_S < now_s)
+	if (c->next[0] == '\0' && c->state != CONSUMER_STANDBY &&
+		n_waiting + n_queued + n_missing == 0 && c->slot->groups[0] == '\0' &&
+		c->error_at_s + RECENT_S < now_s)
 		return;
 	buf_addf(out, "\n%s: %s since %s\n", c->slot->name, stats_state_name(c->state),
 		clock_text(stats_get(c->slot, STATS_state_since_s)).s);

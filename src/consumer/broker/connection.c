@@ -388,8 +388,11 @@ static void stop_consuming(struct connection *c, uint64_t now_ms)
 
 static bool needs_new_consumer(const struct connection *c, uint16_t prefetch)
 {
-	return c->state == CONNECTION_CONSUMING &&
-		(prefetch != c->prefetch || c->usable_prefetch == 0);
+	if (c->state != CONNECTION_CONSUMING)
+		return false;
+	if (connection_keeps_queue(c))
+		return prefetch > c->prefetch || (prefetch != 0 && c->usable_prefetch == 0);
+	return prefetch != c->prefetch || c->usable_prefetch == 0;
 }
 
 bool connection_is_old_classic(const struct connection *c)
@@ -403,14 +406,6 @@ bool connection_must_not_cancel(const struct connection *c, uint16_t prefetch)
 		mq_consumers(c->mq) > 1;
 }
 
-void connection_consume(struct connection *c, uint16_t prefetch, bool is_tentative, uint64_t now_ms)
-{
-	if (needs_new_consumer(c, prefetch))
-		stop_consuming(c, now_ms);
-	else if (c->state == CONNECTION_IDLE && prefetch != 0)
-		start_consuming(c, prefetch, is_tentative, now_ms);
-}
-
 static void replace_consumer(struct connection *c, uint64_t now_ms)
 {
 	struct err err;
@@ -418,6 +413,19 @@ static void replace_consumer(struct connection *c, uint64_t now_ms)
 	c->asked_at_ms = now_ms;
 	if (mq_consume_anew(c->mq, c->config->queue, connection_granted(c), &err) != RC_OK)
 		write_failed(c, &err);
+}
+
+void connection_consume(struct connection *c, uint16_t prefetch, bool is_tentative, uint64_t now_ms)
+{
+	if (needs_new_consumer(c, prefetch) && connection_keeps_queue(c)) {
+		c->prefetch = c->usable_prefetch = prefetch;
+		c->is_tentative = is_tentative;
+		replace_consumer(c, now_ms);
+	} else if (needs_new_consumer(c, prefetch)) {
+		stop_consuming(c, now_ms);
+	} else if (c->state == CONNECTION_IDLE && prefetch != 0) {
+		start_consuming(c, prefetch, is_tentative, now_ms);
+	}
 }
 
 void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms)

@@ -48,7 +48,7 @@ struct task_facts {
 	uint64_t n_queued;      /* Counts the queue's ready messages, or is STATS_UNKNOWN. */
 	bool may_read;          /* The consumer has room for more deliveries. */
 	bool is_large_held;     /* Nothing is read until a worker takes the large message. */
-	bool must_wake;         /* See limits.wake_since_ms. */
+	bool must_wake;         /* A summary is due: see limits.wake_since_ms, and standby.h. */
 	bool is_draining;
 	uint64_t drain_tag; /* Holds the first delivery tag that belongs to the drain. */
 };

@@ -318,10 +318,11 @@ void workers_park(struct worker_process *p, const struct item *item, struct byte
 	FAULT(is_large ? "large-formed" : "parking-formed");
 }
 
-void workers_summarize(struct worker_process *p, bool has_deliveries, uint64_t wake_ms)
+void workers_summarize(
+	struct worker_process *p, bool has_deliveries, uint64_t wake_ms, struct lease_request lease)
 {
 	command_encode(&p->channel,
-		(struct command){TO_SUMMARIZE, .summarize = {has_deliveries, wake_ms}});
+		(struct command){TO_SUMMARIZE, .summarize = {has_deliveries, wake_ms, lease}});
 	begin_task(p, TASK_SUMMARY);
 }
 

@@ -175,7 +175,8 @@ bool workers_remove_item(struct worker_process *p, const struct delivery_ref *re
 void workers_park(struct worker_process *p, const struct item *item, struct bytes encoded,
 	enum park_reason reason, const char *detail, struct bytes report);
 
-void workers_summarize(struct worker_process *p, bool has_deliveries, uint64_t wake_ms);
+void workers_summarize(struct worker_process *p, bool has_deliveries, uint64_t wake_ms,
+	struct lease_request lease);
 void workers_retry(struct worker_process *p, enum lane last, uint32_t most);
 void workers_count_crash(struct worker_process *p, struct crash *crash);
 

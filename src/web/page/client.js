@@ -37,7 +37,7 @@ export const heading = (tag, text, beside, ...buttons) => h('div', { class: 'row
   h('div', { class: 'row end' }, daemon?.may_write && buttons));
 export const messages = (n) => `${number(n)} ${n === 1 ? 'message' : 'messages'}`;
 
-const toneOf = (state) => /^(consuming|running|done|finished)$/.test(state) ? 'good'
+const toneOf = (state) => /^(consuming|standby|running|done|finished)$/.test(state) ? 'good'
   : /^(sent|stale|superseded|cancelled|withheld|unknown)$/.test(state) ? 'quiet'
     : /^(waiting|delayed|outbox|unconfirmed|starting|draining|pausing|stopped|held back|discarded)$|operator/.test(state) ? 'warn' : 'bad';
 export const badge = (state, tone = toneOf(state)) => h('span', { class: `state ${tone}` }, state);

@@ -32,7 +32,8 @@ const parkedLink = (c, row) => row && parkedOf(c, row)
   ? link('parked', { consumer: c.consumer }, number(parkedOf(c, row))) : number(parkedOf(c, row));
 
 const isFailing = (c) => seriesOf(c, FAILURES).slice(-FAILING_MS / daemon.history.step_ms).some(Boolean);
-const troubleOf = (c, row) => c.state !== 'consuming' ? 3 : isFailing(c) ? 2 : Number(Boolean(c.reason || parkedOf(c, row)));
+const troubleOf = (c, row) => c.state === 'standby' ? 0
+  : c.state !== 'consuming' ? 3 : isFailing(c) ? 2 : Number(Boolean(c.reason || parkedOf(c, row)));
 
 // A consumer is green only if its messages succeed.
 function consumerBadge(c, row) {

@@ -57,9 +57,22 @@ static struct parked_summary summarize_for_work(struct worker *w, bool has_deliv
 	return summary;
 }
 
+static void lease_queue(struct worker *w, struct lease_request lease)
+{
+	struct err err;
+	bool is_leased;
+	if (lease.token == 0 || w->session.db == NULL)
+		return;
+	if (inbox_lease_queue(w->session.inbox, lease.token, lease.ms, &is_leased, &err) != RC_OK)
+		session_lost(w, &err);
+	else if (lease.ms != 0)
+		REPORT(w, FROM_LEASE, .is_leased = is_leased);
+}
+
 void answer_summarize(struct worker *w, const struct command *m)
 {
 	struct err err;
+	lease_queue(w, m->summarize.lease);
 	if (m->summarize.wake_ms != 0 && w->session.db != NULL &&
 		inbox_wake_failed(w->session.inbox, m->summarize.wake_ms, &err) != RC_OK)
 		session_lost(w, &err);

@@ -58,6 +58,7 @@ INSERT INTO cases (name, statement) VALUES
   ('insert_key', $$SELECT insert_key(1, key_of('done'), ''), insert_key(1, 'new', '')$$),
   ('discard_message', $$SELECT discard_message(1000001)$$),
   ('end_lease', $$SELECT end_lease(1, 'called', 1, 'done', NULL, NULL)$$),
+  ('lease_queue', $$SELECT lease_queue('q', 1, 8000), lease_queue('q', 1, 0)$$),
   ('end_outbox', $$SELECT end_outbox('{1, 2, 1000001}')$$),
   ('end_runs', $$SELECT end_runs(1, '{running, new}', '{"", ""}')$$),
   ('entry_view', $$SELECT * FROM entry_view$$),
