@@ -194,10 +194,8 @@ uint64_t deliveries_settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms
 		&c->window, now_ms, hold_ms, &how, &tag, &multiple, &wait_ms)) {
 		if (how == SETTLEMENT_ACK)
 			connection_ack(&c->connection, tag, multiple);
-		else if (how == SETTLEMENT_NACK)
-			connection_nack(&c->connection, tag);
 		else
-			connection_reject(&c->connection, tag);
+			connection_nack(&c->connection, tag);
 	}
 	stats_add(c->slot, STATS_acked, before - c->window.n_decided);
 	return wait_ms != UINT64_MAX ? now_ms + wait_ms : UINT64_MAX;

@@ -110,7 +110,7 @@ uint64_t deliveries_next_ms(const struct consumer *c, uint64_t now_ms);
 /* Asks the broker for as many deliveries as the limits allow. */
 void deliveries_request(struct consumer *c, uint64_t now_ms);
 void deliveries_forget_if_lost(struct consumer *c);
-/* Sends acks, nacks and rejects, and returns when more are due.  A single ack may wait hold_ms. */
+/* Sends acks and nacks, and returns when more are due.  A single ack may wait hold_ms. */
 uint64_t deliveries_settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms);
 void deliveries_give_back(struct consumer *c, uint64_t now_ms);
 

@@ -14,7 +14,7 @@ enum { JOURNAL_PAGE_BYTES = 1 << 20 };
 enum journal_kind {
 	JOURNAL_MESSAGE = 1,
 	JOURNAL_DUPLICATE,   /* The database had the message before. */
-	JOURNAL_UNDECODABLE, /* Properties and body are missing. */
+	JOURNAL_UNDECODABLE, /* The properties are malformed, or they and the body are missing. */
 	JOURNAL_PIECE,
 	/* A reader has written this entry to find the end of the stream, or a writer to say since
 	 * when it writes.  With data, it is a hole: entries may be missing from its time up to the

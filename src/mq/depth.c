@@ -26,7 +26,6 @@ static enum rc request(struct mq_conn *c, enum mq_depth_state state, amqp_method
 		mq_send_method(c, MQ_DEPTH_CHANNEL, AMQP_CHANNEL_OPEN_METHOD, &open, err) != RC_OK)
 		return err->rc;
 	c->depth_state = state;
-	amqp_maybe_release_buffers_on_channel(c->amqp, MQ_DEPTH_CHANNEL);
 	return mq_send_method(c, MQ_DEPTH_CHANNEL, id, method, err);
 }
 

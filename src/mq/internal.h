@@ -4,6 +4,7 @@
 #define INBOXD_MQ_INTERNAL_H
 
 #include "base/utf8.h"
+#include "mq/frames.h"
 #include "mq/mq.h"
 #include "mq/rabbitmq.h"
 #include "mq/tls.h"
@@ -22,6 +23,7 @@ struct mq_content {
 	enum mq_content_state state;
 	struct mq_event event; /* MQ_DELIVERY or MQ_RETURNED, as far as it is known */
 	uint64_t left;         /* bytes of the body still to come */
+	uint8_t exchange[MQ_SHORT_MAX], routing_key[MQ_SHORT_MAX]; /* of the event */
 };
 
 /* Of the channel that asks for the depth of the queue. */
@@ -44,7 +46,8 @@ struct mq_conn {
 	uint32_t patience_ms; /* how long a write may wait for the peer to read */
 	uint64_t written_ms;  /* clock_ms of the last write */
 	bool is_lost;
-	bool is_unreadable; /* a frame could not be decoded, so the next one cannot be found */
+	struct mq_input input;
+	uint32_t call_timeout_ms; /* see mq_call */
 	bool is_channel_open;
 	uint32_t n_channels;
 	unsigned version; /* as in struct mq_place */
@@ -128,6 +131,9 @@ enum rc mq_lost(struct mq_conn *c, int status, struct err *err);
  * library that may write: with a peer that does not read, rabbitmq-c 0.11 would wait for ever. */
 enum rc mq_wait_writable(struct mq_conn *c, struct err *err) MUST_CHECK;
 
+/* Sends a heartbeat after half the interval, unless the socket is full. */
+enum rc mq_keep_alive(struct mq_conn *c, struct err *err) MUST_CHECK;
+
 enum rc mq_send_method(struct mq_conn *c, amqp_channel_t channel, amqp_method_number_t id,
 	const void *method, struct err *err) MUST_CHECK;
 
@@ -137,7 +143,7 @@ enum rc mq_send_method(struct mq_conn *c, amqp_channel_t channel, amqp_method_nu
 enum rc mq_call(struct mq_conn *c, amqp_method_number_t id, amqp_method_number_t answer,
 	void *method, struct err *err) MUST_CHECK;
 
-/* The result of a function of the library that has waited for an answer, as mq_call returns it. */
+/* The result of the library's login, as mq_call returns it. */
 enum rc mq_take_reply(struct mq_conn *c, amqp_rpc_reply_t reply, struct err *err) MUST_CHECK;
 
 /* Handles a method on MQ_DEPTH_CHANNEL. */

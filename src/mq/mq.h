@@ -29,9 +29,6 @@ enum mq_event_kind {
 		       * routing_key, properties; its body is skipped */
 	MQ_CONFIRMED, /* publisher confirm: tag, multiple */
 	MQ_NACKED,
-	MQ_UNDECODABLE, /* a delivery whose properties the library cannot decode: tag, exchange,
-			 * routing_key, redelivered are known.  Only mq_reject, mq_heartbeat and
-			 * mq_conn_close may follow. */
 };
 
 /* Why the broker has closed the channel, where the reply code does not tell. */
@@ -49,10 +46,10 @@ enum mq_cause {
 struct mq_event {
 	enum mq_event_kind kind;
 	uint64_t tag;
-	bool redelivered; /* MQ_DELIVERY, MQ_UNDECODABLE */
+	bool redelivered; /* MQ_DELIVERY */
 	bool multiple;    /* MQ_CONFIRMED, MQ_NACKED */
 	struct bytes exchange, routing_key;
-	struct bytes properties; /* MQ_DELIVERY, MQ_RETURNED: flags and list in wire form */
+	struct bytes properties; /* MQ_DELIVERY, MQ_RETURNED: flags and list, not checked */
 	uint64_t body_size;      /* MQ_DELIVERY */
 	struct bytes piece;      /* MQ_BODY */
 	uint16_t code;           /* …_CLOSED, MQ_RETURNED */
@@ -104,7 +101,7 @@ enum rc mq_channel_reopen(struct mq_conn *c, struct err *err) MUST_CHECK;
 /* Sets x-priority for the consumers that begin afterwards.  The broker's default is 0. */
 void mq_set_priority(struct mq_conn *c, int32_t priority);
 
-/* From here to mq_reject, and for mq_publish: RC_RETRY, and nothing is sent, while the channel is
+/* From here to mq_nack, and for mq_publish: RC_RETRY, and nothing is sent, while the channel is
  * closed.  Delivery tags of a closed channel are void; its messages are delivered again. */
 
 /* basic.qos (prefetch 1…65535), then basic.consume with manual ack; the answer comes as
@@ -132,8 +129,6 @@ enum rc mq_cancel(struct mq_conn *c, struct err *err) MUST_CHECK;
 enum rc mq_ack(struct mq_conn *c, uint64_t tag, bool multiple, struct err *err) MUST_CHECK;
 /* Gives the message back: it is delivered again. */
 enum rc mq_nack(struct mq_conn *c, uint64_t tag, bool multiple, struct err *err) MUST_CHECK;
-/* Rejects the message for good: the queue drops or dead-letters it. */
-enum rc mq_reject(struct mq_conn *c, uint64_t tag, struct err *err) MUST_CHECK;
 
 /* Declares queue and bindings and waits for the answers.  Not while consuming: a refusal closes the
  * channel, which is then opened again.  RC_FATAL when the queue exists with other properties: err

@@ -4,7 +4,6 @@
 #include "mq/internal.h"
 
 #include <poll.h>
-#include <sys/time.h>
 
 #include "base/clock.h"
 #include "mq/tcp.h"
@@ -19,11 +18,14 @@ static enum rc out_of_order(struct mq_conn *c, const char *what, struct err *err
 static struct mq_event *begin_content(
 	struct mq_conn *c, enum mq_event_kind kind, amqp_bytes_t exchange, amqp_bytes_t routing_key)
 {
-	c->content = (struct mq_content){.state = CONTENT_HEADER,
-		.event = {.kind = kind,
-			.exchange = bytes_of(exchange.bytes, exchange.len),
-			.routing_key = bytes_of(routing_key.bytes, routing_key.len)}};
-	return &c->content.event;
+	struct mq_content *content = &c->content;
+	memcpy(content->exchange, exchange.bytes, exchange.len);
+	memcpy(content->routing_key, routing_key.bytes, routing_key.len);
+	content->state = CONTENT_HEADER;
+	content->event = (struct mq_event){.kind = kind,
+		.exchange = bytes_of(content->exchange, exchange.len),
+		.routing_key = bytes_of(content->routing_key, routing_key.len)};
+	return &content->event;
 }
 
 static bool is_probe(const struct mq_conn *c, amqp_bytes_t tag)
@@ -107,9 +109,9 @@ static enum rc on_basic_method(
 }
 
 static enum rc on_method(
-	struct mq_conn *c, const amqp_frame_t *f, struct mq_event *ret, struct err *err)
+	struct mq_conn *c, const struct mq_frame *f, struct mq_event *ret, struct err *err)
 {
-	const amqp_method_t *method = &f->payload.method;
+	const amqp_method_t *method = &f->method;
 	bool is_connection = method->id >> 16 == AMQP_CONNECTION_CLASS;
 	if (f->channel == MQ_DEPTH_CHANNEL)
 		return mq_read_depth(c, method, err);
@@ -142,67 +144,53 @@ static enum rc on_method(
 }
 
 static enum rc on_header(
-	struct mq_conn *c, const amqp_frame_t *f, struct mq_event *ret, struct err *err)
+	struct mq_conn *c, const struct mq_frame *f, struct mq_event *ret, struct err *err)
 {
 	struct mq_content *content = &c->content;
+	struct reader r = reader_of(f->payload);
+	const uint16_t class_id = reader_u16(&r);
+	(void)reader_u16(&r); /* The weight is unused. */
+	const uint64_t body_size = reader_u64(&r);
 	if (content->state != CONTENT_HEADER || f->channel != MQ_CHANNEL ||
-		f->payload.properties.class_id != AMQP_BASIC_CLASS)
+		class_id != AMQP_BASIC_CLASS || r.bad)
 		return out_of_order(c, "a content header of no message", err);
-	content->left = f->payload.properties.body_size;
+	content->left = body_size;
 	content->state = content->left != 0 ? CONTENT_BODY : CONTENT_NONE;
 	*ret = content->event;
-	ret->properties = bytes_of(f->payload.properties.raw.bytes, f->payload.properties.raw.len);
+	ret->properties = reader_bytes(&r, reader_left(&r));
 	ret->body_size = content->left;
 	return RC_OK;
 }
 
 /* The announced size is a limit only: no memory is reserved for it. */
 static enum rc on_body(
-	struct mq_conn *c, const amqp_frame_t *f, struct mq_event *ret, struct err *err)
+	struct mq_conn *c, const struct mq_frame *f, struct mq_event *ret, struct err *err)
 {
 	struct mq_content *content = &c->content;
-	const amqp_bytes_t piece = f->payload.body_fragment;
+	const struct bytes piece = f->payload;
 	if (content->state != CONTENT_BODY || f->channel != MQ_CHANNEL)
 		return out_of_order(c, "a body of no message", err);
-	if (piece.len > content->left)
+	if (piece.size > content->left)
 		return out_of_order(c, "a body longer than announced", err);
-	content->left -= piece.len;
+	content->left -= piece.size;
 	if (content->left == 0)
 		content->state = CONTENT_NONE;
-	if (content->event.kind == MQ_RETURNED || piece.len == 0)
+	if (content->event.kind == MQ_RETURNED || piece.size == 0)
 		return RC_OK;
 	ret->kind = MQ_BODY;
-	ret->piece = bytes_of(piece.bytes, piece.len);
+	ret->piece = piece;
 	return RC_OK;
 }
 
-/* A header that cannot be decoded belongs to the delivery before it. */
-static enum rc on_bad_data(struct mq_conn *c, int status, struct mq_event *ret, struct err *err)
-{
-	c->is_unreadable = true;
-	if (c->content.state != CONTENT_HEADER || c->content.event.kind != MQ_DELIVERY)
-		return mq_lost(c, status, err);
-	c->content.state = CONTENT_NONE;
-	*ret = c->content.event;
-	ret->kind = MQ_UNDECODABLE;
-	return RC_OK;
-}
-
-/* Sends a heartbeat after half the interval.  The library would do it later, and 0.11 waits without
- * limit when the socket is full.  *ret_may_read is false while reading on could make it try. */
-static enum rc keep_alive(struct mq_conn *c, bool *ret_may_read, struct err *err)
+enum rc mq_keep_alive(struct mq_conn *c, struct err *err)
 {
 	uint64_t idle_ms = clock_ms() - c->written_ms;
-	uint64_t heartbeat_ms = c->heartbeat_s * UINT64_C(1000);
-	*ret_may_read = true;
-	if (idle_ms < heartbeat_ms / 2)
+	if (idle_ms < c->heartbeat_s * UINT64_C(500))
 		return RC_OK;
 	if (mq_wait_fd(c->fd, POLLOUT, 0, -1, NULL) == RC_OK)
 		return mq_heartbeat(c, err);
-	if (idle_ms < c->patience_ms) {
-		*ret_may_read = idle_ms < heartbeat_ms * 3 / 4;
+	if (idle_ms < c->patience_ms)
 		return RC_OK;
-	}
 	c->is_lost = true;
 	return err_set(err, RC_UNAVAILABLE, "writing to the broker timed out after %u s",
 		(unsigned)(idle_ms / 1000));
@@ -210,36 +198,28 @@ static enum rc keep_alive(struct mq_conn *c, bool *ret_may_read, struct err *err
 
 static enum rc read_frame(struct mq_conn *c, struct mq_event *ret, bool *ret_more, struct err *err)
 {
-	const struct timeval now = {0};
-	amqp_frame_t f;
-	/* Exchange and routing key lie in the frame before the header. */
-	if (c->content.state != CONTENT_HEADER)
-		amqp_maybe_release_buffers_on_channel(c->amqp, MQ_CHANNEL);
-	amqp_maybe_release_buffers_on_channel(c->amqp, 0);
-	int status = amqp_simple_wait_frame_noblock(c->amqp, &f, &now);
-	*ret_more = status == AMQP_STATUS_OK;
-	if (status == AMQP_STATUS_TIMEOUT)
-		return RC_OK;
-	if (status == AMQP_STATUS_BAD_AMQP_DATA)
-		return on_bad_data(c, status, ret, err);
-	if (status != AMQP_STATUS_OK)
-		return mq_lost(c, status, err);
-	if (f.frame_type == AMQP_FRAME_METHOD)
+	struct mq_frame f;
+	if (mq_frame_peek(c, 0, &f, err) != RC_OK)
+		return err->rc;
+	*ret_more = f.type != 0;
+	if (f.type != 0)
+		mq_frames_take(c, &f);
+	if (f.type == AMQP_FRAME_METHOD)
 		return on_method(c, &f, ret, err);
-	if (f.frame_type == AMQP_FRAME_HEADER)
+	if (f.type == AMQP_FRAME_HEADER)
 		return on_header(c, &f, ret, err);
-	if (f.frame_type == AMQP_FRAME_BODY)
+	if (f.type == AMQP_FRAME_BODY)
 		return on_body(c, &f, ret, err);
-	return RC_OK; /* heartbeats, which may have been queued while a call waited */
+	return RC_OK;
 }
 
 enum rc mq_read(struct mq_conn *c, struct mq_event *ret, struct err *err)
 {
 	*ret = (struct mq_event){.kind = MQ_NONE};
-	if (c->is_lost || c->is_unreadable)
+	if (c->is_lost)
 		return err_set(err, RC_UNAVAILABLE, "the connection is lost");
-	bool more;
-	enum rc rc = keep_alive(c, &more, err);
+	bool more = true;
+	enum rc rc = mq_keep_alive(c, err);
 	while (rc == RC_OK && more && ret->kind == MQ_NONE)
 		rc = read_frame(c, ret, &more, err);
 	return rc;

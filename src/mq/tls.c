@@ -3,6 +3,8 @@
  * rabbitmq-c would check only afterwards, and only say that the check failed. */
 #include "mq/tls.h"
 
+#include "mq/rabbitmq.h"
+
 #include <arpa/inet.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
@@ -49,6 +51,7 @@ static void on_info(const SSL *ssl, int where, int value)
 	if ((where & SSL_CB_HANDSHAKE_START) == 0 || SSL_is_init_finished(ssl))
 		return;
 	struct mq_tls *tls = tls_of(ssl);
+	tls->ssl = UNCONST(ssl);
 	char *name = tls->server_name[0] != '\0' ? tls->server_name : NULL;
 	(void)SSL_set_tlsext_host_name(UNCONST(ssl), name);
 }
@@ -119,6 +122,19 @@ enum rc mq_tls_prepare(struct mq_tls *tls, void *ssl_ctx, const struct config_br
 	int ok = is_address(host) ? X509_VERIFY_PARAM_set1_ip_asc(param, host)
 				  : X509_VERIFY_PARAM_set1_host(param, host, 0);
 	return ok == 1 ? RC_OK : failed(err, "", host);
+}
+
+int mq_tls_receive(struct mq_tls *tls, void *into, int size)
+{
+	ERR_clear_error();
+	const int n = SSL_read(tls->ssl, into, size);
+	if (n > 0)
+		return n;
+	const int error = SSL_get_error(tls->ssl, n);
+	if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE)
+		return 0;
+	return error == SSL_ERROR_ZERO_RETURN ? AMQP_STATUS_CONNECTION_CLOSED
+					      : AMQP_STATUS_SSL_ERROR;
 }
 
 enum rc mq_tls_failed(const struct mq_tls *tls, const char *fallback, int error, struct err *err)

@@ -195,7 +195,7 @@ BEGIN
   IF v_refused IS NOT NULL THEN
     RETURN v_refused;
   ELSIF r.last_outcome = 'unreadable' THEN
-    RETURN 'the message was never readable, so its content is not stored';
+    RETURN 'the message was never readable, so it cannot run';
   ELSIF r.state = 'mismatch' AND
     NOT EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = r.consumer AND c.accepted_at > r.changed_at) AND (
       NOT @schema@.is_by_inbox(r.rules) OR

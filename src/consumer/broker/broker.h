@@ -26,8 +26,8 @@ struct incoming {
 };
 
 /* Both functions add the message to the window when it is complete, or at once if it is large.
- * After a problem the caller must call stream_leave.  The event is MQ_DELIVERY or MQ_UNDECODABLE,
- * and has the window's next tag.  Pieces that pass to a worker go to large_pass instead. */
+ * After a problem the caller must call stream_leave.  The event is MQ_DELIVERY, and has the
+ * window's next tag.  Pieces that pass to a worker go to large_pass instead. */
 enum stream_problem incoming_begin(struct incoming *in, const struct mq_event *ev, uint64_t now_us);
 enum stream_problem incoming_piece(struct incoming *in, struct bytes piece, uint64_t now_us);
 

@@ -134,7 +134,7 @@ static void opened(struct connection *c)
 {
 	c->state = CONNECTION_IDLE;
 	c->has_internal_error = false;
-	c->has_input = true; /* the library may have read something already */
+	c->has_input = true; /* the last call may have read ahead */
 	c->received_at_ms = clock_ms();
 	c->rebinding.at_ms = c->received_at_ms + REBIND_EVERY_MS;
 	c->rebinding.n_sent = 0;
@@ -244,10 +244,6 @@ static void connection_closed(struct connection *c, const struct mq_event *ev)
 static bool handle_event(struct connection *c, const struct mq_event *ev)
 {
 	switch (ev->kind) {
-	case MQ_UNDECODABLE:
-		c->state = CONNECTION_UNREADABLE;
-		connection_stop_reading(c);
-		return true;
 	case MQ_DELIVERY:
 	case MQ_BODY:
 		return true;
@@ -296,7 +292,7 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 	return false;
 }
 
-/* Also true from time to time without an event: the library handles heartbeats only when called. */
+/* Also true from time to time without an event: mq_read handles heartbeats only when called. */
 static bool may_have_input(struct connection *c, uint64_t now_ms)
 {
 	uint32_t noted = watch_take(&c->watch);
@@ -308,7 +304,7 @@ static bool may_have_input(struct connection *c, uint64_t now_ms)
 bool connection_read(struct connection *c, struct mq_event *ret, uint64_t now_ms)
 {
 	struct err err;
-	while (c->mq != NULL && c->state != CONNECTION_UNREADABLE && may_have_input(c, now_ms)) {
+	while (c->mq != NULL && may_have_input(c, now_ms)) {
 		if (mq_read(c->mq, ret, &err) != RC_OK) {
 			connection_fail(c, err.text);
 			break;
@@ -642,8 +638,8 @@ void connection_check(struct connection *c, bool holds_none, uint64_t now_ms)
 	if (c->mq != NULL && !is_reading && (watch_take(&c->watch) & (EPOLLERR | EPOLLHUP)) != 0)
 		connection_fail(c, "connection lost while nothing was read");
 	if (c->mq != NULL && !is_reading && now_ms >= c->heartbeat_at_ms)
-		send_heartbeat(c, now_ms); /* the library sends them only while it reads */
-	if (c->mq == NULL || c->state == CONNECTION_UNREADABLE)
+		send_heartbeat(c, now_ms); /* otherwise mq_read sends them */
+	if (c->mq == NULL)
 		return;
 	warn_of_expiry(c, now_ms);
 	if (c->asked_at_ms != 0 && now_ms >= c->asked_at_ms + timeout_ms && is_reading)
@@ -678,18 +674,6 @@ void connection_nack(struct connection *c, uint64_t tag)
 	struct err err;
 	if (c->mq != NULL && mq_nack(c->mq, tag, false, &err) != RC_OK)
 		write_failed(c, &err);
-}
-
-void connection_reject(struct connection *c, uint64_t tag)
-{
-	struct err err;
-	if (c->mq == NULL)
-		return;
-	if (!c->config->stream && mq_reject(c->mq, tag, &err) != RC_OK)
-		connection_fail(c, err.text);
-	else /* closes by the protocol: a socket closed with unread input discards the reject */
-		fail(c, "broker_left",
-			"nothing can be read beyond a message that cannot be decoded");
 }
 
 uint64_t connection_next_ms(const struct connection *c, uint64_t now_ms)

@@ -15,7 +15,6 @@ enum connection_state {
 	CONNECTION_IDLE,       /* open, not consuming */
 	CONNECTION_CONSUMING,  /* basic.consume is sent or confirmed */
 	CONNECTION_CANCELLING, /* basic.cancel is sent: deliveries may still come */
-	CONNECTION_UNREADABLE, /* nothing can be read after a message that cannot be decoded */
 };
 
 struct opening;
@@ -134,8 +133,8 @@ void connection_reduce_prefetch(struct connection *c);
 /* How long the queue may send nothing, or we may be without a worker, before we close. */
 uint64_t connection_patience_ms(const struct connection *c);
 
-/* The next delivery, piece of a body, or undecodable message; false: none for now.  All other
- * events are handled inside. */
+/* The next delivery or piece of a body; false: none for now.  All other events are handled
+ * inside. */
 bool connection_read(struct connection *c, struct mq_event *ret, uint64_t now_ms);
 /* Stops watching for input until the next connection_read. */
 void connection_stop_reading(struct connection *c);
@@ -143,8 +142,6 @@ void connection_stop_reading(struct connection *c);
 /* If one cannot be sent, the connection is lost, and the broker delivers the message again. */
 void connection_ack(struct connection *c, uint64_t tag, bool multiple);
 void connection_nack(struct connection *c, uint64_t tag);
-/* For an undecodable message: closes the connection too, since nothing can be read after it. */
-void connection_reject(struct connection *c, uint64_t tag);
 
 /* Closes, so that all unacknowledged messages are back in their places in the queue; opens again
  * after wait_ms. */

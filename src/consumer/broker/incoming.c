@@ -52,11 +52,8 @@ static enum stream_problem check_stream(
 	struct incoming *in, const struct mq_event *ev, const struct message *head)
 {
 	if (in->config->stream) {
-		if (ev->kind == MQ_UNDECODABLE && in->stream->awaited_mark != 0)
-			return stream_check_unreadable(in->stream);
 		/* The offset of an undecodable message cannot be read. */
-		uint64_t offset =
-			ev->kind == MQ_UNDECODABLE ? in->stream->next : receive_offset(head);
+		uint64_t offset = receive_is_decodable(head) ? receive_offset(head) : in->stream->next;
 		return stream_accept(in->stream, offset, &in->offsets);
 	}
 	return ev->tag == 1 ? stream_check_first(in->stream, receive_is_like_stream(head))
@@ -80,13 +77,7 @@ enum stream_problem incoming_begin(struct incoming *in, const struct mq_event *e
 	in->is_returned = head.redelivered && receive_is_counted(&head);
 	in->is_near_limit = in->is_returned && receive_is_near_limit(*in->delivery_limit, &head);
 	FAULT("delivery-read");
-	if (ev->kind != MQ_UNDECODABLE)
-		return receive_begin(&in->receive, &head) ? add_received(in, now_us) : STREAM_OK;
-	log_event(L_ERROR, "undecodable", LB("exchange", ev->exchange),
-		LB("routing_key", ev->routing_key),
-		LS("next", "parking the readable parts, rejecting the message, reconnecting"));
-	receive_undecodable(&in->receive, &head);
-	return add_received(in, now_us);
+	return receive_begin(&in->receive, &head) ? add_received(in, now_us) : STREAM_OK;
 }
 
 enum stream_problem incoming_piece(struct incoming *in, struct bytes piece, uint64_t now_us)

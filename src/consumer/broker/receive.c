@@ -62,6 +62,13 @@ static void find_key(struct receive *r, const struct source_message *sm)
 	}
 }
 
+bool receive_is_decodable(const struct message *head)
+{
+	struct props props;
+	struct field none;
+	return props_decode(head->properties, &props) && props_header(&props, bytes_str(""), &none);
+}
+
 static void read_message(struct receive *r)
 {
 	struct reader reader = reader_of(buf_bytes(&r->item));
@@ -70,6 +77,11 @@ static void read_message(struct receive *r)
 	struct source_message sm;
 	if (!message_decode(&reader, &m)) { /* cannot be: we encoded it */
 		(void)err_set(&r->why, RC_REJECT, "it was damaged in memory");
+		park(r, PARK_UNDECODABLE);
+		return;
+	}
+	if (!receive_is_decodable(&m)) {
+		(void)err_set(&r->why, RC_REJECT, "its properties are not valid AMQP");
 		park(r, PARK_UNDECODABLE);
 		return;
 	}
@@ -123,23 +135,6 @@ bool receive_begin(struct receive *r, const struct message *head)
 		(unsigned long long)head->body_size,
 		(unsigned long long)r->config->max_message_bytes);
 	return true;
-}
-
-void receive_undecodable(struct receive *r, const struct message *head)
-{
-	static const uint8_t no_properties[] = {0, 0};
-	begin(r,
-		&(const struct message){
-			.exchange = head->exchange,
-			.routing_key = head->routing_key,
-			.properties = bytes_of(no_properties, sizeof no_properties),
-			.redelivered = head->redelivered,
-		});
-	r->state = RECEIVE_NONE;
-	park(r, PARK_UNDECODABLE);
-	(void)err_set(&r->why, RC_REJECT,
-		"properties cannot be decoded; the message itself survives only by the queue's "
-		"dead-letter exchange");
 }
 
 bool receive_piece(struct receive *r, struct bytes piece)

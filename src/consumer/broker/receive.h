@@ -36,11 +36,11 @@ void receive_done(struct receive *r);
 /* A message begins.  Its body of head->body.size bytes follows in pieces; head->body.data is not
  * used.  True: item may be taken, since the message is complete, or large. */
 bool receive_begin(struct receive *r, const struct message *head);
-/* A message that the AMQP library cannot decode.  item may be taken: what is known is parked. */
-void receive_undecodable(struct receive *r, const struct message *head);
 /* True: the body is complete.  If it was joined, item may be taken. */
 bool receive_piece(struct receive *r, struct bytes piece);
 
+/* Whether the properties and the table of headers are well formed.  If not, it is parked. */
+bool receive_is_decodable(const struct message *head);
 /* A quorum queue counts the deliveries of a message and drops it past a limit (x-delivery-limit).
  * Whether this one has a count. */
 bool receive_is_counted(const struct message *head);

@@ -25,7 +25,7 @@ bool stream_note_stored(struct stream *s, struct position stored)
 	const bool has_changed = stored.offset != s->stored.offset || stored.mark != s->stored.mark;
 	const bool must_begin = has_gone_back || (s->is_silent && has_changed);
 	if (has_changed)
-		s->is_silent = s->skips_mark = false;
+		s->is_silent = false;
 	s->stored = stored;
 	s->settled = stored.offset;
 	return must_begin;
@@ -36,7 +36,7 @@ bool stream_begin(struct stream *s, uint64_t *ret_offset)
 	if (s->settled != s->stored.offset)
 		return false;
 	s->has_delivered = false;
-	s->awaited_mark = s->skips_mark ? 0 : s->stored.mark;
+	s->awaited_mark = s->stored.mark;
 	*ret_offset = s->next = s->stored.offset - (s->awaited_mark != 0);
 	return true;
 }
@@ -96,14 +96,6 @@ enum stream_problem stream_check_mark(struct stream *s, struct bytes message, bo
 		return STREAM_REPLACED;
 	s->is_silent = false;
 	return STREAM_OK;
-}
-
-enum stream_problem stream_check_unreadable(struct stream *s)
-{
-	s->skips_mark = s->awaited_mark == MARK_ANY;
-	s->is_silent &= !s->skips_mark;
-	s->awaited_mark = 0;
-	return s->skips_mark ? STREAM_UNREADABLE : STREAM_REPLACED;
 }
 
 /* A stream that is shorter than the stored offset sends nothing, but so does one that retention has
@@ -202,9 +194,6 @@ void stream_leave(
 		break;
 	case STREAM_REPLACED:
 		leave_replaced(s, connection);
-		break;
-	case STREAM_UNREADABLE:
-		connection_close(connection, 0);
 		break;
 	case STREAM_SUSPECTED:
 	case STREAM_REFUSED:

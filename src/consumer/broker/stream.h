@@ -14,7 +14,6 @@ struct stream {
 	uint64_t settled;       /* its offset, or a later one that we have committed since */
 	/* The marked message has not come in time, and nothing has explained that since. */
 	bool is_silent;
-	bool skips_mark; /* The next connection begins behind that message. */
 	/* Without `stream: true`: connections in a row that began like a stream. */
 	unsigned n_signs;
 
@@ -35,7 +34,6 @@ enum stream_problem {
 	STREAM_OK,
 	STREAM_BAD_OFFSET, /* a message has no offset, or a lower one than before */
 	STREAM_REPLACED,   /* another message stands where the last committed one was */
-	STREAM_UNREADABLE, /* the last committed message is there, but is undecodable */
 	STREAM_SUSPECTED,  /* without `stream: true`: the queue may be a stream */
 	STREAM_REFUSED,    /* without `stream: true`: it is one */
 };
@@ -53,8 +51,6 @@ enum stream_problem stream_accept(struct stream *s, uint64_t offset, struct offs
 /* Compares the first delivery with awaited_mark, and ends the wait for it.  message: encoded.  A
  * large one has no body here, and passes. */
 enum stream_problem stream_check_mark(struct stream *s, struct bytes message, bool is_large);
-/* The same for an undecodable delivery, after which the connection can read nothing. */
-enum stream_problem stream_check_unreadable(struct stream *s);
 /* Warns once if that delivery has not come within the broker's connect_timeout. */
 void stream_expect_mark(struct stream *s, const struct connection *connection, uint64_t now_ms);
 /* Says why the stream is not read although the broker lets us consume, or returns NULL. */

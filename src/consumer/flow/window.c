@@ -462,10 +462,8 @@ size_t window_outcome(
 		return 0;
 	}
 	size_t n_copies = traits->is_key_done ? settle_copies(w, d, now_ms) : 0;
-	/* Rejected, an undecodable message can go whole to a dead-letter exchange. */
-	bool rejects = d->must_park && d->park_reason == PARK_UNDECODABLE && !traits->is_key_done;
 	leave_key(w, d);
-	decide(w, d, rejects ? SETTLEMENT_REJECT : SETTLEMENT_ACK, now_ms);
+	decide(w, d, SETTLEMENT_ACK, now_ms);
 	return n_copies;
 }
 
@@ -529,7 +527,7 @@ uint64_t window_wake(struct window *w, uint64_t now_ms)
 	return next;
 }
 
-/* ---- ack, nack, reject ----------------------------------------------------------------------- */
+/* ---- ack and nack ---------------------------------------------------------------------------- */
 
 static void forget_settled(struct window *w, struct delivery *d)
 {
@@ -575,9 +573,7 @@ bool window_next_settlement(struct window *w, uint64_t now_ms, uint64_t hold_ms,
 		return false;
 	if (d->settlement != SETTLEMENT_NACK && next_prefix(w, ret_tag, ret_multiple))
 		return true;
-	/* After a reject we close the connection: acks that wait before it are sent now. */
-	bool must_go = d->settlement != SETTLEMENT_ACK || d->prev->settlement == SETTLEMENT_REJECT;
-	if (!must_go && d->settled_at_ms + hold_ms > now_ms) {
+	if (d->settlement == SETTLEMENT_ACK && d->settled_at_ms + hold_ms > now_ms) {
 		*ret_wait_ms = d->settled_at_ms + hold_ms - now_ms;
 		return false;
 	}

@@ -17,10 +17,10 @@ enum delivery_state {
 	DELIVERY_BEHIND,  /* an older delivery with its key or entity is not settled yet */
 	DELIVERY_RUNNING, /* a worker has it */
 	DELIVERY_DELAYED, /* until wait_until_ms; then it is ready again, or given back */
-	DELIVERY_DECIDED, /* its ack, nack or reject is still to be sent */
+	DELIVERY_DECIDED, /* its ack or nack is still to be sent */
 };
 
-enum settlement { SETTLEMENT_ACK, SETTLEMENT_NACK, SETTLEMENT_REJECT };
+enum settlement { SETTLEMENT_ACK, SETTLEMENT_NACK };
 
 /* The deliveries of an entity that are not settled, oldest first. */
 struct sequence {
@@ -52,7 +52,7 @@ struct delivery {
 	uint64_t wait_until_ms;
 	uint64_t received_at_us;
 	uint64_t settled_at_ms;
-	uint64_t entry;   /* Its ack or reject waits until the journal has this entry. */
+	uint64_t entry;   /* Its ack waits until the journal has this entry. */
 	struct buf item;  /* the encoded message (message/message.h), followed by its key */
 	struct bytes key; /* points into item; empty: none */
 	struct delivery *next, *prev;     /* in ready, waiting or settled */
@@ -166,7 +166,7 @@ uint64_t window_wake(struct window *w, uint64_t now_ms);
 /* How long a single ack should wait to become part of a multiple one. */
 uint64_t window_ack_hold_ms(const struct window *w, uint32_t prefetch);
 
-/* The next ack, nack or reject to send.  One ack with *ret_multiple settles the oldest deliveries
+/* The next ack or nack to send.  One ack with *ret_multiple settles the oldest deliveries
  * up to the first that is not done; others are acknowledged singly after hold_ms.  False: none for
  * now; then *ret_wait_ms says when to ask again, UINT64_MAX: after the next outcome. */
 bool window_next_settlement(struct window *w, uint64_t now_ms, uint64_t hold_ms,

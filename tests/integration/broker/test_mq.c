@@ -63,7 +63,7 @@ START_TEST(messages_are_acked_given_back_and_rejected)
 	}
 	WAIT_FOR(queue_state(p.queue).unacked == 5, 5);
 	ok(mq_ack(p.consumer, 2, true, &err), &err);
-	ok(mq_reject(p.consumer, 3, &err), &err);
+	ok(mq_ack(p.consumer, 3, false, &err), &err);
 	ok(mq_nack(p.consumer, 4, false, &err), &err);
 	struct mq_event e = client_delivery(p.consumer, &body);
 	ck_assert_uint_eq(e.tag, 6);
@@ -178,27 +178,17 @@ START_TEST(properties_of_every_kind_arrive_byte_for_byte)
 }
 END_TEST
 
-/* librabbitmq 0.14 and later refuse to decode what is nested deeper than 100. */
 START_TEST(deeply_nested_headers_harm_nobody)
 {
 	struct pair p = pair_open();
 	struct err err = {0};
 	publish_nested(p.queue);
 	consume(p.consumer, p.queue, 1);
-	if (amqp_version_number() < AMQP_VERSION_CODE(0, 14, 0, 0)) {
-		struct mq_event e = client_event(p.consumer, MQ_DELIVERY);
-		ck_assert_uint_gt(e.properties.size, 7 * 17000);
-		(void)client_event(p.consumer, MQ_BODY);
-		ok(mq_ack(p.consumer, e.tag, false, &err), &err);
-		WAIT_FOR(is_settled(p.queue), 5);
-	} else {
-		struct mq_event e = client_event(p.consumer, MQ_UNDECODABLE);
-		ck_assert(bytes_equal(e.routing_key, bytes_str(p.queue)));
-		ok(mq_reject(p.consumer, e.tag, &err), &err);
-		mq_conn_close(p.consumer, true);
-		p.consumer = NULL;
-		WAIT_FOR(is_settled(p.queue), 5);
-	}
+	struct mq_event e = client_event(p.consumer, MQ_DELIVERY);
+	ck_assert_uint_gt(e.properties.size, 7 * 17000);
+	(void)client_event(p.consumer, MQ_BODY);
+	ok(mq_ack(p.consumer, e.tag, false, &err), &err);
+	WAIT_FOR(is_settled(p.queue), 5);
 	pair_close(&p);
 }
 END_TEST

@@ -192,31 +192,30 @@ START_TEST(a_message_without_id_whose_ack_and_consumer_are_lost_is_known_by_its_
 }
 END_TEST
 
-START_TEST(what_cannot_be_decoded_is_parked_and_rejected_not_given_back)
+START_TEST(what_cannot_be_decoded_is_parked_with_its_body_and_acknowledged)
 {
 	start("spoilt", "");
 	proxy_spoil_properties(broker, 1);
 	publish_many(&w, w.queue, "spoilt", 1);
-	WAIT_FOR(proxy_methods(broker, BASIC, REJECT) == 1, 20);
 	publish_many(&w, w.queue, "whole", 1);
 	WAIT_FOR(effects(&w) == 1 && is_settled(w.queue), 20);
 	ck_assert_int_eq(parked(&w, "undecodable"), 1);
-	ck_assert_uint_eq(proxy_methods(broker, BASIC, REJECT), 1);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM parked WHERE body_size > 0"), 1);
+	ck_assert_int_eq(log_lines(&d, "event=connected"), 1);
+	ck_assert_uint_eq(proxy_methods(broker, BASIC, REJECT), 0);
 	ck_assert_uint_eq(proxy_methods(broker, BASIC, NACK), 0);
 	end();
 }
 END_TEST
 
-/* Of the second one the broker only gets to know that it was given out: it comes again. */
 START_TEST(each_of_two_that_cannot_be_decoded_is_parked)
 {
 	begin("spoiltboth", "");
 	proxy_spoil_properties(broker, 100);
 	publish_many(&w, w.queue, "spoilt", 2);
 	daemon_start(&w, "inboxd", &d);
-	/* A reject that is lost with its connection makes a row more. */
-	WAIT_FOR(proxy_methods(broker, BASIC, REJECT) >= 2 && is_settled(w.queue), 60);
-	ck_assert_int_ge(parked(&w, "undecodable"), 2);
+	WAIT_FOR(log_lines(&d, "event=parked") >= 2 && is_settled(w.queue), 60);
+	ck_assert_int_eq(parked(&w, "undecodable"), 2);
 	ck_assert_int_eq(log_lines(&d, "event=parked"), (int)parked(&w, NULL));
 	end();
 }
@@ -396,7 +395,7 @@ UNIT_SUITE_TIMEOUT(90, "integration/proxy",
 	a_lost_answer_to_the_commit_that_parks_loses_nothing,
 	a_lost_ack_is_a_delivery_again_and_one_effect,
 	a_message_without_id_whose_ack_and_consumer_are_lost_is_known_by_its_body,
-	SLOW(what_cannot_be_decoded_is_parked_and_rejected_not_given_back),
+	SLOW(what_cannot_be_decoded_is_parked_with_its_body_and_acknowledged),
 	SLOW(each_of_two_that_cannot_be_decoded_is_parked),
 	what_is_given_back_at_the_end_is_not_rejected,
 	SLOW(acks_of_those_behind_do_not_settle_the_one_in_front))

@@ -282,7 +282,7 @@ START_TEST(an_ack_waits_until_the_journal_has_the_message)
 	rig_run(OUTCOME_PARKED);
 	ck_assert_str_eq(rig_settle(), "");
 	ck_assert_str_eq(rig_journal(), "duplicate, message, undecodable");
-	ck_assert_str_eq(rig_settle(), "ack up to 3, reject 4, close");
+	ck_assert_str_eq(rig_settle(), "ack up to 4");
 	rig_end();
 }
 END_TEST

@@ -131,7 +131,8 @@ START_TEST(the_messages_of_a_stream_have_offsets_and_wait_for_each_other)
 	ck_assert(window.n_held == 42 && window.n_ready == 1);
 	ck_assert_uint_eq(with_tag(41)->flags, ITEM_OF_STREAM | ITEM_RESUMED);
 	ck_assert_uint_eq(with_tag(42)->flags, ITEM_OF_STREAM);
-	const struct mq_event undecodable = {.kind = MQ_UNDECODABLE, .tag = 43};
+	const struct mq_event undecodable = {
+		.kind = MQ_DELIVERY, .tag = 43, .properties = bytes_str("\xff")};
 	ck_assert_int_eq(incoming_begin(&in, &undecodable, NOW_US), STREAM_OK);
 	ck_assert(with_tag(43)->must_park && with_tag(43)->offsets.from == 142 &&
 		with_tag(43)->offsets.to == 143);

@@ -71,7 +71,9 @@ START_TEST(what_has_no_key_or_no_shape_is_to_be_parked)
 	ck_assert(r.must_park);
 	ck_assert_int_eq(r.park_reason, PARK_NO_KEY);
 	ck_assert_str_ne(r.why.text, "");
-	receive_undecodable(&r, &head);
+	struct message spoilt = head;
+	spoilt.properties = bytes_str("\xff");
+	ck_assert(receive_begin(&r, &spoilt));
 	ck_assert(r.must_park && r.state == RECEIVE_NONE);
 	ck_assert_int_eq(r.park_reason, PARK_UNDECODABLE);
 	ck_assert_uint_eq(r.key_size, 0);
@@ -280,7 +282,7 @@ START_TEST(a_body_of_exactly_max_message_bytes_is_joined)
 }
 END_TEST
 
-START_TEST(a_message_that_cannot_be_decoded_is_parked_with_what_is_known_of_it)
+START_TEST(a_message_that_cannot_be_decoded_is_parked_whole)
 {
 	setup();
 	const struct message head = head_of(5);
@@ -291,11 +293,14 @@ START_TEST(a_message_that_cannot_be_decoded_is_parked_with_what_is_known_of_it)
 	ck_assert(r.must_park && r.park_reason == PARK_UNDECODABLE);
 	ck_assert_str_eq(r.why.text, "it was damaged in memory");
 
-	receive_undecodable(&r, &head);
+	struct message spoilt = head;
+	spoilt.properties = bytes_of("\x20\0\0\0\0\3\1h?", 9);
+	ck_assert(!receive_begin(&r, &spoilt) && receive_piece(&r, bytes_str("12345")));
+	ck_assert(r.must_park && r.park_reason == PARK_UNDECODABLE);
 	struct reader reader = reader_of(buf_bytes(&r.item));
-	ck_assert(message_decode(&reader, &m) && m.redelivered && m.body_size == 0);
+	ck_assert(message_decode(&reader, &m) && m.redelivered && bytes_match(m.body, "12345"));
 	ck_assert(bytes_match(m.exchange, "e") && bytes_match(m.routing_key, "rk"));
-	ck_assert_ptr_nonnull(strstr(r.why.text, "dead-letter exchange"));
+	ck_assert(bytes_equal(m.properties, spoilt.properties));
 	done();
 }
 END_TEST
@@ -308,4 +313,4 @@ UNIT_SUITE("consumer/receive", a_message_in_pieces_is_one_with_its_key_behind_it
 	only_a_natural_number_is_an_offset_and_a_stream_redelivers_nothing,
 	a_message_gets_the_key_of_its_route_or_a_reason_to_be_parked,
 	a_body_of_exactly_max_message_bytes_is_joined,
-	a_message_that_cannot_be_decoded_is_parked_with_what_is_known_of_it)
+	a_message_that_cannot_be_decoded_is_parked_whole)

@@ -135,18 +135,6 @@ START_TEST(a_silence_lasts_until_the_position_changes_or_a_later_message_comes)
 }
 END_TEST
 
-START_TEST(the_next_connection_begins_behind_an_undecodable_last_message)
-{
-	uint64_t first;
-	ck_assert_uint_eq(begin(100, MARK_ANY), 99);
-	ck_assert_int_eq(stream_check_unreadable(&s), STREAM_UNREADABLE);
-	ck_assert(stream_begin(&s, &first) && first == 100);
-	ck_assert(!stream_note_stored(&s, (struct position){101, 7}));
-	ck_assert(stream_begin(&s, &first) && first == 100);
-	ck_assert_int_eq(stream_check_unreadable(&s), STREAM_REPLACED);
-}
-END_TEST
-
 START_TEST(two_connections_in_a_row_that_begin_like_a_stream_show_one)
 {
 	(void)begin(0, 0);
@@ -187,6 +175,5 @@ UNIT_SUITE("consumer/stream",
 	the_first_message_must_have_the_stored_mark_unless_it_is_large,
 	a_marked_message_that_does_not_come_is_reported_after_the_timeout,
 	a_silence_lasts_until_the_position_changes_or_a_later_message_comes,
-	the_next_connection_begins_behind_an_undecodable_last_message,
 	two_connections_in_a_row_that_begin_like_a_stream_show_one,
 	only_a_suspicion_connects_again_at_once)

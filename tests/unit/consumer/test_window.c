@@ -557,7 +557,7 @@ START_TEST(a_large_message_that_was_not_parked_is_held_and_given_back)
 }
 END_TEST
 
-START_TEST(an_undecodable_message_is_rejected_once_it_is_parked_and_everything_else_is_told)
+START_TEST(an_undecodable_message_is_acknowledged_once_it_is_parked)
 {
 	struct delivery *all[3];
 	setup();
@@ -568,8 +568,8 @@ START_TEST(an_undecodable_message_is_rejected_once_it_is_parked_and_everything_e
 	(void)outcome(bad, OUTCOME_AGAIN);
 	tells_nothing(0, HOLD_MS);
 	(void)outcome(take(), OUTCOME_PARKED);
-	tells(0, SETTLEMENT_ACK, 3, false);
-	tells(0, SETTLEMENT_REJECT, 4, false);
+	tells(HOLD_MS, SETTLEMENT_ACK, 3, false);
+	tells(HOLD_MS, SETTLEMENT_ACK, 4, false);
 	done();
 }
 END_TEST
@@ -609,7 +609,7 @@ START_TEST(behind_one_slow_message_nothing_is_remembered_or_looked_through)
 }
 END_TEST
 
-START_TEST(an_ack_covers_neither_a_reject_nor_what_the_journal_lacks_and_a_nack_needs_no_journal)
+START_TEST(an_ack_does_not_cover_what_the_journal_lacks_and_a_nack_needs_no_journal)
 {
 	struct delivery *all[2];
 	setup();
@@ -624,15 +624,8 @@ START_TEST(an_ack_covers_neither_a_reject_nor_what_the_journal_lacks_and_a_nack_
 	tells(0, SETTLEMENT_NACK, 3, false);
 	w.confirmed = 1;
 	tells(0, SETTLEMENT_ACK, 1, false);
-	(void)deliver_parking(PARK_UNDECODABLE, NULL);
-	(void)outcome(take(), OUTCOME_PARKED);
 	w.confirmed = 2;
 	tells(0, SETTLEMENT_ACK, 2, false);
-	tells(0, SETTLEMENT_REJECT, 4, false);
-	/* A stream begins with a message that is done already. */
-	(void)deliver_parking(PARK_UNDECODABLE, NULL);
-	(void)outcome(take(), OUTCOME_DUPLICATE);
-	tells(0, SETTLEMENT_ACK, 5, false);
 	done();
 }
 END_TEST
@@ -1197,10 +1190,10 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	what_is_settled_out_of_order_waits_a_little_then_goes_singly,
 	an_ack_waits_for_its_entry_in_the_journal,
 	a_large_message_that_was_not_parked_is_held_and_given_back,
-	an_undecodable_message_is_rejected_once_it_is_parked_and_everything_else_is_told,
+	an_undecodable_message_is_acknowledged_once_it_is_parked,
 	behind_one_slow_message_nothing_is_remembered_or_looked_through,
 	does_what_the_model_does_whatever_happens,
-	an_ack_covers_neither_a_reject_nor_what_the_journal_lacks_and_a_nack_needs_no_journal,
+	an_ack_does_not_cover_what_the_journal_lacks_and_a_nack_needs_no_journal,
 	single_acks_wait_no_longer_than_a_tenth_of_a_second,
 	a_copy_is_settled_with_its_original_only_if_fingerprints_prove_the_same_content,
 	a_damaged_copy_goes_to_a_worker_and_later_copies_wait_behind_it,

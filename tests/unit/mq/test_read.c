@@ -117,43 +117,50 @@ START_TEST(a_delivery_is_its_head_and_its_pieces)
 }
 END_TEST
 
-/* A header of a type that nobody knows. */
-static void undecodable_script(struct fake_broker *f, int fd)
+/* The first header has a type that nobody knows.  The second is an array within arrays, which would
+ * overflow the stack of a recursive decoder. */
+static void add_odd_properties(struct buf *out, int which)
 {
-	AUTO(buf) struct buf out = {0};
-	static const uint8_t properties[] = {0x20, 0x00, 0, 0, 0, 4, 1, 'h', '?', 0};
-	AUTO(buf) struct buf payload = {0};
-	fake_accept(f, fd);
-	add_deliver(&out, 41, true, "x", "k");
-	add_header(&out, 5, bytes_of(properties, sizeof properties));
-	add_body(&out, bytes_str("hello"));
-	fake_send(fd, &out);
-	if (fake_receive(fd, &payload) != METHOD(60, 90) || payload.size != 13 ||
-		payload.data[11] != 41 || payload.data[12] != 0)
-		abort();
-	fake_await(fd, METHOD(10, 50));
-	if (fake_receive(fd, NULL) != 0)
-		abort();
+	const uint32_t levels = which == 0 ? 0 : 400000;
+	buf_add_u16(out, 0x2000);
+	buf_add_u32(out, 2 + 5 * levels + 1);
+	buf_add(out, "\1h", 2);
+	for (uint32_t left = levels; left > 0; left--) {
+		buf_add_byte(out, 'A');
+		buf_add_u32(out, 5 * (left - 1) + 1);
+	}
+	buf_add_byte(out, which == 0 ? '?' : 'V');
 }
 
-START_TEST(undecodable_properties_leave_a_delivery_that_can_be_rejected)
+static void odd_script(struct fake_broker *f, int fd)
+{
+	AUTO(buf) struct buf out = {0};
+	for (int i = 0; i < 2; i++) {
+		AUTO(buf) struct buf properties = {0};
+		add_odd_properties(&properties, i);
+		add_deliver(&out, 41, true, "x", "k");
+		add_header(&out, 5, buf_bytes(&properties));
+		add_body(&out, bytes_str("hello"));
+	}
+	send_and_wait(f, fd, &out);
+}
+
+START_TEST(properties_of_any_shape_and_size_are_passed_on)
 {
 	struct fake_broker f;
-	struct mq_event e;
-	struct err err = {0};
-	fake_start(&f, undecodable_script);
+	fake_start(&f, odd_script);
 	struct mq_conn *c = opened(&f);
-	e = event(c, MQ_UNDECODABLE);
-	ck_assert_uint_eq(e.tag, 41);
-	ck_assert(e.redelivered);
-	assert_bytes(e.exchange, "x");
-	assert_bytes(e.routing_key, "k");
-	ck_assert_int_eq(mq_read(c, &e, &err), RC_UNAVAILABLE);
-	ck_assert_int_eq(mq_reject(c, 41, &err), RC_OK);
-	uint64_t begin = clock_ms();
-	mq_conn_close(c, true);
-	ck_assert_uint_lt(clock_ms() - begin, 3000);
-	fake_stop(&f); /* has checked that reject and goodbye arrived, then the end of file */
+	for (int i = 0; i < 2; i++) {
+		AUTO(buf) struct buf properties = {0};
+		add_odd_properties(&properties, i);
+		const struct mq_event e = event(c, MQ_DELIVERY);
+		assert_bytes(e.exchange, "x");
+		assert_bytes(e.routing_key, "k");
+		ck_assert(bytes_equal(e.properties, buf_bytes(&properties)));
+		assert_bytes(event(c, MQ_BODY).piece, "hello");
+	}
+	mq_conn_close(c, false);
+	fake_stop(&f);
 }
 END_TEST
 
@@ -337,7 +344,6 @@ START_TEST(a_closed_channel_is_answered_and_takes_nothing_until_it_is_reopened)
 	ck_assert_str_eq(e.text, "PRECONDITION_FAILED - too\xef\xbf\xbdslow");
 	ck_assert_int_eq(mq_ack(c, 1, true, &err), RC_RETRY);
 	ck_assert_int_eq(mq_nack(c, 1, true, &err), RC_RETRY);
-	ck_assert_int_eq(mq_reject(c, 1, &err), RC_RETRY);
 	ck_assert_int_eq(mq_consume(c, "q", 1, &err), RC_RETRY);
 	ck_assert_int_eq(mq_cancel(c, &err), RC_RETRY);
 	ck_assert_int_eq(mq_publish(c, bytes_str(""), bytes_str("q"), bytes_of(no_properties, 2),
@@ -528,7 +534,7 @@ START_TEST(memory_does_not_grow_with_messages)
 END_TEST
 
 UNIT_SUITE("mq/read", a_delivery_is_its_head_and_its_pieces,
-	undecodable_properties_leave_a_delivery_that_can_be_rejected,
+	properties_of_any_shape_and_size_are_passed_on,
 	a_body_longer_than_announced_ends_the_connection, a_message_cut_short_ends_the_connection,
 	content_without_a_message_ends_the_connection, garbage_ends_the_connection,
 	the_end_of_the_socket_is_named, consuming_and_cancelling_come_as_events,
