@@ -2,7 +2,8 @@
 /* Decides whether a message is published with the AMQP flag "mandatory".
  *
  * The delayed-message exchange stores a message without routing it, so the broker would return it.
- * AMQP cannot ask for the type of an exchange or of those bound to it, so x-delay decides. */
+ * AMQP cannot ask for the type of an exchange or of those bound to it, so x-delay decides,
+ * unless the message itself says whether it is mandatory. */
 #include "publisher/publisher.h"
 
 #include "base/fd.h"
@@ -26,10 +27,10 @@ static bool has_delay(struct bytes properties)
 bool mandatory_applies(const struct config_broker *broker, enum mandatory wanted,
 	struct bytes exchange, struct bytes properties)
 {
-	if (exchange.size != 0 && has_delay(properties))
-		return false;
 	if (wanted != MANDATORY_DEFAULT)
 		return wanted == MANDATORY_YES;
+	if (exchange.size != 0 && has_delay(properties))
+		return false;
 	for (size_t i = 0; i < broker->not_mandatory.n; i++)
 		if (bytes_equal(exchange, bytes_str(broker->not_mandatory.items[i])))
 			return false;

@@ -35,7 +35,8 @@ START_TEST(only_a_delay_that_the_plugin_would_keep_counts)
 		"x-delay:int=4294967296", "x-delay:double=0.5", "x-delay=", "x-delay=5s",
 		"x-delay:void", "x-delay:bool=true", "X-Delay=5"};
 	for (size_t i = 0; i < sizeof kept / sizeof kept[0]; i++) {
-		ck_assert_msg(!applies(MANDATORY_YES, "later", kept[i]), "%s", kept[i]);
+		ck_assert_msg(!applies(MANDATORY_DEFAULT, "later", kept[i]), "%s", kept[i]);
+		ck_assert_msg(applies(MANDATORY_YES, "later", kept[i]), "%s", kept[i]);
 		ck_assert_msg(applies(MANDATORY_DEFAULT, "", kept[i]), "%s", kept[i]);
 	}
 	for (size_t i = 0; i < sizeof routed / sizeof routed[0]; i++)

@@ -109,7 +109,9 @@ function redirectClients({ prototype }, isDryRun) {
     const send = (exchange, routingKey, content, options, confirm) => message.delivery.channel.publish(
       exchange, routingKey, content, {
         ...options,
-        mandatory: needsQueue(declared, exchange, routingKey) || options?.mandatory,
+        // The plugin for delayed messages reports each of them as unroutable.
+        mandatory: options?.mandatory ||
+          (needsQueue(declared, exchange, routingKey) && !(exchange && options?.headers?.['x-delay'] >= 1)),
         messageId: options?.messageId ?? message.delivery.idFor(exchange, routingKey, packet.pattern),
       }, confirm);
     const channel = { publish: send, sendToQueue: send.bind(null, '') };
