@@ -259,7 +259,11 @@ static bool follow_work(struct consumer *c, const struct limit *limit, uint64_t 
 static void consume(struct consumer *c, const struct limit_facts *f)
 {
 	struct connection *connection = &c->connection;
-	const struct limit limit = limits_strictest(&c->limits, f);
+	struct limit limit = limits_strictest(&c->limits, f);
+	if (limit.prefetch == 0 && f->is_consuming && connection_needs_real_consumer(connection))
+		limit.prefetch = connection->prefetch;
+	if (limit.prefetch == 0 && connection_must_subscribe(connection, f->now_ms))
+		limit.prefetch = (uint16_t)c->config->prefetch;
 	bool may_change = f->is_consuming ? f->n_to_do == 0
 					  : f->n_held <= c->config->prefetch / 2 + HELD_SPARE;
 	if (connection->state == CONNECTION_IDLE && !stream_begin(&c->stream, &connection->offset))
@@ -300,6 +304,7 @@ void deliveries_request(struct consumer *c, uint64_t now_ms)
 		connection_log_consuming(&c->connection);
 	if (action == PAUSE_GIVE_BACK && !connection_must_keep_consumer(&c->connection))
 		deliveries_give_back(c, now_ms);
-	else if (action != PAUSE_GIVE_BACK && action != PAUSE_WAIT)
+	else if ((action != PAUSE_GIVE_BACK && action != PAUSE_WAIT) ||
+		(!c->is_draining && connection_must_subscribe(&c->connection, now_ms)))
 		consume(c, &facts);
 }

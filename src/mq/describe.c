@@ -76,22 +76,25 @@ static void add_json(struct buf *out, const struct settings *s)
 	buf_add_str(out, "}}");
 }
 
-/* A declaration without a type gets the default of its virtual host, so no refusal may have named
- * the type yet. */
-static void learn_type(struct mq_conn *c, const char *queue, struct settings *s, struct err *err)
+/* No refusal may have named the type yet: a declaration without one gets the default of its virtual
+ * host, and with relaxed checks a quorum queue accepts it.  Such a queue has compared only some
+ * arguments, so true is returned if it is a quorum queue. */
+static bool learn_type(struct mq_conn *c, const char *queue, struct settings *s, struct err *err)
 {
 	for (size_t i = 0; i < s->n; i++)
 		if (strcmp(s->arguments[i].name, MQ_QUEUE_TYPE) == 0)
-			return;
+			return false;
 	if (s->n == ARGUMENTS_MAX)
-		return;
+		return false;
 	s->arguments[s->n++] = (struct config_argument){.name = UNCONST(MQ_QUEUE_TYPE),
 		.kind = ARGUMENT_STRING,
-		.string = UNCONST("classic")};
+		.string = UNCONST("quorum")};
 	(void)declare(c, queue, s, false, err);
+	if (c->refusal_code == 0 || c->refusal.cause != MQ_CAUSE_QUEUE_TYPE)
+		return true;
 	s->n--;
-	if (c->refusal_code != 0 && c->refusal.cause == MQ_CAUSE_QUEUE_TYPE)
-		(void)learn(s, c->refusal.text);
+	(void)learn(s, c->refusal.text);
+	return false;
 }
 
 enum rc mq_describe_queue(struct mq_conn *c, const char *queue, struct buf *out, struct err *err)
@@ -102,9 +105,11 @@ enum rc mq_describe_queue(struct mq_conn *c, const char *queue, struct buf *out,
 	for (int i = 0; i < ARGUMENTS_MAX; i++) {
 		if (declare(c, queue, &s, false, err) == RC_OK ||
 			(c->refusal_code != 0 && c->refusal.cause == MQ_CAUSE_LEADER_LOCATOR)) {
-			learn_type(c, queue, &s, err);
+			const bool has_more = learn_type(c, queue, &s, err);
 			if (c->is_lost)
 				return err->rc;
+			if (has_more)
+				continue;
 			add_json(out, &s);
 			return RC_OK;
 		}
@@ -160,18 +165,36 @@ enum rc mq_ask_management(const struct config_broker *broker, const char *kind, 
 	return rc == RC_OK ? RC_OK : err_ctx(err, "management API");
 }
 
+/* Copies the limit that the queue applies, which is among its statistics, into its description. */
+static void add_applied_limit(struct buf *description, struct bytes statistics)
+{
+	AUTO(free) char *limit = mq_text_at(statistics, "/delivery_limit", "");
+	const uint8_t *end = memrchr(description->data, '}', description->size);
+	if (limit == NULL || end == NULL)
+		return;
+	description->size = (size_t)(end - description->data);
+	buf_add_str(description, ", \"delivery_limit\": ");
+	json_add_string(description, bytes_str(limit));
+	buf_add_byte(description, '}');
+}
+
 /* From 4.2.5 on, the first answer has the present policy.  Older versions have it only among the
  * statistics, which come seconds later. */
 enum rc mq_ask_management_for_queue(
 	const struct config_broker *broker, const char *name, struct buf *ret, struct err *err)
 {
+	AUTO(buf) struct buf statistics = {0};
 	buf_clear(ret);
+	if (mq_ask_management(broker, "queues", name, "?disable_stats=true", ret, err) != RC_OK)
+		return err->rc;
+	const bool has_policy = mq_queue_has_policy(buf_bytes(ret));
+	if (!has_policy)
+		buf_clear(ret);
 	const enum rc rc =
-		mq_ask_management(broker, "queues", name, "?disable_stats=true", ret, err);
-	if (rc != RC_OK || mq_queue_has_policy(buf_bytes(ret)))
-		return rc;
-	buf_clear(ret);
-	return mq_ask_management(broker, "queues", name, "", ret, err);
+		mq_ask_management(broker, "queues", name, "", has_policy ? &statistics : ret, err);
+	if (rc == RC_OK && has_policy)
+		add_applied_limit(ret, buf_bytes(&statistics));
+	return rc;
 }
 
 /* ---- reading a description ------------------------------------------------------------------- */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* Of a queue's argument, its policy and its operator policy, the lowest limit holds.  So only the
  * management API or the user can say that the limit is high.  The user says it by delivery_limit,
- * or by the argument in `topology`. */
+ * or by the argument in `topology`.  A broker with relaxed checks ignores that argument for an
+ * existing queue, unless the declaration also has the type quorum. */
 #include "mq/limit.h"
 
 #include "base/clock.h"
@@ -9,6 +10,7 @@
 #include "mq/internal.h"
 #include "mq/tcp.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <sys/param.h>
 
@@ -30,7 +32,7 @@ static int64_t declared_limit(const struct config_consumer *consumer)
 	return a != NULL ? a->integer : MQ_NOT_SET;
 }
 
-uint32_t mq_limit_assumed(const struct config_consumer *consumer)
+static uint32_t limit_by_config(const struct config_consumer *consumer, bool has_argument)
 {
 	const int64_t declared = declared_limit(consumer);
 	if (consumer->delivery_limit != 0)
@@ -39,13 +41,31 @@ uint32_t mq_limit_assumed(const struct config_consumer *consumer)
 		return MQ_LIMIT_ASSUMED;
 	if (is_low(declared))
 		return (uint32_t)MIN(declared, MQ_LIMIT_ASSUMED);
+	if (!has_argument)
+		return MQ_LIMIT_ASSUMED;
 	return declared < 0 ? MQ_LIMIT_NONE : (uint32_t)MIN(declared, MQ_LIMIT_NONE);
+}
+
+uint32_t mq_limit_assumed(const struct config_consumer *consumer)
+{
+	return limit_by_config(consumer, bytes_match(bytes_str(consumer->topology.type), "quorum"));
+}
+
+/* A queue that was down when its policy changed still applies the old limit. */
+static int64_t lowest_limit(struct bytes queue)
+{
+	AUTO(free) char *text = mq_text_at(queue, "/delivery_limit", "");
+	const int64_t wanted = mq_queue_number(queue, "delivery-limit");
+	if (text == NULL || !isdigit((unsigned char)text[0]))
+		return wanted;
+	const int64_t applied = strtoll(text, NULL, 10);
+	return wanted < 0 ? applied : MIN(wanted, applied);
 }
 
 /* Only RabbitMQ 4 takes a negative number for no limit. */
 uint32_t mq_limit_of(struct bytes queue, unsigned version)
 {
-	const int64_t limit = mq_queue_number(queue, "delivery-limit");
+	const int64_t limit = lowest_limit(queue);
 	if (!mq_queue_has_type(queue, "quorum"))
 		return MQ_LIMIT_NONE;
 	if (limit == MQ_NOT_SET)
@@ -93,7 +113,12 @@ static void advise(const char *vhost, const struct config_consumer *consumer, st
 {
 	AUTO(buf) struct buf text = {0};
 	AUTO(free) char *argument = mq_text_at(queue, "/arguments/x-delivery-limit", "");
-	if (is_low(argument != NULL ? strtoll(argument, NULL, 10) : declared_limit(consumer)))
+	const int64_t wanted = mq_queue_number(queue, "delivery-limit");
+	if (is_read && wanted >= MQ_LIMIT_FAR)
+		buf_add_str(&text,
+			"the queue has not applied its policy; if this lasts, change the policy's "
+			"delivery-limit while the queue runs");
+	else if (is_low(argument != NULL ? strtoll(argument, NULL, 10) : declared_limit(consumer)))
 		buf_addf(&text,
 			"no policy can raise the queue's argument x-delivery-limit; replace the "
 			"queue, once it is empty, by one with `x-delivery-limit: %d`",
@@ -172,18 +197,11 @@ static bool ask_queue(struct mq_conn *c, const char *queue, struct buf *ret, str
 	return true;
 }
 
-/* A quorum queue does not count the consumers that wait to become the single active one. */
-static void note_expiry(struct mq_limit *limit, const struct config_topology *t, struct bytes queue,
-	bool has_policy)
+/* A broker with relaxed checks accepts the type classic for a quorum queue. */
+static const char *known_type(const struct config_consumer *consumer)
 {
-	AUTO(free) char *single = mq_text_at(queue, "/arguments/", "x-single-active-consumer");
-	const bool expires = mq_queue_number(queue, "expires") != MQ_NOT_SET ||
-		config_find_argument(t, "x-expires") != NULL;
-	const bool may_have_standby = queue.size != 0
-		? single != NULL && strcmp(single, "true") == 0
-		: !t->declare || config_declares_single_consumer(t);
-	limit->may_expire = expires || !has_policy;
-	limit->needs_consumer = expires || (!has_policy && !may_have_standby);
+	const char *type = consumer->stream ? "stream" : consumer->topology.type;
+	return type != NULL && strcmp(type, "classic") != 0 ? type : NULL;
 }
 
 void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
@@ -192,7 +210,7 @@ void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 {
 	AUTO(buf) struct buf json = {0};
 	struct err why;
-	const char *type = consumer->stream ? "stream" : consumer->topology.type;
+	const char *type = known_type(consumer);
 	const enum rc rc = await_policy(c, consumer, past.api, interrupt_fd, &json, &why, err);
 	const bool is_read = rc == RC_OK;
 	if (rc != RC_REJECT && rc != RC_UNKNOWN)
@@ -212,10 +230,12 @@ void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 	const struct bytes queue = buf_bytes(&json);
 	if (!may_have_limit(type, queue, place->version))
 		return;
-	note_expiry(ret, &consumer->topology, queue, is_read);
+	ret->expires = mq_queue_number(queue, "expires") != MQ_NOT_SET ||
+		config_find_argument(&consumer->topology, "x-expires") != NULL;
+	ret->may_expire = ret->expires || !is_read;
 	if (is_read || mq_queue_number(queue, "delivery-limit") != MQ_NOT_SET) {
 		const uint32_t found = mq_limit_of(queue, place->version);
-		ret->deliveries = is_read ? found : MIN(found, ret->deliveries);
+		ret->deliveries = is_read ? found : MIN(found, limit_by_config(consumer, true));
 	}
 	if (ret->deliveries >= MQ_LIMIT_FAR)
 		return;

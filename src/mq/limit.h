@@ -21,7 +21,7 @@ struct mq_limit {
 	uint32_t deliveries; /* inboxd relies on so many. */
 	bool is_lasting;     /* Asking again would show no more. */
 	bool may_expire;     /* It may be a quorum queue with `expires`. */
-	bool needs_consumer; /* Then that matters more than a standby that may wait for its turn. */
+	bool expires;        /* It is known to be one. */
 	struct mq_limit_past past;
 	char risk[800]; /* Says how messages may be dropped, and is empty if they cannot. */
 	char remedy[3072];

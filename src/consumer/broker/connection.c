@@ -16,8 +16,8 @@ enum {
 	STABLE_AFTER_MS = 10000, /* then the back-off of earlier failures ends */
 	REBIND_EVERY_MS = 10000,
 	DEPTH_EVERY_MS = 2000,
-	BACKLOG_EVERY_MS = 100,   /* see is_depth_due */
-	EXPIRY_WARNING_MS = 5000, /* A start or a change of the prefetch is over by then. */
+	BACKLOG_EVERY_MS = 100, /* see is_depth_due */
+	UNUSED_MS = 5000,       /* A start or a change of the prefetch is over by then. */
 	NOT_ALLOWED = 530,
 	INTERNAL_ERROR = 541,
 };
@@ -130,15 +130,21 @@ static void note_origin(struct connection *c, bool is_logged_in)
 	c->origin_number++;
 }
 
-static void opened(struct connection *c)
+static void begin_idling(struct connection *c)
 {
 	c->state = CONNECTION_IDLE;
+	c->idle_since_ms = clock_ms();
+	c->has_warned_of_expiry = false;
+}
+
+static void opened(struct connection *c)
+{
+	begin_idling(c);
 	c->has_internal_error = false;
 	c->has_input = true; /* the last call may have read ahead */
 	c->received_at_ms = clock_ms();
 	c->rebinding.at_ms = c->received_at_ms + REBIND_EVERY_MS;
 	c->rebinding.n_sent = 0;
-	c->expiry_warning_ms = c->received_at_ms + EXPIRY_WARNING_MS;
 	if (!c->config->stream) /* Each consumer of a stream gets all messages. */
 		mq_set_priority(c->mq, (int32_t)c->config->consumer_priority);
 	watch_begin(&c->watch, c->event, mq_conn_fd(c->mq));
@@ -268,8 +274,7 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 		break;
 	case MQ_CANCEL_OK:
 		c->asked_at_ms = 0;
-		c->state = CONNECTION_IDLE;
-		c->expiry_warning_ms = clock_ms() + EXPIRY_WARNING_MS;
+		begin_idling(c);
 		break;
 	case MQ_CHANNEL_CLOSED:
 		channel_closed(c, ev);
@@ -498,25 +503,43 @@ static bool may_ask_depth(const struct connection *c)
 }
 
 /* See mq_renew_queue. */
-static bool needs_real_consumer(const struct connection *c)
+bool connection_needs_real_consumer(const struct connection *c)
 {
 	return c->place.version != 3 && c->limit.may_expire;
 }
 
-/* The number of consumers is known only while we read. */
+static bool is_limit_far(const struct connection *c)
+{
+	return c->limit.deliveries >= MQ_LIMIT_FAR;
+}
+
+/* Messages that cannot be parked use up their deliveries.  That risk is taken only where it is
+ * small, or where the whole queue would be lost for certain. */
+static bool may_renew_by_consumer(const struct connection *c)
+{
+	return connection_needs_real_consumer(c) && (c->limit.expires || is_limit_far(c));
+}
+
+bool connection_must_subscribe(const struct connection *c, uint64_t now_ms)
+{
+	return is_unused(c) && may_renew_by_consumer(c) && now_ms >= c->idle_since_ms + UNUSED_MS;
+}
+
+/* The other consumer may be our own, or leave at the same time.  So ours leaves only if it can come
+ * back as often as needed, which with `order` takes the database. */
 bool connection_must_keep_consumer(const struct connection *c)
 {
-	return c->state == CONNECTION_CONSUMING && needs_real_consumer(c) &&
-		c->limit.needs_consumer && may_ask_depth(c) && c->watch.asked != 0 &&
-		mq_consumers(c->mq) == 1;
+	return c->state == CONNECTION_CONSUMING && connection_needs_real_consumer(c) &&
+		(mq_consumers(c->mq) <= 1 || !is_limit_far(c) || connection_keeps_queue(c));
 }
 
 static void warn_of_expiry(struct connection *c, uint64_t now_ms)
 {
-	if (now_ms < c->expiry_warning_ms || !is_unused(c) ||
-		(may_ask_depth(c) && !needs_real_consumer(c)))
+	const uint64_t after_ms = may_renew_by_consumer(c) ? 2 * UNUSED_MS : UNUSED_MS;
+	if (c->has_warned_of_expiry || now_ms < c->idle_since_ms + after_ms || !is_unused(c) ||
+		(may_ask_depth(c) && !connection_needs_real_consumer(c)))
 		return;
-	c->expiry_warning_ms = UINT64_MAX;
+	c->has_warned_of_expiry = true;
 	log_event(L_WARNING, "queue_may_expire", LS("queue", c->config->queue),
 		LS("reason",
 			may_ask_depth(c)

@@ -54,9 +54,10 @@ struct connection {
 	uint64_t heartbeat_at_ms;    /* when to send our next one, while nothing is read */
 	uint64_t last_read_ms;       /* when all input had been read */
 	uint64_t depth_asked_ms;     /* when the broker was last asked for the depth of the queue */
-	uint64_t expiry_warning_ms; /* when to warn that an idle connection cannot keep the queue */
-	bool has_no_depth;          /* the broker allows no second channel for that */
-	bool has_one_consumer;      /* the broker allows no second consumer on the channel */
+	uint64_t idle_since_ms;      /* when the state last became CONNECTION_IDLE */
+	bool has_warned_of_expiry;   /* since then */
+	bool has_no_depth;           /* the broker allows no second channel for that */
+	bool has_one_consumer;       /* the broker allows no second consumer on the channel */
 	bool has_seen_queue;
 	bool has_consumed;  /* on any connection */
 	bool is_queue_gone; /* by its last answer */
@@ -122,8 +123,11 @@ void connection_end_sentinel(struct connection *c);
 bool connection_is_old_classic(const struct connection *c);
 /* Whether the change to this prefetch needs a new connection for that reason. */
 bool connection_must_not_cancel(const struct connection *c, uint16_t prefetch);
-/* Returns whether only our consumer keeps the queue from expiring, and no other one waits for the
- * messages that we hold. */
+/* Returns whether the queue may expire unless it has a consumer. */
+bool connection_needs_real_consumer(const struct connection *c);
+/* Returns whether we must consume for that reason, even if no work is possible. */
+bool connection_must_subscribe(const struct connection *c, uint64_t now_ms);
+/* Returns whether our consumer must stay for that reason, although no work is possible. */
 bool connection_must_keep_consumer(const struct connection *c);
 void connection_log_consuming(const struct connection *c);
 /* A message will be held for long and fills one slot of the prefetch.  Once no slot is free,

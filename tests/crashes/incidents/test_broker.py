@@ -212,6 +212,15 @@ class DeliveryLimit(unittest.TestCase):
         bank.set_policy({"delivery-limit": 5})
         self.assertIn("after 5 redeliveries", bank.open().daemon.log())
 
+    def test_a_policy_that_the_queue_has_not_applied_does_not_count(self):
+        if '"3.' in console("rabbit_misc:version()"):
+            self.skipTest("this RabbitMQ does not report the limit that a queue applies")
+        bank = Bank(self, broker=management())
+        # This stores a policy without telling the queue, as if that were down.
+        console(f'rabbit_db_queue:update(rabbit_misc:r(<<"{bank.name}">>, queue, <<"q">>), fun(Q) -> '
+                'amqqueue:set_policy(Q, [{name, <<"p">>}, {definition, [{<<"delivery-limit">>, 1000000}]}]) end)')
+        bank.wait_for(lambda: "has not applied its policy" in self.advice(bank)[0], "the queue's statistics")
+
     def test_a_new_queue_causes_no_false_alarm(self):
         bank = Bank(self, topology={"type": "quorum"}, broker=management())
         bank.channel.queue_delete("q")

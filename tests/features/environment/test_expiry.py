@@ -7,12 +7,12 @@ from harness.consumers import Case
 from harness.servers import administer
 
 EXPIRES_MS = 8000
-PAST_EXPIRY_S = 16  # A quorum queue looks at its time every 5 s.
+PAST_EXPIRY_S = 22  # A quorum queue looks at its time every 5 s.
 QUORUM = {"x-queue-type": "quorum"}
 
 
 class Expiry(Case):
-    def prepare(self, arguments, may_configure=True):
+    def prepare(self, arguments, may_configure=True, **options):
         self.site.channel.queue_delete("q")
         self.site.declare("q", **arguments)
         self.needs_real_consumer = QUORUM.items() <= arguments.items() and console(
@@ -24,7 +24,8 @@ class Expiry(Case):
             '<<"test">>)')
         self.site.configure({"broker": {"heartbeat": "2s"}, "consumers": {"c": {
             "queue": "q", "handler": "sql", "options": {"statement": "INSERT INTO t (id, n) VALUES ($1, $2::integer)",
-                                                        "parameters": ["json:/id", "json:/n"]}}}}, role=self.role)
+                                                        "parameters": ["json:/id", "json:/n"]}, **options}}},
+                            role=self.role)
 
     def take_database_away(self):
         administer(f"ALTER ROLE {self.role} NOLOGIN")
@@ -60,20 +61,41 @@ class Expiry(Case):
         self.start_in_outage()
         self.assert_outlives()
 
-    def test_a_quorum_queue_whose_single_active_consumer_has_left(self):
-        self.prepare(QUORUM | {"x-single-active-consumer": True})
-        self.daemon = self.site.start().wait_until_ready()
-        self.take_database_away()
-        self.daemon.wait_for(lambda: self.daemon.log().count("event=connected") == 2)
+    def test_a_quorum_queue_with_a_high_limit_gets_a_consumer(self):
+        limit = {"x-delivery-limit": 1000000}
+        self.prepare(QUORUM | limit, topology={"type": "quorum", "arguments": limit})
+        self.start_in_outage()
+        self.needs_real_consumer = False
         self.assert_outlives()
 
-    def test_a_quorum_queue_whose_only_consumer_loses_its_database(self):
-        self.prepare(QUORUM)
-        self.daemon = self.site.start().wait_until_ready()
+    def lose_database(self, count=1):
+        text = self.site.config.read_text()
+        daemons = []
+        for name in ("inboxd", "second")[:count]:
+            config = self.site.configure({}, name=name)
+            config.write_text(text.replace("inboxd.run", f"{name}.run"))
+            daemons.append(self.site.start(config=config).wait_until_ready())
+        self.daemon = daemons[0]
         self.take_database_away()
         self.daemon.wait_for(lambda: "event=paused" in self.daemon.log())
         self.needs_real_consumer = False  # It stays.
         self.assert_outlives()
+
+    def test_a_quorum_queue_whose_single_active_consumer_loses_its_database(self):
+        self.prepare(QUORUM | {"x-single-active-consumer": True})
+        self.lose_database()
+
+    def test_a_quorum_queue_whose_only_consumer_loses_its_database(self):
+        self.prepare(QUORUM, topology={"type": "quorum"})
+        self.lose_database()
+
+    def test_a_quorum_queue_whose_two_consumers_lose_their_database(self):
+        self.prepare(QUORUM)
+        self.lose_database(2)
+
+    def test_a_quorum_queue_with_an_order_and_a_standby(self):
+        self.prepare(QUORUM, order={"entity": "json:/tenant"})
+        self.lose_database(2)
 
     def test_a_queue_with_auto_delete_gets_no_consumer(self):
         self.prepare({})

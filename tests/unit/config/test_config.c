@@ -190,6 +190,10 @@ START_TEST(takes_the_delivery_limit_from_the_declared_queue)
 	ck_assert_uint_eq(mq_limit_assumed(c->consumers[0]), MQ_LIMIT_ASSUMED);
 	config_free(c);
 	c = config_of(CONSUMER("    topology: {arguments: {x-delivery-limit: 100000}}\n"));
+	ck_assert_uint_eq(mq_limit_assumed(c->consumers[0]), MQ_LIMIT_ASSUMED);
+	config_free(c);
+	c = config_of(
+		CONSUMER("    topology: {type: quorum, arguments: {x-delivery-limit: 100000}}\n"));
 	ck_assert_uint_eq(mq_limit_assumed(c->consumers[0]), 100000);
 	config_free(c);
 	c = config_of(CONSUMER(

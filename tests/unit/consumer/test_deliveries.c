@@ -361,7 +361,7 @@ START_TEST(the_only_consumer_stays_if_nothing_else_keeps_its_queue_from_expiring
 {
 	rig_begin(&c, "workers: 1, prefetch: 100");
 	c.connection.place.version = 4;
-	c.connection.limit.may_expire = c.connection.limit.needs_consumer = true;
+	c.connection.limit.may_expire = true;
 	consume();
 	rig_deliver("a");
 	report_consumers(1);
@@ -370,6 +370,8 @@ START_TEST(the_only_consumer_stays_if_nothing_else_keeps_its_queue_from_expiring
 	rig_pass_ms(120000);
 	ck_assert_str_eq(request(), "");
 	report_consumers(2);
+	ck_assert_str_eq(request(), "");
+	c.connection.limit.deliveries = MQ_LIMIT_NONE; /* So it can come back. */
 	ck_assert_str_eq(request(), "close");
 	rig_end();
 }
@@ -391,7 +393,7 @@ START_TEST(the_log_warns_once_if_a_queue_without_a_consumer_cannot_be_renewed)
 		c.connection.limit.may_expire = row->may_expire;
 		c.connection.has_no_depth = row->has_no_depth;
 		report_consumers(row->n_consumers);
-		const uint64_t at_ms = c.connection.expiry_warning_ms;
+		const uint64_t at_ms = c.connection.idle_since_ms + 5000;
 		connection_check(&c.connection, true, at_ms - 1);
 		ck_assert_int_eq(rig_logged("queue_may_expire"), before);
 		connection_check(&c.connection, true, at_ms);

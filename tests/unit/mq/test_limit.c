@@ -26,6 +26,10 @@ START_TEST(the_lowest_limit_holds)
 		{QUORUM(ARGUMENT(50) POLICY(5)), 5, 5},
 		{QUORUM(ARGUMENT(5) POLICY(50)), 5, 5},
 		{QUORUM(ARGUMENT(-1)), 0, MQ_LIMIT_NONE},
+		{QUORUM(POLICY(1000000) ", \"delivery_limit\": 20"), 20, 20},
+		{QUORUM(POLICY(-1) ", \"delivery_limit\": 20"), 20, 20},
+		{QUORUM(POLICY(5) ", \"delivery_limit\": 20"), 5, 5},
+		{QUORUM(POLICY(50) ", \"delivery_limit\": \"unlimited\""), 50, 50},
 		{QUORUM(POLICY(4294967297)), MQ_LIMIT_NONE, MQ_LIMIT_NONE},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
