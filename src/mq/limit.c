@@ -162,12 +162,23 @@ static enum rc await_policy(struct mq_conn *c, const struct config_consumer *con
 	}
 }
 
+enum rc mq_channel_ensure(struct mq_conn *c, struct err *err)
+{
+	if (c->is_lost)
+		return err->rc = RC_UNAVAILABLE;
+	return c->is_channel_open ? RC_OK : mq_channel_reopen(c, err);
+}
+
+bool mq_lacks_channels(const struct mq_conn *c)
+{
+	return c->is_lost && c->refusal.code == AMQP_NOT_ALLOWED;
+}
+
 /* A wrong URL of the API also gives the status 404, so the broker must agree. */
 static bool lacks_queue(struct mq_conn *c, const char *queue, struct err *err)
 {
 	const bool is_missing = mq_find_queue(c, queue, err) == RC_REJECT;
-	if (!c->is_channel_open && !c->is_lost)
-		(void)!mq_channel_reopen(c, err);
+	(void)!mq_channel_ensure(c, err);
 	return is_missing;
 }
 
@@ -186,9 +197,8 @@ static bool ask_queue(struct mq_conn *c, const char *queue, struct buf *ret, str
 	struct err *err)
 {
 	const enum rc rc = mq_describe_queue(c, queue, ret, err);
-	if (!c->is_channel_open && !c->is_lost)
-		(void)!mq_channel_reopen(c, err);
-	if (c->is_lost && c->refusal.code == AMQP_NOT_ALLOWED) {
+	(void)!mq_channel_ensure(c, err);
+	if (mq_lacks_channels(c)) {
 		limit->past.lacks_channels = true;
 	} else if (c->is_lost || rc == RC_REJECT) {
 		limit->is_lasting = false;

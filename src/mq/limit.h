@@ -27,6 +27,11 @@ struct mq_limit {
 	char remedy[3072];
 };
 
+/* Opens the channel again if a question has closed it.  Fails if the connection is lost. */
+enum rc mq_channel_ensure(struct mq_conn *c, struct err *err) MUST_CHECK;
+/* Returns whether the broker has closed the connection for too many channels. */
+bool mq_lacks_channels(const struct mq_conn *c);
+
 /* Returns the limit for a queue of which only the configuration is known. */
 uint32_t mq_limit_assumed(const struct config_consumer *consumer);
 

@@ -183,6 +183,9 @@ static void finish_opening(struct connection *c)
 	bool is_declaring;
 	watch_end(&c->watch);
 	note_limit(c, opening_limit(c->opening));
+	c->limit.past.lacks_channels |= opening_single(c->opening) == SINGLE_LACKS_CHANNELS;
+	c->is_single = opening_single(c->opening) == SINGLE_SEEN ||
+		config_declares_single_consumer(&c->config->topology);
 	enum rc rc = opening_end(c->opening, &c->mq, &c->place, &is_declaring, &err);
 	c->opening = NULL;
 	c->state = CONNECTION_DOWN;
@@ -205,7 +208,10 @@ void connection_open(struct connection *c, uint64_t now_ms)
 				.reads_limit = !c->limit.is_lasting && !c->config->stream,
 				.limit_past = c->limit.past,
 				.is_not_classic = is_not_classic(c),
-				.has_seen_queue = c->has_seen_queue});
+				.has_seen_queue = c->has_seen_queue,
+				.asks_for_single = connection_keeps_queue(c) &&
+					!c->config->topology.declare &&
+					!c->limit.past.lacks_channels});
 		c->state = CONNECTION_OPENING;
 		watch_begin(&c->watch, c->event, opening_fd(c->opening));
 	} else if (c->state == CONNECTION_OPENING && watch_take(&c->watch) != 0) {

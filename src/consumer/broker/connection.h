@@ -47,6 +47,7 @@ struct connection {
 	bool is_tentative;           /* it asks for one message, to see whether work is possible */
 	bool is_widened;             /* it has replaced one with a smaller prefetch */
 	bool is_not_classic;         /* the queue, as the broker has said */
+	bool is_single;              /* the queue is known to have a single active consumer */
 	bool is_reopened;            /* only for that reason, so it counts as the same connection */
 	uint64_t consuming_since_ms; /* as the broker said; 0: not yet */
 	uint64_t received_at_ms;     /* when the broker last sent something */

@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <pthread.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/eventfd.h>
 #include <time.h>
 
@@ -23,6 +24,7 @@ struct opening {
 	struct mq_place place;
 	struct mq_limit limit;
 	bool is_declaring, has_limit;
+	enum opening_single single;
 	struct err err;
 };
 
@@ -44,6 +46,24 @@ static enum rc read_limit(struct opening *o)
 	return mq_is_lost(o->mq) ? err_ctx(&o->err, "reading the delivery limit") : RC_OK;
 }
 
+/* A user who may only read gets no description from AMQP. */
+static enum rc ask_for_single(struct opening *o)
+{
+	const struct config_consumer *config = o->config;
+	AUTO(buf) struct buf queue = {0};
+	if (config->broker->management == NULL ||
+		mq_ask_management_for_queue(config->broker, config->queue, &queue, &o->err) != RC_OK)
+		(void)!mq_describe_queue(o->mq, config->queue, &queue, &o->err);
+	AUTO(free) char *value =
+		mq_text_at(buf_bytes(&queue), "/arguments/", "x-single-active-consumer");
+	if (mq_channel_ensure(o->mq, &o->err) != RC_OK) {
+		o->single = mq_lacks_channels(o->mq) ? SINGLE_LACKS_CHANNELS : SINGLE_NOT_SEEN;
+		return err_ctx(&o->err, "asking for a single active consumer");
+	}
+	o->single = value != NULL && strcmp(value, "true") == 0 ? SINGLE_SEEN : SINGLE_NOT_SEEN;
+	return RC_OK;
+}
+
 static void *run(void *arg)
 {
 	struct opening *o = arg;
@@ -60,6 +80,8 @@ static void *run(void *arg)
 		(o->place.version != 3 || o->request.is_not_classic);
 	if (o->has_limit)
 		o->rc = read_limit(o);
+	if (o->rc == RC_OK && o->request.asks_for_single)
+		o->rc = ask_for_single(o);
 	if (is_open && o->rc != RC_OK)
 		mq_conn_close(o->mq, true);
 	(void)eventfd_write(o->finished_fd, 1);
@@ -89,6 +111,11 @@ int opening_fd(const struct opening *o)
 const struct mq_limit *opening_limit(const struct opening *o)
 {
 	return o->has_limit ? &o->limit : NULL;
+}
+
+enum opening_single opening_single(const struct opening *o)
+{
+	return o->single;
 }
 
 static void opening_free(struct opening *o)

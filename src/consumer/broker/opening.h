@@ -13,6 +13,7 @@ struct opening_request {
 	bool reads_limit;    /* of deliveries, unless the queue is a classic one of RabbitMQ 3 */
 	bool is_not_classic; /* as the broker or the configuration has said */
 	bool has_seen_queue;
+	bool asks_for_single; /* whether the queue has a single active consumer */
 	struct mq_limit_past limit_past;
 };
 
@@ -24,6 +25,14 @@ int opening_fd(const struct opening *o);
 
 /* The delivery limit, once it has finished; NULL: it was not read. */
 const struct mq_limit *opening_limit(const struct opening *o);
+
+/* What the broker has said about a single active consumer, once it has finished. */
+enum opening_single {
+	SINGLE_NOT_SEEN,
+	SINGLE_SEEN,
+	SINGLE_LACKS_CHANNELS, /* The questions have exceeded the user's limit of channels. */
+};
+enum opening_single opening_single(const struct opening *o);
 
 /* The result, once it has finished; frees o.  *ret_place is set as far as it is known, also after
  * an error.  *ret_is_declaring: the connection was open, so an error is about the topology. */

@@ -17,7 +17,7 @@ enum {
 
 static bool is_needed(const struct connection *c)
 {
-	return connection_keeps_queue(c) && !config_declares_single_consumer(&c->config->topology);
+	return connection_keeps_queue(c) && !c->is_single;
 }
 
 static bool may_ask(const struct connection *c)

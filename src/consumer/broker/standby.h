@@ -7,7 +7,8 @@
  *
  * Two daemons could see that at the same time, so asking and subscribing happen under a short lease
  * in the database.  The lease ends with the subscription.  This needs no further permission in the
- * broker, and also respects consumers that know nothing of the lease. */
+ * broker, and also respects consumers that know nothing of the lease.  A queue that is known to have
+ * a single active consumer needs none of this. */
 #ifndef INBOXD_CONSUMER_BROKER_STANDBY_H
 #define INBOXD_CONSUMER_BROKER_STANDBY_H
 

@@ -196,10 +196,23 @@ class Quorum(Standby, Case):
     arguments = {"x-queue-type": "quorum"}
 
 
+class HiddenSingleActive(Standby, Case):
+    """A user who may only read cannot see the argument."""
+    arguments = {"x-queue-type": "quorum", "x-single-active-consumer": True}
+    test_a_consumer_without_the_lease_has_the_queue = None  # The broker lets it wait.
+
+
 class SingleActive(Case):
     """The broker chooses the active daemon, and both are subscribed."""
     arguments = {"x-single-active-consumer": True}
     options = {**Standby.options, "topology": {"type": "quorum", "arguments": arguments}}
+
+    def test_an_existing_queue_shows_its_argument(self):
+        self.site.channel.queue_delete("q")
+        self.site.declare("q", **self.arguments)
+        for name in "inboxd", "second":
+            self.start(name, topology=None)
+            self.assertEqual(self.status()["state"], "consuming")
 
     def test_a_pause_and_a_drain_keep_the_order(self):
         self.site.channel.queue_delete("q")
