@@ -75,11 +75,12 @@ static const struct ctl_option options[] = {
 const struct ctl_command ctl_status = {.name = "status",
 	.operands = "",
 	.summary = "Shows what the inboxd on this host does, what is wrong, and what to do",
-	.details = "\nAny user may run this command.  --json prints all counters.  The exit code "
-		   "is 0\n"
-		   "if each consumer is consuming, stands by or was paused by an operator, nothing\n"
-		   "is stalled, and no database has a gap; 1 otherwise; 69 if inboxd is not "
-		   "running.",
+	.details =
+		"\nAny user may run this command.  --json prints all counters.  The exit code "
+		"is 0\n"
+		"if each consumer is consuming, stands by or was paused by an operator, nothing\n"
+		"is stalled, and no database has a gap; 1 otherwise; 69 if inboxd is not "
+		"running.",
 	.options = options,
 	.n_options = 2,
 	.size = sizeof(struct status),

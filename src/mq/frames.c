@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-/* Receives bytes from the broker, and finds the frames in them. */
+/* Splits what the broker sends after the login into frames.
+ *
+ * The library's reader decodes the properties of each message, and cannot go on if they are
+ * malformed, nested too deeply, or larger than frame_max.  But RabbitMQ sends such messages, as
+ * when it has added x-death.  So properties stay in wire form, and the library decodes only
+ * methods. */
 #include "mq/internal.h"
 
 #include "base/clock.h"

@@ -3,8 +3,8 @@
 #ifndef INBOXD_MQ_INTERNAL_H
 #define INBOXD_MQ_INTERNAL_H
 
+#include "base/buf.h"
 #include "base/utf8.h"
-#include "mq/frames.h"
 #include "mq/mq.h"
 #include "mq/rabbitmq.h"
 #include "mq/tls.h"
@@ -13,8 +13,25 @@
 #define MQ_CHANNEL 1
 #define MQ_DEPTH_CHANNEL 2
 #define MQ_FRAME_MAX 131072
+#define MQ_HEADER_FRAME_MAX (16 << 20)
 #define MQ_SHORT_MAX 255 /* bytes of an AMQP short string */
 #define MQ_TEXT_SIZE sizeof((struct mq_event *)NULL)->text
+
+struct mq_input {
+	struct buf bytes;
+	size_t at;            /* The first frame that is not taken begins here. */
+	uint64_t received_ms; /* Says when the last bytes came. */
+	amqp_pool_t pool;     /* Holds the last method that was decoded. */
+};
+
+/* Its pointers live until the next mq_frame_peek. */
+struct mq_frame {
+	uint8_t type; /* AMQP_FRAME_METHOD, …; 0: no whole frame has come yet */
+	uint16_t channel;
+	struct bytes payload;
+	amqp_method_t method; /* of AMQP_FRAME_METHOD */
+	size_t end;           /* Gives the offset of the next frame. */
+};
 
 /* The content whose frames are being read: a method, then a header, then body frames. */
 enum mq_content_state { CONTENT_NONE, CONTENT_HEADER, CONTENT_BODY };
@@ -130,6 +147,19 @@ enum rc mq_lost(struct mq_conn *c, int status, struct err *err);
 /* Waits until the kernel takes a frame, patience_ms at most.  Call it before each call of the
  * library that may write: with a peer that does not read, rabbitmq-c 0.11 would wait for ever. */
 enum rc mq_wait_writable(struct mq_conn *c, struct err *err) MUST_CHECK;
+
+/* Takes over the reading from the library, which has just logged in. */
+enum rc mq_frames_begin(struct mq_conn *c, struct err *err) MUST_CHECK;
+void mq_frames_done(struct mq_conn *c);
+
+/* Returns the frame that begins `offset` bytes behind the first one, without taking it.  It never
+ * waits.  RC_UNAVAILABLE: the connection is lost, also after two heartbeats of silence. */
+enum rc mq_frame_peek(
+	struct mq_conn *c, size_t offset, struct mq_frame *ret, struct err *err) MUST_CHECK;
+/* Takes this frame, and drops all before it. */
+void mq_frames_take(struct mq_conn *c, const struct mq_frame *f);
+/* Takes only this frame.  Those before it are still to be read. */
+void mq_frame_take_alone(struct mq_conn *c, const struct mq_frame *f);
 
 /* Sends a heartbeat after half the interval, unless the socket is full. */
 enum rc mq_keep_alive(struct mq_conn *c, struct err *err) MUST_CHECK;

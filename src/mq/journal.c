@@ -51,8 +51,7 @@ enum rc mq_journal_wait(struct mq_conn *mq, uint64_t until_ms, int interrupt_fd,
 							      "`configure` and `read` on the "
 							      "stream, and `write` on amq.default"
 							    : "");
-		if (ret->kind == MQ_RETURNED || ret->kind == MQ_NACKED ||
-			ret->kind == MQ_CANCELLED)
+		if (ret->kind == MQ_RETURNED || ret->kind == MQ_NACKED || ret->kind == MQ_CANCELLED)
 			return err_set(
 				err, RC_UNAVAILABLE, "the stream is deleted, or does not work");
 		if (ret->kind != MQ_NONE || left_ms == 0 || fds[1].revents != 0)

@@ -140,19 +140,34 @@ static enum rc ask_policy(const struct config_consumer *consumer, struct buf *re
 	return RC_OK;
 }
 
+/* The limit that a queue applies is among its statistics, which are some seconds old. */
+static bool is_policy_unconfirmed(struct bytes queue, unsigned version)
+{
+	AUTO(free) char *policy =
+		mq_text_at(queue, "/effective_policy_definition/delivery-limit", "");
+	AUTO(free) char *applied = mq_text_at(queue, "/delivery_limit", "");
+	return version >= 4 && policy != NULL && mq_queue_has_type(queue, "quorum") &&
+		!is_low(mq_queue_number(queue, "delivery-limit")) &&
+		(applied == NULL || is_low(lowest_limit(queue)));
+}
+
 /* Before 4.2.5, the API names no policy during the first seconds of a queue or a broker.  An API
  * that has answered before may be starting with its broker.  Waiting in vain is not repeated.
  * RC_UNKNOWN: a stop or the loss of the connection has ended the wait. */
 static enum rc await_policy(struct mq_conn *c, const struct config_consumer *consumer,
-	enum mq_api last, int interrupt_fd, struct buf *ret, struct err *why, struct err *err)
+	struct mq_limit_past past, int interrupt_fd, struct buf *ret, struct err *why,
+	struct err *err)
 {
 	const uint64_t until_ms = clock_ms() + POLICY_WAIT_MS;
 	struct err ignored;
 	for (;;) {
 		const enum rc rc = ask_policy(consumer, ret, why);
-		const bool may_come = rc == RC_RETRY
-			? last != MQ_API_FAILED
-			: rc != RC_OK && rc != RC_REJECT && last == MQ_API_ANSWERED;
+		bool may_come = rc != RC_REJECT && past.api == MQ_API_ANSWERED;
+		if (rc == RC_RETRY)
+			may_come = past.api != MQ_API_FAILED;
+		else if (rc == RC_OK)
+			may_come = !past.is_unconfirmed &&
+				is_policy_unconfirmed(buf_bytes(ret), c->version);
 		if (!may_come || clock_ms() >= until_ms)
 			return rc;
 		const uint64_t next_ms = clock_ms() + POLICY_EVERY_MS;
@@ -221,10 +236,12 @@ void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 	AUTO(buf) struct buf json = {0};
 	struct err why;
 	const char *type = known_type(consumer);
-	const enum rc rc = await_policy(c, consumer, past.api, interrupt_fd, &json, &why, err);
+	const enum rc rc = await_policy(c, consumer, past, interrupt_fd, &json, &why, err);
 	const bool is_read = rc == RC_OK;
 	if (rc != RC_REJECT && rc != RC_UNKNOWN)
 		past.api = is_read ? MQ_API_ANSWERED : MQ_API_FAILED;
+	if (is_read)
+		past.is_unconfirmed = is_policy_unconfirmed(buf_bytes(&json), c->version);
 	*ret = (struct mq_limit){.deliveries = mq_limit_assumed(consumer),
 		.is_lasting = consumer->broker->management == NULL,
 		.past = past};

@@ -14,6 +14,7 @@ enum {
 /* Holds what one reading tells the next one.  It is zero before the first. */
 struct mq_limit_past {
 	bool lacks_channels; /* The questions to the queue exceed the user's limit of channels. */
+	bool is_unconfirmed; /* The queue's statistics have not shown the limit of its policy. */
 	enum mq_api { MQ_API_NOT_ASKED, MQ_API_ANSWERED, MQ_API_FAILED } api;
 };
 

@@ -89,8 +89,9 @@ void connection_check(struct connection *c, bool holds_none, uint64_t now_ms);
 /* Ready messages in the queue, as connection_check has learned lately; or STATS_UNKNOWN. */
 uint64_t connection_queue_depth(const struct connection *c);
 
-/* Returns whether the order depends on our being the only active consumer.  Then only the end of the
- * connection ends the subscription, because the next daemon would overtake what is on its way. */
+/* Returns whether the order depends on our being the only active consumer.  Then only the end of
+ * the connection ends the subscription, because the next daemon would overtake what is on its way.
+ */
 static inline bool connection_keeps_queue(const struct connection *c)
 {
 	return c->config->order.entity.text != NULL && c->config->order.version.text == NULL &&

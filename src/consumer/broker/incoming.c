@@ -53,7 +53,8 @@ static enum stream_problem check_stream(
 {
 	if (in->config->stream) {
 		/* The offset of an undecodable message cannot be read. */
-		uint64_t offset = receive_is_decodable(head) ? receive_offset(head) : in->stream->next;
+		uint64_t offset =
+			receive_is_decodable(head) ? receive_offset(head) : in->stream->next;
 		return stream_accept(in->stream, offset, &in->offsets);
 	}
 	return ev->tag == 1 ? stream_check_first(in->stream, receive_is_like_stream(head))

@@ -52,7 +52,8 @@ static enum rc ask_for_single(struct opening *o)
 	const struct config_consumer *config = o->config;
 	AUTO(buf) struct buf queue = {0};
 	if (config->broker->management == NULL ||
-		mq_ask_management_for_queue(config->broker, config->queue, &queue, &o->err) != RC_OK)
+		mq_ask_management_for_queue(config->broker, config->queue, &queue, &o->err) !=
+			RC_OK)
 		(void)!mq_describe_queue(o->mq, config->queue, &queue, &o->err);
 	AUTO(free) char *value =
 		mq_text_at(buf_bytes(&queue), "/arguments/", "x-single-active-consumer");

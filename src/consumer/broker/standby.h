@@ -7,8 +7,8 @@
  *
  * Two daemons could see that at the same time, so asking and subscribing happen under a short lease
  * in the database.  The lease ends with the subscription.  This needs no further permission in the
- * broker, and also respects consumers that know nothing of the lease.  A queue that is known to have
- * a single active consumer needs none of this. */
+ * broker, and also respects consumers that know nothing of the lease.  A queue that is known to
+ * have a single active consumer needs none of this. */
 #ifndef INBOXD_CONSUMER_BROKER_STANDBY_H
 #define INBOXD_CONSUMER_BROKER_STANDBY_H
 
@@ -31,7 +31,8 @@ struct standby {
 	uint64_t n_answers;      /* Counts the answers about the queue that were looked at. */
 	uint64_t fresh;          /* Numbers the first answer that was asked for under the lease. */
 	uint64_t other_since_ms; /* Says since when the answers show another consumer, or is 0. */
-	uint64_t doubt_until_ms; /* Until then, an empty queue without a consumer is not believed. */
+	uint64_t
+		doubt_until_ms; /* Until then, an empty queue without a consumer is not believed. */
 };
 
 /* Looks at the broker's answers, once in each step of the loop.  Returns true if the queue has got

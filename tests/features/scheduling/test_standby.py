@@ -182,6 +182,19 @@ class Classic(Standby, Case):
         for name in "inboxd", "second":
             self.assertEqual(self.state(self.launch(name, order=order).wait_until_ready()), "consuming")
 
+    def test_the_lease_of_a_dead_daemon_ends(self):
+        self.site.sql("INSERT INTO messaging.queue_lease VALUES ('q', 2, now() + interval '8 s')")
+        ends_at = self.site.value("SELECT until FROM messaging.queue_lease")
+        self.backlog(1)
+        self.finish(self.launch("inboxd"))
+        self.assertGreater(self.site.value("SELECT min(at) FROM t"), ends_at)
+        self.until("NOT EXISTS (SELECT FROM messaging.queue_lease)")
+
+    def test_a_lease_from_before_the_clock_was_set_back_is_void(self):
+        self.site.sql("INSERT INTO messaging.queue_lease VALUES ('q', 2, now() + interval '1 h')")
+        self.backlog(1)
+        self.finish(self.launch("inboxd"))
+
     def test_without_a_second_channel_nothing_runs(self):
         console(f'rabbit_auth_backend_internal:set_user_limits(<<"{self.site.name}">>, '
                 '#{<<"max-channels">> => 1}, <<"test">>)')
