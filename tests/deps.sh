@@ -100,6 +100,10 @@ locales         -
 gdb             command -v gdb
 valgrind        command -v valgrind
 linux-perf      command -v perf
+default-jdk-headless command -v javac
+nodejs          command -v node
+php-cli         command -v php
+tzdata          -
 "
 OTHER_SUITES="
 bzip2          -
@@ -250,6 +254,7 @@ for purpose in "${@:-}"; do
 	lint-python) wanted+=$'flake8 -\nmypy -' ;;
 	lint-javascript) wanted+="nodejs command -v node" ;;
 	lint-go) wanted+="golang-go command -v gofmt" ;;
+	lint-java) wanted+="default-jdk-headless command -v javac" ;;
 	lint-rust) wanted+="rustfmt command -v rustfmt" ;;
 	lint-php) wanted+="php-cli command -v php" ;;
 	lint-ruby) wanted+="ruby command -v ruby" ;;

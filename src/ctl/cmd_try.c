@@ -255,8 +255,6 @@ static void run_message(const struct trying *t, struct run *r, struct try_test *
 	}
 	if (strcmp(found, expected) != 0 && !(is_unprotected && strcmp(expected, "done") == 0))
 		try_fail(failed, "outcome: found %s, expected %s", found, expected);
-	for (const char *doubt; (doubt = trial_take_doubt(r->trial)) != NULL;)
-		try_fail(failed, "%s", doubt);
 	try_test_check_reason(test, buf_str(&telling->reason), failed);
 	if (t->consumer->outbox || test->sent.kind != JSON_ABSENT)
 		try_test_check_sent(test, r->trial, &r->seen, script, failed);

@@ -210,6 +210,11 @@ bool db_error_may_be_about_types(const char *state)
 	return starts_with_any(state, "22 42 08P01 XX000");
 }
 
+bool db_error_is_bad_value(const char *state)
+{
+	return starts_with_any(state, "22");
+}
+
 bool db_error_is_about_row(const char *state)
 {
 	return starts_with_any(state, "22 23") && !db_error_is_division_by_zero(state);

@@ -428,6 +428,9 @@ void db_queue_describe(struct db_conn *c, const char *sql);
 void db_read_types(const struct db_result *r, struct buf *ret);
 /* After its last statement: queues what fails the transaction if they are outdated. */
 void db_queue_guard(struct db_conn *c);
+/* A value does not fit the types of db_kept_types.  db_guard_finds_change then also looks for an
+ * ALTER TABLE that has not committed yet. */
+void db_doubt_statement(struct db_conn *c, const char *sql);
 /* After a rollback: returns whether outdated statements may have caused the failure.  Then they are
  * dropped, and the message must run again. */
 bool db_guard_finds_change(struct db_conn *c);
@@ -489,6 +492,7 @@ bool db_error_is_intervention(const char *sqlstate);
 bool db_error_is_handlers_loss(const char *sqlstate);
 /* The server may have been unable to read or use a parameter. */
 bool db_error_may_be_about_types(const char *sqlstate);
+bool db_error_is_bad_value(const char *sqlstate);
 /* A bad value or a violated constraint.  A joined INSERT divides by zero for another reason. */
 bool db_error_is_about_row(const char *sqlstate);
 bool db_error_is_duplicate_statement(const char *sqlstate); /* a prepared one */

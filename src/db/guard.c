@@ -113,6 +113,7 @@ enum rc db_guard_refresh(struct db_conn *c, struct err *err)
 void db_guard_begin(struct db_conn *c)
 {
 	c->guard.began_in = c->transaction;
+	c->guard.doubted = NULL;
 	c->guard.is_on = c->guard.statement.text != NULL && !c->is_stale;
 }
 
@@ -142,6 +143,19 @@ void db_queue_guard(struct db_conn *c)
 	queue_check_of_tables(c);
 }
 
+/* The server reads the parameters of a prepared statement before it waits for any lock.  So a value
+ * for the new type fails while ALTER TABLE runs, and the guard cannot see that change yet.  The
+ * next try parses the statement, and so waits. */
+static bool is_locked(struct db_conn *c, const struct db_statement *s)
+{
+	struct err err;
+	size_t n;
+	db_queue(c, DB_QUALIFIED "SELECT pg_catalog.set_config('lock_timeout', '1', true)", 0, NULL,
+		false, NULL);
+	return db_prepare(c, s->text, NULL, 0, &n, &err) != RC_OK &&
+		db_error_is_lock_timeout(err.sqlstate);
+}
+
 bool db_guard_finds_change(struct db_conn *c)
 {
 	struct db_guard *g = &c->guard;
@@ -152,6 +166,9 @@ bool db_guard_finds_change(struct db_conn *c)
 			(c->link == LINK_KEEPING_POOLER ? s->described_in : s->parsed_in) >=
 				g->began_in)
 			db_forget_parse(s);
+	if (g->is_needed && !g->has_failed && g->doubted != NULL)
+		g->has_failed = is_locked(c, g->doubted);
+	g->doubted = NULL;
 	if (g->is_needed && !g->has_failed && g->statement.text != NULL) {
 		db_queue_guard_statement(c);
 		(void)!db_run(c, &ignored);

@@ -6,6 +6,7 @@
 #include "base/arena.h"
 #include "db/classify.h"
 #include "db/db.h"
+#include "db/types.h"
 
 #include <libpq-fe.h>
 #include <uthash.h>
@@ -57,6 +58,7 @@ struct db_guard {
 	uint64_t routine_in;   /* Names the last transaction that had no new statement. */
 	uint64_t began_in;     /* Names the last transaction of db_guard_begin. */
 	uint64_t failures;
+	struct db_statement *doubted; /* A value has not fitted its kept types.  May be NULL. */
 	bool must_look; /* A statement is new, and objects may have appeared since the last plan. */
 
 	bool is_on;      /* The handler's next statement may be a kept one. */
@@ -69,6 +71,7 @@ struct db_pending {
 	enum db_awaited kind;
 	struct db_statement *statement; /* It is parsed or deallocated, or else described. */
 	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
+	struct db_statement *kept;      /* It is a handler's, and runs with its kept types. */
 	bool guards;                    /* The statement is the guard. */
 	bool checks_tables;             /* It checks the temporary tables that have stayed. */
 };
@@ -85,6 +88,8 @@ struct db_user {
 	uint32_t deadlock_ms;
 	bool has_iso_dates;
 	bool has_other_forms; /* see db_has_other_forms */
+	struct db_time_settings time_settings;
+	enum db_date_order first_order; /* The session has begun with it, stated or not. */
 };
 
 /* Limits, and the statement that sets them until the transaction ends. */
@@ -273,6 +278,8 @@ enum rc db_compare_settings(struct db_conn *bare, const struct config_database *
 /* ---- types.c --------------------------------------------------------------------------------- */
 
 void db_types_done(struct db_conn *c);
+/* Notes them before any handler has used the session. */
+void db_note_time_settings(struct db_conn *c);
 
 /* ---- raw.c ----------------------------------------------------------------------------------- */
 

@@ -76,6 +76,7 @@ void db_forget_statements(struct db_conn *c)
 	free(c->guard.statement.text);
 	c->guard.statement = (struct db_statement){0};
 	c->guard.is_due = false;
+	c->guard.doubted = NULL;
 	c->last_statement = NULL;
 	c->is_stale = false;
 }
@@ -241,6 +242,7 @@ static void queue(struct db_conn *c, struct db_pending p, const char *sql, bool 
 	const char *name = prepare(c, sql, is_handlers);
 
 	assert(n <= DB_PARAMETERS_MAX);
+	p.kept = is_handlers && name != NULL && n != 0 ? c->last_statement : NULL;
 	if (c->is_lost)
 		return;
 	for (size_t i = 0; i < n; i++) {
@@ -356,9 +358,15 @@ const struct buf *db_kept_types(struct db_conn *c, const char *sql)
 	return &s->types;
 }
 
+void db_doubt_statement(struct db_conn *c, const char *sql)
+{
+	c->guard.doubted = find_kept(c, sql);
+}
+
 void db_queue_describe(struct db_conn *c, const char *sql)
 {
 	struct db_statement *s = find_kept(c, sql);
+	c->has_content = true; /* The handler may have put some into the text. */
 	db_lend(c);
 	if (c->is_lost)
 		return;
@@ -483,6 +491,8 @@ static void note_for_guard(struct db_conn *c, struct db_pending p, enum rc rc, c
 	struct db_guard *g = &c->guard;
 	if (p.guards && rc == RC_OK)
 		g->is_needed = g->must_look = false;
+	if (state != NULL && p.kept != NULL && db_error_is_bad_value(state))
+		g->doubted = p.kept;
 	if (db_blames_tables(c, p, rc, state))
 		g->has_failed = true;
 	if (state != NULL && g->is_needed &&

@@ -307,6 +307,7 @@ enum rc db_settings_begin(struct db_conn *c, struct err *err)
 	if (db_is_for_handlers(c->limits) && read_user(c, err) != RC_OK)
 		return err->rc;
 	read_given_isolation(c->given_options, &c->user.isolation);
+	db_note_time_settings(c);
 	make_setter(own, &c->own);
 	make_setter(db_is_for_handlers(c->limits) ? c->user.times : own, &c->handlers);
 	/* Programs also use the session between transactions. */

@@ -18,13 +18,13 @@ struct db_known_type {
 static const struct db_type *find_built_in(uint32_t oid)
 {
 	static const struct db_type forms[] = {{DB_FORM_TEXT}, {DB_FORM_BOOL}, {DB_FORM_INTEGER},
-		{DB_FORM_NUMBER}, {DB_FORM_BYTEA}, {DB_FORM_JSON}, {DB_FORM_TIMESTAMP},
-		{DB_FORM_INTERVAL}};
+		{DB_FORM_NUMBER}, {DB_FORM_BYTEA}, {DB_FORM_JSON}, {DB_FORM_DATE}, {DB_FORM_TIME},
+		{DB_FORM_TIMETZ}, {DB_FORM_TIMESTAMP}, {DB_FORM_TIMESTAMPTZ}, {DB_FORM_INTERVAL}};
+	static const struct db_type name = {DB_FORM_TEXT, .is_name = true};
 	switch (oid) {
 	case 25:   /* text */
 	case 1042: /* character */
 	case 1043: /* character varying */
-	case 1082: /* date */
 	case 2278: /* void */
 	case 2950: /* uuid */
 		return &forms[DB_FORM_TEXT];
@@ -44,9 +44,18 @@ static const struct db_type *find_built_in(uint32_t oid)
 	case 114:  /* json */
 	case 3802: /* jsonb */
 		return &forms[DB_FORM_JSON];
-	case 1114: /* without time zone */
-	case 1184: /* with time zone */
+	case 19:
+		return &name;
+	case 1082:
+		return &forms[DB_FORM_DATE];
+	case 1083:
+		return &forms[DB_FORM_TIME];
+	case 1266:
+		return &forms[DB_FORM_TIMETZ];
+	case 1114:
 		return &forms[DB_FORM_TIMESTAMP];
+	case 1184:
+		return &forms[DB_FORM_TIMESTAMPTZ];
 	case 1186:
 		return &forms[DB_FORM_INTERVAL];
 	default:
@@ -86,11 +95,14 @@ static const struct db_type *keep(struct db_conn *c, struct db_type type)
 /* A type has one row, or one for each of its fields.  HAS_COMMA is NULL unless the type is money.
  * A currency without decimal places shows its decimal comma only by the dot between thousands. */
 enum { BASE, ELEMENT, DELIMITER, IS_ROW, FIELD_NAME, FIELD_TYPE, IS_HSTORE, HAS_COMMA };
+enum { SUBTYPE = HAS_COMMA + 1, RANGE };
 static const char type_sql[] =
 	"SELECT t.typbasetype, CASE t.typinput WHEN 'pg_catalog.array_in'::pg_catalog.regproc "
 	"THEN t.typelem END, t.typdelim, t.typrelid <> 0, a.attname, a.atttypid, "
 	"(SELECT p.prosrc = 'hstore_in' FROM pg_catalog.pg_proc p WHERE p.oid = t.typinput), "
-	"CASE t.oid WHEN 790 THEN 1000.5::pg_catalog.money::pg_catalog.text ~ '0,5|1[.]00' END "
+	"CASE t.oid WHEN 790 THEN 1000.5::pg_catalog.money::pg_catalog.text ~ '0,5|1[.]00' END, "
+	"(SELECT r.rngsubtype FROM pg_catalog.pg_range r WHERE r.rngtypid = t.oid), "
+	"(SELECT r.rngtypid FROM pg_catalog.pg_range r WHERE r.rngmultitypid = t.oid) "
 	"FROM pg_catalog.pg_type t LEFT JOIN pg_catalog.pg_attribute a "
 	"ON a.attrelid = t.typrelid AND a.attnum > 0 AND NOT a.attisdropped "
 	"WHERE t.oid = $1::pg_catalog.oid ORDER BY a.attnum";
@@ -125,6 +137,12 @@ static enum rc read_type(
 	if (oid_at(res, 0, ELEMENT) != 0) {
 		type = (struct db_type){DB_FORM_ARRAY, (char)db_result_int(res, 0, DELIMITER)};
 		rc = db_type_ask(c, oid_at(res, 0, ELEMENT), &type.element, err);
+	} else if (oid_at(res, 0, SUBTYPE) != 0) {
+		type.form = DB_FORM_RANGE;
+		rc = db_type_ask(c, oid_at(res, 0, SUBTYPE), &type.element, err);
+	} else if (oid_at(res, 0, RANGE) != 0) {
+		type.form = DB_FORM_MULTIRANGE;
+		rc = db_type_ask(c, oid_at(res, 0, RANGE), &type.element, err);
 	} else if (db_result_int(res, 0, IS_ROW) != 0) {
 		rc = read_fields(c, res, &type, err);
 	} else if (db_result_int(res, 0, IS_HSTORE) != 0) {
@@ -181,4 +199,78 @@ void db_types_expire(struct db_conn *c)
 		db_types_done(c);
 	else if (c->row_types.memory.last != NULL)
 		forget(&c->row_types);
+}
+
+/* ---- the settings by which times are read ---------------------------------------------------- */
+
+enum db_zone db_present_zone(const struct db_conn *c)
+{
+	static const char *const names[] = {"UTC", "GMT", "UCT", "Universal", "Zulu", "<+00>-00"};
+	const char *zone = PQparameterStatus(c->pg, "TimeZone");
+	if (zone != NULL && strncmp(zone, "Etc/", strlen("Etc/")) == 0)
+		zone += strlen("Etc/");
+	for (size_t i = 0; zone != NULL && i < sizeof names / sizeof names[0]; i++)
+		if (strcmp(zone, names[i]) == 0)
+			return DB_ZONE_UTC;
+	return DB_ZONE_OTHER;
+}
+
+static enum db_date_order order_in(const char *style)
+{
+	if (style == NULL)
+		return DB_ORDER_UNSTATED;
+	if (strcasestr(style, "DMY") != NULL)
+		return DB_ORDER_DMY;
+	if (strcasestr(style, "YMD") != NULL)
+		return DB_ORDER_YMD;
+	return strcasestr(style, "MDY") != NULL ? DB_ORDER_MDY : DB_ORDER_UNSTATED;
+}
+
+void db_note_time_settings(struct db_conn *c)
+{
+	c->user.time_settings.zone = db_present_zone(c);
+	c->user.first_order = order_in(PQparameterStatus(c->pg, "DateStyle"));
+}
+
+struct db_time_settings db_usual_time_settings(const struct db_conn *c)
+{
+	struct db_time_settings usual = c->user.time_settings;
+	if (usual.zone != db_present_zone(c))
+		usual.zone = DB_ZONE_UNKNOWN;
+	if (usual.order > DB_ORDER_UNSTATED &&
+		usual.order != order_in(PQparameterStatus(c->pg, "DateStyle")))
+		usual.order = DB_ORDER_UNKNOWN;
+	return usual;
+}
+
+/* initdb writes the style ISO and the order of its locale into the server's configuration, so that
+ * is nobody's choice.  Behind a pooler, the source of each value is the session. */
+enum rc db_ask_date_order(
+	struct db_conn *c, bool is_clean, enum db_date_order *ret, struct err *err)
+{
+	enum { STYLE, SOURCE, IS_SET };
+	static const char sql[] =
+		"SELECT setting, source, EXISTS ("
+		"SELECT FROM pg_catalog.pg_db_role_setting r, pg_catalog.unnest(r.setconfig) item "
+		"WHERE r.setrole IN (0, (SELECT oid FROM pg_catalog.pg_roles "
+		"WHERE rolname = session_user)) "
+		"AND r.setdatabase IN (0, (SELECT oid FROM pg_catalog.pg_database "
+		"WHERE datname = pg_catalog.current_database())) "
+		"AND item ~* '^datestyle=.*(mdy|dmy|ymd|us|euro)') "
+		"FROM pg_catalog.pg_settings WHERE name = 'DateStyle'";
+	AUTO(result) struct db_result *res = NULL;
+	if (db_exec(c, sql, 0, NULL, true, &res, err) != RC_OK)
+		return err->rc;
+	const enum db_date_order order = order_in(db_result_text(res, 0, STYLE));
+	const char *source = db_result_text(res, 0, SOURCE);
+	const bool is_of_session = strcmp(source, "session") == 0;
+	const bool is_of_handler = is_of_session && !is_clean &&
+		((!link_is_pooled(c->link) && !c->is_shared) || order != c->user.first_order);
+	const bool is_stated = is_of_handler || strcmp(source, "client") == 0 ||
+		db_result_int(res, 0, IS_SET) != 0 || !c->user.has_iso_dates ||
+		order_in(strcasestr(c->given_options, "datestyle")) == order;
+	*ret = is_stated ? order : DB_ORDER_UNSTATED;
+	if (is_clean || !is_of_session)
+		c->user.time_settings.order = *ret;
+	return RC_OK;
 }

@@ -13,12 +13,18 @@ enum db_form {
 	DB_FORM_NUMBER,
 	DB_FORM_BYTEA,
 	DB_FORM_JSON,
+	DB_FORM_DATE,
+	DB_FORM_TIME,
+	DB_FORM_TIMETZ,
 	DB_FORM_TIMESTAMP,
+	DB_FORM_TIMESTAMPTZ,
 	DB_FORM_INTERVAL,
 	DB_FORM_ARRAY,
 	DB_FORM_ROW,
 	DB_FORM_MONEY,
 	DB_FORM_HSTORE,
+	DB_FORM_RANGE,
+	DB_FORM_MULTIRANGE,
 };
 
 struct db_field {
@@ -29,10 +35,11 @@ struct db_field {
 struct db_type {
 	enum db_form form;
 	char delimiter;                /* It separates the elements of an array. */
-	const struct db_type *element; /* Only an array has one. */
+	const struct db_type *element; /* An array, a range or a multirange has one. */
 	const struct db_field *fields; /* Only a row has them. */
 	uint32_t n_fields;
 	bool has_decimal_comma; /* Money has it in some locales. */
+	bool is_name;           /* The server cuts a long text for the type name. */
 };
 
 /* Returns NULL if the server must be asked.  Types are valid until db_types_expire.  Without a
@@ -44,5 +51,29 @@ enum rc db_type_ask(
 /* Forgets the types that contain a row, because ALTER TABLE and ALTER TYPE change them, and those
  * that contain money, which depends on a setting. */
 void db_types_expire(struct db_conn *c);
+
+/* ---- the settings by which times are read ---------------------------------------------------- */
+
+enum db_zone { DB_ZONE_UNKNOWN, DB_ZONE_UTC, DB_ZONE_OTHER };
+enum db_date_order {
+	DB_ORDER_UNKNOWN,
+	DB_ORDER_UNSTATED,
+	DB_ORDER_DMY,
+	DB_ORDER_MDY,
+	DB_ORDER_YMD
+};
+struct db_time_settings {
+	enum db_zone zone;
+	enum db_date_order order;
+};
+
+/* Returns those of a clean session.  One is unknown if the server has last reported another value,
+ * and the order also until db_ask_date_order. */
+struct db_time_settings db_usual_time_settings(const struct db_conn *c);
+/* Returns the zone that the server has last reported. */
+enum db_zone db_present_zone(const struct db_conn *c);
+/* Nothing may be queued.  `is_clean` says that no handler can have changed the setting. */
+enum rc db_ask_date_order(
+	struct db_conn *c, bool is_clean, enum db_date_order *ret, struct err *err) MUST_CHECK;
 
 #endif

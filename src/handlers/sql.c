@@ -13,12 +13,7 @@
 enum { MOST_PARAMETERS = 1024 };
 
 /* PostgreSQL never changes these OIDs. */
-enum { BYTEA = 17, DATE = 1082, NUMERIC = 1700, UUID = 2950, JSONB = 3802 };
-enum { FIRST_USER_TYPE = 16384 };
-
-/* Whether a parameter has dates that the server reads month first only by default.  In a row type,
- * what looks like a date may belong to another column. */
-enum dates { DATES_NONE, DATES_ONLY, DATES_IN_ROW };
+enum { BYTEA = 17, FIRST_USER_TYPE = 16384 };
 
 /* With `dedup: own_key`: the first statement has touched no row.  It is no result of an entry. */
 enum { KEY_TAKEN = INBOXD_REJECT + 1 };
@@ -26,10 +21,7 @@ enum { KEY_TAKEN = INBOXD_REJECT + 1 };
 struct statement {
 	const char *text;
 	char path[64]; /* of its text in the options */
-	struct parameter {
-		const char *source;
-		enum dates dates;
-	} * parameters;
+	const char **sources;
 	uint32_t first; /* Its values begin here among those of all statements. */
 	uint32_t n; /* sources; once prepared: parameters that it takes */
 	int has_own_sources;
@@ -194,10 +186,10 @@ static void read_statement(const struct inboxd_host *host, struct inboxd_call *c
 	if (!st->has_own_sources)
 		(void)snprintf(sources, sizeof sources, "parameters");
 	st->n = host->option_count(call, sources);
-	st->parameters = allocate(st->n, sizeof *st->parameters);
+	st->sources = allocate(st->n, sizeof *st->sources);
 	for (uint32_t i = 0; i < st->n; i++) {
 		(void)snprintf(path, sizeof path, "%s/%u", sources, (unsigned)i);
-		st->parameters[i].source = host->option(call, path).data;
+		st->sources[i] = host->option(call, path).data;
 	}
 	(void)snprintf(path, sizeof path, "%son_no_rows", prefix);
 	st->on_no_rows = strcmp(prefix, "compare/") != 0 ? host->option_number(call, path) : -1;
@@ -277,7 +269,7 @@ static int32_t match_parameters(const struct inboxd_host *host, struct inboxd_ca
 	struct statement *st, uint32_t taken)
 {
 	char text[200];
-	int is_default = st->n == 1 && strcmp(st->parameters[0].source, "body") == 0;
+	int is_default = st->n == 1 && strcmp(st->sources[0], "body") == 0;
 	if (taken == st->n || (taken < st->n && (!st->has_own_sources || is_default))) {
 		st->n = taken;
 		return INBOXD_DONE;
@@ -294,48 +286,9 @@ static int32_t match_parameters(const struct inboxd_host *host, struct inboxd_ca
 	return host->bad_option(call, st->path, text);
 }
 
-/* Looks into domains, arrays, ranges and rows.  initdb writes MDY into the configuration file, so
- * there it is not the user's choice. */
-static int32_t find_dates(
-	const struct inboxd_host *host, struct inboxd_call *call, uint32_t type, enum dates *ret)
-{
-	static const char query[] =
-		"WITH RECURSIVE part (id, in_row) AS (SELECT $1::pg_catalog.oid, false UNION "
-		"SELECT inside.id, p.in_row OR t.typtype" EQUALS "'c' "
-		"FROM part p JOIN pg_catalog.pg_type t ON t.oid" EQUALS "p.id, LATERAL ("
-		"VALUES (t.typbasetype), (t.typelem) UNION ALL "
-		"SELECT rngsubtype FROM pg_catalog.pg_range "
-		"WHERE t.oid" EQUALS "ANY (ARRAY[rngtypid, rngmultitypid]) UNION ALL "
-		"SELECT atttypid FROM pg_catalog.pg_attribute WHERE attrelid" EQUALS "t.typrelid"
-		") inside (id)) "
-		"SELECT p.in_row FROM part p, pg_catalog.pg_settings s "
-		"WHERE p.id" EQUALS "ANY ('{1082, 1114, 1184}') " /* date, timestamp, timestamptz */
-		"AND s.name" EQUALS "'DateStyle' AND pg_catalog.textlike(s.setting, '%MDY') "
-		"AND (s.source" EQUALS "ANY ('{default, configuration file}') "
-		/* A pooler sets it for the session. */
-		"OR s.source" EQUALS "'session' AND NOT EXISTS ("
-		"SELECT FROM pg_catalog.pg_db_role_setting r, pg_catalog.unnest(r.setconfig) item "
-		"WHERE r.setrole" EQUALS "ANY (ARRAY[0::pg_catalog.oid, (SELECT oid "
-		"FROM pg_catalog.pg_roles WHERE rolname" EQUALS "session_user)]) "
-		"AND r.setdatabase" EQUALS "ANY (ARRAY[0::pg_catalog.oid, (SELECT oid "
-		"FROM pg_catalog.pg_database WHERE datname" EQUALS
-		"pg_catalog.current_database())]) "
-		"AND pg_catalog.texticregexeq(item, '^datestyle=.*(mdy|us|noneuro)')))";
-	struct inboxd_rows *rows;
-	char number[16];
-	if (type < DATE || type == NUMERIC || type == UUID || type == JSONB)
-		return INBOXD_DONE; /* the usual types need no query */
-	(void)snprintf(number, sizeof number, "%u", (unsigned)type);
-	const struct inboxd_value arg = inboxd_text(number);
-	int32_t result = host->exec(call, query, 1, &arg, &rows);
-	if (result == INBOXD_DONE && host->rows_count(rows) != 0)
-		*ret = inboxd_is(host->rows_value(rows, 0, 0), "t") ? DATES_IN_ROW : DATES_ONLY;
-	return result;
-}
-
 /* Only a bytea, or a domain over it, can hold the body as it was sent. */
 static int32_t choose_body(const struct inboxd_host *host, struct inboxd_call *call,
-	struct parameter *p, uint32_t type)
+	const char **source, uint32_t type)
 {
 	static const char query[] =
 		"WITH RECURSIVE part (id) AS (SELECT $1::pg_catalog.oid UNION "
@@ -344,14 +297,14 @@ static int32_t choose_body(const struct inboxd_host *host, struct inboxd_call *c
 	struct inboxd_rows *rows = NULL;
 	char number[16];
 	if (type == BYTEA ||
-		(strcmp(p->source, "body") != 0 && strcmp(p->source, "required:body") != 0))
+		(strcmp(*source, "body") != 0 && strcmp(*source, "required:body") != 0))
 		return INBOXD_DONE;
 	(void)snprintf(number, sizeof number, "%u", (unsigned)type);
 	const struct inboxd_value arg = inboxd_text(number);
 	const int32_t result =
 		type >= FIRST_USER_TYPE ? host->exec(call, query, 1, &arg, &rows) : INBOXD_DONE;
 	if (host->rows_count(rows) == 0)
-		p->source = "decoded_body";
+		*source = "decoded_body";
 	return result;
 }
 
@@ -365,12 +318,8 @@ static int32_t prepare(
 	if (taken > MOST_PARAMETERS)
 		return host->bad_option(call, st->path, "it has more than 1024 parameters");
 	result = match_parameters(host, call, st, taken);
-	for (uint32_t i = 0; result == INBOXD_DONE && i < st->n; i++) {
-		struct parameter *p = &st->parameters[i];
-		result = choose_body(host, call, p, types[i]);
-		if (result == INBOXD_DONE)
-			result = find_dates(host, call, types[i], &p->dates);
-	}
+	for (uint32_t i = 0; result == INBOXD_DONE && i < st->n; i++)
+		result = choose_body(host, call, &st->sources[i], types[i]);
 	return result;
 }
 
@@ -408,7 +357,7 @@ static void close_session(const struct inboxd_host *host, struct inboxd_call *ca
 {
 	struct sql *s = host->state(call);
 	for (uint32_t i = 0; i < s->n_with_compare; i++)
-		free(s->statements[i].parameters);
+		free(s->statements[i].sources);
 	for (uint32_t i = 0; i < s->n_publications; i++)
 		free(s->publications[i].properties.data);
 	free(s->publications);
@@ -419,76 +368,14 @@ static void close_session(const struct inboxd_host *host, struct inboxd_call *ca
 
 /* ---- messages ------------------------------------------------------------------------ */
 
-#define DIGITS "0123456789"
-#define BETWEEN_DATES ",{}[]()" /* of an array, a range or a row */
-
-/* If the text begins with two different numbers from 1 to 12 and a year: the character behind the
- * first number.  Otherwise NUL. */
-static char swappable_by(const char *text)
-{
-	const char *p = text;
-	long number[2];
-	for (int i = 0; i < 2; i++) {
-		const size_t n = strspn(p, DIGITS);
-		number[i] = n == 1 || n == 2 ? strtol(p, NULL, 10) : 0;
-		if (number[i] < 1 || number[i] > 12)
-			return '\0';
-		p += n + strspn(p + n, "./-_, \t");
-	}
-	const size_t of_year = strspn(p, DIGITS);
-	if (number[0] == number[1] || of_year == 0 || p[of_year] == ':')
-		return '\0';
-	return text[strspn(text, DIGITS)];
-}
-
-/* The same for any date in a value; a dot counts before other characters. */
-static char find_swappable(const char *p)
-{
-	char found = '\0';
-	while (found != '.' && (p = strpbrk(p, DIGITS)) != NULL) {
-		const char by = swappable_by(p);
-		if (by != '\0')
-			found = by;
-		/* The time may stand in front of the date. */
-		p += strcspn(p, p[strspn(p, DIGITS)] == ':' ? " " BETWEEN_DATES : BETWEEN_DATES);
-	}
-	return found;
-}
-
-/* Who writes dots nearly always means the day first.  With other separators both are common. */
-static void check_dates(const struct inboxd_host *host, struct inboxd_call *call,
-	const struct parameter *p, const char *value)
-{
-	char reason[400];
-	const char by = find_swappable(value);
-	const int is_refused = by == '.' && p->dates == DATES_ONLY;
-	if (by == '\0')
-		return;
-	(void)snprintf(reason, sizeof reason,
-		"%.100s has a date whose day and month can be swapped%s: state the order with "
-		"ALTER ROLE ... SET datestyle = 'ISO, DMY' or 'ISO, MDY', and restart inboxd",
-		p->source, is_refused ? "" : ", and was read with the month first");
-	if (is_refused)
-		(void)host->reject(call, reason);
-	else
-		host->warn(call, reason);
-}
-
 /* The values of all statements' parameters, one behind the other. */
 static void take_values(
 	const struct inboxd_host *host, struct inboxd_call *call, const struct sql *s)
 {
 	for (uint32_t i = 0; i < s->n_with_compare; i++) {
 		const struct statement *st = &s->statements[i];
-		for (uint32_t k = 0; k < st->n; k++) {
-			const char *source = st->parameters[k].source;
-			s->nodes[st->first + k] = *host->get_node(call, source);
-			if (st->parameters[k].dates == DATES_NONE)
-				continue;
-			struct inboxd_value v = host->get(call, source);
-			if (v.data != NULL)
-				check_dates(host, call, &st->parameters[k], v.data);
-		}
+		for (uint32_t k = 0; k < st->n; k++)
+			s->nodes[st->first + k] = *host->get_node(call, st->sources[k]);
 	}
 }
 

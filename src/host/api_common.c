@@ -2,9 +2,7 @@
 /* Provides what all parts of the handler API need: refusing a call, and copying values. */
 #include "host/internal.h"
 
-#include "base/log.h"
 #include "base/utf8.h"
-#include "config/route.h"
 #include "host/convert.h"
 #include "plugin/crash.h"
 
@@ -98,33 +96,6 @@ int32_t call_misuse(struct inboxd_call *call, const char *fmt, ...)
 	if (!call->is_final)
 		call_attach_backtrace(call);
 	return refuse_with(call, text, true);
-}
-
-void call_doubt(struct inboxd_call *call, bool is_misuse, const char *fmt, ...)
-{
-	struct host *h = call->host;
-	char text[256], clean[sizeof text];
-	FORMAT_ARGUMENTS(text, fmt);
-	if (is_misuse && h->plugin->handler->abi_minor >= ABI_MINOR_STRICT) {
-		(void)call_misuse(call, "%s", text);
-		return;
-	}
-	utf8_clean(bytes_str(text), clean, sizeof clean);
-	memcpy(h->doubt.text, clean, sizeof h->doubt.text);
-	h->doubt.is_new |= !config_is_shipped(h->route->handler);
-	if (call_has_message(call))
-		call->item->warning = arena_printf(&h->calls.results, "%s", clean);
-	else if (!h->plugin->has_doubt)
-		log_event(L_WARNING, "handler_misuse", LS("handler", h->route->handler),
-			LS("error", clean), LS("next", "the handler gets no value"));
-	h->plugin->has_doubt |= !call_has_message(call);
-}
-
-const char *host_take_doubt(struct host *h)
-{
-	const bool is_new = h->doubt.is_new;
-	h->doubt.is_new = false;
-	return is_new ? h->doubt.text : NULL;
 }
 
 struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b)

@@ -3,6 +3,9 @@
 #include "host/internal.h"
 
 #include "base/fd.h"
+#include "config/route.h"
+#include "host/column.h"
+#include "host/convert.h"
 #include "message/draft.h"
 #include "message/resend.h"
 
@@ -43,6 +46,16 @@ static struct inboxd_value refuse(struct inboxd_call *call, const char *source, 
 	return inboxd_null();
 }
 
+/* Many clients send a binary header as a string, and a jsonb cannot hold its NUL. */
+static struct inboxd_value headers_as_json(struct inboxd_call *call)
+{
+	struct conversion c = {&call->host->entry.arena, .has_binary_strings = true};
+	struct bytes text;
+	return convert_to_json(&c, lend_header_tree(call), &text)
+		? value_of_bytes(text)
+		: refuse(call, ALL_HEADERS, c.error);
+}
+
 /* *ret_kind says what the value is, if there is one. */
 static struct inboxd_value get(struct inboxd_call *call, const char *source, enum source_use use,
 	enum source_result *ret_kind)
@@ -56,7 +69,7 @@ static struct inboxd_value get(struct inboxd_call *call, const char *source, enu
 	const struct cached_text *s = cache_source(&call->host->cache, source);
 	if (s->error != NULL && strcmp(source, ALL_HEADERS) == 0) {
 		*ret_kind = SOURCE_STRUCTURE;
-		return lend_json_text(call, lend_header_tree(call));
+		return headers_as_json(call);
 	}
 	if (s->error != NULL) {
 		(void)call_misuse(call, "get: %s", s->error);
@@ -96,9 +109,19 @@ const struct inboxd_tree *lend_get_node(struct inboxd_call *call, const char *so
 		[SOURCE_BYTES] = INBOXD_IS_BYTES};
 	enum source_result kind = SOURCE_MISSING;
 	const struct inboxd_value text = get(call, source, SOURCE_AS_TYPED, &kind);
-	if (text.data != NULL && kind == SOURCE_STRUCTURE)
+	const bool is_structure = text.data != NULL && kind == SOURCE_STRUCTURE;
+	if (is_structure && !config_is_shipped(call->host->route->handler))
 		return lend_json_tree(call, text);
 	struct inboxd_tree *node = arena_zalloc(&call->host->entry.arena, sizeof *node);
+	/* The handler sql reads no items.  Those of a column are parsed only if a type needs them.
+	 */
+	if (is_structure) {
+		*node = column_blank(&call->host->entry.arena,
+			strstr(source, "msgpack:") != NULL ? &convert_json_of_msgpack
+							   : &convert_json);
+		column_fill(&call->host->entry.arena, node, bytes_of_value(text));
+		return node;
+	}
 	node->text = text;
 	node->kind = text.data != NULL ? kinds[kind] : INBOXD_IS_NULL;
 	return node;
@@ -111,7 +134,7 @@ struct inboxd_value lend_body_label(struct inboxd_call *call, const char *name)
 		return call_copy(call, bytes_str(body->compression));
 	if (strcmp(name, "charset") == 0)
 		return call_copy(call, body->charset);
-	call_doubt(call, false, "body_label: \"%.60s\" is neither compression nor charset", name);
+	(void)call_misuse(call, "body_label: \"%.60s\" is neither compression nor charset", name);
 	return inboxd_null();
 }
 
@@ -188,7 +211,7 @@ int32_t lend_property_int(struct inboxd_call *call, const char *name, uint64_t *
 	const struct props *props = &call->item->message->props;
 	enum prop p = prop_by_name(bytes_str(name));
 	if (p == PROP_COUNT || prop_number_size(p) == 0) {
-		call_doubt(call, true,
+		(void)call_misuse(call,
 			"property_int: \"%.60s\" is none of priority, delivery_mode and timestamp",
 			name);
 		return 0;
@@ -266,7 +289,7 @@ uint32_t lend_batch_size(struct inboxd_call *call)
 struct inboxd_call *lend_batch_item(struct inboxd_call *call, uint32_t i)
 {
 	if (i > lend_batch_size(call))
-		call_doubt(call, true, "batch_item: there is no message %u in a batch of %u", i,
+		(void)call_misuse(call, "batch_item: there is no message %u in a batch of %u", i,
 			lend_batch_size(call));
 	if (i >= lend_batch_size(call))
 		return NULL;

@@ -215,7 +215,7 @@ static const struct yaml_node *find(struct inboxd_call *call, const char *path)
 	const struct yaml_node *node = yaml_at(p->route->options, path, '/', NULL);
 	if (node == NULL && *path != '\0' && !p->first.has_free_options &&
 		find_declared(p->handler->options, path) == NULL)
-		call_doubt(call, false, "option: the handler's table has no \"%.60s\"", path);
+		(void)call_misuse(call, "option: the handler's table has no \"%.60s\"", path);
 	return node;
 }
 
@@ -235,7 +235,7 @@ int64_t lend_option_number(struct inboxd_call *call, const char *path)
 		: NULL;
 	if (o != NULL &&
 		(node->kind != NODE_SCALAR || o->type == INBOXD_TEXT || o->type > INBOXD_WORD))
-		call_doubt(call, true, "option_number: \"%.60s\" is not a number", path);
+		(void)call_misuse(call, "option_number: \"%.60s\" is not a number", path);
 	return node != NULL && node->kind == NODE_SCALAR ? node->number : -1;
 }
 

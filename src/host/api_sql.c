@@ -83,6 +83,7 @@ struct sending {
 	const struct arguments *arguments;
 	bool has_result;
 	bool needs_types; /* Some values are filled in only when their types are known. */
+	bool was_converted; /* That was done for a join. */
 	struct db_value values[DB_PARAMETERS_MAX];
 };
 
@@ -96,8 +97,10 @@ static int32_t try_to_join(struct inboxd_call *call, struct sending *s, bool *re
 		struct err refusal;
 		if (types == NULL)
 			return INBOXD_DONE;
+		parameters_note_types(call->host, s->cached, types);
+		s->was_converted = true;
 		const int32_t result =
-			parameters_convert(call, s->arguments, types, s->values, &refusal);
+			parameters_convert(call, s->arguments, types, false, s->values, &refusal);
 		/* A value that does not fit may only show that the types of the join are outdated.
 		 * The statement is then sent by itself, with its present types. */
 		if (result != INBOXD_DONE || refusal.rc != RC_OK)
@@ -116,8 +119,12 @@ static int32_t convert_values(struct inboxd_call *call, struct sending *s)
 	const struct buf *types;
 	struct err refusal;
 	int32_t result = parameters_types(call, s->cached, &types);
-	if (result == INBOXD_DONE)
-		result = parameters_convert(call, s->arguments, types, s->values, &refusal);
+	if (result == INBOXD_DONE) {
+		parameters_note_types(h, s->cached, types);
+		result = parameters_convert(call, s->arguments, types, true, s->values, &refusal);
+	}
+	if (result == INBOXD_DONE && refusal.rc != RC_OK)
+		db_doubt_statement(h->db, s->cached->text);
 	if (result == INBOXD_DONE)
 		return refusal.rc == RC_OK ? INBOXD_DONE : call_refuse_value(call, &refusal);
 	if (had_failed || h->queue.failure.is_final)
@@ -170,11 +177,13 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	bool is_kept = false;
 	s.arguments = a;
 	s.has_result = has_result;
+	s.was_converted = false;
 	int32_t result = check_statement(call, has_result ? "exec" : "queue", sql, a, &s.cached);
 	if (result == INBOXD_DONE)
 		result = parameters_bind(call, a, s.values, &s.needs_types);
 	if (result != INBOXD_DONE)
 		return result;
+	s.needs_types = s.needs_types || parameters_need_check(h, s.cached, a, s.values);
 	*ret = &s.cached->statement;
 	call->statements++;
 	if (!s.cached->is_noted && time_use_matters(h)) {
@@ -183,6 +192,9 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	}
 	if (!has_result)
 		result = try_to_join(call, &s, &is_kept);
+	/* The join may have changed bound values for types that the statement does not have. */
+	if (result == INBOXD_DONE && !is_kept && s.was_converted)
+		result = parameters_bind(call, a, s.values, &(bool){false});
 	return result != INBOXD_DONE || is_kept ? result : send_statement(call, &s);
 }
 
@@ -372,7 +384,7 @@ struct inboxd_value lend_rows_value(const struct inboxd_rows *rows, uint32_t row
 		? db_result_value(rows->result, row, column)
 		: bytes_of(NULL, 0);
 	if (v.data == NULL && (row > lend_rows_count(rows) || column >= lend_rows_columns(rows)))
-		call_doubt(rows->call, true,
+		(void)call_misuse(rows->call,
 			"rows_value: a result of %u rows and %u columns has no row %u with a "
 			"column %u",
 			lend_rows_count(rows), lend_rows_columns(rows), row, column);

@@ -9,7 +9,7 @@
 
 #include <inttypes.h>
 
-enum { BYTES_FOR_A_NODE = 256, MOST_HEADER_DEPTH = 64 };
+enum { MOST_HEADER_DEPTH = 64 };
 
 const struct inboxd_tree tree_of_failure, tree_of_no_row = {.name = {"", 0}};
 
@@ -19,11 +19,6 @@ static const struct inboxd_tree *remember(
 	const struct tree_root root = {tree, origin};
 	buf_add(&h->entry.roots, &root, sizeof root);
 	return tree;
-}
-
-static size_t most_nodes(const struct host *h)
-{
-	return h->consumer->memory_max / BYTES_FOR_A_NODE;
 }
 
 /* ---- JSON ------------------------------------------------------------------------------------ */

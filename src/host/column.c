@@ -53,12 +53,18 @@ void column_fill(struct arena *memory, struct inboxd_tree *node, struct bytes te
 		[DB_FORM_INTEGER] = INBOXD_IS_NUMBER,
 		[DB_FORM_NUMBER] = INBOXD_IS_NUMBER,
 		[DB_FORM_BYTEA] = INBOXD_IS_BYTES,
+		[DB_FORM_DATE] = INBOXD_IS_STRING,
+		[DB_FORM_TIME] = INBOXD_IS_STRING,
+		[DB_FORM_TIMETZ] = INBOXD_IS_STRING,
 		[DB_FORM_TIMESTAMP] = INBOXD_IS_STRING,
+		[DB_FORM_TIMESTAMPTZ] = INBOXD_IS_STRING,
 		[DB_FORM_INTERVAL] = INBOXD_IS_STRING,
 		[DB_FORM_ARRAY] = INBOXD_IS_ARRAY,
 		[DB_FORM_ROW] = INBOXD_IS_RECORD,
 		[DB_FORM_MONEY] = INBOXD_IS_STRING,
-		[DB_FORM_HSTORE] = INBOXD_IS_STRING};
+		[DB_FORM_HSTORE] = INBOXD_IS_STRING,
+		[DB_FORM_RANGE] = INBOXD_IS_STRING,
+		[DB_FORM_MULTIRANGE] = INBOXD_IS_STRING};
 	const enum db_form form = tree_branch_of(node)->type->form;
 	if (text.data == NULL) {
 		*node = (struct inboxd_tree){.name = node->name};

@@ -7,11 +7,17 @@
 #include "base/json.h"
 #include "base/utf8.h"
 #include "host/column.h"
+#include "host/times.h"
 
-enum { MOST_DIMENSIONS = 6, MOST_DEPTH = 2 * JSON_MAX_DEPTH };
+#include <strings.h>
 
+enum { NAME_BYTES = 63, MOST_DIMENSIONS = 6, MOST_DEPTH = 2 * JSON_MAX_DEPTH };
+
+const struct db_type convert_json = {DB_FORM_JSON}, convert_json_of_msgpack = {DB_FORM_JSON};
 static const struct db_type any_text = {DB_FORM_TEXT};
 static const char same_name[] = "two columns have the same name: rename one with AS";
+static const char has_nul[] = "a value has a NUL inside, which only a bytea can hold";
+static const char too_many[] = "a value has too many parts: raise worker.memory_max";
 
 static bool refuse(struct conversion *c, const char *why)
 {
@@ -114,6 +120,29 @@ bool convert_needs_type(const struct inboxd_tree *v)
 	}
 }
 
+static bool is_time(enum db_form form)
+{
+	return form >= DB_FORM_DATE && form <= DB_FORM_INTERVAL;
+}
+
+bool convert_is_checked(const struct db_type *type)
+{
+	while (type->element != NULL)
+		type = type->element;
+	for (uint32_t i = 0; i < type->n_fields; i++)
+		if (convert_is_checked(type->fields[i].type))
+			return true;
+	return is_time(type->form) || type->form == DB_FORM_MONEY || type->is_name;
+}
+
+bool convert_may_be_misread(struct bytes text)
+{
+	for (size_t i = 0; i < text.size; i++)
+		if (i == NAME_BYTES || (text.data[i] >= '0' && text.data[i] <= '9'))
+			return true;
+	return false;
+}
+
 /* Follows a link, and makes a number of a decimal. */
 static bool resolve(struct conversion *c, const struct inboxd_tree *v, struct inboxd_tree *ret)
 {
@@ -134,16 +163,17 @@ static bool resolve(struct conversion *c, const struct inboxd_tree *v, struct in
 static bool unpack(struct conversion *c, const struct inboxd_tree *v, struct inboxd_tree *ret)
 {
 	AUTO(buf) struct buf scratch = {0};
-	size_t room = SIZE_MAX;
+	size_t room = c->most_nodes != 0 ? c->most_nodes : SIZE_MAX;
 	if (!resolve(c, v, ret))
 		return false;
 	if (ret->kind != INBOXD_OWN_JSON && column_form(ret) != DB_FORM_JSON)
 		return !column_is_closed(ret) || column_open(c->memory, ret, &room) ||
-			refuse(c, "the type of a column has changed");
+			refuse(c, room == 0 ? too_many : "the type of a column has changed");
 	const struct inboxd_tree *parsed =
 		tree_parse(bytes_of_value(ret->text), c->memory, &scratch, &room);
 	if (parsed == NULL)
-		return refuse(c, "a string is not JSON, or is nested too deeply");
+		return refuse(
+			c, room == 0 ? too_many : "a string is not JSON, or is nested too deeply");
 	*ret = *parsed;
 	return true;
 }
@@ -194,13 +224,16 @@ static void add_timestamp(struct buf *out, const char *text)
 		lacks_minutes ? ":00" : "", end);
 }
 
-/* Bytes that do not come from a bytea are taken for a string. */
+/* Bytes that do not come from a bytea are taken for a string, if a text can hold them. */
 static bool add_json_string(struct conversion *c, struct buf *out, const struct inboxd_tree *v)
 {
 	AUTO(buf) struct buf text = {0};
-	if (v->kind == INBOXD_IS_BYTES && column_form(v) == DB_FORM_BYTEA)
-		add_hexadecimal(&text, bytes_of_value(v->text));
-	else if (column_form(v) == DB_FORM_TIMESTAMP)
+	const struct bytes bytes = bytes_or_empty(bytes_of_value(v->text));
+	if ((v->kind == INBOXD_IS_BYTES || c->has_binary_strings) &&
+		(column_form(v) == DB_FORM_BYTEA || memchr(bytes.data, 0, bytes.size) != NULL ||
+			!utf8_is_valid(bytes)))
+		add_hexadecimal(&text, bytes);
+	else if (column_form(v) == DB_FORM_TIMESTAMP || column_form(v) == DB_FORM_TIMESTAMPTZ)
 		add_timestamp(&text, v->text.data);
 	else
 		return add_string(c, out, bytes_of_value(v->text));
@@ -414,9 +447,14 @@ static bool has_field(const struct db_type *type, struct inboxd_value name)
 	return false;
 }
 
-/* A field without a member is NULL. */
+static bool holds_json(const struct db_type *type)
+{
+	return type->form == DB_FORM_JSON || (type->element != NULL && holds_json(type->element));
+}
+
+/* A field without a member is NULL.  `own` may be NULL: see INBOXD_OWN_JSON. */
 static bool add_row(struct conversion *c, struct buf *out, const struct inboxd_tree *v,
-	const struct db_type *type)
+	const struct inboxd_tree *own, const struct db_type *type)
 {
 	const uint32_t *index = tree_index(v, c->memory);
 	for (uint32_t i = 0; i < v->count; i++)
@@ -425,8 +463,10 @@ static bool add_row(struct conversion *c, struct buf *out, const struct inboxd_t
 				c, "an object has a member that is no field of the composite type");
 	buf_add_byte(out, '(');
 	for (uint32_t i = 0; i < type->n_fields; i++) {
-		const struct inboxd_tree *member =
-			tree_find(v, index, bytes_str(type->fields[i].name));
+		const struct bytes name = bytes_str(type->fields[i].name);
+		const struct inboxd_tree *member = own != NULL && !holds_json(type->fields[i].type)
+			? tree_find(own, NULL, name)
+			: tree_find(v, index, name);
 		buf_add(out, ",", i != 0);
 		if (member != NULL && !add_quoted(c, out, member, type->fields[i].type, ""))
 			return false;
@@ -484,6 +524,8 @@ static bool add_for_json(struct conversion *c, struct buf *out, const struct inb
 		: add_json(c, out, v);
 }
 
+/* ---- types that PostgreSQL may read as something else ---------------------------------------- */
+
 /* Without its unit, the number would count the last field of a type such as `interval hour`. */
 static void add_duration(struct buf *out, struct bytes nanoseconds)
 {
@@ -493,23 +535,153 @@ static void add_duration(struct buf *out, struct bytes nanoseconds)
 	buf_add_str(out, " seconds");
 }
 
-/* Where money has a decimal comma, PostgreSQL skips each dot, so that 12.30 would be 1230.  In a
- * string such as "1.230", the dot may be meant that way. */
-static bool add_with_comma(struct buf *out, const struct inboxd_tree *v)
+static bool add_time(struct conversion *c, struct buf *out, const struct inboxd_tree *v,
+	struct bytes text, enum db_form form)
 {
-	const struct bytes text = bytes_of_value(v->text);
-	const bool is_string = v->kind == INBOXD_IS_STRING && tree_type_of(v) == NULL;
-	const uint8_t *point = v->kind == INBOXD_IS_NUMBER || is_string ? find_point(text) : NULL;
-	if (point == NULL)
-		return false;
-	const size_t before = (size_t)(point - text.data), places = text.size - before - 1;
-	if (is_string && places == 3)
-		return false;
-	buf_add(out, text.data, before);
-	buf_add_byte(out, ',');
-	buf_add(out, point + 1, places);
+	const char *error = NULL;
+	if (v->kind == INBOXD_OWN_DURATION && form == DB_FORM_INTERVAL)
+		add_duration(out, text);
+	else if (v->kind == INBOXD_OWN_DURATION)
+		error = "a duration is no date or time: give it to an interval";
+	else if (form == DB_FORM_INTERVAL)
+		error = times_add_duration(out, text);
+	else
+		error = times_add(out, text, form, c->settings);
+	return error == NULL || refuse(c, error);
+}
+
+/* PostgreSQL skips the separator of thousands wherever it stands.  So with a decimal comma 12.30
+ * would be 1230, and so would 12,30 with a decimal point.  The string "1.230" may mean either. */
+static bool add_money(struct conversion *c, struct buf *out, const struct inboxd_tree *v,
+	struct bytes text, bool has_decimal_comma)
+{
+	const uint8_t *point = has_decimal_comma ? find_point(text) : NULL;
+	const uint8_t *last = memrchr(text.data, has_decimal_comma ? '.' : ',', text.size);
+	size_t places = 0;
+	while (last != NULL && last + places + 1 < text.data + text.size &&
+		last[places + 1] >= '0' && last[places + 1] <= '9')
+		places++;
+	if (point != NULL ? places == 3 && v->kind != INBOXD_IS_NUMBER : places == 1 || places == 2)
+		return refuse(c,
+			"a separator in an amount may stand for thousands or for decimals: pass a "
+			"number, or cast the parameter to numeric");
+	buf_add(out, text.data, text.size);
+	if (point != NULL)
+		out->data[out->size - places - 1] = ',';
 	return true;
 }
+
+/* Reads an element, a field or a bound of a literal, up to one of `ends`.  Returns NULL if the text
+ * ends first.  *ret_is_quoted says whether any part of it has quotes or a backslash. */
+static const char *read_item(
+	const char *p, const char *ends, bool in_array, struct buf *ret, bool *ret_is_quoted)
+{
+	*ret_is_quoted = false;
+	for (bool is_inside = false; *p != '\0'; p++) {
+		if (!is_inside && strchr(ends, *p) != NULL)
+			return p;
+		const bool is_escape = (*p == '\\' && p[1] != '\0') ||
+			(*p == '"' && p[1] == '"' && is_inside && !in_array);
+		*ret_is_quoted |= is_escape || *p == '"';
+		p += is_escape;
+		if (*p == '"' && !is_escape)
+			is_inside = !is_inside;
+		else if (is_inside || is_escape || !in_array || !(*ret_is_quoted && *p == ' '))
+			buf_add_byte(ret, (uint8_t)*p);
+	}
+	return NULL;
+}
+
+/* Converts one item of a literal.  Returns the rest of the text, or NULL after an error. */
+static const char *add_item(struct conversion *c, struct buf *out, const char *p, const char *ends,
+	const struct db_type *type, bool in_array)
+{
+	AUTO(buf) struct buf text = {0};
+	bool is_quoted;
+	const char *end = read_item(p, ends, in_array, &text, &is_quoted);
+	if (end == NULL)
+		return NULL;
+	while (in_array && !is_quoted && text.size != 0 && text.data[text.size - 1] <= ' ')
+		text.size--;
+	const bool is_null =
+		!is_quoted && (in_array ? strcasecmp(buf_str(&text), "NULL") == 0 : text.size == 0);
+	if (is_null || !convert_is_checked(type)) {
+		buf_add(out, p, (size_t)(end - p));
+		return end;
+	}
+	const struct inboxd_tree item = {
+		.text = {buf_str(&text), text.size}, .kind = INBOXD_OWN_TEXT};
+	return add_quoted(c, out, &item, type, "") ? end : NULL;
+}
+
+/* p is at the opening bracket of a row or range.  Returns the rest as add_item does. */
+static const char *add_bracketed(
+	struct conversion *c, struct buf *out, const char *p, const struct db_type *type)
+{
+	const bool is_row = type->form == DB_FORM_ROW;
+	for (uint32_t i = 0; p != NULL && i < (is_row ? type->n_fields : 2); i++) {
+		if (i != 0 && *p != ',')
+			return NULL;
+		buf_add_byte(out, (uint8_t)*p);
+		p = add_item(c, out, p + 1, is_row ? ",)" : ",)]",
+			is_row ? type->fields[i].type : type->element, false);
+	}
+	return p;
+}
+
+/* Converts the parts of a text such as {a,b}, (a,b) or [a,b).  What stands between them is copied,
+ * and checked by the server. */
+static bool add_literal(
+	struct conversion *c, struct buf *out, struct bytes text, const struct db_type *type)
+{
+	const bool in_array = type->form == DB_FORM_ARRAY;
+	const char ends[] = {'}', type->delimiter, '\0'};
+	const char *p = (const char *)arena_copy(c->memory, text).data;
+	if (strlen(p) != text.size)
+		return refuse(c, has_nul);
+	for (bool is_open = false; p != NULL && *p != '\0';) {
+		is_open |= *p == '{';
+		if (in_array && is_open && strchr("{ \t\r\n", *p) == NULL &&
+			strchr(ends, *p) == NULL)
+			p = add_item(c, out, p, ends, type->element, true);
+		else if (!in_array && (*p == '(' || *p == '['))
+			p = add_bracketed(
+				c, out, p, type->form == DB_FORM_MULTIRANGE ? type->element : type);
+		else
+			buf_add_byte(out, (uint8_t)*p++);
+	}
+	return p != NULL ||
+		refuse(c, c->error != NULL ? c->error : "a string is no array, row or range");
+}
+
+/* A column of a type that is checked itself is passed on as PostgreSQL has printed it. */
+static bool add_checked(struct conversion *c, struct buf *out, const struct inboxd_tree *v,
+	const struct db_type *type)
+{
+	AUTO(buf) struct buf written = {0};
+	struct bytes text = bytes_or_empty(bytes_of_value(v->text));
+	const struct db_type *own = tree_type_of(v);
+	if (own != NULL && convert_is_checked(own) && !own->is_name && !type->is_name) {
+		buf_add(out, text.data, text.size);
+		return true;
+	}
+	if (own == NULL && (is_array(v) || is_object(v))) {
+		if (!add_text(c, &written, v))
+			return false;
+		text = buf_bytes(&written);
+	}
+	if (is_time(type->form))
+		return add_time(c, out, v, text, type->form);
+	if (type->form == DB_FORM_MONEY)
+		return add_money(c, out, v, text, type->has_decimal_comma);
+	if (!type->is_name)
+		return add_literal(c, out, text, type);
+	buf_add(out, text.data, text.size);
+	return text.size <= NAME_BYTES ||
+		refuse(c, "a string is too long for the type name, which would cut it");
+}
+
+/* ---- any type -------------------------------------------------------------------------------- */
 
 static bool add_for_type(struct conversion *c, struct buf *out, const struct inboxd_tree *given,
 	const struct db_type *type, enum written *ret)
@@ -520,9 +692,12 @@ static bool add_for_type(struct conversion *c, struct buf *out, const struct inb
 	if (!resolve(c, given, &v))
 		return false;
 	*ret = WRITTEN_TEXT;
+	if (c->depth == 0)
+		c->has_base64 = tree_type_of(&v) == &convert_json_of_msgpack;
 	if (type->form == DB_FORM_JSON && (v.kind != INBOXD_IS_NULL || v.text.data != NULL))
 		return add_for_json(c, out, &v);
 
+	const struct inboxd_tree *own = v.kind == INBOXD_OWN_JSON && v.count == 1 ? v.items : NULL;
 	const bool has_parts = type->form == DB_FORM_ARRAY || type->form == DB_FORM_ROW ||
 		type->form == DB_FORM_HSTORE;
 	const bool is_single_json = column_form(&v) == DB_FORM_JSON && v.kind <= INBOXD_IS_STRING;
@@ -535,19 +710,22 @@ static bool add_for_type(struct conversion *c, struct buf *out, const struct inb
 	if (type->form == DB_FORM_ARRAY && is_array(&v) && tree_type_of(&v) != type)
 		return find_shape(c, v, type, &shape) && add_array(c, out, &v, type, &shape, 0);
 	if (type->form == DB_FORM_ROW && is_object(&v) && tree_type_of(&v) != type)
-		return add_row(c, out, &v, type);
+		return add_row(c, out, &v, own, type);
 	if (type->form == DB_FORM_HSTORE && is_object(&v))
 		return add_hstore(c, out, &v);
-	if (type->has_decimal_comma && add_with_comma(out, &v))
-		return true;
+	if (convert_is_checked(type) && v.kind != INBOXD_IS_INVALID)
+		return add_checked(c, out, &v, type);
 
+	if (type->form == DB_FORM_BYTEA && c->has_base64 && c->depth != 0)
+		return refuse(c,
+			"binary data inside of MessagePack would be stored as Base64: pass each "
+			"value "
+			"as a parameter, or decode it in the statement");
 	if (type->form == DB_FORM_BYTEA && !is_printed_bytea(c, &v))
 		*ret = WRITTEN_BYTES;
 	if (type->form == DB_FORM_INTEGER && v.kind == INBOXD_IS_NUMBER &&
 		is_whole_in_disguise(bytes_of_value(v.text), &whole))
 		decimal_add(out, whole, 0);
-	else if (type->form == DB_FORM_INTERVAL && v.kind == INBOXD_OWN_DURATION)
-		add_duration(out, bytes_of_value(v.text));
 	else if (tree_type_of(&v) != NULL) /* A column is passed on as PostgreSQL has printed it. */
 		buf_add(out, v.text.data, v.text.size);
 	else
@@ -563,7 +741,7 @@ bool convert_to_parameter(struct conversion *c, const struct inboxd_tree *value,
 	if (!add_for_type(c, &out, value, type != NULL ? type : &any_text, &written))
 		return false;
 	if (written == WRITTEN_TEXT && out.size != 0 && memchr(out.data, '\0', out.size) != NULL)
-		return refuse(c, "a value has a NUL inside, which only a bytea can hold");
+		return refuse(c, has_nul);
 	const struct bytes text = written != WRITTEN_NULL ? keep(c, &out) : bytes_of(NULL, 0);
 	*ret = (struct db_value){text.data, text.size, written == WRITTEN_BYTES};
 	return true;

@@ -176,9 +176,6 @@ const struct handler_traits *host_traits(const struct host *h);
 /* Reads the options by the handler's table and runs `check`.  Errors are added to errors in the
  * form of config_load.  RC_OK or RC_FATAL. */
 enum rc host_check(struct host *h, struct buf *errors) MUST_CHECK;
-/* Returns a wrong call of the handler that a daemon only warns of, such as for a misspelt option;
- * or NULL if there was none since the last time.  The text lasts until the handler runs again. */
-const char *host_take_doubt(struct host *h);
 /* Whether the handler's table has an option of the type INBOXD_SECRET. */
 bool host_has_secrets(const struct host *h);
 

@@ -137,6 +137,7 @@ struct arguments {
 struct described {
 	uint64_t epoch;
 	bool may_have_settings; /* A statement of the session's present user may have made some. */
+	uint64_t failures;      /* Counts the transactions that were not committed. */
 };
 
 /* See api_conn.c. */
@@ -167,6 +168,12 @@ struct publications {
 	size_t owner_at; /* Says where those of that call begin. */
 };
 
+/* Holds the types that a statement had lately: see parameters.c. */
+struct recent_types {
+	struct buf oids;
+	uint64_t until_ms, failures;
+};
+
 /* What is known of a text that handlers use again and again: a source, or a statement. */
 struct cached_text {
 	UT_hash_handle hh; /* by text */
@@ -182,6 +189,7 @@ struct cached_text {
 	struct buf types;     /* uint32_t for each parameter, as `prepare` has found them */
 	struct buf described; /* The same, as parameters_types has found them in this epoch. */
 	uint64_t described_in;
+	struct recent_types recent;
 	struct joined joined;
 	uint64_t credit_until_ms; /* see is_frequent */
 };
@@ -268,7 +276,6 @@ struct plugin {
 	struct time_use time_use;
 	struct inboxd_tree option_tree; /* in `memory`, after the first use */
 	struct arena memory;
-	bool has_doubt;    /* call_doubt has logged a line */
 	size_t n_deferred; /* calls that are not collected yet */
 	bool is_open;      /* close is due */
 	bool has_run;      /* in this transaction */
@@ -288,10 +295,6 @@ struct real_attempt {
 
 struct host {
 	struct real_attempt real;
-	struct {
-		bool is_new;
-		char text[256];
-	} doubt; /* see host_take_doubt */
 	const struct config_consumer *consumer;
 	struct plugin **plugins; /* owned; by their number, NULL for those of other hosts */
 	size_t n_plugins;
@@ -365,6 +368,13 @@ static inline bool needs_plain_forms(const struct inboxd_call *call)
 	return h->n_plugins > 1 && db_has_other_forms(h->db) &&
 		(h->plugins[route_of(h, call->index)->plugin]->handler->flags &
 			INBOXD_USER_FORMS) == 0;
+}
+
+/* Limits the nodes of trees, which take much more memory than their JSON. */
+static inline size_t most_nodes(const struct host *h)
+{
+	enum { BYTES_FOR_A_NODE = 256 };
+	return h->consumer->memory_max / BYTES_FOR_A_NODE;
 }
 
 /* Whether open or idle runs: they have the session, but no transaction. */
@@ -538,10 +548,17 @@ void cache_done(struct text_cache *cache);
  * told, and whether there are others. */
 int32_t parameters_bind(struct inboxd_call *call, const struct arguments *a, struct db_value *ret,
 	bool *ret_needs_types);
-/* Fills in those others.  `oids` has a uint32_t for each parameter.  If a value does not fit its
- * type, ret_refusal->rc is not RC_OK, and the caller decides. */
+/* If there are no others: returns whether one that is bound may be for a type that is checked. */
+bool parameters_need_check(const struct host *h, const struct cached_text *statement,
+	const struct arguments *a, const struct db_value *bound);
+/* Keeps a statement's present types for that. */
+void parameters_note_types(
+	const struct host *h, struct cached_text *statement, const struct buf *oids);
+/* After parameters_bind: fills in those others, and checks the bound ones.  `oids` has a uint32_t
+ * for each parameter.  If a value does not fit its type, or needs a setting for which the call must
+ * have the session, ret_refusal->rc is not RC_OK, and the caller decides. */
 int32_t parameters_convert(struct inboxd_call *call, const struct arguments *a,
-	const struct buf *oids, struct db_value *ret, struct err *ret_refusal);
+	const struct buf *oids, bool has_session, struct db_value *ret, struct err *ret_refusal);
 /* Finds the types that a statement has if it is queued next.  The call must have the session. */
 int32_t parameters_types(
 	struct inboxd_call *call, struct cached_text *statement, const struct buf **ret);
@@ -632,7 +649,7 @@ void sharing_note_error(struct sharing *s, const struct err *err);
 
 /* Keeps a statement of open with its n parameters, because they may name a setting. */
 void leftovers_note(struct host *h, const char *sql, size_t n, const struct db_value *values);
-/* After open: refuses the plugin, or warns, if it has left state in the session. */
+/* After open: refuses the plugin if it has left state in the session. */
 enum rc leftovers_check(struct host *h, struct err *err) MUST_CHECK;
 
 /* ---- joinable.c ------------------------------------------------------------------------------ */
@@ -665,10 +682,6 @@ void call_refuse_finally(struct inboxd_call *call, const char *fmt, ...)
 /* Does that for a call that cannot be right, and attaches a backtrace. */
 int32_t call_misuse(struct inboxd_call *call, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
-/* Reports a wrong call that released handlers may make.  With is_misuse it is one for handlers of
- * ABI 1.11 or later.  Otherwise the message gets a warning. */
-void call_doubt(struct inboxd_call *call, bool is_misuse, const char *fmt, ...)
-	__attribute__((format(printf, 3, 4)));
 /* Does nothing in a batch, whose failures are not stored. */
 void call_attach_backtrace(struct inboxd_call *call);
 /* Rejects finally because of a value, unless the message has failed already.  `why` has a text for

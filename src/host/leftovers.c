@@ -6,15 +6,9 @@
 #include "host/internal.h"
 
 #include "base/fd.h"
-#include "base/log.h"
 #include "config/route.h"
 
-/* Released plugins must keep working, so one of an older header only gets a warning. */
-enum { ABI_MINOR_REFUSES = 13, LONGEST_NAME = 128 };
-
-#define ADVICE                                                                                     \
-	"put settings into conninfo or ALTER ROLE ... SET; make anything else in handle, or undo " \
-	"it before open returns"
+enum { LONGEST_NAME = 128 };
 
 /* pg_settings lacks the role, and an application's own settings.  Their names are searched in $1,
  * and in the functions that set some.  Pgpool-II sets application_name when it uses a session
@@ -59,15 +53,11 @@ static bool has_row(const struct db_result *in, const struct db_result *of, size
 
 static enum rc report(const struct host *h, const char *what, struct err *err)
 {
-	AUTO(free) char *text = xasprintf("open has left %s in the session, but inboxd cleans the "
-					  "session before each message",
-		what);
-	if (h->plugin->handler->abi_minor >= ABI_MINOR_REFUSES)
-		return err_set(
-			err, RC_FATAL, "handler \"%s\": %s: " ADVICE, h->route->handler, text);
-	log_event(L_WARNING, "handler_misuse", LS("handler", h->route->handler), LS("error", text),
-		LS("next", ADVICE));
-	return RC_OK;
+	return err_set(err, RC_FATAL,
+		"handler \"%s\": open has left %s in the session, but inboxd cleans the session "
+		"before each message: put settings into conninfo or ALTER ROLE ... SET; make "
+		"anything else in handle, or undo it before open returns",
+		h->route->handler, what);
 }
 
 enum rc leftovers_check(struct host *h, struct err *err)

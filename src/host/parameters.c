@@ -5,11 +5,19 @@
  *   - The statement stays prepared.  Then its guard covers the types.
  *   - Its row is joined.  Then the joined statement checks its table: see join_buffer_types.
  *   - The answer is of the present epoch.  Its locks keep the tables as they are.  An epoch ends
- * with the transaction, and when a statement may have changed what a name means. */
+ * with the transaction, and when a statement may have changed what a name means.
+ *
+ * An integer or a plain string is the same for all types but those of convert_is_checked.  Asking
+ * for each would double the round trips of a statement that does not stay prepared.  So an answer
+ * without such a type also counts for a second, unless a transaction fails. */
 #include "host/internal.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "host/convert.h"
+#include "host/times.h"
+
+enum { RECENT_MS = 1000 };
 
 /* libpq reads a text up to its first NUL, so one that may lack it is copied. */
 static struct db_value terminated(struct host *h, struct bytes text)
@@ -56,24 +64,129 @@ int32_t parameters_bind(struct inboxd_call *call, const struct arguments *a, str
 	return INBOXD_DONE;
 }
 
-int32_t parameters_convert(struct inboxd_call *call, const struct arguments *a,
-	const struct buf *oids, struct db_value *ret, struct err *ret_refusal)
+static size_t n_types(const struct buf *oids)
 {
-	struct entry *entry = &call->host->entry;
-	ret_refusal->rc = RC_OK;
+	return oids->size / sizeof(uint32_t);
+}
+
+static uint32_t oid_at(const struct buf *oids, size_t i)
+{
+	return ((const uint32_t *)(const void *)oids->data)[i];
+}
+
+bool parameters_need_check(const struct host *h, const struct cached_text *statement,
+	const struct arguments *a, const struct db_value *bound)
+{
+	const struct recent_types *recent = &statement->recent;
+	bool is_any = false;
+	for (uint32_t i = 0; !is_any && i < a->n; i++)
+		is_any = convert_may_be_misread(bytes_of(bound[i].data, bound[i].size));
+	if (a->is_ours || !is_any)
+		return false;
+	if (n_types(&recent->oids) != a->n || recent->failures != h->described.failures ||
+		clock_ms() >= recent->until_ms)
+		return true;
 	for (uint32_t i = 0; i < a->n; i++) {
-		struct conversion c = {&entry->arena, &entry->raw};
-		const struct db_type *type = NULL;
-		if (!convert_needs_type(&a->values[i]))
-			continue;
-		/* The server refuses a value for which the statement has no parameter. */
-		const int32_t result = i < oids->size / sizeof(uint32_t)
-			? parameters_find_type(
-				  call, ((const uint32_t *)(void *)oids->data)[i], &type)
-			: INBOXD_DONE;
+		const struct db_type *type = db_type_find(h->db, oid_at(&recent->oids, i));
+		if (bound[i].data != NULL &&
+			(type == NULL ||
+				(convert_is_checked(type) &&
+					!times_is_plain(bytes_of(bound[i].data, bound[i].size),
+						type->form))))
+			return true;
+	}
+	return false;
+}
+
+void parameters_note_types(
+	const struct host *h, struct cached_text *statement, const struct buf *oids)
+{
+	struct recent_types *recent = &statement->recent;
+	buf_clear(&recent->oids);
+	buf_add(&recent->oids, oids->data, oids->size);
+	recent->failures = h->described.failures;
+	recent->until_ms = clock_ms() + RECENT_MS;
+}
+
+/* Takes the results of all that is queued, so that the server can be asked. */
+static int32_t prepare_question(struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	if (h->hooks.before_sending != NULL)
+		h->hooks.before_sending(h->hooks.after_entry_arg);
+	return queue_run(call, NULL);
+}
+
+/* Finds the setting that a conversion lacks.  Only a call that has the session can ask for it. */
+static int32_t find_time_setting(struct inboxd_call *call, bool has_session, struct conversion *c)
+{
+	struct host *h = call->host;
+	const bool is_zone = c->error == times_need_zone;
+	const bool is_clean = !has_session || !h->described.may_have_settings;
+	struct db_time_settings now = db_usual_time_settings(h->db);
+	struct err err;
+	if (has_session &&
+		(!is_clean ||
+			(is_zone ? now.zone == DB_ZONE_UNKNOWN : now.order == DB_ORDER_UNKNOWN))) {
+		const int32_t result = prepare_question(call);
 		if (result != INBOXD_DONE)
 			return result;
-		if (convert_to_parameter(&c, &a->values[i], type, &ret[i]))
+		now = (struct db_time_settings){
+			db_present_zone(h->db), db_usual_time_settings(h->db).order};
+		if (!is_zone && now.order <= DB_ORDER_UNSTATED &&
+			db_ask_date_order(h->db, is_clean, &now.order, &err) != RC_OK)
+			return queue_fail_call(call, &err);
+	}
+	if (is_zone)
+		c->settings.zone = now.zone;
+	else
+		c->settings.order = now.order;
+	return INBOXD_DONE;
+}
+
+/* Leaves c->error set if the value is refused. */
+static int32_t convert_one(struct inboxd_call *call, bool has_session, struct conversion *c,
+	const struct inboxd_tree *value, const struct db_type *type, struct db_value *ret)
+{
+	for (const char *lacked = NULL; !convert_to_parameter(c, value, type, ret);) {
+		if (c->error == lacked ||
+			(c->error != times_need_zone && c->error != times_need_order))
+			break;
+		const int32_t result = find_time_setting(call, has_session, c);
+		if (result != INBOXD_DONE)
+			return result;
+		lacked = c->error;
+		c->error = NULL;
+		c->depth = 0;
+	}
+	return INBOXD_DONE;
+}
+
+int32_t parameters_convert(struct inboxd_call *call, const struct arguments *a,
+	const struct buf *oids, bool has_session, struct db_value *ret, struct err *ret_refusal)
+{
+	struct entry *entry = &call->host->entry;
+	struct conversion c = {&entry->arena, &entry->raw, .most_nodes = most_nodes(call->host)};
+	ret_refusal->rc = RC_OK;
+	for (uint32_t i = 0; i < a->n; i++) {
+		const bool is_bound = a->values == NULL || !convert_needs_type(&a->values[i]);
+		const struct db_type *type = NULL;
+		if (is_bound && (ret[i].data == NULL || ret[i].binary))
+			continue;
+		/* The server refuses a value for which the statement has no parameter. */
+		int32_t result = i < n_types(oids)
+			? parameters_find_type(call, oid_at(oids, i), &type)
+			: INBOXD_DONE;
+		if (result == INBOXD_DONE &&
+			(!is_bound || (type != NULL && convert_is_checked(type))))
+			result = convert_one(call, has_session, &c,
+				a->values != NULL ? &a->values[i]
+						  : &(struct inboxd_tree){.text = a->texts[i],
+							    .kind = INBOXD_OWN_TEXT},
+				type, &ret[i]);
+		if (result != INBOXD_DONE)
+			return result;
+		if (c.error == NULL)
 			continue;
 		(void)err_set(ret_refusal, RC_REJECT, "parameter $%u: %s", i + 1, c.error);
 		break;
@@ -115,9 +228,7 @@ int32_t parameters_find_type(struct inboxd_call *call, uint32_t oid, const struc
 		*ret = known;
 		return INBOXD_DONE;
 	}
-	if (h->hooks.before_sending != NULL)
-		h->hooks.before_sending(h->hooks.after_entry_arg);
-	const int32_t result = queue_run(call, NULL);
+	const int32_t result = prepare_question(call);
 	if (result != INBOXD_DONE)
 		return result;
 	return db_type_ask(h->db, oid, ret, &err) == RC_OK ? INBOXD_DONE

@@ -311,14 +311,6 @@ bool trial_may_have_bypassed(const struct trial *t, bool has_statements)
 	return w->trial.unprotected != NULL || (!has_statements && w->traits->may_bypass);
 }
 
-const char *trial_take_doubt(struct trial *t)
-{
-	const char *doubt = NULL;
-	for (size_t i = 0; doubt == NULL && i < t->worker.handlers.n_hosts; i++)
-		doubt = host_take_doubt(t->worker.handlers.hosts[i]);
-	return doubt;
-}
-
 enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say_fn *say, void *arg)
 {
 	struct worker *w = &t->worker;

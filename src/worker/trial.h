@@ -81,8 +81,6 @@ enum trial_outcome trial_run_parked(struct trial *t, const struct message *m,
 bool trial_was_unprotected(const struct trial *t);
 /* Returns whether the last message, which is done, may have worked outside of its transaction. */
 bool trial_may_have_bypassed(const struct trial *t, bool has_statements);
-/* Returns what host_take_doubt returns for any of the handlers. */
-const char *trial_take_doubt(struct trial *t);
 
 /* Runs a query after the messages and appends its values, with "|" between columns and a line feed
  * between rows. */

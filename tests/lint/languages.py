@@ -58,6 +58,8 @@ LANGUAGES = {
     "JavaScript": Language("lint-javascript", ".js .mjs .cjs", "node(js)?", [
         Linter("node --check", ["node", "--input-type=module", "--check"], reads_input=True)]),
     "Go": Language("lint-go", ".go", "", [Linter("gofmt", ["gofmt", "-e", "-d"], fails_by_output=True)]),
+    "Java": Language("lint-java", ".java", "", [  # The last option ends the run before a class is written.
+        Linter("javac", ["javac", "-Xlint:all", "-Werror", "-XDshould-stop.ifNoError=FLOW"])]),
     "Rust": Language("lint-rust", ".rs", "", [
         Linter("rustfmt", ["rustfmt", "--check", "--edition=2021", "--config=max_width=120,use_small_heuristics=Max"],
                reads_input=True, fails_by_output=True)]),

@@ -34,6 +34,7 @@ CASES = [
     ("src/a.py", "mypy", PYTHON, PYTHON_UNTYPED),
     ("src/a.js", "node --check", "export const a = globalThis.b?.c ?? 1;\n", "const a = 1;\nconst a = 2;\n"),
     ("tests/a.go", "gofmt", "package main\n\nfunc main() {}\n", "package main\n\nfunc  main() {}\n"),
+    ("tests/A.java", "javac", "class A {}\n", "class A { java.util.List b; }\n"),
     ("src/a.rs", "rustfmt", "mod b;\n\nfn main() {}\n", "fn  main() {}\n"),
     ("tests/a.php", "php -l", "<?php\necho 1;\n", "<?php\necho (1;\n"),
     ("tests/a.rb", "ruby -w", "puts 1\n", "def a\n  unused = 1\nend\n"),

@@ -292,7 +292,30 @@ func (in *Context) parameter(x any) C.tree {
 	case isNil:
 		return C.tree{}
 	}
-	return in.convert(x, in.parameter)
+	tree := in.convert(x, in.parameter)
+	if r.Kind() == reflect.Map && r.Type().Key().Kind() == reflect.String && tree.kind == C.INBOXD_OWN_JSON {
+		in.addMembers(&tree, r)
+	}
+	return tree
+}
+
+// addMembers gives the JSON of a map the values that a composite type needs, such as bytes and durations.
+// A map that writes its own JSON may have other members.
+func (in *Context) addMembers(tree *C.tree, r reflect.Value) {
+	if _, writesJSON := r.Interface().(json.Marshaler); writesJSON || tree.text.size == 0 {
+		return
+	}
+	in.maps++
+	defer func() { in.maps-- }()
+	keys := r.MapKeys()
+	members := in.trees(len(keys), func(i int) C.tree {
+		member := in.parameter(r.MapIndex(keys[i]).Interface())
+		member.name = in.copy(keys[i].String())
+		return member
+	})
+	tree.count, tree.items = 1, in.trees(1, func(int) C.tree {
+		return C.tree{kind: C.INBOXD_OWN_OBJECT, items: members, count: C.uint32_t(len(keys))}
+	})
 }
 
 // value is for a body or a result.
@@ -303,6 +326,9 @@ func (in *Context) valueOf(x driver.Valuer, inner func(any) C.tree) C.tree {
 	value, err := x.Value()
 	if err == nil && reflect.TypeOf(value) != reflect.TypeOf(x) {
 		return inner(value)
+	}
+	if in.maps != 0 { // It fails the message only if a composite type needs it.
+		return C.tree{kind: C.INBOXD_IS_INVALID}
 	}
 	if err != nil {
 		in.attach("error", err.Error())
@@ -393,6 +419,9 @@ func (in *Context) composite(x any, inner func(any) C.tree) C.tree {
 		items := in.trees(r.Len(), func(i int) C.tree { return inner(r.Index(i).Interface()) })
 		return C.tree{kind: C.INBOXD_OWN_ARRAY, items: items, count: C.uint32_t(r.Len())}
 	}
+	if in.maps != 0 {
+		return in.value(JSON{x})
+	}
 	in.misuse("a value of the type %T cannot be sent; for JSON, wrap it in inboxd.JSON{Value: ...}", x)
 	return C.tree{}
 }
@@ -426,6 +455,7 @@ type Context struct {
 	empty      *C.tree // A failed statement has left this in place of its rows.
 	isMisled   bool    // The plugin has read a value that a failure has left.
 	savepoints int
+	maps       int // So many are around the value that is being converted.
 }
 
 // Err returns an error if the message has failed.  Ask it before anything that a rollback cannot undo.

@@ -37,8 +37,9 @@
  *
  * Text and bytes.  A value is bytes.  Values from inboxd are followed by a NUL that is not counted;
  * values for inboxd need none.  Parameters of statements are sent as text: valid UTF-8 without NUL,
- * in the form that the type's input function reads.  The function bytea prepares bytes for a
- * `bytea`.  Reasons and log lines are UTF-8; other bytes are replaced.
+ * in the form that the type's input function reads.  A time, a duration or money that it might
+ * misread is rewritten, or fails the message: see docs/values.md.  The function bytea prepares
+ * bytes for a `bytea`.  Reasons and log lines are UTF-8; other bytes are replaced.
  *
  * Other languages.  This is plain C: no variadic functions, no bit fields, results and kinds of
  * fixed width, structs that are passed by value have two machine words.  In C++ catch every
@@ -59,7 +60,7 @@
  * 1.6  The callback collect.
  * 1.11 Trees, INBOXD_SECRET, INBOXD_PUBLISHES, statements, counters, and inboxd_describe.  The
  *      handler's own symbols win over those of inboxd's libraries.  An index or type that cannot
- *      be right fails the message; for a handler of an older header it causes a warning.
+ *      be right fails the message.
  * 1.12 INBOXD_BATCH_IF_ASKED and blame_handler.  Values that are converted by their types: read,
  *      execute and the functions beside them.
  * 1.13 INBOXD_JOIN_INSERTS and waited.
@@ -173,7 +174,9 @@ struct inboxd_tree {
 enum {
 	/* A string.  As a parameter it is what the type's input function reads, such as JSON. */
 	INBOXD_OWN_TEXT = 16,
-	INBOXD_OWN_JSON = 17,    /* The text is valid JSON. */
+	/* The text is valid JSON.  An object may have one item, an INBOXD_OWN_OBJECT with the same
+	 * members.  The fields of a composite type then get these, unless they hold JSON. */
+	INBOXD_OWN_JSON = 17,
 	INBOXD_OWN_DECIMAL = 18, /* The text is a whole number, and `count` its scale. */
 	/* The text is a number of nanoseconds.  A parameter of the type interval gets that time. */
 	INBOXD_OWN_DURATION = 19,
@@ -504,7 +507,7 @@ typedef int32_t inboxd_cancel_timeout_fn(
 
 /* A value of the consumer's `options:` by its path: "statement", "parameters/0", "limits/daily".
  * The default if the file has none.  data == NULL if there is neither.  A path that the table does
- * not have causes a warning. */
+ * not have fails the callback. */
 typedef struct inboxd_value inboxd_option_fn(struct inboxd_call *call, const char *path);
 
 /* The same as a number, see INBOXD_TEXT and following; -1 if there is none. */

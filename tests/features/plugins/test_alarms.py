@@ -37,13 +37,15 @@ class Alarms(Author):
         self.configure(unprotected="fail")
         self.assertIn("without a statement", self.attempt({}, status=1)["reason"])
 
-    def test_a_misspelt_option_fails_try(self):
+    def test_a_misspelt_option_fails_its_callback(self):
         for call in 'option(call, "%s")', 'option_number(call, "%s")', 'option_count(call, "%s")':
             for members in ".handle = own", ".handle = good, .open = own", ".handle = good, .check = own":
                 for name, status in ("limit", 0), ("limt", 1):
                     with self.subTest(call % name, members=members):
                         self.compile(HANDLER % ("host->" + call % name, members), *LIBPQ[:1])
-                        self.assertEqual('has no "limt"' in self.attempt({}, status=status).get("failed", ""), status)
+                        report = self.attempt({}, status=None if status else 0)
+                        self.assertEqual('has no "limt"' in report.get("reason", report["stderr"]), status, report)
+                        self.assertEqual(report.get("outcome") != "done", status)
 
     def test_the_last_line_says_whether_the_tests_have_passed(self):
         self.compile(plugin('if (inboxd_int(inboxd_body(in), "n") == 2) abort();'))

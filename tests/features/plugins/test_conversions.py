@@ -16,6 +16,8 @@ PARAMETERS = [
     ("pair", '{"b": "x"}', "(,x)"), ("pair[]", '[{"a": 1.0, "b": ""}]', '{"(1,\\"\\")"}'),
     ("text", '"a\\u0000"', ["NUL"]), ("text[]", '["a\\u0000"]', ["NUL"]), ("text", "NaN", ["NaN"]),
     ("jsonb[]", '["\\ud800"]', ["Unicode"]), ("pair", '{"c": 1}', ["no field"]),
+    ("name[]", json.dumps(["a" * 64]), ["would cut"]), ("name", '"a"', "a"),
+    ("money", '"12,30"', ["thousands"]), ("timestamptz", '"now o\'clock"', ["timestamp with time zone"]),
     ("int[]", "[1, [2]]", ["inner arrays"]),
     ("int[]", "[[1], [2, 3]]", ["inner arrays"]), ("int[]", "[[[[[[[1]]]]]]]", ["6 dimensions"]),
 ]
@@ -84,6 +86,29 @@ class Conversions(Author):
         cases = [(name, " ".join([amount] * 3)) for name, amount in (amounts | {"C": "12.30"}).items()]
         cases.append(("nowhere", ["lc_monetary"]))
         self.assert_results(cases, [{"locale": name, "v": "12.30"} for name, _ in cases])
+
+    def test_a_time_is_read_by_the_settings_that_its_message_has_made(self):
+        """The plugin passes a text by the lower-level header."""
+        self.site.sql(f"ALTER DATABASE {self.site.name} SET timezone = 'UTC'; CREATE TABLE kept (v timestamp)")
+        self.compile(plugin("""
+            inboxd_node body = inboxd_body(in);
+            const struct inboxd_value v = inboxd_text(inboxd_string(body, "v"));
+            if (inboxd_has(body, "set"))
+                inboxd_queue(in, inboxd_string(body, "set"));
+            return in->host->queue(in->call, "INSERT INTO kept VALUES ($1)", 1, &v);"""))
+        self.configure(workers=1, batch={"max": 100, "time": "5s"})
+        zoned, dotted = {"v": "2030-01-05T14:00:00+02:00"}, {"v": "04.03.2026"}
+        cases = [(zoned, "2030-01-05 12:00:00"), (zoned | {"set": "SET timezone = 'Asia/Tokyo'"}, None), (dotted, None),
+                 (dotted | {"set": "SET datestyle = 'DMY'"}, "2026-03-04 00:00:00"), (dotted, None),
+                 (dotted | {"set": "SET LOCAL datestyle = 'MDY'"}, "2026-04-03 00:00:00"),
+                 (dotted | {"set": "SELECT 1"}, None), ({"v": "1", "set": "SET timezone = 'Asia/Tokyo'"}, None)] * 3
+        for n, (body, _) in enumerate(cases):
+            self.site.publish("c", body, message_id=str(n))
+        self.start()
+        self.site.settle(self.daemon, "c")
+        self.assertCountEqual(self.site.sql("SELECT v::text FROM kept"), [(v,) for _, v in cases if v])
+        self.assertCountEqual(self.site.sql("SELECT key::int FROM messaging.parked_view"),
+                              [(n,) for n, (_, v) in enumerate(cases) if not v])
 
     def test_json_has_its_content_type_unless_the_properties_name_one(self):
         self.compile(plugin("""
@@ -186,6 +211,43 @@ class ChangingTypes(Author):
         self.site.sql("ALTER TABLE kept ALTER v TYPE bytea USING NULL")
         self.send({"v": "\0"})
         self.assertEqual(self.site.sql("SELECT v::text FROM kept WHERE v IS NOT NULL"), [("\\x00",)])
+
+    def widen_during_a_backlog(self, code, flags=0):
+        self.site.sql("CREATE TABLE kept (v int)")
+        self.compile(plugin(code, more=f".flags = {flags}"))
+        self.configure(workers=1)
+        self.start()
+        self.send({"v": 1}, 30)
+        with self.site.connect() as migration:
+            migration.cursor().execute("BEGIN; ALTER TABLE kept ALTER v TYPE bigint")
+            for n in range(20):
+                self.site.publish("c", {"v": 2**40}, message_id=f"large {n}")
+            self.daemon.wait_for(lambda: self.events("parked") or self.site.value(
+                "SELECT count(*) FROM pg_locks WHERE relation = 'kept'::regclass AND NOT granted "
+                "AND waitstart < clock_timestamp() - interval '0.2 s'"), "a wait for the lock")
+            migration.cursor().execute("COMMIT")
+        self.site.settle(self.daemon, "c")
+        self.assertEqual((self.site.count("kept"), self.events("parked")), (50, []))
+        self.assertEqual(self.parked(self.send({"v": 2**70}))["sqlstate"], "22003")
+
+    def test_a_large_value_waits_for_the_alter_table_that_makes_room(self):
+        self.widen_during_a_backlog('inboxd_exec(in, "SELECT 1");' + INSERT)
+
+    def test_a_large_value_of_a_joined_row_waits_for_it_too(self):
+        self.widen_during_a_backlog(INSERT, "INBOXD_JOIN_INSERTS")
+
+    def test_an_integer_is_checked_as_soon_as_its_column_holds_times(self):
+        for flags in "0", "INBOXD_JOIN_INSERTS":
+            self.site.sql("DROP TABLE IF EXISTS kept; CREATE TABLE kept (v bigint)")
+            self.compile(plugin(INSERT, more=f".flags = {flags}"))
+            self.configure(workers=1)
+            self.start()
+            self.send({"v": 1893461201}, 30)
+            self.site.sql("ALTER TABLE kept ALTER v TYPE timestamptz USING to_timestamp(v)")
+            self.send({"v": 1893461201}, 2)
+            self.assertEqual(self.site.sql("SELECT extract(epoch FROM v), count(*) FROM kept GROUP BY 1"),
+                             [(1893461201, 32)])
+            self.daemon.stop()
 
     def test_within_one_message(self):
         self.site.sql("CREATE TABLE kept (v text); CREATE SCHEMA other; CREATE TABLE other.kept (v jsonb)")

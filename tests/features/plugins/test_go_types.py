@@ -49,3 +49,15 @@ class GoTypes(Author):
                 wrong.append(f"{label}: {stored} {reasons.get(str(n), '')}")
         self.assertEqual(len(wrong), 0, f"of {count} values with VALUES_SEED={values.SEED}:\n" + "\n".join(wrong))
         self.assertGreater(compared, max(300, 0.9 * count))
+
+    def test_a_map_fills_a_composite_type_with_its_values(self):
+        shutil.copy(shared("go_types", build) / "p.so", self.handlers)
+        self.site.sql("CREATE TYPE race AS (laps interval[]); CREATE TYPE one AS (\"A\" int); "
+                      "CREATE TYPE job AS (raw bytea, took interval, price numeric, doc jsonb, race race, plain one); "
+                      "CREATE TABLE jobs (single job, list job[], doc jsonb)")
+        self.start()
+        self.send({"seed": 0, "map": True})
+        job = {"raw": "\\x00ff", "took": "00:00:02", "price": 12.3, "doc": 5, "race": {"laps": ["00:01:00"]},
+               "plain": {"A": 1}}
+        self.assertEqual(self.site.sql("SELECT to_jsonb(single), to_jsonb(list), doc FROM jobs"),
+                         [(job, [job], {"a": [1], "b": "AP8="})], self.events("parked"))

@@ -140,3 +140,19 @@ class SqlValues(Author):
         self.configure(**sql("SELECT $1::jsonb", "json:/v", typed=False))
         done = run([self.site.build.inboxd, "-c", self.site.config, "--check"], 78)
         self.assertRegex(done.stdout + done.stderr, r"remove this option.*\$1::text::jsonb")
+
+    def test_binary_headers_are_written_as_a_bytea_is(self):
+        self.site.sql("CREATE TABLE kept (v jsonb)")
+        self.configure(**sql("INSERT INTO kept VALUES ($1)", "headers"))
+        self.site.publish("c", "", message_id="a", headers={"a": b"\xff\x01", "b": [b"\0\1"], "c": b"text", "d": "\0"})
+        self.start()
+        self.site.settle(self.daemon, "c")
+        self.assertEqual(self.site.sql("TABLE kept"), [({"a": "\\xff01", "b": ["\\x0001"], "c": "text", "d": "\\x00"},)])
+
+    def test_large_json_needs_no_tree_unless_its_type_has_parts(self):
+        self.site.sql("CREATE TABLE kept (doc json, list int[])")
+        self.configure(worker={"memory_max": "64MiB"}, **sql("INSERT INTO kept VALUES ($1, $2)", ["json:/a", "json:/b"]))
+        self.start()
+        self.send({"a": [0] * 300000, "b": [1]})
+        self.assertEqual(self.site.sql("SELECT json_array_length(doc), list FROM kept"), [(300000, [1])])
+        self.assertIn("raise worker.memory_max", self.parked(self.send({"b": [0] * 300000}))["detail"])

@@ -44,8 +44,8 @@ def setup_of(seed, mode=None):
     if setup.mode == "backlog" or setup.is_backlog:
         return backlog_setup(seed, mode if setup.is_backlog else None)
     defaults = [rng.choice(DEFAULTS)] if rng.random() < 0.4 else []
-    if setup.is_sql and "datestyle" not in dict(defaults):
-        defaults.append(("datestyle", "ISO, MDY"))  # Without a stated order, the handler rejects 03.04.26.
+    if (setup.is_sql or setup.is_plugin) and "datestyle" not in dict(defaults):
+        defaults.append(("datestyle", "ISO, MDY"))  # Without a stated order, inboxd rejects 03.04.2026.
     level = rng.choices(LEVELS, (1, 1, 3) if setup.is_parallel else (8, 1, 1))[0]
     if level != LEVELS[0]:
         defaults.append(("default_transaction_isolation", level))

@@ -28,8 +28,8 @@ static void expect_try(const char *body, const char *outcome)
 	ck_assert_int_eq(fclose(file), 0);
 	const bool is_done = inboxctl(&w, "inboxd", ARGS("try", "main", path)) == 0;
 	const char *seen = is_done ? "done" : "failed";
-	if (strstr(said, "SET datestyle") != NULL)
-		seen = is_done ? "warned" : "refused";
+	if (!is_done && strstr(said, "SET datestyle") != NULL)
+		seen = "refused";
 	ck_assert_msg(strcmp(seen, outcome) == 0, "%s is %s: %.1000s", body, seen, said);
 }
 
@@ -37,14 +37,15 @@ START_TEST(each_type_with_dates_is_checked)
 {
 	static const char *const cases[][3] = {
 		{"date", "04.03.2026", "refused"},
-		{"date", "04/03/2026", "warned"},
-		{"timestamp", "4.3.26 10:00", "refused"},
+		{"date", "04/03/2026", "refused"},
+		{"timestamp", "4.3.2026 10:00", "refused"},
 		{"date[]", "{2026-01-02,01/02/2026,04.03.2026}", "refused"},
 		{"timestamptz[]", "{2026-01-02 03:04:05.06-07,2026-03-04}", "done"},
 		{"birthday[]", "{04.03.2026}", "refused"},
 		{"tsrange", "[2026-01-01 10:00,04.03.2026)", "refused"},
 		{"datemultirange", "{[04.03.2026,)}", "refused"},
-		{"stay", "(7,04.03.2026)", "warned"},
+		{"stay", "(7,04.03.2026)", "refused"},
+		{"stay", "(7,2026-03-04)", "done"},
 		{"label", "04.03.2026", "done"},
 	};
 	world_begin(&w, "dates");
@@ -76,14 +77,15 @@ static void make_samples(void)
 		"CREATE TABLE sample AS SELECT row_number() OVER () n, t, gap, "
 		"read_as(t, 'MDY') <> read_as(t, 'DMY') differs "
 		"FROM "
-		"unnest('{04_03_2026,1_12_26,05_05_2026,03_13_2026,2026_03_04,4_Mar_05,Mar_4_2026}'"
+		"unnest('{04_03_2026,1_12_2026,05_05_2026,03_13_2026,2026_03_04,4_Mar_2005,Mar_4_"
+		"2026}'"
 		"::text[]) d, "
 		"unnest(ARRAY['.', '. ', '/', '-', ' ']) gap, "
 		"unnest(ARRAY['@', ' Wed, @ 01:02:03.04-05', '10:11 @']) form, "
 		"replace(form, '@', replace(d, '_', gap)) t WHERE read_as(t, 'MDY') IS NOT NULL");
 }
 
-START_TEST(exactly_the_dates_that_depend_on_the_order_are_parked_or_warned_of)
+START_TEST(exactly_the_dates_that_depend_on_the_order_are_parked)
 {
 	world_begin(&w, "dates");
 	make_samples();
@@ -103,12 +105,11 @@ START_TEST(exactly_the_dates_that_depend_on_the_order_are_parked_or_warned_of)
 	WAIT_FOR(effects(&w) + parked(&w, NULL) == n && is_settled(w.queue), 30);
 	ck_assert_str_eq(
 		sql_text(&w,
-			"SELECT string_agg(t, ' | ') FROM sample WHERE (differs IS TRUE AND gap ^@ "
-			"'.') <> "
+			"SELECT string_agg(t, ' | ') FROM sample WHERE (differs IS TRUE) <> "
 			"(t::bytea IN (SELECT body FROM parked WHERE detail ~ 'datestyle'))"),
 		"");
-	ck_assert_int_eq(log_lines(&d, "done_with_warning"),
-		sql_int(&w, "SELECT count(*) FROM sample WHERE differs AND NOT gap ^@ '.'"));
+	ck_assert_int_eq(
+		effects(&w), sql_int(&w, "SELECT count(*) FROM sample WHERE differs IS NOT TRUE"));
 	ck_assert_int_gt(parked(&w, NULL), 0);
 	ck_assert_int_eq(log_lines(&d, "04.03.2026") + log_lines(&d, "04/03/2026"), 0);
 	world_end(&w);
@@ -116,4 +117,4 @@ START_TEST(exactly_the_dates_that_depend_on_the_order_are_parked_or_warned_of)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(60, "integration/dates", each_type_with_dates_is_checked,
-	exactly_the_dates_that_depend_on_the_order_are_parked_or_warned_of)
+	exactly_the_dates_that_depend_on_the_order_are_parked)

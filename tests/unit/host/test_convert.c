@@ -11,6 +11,12 @@ static const struct db_type text = {DB_FORM_TEXT}, boolean = {DB_FORM_BOOL};
 static const struct db_type integer = {DB_FORM_INTEGER}, numeric = {DB_FORM_NUMBER};
 static const struct db_type bytea = {DB_FORM_BYTEA}, json = {DB_FORM_JSON};
 static const struct db_type timestamp = {DB_FORM_TIMESTAMP}, interval = {DB_FORM_INTERVAL};
+static const struct db_type date = {DB_FORM_DATE}, instant = {DB_FORM_TIMESTAMPTZ};
+static const struct db_type name = {.is_name = true}, dates = {DB_FORM_ARRAY, ',', &date};
+static const struct db_type period = {DB_FORM_RANGE, .element = &date};
+static const struct db_type periods = {DB_FORM_MULTIRANGE, .element = &period};
+static const struct db_field stay_fields[] = {{"s", &text}, {"d", &date}};
+static const struct db_type stay = {DB_FORM_ROW, .fields = stay_fields, .n_fields = 2};
 static const struct db_type hstore = {DB_FORM_HSTORE}, dollars = {DB_FORM_MONEY};
 static const struct db_type euros = {DB_FORM_MONEY, .has_decimal_comma = true};
 static const struct db_type texts = {DB_FORM_ARRAY, ',', &text};
@@ -90,23 +96,51 @@ static const struct {
 	{{INBOXD_OWN_DURATION, "1500000000"}, &interval, "1.500000000 seconds"},
 	{{INBOXD_OWN_DURATION, "15"}, &integer, "15"},
 	{{INBOXD_OWN_DURATION, "15"}, &as_json, "15"},
-	{J("15"), &interval, "15"},
+	{{INBOXD_OWN_DURATION, "2000000000"}, &instant, "!a duration is no date"},
+	{J("15"), &interval, "!without a unit"},
+	{J("{\"seconds\": 5}"), &interval, "!no duration"},
+	{OF(interval, "-1 2:00:00"), &interval, "-1 2:00:00"},
+	{OF(instant, "2030-01-05 14:00:00+02"), &timestamp, "2030-01-05 14:00:00+02"},
+	{OF(integer, "20300105"), &date, "2030-01-05"},
+	{TEXT("[0:1]={ \"5 Jan 2030\" , null }"), &dates, "[0:1]={ \"2030-01-05\", null }"},
+	{TEXT("{{20300105},{2030\\0106}}"), &dates, "{{\"2030-01-05\"},{\"2030-01-06\"}}"},
+	{TEXT("{20300105"), &dates, "!no array, row or range"},
+	{TEXT("{1.2.03}"), &dates, "!no century"},
+	{TEXT("(\"a\"\",)\",20300105)"), &stay, "(\"a\"\",)\",\"2030-01-05\")"},
+	{TEXT("(1.2.03,)"), &stay, "(1.2.03,)"},
+	{TEXT("(a)"), &stay, "!no array, row or range"},
+	{TEXT("empty"), &period, "empty"},
+	{J("[20300105, \"2030-02-01\"]"), &period, "[\"2030-01-05\",\"2030-02-01\"]"},
+	{TEXT("{[20300105,), (,20200105]}"), &periods, "{[\"2030-01-05\",), (,\"2020-01-05\"]}"},
+	{TEXT("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"), &name,
+		"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"},
+	{TEXT("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"), &name,
+		"!would cut it"},
+	{OF(convert_json, "[\"YQ==\"]"), &byteas, "{\"\\\\x59513d3d\"}"},
+	{OF(convert_json_of_msgpack, "[\"YQ==\"]"), &byteas, "!as Base64"},
+	{OF(convert_json_of_msgpack, "[\"YQ==\"]"), &texts, "{\"YQ==\"}"},
+	{BYTES("\xff"), &as_json, "\"\\\\xff\""},
+	{{INBOXD_IS_BYTES, "a\0", .size = 2}, &as_json, "\"\\\\x6100\""},
 
 	{J("12.30"), &dollars, "12.30"},
 	{J("-12.30"), &euros, "-12,30"},
 	{J("1.230"), &euros, "1,230"},
 	{J("\"12.30\""), &euros, "12,30"},
-	{J("\"1.230\""), &euros, "1.230"},
+	{J("\"1.230\""), &euros, "!for thousands or"},
 	{J("\"1.230.000\""), &euros, "1.230.000"},
-	{J("\"1.20-\""), &euros, "1.20-"},
-	{J("\"1.20 EUR\""), &euros, "1.20 EUR"},
-	{J("\"1.2E\""), &euros, "1.2E"},
-	{J("\"1.2-\""), &euros, "1.2-"},
-	{J("\"$1.20\""), &euros, "$1.20"},
-	{J("\"1.2.30\""), &euros, "1.2.30"},
+	{J("\"1.20-\""), &euros, "!for thousands or"},
+	{J("\"1.20 EUR\""), &euros, "!for thousands or"},
+	{J("\"1.2E\""), &euros, "!for thousands or"},
+	{J("\"1.2-\""), &euros, "!for thousands or"},
+	{J("\"$1.20\""), &euros, "!for thousands or"},
+	{J("\"1.2.30\""), &euros, "!for thousands or"},
 	{J("12"), &euros, "12"},
-	{TEXT("12.30"), &euros, "12.30"},
-	{OF(text, "12.30"), &euros, "12.30"},
+	{TEXT("12.30"), &euros, "12,30"},
+	{TEXT("1.230,50"), &euros, "1.230,50"},
+	{TEXT("12,30"), &dollars, "!for thousands or"},
+	{TEXT("$1,230.50"), &dollars, "$1,230.50"},
+	{OF(text, "12.30"), &euros, "12,30"},
+	{OF(euros, "1.230"), &euros, "1.230"},
 
 	{J("\"ab\""), &bytea, "bytes ab"},
 	{J("\"\\\\x61 62\""), &bytea, "\\x61 62"},

@@ -80,7 +80,7 @@ START_TEST(only_values_that_depend_on_their_types_are_converted)
 	uint32_t types[] = {TEXT, TEXT, BYTEA, INTEGER, INTEGER};
 	const struct buf oids = {.data = (uint8_t *)types, .size = 4 * sizeof *types};
 	struct err refusal = {.rc = RC_RETRY};
-	ck_assert_int_eq(parameters_convert(call, &a, &oids, got, &refusal), INBOXD_DONE);
+	ck_assert_int_eq(parameters_convert(call, &a, &oids, true, got, &refusal), INBOXD_DONE);
 	ck_assert(refusal.rc == RC_OK && !got[2].binary);
 	ck_assert_str_eq(got[2].data, "ab");
 	ck_assert_str_eq(got[3].data, "3");
@@ -99,7 +99,7 @@ START_TEST(the_first_value_that_does_not_fit_is_named)
 	struct db_value got[3];
 	struct err refusal;
 	ck_assert_int_eq(parameters_convert(call, &(struct arguments){3, .values = values}, &oids,
-				 got, &refusal),
+				 true, got, &refusal),
 		INBOXD_DONE);
 	ck_assert_int_eq(refusal.rc, RC_REJECT);
 	ck_assert_str_eq(refusal.text,

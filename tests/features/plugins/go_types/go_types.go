@@ -94,7 +94,7 @@ func samples(seed int64) (all []sample) {
 		{"bigint", level(r.Int31())}, {"text", name(text())}, {"text", text()}, {"boolean", r.Intn(2) == 0},
 		{"bigint", -r.Int63()}, {"smallint", int8(r.Int())}, {"bigint", r.Uint32()}, {"real", r.Float32()},
 		{"float8", r.NormFloat64()}, {"float8", math.Inf(-1)}, {"bytea", []byte(text() + "\x00")},
-		{"timestamptz", moment(19800)}, {"timestamptz", moment(1172)}, {"timestamp", moment(-3600)},
+		{"timestamptz", moment(19800)}, {"timestamptz", moment(1172)}, {"timestamp", moment(0)},
 		{"date", moment(43200)}, {"text", sql.NullString{String: text(), Valid: true}}, {"bigint", sql.NullInt64{}},
 	}
 	others := []sample{
@@ -165,6 +165,12 @@ func handle(in *inboxd.Context) error {
 	all := samples(body.Member("seed").Int())
 	if body.Has("conninfo") {
 		return storeByDrivers(body.Member("conninfo").Text(), all)
+	}
+	if body.Has("map") {
+		job := map[string]any{"raw": []byte{0, 255}, "took": 2 * time.Second, "price": cents(1230), "doc": cents(5),
+			"race": map[string][]time.Duration{"laps": {time.Minute}}, "plain": struct{ A int }{1}}
+		lenient := map[string]any{"a": broken{1}, "b": []byte{0, 255}}
+		return in.Queue("INSERT INTO jobs VALUES ($1, $2, $3)", job, []any{job}, lenient)
 	}
 	n := body.Member("n").Int()
 	return in.Queue(insert(all[n].column), n, "inboxd", all[n].value)
