@@ -3,11 +3,6 @@
  * without a time limit, hold them in memory, and fail with methods that they do not expect. */
 #include "mq/internal.h"
 
-#include <poll.h>
-
-#include "base/clock.h"
-#include "mq/tcp.h"
-
 static enum rc out_of_order(struct mq_conn *c, const char *what, struct err *err)
 {
 	c->is_lost = true;
@@ -180,20 +175,6 @@ static enum rc on_body(
 	ret->kind = MQ_BODY;
 	ret->piece = piece;
 	return RC_OK;
-}
-
-enum rc mq_keep_alive(struct mq_conn *c, struct err *err)
-{
-	uint64_t idle_ms = clock_ms() - c->written_ms;
-	if (idle_ms < c->heartbeat_s * UINT64_C(500))
-		return RC_OK;
-	if (mq_wait_fd(c->fd, POLLOUT, 0, -1, NULL) == RC_OK)
-		return mq_heartbeat(c, err);
-	if (idle_ms < c->patience_ms)
-		return RC_OK;
-	c->is_lost = true;
-	return err_set(err, RC_UNAVAILABLE, "writing to the broker timed out after %u s",
-		(unsigned)(idle_ms / 1000));
 }
 
 static enum rc read_frame(struct mq_conn *c, struct mq_event *ret, bool *ret_more, struct err *err)

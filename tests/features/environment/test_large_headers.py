@@ -13,7 +13,8 @@ class LargeHeaders(Case):
     options = {"journal": "1h"}
 
     def send_by_dead_letter(self, n):
-        self.site.declare("wait", **{"x-message-ttl": 0, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "q"})
+        to_q = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "q"}
+        self.site.declare("wait", **{"x-message-ttl": 0}, **to_q)
         body = json.dumps({"id": f"a:{n}", "tenant": "a", "n": n, "sleep": 0})
         properties = pika.BasicProperties(message_id=f"a:{n}", headers={"padding": "x" * (FRAME - 100)})
         self.site.channel.basic_publish("", "wait", body, properties)
