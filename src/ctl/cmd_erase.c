@@ -41,9 +41,9 @@ struct erased {
 };
 
 static const char *const out_of_reach[] = {
-	"messages that the selection misses, such as those from before history.search: look for "
-	"them with inboxctl find --text VALUE --since TIME",
-	"results whose history has expired, unless you select them by --key",
+	"messages that the selection misses, such as those of a consumer without history.search: "
+	"look for them with inboxctl find --text VALUE --since TIME",
+	"results whose history has expired, unless you select them by --key or --text",
 	"keys, which stay so that copies are duplicates, and the names of entities and groups",
 	"your own tables, and what endpoints and programs have stored or logged",
 	"messages and dead letters that are in the broker, and the copies in a journal until they "
@@ -66,7 +66,7 @@ static uint64_t number(const struct db_result *res, size_t column)
 static void erase_unrelated(struct erase *e, const char *json, bool is_dry, struct erased *ret)
 {
 	static const char count_sql[] =
-		"SELECT count(*), 0 FROM (SELECT $1::jsonb || '{\"outbox_rows\": 0}') t (s), "
+		"SELECT count(*), 0 FROM (SELECT $1::jsonb) t (s), "
 		"@.select_unrelated(s, ARRAY(SELECT m FROM @.select_messages(s, 1000, NULL) m))";
 	AUTO(result) struct db_result *res = e->with_outbox && !is_dry
 		? selection_run(&e->selection, "SELECT * FROM @.erase_unrelated($1, $2)",
@@ -85,11 +85,9 @@ static void erase_unrelated(struct erase *e, const char *json, bool is_dry, stru
 /* Returns the selection of the remaining matches, which the caller frees, or NULL. */
 static char *run_step(struct erase *e, const char *json, bool is_dry, struct erased *ret)
 {
-	AUTO(result) struct db_result *res = selection_run(&e->selection,
-		"SELECT * FROM @.erase($1::jsonb || $2::jsonb, $3, $4)",
-		VALUES(value_text(json),
-			value_text(e->only_history ? "{\"in_history\": true}" : "{}"),
-			VALUE_INT(is_dry), value_text(e->reason)));
+	AUTO(result) struct db_result *res =
+		selection_run(&e->selection, "SELECT * FROM @.erase($1, $2, $3)",
+			VALUES(value_text(json), VALUE_INT(is_dry), value_text(e->reason)));
 	for (size_t i = 0; i < N_COUNTS; i++)
 		ret->counts[i] += number(res, i);
 	ret->unconfirmed += number(res, UNCONFIRMED);
@@ -140,9 +138,12 @@ static bool run_pass(struct erase *e, bool is_dry, struct erased *ret)
 {
 	bool has_refused = false;
 	buf_clear(&ret->left);
+	buf_clear(&e->selection.unread);
+	e->selection.digest = 0;
 	while (selection_next_database(&e->selection)) {
 		const size_t n_left = ret->left.size;
-		AUTO(free) char *json = selection_json(&e->selection, false);
+		AUTO(free) char *json = selection_read(
+			&e->selection, e->only_history ? "\"in_history\": true, " : "", 0);
 		AUTO(free) char *rest = run_step(e, json, is_dry, ret);
 		AUTO(result) struct db_result *steps = rest != NULL
 			? selection_run(&e->selection, "SELECT * FROM @.erase_steps($1)",
@@ -155,6 +156,11 @@ static bool run_pass(struct erase *e, bool is_dry, struct erased *ret)
 		if (!e->only_history)
 			erase_unrelated(e, json, is_dry, ret);
 	}
+	if (e->selection.unread.size != 0)
+		buf_addf(&ret->left,
+			"%slook at those with inboxctl history or parked show, and erase them by "
+			"--id or --key\n",
+			buf_str(&e->selection.unread));
 	return has_refused;
 }
 
@@ -260,11 +266,13 @@ static int erase(struct ctl *ctl)
 		if (!ctl_says_yes("This cannot be undone. "))
 			ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
 	}
+	e->selection.digest = 0;
 	for (int i = 0; i < PASSES; i++) {
-		const uint64_t before = total(&done);
+		const uint64_t before = total(&done), matches = e->selection.digest;
 		if (run_pass(e, false, &done))
 			(void)usleep(PAUSE_US);
-		else if (total(&done) == before)
+		else if (total(&done) == before &&
+			(e->selection.digest == 0 || e->selection.digest == matches))
 			break;
 	}
 	const bool is_complete = done.left.size == 0;

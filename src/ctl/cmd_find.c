@@ -33,7 +33,7 @@ static const char timeline_sql[] =
 	"CASE WHEN erased_at IS NOT NULL THEN 'erased' END), ''), "
 	"to_jsonb(t) || jsonb_build_object('at', " UTC_US("at") ", 'finished_at', " UTC_US("finished_at")
 	", 'next_at', " UTC_US("next_at") ", 'erased_at', " UTC_US("erased_at") "), is_match "
-	"FROM @.timeline($1::jsonb || '{\"outbox_rows\": 0}', $2) t";
+	"FROM @.timeline($1, $2) t";
 /* clang-format on */
 
 /* Holds the timeline of one database. */
@@ -80,7 +80,7 @@ static int find(struct ctl *ctl)
 	AUTO(free) struct cursor *cursors =
 		xcalloc(ctl->config != NULL ? ctl->config->n_databases : 1, sizeof *cursors);
 	while (selection_next_database(&f->selection)) {
-		AUTO(free) char *json = selection_json(&f->selection, false);
+		AUTO(free) char *json = selection_read(&f->selection, "", limit);
 		cursors[n_cursors++].rows = selection_run(
 			&f->selection, timeline_sql, VALUES(value_text(json), VALUE_INT(limit)));
 	}
@@ -102,6 +102,7 @@ static int find(struct ctl *ctl)
 	(void)fflush(stdout);
 	if (n_matches >= limit || n_rows - n_matches >= 10 * limit)
 		(void)fputs("there may be more: see --limit, --until\n", stderr);
+	selection_warn_of_unread(&f->selection);
 	const bool is_partial = selection_lacks_history(&f->selection);
 	for (size_t i = 0; i < n_cursors; i++)
 		db_result_free(cursors[i].rows);

@@ -158,7 +158,8 @@ enum { MUST_LOOK_FURTHER, ID, STATE, KEY, HAS_OMITTED };
 static struct db_result *select_messages(struct rehearsal *r)
 {
 	const struct config_consumer *c = r->sides[SIDE_PRESENT].consumer;
-	AUTO(free) char *json = selection_json(&r->selection, false);
+	AUTO(free) char *json = selection_read(&r->selection, "", 0);
+	selection_warn_of_unread(&r->selection);
 	for (uint64_t most = r->limit + 1;; most *= 4) {
 		struct db_result *res = selection_run(&r->selection, select_sql,
 			VALUES(value_text(json),
@@ -295,7 +296,8 @@ static int rehearse(struct ctl *ctl)
 		.is_json = ctl->json, .is_limited = db_result_rows(list) > r->limit};
 	for (size_t i = MIN(db_result_rows(list), r->limit); i-- != 0;)
 		rehearse_message(r, list, i, &report);
-	return rehearsal_report_end(&report);
+	const int status = rehearsal_report_end(&report);
+	return status == EX_OK && r->selection.unread.size != 0 ? EX_DATAERR : status;
 }
 
 static enum rc take_size(void *to, const char *option, const char *argument, struct err *err)

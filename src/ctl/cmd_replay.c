@@ -160,7 +160,8 @@ static void show_plan(const struct replay *r, const struct db_result *plan)
 static uint64_t start(struct replay *r, const char *request)
 {
 	struct ctl *ctl = &r->selection.ctl;
-	AUTO(free) char *json = selection_json(&r->selection, false);
+	AUTO(free) char *json = selection_read(&r->selection, "\"in_history\": true, ", 0);
+	selection_warn_of_unread(&r->selection);
 	const bool skips_caused = r->caused != NULL && strcmp(r->caused, "skip") == 0;
 	AUTO(result) struct db_result *plan = selection_run(
 		&r->selection, plan_sql, VALUES(value_text(json), VALUE_INT(skips_caused)));

@@ -24,6 +24,16 @@ struct buf terms_search_value(const struct source *s, const struct source_messag
 	return digits;
 }
 
+bool terms_is_unusable(const struct source *s, const struct source_message *sm)
+{
+	struct buf value = {0};
+	struct err ignored;
+	const bool is_unusable = source_has(s, SOURCE_NEEDS_BODY) &&
+		source_get(s, sm, SOURCE_AS_KEY, &value, &ignored) == SOURCE_UNUSABLE;
+	buf_done(&value);
+	return is_unusable;
+}
+
 void terms_add(struct buf *out, const char *name, struct bytes value)
 {
 	if (value.size == 0)

@@ -9,6 +9,8 @@
 /* Returns the value of one source of history.search, which the caller frees.  Nobody could type the
  * binary data of Protobuf or MessagePack, so that is in hexadecimal. */
 struct buf terms_search_value(const struct source *s, const struct source_message *sm);
+/* Returns whether the source needs a body that it cannot use, so that its value is unknown. */
+bool terms_is_unusable(const struct source *s, const struct source_message *sm);
 /* Appends a term to the terms in `out`, unless the value is empty. */
 void terms_add(struct buf *out, const char *name, struct bytes value);
 /* Appends a term as the SQL function hash_term gives it, behind a space if `out` has one already.

@@ -6,15 +6,19 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "inbox/action.h"
+#include "inbox/search.h"
 #include "message/draft.h"
+
+#include <inttypes.h>
 
 enum { PARAMETERS_MAX = 5, IDS_MAX = 10000 };
 
 /* All visitors share one session, so a search must end before their waiting calls expire. */
-enum { SEARCH_LIMIT_S = 5 };
+enum { SEARCH_LIMIT_S = 5, SEARCH_MATCHES = 100, SEARCH_BODY_MAX = 16 << 20 };
 
 /* A call while it runs. */
 struct running {
+	struct db_conn *db;
 	size_t n;
 	struct db_value args[PARAMETERS_MAX];
 	struct draft draft; /* its memory has the arguments */
@@ -111,6 +115,23 @@ static enum rc prepare_ids(struct running *r, struct err *err)
 		"one action takes at most %d messages, so nothing was done: use inboxctl", IDS_MAX);
 }
 
+/* Completes the selection, and adds the number and the names of the messages that were not read. */
+static enum rc prepare_search(struct running *r, struct err *err)
+{
+	AUTO(search) struct search_report report = {0};
+	const struct search_limits limits = {.statement_ms = 1000 * SEARCH_LIMIT_S,
+		.total_ms = 1000 * SEARCH_LIMIT_S,
+		.max_bytes = SEARCH_BODY_MAX,
+		.most = SEARCH_MATCHES};
+	if (search_read(r->db, r->args[0].data, limits, &report, err) != RC_OK)
+		return err->rc;
+	struct arena *memory = &r->draft.memory;
+	r->args[0] = value_text(arena_printf(memory, "%s", buf_str(&report.selection)));
+	r->args[r->n++] = value_text(arena_printf(memory, "%" PRIu64, report.n_unread));
+	r->args[r->n++] = value_text(arena_printf(memory, "%s", buf_str(&report.unread)));
+	return RC_OK;
+}
+
 /* ---- the table ------------------------------------------------------------------------------- */
 
 /* clang-format off */
@@ -172,8 +193,15 @@ static const struct api_call calls[] = {
 		"SELECT json_build_object('names', ARRAY(SELECT DISTINCT name FROM @.search_view "
 		"ORDER BY 1), 'consumers', ARRAY(SELECT name FROM @.consumer ORDER BY 1))"},
 	{"search", false, {"/selection", "/most"},
-		ROWS("SELECT * FROM @.timeline($1, least($2::bigint, 100))"),
-		.if_slow = "choose a shorter time range, or add a value or a key"},
+		/* Rows of the kind "unread" come last, and say what the search has not seen. */
+		"SELECT coalesce(json_agg(r.row), '[]') FROM ("
+		"SELECT to_json(t) FROM @.timeline($1, least($2::bigint, 100)) t UNION ALL "
+		"SELECT json_build_object('kind', 'unread', 'detail', $3 || ' could not be read, and may match: ' || $4) "
+		"WHERE $3::text <> '0' UNION ALL "
+		"SELECT json_build_object('kind', 'unread', 'detail', 'Only a part of the outbox was read: use inboxctl find') "
+		"FROM @.read_selection($1) s WHERE EXISTS (SELECT FROM @.outbox_rows(s.outbox_rows + 1) o "
+		"GROUP BY o.kind HAVING count(*) > s.outbox_rows)) r (row)",
+		prepare_search, .if_slow = "choose a shorter time range, or add a value or a key"},
 	{"charts", false, {"/range_s"}, "SELECT @.history_chart($1)"},
 	{"replays", false, {"/before"},
 		ROWS("SELECT * FROM @.replay_view WHERE id < coalesce($1, 2147483647) "
@@ -233,7 +261,7 @@ enum rc api_run(const struct api_call *call, struct db_conn *db, const char *per
 {
 	AUTO(result) struct db_result *res = NULL;
 	AUTO(free) char *who = xasprintf("%s (page)", person);
-	struct running r = {0};
+	struct running r = {.db = db};
 	enum rc rc = take_arguments(call, input, &r, err);
 	if (rc == RC_OK)
 		rc = action_run(db, who, call->if_slow != NULL ? 1000 * SEARCH_LIMIT_S : 0,

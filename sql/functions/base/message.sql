@@ -118,7 +118,8 @@ END $$;
 
 -- Returns the term for a named value, as src/message/terms.c writes it.  The names of history.search have no colon.  The
 -- others are ":key", ":of", ":cause" and ":from" for the uid, key and consumer of the message that has sent this one,
--- ":replays" for replay_of, and in the history ":build" and ":version" for the plugin that has handled it.
+-- ":replays" for replay_of, ":unread" for a name whose source could not use the body, and in the history ":build" and
+-- ":version" for the plugin that has handled it.
 CREATE OR REPLACE FUNCTION @schema@.term(p_name text, p_value text) RETURNS text
 LANGUAGE sql STABLE
 RETURN p_name || '=' || CASE WHEN length(convert_to(p_value, 'UTF8')) > 255

@@ -14,6 +14,8 @@
 -- in_history true leaves out all other tables
 -- erased     false leaves out erased messages
 -- sources    [name, source] of history.search in other databases, by which messages in the outbox match, too
+-- with_values, with_text  the ids of the rows in which src/inbox/search.c has found them, for each table.  Without these, as
+--            for a caller in SQL, only stored search values, plain sources and the stored bytes of bodies are compared.
 -- outbox_rows  so many rows of each table of the outbox are read; 0 means all, and the default is 5000
 
 -- ---- terms
@@ -148,7 +150,8 @@ CREATE OR REPLACE FUNCTION @schema@.read_selection(p_selection jsonb,
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_members CONSTANT text[] :=
-    '{values, key, consumer, route, outcome, build, since, until, text, id, before, in_history, erased, outbox_rows, among, sources}';
+    '{values, key, consumer, route, outcome, build, since, until, text, id, before, in_history, erased, outbox_rows, among, sources,
+      with_values, with_text}';
 BEGIN
   IF jsonb_typeof(p_selection) IS DISTINCT FROM 'object' OR p_selection - c_members <> '{}' OR
     p_selection <> jsonb_strip_nulls(p_selection) THEN
@@ -192,7 +195,8 @@ BEGIN
       h.is_withdrawn
     FROM (
       SELECT * FROM %s x
-      WHERE ($1 IS NULL OR x.terms @> $1) AND ($2 IS NULL OR x.terms && $2) AND ($9 IS NULL OR x.id = $9) AND
+      WHERE ($1 IS NULL OR x.terms @> $1 OR x.id = ANY ($18)) AND ($19 IS NULL OR x.id = ANY ($19)) AND
+        ($2 IS NULL OR x.terms && $2) AND ($9 IS NULL OR x.id = $9) AND
         ($15 IS NULL OR x.attempts > 0 AND x.terms && ARRAY[@schema@.term(':build', $15), @schema@.term(':version', $15)]) AND
         ($5 IS DISTINCT FROM 'outbox' OR x.id = ANY (ARRAY(
           SELECT o.history FROM @schema@.outbox o WHERE o.history IS NOT NULL UNION ALL
@@ -200,8 +204,8 @@ BEGIN
     WHERE ($3 IS NULL OR h.consumer = $3) AND ($4 IS NULL OR h.route = $4) AND
       ($5 IS NULL OR $5 = 'outbox' OR CASE h.outcome WHEN 'outbox' THEN 'cancelled' ELSE h.outcome END = $5 AND
         $5 IN ('done', 'stale', 'superseded', 'sent', 'unconfirmed', 'cancelled', 'withheld')) AND
-      h.at >= $6 AND h.at < $7 AND ($8 IS NULL OR @schema@.has_text(h.body, $8, $16)) AND (h.at, h.id) < ($10, $11) AND
-      ($12 OR h.erased_at IS NULL) AND
+      h.at >= $6 AND h.at < $7 AND ($8 IS NULL OR $19 IS NOT NULL OR @schema@.has_text(h.body, $8, $16)) AND
+      (h.at, h.id) < ($10, $11) AND ($12 OR h.erased_at IS NULL) AND
       ($14 IS NULL OR h.rules = ANY (ARRAY(SELECT r.id FROM @schema@.rules r WHERE r.consumer = $3 AND r.entry = $14))) AND
       (($5 IN ('sent', 'cancelled')) IS NOT TRUE OR NOT EXISTS (SELECT FROM @schema@.outbox o WHERE o.history = h.id) AND
         NOT EXISTS (SELECT FROM @schema@.outbox_delayed o WHERE o.history = h.id))
@@ -211,7 +215,8 @@ BEGIN
     CASE WHEN p_selection ?| '{key, id}' OR s.terms IS NOT NULL OR s.outcome = 'outbox' THEN '@FENCE@' END)
   USING s.terms, s.key_terms, s.consumer, s.route, s.outcome, s.since, s.until, s.text, s.id, s.before_at, s.before_id,
     NOT p_selection @> '{"erased": false}', p_most, s.entry, p_selection ->> 'build', s.pattern,
-    @schema@.among(p_selection, 'history');
+    @schema@.among(p_selection, 'history'), nullif(p_selection #>> '{with_values, history}', '{}')::bigint[],
+    (p_selection #>> '{with_text, history}')::bigint[];
 END $$;
 
 -- Does the same for parked messages.  They are found by their key also without the option history.
@@ -223,7 +228,9 @@ DECLARE
   c_of_key CONSTANT bigint[] := ARRAY(
     SELECT p.id FROM @schema@.consumer c, @schema@.key_in_form(p_selection ->> 'key', c.key_form) k,
       LATERAL (SELECT x.id FROM @schema@.parked x WHERE x.consumer = c.id AND x.key = k @FENCE@) p);
-  c_edited CONSTANT bigint[] := ARRAY( -- These still have the terms of their originals.
+  c_texts  CONSTANT bigint[] := p_selection #>> '{with_text, parked}';
+  -- An edited message still has the terms of its original.
+  c_others CONSTANT bigint[] := coalesce((p_selection #>> '{with_values, parked}')::bigint[], ARRAY(
     SELECT p.id FROM @schema@.parked p WHERE p.is_unread AND s.terms IS NOT NULL AND cardinality(s.terms) = (
       SELECT count(DISTINCT x.name) FROM @schema@.search_view x
       WHERE @schema@.has_value(x.source, p_selection -> 'values' ->> x.name, encode(p.routing_key, 'escape'), '{}', p.body) OR
@@ -231,13 +238,13 @@ DECLARE
           SELECT FROM @schema@.read_properties(p.properties) h
           WHERE h.value = convert_to(p_selection -> 'values' ->> x.name, 'UTF8') AND h.name = CASE
             WHEN x.source LIKE 'header:%' THEN substr(x.source, length('header:') + 1)
-            ELSE 'inboxd-' || replace(regexp_replace(x.source, '^property:', ''), '_', '-') END)));
+            ELSE 'inboxd-' || replace(regexp_replace(x.source, '^property:', ''), '_', '-') END))));
 BEGIN
   RETURN QUERY SELECT p.id, p.parked_at FROM (
     SELECT * FROM (
       SELECT * FROM @schema@.parked a WHERE c_among IS NULL UNION ALL
       (SELECT * FROM @schema@.parked a WHERE a.id = ANY (c_among) @FENCE@)) x
-    WHERE (s.terms IS NULL OR x.terms @> s.terms OR x.id = ANY (c_edited)) AND
+    WHERE (s.terms IS NULL OR x.terms @> s.terms OR x.id = ANY (c_others)) AND (c_texts IS NULL OR x.id = ANY (c_texts)) AND
       (s.key_terms IS NULL OR x.terms && s.key_terms OR x.id = ANY (c_of_key))
     @FENCE@) p
   WHERE (s.consumer IS NULL OR p.consumer = s.consumer) AND (s.route IS NULL OR p.route = s.route) AND
@@ -247,7 +254,7 @@ BEGIN
     (s.outcome IS NULL OR
       s.outcome = CASE WHEN p.state = 'waiting' AND p.lane NOT IN ('urgent', 'retry') THEN 'delayed' ELSE p.state END) AND
     p.parked_at >= s.since AND p.parked_at < s.until AND (p.parked_at, p.id) < (s.before_at, s.before_id) AND
-    (s.text IS NULL OR @schema@.has_text(p.body, s.text, s.pattern) OR p.body IS NULL AND (
+    (s.text IS NULL OR c_texts IS NOT NULL OR @schema@.has_text(p.body, s.text, s.pattern) OR p.body IS NULL AND (
       @LOOKUP@ FROM @schema@.parked_chunk c WHERE c.parked = p.id AND @schema@.has_text(c.data || coalesce(
         (SELECT substr(n.data, 1, 12 * length(s.text)) FROM @schema@.parked_chunk n
           WHERE n.parked = p.id AND n.seq = c.seq + 1), ''),
@@ -293,6 +300,10 @@ DECLARE
   -- JSON may escape other characters than these.
   c_plain CONSTANT text := (
     SELECT max(substring(v.value COLLATE "C" FROM '[0-9A-Za-z_.-]*')) FROM jsonb_each_text(p_selection -> 'values') v);
+  c_texts CONSTANT bigint[] := p_selection #>> '{with_text, outbox}';
+  c_delayed_texts  CONSTANT bigint[] := p_selection #>> '{with_text, outbox_delayed}';
+  c_values         CONSTANT bigint[] := p_selection #>> '{with_values, outbox}';
+  c_delayed_values CONSTANT bigint[] := p_selection #>> '{with_values, outbox_delayed}';
   r       @schema@.timeline_view;
   v_match record;
 BEGIN
@@ -307,10 +318,13 @@ BEGIN
       SELECT x.name, x.source FROM @schema@.search_view x UNION
       SELECT x ->> 0, x ->> 1 FROM jsonb_array_elements(p_selection -> 'sources') x)
     SELECT o.at, o.kind, o.id, o.error, o.exchange, o.routing_key, o.next_at FROM @schema@.outbox_rows(p_most) o
-    WHERE o.at >= s.since AND o.at < s.until AND (s.text IS NULL OR @schema@.has_text(o.body, s.text, s.pattern)) AND
+    WHERE o.at >= s.since AND o.at < s.until AND
+      CASE WHEN c_texts IS NULL THEN s.text IS NULL OR @schema@.has_text(o.body, s.text, s.pattern)
+        WHEN o.kind = 'outbox' THEN o.id = ANY (c_texts) ELSE o.id = ANY (c_delayed_texts) END AND
       CASE WHEN p_selection ?| '{values, text}' THEN (o.history = ANY (p_known)) IS NOT TRUE
         ELSE (@LOOKUP@ FROM @schema@.history h WHERE h.id = o.history) IS NULL END AND
       CASE WHEN c_plain IS NULL THEN true
+        WHEN c_values IS NOT NULL THEN CASE o.kind WHEN 'outbox' THEN o.id = ANY (c_values) ELSE o.id = ANY (c_delayed_values) END
         WHEN position(c_plain::bytea IN o.body) + strpos(o.routing_key || o.properties::text, c_plain) > 0 THEN (
           SELECT count(DISTINCT x.name) = cardinality(s.terms) FROM sources x
           WHERE r.search ? x.name AND @schema@.has_value(x.source, r.search ->> x.name, o.routing_key, o.properties, o.body))
@@ -504,6 +518,24 @@ BEGIN
         p_selection - '{since, until, outcome}'::text[] || jsonb_build_object('consumer', r.consumer), 1)) THEN
       RETURN NEXT r; -- The inbox knows a key that is done without a history.
     END IF;
+  END LOOP;
+  FOR v_key IN -- The result of a message may have the text, although the message has not or is gone.
+    SELECT c.name AS consumer, @schema@.key_text(x.key) AS key, x.at
+    FROM unnest((p_selection #>> '{with_text, result}')::text[]) i, LATERAL (
+      SELECT * FROM @schema@.result y
+      WHERE y.consumer = split_part(i, ':', 1)::integer AND y.key = decode(split_part(i, ':', 2), 'hex') @FENCE@) x
+    JOIN @schema@.consumer c ON c.id = x.consumer WHERE c_all AND NOT p_selection ? 'before' ORDER BY 3 DESC LIMIT p_most_related
+  LOOP
+    CONTINUE WHEN EXISTS (
+      SELECT FROM unnest(v_rows) m WHERE m.kind = 'history' AND (m.consumer, m.key) = (v_key.consumer, v_key.key));
+    r.at := v_key.at;
+    r.consumer := v_key.consumer;
+    r.key := v_key.key;
+    r.kind := 'inbox';
+    r.state := 'done';
+    r.search := '{}';
+    r.is_match := false;
+    RETURN NEXT r;
   END LOOP;
   IF c_is_wide AND s.terms IS NOT NULL AND c_wider <> p_selection THEN
     v_causes := ARRAY(SELECT m FROM @schema@.select_matches(c_wider, c_causes) m);

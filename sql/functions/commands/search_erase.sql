@@ -170,14 +170,15 @@ END $$;
 -- are searched once, and not in each step.
 CREATE OR REPLACE FUNCTION @schema@.erase_steps(p_selection jsonb) RETURNS SETOF jsonb
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
-  SELECT p_selection || jsonb_build_object('among', jsonb_build_object(
+  SELECT jsonb_set(p_selection, '{with_text, history}', s.among -> 'history') || jsonb_build_object('among', s.among)
+  FROM (SELECT n.step, jsonb_build_object(
     'history', coalesce(array_agg(n.id) FILTER (WHERE NOT n.is_parked), '{}')::text,
-    'parked', coalesce(array_agg(n.id) FILTER (WHERE n.is_parked), '{}')::text))
+    'parked', coalesce(array_agg(n.id) FILTER (WHERE n.is_parked), '{}')::text) AS among
   FROM (
     SELECT m.*, (row_number() OVER (ORDER BY m.at DESC, m.id DESC) - 1) / 200 AS step FROM (
       SELECT h.id, h.at, false AS is_parked FROM @schema@.select_history(p_selection || '{"erased": false}', NULL) h UNION ALL
       SELECT p.id, p.at, true FROM @schema@.select_parked(p_selection, NULL) p WHERE NOT p_selection ?| '{id, in_history}') m) n
-  GROUP BY n.step ORDER BY n.step
+  GROUP BY n.step) s ORDER BY s.step
 $$;
 
 -- Deletes the matches of select_outbox.  Returns their number, and how many of them may have been sent.

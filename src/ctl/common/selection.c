@@ -7,10 +7,11 @@
 #include "base/utf8.h"
 #include "config/route.h"
 #include "config/scalar.h"
+#include "inbox/search.h"
 
 #include <inttypes.h>
 
-enum { TIMEOUT_MS = 10000, TIMEOUT_MAX_MS = 3600000 };
+enum { TIMEOUT_MS = 10000, TIMEOUT_MAX_MS = 3600000, BODY_MAX_BYTES = 512 << 20 };
 
 const char *const selection_outcomes[] = {"done", "stale", "superseded", "delayed", "waiting",
 	"failed", "mismatch", "unresolved", "discarded", "outbox", "sent", "unconfirmed",
@@ -292,17 +293,53 @@ char *selection_json(struct selection *s, bool is_as_typed)
 	return xasprintf("%s}", buf_str(&out));
 }
 
+static uint32_t limit_ms_of(const struct selection *s)
+{
+	return (uint32_t)(s->timeout_ms != 0 ? s->timeout_ms : TIMEOUT_MS);
+}
+
+static _Noreturn void fail(const struct selection *s, const struct err *err)
+{
+	if (db_error_is_cancel(err->sqlstate))
+		ctl_fail(&s->ctl, EX_TEMPFAIL,
+			"the search was cancelled at its time limit: narrow it with --since and "
+			"--until, or raise --timeout");
+	ctl_fail_err(&s->ctl, err);
+}
+
+char *selection_read(struct selection *s, const char *members, uint64_t most)
+{
+	AUTO(search) struct search_report report = {0};
+	AUTO(free) char *own = selection_json(s, false);
+	AUTO(free) char *json =
+		xasprintf("{%s\"outbox_rows\": 0%s%s", members, own[1] != '}' ? ", " : "", own + 1);
+	const struct search_limits limits = {
+		.statement_ms = limit_ms_of(s), .max_bytes = BODY_MAX_BYTES, .most = most};
+	struct err err;
+	if (search_read(ctl_db(&s->ctl), json, limits, &report, &err) != RC_OK)
+		fail(s, &err);
+	s->digest += report.digest;
+	if (report.n_unread != 0)
+		buf_addf(&s->unread, "%" PRIu64 " that could not be read, and may match%s%s: %s\n",
+			report.n_unread, s->ctl.database != NULL ? ", in the database " : "",
+			s->ctl.database != NULL ? s->ctl.database : "", buf_str(&report.unread));
+	return xstrdup(buf_str(&report.selection));
+}
+
+void selection_warn_of_unread(const struct selection *s)
+{
+	if (s->unread.size != 0)
+		(void)fprintf(stderr, "warning: of the stored messages, there are %.*s",
+			(int)s->unread.size, (const char *)s->unread.data);
+}
+
 struct db_result *selection_run(
 	struct selection *s, const char *sql, size_t n, const struct db_value *args)
 {
 	struct db_result *res = NULL;
 	struct err err;
-	s->ctl.limit_ms = (uint32_t)(s->timeout_ms != 0 ? s->timeout_ms : TIMEOUT_MS);
-	if (ctl_change(&s->ctl, sql, n, args, &res, &err) == RC_OK)
-		return res;
-	if (db_error_is_cancel(err.sqlstate))
-		ctl_fail(&s->ctl, EX_TEMPFAIL,
-			"the search was cancelled at its time limit: narrow it with --since and "
-			"--until, or raise --timeout");
-	ctl_fail_err(&s->ctl, &err);
+	s->ctl.limit_ms = limit_ms_of(s);
+	if (ctl_change(&s->ctl, sql, n, args, &res, &err) != RC_OK)
+		fail(s, &err);
+	return res;
 }

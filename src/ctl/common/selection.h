@@ -13,6 +13,10 @@ struct selection {
 	size_t next_database;
 	/* Lists the sources of history.search in JSON, if there are several databases. */
 	struct buf sources;
+	/* selection_read adds to these: a hash of the matches, and a line for each database with
+	 * messages that it could not read. */
+	uint64_t digest;
+	struct buf unread;
 };
 
 extern const char *const selection_outcomes[];
@@ -62,6 +66,13 @@ void selection_require_one_database(struct selection *s);
 /* Returns the JSON that sql/functions/commands/search.sql describes.  With is_as_typed, an age
  * stays an age. The caller frees the text. */
 char *selection_json(struct selection *s, bool is_as_typed);
+
+/* Reads the stored messages that SQL cannot judge, and returns the selection with those that match.
+ * `members` are further members in JSON, each with a comma behind it.  `most` is as in struct
+ * search_limits.  The caller frees the text. */
+char *selection_read(struct selection *s, const char *members, uint64_t most);
+/* Says on standard error which messages selection_read could not read. */
+void selection_warn_of_unread(const struct selection *s);
 
 /* Calls ctl_change within the time limit, and ends the command after an error. */
 struct db_result *selection_run(

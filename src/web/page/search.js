@@ -109,7 +109,8 @@ function whyEmpty(selection, names) {
   return selection.before ? 'No older message matches.' : 'No message matches. Handled messages are kept only with history.keep.';
 }
 
-function timeline(rows, request, names) {
+function timeline(answer, request, names) {
+  const rows = answer.filter((m) => m.kind !== 'unread');
   const { input, selection, newer } = request, matches = rows.filter((m) => m.is_match);
   const older = () => show({ input, selection: { ...selection, before: [matches[0].at, matches[0].id] }, newer: request });
   const isCut = rows.length - matches.length >= RELATED_MAX || rows.filter((m) => m.kind.startsWith('outbox')).length >= PAGE;
@@ -117,6 +118,7 @@ function timeline(rows, request, names) {
     heading('h2', 'Timeline', [h('span', { class: 'quiet' }, 'oldest first'),
       matches.length >= PAGE && button('Older messages', older), newer && button('Newer messages', () => show(newer))]),
     isCut && h('p', { class: 'warn' }, 'Some follow-ups or outgoing messages may be missing. Narrow the search to see them.'),
+    answer.filter((m) => m.kind === 'unread').map((m) => h('p', { class: 'warn' }, `${m.detail}.`)),
     rows.length === 0 ? h('p', {}, whyEmpty(selection, names)) : table(rows, {
       'Time': (m) => exactTime(m.at),
       'Consumer': (m) => m.consumer,

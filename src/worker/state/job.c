@@ -158,6 +158,8 @@ void job_add_terms(const struct job *job, struct buf *out)
 	for (size_t i = 0; i < h->n_search; i++) {
 		AUTO(buf) struct buf found = terms_search_value(&h->search[i], &job->message);
 		terms_add(out, h->named[i].name, buf_bytes(&found));
+		if (found.size == 0 && terms_is_unusable(&h->search[i], &job->message))
+			terms_add(out, ":unread", bytes_str(h->named[i].name));
 	}
 }
 

@@ -99,7 +99,7 @@ class Erase(Shop):
             self.park_damaged(key)
         self.site.publish("q", GOOD, message_id="a")
         self.drained()
-        self.assertRegex(self.ctl("erase", "tenant=SECRET", "--yes").stderr, r"warning: 1 parked .*: 2\n")
+        self.assertIn("may match: parked 2\n", self.ctl("erase", "tenant=SECRET", "--yes", status=1).stdout)
         self.ctl("erase", "--key", "b", "--yes")
         self.assertFalse(self.is_stored("SECRET"))
 
