@@ -17,6 +17,7 @@ enum { LIMIT = 100, LIMIT_MAX = 1000000, SCAN_BYTES = 64 * 1024 * 1024 };
 struct rehearsal {
 	struct selection selection;
 	char *new_config, *new_handler, *against, *copy;
+	struct db_conn *copy_db; /* It is NULL without --copy. */
 	uint64_t limit;
 	struct buf ignored;
 	struct run_options options;
@@ -120,12 +121,11 @@ static void choose_database(struct rehearsal *r)
 	if (ctl->schema != NULL)
 		database->schema = ctl->schema;
 	if (r->copy != NULL) {
-		struct db_conn *db = NULL;
 		struct err err;
 		config_replace_login(database, r->copy);
-		if (db_conn_open(database, "inboxctl", (struct db_limits){0}, &db, &err) != RC_OK)
+		if (db_conn_open(database, "inboxctl", (struct db_limits){0}, &r->copy_db, &err) !=
+			RC_OK)
 			ctl_fail(ctl, ctl_exit_code(&err), "--copy: %s", err_words(&err));
-		db_conn_close(db);
 	}
 	*r->sides[SIDE_NEW].consumer->database = *database;
 }
@@ -227,6 +227,38 @@ static void find_doubt(struct rehearsed *m, const struct buf *facts)
 		buf_add_str(&m->doubt, ": use --copy with a database from before it");
 }
 
+/* Returns whether the rows on which the handlers run may have the first effect of a message. */
+static bool has_first_effect(const struct rehearsal *r, const struct rehearsed *m)
+{
+	static const char sql[] = "SELECT FROM @.consumer c JOIN @.inbox i ON i.consumer = c.id "
+				  "WHERE c.name = $1 AND i.key = @.key_in_form($2, c.key_form)";
+	AUTO(result) struct db_result *res = NULL;
+	struct err ignored;
+	if (m->is_parked || r->copy_db == NULL)
+		return !m->is_parked;
+	return db_exec(r->copy_db, db_sql(r->copy_db, sql),
+		       VALUES(value_text(r->sides[SIDE_PRESENT].consumer->identity),
+			       value_text(m->key)),
+		       false, &res, &ignored) != RC_OK ||
+		db_result_rows(res) != 0;
+}
+
+/* Equal runs prove nothing if the handlers did not get what they would get in service. */
+static void doubt_equality(const struct rehearsal *r, struct rehearsed *m)
+{
+	for (size_t i = 0; i < m->findings.n; i++)
+		if (m->findings.each[i].kind == FINDING_DIFFERS)
+			return;
+	if (m->is_incomplete)
+		buf_add_str(&m->doubt,
+			"history.omit has removed parts of it, for which the handlers may differ");
+	else if ((m->sides[SIDE_PRESENT].has_read || m->sides[SIDE_NEW].has_read) &&
+		has_first_effect(r, m))
+		buf_add_str(&m->doubt,
+			"the handlers have read rows that its first run may have changed: use "
+			"--copy with a database from before it");
+}
+
 static void rehearse_message(struct rehearsal *r, const struct db_result *list, size_t i,
 	struct rehearsal_report *report)
 {
@@ -244,6 +276,8 @@ static void rehearse_message(struct rehearsal *r, const struct db_result *list, 
 		run_both(r, &stored, facts, &m);
 	if (m.doubt.size == 0)
 		find_doubt(&m, &facts[SIDE_PRESENT]);
+	if (m.doubt.size == 0)
+		doubt_equality(r, &m);
 	rehearsal_report_add(report, &m);
 	findings_done(&m.findings);
 	buf_done(&m.doubt);
@@ -296,6 +330,7 @@ static int rehearse(struct ctl *ctl)
 		.is_json = ctl->json, .is_limited = db_result_rows(list) > r->limit};
 	for (size_t i = MIN(db_result_rows(list), r->limit); i-- != 0;)
 		rehearse_message(r, list, i, &report);
+	db_conn_close(r->copy_db);
 	const int status = rehearsal_report_end(&report);
 	return status == EX_OK && r->selection.unread.size != 0 ? EX_DATAERR : status;
 }

@@ -196,7 +196,13 @@ BEGIN
     FROM unnest(r.documents) WITH ORDINALITY d (document, i), @schema@.rehearsal_leaves(CASE
       WHEN NOT t.is_outbox THEN d.document
       WHEN p_is_rolled_back THEN jsonb_build_object('timeout', d.document -> 'name')
-      ELSE @schema@.rehearsal_message(d.document) END) l, array_to_string(l.path, '/') p
-    WHERE NOT EXISTS (SELECT FROM unnest(t.names) n, unnest(p_ignored) g WHERE starts_with(n || '.' || p || '/', g || '/'));
+      ELSE @schema@.rehearsal_message(d.document) END) f, array_to_string(f.path, '/') q, LATERAL (
+      SELECT f.path, f.value, q UNION ALL
+      -- A time that comes from the clock differs in each run, but its distance from now does not.
+      SELECT '{}', to_jsonb(round(extract(epoch FROM (f.value #>> '{}')::timestamptz - now()) / 60)::text || ' min'),
+        q || ' from now'
+      WHERE f.value #>> '{}' ~ '^[1-9]\d{3}-\d\d-\d\dT([01]\d|2[0-3])(:[0-5]\d){2}\.\d{1,9}(Z|[+-](0\d|1[0-4]):[0-5]\d)?$' AND
+        jsonb_path_exists(to_jsonb(left(f.value #>> '{}', 10)), '$.datetime()', '{}', true)) l (path, value, p)
+    WHERE NOT EXISTS (SELECT FROM unnest(t.names) n, unnest(p_ignored) g WHERE starts_with(n || '.' || q || '/', g || '/'));
   END LOOP;
 END $$;

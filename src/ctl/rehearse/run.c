@@ -106,8 +106,19 @@ static void note_statement(void *run, const char *sql, size_t n, const struct db
 
 /* ---- what was written ------------------------------------------------------------------------ */
 
-static const char counts_sql[] = "SELECT @.rehearsal_counts(), @.rehearsal_transactions()";
-enum { COUNTS, TRANSACTIONS };
+/* The last column counts the scans of the application's tables, without the one scan by which
+ * PostgreSQL checks a foreign key of a new row. */
+static const char counts_sql[] =
+	"SELECT @.rehearsal_counts(), @.rehearsal_transactions(), "
+	"(SELECT coalesce(sum(pg_stat_get_xact_numscans(c.oid)), 0) FROM pg_class c "
+	"WHERE c.relkind IN ('r', 'i', 'm') AND c.relpersistence <> 't' AND c.relnamespace NOT IN "
+	"('@'::regnamespace, 'pg_catalog'::regnamespace, 'pg_toast'::regnamespace)) - "
+	"(SELECT coalesce(sum(pg_stat_get_xact_tuples_inserted(k.conrelid)), 0) FROM pg_constraint "
+	"k "
+	"WHERE k.contype = 'f' AND k.connamespace <> '@'::regnamespace AND NOT EXISTS (SELECT FROM "
+	"pg_attribute a WHERE a.attrelid = k.conrelid AND a.attnum = ANY (k.conkey) AND NOT "
+	"a.attnotnull))";
+enum { COUNTS, TRANSACTIONS, SCANS };
 static const char facts_sql[] = "SELECT * FROM @.rehearsal_facts($1, $2, $3, $4, $5, $6, $7, "
 				"pg_catalog.string_to_array($8, E'\\n'))";
 enum { SUBJECT, NAME, VALUE, ROW, MAY_VARY };
@@ -146,6 +157,8 @@ static enum rc read_writes(struct run *r, const struct db_result *before, struct
 	if (trial_inspect(r->trial, counts_sql, 0, NULL, &after, err) != RC_OK ||
 		read_facts(r, before, after, false, err) != RC_OK)
 		return err->rc;
+	r->result.has_read = strtoll(ctl_text(after, 0, SCANS), NULL, 10) >
+		strtoll(ctl_text(before, 0, SCANS), NULL, 10);
 	trial_roll_back(r->trial);
 	return read_facts(r, before, after, true, err);
 }

@@ -23,6 +23,7 @@ struct run_result {
 	char obstacle[512]; /* Says why the outcome or some facts are missing, or is empty. */
 	uint64_t took_us;
 	bool has_written;
+	bool has_read; /* What it has done may depend on the rows of the application's tables. */
 	/* It has violated a unique constraint, so it has facts of SUBJECT_SENT. */
 	bool has_met_key;
 	uint64_t shape; /* a hash of how many parameters each statement had */

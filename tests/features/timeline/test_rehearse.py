@@ -81,13 +81,14 @@ class Builds(Rehearsal):
         self.handle("b", [0])
         self.assertEqual(self.find("tenant=a"), [("a:3", "done")])
         text = self.site.ctl("rehearse", "--new-handler", "billing.so", cwd=fix.parent, status=1).stdout
-        self.assertIn("key a:3\n  public.bill: amount  30 -> 300\n\n1 same, 1 different, 0 inconclusive\n", text)
+        self.assertIn("key a:3\n  public.bill: amount  30 -> 300\n\n", text)
+        self.assertIn("0 same, 1 different, 1 inconclusive\n", text)
         self.assertEqual(self.site.value("SELECT sum(amount) FROM bill"), 30)
         self.daemon.stop()
         self.ship(fix)
         self.ctl("replay", "--consumer", "c", "--yes")
         self.assertEqual(self.site.value("SELECT sum(amount) FROM bill"), 300)
-        self.assertEqual(self.json("rehearse", "--new-handler", fix)["same"], 2)
+        self.assertEqual(self.json("rehearse", "--new-handler", fix, status=os.EX_DATAERR)["different"], 0)
 
     def test_a_crash_or_hang_is_an_outcome_and_after_commit_does_not_run(self):
         self.ship(self.build("old"), handler_timeout="2s")
@@ -95,7 +96,7 @@ class Builds(Rehearsal):
         report = self.json("rehearse", "--new-handler", self.build("new", "-DFRAGILE"), status=1)
         self.assertEqual({m["key"]: m["new"]["outcome"] for m in report["messages"]},
                          {"crash:0": "crashed", "exit:0": "crashed", "hang:0": "timed_out", "a:0": "done"})
-        self.assertEqual((report["same"], report["different"]), (1, 3))
+        self.assertEqual((report["inconclusive"], report["different"]), (1, 3))
 
 
 class Rows(Rehearsal):
@@ -270,7 +271,7 @@ class Selection(Rehearsal):
 
     def test_omitted_parts_and_the_limit_are_said(self):
         self.given("ab", history=HISTORY | {"omit": "json:/sleep"}, **inserting("n"))
-        text = self.ctl("rehearse", "--new-config", self.site.config, "--limit", 1).stdout
+        text = self.ctl("rehearse", "--new-config", self.site.config, "--limit", 1, status=os.EX_DATAERR).stdout
         self.assertIn("history.omit: 1\nolder messages match too", text)
 
     def test_bad_input_gets_one_error(self):
@@ -294,6 +295,41 @@ class Selection(Rehearsal):
 
 
 class Hidden(Rehearsal):
+    def test_handlers_that_agree_on_rows_with_the_first_effect_are_not_the_same(self):
+        """Each new handler forgets to charge for an upgrade, which it does not see on today's rows."""
+        for number, text in enumerate((
+                "UPDATE bill SET amount = amount + ? * (at IS NULL)::integer, at = '2030-01-01' WHERE tenant = 'a'",
+                "INSERT INTO t (n) SELECT ? * count(*) FROM bill WHERE tenant = 'a' AND at IS NULL",
+                "INSERT INTO bill VALUES ('a') ON CONFLICT (tenant) DO UPDATE SET amount = ? * (bill.at IS NULL)::int")):
+            if number == 0:
+                self.given(**sql(text.replace("?", "5")))
+            with self.subTest(text):
+                self.configure(**sql(text.replace("?", "5")))
+                self.assert_inconclusive("its first run may have changed", **sql(text.replace("?", "0")))
+
+    def test_only_a_copy_from_before_the_message_shows_that_readers_agree(self):
+        copy = self.site.create_database("_copy")
+        session, conninfo = self.site.connect(dbname=copy).cursor(), self.site.conninfo(dbname=copy)
+        session.execute(f"{SCHEMA}; {BILLS}")
+        self.site.ctl("migrate", "--conninfo", conninfo)
+        self.given(**billing("amount + n"))
+        self.assertEqual(self.rehearse(0, "--copy", conninfo, **billing("n + amount"))["same"], 1)
+        session.execute("SELECT messaging.claim('c', 'a:1')")
+        self.assert_inconclusive("its first run may have changed", "--copy", conninfo, **billing("n + amount"))
+
+    def test_the_check_of_a_foreign_key_is_no_reading(self):
+        self.site.sql("ALTER TABLE t ALTER tenant SET NOT NULL, ADD FOREIGN KEY (tenant) REFERENCES bill")
+        self.given()
+        self.assertEqual(self.rehearse(0, **inserting("n"))["same"], 1)
+
+    def test_a_time_is_compared_by_its_distance_from_now(self):
+        def due(days):
+            return sql(f"INSERT INTO t (id, at) VALUES ('2030-02-30T00:00:00.5Z', now() + '{days} days')")
+        self.given(**due(7))
+        self.rehearse(0, **due(7))
+        self.assertEqual(differences(self.rehearse(1, **due(14))),
+                         {("public.t", "at from now"): ('"10080 min"', '"20160 min"')})
+
     def test_a_deferred_trigger_is_compared(self):
         self.site.sql("""
             CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS
