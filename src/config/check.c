@@ -546,11 +546,9 @@ void check_web(struct reading *r)
 		"names none of databases\na single `database:` has the name default");
 	refuse_if(r, at, web->write && (!is_named || !has_tokens), "web.write",
 		"needs web.database and web.token_file\nsee PAGE in inboxd(8)");
-	refuse_if(r, at,
-		is_named && !has_tokens && web->listen != NULL && !config_is_loopback(web->listen),
-		"web.database",
-		"would show parked messages to other hosts\n"
-		"set web.token_file, or listen on 127.0.0.1");
+	refuse_if(r, at, is_named && !has_tokens, "web.database",
+		"would show messages to every user of this host\n"
+		"set web.token_file, or remove web.database");
 }
 
 void check_traces(struct reading *r)

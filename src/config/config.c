@@ -5,8 +5,6 @@
 #include "base/fd.h"
 #include "config/read.h"
 
-#include <arpa/inet.h>
-
 static void free_route_rules(struct config_route *route)
 {
 	key_rule_done(&route->key);
@@ -57,14 +55,6 @@ bool config_is_for_page_only(const struct config *c, const struct config_databas
 		if (c->schedules[i]->database == database)
 			return false;
 	return database == c->web.database && !database->outbox;
-}
-
-bool config_is_loopback(const char *address)
-{
-	struct in_addr ip;
-	AUTO(free) char *host = xstrndup(address, strcspn(address, ":"));
-	return strncmp(address, "[::1]", 5) == 0 || strcmp(host, "localhost") == 0 ||
-		(inet_pton(AF_INET, host, &ip) == 1 && ntohl(ip.s_addr) >> 24 == IN_LOOPBACKNET);
 }
 
 void config_error(const struct config_origin *origin, const char *option, size_t item,

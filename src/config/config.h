@@ -36,13 +36,13 @@ struct config_broker {
 	char *password;      /* secret; NULL: the URI's */
 	char *password_file; /* absolute path; read at each connect; NULL: none */
 	struct string_list password_command;
-	bool is_of_daemon;   /* see config_read_password */
-	char *vhost;         /* overrides the URI's; NULL: the URI's */
+	bool is_of_daemon; /* see config_read_password */
+	char *vhost;       /* overrides the URI's; NULL: the URI's */
 	uint32_t heartbeat_s;
 	uint32_t consumer_timeout_ms; /* the broker's own setting */
 	uint32_t connect_timeout_ms;
 	struct string_list not_mandatory; /* exchanges */
-	char *management; /* URL; NULL: none */
+	char *management;                 /* URL; NULL: none */
 	struct {
 		char *ca; /* absolute paths; NULL: the system's */
 		char *cert;
@@ -54,8 +54,8 @@ struct config_broker {
 struct config_database {
 	struct config_origin *origin;
 	char *name;
-	char *conninfo;           /* secret as far as it holds a password */
-	char *password_file;      /* absolute path; read at each connect; NULL: none */
+	char *conninfo;      /* secret as far as it holds a password */
+	char *password_file; /* absolute path; read at each connect; NULL: none */
 	struct string_list password_command;
 	bool is_of_daemon;        /* see config_read_password */
 	char *schema;             /* NULL: the database decides, see db/default_schema.h */
@@ -195,11 +195,11 @@ struct config_consumer {
 	bool shares_flush;
 	uint64_t max_message_bytes;
 	uint64_t max_result_bytes;
-	char *body_encoding;     /* for messages without content_encoding; NULL: none */
-	bool identifies_by_body; /* key, entity or route need the decoded body */
-	bool reads_routing_key;  /* for key, fingerprint, entity or route */
-	bool reply;              /* messages with a reply_to are answered */
-	bool outbox;             /* its handler publishes messages */
+	char *body_encoding;         /* for messages without content_encoding; NULL: none */
+	bool identifies_by_body;     /* key, entity or route need the decoded body */
+	bool reads_routing_key;      /* for key, fingerprint, entity or route */
+	bool reply;                  /* messages with a reply_to are answered */
+	bool outbox;                 /* its handler publishes messages */
 	uint32_t handler_timeout_ms; /* Is the longest of its own and its routes'. */
 	uint32_t crash_limit;
 	uint32_t delivery_limit;   /* of the queue; 0: auto, see mq/limit.h */
@@ -219,8 +219,8 @@ struct config_consumer {
 	/* See config/route.h. */
 	struct config_route defaults;
 	char *route_source;
-	struct source route;             /* its text is NULL if there is none */
-	struct config_route **routes;    /* in the order in which they are tried */
+	struct source route;          /* its text is NULL if there is none */
+	struct config_route **routes; /* in the order in which they are tried */
 	size_t n_routes, n_exact_routes;
 	bool has_keys_by_route; /* some route has another rule for keys than the consumer */
 };
@@ -399,9 +399,6 @@ const struct config_consumer *config_find_consumer(const struct config *c, const
 
 /* Whether only the page uses a database.  Then it needs no janitor. */
 bool config_is_for_page_only(const struct config *c, const struct config_database *database);
-
-/* Whether HOST or HOST:PORT is a loopback address, or localhost. */
-bool config_is_loopback(const char *address);
 
 /* Reads a secret from a file into *ret (replaced): one trailing newline (LF or CR LF) is dropped.
  * So is a byte order mark, and UTF-16 after one becomes UTF-8.

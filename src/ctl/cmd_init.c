@@ -12,6 +12,7 @@
 #include <libgen.h>
 #include <spawn.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 enum { OUTPUT_MAX = 16 << 20 };
@@ -82,6 +83,22 @@ static struct bytes find_description(const struct ctl *ctl, struct buf *output)
 		"its worker?");
 }
 
+/* The shell has created the file by its umask.  A group that was chosen for it keeps its rights. */
+static void make_output_private(const struct ctl *ctl)
+{
+	struct stat st;
+	if (fstat(STDOUT_FILENO, &st) != 0 || !S_ISREG(st.st_mode))
+		return;
+	const mode_t others = st.st_gid == getegid() ? S_IRWXG | S_IRWXO : S_IRWXO;
+	if ((st.st_mode & others) != 0 &&
+		fchmod(STDOUT_FILENO, st.st_mode & ACCESSPERMS & ~others) != 0)
+		ctl_fail(ctl, EX_CANTCREAT,
+			"other users could read the passwords in the output file, and its mode "
+			"cannot "
+			"be changed (%s): write to a file of your own",
+			strerror(errno));
+}
+
 static int run(struct ctl *ctl)
 {
 	const struct framework *f = frameworks;
@@ -105,6 +122,7 @@ static int run(struct ctl *ctl)
 		argv[i + 2] = command[i];
 
 	AUTO(buf) struct buf output = {0}, config = {0};
+	make_output_private(ctl);
 	run_adapter(ctl, argv, &output);
 	init_config_write(find_description(ctl, &output), &config);
 	ctl_write(buf_bytes(&config));

@@ -124,18 +124,33 @@ const char *tools_own_program(void)
 	return tools_has_valgrind() && readlink(link, path, sizeof path - 1) > 0 ? path : link;
 }
 
+/* Holds the arguments of this process, each with a NUL behind it. */
+static struct buf own_arguments;
+
+char **tools_hide_arguments(int argc, char **argv)
+{
+	for (int i = 0; i < argc; i++)
+		buf_add(&own_arguments, argv[i], strlen(argv[i]) + 1);
+	char **copy = xcalloc((size_t)argc + 1, sizeof *copy);
+	for (int i = 0; i < argc; i++)
+		copy[i] = xstrdup(argv[i]);
+	for (int i = 1; i < argc; i++)
+		memset(argv[i], 0, strlen(argv[i]));
+	return copy;
+}
+
 char **tools_own_arguments(unsigned spare)
 {
-	static struct buf text;
 	static char **all;
+	struct buf *text = &own_arguments;
 	struct err ignored;
 	size_t n = spare;
-	buf_clear(&text);
-	if (fd_read_file("/proc/self/cmdline", PROC_FILE_MAX, &text, &ignored) != RC_OK)
-		buf_clear(&text);
-	all = xrealloc(all, (spare + text.size + 1) * sizeof *all);
-	for (size_t at = 0; at < text.size; at += strlen(all[n++]) + 1)
-		all[n] = (char *)text.data + at;
+	if (text->size == 0 &&
+		fd_read_file("/proc/self/cmdline", PROC_FILE_MAX, text, &ignored) != RC_OK)
+		buf_clear(text);
+	all = xrealloc(all, (spare + text->size + 1) * sizeof *all);
+	for (size_t at = 0; at < text->size; at += strlen(all[n++]) + 1)
+		all[n] = (char *)text->data + at;
 	all[n] = NULL;
 	return all;
 }

@@ -28,6 +28,9 @@ void tools_restart_with(const char *libraries);
 
 /* Returns the file by which this program can be executed again. */
 const char *tools_own_program(void);
+/* Removes the arguments from the command line, which every user of the host can read, and returns a
+ * copy of argv.  It is never freed. */
+char **tools_hide_arguments(int argc, char **argv);
 /* Returns the arguments of this process, with room for `spare` more in front.  They are never
  * freed. */
 char **tools_own_arguments(unsigned spare);

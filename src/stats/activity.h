@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Lists the messages that workers are running now.  Every user of the host may read the counters,
+/* Lists the messages that workers are running now.  The service's group may read the counters,
  * so each worker keeps its list in separate shared memory that only the service's user can read. */
 #ifndef INBOXD_STATS_ACTIVITY_H
 #define INBOXD_STATS_ACTIVITY_H

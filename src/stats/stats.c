@@ -35,14 +35,14 @@ enum rc stats_create(const char *directory, int *ret_fd, struct stats **ret, str
 	AUTO(free) char *path =
 		directory != NULL ? xasprintf("%s/stats", directory) : xstrdup("shared counters");
 	AUTO(fd) int fd = directory != NULL
-		? open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644)
+		? open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0640)
 		: memfd_create("inboxd-stats", MFD_CLOEXEC);
 	if (fd < 0)
 		return err_set(err, RC_FATAL, "cannot write %s: %s", path, strerror(errno));
 	/* The lock ends with the last of the processes that share the descriptor. */
 	if (directory != NULL && flock(fd, LOCK_EX | LOCK_NB) != 0)
 		return err_set(err, RC_FATAL, "%s belongs to an inboxd that is running", path);
-	(void)fchmod(fd, 0644); /* for monitoring, whatever the umask is */
+	(void)fchmod(fd, 0640); /* for monitoring in our group, whatever the umask is */
 	const bool is_zero = fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0,
 				     sizeof(struct stats)) == 0;
 	/* Without space on the disk the first write to the map would kill us, so reserve it now. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Counters in shared memory, with one slot for each process.  A process writes its own slot; the
- * janitor also writes what it counts for a consumer.  Every user of the host may read them, so no
+ * janitor also writes what it counts for a consumer.  The service's group may read them, so no
  * text in them quotes a message.  A slot belongs to a place (consumer "orders", its worker 2), not
  * to a pid: counters go on over a restart. */
 #ifndef INBOXD_STATS_STATS_H

@@ -94,9 +94,10 @@ static void add_details(
 		STATS_BIT(published), STATS_BIT(publish_failed), STATS_BIT(unprotected),
 		STATS_BIT(warned), STATS_BIT(parked_delayed), STATS_BIT(ignored), STATS_BIT(late_s),
 		STATS_BIT(superseded), STATS_BIT(work_left)};
-	add_text(t, c->reason);
+	/* A handler's warning and its reason for holding back may quote a message. */
+	add_text(t, form == STATUS_JSON || c->state != CONSUMER_HELD_BACK ? c->reason : "");
 	add_text(t, c->next);
-	add_text(t, c->failed->error);
+	add_text(t, form == STATUS_JSON ? c->failed->error : "");
 	add_time(t, c->error_at_s, 0);
 	table_add_number(t, c->workers);
 	table_add_number(t, c->workers_alive);

@@ -71,12 +71,8 @@ enum access access_decide(const struct config_web *config, const struct access_r
 		return deny(err, ACCESS_FORBIDDEN, "the Content-Type must be application/json");
 	if (request->site[0] != '\0' && strcmp(request->site, "same-origin") != 0)
 		return deny(err, ACCESS_FORBIDDEN, "the request comes from another site");
-	/* Another site can make its own name lead to 127.0.0.1 (DNS rebinding). */
-	if (config->token_file == NULL)
-		return config->database == NULL || config_is_loopback(request->host)
-			? ACCESS_GRANTED
-			: deny(err, ACCESS_FORBIDDEN,
-				  "open the web UI as localhost, or set web.token_file");
+	if (config->token_file == NULL) /* Then there is no web.database, and no content. */
+		return ACCESS_GRANTED;
 	if (strncasecmp(request->authorization, BEARER, strlen(BEARER)) != 0)
 		return deny(err, ACCESS_NO_TOKEN, "a token is needed");
 	if (find_person(config->token_file, request->authorization + strlen(BEARER), ret_person,

@@ -11,7 +11,7 @@ enum access { ACCESS_GRANTED, ACCESS_NO_TOKEN, ACCESS_WRONG_TOKEN, ACCESS_FORBID
 
 /* Headers of a request; "" for one that is absent. */
 struct access_request {
-	const char *host, *authorization, *content_type;
+	const char *authorization, *content_type;
 	const char *site; /* Sec-Fetch-Site */
 };
 

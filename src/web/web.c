@@ -181,8 +181,7 @@ static enum MHD_Result admit(
 	struct web *web, struct MHD_Connection *connection, const char *name, struct request *r)
 {
 	struct err err;
-	const struct access_request asked = {.host = header(connection, "Host"),
-		.authorization = header(connection, "Authorization"),
+	const struct access_request asked = {.authorization = header(connection, "Authorization"),
 		.content_type = header(connection, "Content-Type"),
 		.site = header(connection, "Sec-Fetch-Site")};
 	enum access access = access_decide(web->config, &asked, r->job.person, &err);
@@ -224,8 +223,7 @@ static enum MHD_Result get_status(
 	history_add_json(&out, web->history);
 	buf_add_str(&out, ", \"status\": ");
 	status_add(&out, web->stats,
-		web->session != NULL || web->config->token_file != NULL ? STATUS_JSON
-									: STATUS_ANONYMOUS_JSON,
+		web->config->token_file != NULL ? STATUS_JSON : STATUS_ANONYMOUS_JSON,
 		(uint64_t)time(NULL));
 	buf_add_str(&out, "}\n");
 	return respond(connection, MHD_HTTP_OK, JSON, buf_bytes(&out));

@@ -1,7 +1,7 @@
 # `make run` starts these servers.  For your own, change the next two lines, and run `inboxd --dev -c inboxd.yaml`.
 broker: {uri: "amqp://localhost:${AMQP_PORT:-5673}"}
 database: {conninfo: "host=/tmp port=${PG_PORT:-5439} dbname=shop user=inboxd"}
-web: {listen: "${WEB_PORT:-9419}", database: default}
+web: {listen: "${WEB_PORT:-9419}", database: default, token_file: web-tokens}   # keep that file private
 handlers: {directory: [., "@HANDLERS@"]}   # this plugin; sql, exec and http
 consumers:
   orders:

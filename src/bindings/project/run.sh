@@ -49,7 +49,8 @@ await rabbitmq is_open "$AMQP_PORT"
 
 inboxd --dev -c inboxd.yaml &
 await inboxd inboxctl -c inboxd.yaml status
-echo "web UI: http://127.0.0.1:$WEB_PORT/   in another terminal: inboxctl -c inboxd.yaml status"
+echo "web UI: http://127.0.0.1:$WEB_PORT/   its token is in the file web-tokens"
+echo "in another terminal: inboxctl -c inboxd.yaml status"
 inboxctl -c inboxd.yaml publish orders \
 	-m '{"type": "order.placed", "id": "o-1", "customer": "ann", "lines": [{"article": "pen", "cents": 120}]}'
 wait $!

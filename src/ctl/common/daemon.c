@@ -64,7 +64,8 @@ struct stats *daemon_map_counters(struct ctl *ctl, struct daemon_place *place, s
 	AUTO(free) char *path = xasprintf("%s/stats", place->directory);
 	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
 	if (fd < 0 && (errno == EACCES || errno == EPERM))
-		ctl_fail(ctl, EX_NOPERM, "%s: %s: let this user enter the directory", path,
+		ctl_fail(ctl, EX_NOPERM,
+			"%s: %s: run this as root, or add this user to the group of inboxd", path,
 			strerror(errno));
 	if (fd < 0)
 		(void)err_set(err, RC_UNAVAILABLE,

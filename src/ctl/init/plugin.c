@@ -40,7 +40,8 @@ static const struct file {
 	const char *language; /* NULL: the file is for all. */
 	const char *path, *text;
 	const char *more;
-	bool has_name; /* The text has the name of the plugin. */
+	bool has_name;  /* The text has the name of the plugin. */
+	bool is_secret; /* The file is private, and ends with a random token. */
 } files[] = {
 	{"c", EXAMPLE ".c", c_source},
 	{"c", "Makefile", c_build, project_targets, true},
@@ -58,6 +59,7 @@ static const struct file {
 	{NULL, "schema.sql", project_schema},
 	{NULL, "test.json", project_test},
 	{NULL, "run.sh", project_run, NULL, true},
+	{NULL, "web-tokens", "developer:", .is_secret = true},
 };
 #define FILES_END (files + sizeof files / sizeof files[0])
 
@@ -103,8 +105,15 @@ static void write_file(
 	add_renamed(&text, f->text, f->has_name ? name : EXAMPLE);
 	add_renamed(&text, f->more != NULL ? f->more : "", name);
 	fill_in_handlers(&text);
+	if (f->is_secret) {
+		uint8_t token[16];
+		arc4random_buf(token, sizeof token);
+		buf_add_hex(&text, bytes_of(token, sizeof token));
+		buf_add_byte(&text, '\n');
+	}
 	(void)mkdir(dirname(copy), 0755);
-	AUTO(fd) int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+	AUTO(fd) int fd =
+		open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, f->is_secret ? 0600 : 0644);
 	if (fd < 0 || !fd_write_all(fd, text.data, text.size))
 		ctl_fail(ctl, EX_CANTCREAT, "cannot write %s: %s", path, strerror(errno));
 }

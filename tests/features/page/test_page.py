@@ -281,14 +281,12 @@ class Page(Case):
         b.shows("consuming")
         self.assertEqual(b.texts("a, button"), [])
 
-    def test_a_read_only_page_has_no_actions_and_no_other_name(self):
-        shop, b = self.begin(token_file=None, write=None)
+    def test_a_read_only_page_has_no_actions(self):
+        shop, b = self.begin(write=None)
         shop.send(None)
         self.open("no_key", "#1")
         b.shows("total", "#body")
-        self.assertEqual(b.texts("button"), [])
-        b.get(b.current_url.replace("127.0.0.1", "rebound.example"))
-        b.shows("open the web UI as localhost", "#trouble")
+        self.assertEqual(b.texts("button"), ["Sign out"])
 
     def test_a_token_that_is_removed_ends_the_visit(self):
         _, b = self.begin()

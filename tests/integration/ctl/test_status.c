@@ -204,7 +204,8 @@ START_TEST(a_user_with_one_channel_consumes_without_the_depth)
 	bool has_consumer = queue_state(w.queue).consumers == 1;
 	queue_delete(&w, w.queue);
 	WAIT_FOR(log_lines(&d, "closed by the broker: 530 NOT_ALLOWED") != 0, 30);
-	/* RabbitMQ 3.10 may move a consumer to a queue that is back at once, and deliver nothing. */
+	/* RabbitMQ 3.10 may move a consumer to a queue that is back at once, and deliver nothing.
+	 */
 	WAIT_FOR(!has_consumer || log_lines(&d, "event=connected") > connects, 30);
 	queue_declare(&w, w.queue, NULL);
 	sql(&w, "SELECT resume_consumer('main')");
@@ -228,7 +229,7 @@ START_TEST(everybody_may_watch_without_the_configuration)
 	(void)umask(mask);
 	(void)snprintf(path, sizeof path, "%s/inboxd.run/stats", w.dir);
 	ck_assert_int_eq(stat(path, &st), 0);
-	ck_assert_uint_eq(st.st_mode & 0777, 0644);
+	ck_assert_uint_eq(st.st_mode & 0777, 0640);
 	(void)snprintf(script, sizeof script,
 		"test \"$('%s' -c absent status --watch --runtime-directory \"$1\"/inboxd.run | "
 		"grep -c -m 2 '^main  *consuming')\" = 2",

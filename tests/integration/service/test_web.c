@@ -317,23 +317,23 @@ START_TEST(an_action_takes_a_limited_number_of_messages)
 }
 END_TEST
 
-START_TEST(the_page_is_read_only_and_for_this_host_unless_configured)
+START_TEST(the_page_is_read_only_unless_configured)
 {
 	static const char *const actions[] = {"retry", "discard", "restore", "resolve-done",
 		"resolve-again", "edit", "pause", "resume"};
 	struct world w;
 	struct daemon d;
-	uint16_t port = begin_page(&w, "readonly", &d, "");
-	expect_call(port, LOCAL, "message", "{\"id\": 1}", "\"cHJpdmF0ZQ==\"");
-	expect_call(port, "Host: localhost.example\r\n" AS_JSON, "message", "{\"id\": 1}", " 403 ");
+	uint16_t port = begin_page(&w, "readonly", &d, "token_file: tokens");
+	expect_call(port, SIGNED_IN, "message", "{\"id\": 1}", "\"cHJpdmF0ZQ==\"");
+	expect_call(port, LOCAL, "message", "{\"id\": 1}", " 401 ");
 	for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++)
-		expect_call(port, LOCAL, actions[i], "{}", "the web UI is read-only");
-	expect_call(port, LOCAL, "message", "{\"id\": ", " 400 ");
-	expect_call(port, LOCAL, "message", "{\"id\": \"x\"}", " 400 ");
+		expect_call(port, SIGNED_IN, actions[i], "{}", "the web UI is read-only");
+	expect_call(port, SIGNED_IN, "message", "{\"id\": ", " 400 ");
+	expect_call(port, SIGNED_IN, "message", "{\"id\": \"x\"}", " 400 ");
 	sql(&w, "REVOKE ALL ON parked FROM %s", w.name);
 	sql(&w, "SELECT pg_terminate_backend(pid, 9000) FROM pg_stat_activity WHERE usename = '%s'",
 		w.name);
-	expect_call(port, LOCAL, "groups", "{}", "--grant-operator");
+	expect_call(port, SIGNED_IN, "groups", "{}", "--grant-operator");
 	world_end(&w);
 }
 END_TEST
@@ -366,5 +366,5 @@ UNIT_SUITE_TIMEOUT(120, "integration/web", SLOW(metrics_and_health_say_what_the_
 	the_head_of_a_request_may_have_many_cookies_up_to_its_limit,
 	an_action_takes_a_limited_number_of_messages,
 	an_action_needs_a_token_and_a_request_that_no_other_site_can_make,
-	the_page_is_read_only_and_for_this_host_unless_configured,
+	the_page_is_read_only_unless_configured,
 	metrics_do_not_wait_for_a_call_that_waits_for_the_database)

@@ -8,6 +8,7 @@ import unittest
 from harness import HttpServer, Site, query
 
 MARKER = "s3cret"
+TOKEN = "a-token-of-the-web-ui"
 PROGRAM = """
 import json, os, sys, time, psycopg2
 print('{"inboxd": "hello", "protocol": 2}', '{"inboxd": "ready"}', sep="\\n", flush=True)
@@ -47,6 +48,8 @@ class Readers(unittest.TestCase):
         self.port = site.reserve_port()
         self.server = self.enterContext(HttpServer(refuse_by_quoting, keeps_requests=True))
         site.sql("CREATE TABLE effects (t text)")
+        (site.directory / "tokens").touch(0o600)
+        (site.directory / "tokens").write_text(f"ann:{TOKEN}\n")
 
     def start(self, **consumers):
         site = self.site
@@ -54,7 +57,8 @@ class Readers(unittest.TestCase):
         site.configure({
             "database": None,
             "databases": {"default": {"conninfo": site.conninfo()}, "page": {"conninfo": site.conninfo(self.reader)}},
-            "web": {"listen": self.port, "database": "page"}, "traces": {"endpoint": self.server.url},
+            "web": {"listen": self.port, "database": "page", "token_file": "tokens"},
+            "traces": {"endpoint": self.server.url},
             "defaults": {"workers": 1, "retry": {"immediate": 0, "delays": ["1h"]}},
             "consumers": {name: {"queue": name, **options} for name, options in consumers.items()}})
         site.ctl("migrate", "--grant-read", self.reader, "--grant-operator", self.operator)
@@ -63,7 +67,8 @@ class Readers(unittest.TestCase):
 
     def web(self, path, body=None):
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port)) as connection:
-            connection.request("GET" if body is None else "POST", path, body, {"Content-Type": "application/json"})
+            connection.request("GET" if body is None else "POST", path, body,
+                               {"Content-Type": "application/json", "Authorization": f"Bearer {TOKEN}"})
             return connection.getresponse().read().decode()
 
     def traces(self):

@@ -1,6 +1,6 @@
 # A page that strangers could read, or write with.
 web:
-  listen: 0.0.0.0:9419
+  listen: 127.0.0.1:9419
   database: default
   write: true
 consumers:
