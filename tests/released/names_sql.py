@@ -12,8 +12,8 @@ A function has these lines for each number of arguments that it can be called wi
 and columns of a result, may be added at the end.
 
 A function or view is public if a manual names it, if --grant-client or --grant-read gives it, or if the last release
-has recorded it as public.  The lines of any other begin with `internal`.  A release records only those internal ones that
-its programs call, because these must stay while it can run on the schema.
+has recorded it as public.  The lines of any other begin with `internal`.  A release records only those internal ones
+that its programs call, because these must stay while it can run on the schema.
 """
 import re
 

@@ -80,6 +80,7 @@ def record(build, out):
     for language in LANGUAGES:
         run([build.inboxctl, "init", language, out / "orders"])
         config = (out / "orders").rename(out / language) / "inboxd.yaml"
+        config.with_name("web-tokens").unlink(missing_ok=True)
         config.write_text(config.read_text().replace(str(build.handlers), "/usr/lib/inboxd/handlers"))
     cases = run([sys.executable, "-Bc", "import json, test_languages as t; [print(json.dumps(c)) for c in t.CASES]"],
                 cwd=tests, env=os.environ | {"PYTHONPATH": str(build.source / "tests")}).stdout

@@ -24,7 +24,8 @@ def values(value, path=""):
 
 
 def written(config):
-    return {name: text for file in configs.files(config) for name, text in values(configs.load(file.read_text())).items()}
+    return {name: text for file in configs.files(config)
+            for name, text in values(configs.load(file.read_text())).items()}
 
 
 def changes(config):

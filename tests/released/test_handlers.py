@@ -113,7 +113,8 @@ class Handlers(unittest.TestCase):
     def stored(self, columns, table, name):
         """Returns columns of a consumer's rows."""
         return sorted(self.site.sql(
-            f"SELECT {columns} FROM stored.{table} t JOIN stored.consumer c ON c.id = t.consumer WHERE c.name = %s", name))
+            f"SELECT {columns} FROM stored.{table} t JOIN stored.consumer c ON c.id = t.consumer WHERE c.name = %s",
+            name))
 
 
 class Declarations(Handlers):

@@ -297,12 +297,12 @@ class Selection(Rehearsal):
 class Hidden(Rehearsal):
     def test_handlers_that_agree_on_rows_with_the_first_effect_are_not_the_same(self):
         """Each new handler forgets to charge for an upgrade, which it does not see on today's rows."""
-        for number, text in enumerate((
+        self.given(**billing(5))
+        for text in (
                 "UPDATE bill SET amount = amount + ? * (at IS NULL)::integer, at = '2030-01-01' WHERE tenant = 'a'",
                 "INSERT INTO t (n) SELECT ? * count(*) FROM bill WHERE tenant = 'a' AND at IS NULL",
-                "INSERT INTO bill VALUES ('a') ON CONFLICT (tenant) DO UPDATE SET amount = ? * (bill.at IS NULL)::int")):
-            if number == 0:
-                self.given(**sql(text.replace("?", "5")))
+                "INSERT INTO bill VALUES ('a') ON CONFLICT (tenant) "
+                "DO UPDATE SET amount = ? * (bill.at IS NULL)::int"):
             with self.subTest(text):
                 self.configure(**sql(text.replace("?", "5")))
                 self.assert_inconclusive("its first run may have changed", **sql(text.replace("?", "0")))
