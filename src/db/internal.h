@@ -6,7 +6,7 @@
 #include "base/arena.h"
 #include "db/classify.h"
 #include "db/db.h"
-#include "db/types.h"
+#include "db/time_settings.h"
 
 #include <libpq-fe.h>
 #include <uthash.h>

@@ -23,7 +23,7 @@ struct statement {
 	char path[64]; /* of its text in the options */
 	const char **sources;
 	uint32_t first; /* Its values begin here among those of all statements. */
-	uint32_t n; /* sources; once prepared: parameters that it takes */
+	uint32_t n;     /* sources; once prepared: parameters that it takes */
 	int has_own_sources;
 	int64_t on_no_rows; /* INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT or KEY_TAKEN */
 	int has_result;     /* its first value is the result of the message */
@@ -156,7 +156,8 @@ static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 	if (host->option_number(call, "typed") == 0)
 		return host->bad_option(call, "typed",
 			"values are always converted for their parameters: remove this option. To "
-			"store a string that contains JSON as JSON, end its pointer with ~, or write "
+			"store a string that contains JSON as JSON, end its pointer with ~, or "
+			"write "
 			"$1::text::jsonb");
 	if (has_one && has_list)
 		return host->bad_option(call, "", "statement and statements exclude each other");

@@ -82,7 +82,7 @@ struct sending {
 	struct cached_text *cached;
 	const struct arguments *arguments;
 	bool has_result;
-	bool needs_types; /* Some values are filled in only when their types are known. */
+	bool needs_types;   /* Some values are filled in only when their types are known. */
 	bool was_converted; /* That was done for a join. */
 	struct db_value values[DB_PARAMETERS_MAX];
 };

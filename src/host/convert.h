@@ -6,6 +6,7 @@
 #ifndef INBOXD_HOST_CONVERT_H
 #define INBOXD_HOST_CONVERT_H
 
+#include "db/time_settings.h"
 #include "db/types.h"
 #include "host/tree.h"
 
@@ -35,6 +36,15 @@ bool convert_to_body(struct conversion *c, const struct inboxd_tree *value, stru
 /* `type` may be NULL, which stands for text. */
 bool convert_to_parameter(struct conversion *c, const struct inboxd_tree *value,
 	const struct db_type *type, struct db_value *ret);
+
+/* Returns true for the usual values whose text is already their parameter. */
+static inline bool convert_is_verbatim(const struct inboxd_tree *value, const struct db_type *type)
+{
+	return (value->kind == INBOXD_IS_STRING || value->kind == INBOXD_IS_NUMBER) &&
+		(type->form == DB_FORM_TEXT || type->form == DB_FORM_NUMBER) && !type->is_name &&
+		value->items == NULL && value->text.size != 0 &&
+		memchr(value->text.data, '\0', value->text.size) == NULL;
+}
 
 /* Returns whether the value is written in different ways for types that are not checked. */
 bool convert_needs_type(const struct inboxd_tree *value);

@@ -169,12 +169,17 @@ int32_t parameters_convert(struct inboxd_call *call, const struct arguments *a,
 	struct conversion c = {&entry->arena, &entry->raw, .most_nodes = most_nodes(call->host)};
 	ret_refusal->rc = RC_OK;
 	for (uint32_t i = 0; i < a->n; i++) {
+		const struct db_type *type =
+			i < n_types(oids) ? db_type_find(call->host->db, oid_at(oids, i)) : NULL;
+		if (type != NULL && a->values != NULL && convert_is_verbatim(&a->values[i], type)) {
+			ret[i] = terminated(call->host, bytes_of_value(a->values[i].text));
+			continue;
+		}
 		const bool is_bound = a->values == NULL || !convert_needs_type(&a->values[i]);
-		const struct db_type *type = NULL;
 		if (is_bound && (ret[i].data == NULL || ret[i].binary))
 			continue;
 		/* The server refuses a value for which the statement has no parameter. */
-		int32_t result = i < n_types(oids)
+		int32_t result = type == NULL && i < n_types(oids)
 			? parameters_find_type(call, oid_at(oids, i), &type)
 			: INBOXD_DONE;
 		if (result == INBOXD_DONE &&

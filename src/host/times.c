@@ -48,7 +48,8 @@ static bool has_pattern(struct bytes text, size_t at, const char *pattern)
 {
 	for (; *pattern != '\0'; pattern++, at++)
 		if (at >= text.size ||
-			(*pattern == '0' ? !is_digit(text.data[at]) : text.data[at] != *pattern))
+			(*pattern == '0' ? !is_digit(text.data[at])
+					 : text.data[at] != (uint8_t)*pattern))
 			return false;
 	return true;
 }

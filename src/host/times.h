@@ -7,6 +7,7 @@
 #define INBOXD_HOST_TIMES_H
 
 #include "base/buf.h"
+#include "db/time_settings.h"
 #include "db/types.h"
 
 /* These two are returned if the value depends on a setting that is unknown. */

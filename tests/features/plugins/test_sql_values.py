@@ -147,11 +147,13 @@ class SqlValues(Author):
         self.site.publish("c", "", message_id="a", headers={"a": b"\xff\x01", "b": [b"\0\1"], "c": b"text", "d": "\0"})
         self.start()
         self.site.settle(self.daemon, "c")
-        self.assertEqual(self.site.sql("TABLE kept"), [({"a": "\\xff01", "b": ["\\x0001"], "c": "text", "d": "\\x00"},)])
+        self.assertEqual(self.site.sql("TABLE kept"),
+                         [({"a": "\\xff01", "b": ["\\x0001"], "c": "text", "d": "\\x00"},)])
 
     def test_large_json_needs_no_tree_unless_its_type_has_parts(self):
         self.site.sql("CREATE TABLE kept (doc json, list int[])")
-        self.configure(worker={"memory_max": "64MiB"}, **sql("INSERT INTO kept VALUES ($1, $2)", ["json:/a", "json:/b"]))
+        self.configure(worker={"memory_max": "64MiB"},
+                       **sql("INSERT INTO kept VALUES ($1, $2)", ["json:/a", "json:/b"]))
         self.start()
         self.send({"a": [0] * 300000, "b": [1]})
         self.assertEqual(self.site.sql("SELECT json_array_length(doc), list FROM kept"), [(300000, [1])])
