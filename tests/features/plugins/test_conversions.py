@@ -217,7 +217,8 @@ class ChangingTypes(Author):
         self.compile(plugin(code, more=f".flags = {flags}"))
         self.configure(workers=1)
         self.start()
-        self.send({"v": 1}, 30)
+        for _ in range(10):  # The statement is prepared between these rounds.
+            self.send({"v": 1}, 3)
         with self.site.connect() as migration:
             migration.cursor().execute("BEGIN; ALTER TABLE kept ALTER v TYPE bigint")
             for n in range(20):
