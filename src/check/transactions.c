@@ -4,7 +4,6 @@
 
 #include "base/catalog.h"
 #include "base/fd.h"
-#include "db/faster_ways.h"
 #include "db/grants.h"
 #include "host/series.h"
 
@@ -115,22 +114,16 @@ static enum rc explain_rule(const struct visit *v, enum sharing_rule rule, struc
 	return RC_OK;
 }
 
-static enum rc explain_flush(const struct visit *v, struct err *err)
+static void explain_flush(const struct visit *v)
 {
 	const enum series_end end = series_end_of(&(struct series_facts){
 		.consumer = v->route->consumer, .traits = host_traits(v->host)});
-	const char *why;
-	if (end == SERIES_OUTSIDE_CALL)
+	if (end == SERIES_OUTSIDE_CALL || !v->route->consumer->shares_flush)
 		buf_add_str(v->line, "; each commit waits for the disk");
 	else if (end != SERIES_GOES_ON)
 		buf_addf(v->line, "; no shared flush, because %s", series_end_text(end));
-	else if (db_why_no_shared_flush(v->db, v->route->consumer, &why, err) != RC_OK)
-		return err->rc;
-	else if (why != NULL)
-		buf_addf(v->line, "; no shared flush%s", why);
 	else
 		buf_add_str(v->line, "; commits share a flush (batch.share_flush)");
-	return RC_OK;
 }
 
 /* A plugin need not declare its statements, so all functions of the database count. */
@@ -164,8 +157,9 @@ static enum rc check_route(const struct visit *v, struct err *err)
 	if (rule != SHARING_ALL && v->f->form == FINDINGS_LOG && v->f->is_quiet)
 		return RC_OK;
 	const enum rc rc = explain_rule(v, rule, err);
-	if ((v->line->size != 0 && explain_flush(v, err) != RC_OK) || rc != RC_OK ||
-		explain_statements(v, err) != RC_OK)
+	if (v->line->size != 0)
+		explain_flush(v);
+	if (rc != RC_OK || explain_statements(v, err) != RC_OK)
 		findings_add(v->f, FINDING_SKIPPED, "batches",
 			"the handler's statements cannot be examined: %s" FINDING_NEXT
 			"try again; if a function or a right is missing, run inboxctl migrate",

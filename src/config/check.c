@@ -305,7 +305,7 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 	read_computed(r, SECTION_CONSUMER, c, "on_missing_key",
 		c->dedup == DEDUP_INBOX ? "park" : "process");
 	read_computed(
-		r, SECTION_CONSUMER, c, "unprotected", c->dedup == DEDUP_NONE ? "allow" : "warn");
+		r, SECTION_CONSUMER, c, "unprotected", c->dedup == DEDUP_NONE ? "allow" : "pause");
 	c->is_traced = r->config->traces.enabled;
 	c->topology.declare = yaml_find(c->origin->level.own, "topology") != NULL;
 }

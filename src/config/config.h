@@ -97,7 +97,7 @@ struct config_topology {
 /* What decides that a message is a duplicate. */
 enum dedup { DEDUP_INBOX, DEDUP_OWN_KEY, DEDUP_NONE, DEDUP_SHADOW };
 /* What becomes of a message whose work did not go through its transaction. */
-enum unprotected { UNPROTECTED_WARN, UNPROTECTED_FAIL, UNPROTECTED_ALLOW };
+enum unprotected { UNPROTECTED_WARN, UNPROTECTED_FAIL, UNPROTECTED_ALLOW, UNPROTECTED_PAUSE };
 
 enum { STREAM_START_FIRST = 0, STREAM_START_END = -1 };
 
@@ -131,7 +131,6 @@ struct config_route {
 	uint32_t batch_asked; /* Holds the option batch.max, or 0 for `auto`. */
 	uint32_t batch_max;   /* Limits a batch, also with `auto`. */
 	enum { COMMIT_AT_END, COMMIT_REAL } commit; /* Only the handler exec has COMMIT_REAL. */
-	bool is_commit_stated; /* The route, its consumer or the defaults have that option. */
 	enum { INTERRUPTED_ASK, INTERRUPTED_RETRY } interrupted;
 	uint32_t handler_timeout_ms;
 	bool decodes_body;        /* the handler gets the decoded body in place of the sent one */

@@ -36,15 +36,47 @@ static void complete_handler(
 		c->defaults.batch_max);
 }
 
+static bool runs_program(const struct config_route *route)
+{
+	return !route->is_ignored && route->handler != NULL && strcmp(route->handler, "exec") == 0;
+}
+
+/* A program with `outside` or `concurrency` is guarded by its lease, and has no real commits.  The
+ * choice is stored as a value, because most roles do not get the options of handlers. */
+static void choose_commit(struct reading *r, struct config_consumer *c, struct config_route *route)
+{
+	const struct level *at = &route->origin->level;
+	const struct yaml_node *outside = yaml_find(route->options, "outside");
+	bool is_outside = false;
+	if (outside != NULL && outside->kind == NODE_SCALAR)
+		(void)scalar_boolean(outside->text, &is_outside);
+	const bool is_real = !config_is_concurrent(c) && !is_outside;
+	if (level_find(at, "commit") != NULL || level_find(&c->origin->level, "commit") != NULL)
+		return;
+	refuse_if(r, at,
+		is_real &&
+			(c->dedup != DEDUP_INBOX ||
+				route->key.on_missing == ON_MISSING_KEY_PROCESS),
+		"commit",
+		"is missing: without `dedup: inbox` and a key, a program's commits cannot be "
+		"recorded\nwrite `commit: at_end` to undo them after a failure, or `commit: real` "
+		"if a retry may repeat them");
+	const char *word = is_real ? "real" : "at_end";
+	if (route == &c->defaults)
+		read_computed(r, SECTION_CONSUMER, c, "commit", word);
+	else
+		read_computed(r, SECTION_ROUTE, route, "commit", word);
+}
+
 /* Other handlers than exec ignore a `commit` that they inherit, and refuse one of their own. */
 static void check_commit(struct reading *r, struct config_consumer *c, struct config_route *route)
 {
 	const struct level *at = &route->origin->level;
-	route->is_commit_stated = level_find(at, "commit") != NULL ||
-		level_find(&route->consumer->origin->level, "commit") != NULL;
+	if (runs_program(route))
+		choose_commit(r, c, route);
 	if (route->commit != COMMIT_REAL)
 		return;
-	if (route->is_ignored || route->handler == NULL || strcmp(route->handler, "exec") != 0) {
+	if (!runs_program(route)) {
 		refuse_if(r, at, yaml_find(at->own, "commit") != NULL, "commit",
 			"can be real only for the handler exec\nremove it");
 		route->commit = COMMIT_AT_END;

@@ -97,9 +97,7 @@ uint64_t to_workers_give_tasks(struct consumer *c, uint64_t now_ms)
 	/* The youngest message loses no place if it queues for its lock again. */
 	const struct worker_process *youngest = workers_youngest(&c->workers);
 	stats_set(c->slot, STATS_needed_worker,
-		!has_free &&
-				tasks_need_worker(
-					&c->tasks, &c->window, workers_last_tag(youngest), now_ms)
+		!has_free && tasks_need_worker(&c->window, workers_last_tag(youngest))
 			? youngest->index + 1
 			: 0);
 	return has_free ? earlier(next, tasks_next_ms(&c->tasks, now_ms)) : next;

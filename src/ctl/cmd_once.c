@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* inboxctl once: runs a job in the transaction that claims its key.  The job connects through the
- * relay, like a program of `handler: exec`, so its own commits are final only with the key.
- * With --commit real it connects through the proxy, and an attempt records its commits. */
+/* inboxctl once: runs a job once for a key.  A command connects through the proxy, like a program
+ * of `handler: exec`, and an attempt records its commits.  With --sql or --commit at_end, the job
+ * runs in the transaction that claims its key. */
 #include "ctl/ctl.h"
 
 #include <errno.h>
@@ -203,6 +203,17 @@ static void unwind(struct sockets *s, pid_t pid)
 		(void)move(s, WATCH_MS);
 }
 
+/* Why a job that has exited with 0 is not done, with either kind of commit; NULL: it is. */
+static const char *missing_work(const struct relay_report *report)
+{
+	if (report->has_left_open)
+		return "the job left a transaction open in which it had written";
+	return report->has_left_failed || report->is_error_last
+		? "a statement failed, and the job neither rolled back nor failed (psql needs -v "
+		  "ON_ERROR_STOP=1)"
+		: NULL;
+}
+
 /* Why the work of a job that has not failed must not be committed; NULL: it may. */
 static const char *objection(const struct sockets *s)
 {
@@ -215,14 +226,10 @@ static const char *objection(const struct sockets *s)
 		return "the job asked for a higher isolation level after it had written, "
 		       "taken a lock or declared a cursor WITH HOLD: set "
 		       "default_transaction_isolation, for example in PGOPTIONS" REMEDY;
-	if (report->has_left_open)
-		return "the job left a transaction open in which it had written";
-	return report->has_left_failed
-		? "a statement failed, and the job neither rolled back nor failed"
-		: NULL;
+	return missing_work(report);
 }
 
-static void warn_of_mistakes(const struct relay_report *report, bool is_good)
+static void warn_of_no_work(const struct relay_report *report, bool is_good)
 {
 	if (report->reason == NULL &&
 		(!report->has_connected || (is_good && !report->has_executed)))
@@ -230,10 +237,6 @@ static void warn_of_mistakes(const struct relay_report *report, bool is_good)
 			"inboxctl once: warning: the job %s by PGHOST or DATABASE_URL, so no "
 			"transaction protects what it did\n",
 			report->has_connected ? "made no statement" : "did not connect");
-	else if (is_good && report->last_error[0] != '\0')
-		(void)fprintf(stderr,
-			"inboxctl once: warning: the job's last statement failed, but it exited "
-			"with 0, so it counts as done; psql needs -v ON_ERROR_STOP=1\n");
 }
 
 /* ---- the transaction ------------------------------------------------------------------------- */
@@ -437,7 +440,7 @@ static bool run_job(struct once *o)
 	handle_signals(SIG_DFL);
 	const char *why = code != 0 && relay_report(s->relay)->reason == NULL ? "the job has failed"
 									      : objection(s);
-	warn_of_mistakes(relay_report(s->relay), why == NULL);
+	warn_of_no_work(relay_report(s->relay), why == NULL);
 	if (why == NULL) {
 		require(o, db_raw_end(o->ctl.db, &err), &err);
 		return true;
@@ -555,9 +558,8 @@ static int serve_real(struct once *o, pid_t pid, bool *ret_is_certain)
 	return WIFEXITED(status) ? WEXITSTATUS(status) : BY_SIGNAL + WTERMSIG(status);
 }
 
-static _Noreturn void fail_real(struct once *o, int code, bool is_certain)
+static _Noreturn void fail_real(struct once *o, int code, const char *reason, bool is_certain)
 {
-	const char *reason = proxy_report(o->sockets.proxy)->reason;
 	const bool is_killed = code > BY_SIGNAL && code < BY_SIGNAL + NSIG;
 	struct err err;
 	o->attempt.repeats |= code == EX_TEMPFAIL;
@@ -602,16 +604,14 @@ static bool run_real(struct once *o)
 	handle_signals(SIG_DFL);
 	(void)alarm(0);
 	const struct relay_report *report = proxy_report(s->proxy);
-	warn_of_mistakes(report, code == 0);
+	warn_of_no_work(report, code == 0);
 	if (o->is_extending)
 		(void)!once_await(a, &err);
 	keep_session(o);
-	if (code != 0 || report->reason != NULL)
-		fail_real(o, code, is_certain);
-	if (report->has_left_open)
-		(void)fprintf(stderr,
-			"inboxctl once: warning: the job has not committed a transaction in which "
-			"it had written\n");
+	const char *why =
+		code != 0 || report->reason != NULL ? report->reason : missing_work(report);
+	if (code != 0 || why != NULL)
+		fail_real(o, code, why, is_certain);
 	require(o, once_finish(a, true, &err), &err);
 	return true;
 }
@@ -661,7 +661,9 @@ static int run(struct ctl *ctl)
 		ctl_fail(ctl, EX_DATAERR, "%s has a NUL byte: it must be text in UTF-8",
 			o->sql_path);
 	(void)signal(SIGPIPE, SIG_IGN);
-	const bool is_real = o->sockets.has_proxy_only = is(o->commit, "real") || only_resolves;
+	/* A file of statements can do nothing between its commit and its end. */
+	const bool is_real = o->sockets.has_proxy_only = only_resolves ||
+		(o->commit != NULL ? is(o->commit, "real") : o->sql_path == NULL);
 	o->attempt = (struct once_attempt){.consumer = o->consumer,
 		.key = o->key,
 		.person = ctl->person,
@@ -692,7 +694,7 @@ static const struct ctl_option options[] = {
 	{0, "fingerprint", "TEXT", "content that must not change under one key", TO(fingerprint)},
 	{0, "sql", "FILE", "statements to run instead of a command; - is standard input",
 		TO(sql_path)},
-	{0, "commit", "WHEN", "at_end (the default), or real: each commit is final at once",
+	{0, "commit", "WHEN", "real (the default), or at_end: commits are final only with the key",
 		TO(commit)},
 	{0, "interrupted", "WHAT", "if the job was killed after a real commit: ask or retry",
 		TO(interrupted)},
@@ -704,8 +706,8 @@ const struct ctl_command ctl_once = {.name = "once",
 	.operands = "[-- COMMAND …]",
 	.summary = "Runs a job once for a key, without a broker",
 	.details =
-		"\nCOMMAND connects through PGHOST or DATABASE_URL.  Its commits become final,\n"
-		"together with the key, when it exits with 0.  A second run waits for the first.\n"
+		"\nCOMMAND connects through PGHOST or DATABASE_URL.  If it fails after a commit,\n"
+		"it runs again only with --resolve.  A second run waits for the first.\n"
 		"The exit code is 0 if the job is done, now or earlier, and COMMAND's exit code\n"
 		"if the job fails.",
 	.options = options,

@@ -156,3 +156,15 @@ void db_queue_initial_constraints(struct db_conn *c)
 	if (c->catalog.set_immediate.size != 0)
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->catalog.set_immediate));
 }
+
+enum rc db_find_false_immutables(struct db_conn *c, struct buf *out, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	db_queue_own_limits(c);
+	if (db_exec(c, db_sql(c, "SELECT @.false_immutables(NULL)"), 0, NULL, false, &res, err) !=
+		RC_OK)
+		return err->rc;
+	if (db_result_text(res, 0, 0) != NULL)
+		buf_add_str(out, db_result_text(res, 0, 0));
+	return RC_OK;
+}

@@ -405,6 +405,9 @@ struct db_catalog {
  * Outside a transaction, with nothing queued. */
 enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err) MUST_CHECK;
 const struct db_catalog *db_catalog(const struct db_conn *c);
+/* Appends a text that names the functions of the database which are wrongly declared IMMUTABLE, if
+ * there are any.  A handler whose statements reach one of them has no kept statements. */
+enum rc db_find_false_immutables(struct db_conn *c, struct buf *out, struct err *err) MUST_CHECK;
 
 /* Queues what runs the deferred checks and triggers now.  It fails with DB_CAUSE_CHAINED_TRIGGER if
  * a commit might have had another result. */

@@ -127,10 +127,6 @@ struct db_conn {
 	struct db_user user;
 	struct db_catalog catalog;
 	struct db_kept_tables tables;
-	struct { /* See db_why_no_shared_flush. */
-		const char *obstacle;
-		uint64_t valid_until_us;
-	} flush;
 	struct db_type_list lasting_types, row_types;
 
 	enum link_kind link;

@@ -210,6 +210,19 @@ int32_t lend_unprotected(struct inboxd_call *call, const char *reason)
 			call->item->unprotected));
 }
 
+int32_t lend_bypassed(struct inboxd_call *call, const char *reason)
+{
+	const enum unprotected policy = call->host->consumer->unprotected;
+	if (!call_has_message(call) || policy == UNPROTECTED_WARN || policy == UNPROTECTED_ALLOW)
+		return lend_unprotected(call, reason);
+	call->item->unprotected = copy_reason(call, reason);
+	call->item->has_bypassed = true;
+	return lend_reject(call,
+		arena_printf(&call->host->calls.results,
+			"%s; that work is not rolled back, so check it before a retry",
+			call->item->unprotected));
+}
+
 void lend_warn(struct inboxd_call *call, const char *reason)
 {
 	const struct host *h = call->host;

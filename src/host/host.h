@@ -42,6 +42,7 @@ struct host_item {
 	bool is_held_back;   /* with HOST_RETRY: the handler has called hold_back */
 	bool spares_breaker; /* The handler has called spare_breaker. */
 	bool blames_handler; /* The handler has called blame_handler. */
+	bool has_bypassed;   /* With HOST_REJECT: the consumer is to be paused. */
 	bool is_least_delay; /* the configured delay holds if it is longer than delay_ms */
 	bool is_too_large;   /* it has asked for a body that unpacks beyond the limit */
 	bool is_suspended;   /* host_resume is due after its commit */

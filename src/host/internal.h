@@ -447,7 +447,7 @@ void first_abi_adapt(struct host *h);
 	X(alloc) X(json_tree) X(rows_tree) X(option_tree) X(unexpected) X(misuse) X(sqlstate) \
 	X(count) X(backtrace) X(blame_handler) \
 	X(header_tree) X(read) X(execute) X(json_text) X(publish_value) X(set_result_value) \
-	X(waited) X(get_node) X(exec_values)
+	X(waited) X(get_node) X(exec_values) X(bypassed)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

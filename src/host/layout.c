@@ -151,7 +151,8 @@ AT(host, set_result_value, 800);
 AT(host, waited, 808);
 AT(host, get_node, 816);
 AT(host, exec_values, 824);
-SIZE(host, 832);
+AT(host, bypassed, 832);
+SIZE(host, 840);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

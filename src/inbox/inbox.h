@@ -333,6 +333,9 @@ enum rc inbox_last_deliveries(struct inbox *x, uint32_t *ret, struct err *err) M
 enum rc inbox_lease_queue(
 	struct inbox *x, int64_t token, uint32_t lease_ms, bool *ret, struct err *err) MUST_CHECK;
 
+/* Pauses the consumer in all its daemons, until an operator resumes it. */
+enum rc inbox_pause(struct inbox *x, const char *reason, struct err *err) MUST_CHECK;
+
 /* Ends the backoff of the messages that have failed within this time. */
 enum rc inbox_wake_failed(struct inbox *x, uint64_t within_ms, struct err *err) MUST_CHECK;
 

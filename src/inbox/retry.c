@@ -411,6 +411,13 @@ enum rc inbox_summarize_parked(
 	return RC_OK;
 }
 
+enum rc inbox_pause(struct inbox *x, const char *reason, struct err *err)
+{
+	inbox_send(x, END_SAFE, "SELECT @.pause_consumer($1, $2)",
+		VALUES(value_text(x->consumer->identity), value_text(reason)), NULL);
+	return inbox_wait(x, "pausing the consumer", err);
+}
+
 enum rc inbox_wake_failed(struct inbox *x, uint64_t within_ms, struct err *err)
 {
 	inbox_send(x, END_QUICK, "SELECT @.wake_failed($1, $2, $3)",

@@ -65,11 +65,10 @@ void tasks_init(struct tasks *s, const struct config_consumer *config);
 void tasks_done(struct tasks *s);
 /* Chooses the task of a free worker.  The caller must give that task to the worker. */
 struct assignment tasks_next(struct tasks *s, const struct task_facts *f);
-/* Says whether a task must not wait for the end of a lock that keeps all workers busy: a summary,
- * which shows pauses and other daemons; the parking of messages that the queue would drop; or a
- * delivery without an entity that is older than the running one. */
-bool tasks_need_worker(
-	const struct tasks *s, const struct window *w, uint64_t running_tag, uint64_t now_ms);
+/* Says whether a task must not wait for the end of a lock that keeps all workers busy: the parking
+ * of messages that the queue would drop, or a delivery without an entity that is older than the
+ * running one. */
+bool tasks_need_worker(const struct window *w, uint64_t running_tag);
 /* Returns when a free worker may get a task without an event. */
 uint64_t tasks_next_ms(const struct tasks *s, uint64_t now_ms);
 /* Says whether a worker would begin now rather than wait for more deliveries.  One must be

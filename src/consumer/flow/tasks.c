@@ -9,7 +9,6 @@ enum {
 	SUMMARY_EVERY_MS = 2000, /* Operators and other daemons change the database, too. */
 	SUMMARY_IDLE_MS = 3700,  /* Applies without work, parked messages or a pause. */
 	SUMMARY_STALE_MS = 4000, /* A summary older than SUMMARY_STALE_MS blocks new work. */
-	SUMMARY_OVERDUE_MS = 15000,
 	EXPECTED_MS = 25, /* The broker needs a moment to replace a full batch. */
 };
 
@@ -192,13 +191,12 @@ static bool needs_summary(const struct tasks *s, const struct task_facts *f)
 		(age_ms >= SUMMARY_STALE_MS || f->workers.summarizing == 0);
 }
 
-bool tasks_need_worker(
-	const struct tasks *s, const struct window *w, uint64_t running_tag, uint64_t now_ms)
+bool tasks_need_worker(const struct window *w, uint64_t running_tag)
 {
 	const struct delivery *d = w->ready;
-	return now_ms - s->last_summary_ms >= SUMMARY_OVERDUE_MS ||
-		(d != NULL && (d->flags & ITEM_NEAR_LIMIT) != 0) ||
-		(d != NULL && d->sequence == NULL && d->tag < running_tag);
+	return d != NULL &&
+		((d->flags & ITEM_NEAR_LIMIT) != 0 ||
+			(d->sequence == NULL && d->tag < running_tag));
 }
 
 struct assignment tasks_next(struct tasks *s, const struct task_facts *f)

@@ -120,31 +120,6 @@ static void check_times(
 			DURATION(c->breaker_pause_ms), DURATION(c->broker->consumer_timeout_ms));
 }
 
-/* With `outside` or `concurrency` a program cannot have real commits. */
-static bool could_state_commit(const struct config_route *route)
-{
-	const struct yaml_node *outside = yaml_find(route->options, "outside");
-	return !route->is_ignored && !route->is_commit_stated &&
-		strcmp(route->handler, "exec") == 0 && !config_is_concurrent(route->consumer) &&
-		(outside == NULL || outside->kind != NODE_SCALAR ||
-			strcasecmp(outside->text, "true") != 0);
-}
-
-static void check_commit(struct findings *f, const struct config_consumer *c)
-{
-	bool is_unstated = false;
-	for (size_t i = 0; i < c->n_routes; i++)
-		is_unstated |= could_state_commit(c->routes[i]);
-	if (is_unstated && c->workers > 1)
-		findings_add(f, FINDING_NOTE, "commit",
-			"%u workers run a program whose commits become final only at the end of "
-			"each message, so locks and caches outside the database do not protect its "
-			"work, and now() stands still" FINDING_NEXT
-			"read \"Limits\" in inboxd-handler(7), and set `commit: at_end` or "
-			"`commit: real`",
-			c->workers);
-}
-
 /* It is no warning, because a deployment may run doctor between installation and reload. */
 static void check_builds(struct findings *f, const struct stats *s, const char *consumer)
 {
@@ -191,7 +166,6 @@ static void check_all(struct findings *f, const struct config *config)
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		findings_about(f, "consumer", config->consumers[i]->name);
 		check_times(f, config, config->consumers[i]);
-		check_commit(f, config->consumers[i]);
 	}
 	check_counters(f, config);
 	for (size_t i = 0; i < config->n_brokers; i++)

@@ -73,7 +73,7 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 		relay_set_remedy(x->sockets.relay, RELAY_REMEDY("commit: real"));
 	bypass_init(&x->bypass, PQsocket(conn), pg_port_of(PQport(conn)));
 	x->is_watching = !x->is_outside && host->consumer_option(call, "unprotected") != ALLOWED;
-	x->is_sampling = x->is_long_running && host->consumer_option(call, "unprotected") == WARNED;
+	x->is_sampling = x->is_long_running && host->consumer_option(call, "unprotected") != FAILED;
 	if (host->option_number(call, "tcp") == 1)
 		sockets_open_loopback(&x->sockets);
 	if (x->sockets.loopback != NULL && x->is_long_running)
@@ -96,11 +96,12 @@ static int32_t run_message(struct exec *x)
 {
 	x->may_have_acted = false;
 	int32_t result = run_program(x, x->is_long_running ? long_running_handle : once_handle);
-	bool is_reported = result == INBOXD_DONE && !exec_report(x)->has_executed;
-	if (!x->has_bypassed || is_reported)
+	/* A retry would repeat that work, so a sample is not enough. */
+	if (result != INBOXD_DONE && x->is_watching && x->program.pid != 0 && !x->has_bypassed)
+		x->has_bypassed = bypass_find(&x->bypass, x->watched, x->sockets.directory);
+	if (!x->has_bypassed)
 		return result;
-	/* Also after a failure: a retry would repeat that work. */
-	int32_t said = x->host->unprotected(x->call,
+	int32_t said = x->host->bypassed(x->call,
 		"the program has a connection of its own to PostgreSQL: "
 		"what it did there may be done twice (let it connect by PGHOST or DATABASE_URL "
 		"only; Laravel reads DB_URL, unless config/database.php names DATABASE_URL)");

@@ -19,6 +19,10 @@ enum { MOST_ANSWER = 1 << 20 }; /* bytes, without its result */
 enum { MOST_ESCAPED = 6 };      /* bytes of JSON for one of a result: \u0001 */
 enum { FIRST_CAREFUL = 3 };     /* messages after the start, which show whether it answers twice */
 
+#define LEFT_OPEN \
+	"the program left a transaction open in which it, or a function that it called, had " \
+	"written: it must commit or roll back before it says that the message is done"
+
 /* The life of a long-running program begins at LIFE_RUNNING with each start. */
 enum life {
 	LIFE_RUNNING,       /* The program may get a message. */
@@ -78,7 +82,7 @@ struct exec {
 	struct bypass bypass;
 	pid_t watched; /* the program, or the process that works for it */
 	bool is_watching;
-	bool is_sampling;  /* For a warning it is enough to watch some messages of a backlog. */
+	bool is_sampling;  /* Of the messages that succeed, only some are watched. */
 	bool has_bypassed; /* during this message */
 	uint64_t begun_ms, watched_ms, watch_at_ms;
 
@@ -152,10 +156,9 @@ int32_t exec_publish(struct exec *x, const struct answer *line);
 /* The program says that the message is done.  Returns INBOXD_DONE if the relay's report agrees, or
  * else what the entry returns. */
 int32_t exec_check_done(struct exec *x);
-/* A message is done: tells inboxd if it made no statement, or an error was passed
- * over.  Returns INBOXD_DONE, or what the entry returns.  needs_none: it is a duplicate, or has
- * other work. */
-int32_t exec_check_work(struct exec *x, bool needs_none);
+/* The same after exec_end, for an SQL error that the program has passed over.  Also tells inboxd of
+ * a message without a statement, unless it is a duplicate or has other work. */
+int32_t exec_check_work(struct exec *x, bool is_duplicate, bool has_other_work);
 /* These note why the message is not done, and return what the entry returns: the program has ended
  * with this status, or its time was over. */
 int32_t exec_say_failed(struct exec *x, int status, const char *reason);

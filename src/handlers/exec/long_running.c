@@ -361,9 +361,8 @@ static int32_t finish(struct exec *x, const struct answer *answer)
 {
 	AUTO(buf) struct buf warning = protocol_text(&answer->warning);
 	const bool publishes = protocol_publishes(answer);
-	int32_t result = exec_check_work(x,
-		answer->result == RESULT_DUPLICATE || publishes || answer->awaits_commit ||
-			x->life == LIFE_AFTER_COMMIT);
+	int32_t result = exec_check_work(x, answer->result == RESULT_DUPLICATE,
+		publishes || answer->awaits_commit || x->life == LIFE_AFTER_COMMIT);
 	if (result == INBOXD_DONE && publishes && !x->is_real)
 		result = exec_publish(x, answer);
 	if (warning.size != 0)

@@ -81,7 +81,7 @@ int32_t once_handle(struct exec *x)
 	if (result != INBOXD_DONE)
 		return is_in_time ? exec_say_failed(x, status, reason)
 				  : exec_say_late(x, "; raise the limit if it needs more time");
-	result = exec_check_work(x, is_duplicate);
+	result = exec_check_work(x, is_duplicate, false);
 	return result == INBOXD_DONE ? store_result(x) : result;
 }
 

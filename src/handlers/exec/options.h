@@ -5,7 +5,7 @@
 
 #include <inboxd/handler.h>
 
-enum { WARNED = 0, ALLOWED = 2 }; /* as a value of the consumer's option unprotected */
+enum { FAILED = 1, ALLOWED = 2 }; /* as a value of the consumer's option unprotected */
 
 extern const struct inboxd_option options_table[];
 

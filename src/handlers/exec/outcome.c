@@ -20,14 +20,14 @@ static int32_t say_sql_failed(struct exec *x, const char *reason)
 		: x->host->failed(x->call, report->last_error, reason);
 }
 
-/* The program says that the message is done, but its transaction failed and was undone. */
+/* The program says that the message is done, but a statement has failed. */
 static int32_t say_undone(struct exec *x)
 {
 	char reason[EXPLAIN_MAX];
 	const char *last = output_last(&x->output);
 	(void)snprintf(reason, sizeof reason,
 		"a statement of the program failed, and the program neither rolled back nor failed "
-		"itself%s%s",
+		"itself (psql needs -v ON_ERROR_STOP=1)%s%s",
 		last[0] != '\0' ? "; it last said: " : "", last);
 	return say_sql_failed(x, reason);
 }
@@ -63,11 +63,7 @@ int32_t exec_check_done(struct exec *x)
 {
 	const struct relay_report *report = exec_report(x);
 	if (report->has_left_open)
-		return x->host->retry(x->call,
-			"the program left a transaction open in which it, or a function that it "
-			"called, had written: it must commit or roll back before it says that the "
-			"message is done",
-			0);
+		return x->host->retry(x->call, LEFT_OPEN, 0);
 	if (report->has_left_failed)
 		return say_undone(x);
 	if (x->loan.may_repeat && report->has_waited_below && report->isolation < x->loan.isolation)
@@ -111,18 +107,14 @@ int32_t exec_say_late(struct exec *x, const char *more)
 	return x->host->retry(x->call, reason, 0);
 }
 
-int32_t exec_check_work(struct exec *x, bool needs_none)
+/* A library answers for a function that has returned, so that function has caught the error of an
+ * autocommit statement.  An exit code does not show whether anybody has looked at the error. */
+int32_t exec_check_work(struct exec *x, bool is_duplicate, bool has_other_work)
 {
 	const struct relay_report *report = exec_report(x);
-	char reason[200];
-	if (report->is_error_last) {
-		(void)snprintf(reason, sizeof reason,
-			"the program's last statement failed (SQLSTATE %s), but the program said "
-			"that the message is done; psql needs -v ON_ERROR_STOP=1",
-			report->last_error);
-		x->host->warn(x->call, reason);
-	}
-	if (report->has_executed || x->is_outside || needs_none)
+	if (!is_duplicate && (report->has_left_failed || (report->is_error_last && !x->greets)))
+		return say_undone(x);
+	if (report->has_executed || x->is_outside || is_duplicate || has_other_work)
 		return INBOXD_DONE;
 	return x->host->unprotected(x->call,
 		report->has_connected || sockets_count(&x->sockets) != 0

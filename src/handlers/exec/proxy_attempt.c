@@ -81,9 +81,8 @@ int32_t real_end(struct exec *x, bool is_good)
 		return x->host->retry(x->call, report->reason, 0);
 	if (is_good && e.is_late)
 		return exec_say_late(x, "");
+	/* The program has done all else, so a retry would only repeat that. */
 	if (is_done && report->has_left_open)
-		x->host->warn(x->call,
-			"the program said that the message is done, but had not committed a "
-			"transaction in which it had written");
+		return x->host->reject(x->call, LEFT_OPEN);
 	return INBOXD_DONE;
 }

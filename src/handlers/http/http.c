@@ -201,8 +201,7 @@ static const struct {
 	{408, 409, RETRY},   /* 409: a request with this Idempotency-Key is still running */
 	{425, 425, RETRY}, {429, 429, RETRY},
 	{300, 499, REJECT},  /* 422: invalid, or the Idempotency-Key is known with other content */
-	{502, 504, UNKNOWN}, /* a gateway may have passed the request on */
-	{500, 519, RETRY},   /* gateways use higher numbers for the same */
+	{500, 599, UNKNOWN}, /* the endpoint may have failed after its work */
 };
 
 static enum meaning usual_meaning(const struct request *r)

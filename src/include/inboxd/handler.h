@@ -65,6 +65,7 @@
  *      execute and the functions beside them.
  * 1.13 INBOXD_JOIN_INSERTS and waited.
  * 1.14 get_node, exec_values, and the source headers.
+ * 1.15 bypassed.
  *
  * struct inboxd_host shows which version has added each function.
  */
@@ -84,7 +85,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 14
+#define INBOXD_ABI_MINOR 15
 
 struct inboxd_call;   /* one run of a callback, for a message or a batch */
 struct inboxd_rows;   /* the result of a statement */
@@ -526,7 +527,7 @@ typedef struct inboxd_value inboxd_option_name_fn(
 typedef int32_t inboxd_bad_option_fn(struct inboxd_call *call, const char *path, const char *text);
 
 /* Returns an option of the consumer itself as a number, as option_number does: "dedup", "outbox",
- * "max_result_bytes" or "unprotected" (0 warn, 1 fail, 2 allow).  Since 1.5 also "reply", and
+ * "max_result_bytes" or "unprotected" (0 warn, 1 fail, 2 allow, 3 pause).  Since 1.5 also "reply",
  * "checking" and "trial", which are 1 in the sessions of `inboxd --check` and of `inboxctl try`.
  * Since 1.6 "concurrency" and "worker.memory_max".  Since 1.9 "worker" (from 0), "workers",
  * "handler_timeout", "ordered", and for a message "last_attempt", "replay" and "withheld".  -1 for
@@ -766,6 +767,11 @@ typedef void inboxd_suspend_fn(struct inboxd_call *call);
  * does this itself if handle has made no statement and stored no result. */
 typedef int32_t inboxd_unprotected_fn(struct inboxd_call *call, const char *reason);
 
+/* `return host->bypassed(call, "why");`  The same, if the handler has seen a connection to the
+ * database beside inboxd's.  With `unprotected: pause` or `fail`, the message is rejected, and the
+ * consumer is paused.  Since 1.15. */
+typedef int32_t inboxd_bypassed_fn(struct inboxd_call *call, const char *reason);
+
 /* Says that a failure of this message does not count for the circuit breaker. */
 typedef void inboxd_spare_breaker_fn(struct inboxd_call *call);
 
@@ -909,6 +915,8 @@ struct inboxd_host {
 	/* 1.14 */
 	inboxd_get_node_fn *get_node;
 	inboxd_exec_values_fn *exec_values;
+	/* 1.15 */
+	inboxd_bypassed_fn *bypassed;
 };
 
 enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };

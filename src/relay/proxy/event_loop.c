@@ -365,9 +365,11 @@ void proxy_end(struct proxy *p, struct proxy_ending *e)
 	end_statements(p, e);
 	if (e->has_exited)
 		proxy_drop_connections(p);
-	const bool is_good = e->is_good && !e->is_late && p->report.reason == NULL;
-	DL_FOREACH_SAFE (p->links, l, next) {
+	DL_FOREACH (p->links, l)
 		report_transaction(l);
+	const bool is_good =
+		e->is_good && !e->is_late && p->report.reason == NULL && !p->report.has_left_open;
+	DL_FOREACH_SAFE (p->links, l, next) {
 		if (!is_good && l->is_used &&
 			(!link_is_idle(l) || (l->state == 'T' && l->transaction.has_written))) {
 			p->report.has_changed = true;

@@ -48,6 +48,8 @@ static bool before_statement(struct link *l, struct shape s)
 	l->transaction.acts_at_commit |= s.acts_at_commit;
 	l->proxy->report.has_executed |= l->transaction.has_work;
 	l->may_be_read_only |= s.names_read_only;
+	if (s.control == CONTROL_COMMIT)
+		l->commit_at = l->n_answered + count_requests(l) + 1;
 	predict_state(l, s);
 	return true;
 }

@@ -130,15 +130,20 @@ static void take_ready(struct link *l, const struct message *m, struct request r
 		state_read_settings(l);
 }
 
+/* A program that commits after a lost transaction has probably done that work again. */
 static void note_tag(struct link *l, struct bytes tag)
 {
 	struct relay_report *report = &l->proxy->report;
-	const bool is_rollback = bytes_match(tag, "ROLLBACK");
-	if (bytes_match(tag, "INSERT *") || bytes_match(tag, "UPDATE *") ||
-		bytes_match(tag, "DELETE *") || bytes_match(tag, "MERGE *"))
-		l->transaction.has_written |= memcmp(tag.data + tag.size - 2, " 0", 2) != 0;
-	else if (is_rollback || bytes_match(tag, "COMMIT"))
-		l->transaction.has_written = false;
+	const bool is_rollback = bytes_match(tag, "ROLLBACK"), is_commit = bytes_match(tag, "COMMIT");
+	const bool has_rows = (bytes_match(tag, "INSERT *") || bytes_match(tag, "UPDATE *") ||
+				      bytes_match(tag, "DELETE *") || bytes_match(tag, "MERGE *")) &&
+		memcmp(tag.data + tag.size - 2, " 0", 2) != 0;
+	l->transaction.has_written =
+		has_rows || (l->transaction.has_written && !is_rollback && !is_commit);
+	if (is_rollback && l->n_answered + 1 == l->commit_at)
+		report->has_left_failed = true;
+	else if (is_commit || (has_rows && (l->state == 'I' || l->is_wrapped)))
+		report->has_left_failed = false;
 	if (is_rollback || bytes_match(tag, "RESET") || bytes_match(tag, "DISCARD ALL"))
 		l->has_cause = false;
 	report->is_error_last = false;

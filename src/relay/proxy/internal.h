@@ -113,6 +113,7 @@ struct link {
 
 	struct queue requests; /* Holds a struct request for each message without an answer. */
 	size_t n_answered;
+	size_t commit_at; /* Counts the requests up to the program's last COMMIT. */
 	struct last_failure failed;
 	bool is_in_series;
 	bool is_waiting;    /* The next message waits until all requests are answered. */

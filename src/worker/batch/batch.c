@@ -6,7 +6,6 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "config/route.h"
-#include "db/faster_ways.h"
 #include "worker/state/report.h"
 #include "worker/state/session.h"
 
@@ -133,16 +132,6 @@ static void prepare_series(struct worker *w, const struct series *s)
 		look_ahead(w, s->jobs, s->n);
 }
 
-static bool may_share_flush(struct worker *w)
-{
-	const char *why_not = "";
-	struct err err;
-	if (w->session.db != NULL &&
-		db_why_no_shared_flush(w->session.db, w->consumer, &why_not, &err) != RC_OK)
-		session_lost(w, &err);
-	return why_not == NULL;
-}
-
 /* A failed flush does not say that the commits are lost. */
 static bool needs_own_flush(const struct worker *w, struct job **jobs, size_t n)
 {
@@ -152,7 +141,7 @@ static bool needs_own_flush(const struct worker *w, struct job **jobs, size_t n)
 	return false;
 }
 
-/* A series of several batches is flushed once at its end, where that changes no result. */
+/* With batch.share_flush, a series of several batches is flushed once at its end. */
 void series_run(struct worker *w, struct series *s)
 {
 	struct job **jobs = s->jobs;
@@ -168,7 +157,7 @@ void series_run(struct worker *w, struct series *s)
 		const size_t size = batch_size_for(w, jobs + at, n - at, &rule);
 		const bool is_apart = needs_own_flush(w, jobs + at, size);
 		if (i == 0)
-			is_async = size < n && !is_apart && may_share_flush(w);
+			is_async = size < n && !is_apart && w->consumer->shares_flush;
 		if (is_async && is_apart) {
 			batches[i - 1].next = NULL;
 			break;

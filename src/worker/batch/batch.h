@@ -60,7 +60,7 @@ static inline bool is_rolled_back(enum rc rc)
 }
 
 /* A series has consecutive messages of a frame that one runner runs in one session.  Its
- * transactions share a flush. */
+ * transactions share round trips, and with batch.share_flush also a flush. */
 struct series {
 	struct job **jobs;
 	size_t n;

@@ -254,6 +254,17 @@ static void say_pause(struct worker *w)
 		REPORT(w, FROM_PAUSE, .pause = bytes_str(summary.pause));
 }
 
+void session_pause(struct worker *w, const char *reason)
+{
+	struct err err;
+	if (w->session.db == NULL || w->trial.is_on)
+		return;
+	if (inbox_pause(w->session.inbox, reason, &err) == RC_OK)
+		say_pause(w);
+	else
+		session_lost(w, &err);
+}
+
 static enum rc begin_stream(struct worker *w, struct err *err)
 {
 	struct stream_start start;

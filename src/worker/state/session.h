@@ -27,6 +27,9 @@ void session_watch(struct worker *w);
 /* Notes a commit, so that the next lost session is replaced without a delay. */
 void session_note_success(struct session *s);
 
+/* Pauses the consumer, outside a transaction.  May lose the session. */
+void session_pause(struct worker *w, const char *reason);
+
 /* Switches to the handler and the session of a route, outside a transaction. */
 void session_choose(struct worker *w, const struct config_route *route);
 /* Removes what a handler has left in the session, outside a transaction.  Returns false if the

@@ -2,6 +2,8 @@
 /* Logs warnings about messages that run all the same, and keeps them from flooding the log. */
 #include "worker/state/warnings.h"
 
+#include "worker/state/session.h"
+
 enum { ORIGIN_EVERY_MS = 60000 };
 
 /* Often each message has the same warning, so the warnings become rarer. */
@@ -21,6 +23,10 @@ void warning_note(struct worker *w, const struct job *job)
 	if (item->unprotected != NULL)
 		say(w, job, STATS_unprotected, "unprotected", item->unprotected,
 			"if that is meant, set `unprotected: allow` for the consumer");
+	if (item->has_bypassed)
+		session_pause(w,
+			"the handler has a connection of its own to PostgreSQL; let it connect "
+			"through inboxd, or set `unprotected: allow`");
 	if (item->warning == NULL || item->outcome != HOST_DONE)
 		return;
 	say(w, job, STATS_warned, "done_with_warning", item->warning, NULL);

@@ -23,7 +23,11 @@ class Stage(harness.Site):
         self.environment.update(AMQP_URL=self.uri, QUEUE=self.queue, SCRATCH=str(self.directory), DATABASE_URL=url)
 
     def deploy(self, consumer, **settings):
-        """Configures the consumer `app`, and migrates.  `consumer` has its options as YAML, without the queue."""
+        """Configures the consumer `app`, and migrates.  `consumer` has its options as YAML, without the queue.
+
+        It has `commit: at_end`, unless it says otherwise.
+        """
+        settings = {"defaults": {"commit": "at_end"}} | settings
         self.configure(settings, text=f"consumers:\n  app:\n    queue: {self.queue}\n" +
                        textwrap.indent(textwrap.dedent(consumer), "    "))
         self.ctl("migrate")

@@ -71,8 +71,7 @@ class Side(contextlib.ExitStack):
         # The variables are set inside the job, because `once` removes those of libpq.
         command = ["env", *(f"{name}={value}" for name, value in variables.items()), *unit.command]
         if self.commit in ("real", "at_end"):
-            mode = ["--commit", self.commit] if self.commit != "at_end" else []
-            command = [harness.present().inboxctl, "once", "--conninfo", self.conninfo, *mode,
+            command = [harness.present().inboxctl, "once", "--conninfo", self.conninfo, "--commit", self.commit,
                        "--consumer", suite, "--key", unit.name, "--", *command]
         with open(unit.input, "rb") as source, open(f"{stem}.out", "wb") as output:
             process = harness.Process(command, f"{stem}.log", stdin=source, stdout=output, env=self.environment,

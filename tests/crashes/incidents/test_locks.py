@@ -28,7 +28,7 @@ WAYS = {
     "raw": {"handler": "raw", "options": {"way": "raw"}},
     "sql": SQL,
     "a_batch": {**SQL, "batch": {"max": 10}},
-    "a_program": {"handler": "exec", "options": {"command": ["/bin/sh", "-c", PSQL]}},
+    "a_program": {"handler": "exec", "commit": "at_end", "options": {"command": ["/bin/sh", "-c", PSQL]}},
     "a_deferred_trigger": {**SQL, "timing": "INITIALLY DEFERRED"},
     "a_pooler": {**SQL, "pool": 20},
     "a_deferred_trigger_behind_a_pooler": {**SQL, "pool": 20, "timing": "INITIALLY DEFERRED"},

@@ -55,6 +55,7 @@ consumers:
     queue: orders
     workers: 2
     handler: exec
+    commit: at_end
     options: {{command: [/usr/bin/python3, "{HERE}/order.py"], long_running: true}}
     retry: {{immediate: 100}}   # no message is to blame for being killed
     crash_limit: 1000

@@ -34,7 +34,7 @@ class Case(unittest.TestCase):
         options = {"command": PROGRAM + ["lines"] * self.is_long_running, "long_running": self.is_long_running,
                    "result": True}
         self.site.configure({"consumers": {"c": {
-            "queue": "q", "handler": "exec", "commit": "real", "workers": 1, "options": options,
+            "queue": "q", "handler": "exec", "workers": 1, "options": options,
             "breaker": {"failures": 1000},
             "retry": {"immediate": 2, "delays": []}, **consumer}}}, role=role)
 
@@ -293,7 +293,7 @@ if attempt == 1: end('retry')""")
         self.handle(real2="commit(); sql('SELECT w()')")
         self.handle(atomic="db.rollback(); commit('')")
         self.assertEqual([self.values(key) for key in ("hidden", "real2", "atomic")], [[], ["1"], [""]])
-        self.assertIn("had not committed", self.daemon.log())
+        self.assertEqual(self.fate("real2"), ("failed+", ["1"]))
 
     def test_a_lost_session_is_an_interruption_and_an_idle_worker_is_not_lost(self):
         administer(f"ALTER ROLE {self.role} SET idle_session_timeout = '3s'")
@@ -337,8 +337,7 @@ if attempt == 1: end('retry')""")
 class Once(Case):
     def once(self, key, body, *options, status=0):
         return self.site.ctl("once", "--conninfo", self.site.conninfo(self.client), "--consumer", "jobs", "--key", key,
-                             *(options if "--commit" in options else ["--commit", "real", *options]), "--", *PROGRAM,
-                             input=body, status=status).stderr
+                             *options, "--", *PROGRAM, input=body, status=status).stderr
 
     def test_outcomes_for_a_role_with_the_rights_of_a_client(self):
         self.client = self.site.role("_client")
@@ -361,7 +360,8 @@ class Once(Case):
         self.assert_no_trace()
         self.assertIn("nothing to resolve", self.once("new", "commit()", "--resolve", "done", status=1))
         self.assertEqual(self.fate("new"), ("", []))
-        self.assertIn("has not committed", self.once("open", "sql(\"SELECT messaging.publish('', 'out', 'x')\")"))
+        self.assertIn("left a transaction open",
+                      self.once("open", "sql(\"SELECT messaging.publish('', 'out', 'x')\")", status=75))
 
     def test_a_job_may_fill_the_pool_and_keeps_the_ids_of_its_messages(self):
         site = self.site

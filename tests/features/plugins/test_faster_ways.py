@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Tests that a shared flush and kept statements turn themselves off where they could change a result."""
+"""Tests that commits share a flush only on request, and that kept statements change no result."""
 import json
 
 from author import Author, plugin
@@ -54,10 +54,10 @@ class Case(Author):
 
 
 class Flush(Case):
-    def begin(self, code=NOTE):
+    def begin(self, code=NOTE, **consumer):
         self.site.sql(LEVELS)
         self.compile(plugin(code))
-        self.configure(workers=1)
+        self.configure(workers=1, **consumer)
         self.start()
 
     def levels(self):
@@ -67,24 +67,20 @@ class Flush(Case):
         self.site.settle(self.daemon, "c")
         return {name for name, in self.site.sql("TABLE level")}
 
-    def test_what_acts_outside_ends_it_while_the_daemon_runs(self):
+    def test_each_commit_waits_for_the_disk_whatever_the_role_says(self):
+        self.site.sql("ALTER ROLE CURRENT_USER SET synchronous_commit = off")
         self.begin()
-        for create, drop, reason in [
-                ("CREATE FOREIGN DATA WRAPPER w; CREATE SERVER s FOREIGN DATA WRAPPER w", "SERVER s",
-                 "a foreign server"),
-                ("CREATE EXTENSION dblink", "EXTENSION dblink", "the extension dblink"),
-                ("CREATE LANGUAGE free HANDLER plpgsql_call_handler", "LANGUAGE free", "an untrusted language")]:
-            self.daemon.wait_for(lambda: "off" in self.levels(), "a shared flush")
-            self.as_superuser(create)
-            self.daemon.wait_for(lambda: self.levels() == {"on"} == self.levels(), "a flush for each commit")
-            self.assertIn(f"no shared flush, because the database has {reason}", self.check())
-            self.as_superuser(f"DROP {drop}")
+        self.assertEqual(self.levels(), {"on"})
+        self.assertIn("each commit waits for the disk", self.check())
+
+    def test_the_option_shares_the_flush(self):
+        self.begin(batch={"share_flush": True})
+        self.daemon.wait_for(lambda: "off" in self.levels(), "a shared flush")
 
     def test_remote_apply_of_the_role_holds_for_each_commit(self):
         self.site.sql("ALTER ROLE CURRENT_USER SET synchronous_commit = remote_apply")
         self.begin()
         self.assertEqual(self.levels(), {"remote_apply"})
-        self.assertIn("no shared flush, because synchronous_commit is remote_apply", self.check())
         self.assertNotIn("remote_apply", "".join(
             f["text"] for f in self.json("doctor", status=None) if f["check"] == "settings"))
 
@@ -99,7 +95,6 @@ class Flush(Case):
                                                  "options": {"statement": "INSERT INTO noted VALUES (1)"}}}})
         self.start()
         self.assertEqual(self.levels(), {"remote_apply"})
-        self.assertIn("no shared flush, because synchronous_commit is remote_apply", self.check())
 
 
 class Statements(Case):

@@ -128,14 +128,12 @@ class Explanations(Case):
         self.site.sql(f"ALTER DATABASE {self.site.name} SET default_transaction_isolation = serializable")
         self.route([sql(PLAIN), sql(TIMED)], **BATCH)
         self.assertEqual(self.findings("note"), ["a transaction for each message, because the isolation level is above "
-                                                 "READ COMMITTED; commits share a flush (batch.share_flush)"])
+                                                 "READ COMMITTED; each commit waits for the disk"])
         self.assertEqual(self.findings("warning"), [])
 
-    def test_the_option_ends_the_shared_flush_and_a_pooler_does_not(self):
-        self.configure(**sql(PLAIN), batch={"share_flush": False})
-        self.assertIn("no shared flush (batch.share_flush: false)", self.check().stdout)
+    def test_the_option_shares_the_flush_also_behind_a_pooler(self):
         self.site.configure({"database": {"conninfo": self.site.start_pooler(), "prepared_statements": False},
-                             "consumers": {"c": {"queue": "c", **sql(PLAIN)}}})
+                             "consumers": {"c": {"queue": "c", **sql(PLAIN), "batch": {"share_flush": True}}}})
         self.assertRegex(self.check().stdout, "joined INSERTs.*commits share a flush")
 
 

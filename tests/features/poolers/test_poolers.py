@@ -201,7 +201,7 @@ class Everywhere:
 
     def test_a_program_in_the_transaction_runs_where_it_has_a_session_of_its_own(self):
         command = ["psql", "-Xc", "RESET ALL", "-c", "INSERT INTO t SELECT 1"]
-        self.configure(handler="exec", options={"command": command})
+        self.configure(handler="exec", commit="at_end", options={"command": command})
         with self.application():
             if "transaction mode" in self.found:
                 self.assertIn("needs sessions of its own", self.check(status=None).stderr)

@@ -22,18 +22,18 @@ from program import LAST_READ, MARK
 
 # The time limit of a batch is long, so that batches form on a busy machine, too.
 OPTIONS = {
-    "each": {},
-    "long": {},
-    "real-each": {"commit": "real"},
-    "real-long": {"commit": "real"},
-    "batch": {"batch": {"max": 20, "time": "5s"}},
+    "each": {"commit": "at_end"},
+    "long": {"commit": "at_end"},
+    "real-each": {},
+    "real-long": {},
+    "batch": {"commit": "at_end", "batch": {"max": 20, "time": "5s"}},
     "sql": {"batch": {"time": "5s"}},
     "sql-batch": {"batch": {"max": 100, "time": "5s"}},
     "backlog-plugin": {"batch": {"time": "5s"}},
     "backlog-sql": {"batch": {"time": "5s"}},
-    "backlog-retry": {"batch": {"time": "5s"}},
+    "backlog-retry": {"batch": {"time": "5s", "share_flush": True}},
     "backlog-batch": {"batch": {"max": 20, "time": "5s"}},
-    "each-workers": {"workers": 4, "batch": {"max": 1}},
+    "each-workers": {"commit": "at_end", "workers": 4, "batch": {"max": 1}},
     "sql-workers": {"workers": 4, "batch": {"max": 2}},
 }
 OUTCOMES = """PREPARE outcomes (text[]) AS
@@ -154,7 +154,7 @@ class Lane(Site):
 
     def run_once(self, setup, key, index):
         command = [self.build.inboxctl, "once", "--conninfo", self.database.conninfo, "--consumer", self.name,
-                   "--key", key, *(["--commit", "real"] if setup.is_real else []), "--", *self.command, "once"]
+                   "--key", key, *([] if setup.is_real else ["--commit", "at_end"]), "--", *self.command, "once"]
         try:
             done = run(command, None, input=f"{MARK}{index}{MARK}")
         except subprocess.TimeoutExpired as error:

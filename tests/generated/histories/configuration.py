@@ -20,9 +20,11 @@ def handler_of(settings: Settings, url: str) -> dict:
     if settings.has_program:
         command = [sys.executable, str(Path(__file__).with_name("program.py").resolve()), url, settings.commit,
                    "handshake" if settings.handshake == "yes" else settings.handler]
-        real = {"commit": "real", "interrupted": settings.interrupted} if settings.commit == "real" else {}
+        commit = {"commit": settings.commit}
+        if settings.commit == "real":
+            commit["interrupted"] = settings.interrupted
         return {"handler": "exec", "options": {"command": command, "long_running": settings.handler == "service"},
-                **real}
+                **commit}
     if settings.handler != "sql":
         return {"handler": "http", "options": {
             "url": url, "idempotent": settings.handler == "idempotent",
@@ -73,8 +75,8 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
         consumer["outbox"] = True
     if settings.dead_letter == "yes":
         consumer["dead_letter"] = {"exchange": "dead"}
-    if settings.batch == "flushed":
-        consumer["batch"] = {"share_flush": False}
+    if settings.batch == "shared":
+        consumer["batch"] = {"share_flush": True}
     elif settings.batch == "asked" and not settings.has_program:
         consumer["batch"] = {"max": 100}
     if settings.limit in ("parked", "breaker"):

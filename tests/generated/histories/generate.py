@@ -58,7 +58,7 @@ class Generator(random.Random):
     def __init__(self, seed: int):
         super().__init__(seed)
         self.has_dump = seed % 3 == 2
-        self.batch = random.Random(f"batch {seed}").choice(["auto", "auto", "auto", "asked", "asked", "flushed"])
+        self.batch = random.Random(f"batch {seed}").choice(["auto", "auto", "auto", "asked", "asked", "shared"])
         self.has_default_breaker = random.Random(f"breaker {seed}").random() < 0.4
         self.passes = random.Random(f"pass {seed}")
         self.features = {name for name, share in FEATURES.items() if self.random() < share}

@@ -124,7 +124,7 @@ class Settings:
     search: str = "content"    # with "payee", history.search has that name, too
     clock: str = "right"       # with "ahead", the daemon's clock is an hour ahead
     schedule: str = "no"       # with "yes", each daemon also publishes a tick every second
-    batch: str = "auto"        # auto, asked (batch.max, except for programs) or flushed (no batch.share_flush)
+    batch: str = "auto"        # auto, asked (batch.max, except for programs) or shared (batch.share_flush)
 
     @property
     def is_debounced(self) -> bool:

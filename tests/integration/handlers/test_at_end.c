@@ -59,7 +59,7 @@ static void start(const char *statement, bool is_long_running)
 {
 	AUTO(free) char *path = write_file("program.py", locks_outside);
 	AUTO(free) char *lines = xasprintf(
-		"    retry: {immediate: 0, delays: []}\n"
+		"    commit: at_end\n    retry: {immediate: 0, delays: []}\n"
 		"    options: {command: [/usr/bin/python3, %s, \"%s\"], long_running: %s}\n",
 		path, statement, is_long_running ? "true" : "false");
 	config_handler(&w, "exec", lines);
@@ -115,7 +115,7 @@ START_TEST(a_refused_program_cleans_up_and_its_reason_names_real_commits)
 	ck_assert_ptr_nonnull(
 		strstr(sql_text(&w, "SELECT detail FROM parked_view"), "`commit: real`"));
 	ck_assert_int_eq(inboxctl(&w, "inboxd",
-				 ARGS("once", "--consumer", "job", "--key", "k", "--", "sh", "-c",
+				 ARGS("once", "--commit", "at_end", "--consumer", "job", "--key", "k", "--", "sh", "-c",
 					 "exec /usr/bin/python3 \"$0\" \"$1\" </dev/null", path,
 					 RAISES_LEVEL)),
 		75);
@@ -134,7 +134,7 @@ static bool is_refused(const char *script)
 	static unsigned n;
 	AUTO(free) char *path = write_file("job.sql", script), *key = xasprintf("%u", n++);
 	const int code = inboxctl(&w, "inboxd",
-		ARGS("once", "--consumer", "job", "--key", key, "--", "psql", "-XAtq", "-f", path));
+		ARGS("once", "--commit", "at_end", "--consumer", "job", "--key", key, "--", "psql", "-XAtq", "-f", path));
 	ck_assert_msg(code == 0 || strstr(said, "`--commit real`") != NULL, "%.2000s", said);
 	return code != 0;
 }

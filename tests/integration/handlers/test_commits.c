@@ -34,7 +34,7 @@ static void begin(const char *name, const char *each, const char *more)
 			each) > 0 &&
 		fclose(f) == 0);
 	AUTO(free) char *lines =
-		xasprintf("%s    retry: {immediate: 0, delays: []}\n"
+		xasprintf("%s    commit: at_end\n    retry: {immediate: 0, delays: []}\n"
 			  "    options: {command: [/usr/bin/python3, %s], long_running: true}\n",
 			more, path);
 	config_handler(&w, "exec", lines);

@@ -195,7 +195,7 @@ static void configure(const char *program, const char *options, const char *more
 {
 	char text[1200];
 	(void)snprintf(text, sizeof text,
-		"    options:\n      command: [/usr/bin/python3, %s]\n%s%s",
+		"    commit: at_end\n    options:\n      command: [/usr/bin/python3, %s]\n%s%s",
 		write_file("program.py", program), options, more);
 	config_handler(&w, "exec", text);
 }

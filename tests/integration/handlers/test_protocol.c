@@ -18,7 +18,7 @@ static char out[200];
 static void configure(const char *start, const char *options, const char *more)
 {
 	AUTO(free) char *text = xasprintf(
-		"    outbox: true\n    options:\n      long_running: true\n"
+		"    commit: at_end\n    outbox: true\n    options:\n      long_running: true\n"
 		"      command: [/usr/bin/python3, %s/harness/handlers/greets.py, %s]\n%s%s",
 		environment("INBOXD_TEST_SOURCES"), start, options, more);
 	config_handler(&w, "exec", text);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Tests work that goes around the message's transaction, and errors that a program passes over. */
+/* Tests work that goes around the message's transaction. */
 #include "harness.h"
 
 #include "base/buf.h"
@@ -71,7 +71,7 @@ static void run(const char *id)
 START_TEST(it_shows_everywhere_until_it_is_allowed)
 {
 	world_begin(&w, "shows");
-	configure("", false);
+	configure("    unprotected: warn\n", false);
 	daemon_start_main(&w, &d);
 	run("relay");
 	ck_assert(!says("unprotected", ARGS("status")));
@@ -109,6 +109,7 @@ static void expect_failures(bool is_long_running)
 					strstr(detail, cases[i][1]) != NULL
 						  : detail[0] == '\0',
 			"%s: %s", cases[i][0], detail);
+		(void)inboxctl(&w, "inboxd", ARGS("resume", "main"));
 	}
 	world_end(&w);
 }
@@ -128,7 +129,7 @@ END_TEST
 START_TEST(a_trial_does_not_call_it_done)
 {
 	world_begin(&w, "trial");
-	configure("", false);
+	configure("    unprotected: warn\n", false);
 	write_file("body", "x");
 	AUTO(free) char *body = xasprintf("%s/body", w.dir);
 	ck_assert_int_eq(
@@ -145,23 +146,6 @@ START_TEST(a_trial_does_not_call_it_done)
 		"    options: {command: [/bin/true], environment: {DATABASE_URL: "
 		"'postgresql:///x'}}\n");
 	ck_assert(says("replaces DATABASE_URL", ARGS("doctor")));
-	world_end(&w);
-}
-END_TEST
-
-START_TEST(a_script_whose_last_statement_failed_is_done_with_a_warning)
-{
-	world_begin(&w, "script");
-	config_handler(&w, "exec", "    options: {command: [psql, -X]}\n");
-	daemon_start_main(&w, &d);
-	publish_text(&w, "handled", "BEGIN; SELECT 1/0; ROLLBACK;");
-	publish_text(&w, "goes on", "SELECT 1/0; SELECT 1;");
-	WAIT_FOR(inbox_rows(&w) == 2 && is_settled(w.queue), 30);
-	ck_assert(says("inboxd_handler_warnings_total{consumer=\"main\"} 0\n", ARGS("metrics")));
-	publish_text(&w, "fails", "SELECT 1/0;");
-	WAIT_FOR(says("last statement failed (SQLSTATE 22012)", ARGS("status")), 30);
-	ck_assert(says("inboxd_handler_warnings_total{consumer=\"main\"} 1\n", ARGS("metrics")));
-	ck_assert_int_eq(log_lines(&d, "level=warning event=done_with_warning"), 1);
 	world_end(&w);
 }
 END_TEST
@@ -205,4 +189,4 @@ END_TEST
 UNIT_SUITE_TIMEOUT(120, "integration/unprotected", a_unix_socket_is_seen_where_the_system_allows_it,
 	a_tcp_socket_is_seen_in_a_sandbox_too, SLOW(it_shows_everywhere_until_it_is_allowed),
 	it_can_fail_the_message, it_can_fail_the_message_of_a_long_running_program,
-	a_trial_does_not_call_it_done, a_script_whose_last_statement_failed_is_done_with_a_warning)
+	a_trial_does_not_call_it_done)

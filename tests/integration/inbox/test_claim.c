@@ -31,7 +31,7 @@ static void run_as_client(const char *script)
 		xasprintf("cd %s; export PGUSER=$1 PGDATABASE=inboxd_test "
 			  "PGHOST=$INBOXD_TEST_PGSOCKETS PGPORT=$INBOXD_TEST_PGPORT\n"
 			  "inboxctl() { shift; %s once --conninfo '' --schema $PGUSER \"$@\"; }\n"
-			  "job() { inboxctl once --consumer c --key k \"$@\"; }\n"
+			  "job() { inboxctl once --commit at_end --consumer c --key k \"$@\"; }\n"
 			  "exits() { want=$1 got=0; shift; \"$@\" || got=$?; echo \"$got: $*\"; [ "
 			  "$got = $want ]; }\n"
 			  "example() { sed -n \"/^### $1/,\"'/^```$/p' "

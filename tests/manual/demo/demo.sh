@@ -79,6 +79,7 @@ consumers:
     topology: {}
     workers: 2
     handler: exec
+    commit: at_end   # its work is one transaction, so a kill leaves nothing for an operator
     options: {command: [/usr/bin/python3, "$here/bill.py"]}
     retry: {immediate: 100}   # it is killed often, and nobody wants to wait
 END

@@ -316,7 +316,7 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"400\n"
 		"    prefetch_bytes: 256MiB\n    consumer_priority: 0\n"
 		"    batch:\n      max: auto\n      bytes: 4MiB\n"
-		"      time: 100ms\n      share_flush: true\n"
+		"      time: 100ms\n      share_flush: false\n"
 		"    max_message_bytes: 16MiB\n    body:\n      decode: false\n"
 		"    max_result_bytes: 1MiB\n"
 		"    reply: false\n    outbox: false\n    unprotected: warn\n    handler_timeout: "
