@@ -85,6 +85,8 @@ CREATE TABLE consumer (
   journal_s               bigint,
   -- keys from before this time may have been deleted under an earlier keep_s
   expired_until           timestamptz,
+  -- the first queue; it tells follow-ups from those of a consumer of this name elsewhere
+  id_seed                 text,
   PRIMARY KEY (id),
   UNIQUE (name)
 );
@@ -155,6 +157,8 @@ CREATE TABLE entity (
   entity   bytea NOT NULL,
   -- the sources of entity and version; a version by other sources proves nothing
   rule     text NOT NULL,
+  -- parked messages up to this place have arrived before the one with this version
+  place    bigint NOT NULL DEFAULT 0,
   PRIMARY KEY (consumer, entity)
 ) WITH (fillfactor=80);
 
@@ -369,6 +373,8 @@ CREATE TABLE inbox (
   key         bytea NOT NULL,
   -- empty, or two bytes of the SHA-256 of the rule, then 15 bytes of the SHA-256 of the content
   fingerprint bytea NOT NULL,
+  -- hashes of type, user and routing key: see src/message/labels.h
+  labels      bytea,
   PRIMARY KEY (consumer, key)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05, autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
 
@@ -614,6 +620,8 @@ CREATE TABLE parked (
   own_place      bigint,
   -- the uid of the copy that an operator has made of it by an edit
   copy_uid       bigint,
+  -- as in inbox
+  labels         bytea,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id),
   CHECK (CASE WHEN replaced_by IS NOT NULL THEN next_at IS NULL AND (state IN ('waiting', 'failed')) AND replaced_by
@@ -798,6 +806,16 @@ CREATE TABLE schedule (
   done_until  timestamptz NOT NULL,
   PRIMARY KEY (name, destination)
 );
+
+-- the derived ids under which unfinished attempts with real commits have published
+CREATE TABLE sent_id (
+  token  bigint NOT NULL,
+  at     timestamptz NOT NULL DEFAULT clock_timestamp(),
+  id     uuid NOT NULL,
+  digest bytea NOT NULL,
+  PRIMARY KEY (id)
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
+CREATE INDEX sent_id_token ON sent_id (token);
 
 -- redelivered messages that run, or were running when a daemon ended
 -- Attempts of redelivered messages that have not ended.  The commit of the work, or the parking, deletes the row.  A

@@ -23,6 +23,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.record_action, @schema@.parked_edit, @schema@.message_forget, @schema@.message_mark, @schema@.error_pattern,
   @schema@.key_in_form, @schema@.key_texts, @schema@.identity_of, @schema@.is_key_taken,
   @schema@.why_running, @schema@.remove_consumer, @schema@.renamed_to, @schema@.accept_old_name,
+  @schema@.holder_of_keys, @schema@.labels_differ,
   @schema@.accept_routes, @schema@.transitions, @schema@.phase_of, @schema@.lock_for, @schema@.begin_command,
   @schema@.remark, @schema@.revive, @schema@.settle_parked, @schema@.stop_parked, @schema@.postpone_parked, @schema@.winner_of,
   @schema@.hasten_parked, @schema@.undo_discard, @schema@.clear_entry,

@@ -33,7 +33,7 @@ BEGIN
   IF has_table_privilege(v_role, '@schema@.parked'::regclass, 'INSERT') THEN -- The role is a daemon.
     EXECUTE format('GRANT INSERT, UPDATE ON @schema@.rules TO %s', v_role);
     EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON @schema@.commit_mark, @schema@.due_batch, @schema@.group_turn, '
-      '@schema@.group_limit, @schema@.queue_lease TO %s', v_role);
+      '@schema@.group_limit, @schema@.queue_lease, @schema@.sent_id TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.group_view, @schema@.replay, @schema@.parked_view TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.create_partitions, @schema@.forget_history, @schema@.record_handled, '
       '@schema@.record_sent, @schema@.record_superseded, @schema@.feed_replay, @schema@.count_history TO %s', v_role);

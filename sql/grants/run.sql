@@ -10,7 +10,7 @@ GRANT INSERT, UPDATE (cluster, places, dead_letter_broker, dead_letter_exchange,
 GRANT INSERT, UPDATE, DELETE ON
   @schema@.inbox, @schema@.started, @schema@.result, @schema@.parked, @schema@.parked_chunk, @schema@.room,
   @schema@.outbox, @schema@.outbox_lease, @schema@.in_progress, @schema@.entity, @schema@.stream, @schema@.order_lock,
-  @schema@.outbox_delayed, @schema@.rules, @schema@.commit_mark,
+  @schema@.outbox_delayed, @schema@.rules, @schema@.commit_mark, @schema@.sent_id,
   @schema@.due_batch, @schema@.group_turn, @schema@.group_limit, @schema@.queue_lease
   TO @role@;
 GRANT INSERT ON @schema@.witness TO @role@;

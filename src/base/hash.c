@@ -34,3 +34,11 @@ uint64_t hash_quick(uint64_t hash, struct bytes data)
 		hash = (hash ^ data.data[i]) * UINT64_C(0x100000001b3);
 	return hash;
 }
+
+uint32_t hash_short(struct bytes b)
+{
+	uint32_t hash = UINT32_C(2166136261);
+	for (size_t i = 0; i < b.size; i++)
+		hash = (hash ^ b.data[i]) * UINT32_C(16777619);
+	return (hash >> 24 ^ hash) & 0xffffff;
+}

@@ -17,4 +17,7 @@ void hash_sha256_parts(const struct bytes *parts, size_t n, uint8_t ret[HASH_SIZ
 #define HASH_QUICK_START UINT64_C(0xcbf29ce484222325)
 uint64_t hash_quick(uint64_t hash, struct bytes data);
 
+/* Returns FNV-1a, folded to 24 bits, which is enough to tell a few kinds of messages apart. */
+uint32_t hash_short(struct bytes b);
+
 #endif

@@ -306,6 +306,8 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 		c->dedup == DEDUP_INBOX ? "park" : "process");
 	read_computed(
 		r, SECTION_CONSUMER, c, "unprotected", c->dedup == DEDUP_NONE ? "allow" : "pause");
+	read_computed(r, SECTION_CONSUMER, c, "order.same_version",
+		c->dedup == DEDUP_INBOX ? "latest" : "skip");
 	c->is_traced = r->config->traces.enabled;
 	c->topology.declare = yaml_find(c->origin->level.own, "topology") != NULL;
 }

@@ -121,6 +121,7 @@ struct config_route {
 	struct yaml_node *options; /* the handler's own, a map; only workers have any */
 	struct string_list key_sources, fingerprint_sources; /* what the two rules were made from */
 	struct key_rule key, fingerprint;
+	struct string_list caller_headers; /* With `reply`, these are among the labels. */
 	char *not_before_source;
 	struct source not_before; /* its text is NULL if there is none */
 	struct {
@@ -164,7 +165,7 @@ struct config_consumer {
 	bool has_history;                   /* One of its routes keeps handled messages. */
 	char *order_entity, *order_version; /* what order was made from */
 	struct order_rule order;
-	enum { SAME_VERSION_SKIP, SAME_VERSION_RUN } same_version;
+	enum { SAME_VERSION_SKIP, SAME_VERSION_RUN, SAME_VERSION_LATEST } same_version;
 	bool stream;
 	char *stream_start_text;
 	int64_t stream_start_s; /* a Unix time, STREAM_START_FIRST or STREAM_START_END */

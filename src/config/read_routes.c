@@ -87,6 +87,40 @@ static void check_commit(struct reading *r, struct config_consumer *c, struct co
 		"cannot be real with concurrency\nuse `workers`, or a separate consumer");
 }
 
+static void add_headers(struct reading *r, const struct source *s, struct string_list *names)
+{
+	for (size_t i = 0; i < s->n_choices; i++)
+		add_headers(r, &s->choices[i], names);
+	if (s->type.takes != TAKES_HEADER)
+		return;
+	char **items = arena_alloc(&r->pool->memory, (names->n + 1) * sizeof *items);
+	for (size_t i = 0; i < names->n; i++)
+		items[i] = names->items[i];
+	items[names->n++] = arena_printf(&r->pool->memory, "%s", s->argument);
+	names->items = items;
+}
+
+/* The headers that the handler sql reads may say who is asking, so the reply depends on them. */
+static void find_caller_headers(
+	struct reading *r, const struct yaml_node *node, struct string_list *names)
+{
+	struct source s;
+	struct err ignored;
+	for (size_t i = 0; i < node->n; i++)
+		find_caller_headers(r, node->items[i], names);
+	if (node->kind == NODE_SCALAR && source_parse(node->text, &s, &ignored) == RC_OK) {
+		add_headers(r, &s, names);
+		source_done(&s);
+	}
+}
+
+static void complete_labels(struct reading *r, struct config_route *route)
+{
+	if (route->consumer->reply && route->options != NULL && route->handler != NULL &&
+		strcmp(route->handler, "sql") == 0)
+		find_caller_headers(r, route->options, &route->caller_headers);
+}
+
 static struct config_route *read_route(struct reading *r, struct config_consumer *c,
 	const struct yaml_node *name, struct yaml_node *node)
 {
@@ -111,6 +145,7 @@ static struct config_route *read_route(struct reading *r, struct config_consumer
 		complete_handler(r, c, route);
 	check_route_rules(r, c, route);
 	check_commit(r, c, route);
+	complete_labels(r, route);
 	check_debounce(r, route);
 	const bool has_timeout = yaml_find(at.own, "handler_timeout") != NULL;
 	refuse_if(r, &at, has_timeout && config_is_concurrent(c), "handler_timeout",
@@ -232,8 +267,10 @@ void read_routes(struct reading *r, struct config_consumer *c)
 		"name the source of the event type, such as json:/type",
 		c->route.type.name);
 	c->defaults.owns_plugin = c->defaults.owns_file = map == NULL;
-	if (map == NULL)
+	if (map == NULL) {
 		check_commit(r, c, &c->defaults);
+		complete_labels(r, &c->defaults);
+	}
 	if (map == NULL || map->is_broken)
 		return;
 	const bool is_good = map->kind == NODE_MAP && map->n != 0 && map->n <= ROUTES_MAX;

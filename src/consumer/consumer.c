@@ -246,6 +246,12 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 		.n_queued = connection_queue_depth(&c->connection),
 		.running_us = workers_longest_task_us(&c->workers, c->now_us),
 		.last_batch_us = c->tasks.last_batch_us,
+		.oldest_ms = c->window.by_tag != NULL ? c->window.by_tag->received_at_us / 1000
+						      : UINT64_MAX,
+		.has_room = c->window.n_held <= c->tasks.dispatch.prefetch / 2 &&
+			c->window.bytes <= c->config->prefetch_bytes / 2,
+		.is_shared = !c->config->stream && c->connection.mq != NULL &&
+			mq_consumers(c->connection.mq) > 1,
 	};
 	status_update(&c->status, &facts, &shown);
 

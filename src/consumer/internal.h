@@ -8,6 +8,7 @@
 #include "consumer/broker/journal.h"
 #include "consumer/broker/resize.h"
 #include "consumer/broker/standby.h"
+#include "consumer/flow/catch_up.h"
 #include "consumer/flow/scaling.h"
 
 /* ---- status.c -------------------------------------------------------------------------------- */
@@ -34,6 +35,8 @@ struct status {
 	uint64_t blocked_until_ms; /* Until then the consumer counts as failing. */
 	uint64_t slow_log_at_ms, summary_at_ms;
 	uint32_t late_s; /* Says how overdue the oldest due message was at summary_at_ms. */
+	struct catch_up catch_up;
+	uint64_t expiry_at_ms; /* Holds the last result of catch_up, or the start. */
 };
 
 struct status_facts {
@@ -42,6 +45,8 @@ struct status_facts {
 	uint64_t n_queued;      /* Counts the queue's ready messages, or is STATS_UNKNOWN. */
 	uint64_t running_us;    /* Says how long the oldest task has been running. */
 	uint64_t last_batch_us; /* Holds the duration of the last batch. */
+	uint64_t oldest_ms;     /* These three are for struct catch_up_facts. */
+	bool has_room, is_shared;
 };
 
 /* Returns the growth per minute.  The function must be called at least about once a second. */

@@ -11,6 +11,7 @@ enum {
 	SLOW_MS = 10000, /* A batch that runs longer than SLOW_MS is logged. */
 	SLOW_LOG_EVERY_MS = 300000,
 	STALLED_LEAST_MS = 3000,
+	EXPIRY_USUAL_MS = 3600000,
 	SAMPLE_EVERY_MS = 1000,
 	BACKLOG_EVERY_MS = 5000, /* The broker is asked at least twice in this time. */
 };
@@ -106,6 +107,35 @@ static void watch_stall(
 	stats_set(r->slot, STATS_stalled_s, is_stalled ? for_ms / 1000 : 0);
 }
 
+/* A short delay is usual, unless the consumer is paused. */
+static void watch_expiry(
+	struct status *r, const struct limit_facts *state, const struct status_facts *f)
+{
+	const uint64_t shown = stats_get(r->slot, STATS_state);
+	const uint64_t shared_ms = f->is_shared ? r->config->broker->consumer_timeout_ms : 0;
+	const bool is_consuming = shown == CONSUMER_CONSUMING ||
+		(shown == CONSUMER_BREAKER_OPEN && stats_get(r->slot, STATS_broken_since_ms) == 0);
+	catch_up_step(&r->catch_up,
+		&(struct catch_up_facts){.now_ms = state->now_ms,
+			.is_subscribed = state->is_accepted,
+			.is_paused = !is_consuming,
+			.delivered = stats_get(r->slot, STATS_delivered),
+			.n_queued = f->n_queued,
+			.has_room = f->has_room,
+			.oldest_ms = f->oldest_ms,
+			.shared_ms = shared_ms});
+	stats_set(r->slot, STATS_caught_up_ms, r->catch_up.is_current ? r->catch_up.until_ms : 0);
+	if (r->expiry_at_ms == 0 || shown == CONSUMER_STANDBY) /* Another daemon expires keys. */
+		r->expiry_at_ms = state->now_ms;
+	r->expiry_at_ms = MAX(r->expiry_at_ms, r->catch_up.until_ms);
+	const uint64_t held_ms = state->now_ms - r->expiry_at_ms;
+	const uint64_t usual_ms = is_consuming
+		? MIN(UINT64_C(1000) * r->config->keep_s / 4, EXPIRY_USUAL_MS) + 2 * shared_ms
+		: STALLED_LEAST_MS;
+	stats_set(r->slot, STATS_expiry_held_s,
+		r->config->keep_s != 0 && held_ms > usual_ms ? held_ms / 1000 : 0);
+}
+
 void status_note_lock(struct status *r, const struct status *before, uint64_t since_us)
 {
 	r->usual_ms = before->usual_ms;
@@ -152,5 +182,6 @@ void status_update(struct status *r, const struct limit_facts *state, const stru
 		(f->running_us > f->last_batch_us ? f->running_us : f->last_batch_us) / 1000);
 	watch_backlog(r, state, f);
 	watch_stall(r, state, f);
+	watch_expiry(r, state, f);
 	stats_add(r->slot, STATS_progress, 1);
 }

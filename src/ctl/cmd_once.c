@@ -662,8 +662,8 @@ static int run(struct ctl *ctl)
 			o->sql_path);
 	(void)signal(SIGPIPE, SIG_IGN);
 	/* A file of statements can do nothing between its commit and its end. */
-	const bool is_real = o->sockets.has_proxy_only = only_resolves ||
-		(o->commit != NULL ? is(o->commit, "real") : o->sql_path == NULL);
+	const bool is_real = o->sockets.has_proxy_only =
+		only_resolves || (o->commit != NULL ? is(o->commit, "real") : o->sql_path == NULL);
 	o->attempt = (struct once_attempt){.consumer = o->consumer,
 		.key = o->key,
 		.person = ctl->person,
@@ -694,8 +694,7 @@ static const struct ctl_option options[] = {
 	{0, "fingerprint", "TEXT", "content that must not change under one key", TO(fingerprint)},
 	{0, "sql", "FILE", "statements to run instead of a command; - is standard input",
 		TO(sql_path)},
-	{0, "commit", "WHEN", "real (the default), or at_end: commits are final only with the key",
-		TO(commit)},
+	{0, "commit", "WHEN", "real (the default), or at_end: final only with the key", TO(commit)},
 	{0, "interrupted", "WHAT", "if the job was killed after a real commit: ask or retry",
 		TO(interrupted)},
 	{0, "resolve", "HOW", "resolve an earlier run that left real commits: done or again",

@@ -239,6 +239,7 @@ const char *db_error_name(const char *state)
 		{"08", "connection failed"},
 		{"2200H", "sequence is exhausted"},
 		{"2201H", "row was changed after the transaction began"},
+		{"22IB1", "an earlier attempt has used this id: give each message a message_id"},
 		{"22", "invalid value"},
 		{"23502", "value is null"},
 		{"23503", "foreign key violated"},

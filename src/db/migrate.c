@@ -28,8 +28,8 @@ enum { CONVERTED_VERSION = 2 };
 
 /* The tables that migrations alter, in the order in which the claims of daemons lock them. */
 #define ALTERED                                                                              \
-	"stream in_progress commit_mark parked consumer outbox outbox_delayed action rules " \
-	"replay history group_turn due_batch lineage daemon gap gap_key migration"
+	"stream inbox in_progress commit_mark parked entity consumer outbox outbox_delayed " \
+	"action rules replay history group_turn due_batch lineage daemon gap gap_key migration"
 #define CONVERTED "inbox parked consumer consumer_entry outgoing guard"
 
 static bool is_first_schema(const struct migrate_row *row)

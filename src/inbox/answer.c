@@ -9,7 +9,8 @@
 /* With a fingerprint of another rule, it is known only after the parking whether it is a duplicate.
  */
 static const char if_comparable_sql[] =
-	ANSWER_SQL " WHERE (SELECT @.are_comparable(i.fingerprint, $3::bytea) FROM @.inbox i "
+	ANSWER_SQL " WHERE (SELECT @.are_comparable(i.fingerprint, $3::bytea) AND "
+		   "NOT @.labels_differ(i.labels, $9::bytea) FROM @.inbox i "
 		   "WHERE i.consumer = $1::integer AND i.key = $2::bytea)";
 
 static void queue_answer(struct inbox *x, const char *sql, const struct claim *c)
@@ -35,8 +36,9 @@ static void queue_answer(struct inbox *x, const char *sql, const struct claim *c
 		value_bytea(c->props->value[PROP_CORRELATION_ID]),
 		is_stored ? value_text(NULL) : value_bytea_or_empty(c->result),
 		value_text(is_stored ? NULL : c->content_type),
+		value_bytea_or_empty(c->labels),
 	};
-	inbox_queue(x, sql, sizeof args / sizeof args[0], args, NULL);
+	inbox_queue(x, sql, sizeof args / sizeof args[0] - (sql != if_comparable_sql), args, NULL);
 }
 
 static bool is_needed(const struct config_consumer *c, const struct handler_traits *handler)

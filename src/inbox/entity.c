@@ -58,32 +58,38 @@ static void read_entities(struct inbox *x, struct tx *tx, const struct db_result
 		bool has_version = db_result_value(res, e->row, 1).data != NULL;
 		e->state = (enum entity_state)db_result_int(res, e->row, 0);
 		e->committed = has_version ? db_result_int(res, e->row, 1) : VERSION_NONE;
+		e->committed_place = 0;
 	}
 }
 
 static void queue_versions(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
-	static const char sql[] = "INSERT INTO @.entity (consumer, entity, version, rule) SELECT "
-				  "$1::integer, t.e, t.v, $4::text "
-				  "FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
-				  "pg_catalog.unnest((SELECT $3::bigint[]))) AS t (e, v) "
-				  "ON CONFLICT (consumer, entity) DO UPDATE SET version = "
-				  "excluded.version, rule = excluded.rule";
+	static const char sql[] =
+		"INSERT INTO @.entity (consumer, entity, version, rule, place) SELECT $1::integer, "
+		"t.e, t.v, $4::text, least(t.p, (SELECT "
+		"coalesce(pg_catalog.pg_sequence_last_value('@.parked_token'), 0))) "
+		"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
+		"pg_catalog.unnest((SELECT $3::bigint[])), pg_catalog.unnest((SELECT "
+		"$5::bigint[]))) "
+		"AS t (e, v, p) ON CONFLICT (consumer, entity) DO UPDATE SET "
+		"version = excluded.version, rule = excluded.rule, place = excluded.place";
 	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
-	AUTO(array) struct array versions = {.type = ARRAY_INT8};
+	AUTO(array) struct array versions = {.type = ARRAY_INT8}, places = {.type = ARRAY_INT8};
 	(void)ret;
 	for (size_t i = 0; i < tx->n; i++) {
 		struct entity *e = tx->claims[i].entity;
-		if (e == NULL || e->version == e->committed)
+		if (e == NULL || (e->version == e->committed && e->place == e->committed_place))
 			continue;
 		e->committed = e->version; /* Prevents a second write for the same entity. */
+		e->committed_place = e->place;
+		array_add_int8(&places, e->place);
 		array_add_bytea(&entities, buf_bytes(&e->name));
 		array_add_int8(&versions, e->version);
 	}
 	if (entities.n != 0)
 		inbox_queue(x, sql,
 			VALUES(VALUE_INT(x->id), array_value(&entities), array_value(&versions),
-				value_text(x->consumer->order.text)),
+				value_text(x->consumer->order.text), array_value(&places)),
 			NULL);
 }
 
@@ -91,3 +97,46 @@ const struct tx_part entity_part = {.is_needed = is_needed,
 	.queue_claim = queue_entities,
 	.read_claim = read_entities,
 	.queue_commit = queue_versions};
+
+/* ---- the order of arrival -------------------------------------------------------------------- */
+
+static bool has_versions(const struct config_consumer *c, const struct handler_traits *handler)
+{
+	(void)handler;
+	return c->order.version.text != NULL;
+}
+
+/* Only a parked message can have arrived before the one that was committed last. */
+static void queue_places(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	static const char sql[] =
+		"SELECT (SELECT coalesce(p.own_place, p.place) FROM @.parked p WHERE p.id = t.id), "
+		"(SELECT e.place FROM @.entity e "
+		"WHERE e.consumer = $1::integer AND e.entity = t.entity) "
+		"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bigint[])), "
+		"pg_catalog.unnest((SELECT $3::bytea[]))) WITH ORDINALITY AS t (id, entity, o) "
+		"ORDER BY t.o";
+	AUTO(array) struct array rows = {.type = ARRAY_INT8}, entities = {.type = ARRAY_BYTEA};
+	if (!tx->retry.is_on)
+		return;
+	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
+		array_add_int8(&rows, c->row->id);
+		array_add_bytea(
+			&entities, c->entity != NULL ? buf_bytes(&c->entity->name) : bytes_str(""));
+	}
+	inbox_queue(
+		x, sql, VALUES(VALUE_INT(x->id), array_value(&rows), array_value(&entities)), ret);
+}
+
+static void read_places(struct inbox *x, struct tx *tx, const struct db_result *res)
+{
+	(void)x;
+	for (size_t i = 0; tx->retry.is_on && i < tx->n; i++) {
+		tx->claims[i].row->place = db_result_int(res, i, 0);
+		if (tx->claims[i].entity != NULL)
+			tx->claims[i].entity->committed_place = db_result_int(res, i, 1);
+	}
+}
+
+const struct tx_part place_part = {
+	.is_needed = has_versions, .queue_claim = queue_places, .read_claim = read_places};

@@ -162,7 +162,7 @@ enum park_outcome {
 struct park {
 	const struct message *message;
 	struct bytes key; /* absent: there is no usable one */
-	struct bytes fingerprint;
+	struct bytes fingerprint, labels;
 	struct bytes entity; /* that it holds back; absent: none */
 	struct offsets offsets;
 	const char *route; /* or the value that has none; NULL: nothing is known */
@@ -332,6 +332,9 @@ enum rc inbox_last_deliveries(struct inbox *x, uint32_t *ret, struct err *err) M
 /* Asks for the lease under which the consumer subscribes to its queue; lease_ms 0 ends it. */
 enum rc inbox_lease_queue(
 	struct inbox *x, int64_t token, uint32_t lease_ms, bool *ret, struct err *err) MUST_CHECK;
+
+/* Finds out whether a key is committed, or is that of a parked message which was accepted. */
+enum rc inbox_knows_key(struct inbox *x, struct bytes key, bool *ret, struct err *err) MUST_CHECK;
 
 /* Pauses the consumer in all its daemons, until an operator resumes it. */
 enum rc inbox_pause(struct inbox *x, const char *reason, struct err *err) MUST_CHECK;

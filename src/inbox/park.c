@@ -108,6 +108,7 @@ static void add_row(struct buf *out, const struct inbox *x, const struct park *p
 	add_bytes(out, "key", value_key(has_body ? p->key : bytes_of(NULL, 0)));
 	add_bytes(out, "fingerprint",
 		value_bytea_or_empty(has_body ? p->fingerprint : bytes_of(NULL, 0)));
+	add_bytes(out, "labels", value_key(p->labels));
 	add_text(out, "route", p->route != NULL && p->route[0] != '\0' ? p->route : NULL);
 	add_bytes(out, "entity", value_key(p->entity));
 	add_bytes(out, "group_name", inbox_group(x, p->group));
@@ -216,13 +217,14 @@ static bool are_stored(const enum park_outcome *outcomes, size_t n)
 static void queue_untried(
 	struct inbox *x, const struct park *parks, size_t n, struct db_result **ret)
 {
-	enum { N_SCALARS = 5, N_BYTES = 13, N_ARRAYS = 18 };
+	enum { N_SCALARS = 5, N_BYTES = 13, LABELS = 18, N_ARRAYS };
 	struct array arrays[N_ARRAYS];
 	struct db_value args[N_SCALARS + N_ARRAYS] = {VALUE_INT(x->id), VALUE_INT(x->rules),
 		value_text(x->consumer->queue), VALUE_INT(config_has_groups(x->consumer)),
 		VALUE_INT(config_is_ordered(x->consumer))};
 	for (size_t i = 0; i < N_ARRAYS; i++)
-		arrays[i] = (struct array){.type = i < N_BYTES ? ARRAY_BYTEA : ARRAY_INT8};
+		arrays[i] = (struct array){
+			.type = i < N_BYTES || i == LABELS ? ARRAY_BYTEA : ARRAY_INT8};
 	for (const struct park *p = parks; p < parks + n; p++) {
 		const struct message *m = p->message;
 		const struct bytes bytes[N_BYTES] = {m->redelivered ? bytes_str("") : p->key,
@@ -234,14 +236,15 @@ static void queue_untried(
 			p->debounce.version};
 		for (size_t i = 0; i < N_BYTES; i++)
 			array_add_bytea(&arrays[i], bytes[i]);
-		for (size_t i = N_BYTES; i < N_ARRAYS; i++)
+		for (size_t i = N_BYTES; i < LABELS; i++)
 			array_add_int8(&arrays[i], numbers[i - N_BYTES]);
+		array_add_bytea(&arrays[LABELS], p->labels);
 	}
 	for (size_t i = 0; i < N_ARRAYS; i++)
 		args[N_SCALARS + i] = array_value(&arrays[i]);
 	inbox_queue(x,
 		"SELECT * FROM @.park_untried($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
-		"$13, $14, $15, $16, $17, $18, $19, $20, $21, $22, $23)",
+		"$13, $14, $15, $16, $17, $18, $19, $20, $21, $22, $23, $24)",
 		N_SCALARS + N_ARRAYS, args, ret);
 	for (size_t i = 0; i < N_ARRAYS; i++)
 		buf_done(&arrays[i].data);

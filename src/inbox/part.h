@@ -45,23 +45,27 @@ static inline size_t tx_count_unkeyed(const struct tx *tx)
 }
 
 /* Queues a statement about the claims that `is` selects, unless there are none.  Its parameters are
- * the first n_args of consumer, keys and fingerprints.  It is inline so that `is` costs no call. */
+ * the first n_args of consumer, keys, fingerprints and labels.  It is inline so that `is` costs no
+ * call. */
 static inline void tx_queue_for_some(struct inbox *x, const struct tx *tx, const char *sql,
 	size_t n_args, bool (*is)(const struct tx *tx, const struct claim *c),
 	struct db_result **ret)
 {
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array fingerprints = {.type = ARRAY_BYTEA};
+	AUTO(array) struct array labels = {.type = ARRAY_BYTEA};
 	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
 		if (!is(tx, c))
 			continue;
 		array_add_bytea(&keys, c->key.size != 0 ? c->key : c->started);
 		array_add_bytea(&fingerprints, c->fingerprint);
+		if (n_args > 3)
+			array_add_bytea(&labels, c->labels);
 	}
 	if (keys.n == 0)
 		return;
-	const struct db_value args[] = {
-		VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints)};
+	const struct db_value args[] = {VALUE_INT(x->id), array_value(&keys),
+		array_value(&fingerprints), array_value(&labels)};
 	inbox_queue(x, sql, n_args, args, ret);
 }
 

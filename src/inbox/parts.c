@@ -11,6 +11,7 @@
 	X(dedup_part)        \
 	X(other_dedup_part)  \
 	X(entity_part)       \
+	X(place_part)        \
 	X(retry_part)        \
 	X(lease_part)        \
 	X(real_commits_part) \

@@ -48,6 +48,45 @@ static enum rc register_routes(struct inbox *x, struct buf *ret_refused, struct 
 	return inbox_wait(x, NULL, err);
 }
 
+/* Sharing a queue is harmless for consumers of a stream, which each read all messages, and for
+ * consumers without `dedup: inbox`, which do not rely on stored keys. */
+static bool needs_own_queue(const struct inbox *x)
+{
+	return !x->consumer->stream && inbox_decides(x);
+}
+
+/* Under a new name, each copy of a finished message would run again. */
+static enum rc refuse_new_name(struct inbox *x, const struct inbox_origin *origin, struct err *err)
+{
+	static const char sql[] =
+		"SELECT name, is_certain FROM @.holder_of_keys($1, nullif($2, ''), "
+		"pg_catalog.string_to_array(nullif($3, ''), ' '), $4, $5) "
+		"WHERE @.renamed_to($1, $4, $5) IS NULL";
+	const struct config_consumer *c = x->consumer;
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_QUICK, sql,
+		VALUES(value_text(c->identity), value_text(origin->cluster),
+			value_text(origin->places), value_text(origin->vhost),
+			value_text(c->queue)),
+		&res);
+	if (inbox_wait(x, NULL, err) != RC_OK) {
+		(void)grants_advise_daemon(x->db, err);
+		return err_ctx(err, "registering consumer \"%s\"", c->name);
+	}
+	if (db_result_rows(res) == 0)
+		return RC_OK;
+	const char *other = db_result_text(res, 0, 0);
+	if (db_result_int(res, 0, 1) == 0)
+		return err_set(err, RC_UNAVAILABLE,
+			"waiting for the broker, to see whether consumer \"%s\" has this queue",
+			other);
+	return err_set(err, RC_FATAL,
+		"consumer \"%s\" is new, but \"%s\" has the keys of its queue: run `inboxctl "
+		"consumers rename %s %s`; or to begin without keys, although messages that are "
+		"done may then run again, `inboxctl consumers accept %s`",
+		c->name, other, other, c->identity, c->name);
+}
+
 enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struct err *err)
 {
 	static const char register_sql[] =
@@ -66,6 +105,8 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 		value_text(c->name)};
 	AUTO(result) struct db_result *res = NULL;
 
+	if (needs_own_queue(x) && refuse_new_name(x, origin, err) != RC_OK)
+		return err->rc;
 	inbox_send(x, END_SAFE, register_sql, 12, args, &res);
 	if (inbox_wait(x, NULL, err) != RC_OK) {
 		(void)grants_advise_daemon(x->db, err);
@@ -94,8 +135,6 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 	return inbox_wait(x, "registering the journal", err);
 }
 
-/* Sharing a queue is harmless for consumers of a stream, which each read all messages, and for
- * consumers without `dedup: inbox`, which do not rely on stored keys. */
 enum rc inbox_find_rival(
 	struct inbox *x, const struct inbox_origin *origin, struct buf *ret, struct err *err)
 {
@@ -106,7 +145,7 @@ enum rc inbox_find_rival(
 		"pg_catalog.string_to_array($5::text, ' ')) ORDER BY c.id LIMIT 1";
 	const struct config_consumer *c = x->consumer;
 	AUTO(result) struct db_result *res = NULL;
-	if (c->stream || !inbox_decides(x) || origin->places[0] == '\0')
+	if (!needs_own_queue(x) || origin->places[0] == '\0')
 		return RC_OK;
 	inbox_send(x, END_QUICK, sql,
 		VALUES(value_text(origin->vhost), value_text(c->queue), value_text(c->identity),

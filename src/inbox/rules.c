@@ -29,7 +29,7 @@ static void add_search(struct buf *out, const struct config_history *h)
 static void add_routes(struct buf *out, const struct config_consumer *c, bool are_ignored)
 {
 	const bool skips_same =
-		c->order.version.text != NULL && c->same_version != SAME_VERSION_RUN;
+		c->order.version.text != NULL && c->same_version == SAME_VERSION_SKIP;
 	const char *comma = "";
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct config_route *r = c->routes[i];

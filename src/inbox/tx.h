@@ -22,6 +22,9 @@ enum shadow { SHADOW_OFF, SHADOW_NEW, SHADOW_DUPLICATE, SHADOW_MISMATCH };
  */
 enum entity_state { ENTITY_FREE, ENTITY_BUSY, ENTITY_BEHIND, ENTITY_MOVING };
 
+/* A delivery has arrived after all parked messages. */
+#define PLACE_OF_DELIVERY INT64_MAX
+
 /* All claims of an entity share one struct entity.  inbox_begin sets `state` and `committed`, which
  * may be VERSION_NONE.  The caller sets the new `version`, and inbox_commit writes it. */
 struct entity {
@@ -30,6 +33,8 @@ struct entity {
 	enum entity_state state;
 	int64_t committed;
 	int64_t version;
+	/* These are the same for the place of that message in the order of arrival. */
+	int64_t committed_place, place;
 	bool is_held; /* The caller sets is_held if later messages of the entity must wait. */
 };
 
@@ -55,6 +60,7 @@ struct review {
 struct claimed_row {
 	int64_t id, token;
 	size_t position; /* Orders the messages that were taken together. */
+	int64_t place;   /* inbox_begin reads it for `same_version: latest`. */
 	bool is_refused; /* inbox_begin has found that the row of a batch cannot run now. */
 	/* Has the keys that debounce supersedes with this row's work, by short_encode.  Is owned.
 	 */
@@ -64,7 +70,7 @@ struct claimed_row {
 /* A claim is what the inbox knows of one message of a transaction. */
 struct claim {
 	struct bytes key; /* An empty key gives CLAIM_UNKEYED. */
-	struct bytes fingerprint;
+	struct bytes fingerprint, labels;
 	const struct props *props; /* The properties address the reply; NULL means no reply. */
 	struct bytes started;      /* Names the row of `started` that the commit deletes, if any. */
 	struct entity *entity;     /* `entity` is NULL if the consumer has no `order`. */

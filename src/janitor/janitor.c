@@ -17,6 +17,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sysexits.h>
 #include <unistd.h>
 
@@ -33,7 +34,8 @@ enum {
 	STEP_LIMIT_MS = 10000, /* of one statement, enforced by the server */
 	JUMP_MS = 3600000,     /* how long nothing is deleted after this host's clock has jumped */
 	REPORTS_EVERY_MS = 1000, /* while other daemons may still report lost commits */
-	TICK_MS = 5000,          /* the supervisor ends a janitor that makes no progress */
+	STARTING_MS = 100,
+	TICK_MS = 5000, /* the supervisor ends a janitor that makes no progress */
 };
 
 struct janitor {
@@ -111,6 +113,30 @@ static void rest(const struct janitor *j, uint64_t ms)
 
 /* Columns of the consumers whose old rows are deleted. */
 enum { CONSUMER_ID, CONSUMER_NAME, INBOX_PAGES, ROUND_S };
+
+/* Returns for how long a message may have been waiting in a queue of this identity, or UINT64_MAX
+ * if that is not known. */
+static uint64_t lag_ms(const struct janitor *j, const char *identity)
+{
+	const uint64_t now_ms = clock_ms();
+	uint64_t most = 0;
+	for (size_t i = 0; i < j->config->n_consumers; i++) {
+		const struct config_consumer *c = j->config->consumers[i];
+		if (c->database != j->database || strcmp(c->identity, identity) != 0)
+			continue;
+		const struct stats_slot *slot =
+			stats_slot_find(j->stats, STATS_CONSUMER, c->name, 0);
+		const uint64_t until_ms = slot != NULL ? stats_get(slot, STATS_caught_up_ms) : 0;
+		most = MAX(most, until_ms != 0 ? now_ms - MIN(until_ms, now_ms) : UINT64_MAX);
+	}
+	return most;
+}
+
+/* A sweep may take long, and a consumer may be paused meanwhile.  Then no key is old enough. */
+static void add_lag(struct array *out, const struct janitor *j, const char *identity)
+{
+	array_add_int8(out, (int64_t)MIN(lag_ms(j, identity), UINT64_C(1) << 41));
+}
 
 /* Consumers of the SQL function claim are in no configuration.  A round through the inbox should
  * take an eighth of the longest retention, and a day at most. */
@@ -200,18 +226,22 @@ static enum rc step(struct janitor *j, struct db_conn *db, const char *sql, size
 static enum rc forget_messages(
 	struct janitor *j, struct db_conn *db, const struct db_result *consumers, struct err *err)
 {
-	static const char sql[] = "SELECT f.*, c.n - 1 FROM pg_catalog.unnest($1::bigint[]) "
-				  "WITH ORDINALITY c (id, n), @.forget_messages(c.id) f "
-				  "WHERE f.discarded > 0 OR f.has_more LIMIT 1";
+	static const char sql[] =
+		"SELECT f.*, c.n - 1 FROM ROWS FROM (pg_catalog.unnest("
+		"$1::bigint[]), pg_catalog.unnest($2::bigint[])) "
+		"WITH ORDINALITY c (id, lag, n), @.forget_messages(c.id, c.lag) f "
+		"WHERE f.discarded > 0 OR f.has_more LIMIT 1";
 	const size_t n = db_result_rows(consumers);
 	AUTO(free) uint64_t *discarded = xcalloc(n + 1, sizeof *discarded);
 	enum rc rc = RC_OK;
 	for (size_t next = 0; next < n;) {
 		AUTO(result) struct db_result *res = NULL;
-		AUTO(array) struct array ids = {.type = ARRAY_INT8};
-		for (size_t i = next; i < n && ids.n < STEP_CONSUMERS; i++)
+		AUTO(array) struct array ids = {.type = ARRAY_INT8}, lags = {.type = ARRAY_INT8};
+		for (size_t i = next; i < n && ids.n < STEP_CONSUMERS; i++) {
 			array_add_int8(&ids, db_result_int(consumers, i, CONSUMER_ID));
-		rc = step(j, db, sql, VALUES(array_value(&ids)), &res, err);
+			add_lag(&lags, j, db_result_text(consumers, i, CONSUMER_NAME));
+		}
+		rc = step(j, db, sql, VALUES(array_value(&ids), array_value(&lags)), &res, err);
 		if (rc != RC_OK)
 			break;
 		next += db_result_rows(res) != 0 ? (size_t)db_result_int(res, 0, 2) : ids.n - 1;
@@ -257,7 +287,7 @@ static enum rc forget_keys(
 {
 	static const char sql[] =
 		"SELECT *, pg_catalog.pg_stat_get_tuples_inserted('@.inbox'::pg_catalog.regclass) "
-		"FROM @.forget_keys($1, $2, $3, $4)";
+		"FROM @.forget_keys($1, $2, $3, $4, $5)";
 	const size_t n = db_result_rows(consumers);
 	const uint64_t begun_ms = clock_ms(), pages = db_result_int(consumers, 0, INBOX_PAGES);
 	uint64_t share = pages * SWEEP_EVERY_MS / 1000 / db_result_int(consumers, 0, ROUND_S);
@@ -269,11 +299,14 @@ static enum rc forget_keys(
 	share = share > SWEEP_PAGES ? share : SWEEP_PAGES;
 	for (uint64_t passed = 0, sparse = 0; passed < pages && sparse < share;) {
 		AUTO(result) struct db_result *res = NULL;
+		AUTO(array) struct array lags = {.type = ARRAY_INT8};
+		for (size_t i = 0; i < n; i++)
+			add_lag(&lags, j, db_result_text(consumers, i, CONSUMER_NAME));
 		const uint64_t from = j->page % pages;
 		const uint64_t most = pages - from < STEP_PAGES ? pages - from : STEP_PAGES;
 		rc = step(j, db, sql,
 			VALUES(array_value(&ids), VALUE_INT(from), VALUE_INT(most),
-				VALUE_INT(step_keys(j))),
+				VALUE_INT(step_keys(j)), array_value(&lags)),
 			&res, err);
 		if (rc != RC_OK || db_result_rows(res) == 0)
 			break;
@@ -556,6 +589,18 @@ static enum rc sweep(struct janitor *j, struct err *err)
 	return rc;
 }
 
+/* No key expires in the first sweep, because the consumers have not seen their queues yet.  So the
+ * second one follows as soon as they have. */
+static void rest_after_start(const struct janitor *j, uint64_t ms)
+{
+	const uint64_t until_ms = clock_ms() + ms;
+	for (size_t i = 0; i < j->config->n_consumers && clock_ms() < until_ms;)
+		if (lag_ms(j, j->config->consumers[i]->identity) == UINT64_MAX)
+			rest(j, STARTING_MS);
+		else
+			i++;
+}
+
 _Noreturn void janitor_main(const struct config *config, struct stats *stats,
 	struct stats_slot *slot, struct witness *witness)
 {
@@ -571,7 +616,7 @@ _Noreturn void janitor_main(const struct config *config, struct stats *stats,
 	own_witness = witness;
 	(void)signal(SIGALRM, leave);
 	(void)signal(SIGTERM, leave);
-	for (;;) {
+	for (bool is_first = true;; is_first = false) {
 		struct err err;
 		bool is_failing = sweep(&j, &err) != RC_OK;
 		if (is_failing && !was_failing)
@@ -584,9 +629,12 @@ _Noreturn void janitor_main(const struct config *config, struct stats *stats,
 			backoff_reset(&backoff);
 		const uint32_t every_ms =
 			j.lineage.awaits_reports ? REPORTS_EVERY_MS : SWEEP_EVERY_MS;
-		rest(&j,
-			is_failing ? backoff_next_ms(&backoff, random_u32())
-				   : jitter(every_ms, 10, random_u32()));
+		if (is_failing)
+			rest(&j, backoff_next_ms(&backoff, random_u32()));
+		else if (is_first)
+			rest_after_start(&j, every_ms);
+		else
+			rest(&j, jitter(every_ms, 10, random_u32()));
 		was_failing = is_failing;
 	}
 }

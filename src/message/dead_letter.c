@@ -137,6 +137,12 @@ static void add_ours(const struct dead_letter *l, struct props *p, struct buf *o
 	field_add_string(out, PREFIX "queue", l->queue);
 	field_add_string(out, PREFIX "exchange", l->exchange);
 	field_add_string(out, PREFIX "routing-key", l->routing_key);
+	/* A dead letter of a dead letter keeps the first time, also if that is unknown. */
+	struct field earlier;
+	(void)props_header(p, bytes_str(PREFIX "parked-id"), &earlier);
+	field_add_integer(out, PREFIX "failed-at",
+		(int64_t)(earlier.kind != FIELD_ABSENT ? earlier_count(p, PREFIX "failed-at")
+						       : l->now_s));
 	const uint64_t missing = earlier_count(p, PREFIX "body-size");
 	if (l->is_without_body)
 		field_add_integer(out, PREFIX "body-size", (int64_t)l->body_size);
@@ -182,4 +188,22 @@ void dead_letter_encode(const struct dead_letter *l, struct buf *out)
 	buf_add(&own, ours.data, ours.size);
 	p.value[PROP_HEADERS] = buf_bytes(&own);
 	props_encode(out, &p);
+}
+
+static bool says(const struct props *p, const char *header, const char *text)
+{
+	struct field f;
+	return props_header(p, bytes_str(header), &f) && f.kind == FIELD_STRING &&
+		bytes_equal(f.content, bytes_str(text));
+}
+
+bool dead_letter_is_of(
+	const struct props *p, const char *consumer, const char *queue, uint64_t *ret_sent_s)
+{
+	struct field f;
+	if (!props_header(p, bytes_str(PREFIX "parked-id"), &f) || f.kind == FIELD_ABSENT ||
+		!(says(p, PREFIX "consumer", consumer) || says(p, PREFIX "queue", queue)))
+		return false;
+	*ret_sent_s = earlier_count(p, PREFIX "failed-at");
+	return true;
 }

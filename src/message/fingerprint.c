@@ -62,22 +62,13 @@ static bool has_body(const struct key_rule *rule)
 	return rule->n == 0;
 }
 
-/* Computes FNV-1a, folded to 24 bits, which is enough to tell a few kinds of messages apart. */
-static uint32_t quick_hash(struct bytes b)
-{
-	uint32_t hash = UINT32_C(2166136261);
-	for (size_t i = 0; i < b.size; i++)
-		hash = (hash ^ b.data[i]) * UINT32_C(16777619);
-	return (hash >> 24 ^ hash) & 0xffffff;
-}
-
 static void add_kind(const struct source *kind, const struct source_message *sm, struct buf *out)
 {
 	struct err ignored;
-	buf_add_byte(out, (uint8_t)quick_hash(bytes_str(kind->text)));
+	buf_add_byte(out, (uint8_t)hash_short(bytes_str(kind->text)));
 	const size_t at = out->size;
 	(void)source_get(kind, sm, SOURCE_AS_KEY, out, &ignored);
-	const uint32_t hash = quick_hash(bytes_of(out->data + at, out->size - at));
+	const uint32_t hash = hash_short(bytes_of(out->data + at, out->size - at));
 	out->size = at;
 	buf_add_number(out, hash, KIND_SIZE - 1);
 }

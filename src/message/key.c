@@ -114,15 +114,17 @@ enum rc key_rule_parse(const char *const *sources, size_t n, enum on_missing_key
 enum rc fingerprint_rule_parse(const char *const *sources, size_t n, struct key_rule *ret,
 	size_t *ret_bad, struct err *err)
 {
-	struct key_rule rule = {.none = n == 1 && strcmp(sources[0], "none") == 0};
+	struct key_rule rule = {.none = n == 1 && strcmp(sources[0], "none") == 0,
+		.has_labels = n == 1 && strcmp(sources[0], "auto") == 0};
 	AUTO(buf) struct buf text = {0};
 	uint8_t hash[HASH_SIZE];
-	for (size_t i = 0; i < n && !rule.none; i++)
-		if (strcmp(sources[i], "none") == 0) {
+	for (size_t i = 0; n > 1 && i < n; i++)
+		if (strcmp(sources[i], "none") == 0 || strcmp(sources[i], "auto") == 0) {
 			*ret_bad = i;
-			return err_set(err, RC_FATAL, "none stands alone, not among fields");
+			return err_set(
+				err, RC_FATAL, "%s stands alone, not among fields", sources[i]);
 		}
-	if (rule.none || n == 0 || (n == 1 && strcmp(sources[0], "body") == 0))
+	if (rule.none || rule.has_labels || n == 0 || (n == 1 && strcmp(sources[0], "body") == 0))
 		buf_add_str(&text, rule.none ? "none" : "body");
 	else if (parse_sources(sources, n, true, &rule, &text, ret_bad, err) != RC_OK)
 		return RC_FATAL;

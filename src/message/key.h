@@ -66,6 +66,7 @@ struct key_rule {
 	char *text; /* owned; what messaging.consumer remembers */
 	enum on_missing_key on_missing;
 	bool none;           /* of fingerprints: there are none */
+	bool has_labels;     /* of fingerprints: `auto`, which is `body` and message/labels.h */
 	uint8_t hash[2];     /* of fingerprints: the begin of the SHA-256 of text */
 	bool has_first_form; /* set by whoever knows the consumer's key_form, in a copy */
 	bool needs_body;     /* see SOURCE_NEEDS_BODY */
@@ -78,8 +79,8 @@ struct key_rule {
 };
 
 /* Compiles a rule from the texts of its sources; without any it is the default (message_id, body).
- * The text of a fingerprint may also be "none" alone.  RC_FATAL if a source is wrong, with its
- * index in *ret_bad; 0 if the whole rule is wrong. */
+ * The text of a fingerprint may also be "none" or "auto" alone.  RC_FATAL if a source is wrong,
+ * with its index in *ret_bad; 0 if the whole rule is wrong. */
 enum rc key_rule_parse(const char *const *sources, size_t n, enum on_missing_key on_missing,
 	struct key_rule *ret, size_t *ret_bad, struct err *err) MUST_CHECK;
 enum rc fingerprint_rule_parse(const char *const *sources, size_t n, struct key_rule *ret,

@@ -19,7 +19,9 @@ static enum rc encode_properties(const struct outbox_message *m, struct buf *out
 {
 	AUTO(draft) struct draft draft = {0};
 	if (m->properties.data == NULL) {
-		dead_letter_encode(&m->dead_letter, out);
+		struct dead_letter letter = m->dead_letter;
+		letter.now_s = (uint64_t)time(NULL);
+		dead_letter_encode(&letter, out);
 		return RC_OK;
 	}
 	enum rc rc = draft_properties(&draft, m->properties, err);

@@ -129,7 +129,9 @@ enum stats_counter {
 	STATS_could_join_at_s, /* Unix time at which a busy plugin lacked INBOXD_JOIN_INSERTS; or 0
 				*/
 	STATS_backlog_grows,   /* 1: the queue grows, although nothing holds the consumer back */
-	STATS_stalled_s, /* for how long messages have waited while none was done; 0: not long */
+	STATS_stalled_s,    /* for how long messages have waited while none was done; 0: not long */
+	STATS_caught_up_ms, /* monotonic time up to which the queue is settled; 0: not known */
+	STATS_expiry_held_s, /* for how long waiting messages have kept keys; 0: not long */
 	STATS_failed_in_row, /* deliveries since the last success that failed, or wait behind one */
 	STATS_broken_since_ms, /* monotonic time of the first, if they have paused the queue; or 0
 				*/

@@ -80,7 +80,7 @@ static void add_consumer(
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed "   \
 	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed #unprotected #warnings" \
 	" #delayed #ignored #late_s #superseded #work_left waiting_groups #parked_queued"          \
-	" #stalled_s #small_gaps connection #connections"
+	" #stalled_s #small_gaps connection #connections #expiry_held_s"
 
 /* What only JSON has in its rows. */
 static void add_details(
@@ -109,6 +109,7 @@ static void add_details(
 	table_add_number(t, stats_get(c->slot, STATS_small_gaps));
 	add_text(t, link_text(c->link));
 	table_add_number(t, c->sessions);
+	table_add_number(t, stats_get(c->slot, STATS_expiry_held_s));
 }
 
 #define TEXT_COLUMNS " #workers #connections"
@@ -140,13 +141,19 @@ static void add_note(struct buf *out, const struct advice *c, uint64_t now_s)
 	const uint64_t n_waiting = stats_get(c->slot, STATS_group_waiting);
 	const uint64_t n_queued = stats_get(c->slot, STATS_parked_queued);
 	const uint64_t n_missing = stats_get(c->slot, STATS_small_gaps);
+	const uint64_t held_s = stats_get(c->slot, STATS_expiry_held_s);
 	if (c->next[0] == '\0' && c->state != CONSUMER_STANDBY &&
-		n_waiting + n_queued + n_missing == 0 && c->slot->groups[0] == '\0' &&
+		n_waiting + n_queued + n_missing + held_s == 0 && c->slot->groups[0] == '\0' &&
 		c->error_at_s + RECENT_S < now_s)
 		return;
 	buf_addf(out, "\n%s: %s since %s\n", c->slot->name, stats_state_name(c->state),
 		clock_text(stats_get(c->slot, STATS_state_since_s)).s);
 	add_line(out, "reason", c->reason);
+	if (held_s != 0)
+		buf_addf(out,
+			"  retention: the expiry of keys has been held for %" PRIu64
+			" s, because copies may wait in the queue\n",
+			held_s);
 	if (c->state != CONSUMER_CONSUMING && stats_get(c->slot, STATS_late_s) >= LATE_S)
 		buf_addf(out, "  late: a parked message has been due for %" PRIu64 " s\n",
 			stats_get(c->slot, STATS_late_s));

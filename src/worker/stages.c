@@ -25,6 +25,11 @@ static bool reads_routing_key(const struct worker *w)
 		w->consumer->dedup == DEDUP_INBOX;
 }
 
+static bool has_expiring_keys(const struct worker *w)
+{
+	return is_in_service(w) && w->consumer->dedup == DEDUP_INBOX && w->consumer->keep_s != 0;
+}
+
 static bool is_ordered(const struct worker *w)
 {
 	return config_is_ordered(w->consumer);
@@ -85,6 +90,7 @@ static bool publishes(const struct worker *w)
 /* The first refusal is the one that is stored. */
 STAGES(admit_stage, admit) = {
 	{origin_admit, reads_routing_key},
+	{returned_admit, has_expiring_keys},
 	{replay_admit, always},
 	{order_admit, has_entities},
 	{delay_admit_time, may_delay},

@@ -30,6 +30,18 @@ LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
     FROM @schema@.fingerprint_parts(a) x, @schema@.fingerprint_parts(b) y) END
 $$;
 
+-- Whether two messages have a label of the same name with different values: see src/message/labels.h.
+CREATE OR REPLACE FUNCTION @schema@.labels_differ(a bytea, b bytea) RETURNS boolean
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  IF (a <> b) IS NOT TRUE THEN
+    RETURN false;
+  END IF;
+  RETURN EXISTS (
+    SELECT FROM generate_series(1, length(a), 4) i, generate_series(1, length(b), 4) k
+    WHERE substr(a, i, 1) = substr(b, k, 1) GROUP BY i HAVING bool_and(substr(a, i, 4) <> substr(b, k, 4)));
+END $$;
+
 -- False if different rules have made two fingerprints.  The same as in src/message/fingerprint.c.
 CREATE OR REPLACE FUNCTION @schema@.are_comparable(a bytea, b bytea) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$

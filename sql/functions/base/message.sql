@@ -74,7 +74,7 @@ BEGIN
       FROM @schema@.read_properties(p_properties) WITH ORDINALITY p) x (name, value, n)
     WHERE x.name !~ '^x-(delivery-count|acquired-count|stream-offset|death|(first|last)-death-.*|received-from|shovelled.*)$'
       AND x.name NOT IN ('x-routed-by', 'x-opt-rabbitmq-received-time', 'timestamp_in_ms')
-      AND x.name !~ '^inboxd-(delivery-mode|consumer|parked-id|reason|detail|attempts|queue|headers-dropped)$'), 'UTF8'));
+      AND x.name !~ '^inboxd-(delivery-mode|consumer|parked-id|reason|detail|attempts|queue|failed-at|headers-dropped)$'), 'UTF8'));
 END $$;
 
 -- Returns the stream offset of a message as bytes that sort like the offsets, or NULL if it has no offset.

@@ -52,16 +52,38 @@ BEGIN
       SELECT FROM @schema@.entry_view e WHERE e.consumer = a.consumer AND e.vhost = p_vhost AND e.queue = p_queue));
 END $$;
 
--- Lets a new consumer have such a name.  Returns the present name of the renamed one; NULL: there is none.
+-- Returns the consumer that has the keys of this queue, if p_name is a new one that no operator has accepted.  p_name may then be
+-- its new name.  is_certain is false while the broker has not been reached.
+CREATE OR REPLACE FUNCTION @schema@.holder_of_keys(p_name text, p_cluster text, p_places text[], p_vhost text, p_queue text)
+RETURNS TABLE (id integer, name text, is_certain boolean)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  IF EXISTS (SELECT FROM @schema@.consumer c WHERE c.name = p_name) THEN
+    RETURN;
+  END IF;
+  RETURN QUERY SELECT c.id, c.name, p_places IS NOT NULL FROM @schema@.entry_view e JOIN @schema@.consumer c ON c.id = e.consumer
+  WHERE e.vhost = p_vhost AND e.queue = p_queue AND
+    @schema@.is_other_broker(e.cluster, e.places, p_cluster, p_places) IS NOT TRUE AND
+    coalesce((@LOOKUP@ FROM @schema@.inbox i WHERE i.consumer = c.id ORDER BY i.key LIMIT 1),
+      (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = c.id ORDER BY i.key LIMIT 1),
+      (@LOOKUP@ FROM @schema@.parked p WHERE p.consumer = c.id AND p.key IS NOT NULL ORDER BY p.key LIMIT 1)) AND
+    (@LOOKUP@ FROM @schema@.action a
+     WHERE a.action = 'accept' AND a.consumer = c.id AND a.detail = 'a new consumer may be ' || p_name LIMIT 1) IS NULL
+  ORDER BY c.id;
+END $$;
+
+-- Lets a new consumer have a name that renamed_to or holder_of_keys refuses.  Returns the name of the consumer that has the
+-- keys; NULL: there is none.
 CREATE OR REPLACE FUNCTION @schema@.accept_old_name(p_name text, p_vhost text, p_queue text) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  v_consumer integer := @schema@.renamed_to(p_name, p_vhost, p_queue);
+  c_holders CONSTANT integer[] := ARRAY(
+    SELECT @schema@.renamed_to(p_name, p_vhost, p_queue) UNION
+    SELECT h.id FROM @schema@.holder_of_keys(p_name, NULL, NULL, p_vhost, p_queue) h);
 BEGIN
-  IF v_consumer IS NOT NULL THEN
-    PERFORM @schema@.record_action('accept', v_consumer, p_detail => 'a new consumer may be ' || p_name);
-  END IF;
-  RETURN (SELECT c.name FROM @schema@.consumer c WHERE c.id = v_consumer);
+  PERFORM @schema@.record_action('accept', h, p_detail => 'a new consumer may be ' || p_name)
+  FROM unnest(c_holders) h WHERE h IS NOT NULL;
+  RETURN (SELECT min(c.name) FROM @schema@.consumer c WHERE c.id = ANY (c_holders));
 END $$;
 
 -- Registers an entry of a consumer, or compares it with its registration.  If they differ, `refused` names both sides,
@@ -102,8 +124,8 @@ BEGIN
       consumer := 0;
       RETURN;
     END IF;
-    INSERT INTO @schema@.consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, has_own_entry)
-    VALUES (p_name, p_vhost, p_queue, p_key_rule, p_fingerprint_rule, p_keep_s, p_entry = p_name)
+    INSERT INTO @schema@.consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, has_own_entry, id_seed)
+    VALUES (p_name, p_vhost, p_queue, p_key_rule, p_fingerprint_rule, p_keep_s, p_entry = p_name, p_queue)
     ON CONFLICT (name) DO NOTHING RETURNING id INTO c.id;
     PERFORM @schema@.restore_doubts(c.id) WHERE FOUND;
   END LOOP;

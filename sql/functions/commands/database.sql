@@ -57,6 +57,7 @@ BEGIN
   DELETE FROM @schema@.due_batch;
   DELETE FROM @schema@.group_turn;
   DELETE FROM @schema@.schedule;
+  DELETE FROM @schema@.sent_id;
   DELETE FROM @schema@.started;
   DELETE FROM @schema@.stream;
   DELETE FROM @schema@.witness;

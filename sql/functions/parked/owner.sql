@@ -25,14 +25,14 @@ BEGIN
   RETURN QUERY INSERT INTO @schema@.parked AS x (uid, consumer, entry, rules, queue, exchange, routing_key, redelivered,
     properties, body, body_size, key, fingerprint, route, entity, place, group_name, not_before, debounce_until, version, terms,
     revision, original, is_unread, stands_alone, replay, replay_of, original_key, state, reason, detail, sqlstate, attempts,
-    crashes, next_at, lane, last_outcome, parked_at, admission, own_place)
+    crashes, next_at, lane, last_outcome, parked_at, admission, own_place, labels)
   SELECT coalesce(r.uid, (1 + random() * 9e18)::bigint), r.consumer, r.entry, r.rules, r.queue, r.exchange, r.routing_key,
     r.redelivered IS TRUE, r.properties, r.body, coalesce(r.body_size, length(r.body)), r.key, r.fingerprint, r.route, r.entity,
     coalesce(r.place, nextval('@schema@.parked_token')), r.group_name, r.not_before, r.debounce_until, r.version, r.terms,
     r.revision, r.original, r.is_unread IS TRUE, r.stands_alone IS TRUE, r.replay, r.replay_of, r.original_key,
     coalesce(r.state, 'waiting'), r.reason, coalesce(r.detail, ''), coalesce(r.sqlstate, ''), coalesce(r.attempts, 0),
     coalesce(r.crashes, 0), CASE WHEN coalesce(r.state, 'waiting') = 'waiting' THEN r.next_at END, r.lane,
-    coalesce(r.last_outcome, 'none'), coalesce(r.parked_at, clock_timestamp()), r.admission, r.own_place
+    coalesce(r.last_outcome, 'none'), coalesce(r.parked_at, clock_timestamp()), r.admission, r.own_place, r.labels
   FROM unnest(p_rows) r RETURNING x.id, x.state;
 END $$;
 

@@ -50,19 +50,20 @@ BEGIN
   RETURN EXISTS (SELECT FROM @schema@.rules r WHERE r.id = p_rules AND r.definition -> 'by_inbox' = 'true');
 END $$;
 
--- Returns the row p_id and all rows with the same key and fingerprint.
+-- Returns the row p_id and all rows with the same key, fingerprint and labels.
 CREATE OR REPLACE FUNCTION @schema@.copies_of(p_id bigint) RETURNS TABLE (id bigint, state text, changed_at timestamptz)
 LANGUAGE plpgsql ROWS 2 SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
   r record;
 BEGIN
-  SELECT x.consumer, x.key, @schema@.plain_fingerprint(x.fingerprint) AS fingerprint, x.state, x.changed_at, x.stands_alone
+  SELECT x.consumer, x.key, @schema@.plain_fingerprint(x.fingerprint) AS fingerprint, x.labels, x.state, x.changed_at,
+    x.stands_alone
   INTO r FROM @schema@.parked x WHERE x.id = p_id;
   RETURN QUERY VALUES (p_id, r.state, r.changed_at) UNION ALL
   SELECT x.id, x.state, x.changed_at FROM @schema@.parked x
   WHERE x.consumer = r.consumer AND x.key = r.key AND x.id <> p_id AND NOT (r.stands_alone OR x.stands_alone) AND
     x.fingerprint BETWEEN r.fingerprint AND r.fingerprint || decode(repeat('ff', 32), 'hex') AND
-    @schema@.plain_fingerprint(x.fingerprint) = r.fingerprint;
+    @schema@.plain_fingerprint(x.fingerprint) = r.fingerprint AND NOT @schema@.labels_differ(x.labels, r.labels);
 END $$;
 
 -- Returns the copies of a row, and the older contents that would run if these copies were gone.

@@ -241,6 +241,7 @@ BEGIN
   SELECT array_agg(g.token), array_agg(g.entity_key) INTO v_tokens, v_entities FROM gone g WHERE g.kind <> 'call';
   IF v_tokens IS NOT NULL THEN
     DELETE FROM @schema@.commit_mark m WHERE m.token = ANY (v_tokens);
+    DELETE FROM @schema@.sent_id s WHERE s.token = ANY (v_tokens);
     DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (v_entities) AND x.token = ANY (v_tokens);
   END IF;
   FOR i IN 1 .. cardinality(p_entities) LOOP

@@ -10,7 +10,8 @@
 CREATE OR REPLACE FUNCTION @schema@.caused_properties(p_cause jsonb, p_which text, p_own jsonb) RETURNS jsonb
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  v_hash text := left(encode(sha256(convert_to((p_cause ->> 'seed') || p_which, 'UTF8')), 'hex'), 32);
+  v_own  text := (SELECT ' ' || c.id_seed FROM @schema@.consumer c WHERE c.name = p_cause #>> '{headers, inboxd-consumer}');
+  v_hash text := left(encode(sha256(convert_to((p_cause ->> 'seed') || p_which || coalesce(v_own, ''), 'UTF8')), 'hex'), 32);
   v_id   uuid := overlay(overlay(v_hash PLACING '8' FROM 13) PLACING '8' FROM 17);
 BEGIN
   IF p_cause ? 'terms' THEN
@@ -109,6 +110,19 @@ BEGIN
   RETURN p_cause;
 END $$;
 
+-- Notes that an attempt with real commits publishes this content under a derived id.  A retry that skips a finished step would
+-- send its next message under the id of that step's message, and the receiver would drop it.
+CREATE OR REPLACE FUNCTION @schema@.claim_id(p_token bigint, p_id uuid, p_digest bytea) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  INSERT INTO @schema@.sent_id AS s (token, id, digest) VALUES (p_token, p_id, p_digest)
+  ON CONFLICT (id) DO UPDATE SET token = p_token WHERE s.digest = p_digest;
+  IF NOT FOUND THEN
+    RAISE EXCEPTION 'an earlier attempt has published other content under the same id: give each message its own message_id'
+      USING ERRCODE = '22IB1';
+  END IF;
+END $$;
+
 -- Returns a time in tenths of a second, which wrap around.
 CREATE OR REPLACE FUNCTION @schema@.tenths_of(p_at timestamptz) RETURNS integer
 LANGUAGE sql STABLE RETURN floor(date_part('epoch', p_at) * 10)::bigint % 2147483648;
@@ -134,6 +148,7 @@ DECLARE
   v_delay   interval;
   v_answer  boolean := false;
   v_history bigint;
+  c_has_id  CONSTANT boolean := properties ? 'message_id';
 BEGIN
   IF v_cause IS NULL AND current_setting('inboxd.attempt', true) <> '' THEN
     v_cause := @schema@.cause_of_attempt(convert_from(decode(current_setting('inboxd.attempt'), 'base64'), 'UTF8')::jsonb);
@@ -178,6 +193,10 @@ BEGIN
     PERFORM set_config('inboxd.cause', (v_cause || jsonb_build_object('published', v_ordinal))::text, true);
     properties := @schema@.caused_properties(
       v_cause, jsonb_build_array(v_ordinal, exchange, routing_key)::text, properties);
+    IF v_cause ?& '{token, seed}' AND NOT c_has_id AND NOT v_answer THEN
+      PERFORM @schema@.claim_id((v_cause ->> 'token')::bigint, (properties ->> 'message_id')::uuid,
+        sha256(sha256(body) || convert_to(coalesce(properties ->> 'type', ''), 'UTF8')));
+    END IF;
     IF v_answer AND v_cause ? 'replay' THEN
       v_cause := v_cause || '{"withholds": true}';
     END IF;

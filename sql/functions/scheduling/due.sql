@@ -76,7 +76,8 @@ BEGIN
     v_has_key := NOT r.is_unread AND (p_rules IS NOT NULL OR NOT @schema@.has_old_key(r.consumer, r.key, r.parked_at));
     SELECT x.fingerprint INTO v_committed FROM @schema@.inbox x
     WHERE p_by_inbox AND v_has_key AND x.consumer = r.consumer AND x.key = r.key AND
-      @schema@.are_comparable(x.fingerprint, r.fingerprint); -- If another rule has made it, park_row decides after the claim.
+      @schema@.are_comparable(x.fingerprint, r.fingerprint) AND -- Otherwise park_row decides after the claim.
+      (coalesce(x.labels, '') IN ('', r.labels) OR @schema@.fingerprints_differ(x.fingerprint, r.fingerprint));
     v_newer := CASE WHEN v_committed IS NULL AND NOT r.is_unread THEN @schema@.newer_content(r.id) END;
     EXIT WHEN v_newer IS NULL OR NOT @schema@.yield_to_variant(r, v_newer);
   END LOOP;

@@ -226,7 +226,8 @@ DECLARE
   r record;
   v record;
 BEGIN
-  SELECT x.consumer, CASE WHEN NOT (x.is_unread OR x.stands_alone) THEN x.key END AS key, x.fingerprint, x.rules, x.replaces
+  SELECT x.consumer, CASE WHEN NOT (x.is_unread OR x.stands_alone) THEN x.key END AS key, x.fingerprint, x.labels, x.rules,
+    x.replaces
   INTO r FROM @schema@.parked x WHERE x.id = p_id AND x.state @UNINDEXED@ = 'waiting' AND x.token = p_token AND
     pg_try_advisory_xact_lock(@schema@.key_lock(x.consumer, x.key)) IS NOT FALSE;
   IF NOT FOUND THEN
@@ -234,6 +235,7 @@ BEGIN
   END IF;
   SELECT array_agg(x.id) AS ids, bool_or(x.replaces > 0) AS replaces,
     array_agg(x.id) FILTER (WHERE @schema@.plain_fingerprint(x.fingerprint) = @schema@.plain_fingerprint(r.fingerprint) AND
+      NOT @schema@.labels_differ(x.labels, r.labels) AND
       (nullif(x.rules, 0) = r.rules OR NOT @schema@.has_old_key(x.consumer, x.key, x.parked_at))) AS copies
   INTO v FROM @schema@.parked x WHERE x.consumer = r.consumer AND x.key = r.key AND x.id <> p_id AND
     x.state @UNINDEXED@ <> 'discarded' AND NOT (x.is_unread OR x.stands_alone);

@@ -177,7 +177,8 @@ BEGIN
     IF (@schema@.insert_key(m.consumer, m.key, c_plain)).is_new THEN
       PERFORM @schema@.delete_key(m.consumer, m.key);
     ELSIF m.reason IS DISTINCT FROM 'broken' THEN -- A broken handler may have committed the key without the work.
-      v_is_mismatch := @schema@.is_mismatch(m.consumer, m.key, c_plain, p_former, m.rules) IS NOT FALSE;
+      v_is_mismatch := @schema@.is_mismatch(m.consumer, m.key, c_plain, p_former, m.rules) IS NOT FALSE OR (
+        SELECT @schema@.labels_differ(i.labels, m.labels) FROM @schema@.inbox i WHERE i.consumer = m.consumer AND i.key = m.key);
       IF NOT v_is_mismatch THEN
         outcome := 'duplicate';
         copies := (SELECT count(*) FROM @schema@.finish_row(r.id, m.token, NULL) f WHERE f.id <> r.id);
@@ -256,7 +257,8 @@ CREATE OR REPLACE FUNCTION @schema@.park_untried(
   p_consumer integer, p_rules integer, p_queue text, p_has_groups boolean, p_in_order boolean,
   p_keys bytea[], p_preliminaries bytea[], p_fingerprints bytea[], p_reasons bytea[], p_details bytea[], p_exchanges bytea[],
   p_routing_keys bytea[], p_properties bytea[], p_bodies bytea[], p_entities bytea[], p_routes bytea[], p_groups bytea[],
-  p_terms bytea[], p_locks bigint[], p_delays bigint[], p_not_befores bigint[], p_max_waits bigint[], p_versions bigint[])
+  p_terms bytea[], p_locks bigint[], p_delays bigint[], p_not_befores bigint[], p_max_waits bigint[], p_versions bigint[],
+  p_labels bytea[] DEFAULT NULL)
 RETURNS TABLE (n bigint, superseded bytea)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
@@ -281,13 +283,14 @@ BEGIN
   m.lane := 'delayed';
   FOR v_given IN
     SELECT * FROM unnest(v_are_new, p_keys, p_fingerprints, p_reasons, p_details, p_exchanges, p_routing_keys, p_properties,
-        p_bodies, p_entities, p_routes, p_groups, p_terms, p_delays, p_not_befores, p_max_waits, p_versions)
+        p_bodies, p_entities, p_routes, p_groups, p_terms, p_delays, p_not_befores, p_max_waits, p_versions, p_labels)
       t (is_new, key, fingerprint, reason, detail, exchange, routing_key, properties,
-        body, entity, route, group_name, terms, delay, not_before, max_wait, version)
+        body, entity, route, group_name, terms, delay, not_before, max_wait, version, labels)
     WHERE t.is_new
   LOOP
     m.key := v_given.key;
     m.fingerprint := v_given.fingerprint;
+    m.labels := nullif(v_given.labels, '');
     m.reason := convert_from(v_given.reason, 'UTF8');
     m.detail := convert_from(v_given.detail, 'UTF8');
     m.exchange := v_given.exchange;

@@ -1,5 +1,8 @@
 -- SPDX-License-Identifier: MIT
 -- These functions delete what is older than retention.keep.
+--
+-- A lag says for how long a message may have been waiting in the consumer's queue.  It is added to the retention, because that
+-- message may be a copy which was published in time.
 
 -- False if another transaction deletes old rows of the same consumers.  A crash of the server may undo this transaction;
 -- then its work is done again.
@@ -10,8 +13,9 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- Deletes what is left of a consumer's messages after the retention: discarded ones, and rows of `started`,
--- `in_progress` and `commit_mark`.  It waits for no lock.  has_more: call it again.
-CREATE OR REPLACE FUNCTION @schema@.forget_messages(p_consumer bigint, OUT discarded bigint, OUT has_more boolean)
+-- `in_progress`, `commit_mark` and `sent_id`.  It waits for no lock.  has_more: call it again.
+CREATE OR REPLACE FUNCTION @schema@.forget_messages(
+  p_consumer bigint, p_lag_ms bigint DEFAULT 0, OUT discarded bigint, OUT has_more boolean)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
   v_consumer integer := p_consumer;
@@ -26,7 +30,8 @@ BEGIN
   IF NOT @schema@.begin_forgetting(ARRAY[p_consumer]) THEN
     RETURN;
   END IF;
-  SELECT now() - nullif(x.keep_s, 0) * interval '1 second' INTO v_before FROM @schema@.consumer x WHERE x.id = v_consumer;
+  SELECT now() - nullif(x.keep_s, 0) * interval '1 second' - p_lag_ms * interval '1 ms' INTO v_before
+  FROM @schema@.consumer x WHERE x.id = v_consumer;
   -- The casts to bigint keep the planner from the index of the consumer, so it reads only these pages.
   v_pages := @schema@.some_pages('@schema@.started');
   DELETE FROM @schema@.started x WHERE x.ctid = ANY (ARRAY(
@@ -49,6 +54,10 @@ BEGIN
     WHERE m.ctid >= v_pages.first AND m.ctid < v_pages.next AND CASE WHEN m.at < now() - interval '2 days' THEN
       m.token NOT IN (SELECT i.token FROM @schema@.in_progress i WHERE i.backend IS NOT NULL) END
     FOR UPDATE OF m SKIP LOCKED));
+  v_pages := @schema@.some_pages('@schema@.sent_id');
+  DELETE FROM @schema@.sent_id x WHERE x.ctid = ANY (ARRAY( -- These are left by attempts that have failed.
+    SELECT s.ctid FROM @schema@.sent_id s
+    WHERE s.ctid >= v_pages.first AND s.ctid < v_pages.next AND s.at < now() - interval '90 days' FOR UPDATE SKIP LOCKED));
   v_has_more := @schema@.forget_groups() OR v_has_more;
   FOR v_message IN
     SELECT x.id, x.body_size, x.key FROM @schema@.parked x
@@ -90,7 +99,8 @@ END $$;
 -- It returns a row for each of p_consumers, in their order, or none if another call is at work.
 -- next_page: the first page that may still have old rows
 CREATE OR REPLACE FUNCTION @schema@.forget_keys(
-  p_consumers bigint[], p_page bigint DEFAULT 0, p_pages bigint DEFAULT 256, p_most integer DEFAULT 500)
+  p_consumers bigint[], p_page bigint DEFAULT 0, p_pages bigint DEFAULT 256, p_most integer DEFAULT 500,
+  p_lags_ms bigint[] DEFAULT NULL)
 RETURNS TABLE (forgotten bigint, next_page bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
@@ -103,7 +113,8 @@ BEGIN
     RETURN;
   END IF;
   -- These arrays have an element for each consumer.  Its rows from `after` to `before` are deleted, unless they are `spared`.
-  SELECT array_agg(now() - k.keep ORDER BY t.n) AS before, array_agg(@schema@.misdated_within(k.keep) ORDER BY t.n) AS spared,
+  SELECT array_agg(now() - k.keep - coalesce(p_lags_ms[t.n], 0) * interval '1 ms' ORDER BY t.n) AS before,
+    array_agg(@schema@.misdated_within(k.keep) ORDER BY t.n) AS spared,
     array_agg(coalesce(@schema@.keys_needed_until(t.id::integer), '-infinity') ORDER BY t.n) AS after INTO v_times
   FROM unnest(p_consumers) WITH ORDINALITY AS t (id, n), LATERAL (
     SELECT (SELECT nullif(c.keep_s, 0) * interval '1 second' FROM @schema@.consumer c WHERE c.id = t.id) AS keep) k;

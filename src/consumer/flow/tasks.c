@@ -9,7 +9,7 @@ enum {
 	SUMMARY_EVERY_MS = 2000, /* Operators and other daemons change the database, too. */
 	SUMMARY_IDLE_MS = 3700,  /* Applies without work, parked messages or a pause. */
 	SUMMARY_STALE_MS = 4000, /* A summary older than SUMMARY_STALE_MS blocks new work. */
-	EXPECTED_MS = 25, /* The broker needs a moment to replace a full batch. */
+	EXPECTED_MS = 25,        /* The broker needs a moment to replace a full batch. */
 };
 
 static const struct assignment nothing = {.task = TASK_NONE};

@@ -3,6 +3,7 @@
 #include "consumer/flow/window.h"
 
 #include "base/fd.h"
+#include "message/labels.h"
 
 #include <assert.h>
 #include <sys/param.h>
@@ -275,16 +276,20 @@ static void decide(struct window *w, struct delivery *d, enum settlement how, ui
 	release_item(w, d);
 }
 
-static bool add_fingerprint(const struct window *w, const struct delivery *d, struct buf *ret)
+static bool add_content(
+	const struct window *w, const struct delivery *d, struct buf *ret, struct buf *ret_labels)
 {
 	struct reader r = reader_of(buf_bytes(&d->item));
 	struct message m;
 	struct source_message sm;
 	struct err err;
 	buf_clear(ret);
+	buf_clear(ret_labels);
 	if (!message_decode(&r, &m))
 		return false;
 	source_message_init(&sm, &m);
+	if (w->fingerprint->has_labels)
+		labels_add(ret_labels, &m, &sm.props, "");
 	return fingerprint_compute(w->fingerprint, &sm, ret, &err);
 }
 
@@ -292,15 +297,16 @@ static bool add_fingerprint(const struct window *w, const struct delivery *d, st
  * database. A copy with other content stays: a worker will park it as a mismatch. */
 static size_t settle_copies(struct window *w, struct delivery *d, uint64_t now_ms)
 {
-	AUTO(buf) struct buf done = {0};
-	AUTO(buf) struct buf copied = {0};
+	AUTO(buf) struct buf done = {0}, done_labels = {0};
+	AUTO(buf) struct buf copied = {0}, copied_labels = {0};
 	size_t n = 0;
-	if (d->copy == NULL || w->fingerprint == NULL || !add_fingerprint(w, d, &done))
+	if (d->copy == NULL || w->fingerprint == NULL || !add_content(w, d, &done, &done_labels))
 		return 0;
 	d->last_copy = d;
 	for (struct delivery **p = &d->copy; *p != NULL;) {
 		struct delivery *copy = *p;
-		if (!add_fingerprint(w, copy, &copied) ||
+		if (!add_content(w, copy, &copied, &copied_labels) ||
+			!bytes_equal(buf_bytes(&done_labels), buf_bytes(&copied_labels)) ||
 			fingerprints_differ(buf_bytes(&done), buf_bytes(&copied))) {
 			d->last_copy = copy;
 			p = &copy->copy;

@@ -19,7 +19,7 @@ enum { MOST_ANSWER = 1 << 20 }; /* bytes, without its result */
 enum { MOST_ESCAPED = 6 };      /* bytes of JSON for one of a result: \u0001 */
 enum { FIRST_CAREFUL = 3 };     /* messages after the start, which show whether it answers twice */
 
-#define LEFT_OPEN \
+#define LEFT_OPEN                                                                             \
 	"the program left a transaction open in which it, or a function that it called, had " \
 	"written: it must commit or roll back before it says that the message is done"
 

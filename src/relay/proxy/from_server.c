@@ -134,9 +134,11 @@ static void take_ready(struct link *l, const struct message *m, struct request r
 static void note_tag(struct link *l, struct bytes tag)
 {
 	struct relay_report *report = &l->proxy->report;
-	const bool is_rollback = bytes_match(tag, "ROLLBACK"), is_commit = bytes_match(tag, "COMMIT");
-	const bool has_rows = (bytes_match(tag, "INSERT *") || bytes_match(tag, "UPDATE *") ||
-				      bytes_match(tag, "DELETE *") || bytes_match(tag, "MERGE *")) &&
+	const bool is_rollback = bytes_match(tag, "ROLLBACK"),
+		   is_commit = bytes_match(tag, "COMMIT");
+	const bool has_rows =
+		(bytes_match(tag, "INSERT *") || bytes_match(tag, "UPDATE *") ||
+			bytes_match(tag, "DELETE *") || bytes_match(tag, "MERGE *")) &&
 		memcmp(tag.data + tag.size - 2, " 0", 2) != 0;
 	l->transaction.has_written =
 		has_rows || (l->transaction.has_written && !is_rollback && !is_commit);

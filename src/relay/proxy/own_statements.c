@@ -116,6 +116,10 @@ void proxy_fail(struct proxy *p, const char *doing, struct bytes sqlstate, struc
 		buf_add_str(&p->reason,
 			": if an open transaction of the program has used the same order key, "
 			"commit before you send");
+	if (bytes_equal(sqlstate, bytes_str("22IB1"))) /* See claim_id in sql/. */
+		buf_add_str(&p->reason,
+			": an earlier attempt has sent other content under its id, so give each "
+			"message its own message_id");
 	p->report.reason = buf_str(&p->reason);
 	buf_clear(&p->failed_statement);
 	buf_clear(&p->failed_error);

@@ -77,8 +77,8 @@ struct proxy_ending {
 	bool is_certain; /* Is set unless a session was lost, or a statement may still run. */
 };
 
-/* Waits for the statements of the attempt, and ends it.  Uncommitted writes make it a failure.  After
- * a failure it closes the connections that are busy or have such writes. */
+/* Waits for the statements of the attempt, and ends it.  Uncommitted writes make it a failure.
+ * After a failure it closes the connections that are busy or have such writes. */
 void proxy_end(struct proxy *p, struct proxy_ending *e);
 
 /* Of the report, only `reason` and the members about errors, statements and connections are used.

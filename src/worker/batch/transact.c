@@ -42,6 +42,7 @@ void transact_prepare(struct batch *b)
 		if (!job->is_left_out)
 			tx->claims[tx->n++] = (struct claim){.key = job->item.key,
 				.fingerprint = buf_bytes(&job->fingerprint),
+				.labels = buf_bytes(&job->labels),
 				.started = job->started,
 				.entity = job->entity,
 				.row = &job->row,

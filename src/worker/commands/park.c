@@ -70,6 +70,7 @@ void park_request_run(struct worker *w, const struct command *m)
 	park.is_refused = refusal.reason != PARK_NO_REASON;
 	park.key = job->item.key;
 	park.fingerprint = buf_bytes(&job->fingerprint);
+	park.labels = buf_bytes(&job->labels);
 	park.entity = buf_bytes(&job->own_entity.name);
 	park.not_before_ms = job->not_before_ms;
 	park.route = job->route->name;

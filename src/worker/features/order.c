@@ -52,6 +52,22 @@ enum resend_match order_match_cause(const struct config_consumer *c, const struc
 		: match;
 }
 
+static int64_t place_of(const struct job *job)
+{
+	return job->row.id != 0 ? job->row.place : PLACE_OF_DELIVERY;
+}
+
+/* Without a key, the message may be a copy of the one that has this version. */
+static enum turn turn_at_same_version(const struct config_consumer *c, const struct job *job)
+{
+	if (c->same_version == SAME_VERSION_RUN || job->replay.id != 0 ||
+		order_match_cause(c, job) != RESEND_UNRELATED)
+		return TURN_NOW;
+	if (c->same_version == SAME_VERSION_SKIP || job->item.key.size == 0)
+		return TURN_SAME;
+	return job->row.id == 0 || job->row.place > job->entity->place ? TURN_NOW : TURN_STALE;
+}
+
 /* offset: of the stream, after the older messages of the transaction. */
 static enum turn turn_of(
 	const struct config_consumer *c, const struct job *job, uint64_t offset, bool is_held)
@@ -72,10 +88,7 @@ static enum turn turn_of(
 		return e->state == ENTITY_BEHIND ? TURN_BEHIND : TURN_BUSY;
 	const int age = job->version != VERSION_NONE ? order_compare(job->version, e->version) : 1;
 	if (age == 0)
-		return c->same_version == SAME_VERSION_RUN || job->replay.id != 0 ||
-				order_match_cause(c, job) != RESEND_UNRELATED
-			? TURN_NOW
-			: TURN_SAME;
+		return turn_at_same_version(c, job);
 	return age < 0 && !job->replay.runs_stale ? TURN_STALE : TURN_NOW;
 }
 
@@ -116,6 +129,7 @@ static struct position decide(
 			continue;
 		job->entity->is_held = false;
 		job->entity->version = job->entity->committed;
+		job->entity->place = job->entity->committed_place;
 	}
 	JOBS_EACH (job, jobs, n) {
 		struct entity *e = job->entity;
@@ -130,10 +144,12 @@ static struct position decide(
 			offset = job->item.offsets.to;
 			last = offset != 0 && has_run ? &job->item.message : NULL;
 			if (e != NULL && job->turn == TURN_NOW &&
-				job->claim->state != CLAIM_EXISTS &&
+				job->claim->state != CLAIM_EXISTS && job->version != VERSION_NONE &&
 				!(job->replay.runs_stale &&
-					order_compare(job->version, e->version) < 0))
+					order_compare(job->version, e->version) < 0)) {
 				e->version = job->version;
+				e->place = place_of(job);
+			}
 		}
 	}
 	return last != NULL ? (struct position){offset, order_mark(last)} : (struct position){0};
@@ -162,7 +178,7 @@ void order_before_commit(struct worker *w, struct job **jobs, size_t n, struct t
 static void note_stale(struct worker *w, struct job *job)
 {
 	static const char same[] = "a message was skipped: another one of its entity had the same "
-				   "version; if both matter, set order.same_version: run";
+				   "version; if both matter, set order.same_version: latest";
 	static const char timeout[] = "a timeout was skipped: its entity has a newer version";
 	job_count(&w->jobs, job->route, STATS_stale);
 	if (resend_is_timeout(&job->message.props) && job->replay.id == 0) {

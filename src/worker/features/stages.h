@@ -61,6 +61,11 @@ enum resend_match order_match_cause(const struct config_consumer *c, const struc
 /* Refuses a message whose key needs a routing key that was lost on the way. */
 admit_stage origin_admit;
 
+/* ---- returned.c ------------------------------------------------------------------------------ */
+
+/* Refuses a dead letter that comes back after its key may have expired. */
+admit_stage returned_admit;
+
 /* ---- outbox.c -------------------------------------------------------------------------------- */
 
 /* Lets the claim of a single message set inboxd.cause, which saves the handler a statement. */

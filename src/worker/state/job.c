@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "config/route.h"
+#include "message/labels.h"
 #include "message/resend.h"
 #include "message/terms.h"
 
@@ -187,6 +188,7 @@ void job_read(struct job_context *context, struct job *job)
 {
 	const struct config_consumer *c = context->consumer;
 	const struct body_rule rule = config_body_rule(c);
+	const struct message delivered = job->item.message;
 	struct err ignored;
 	source_message_init(&job->message, &job->item.message);
 	job->origin = origin_restore(&job->item.message, &job->message.props, c->name);
@@ -198,6 +200,12 @@ void job_read(struct job_context *context, struct job *job)
 	job->has_handler = route != NULL && !route->is_ignored;
 	if (!job->has_handler) /* its route decides what its key is */
 		job->item.key = bytes_of(NULL, 0);
+	if (!job->route->fingerprint.has_labels)
+		return;
+	labels_add(&job->labels, &delivered, &job->message.props, c->name);
+	for (size_t i = 0; i < job->route->caller_headers.n; i++)
+		labels_add_header(
+			&job->labels, &job->message.props, job->route->caller_headers.items[i]);
 }
 
 void job_begin(struct job_context *context, struct job *job)
@@ -232,6 +240,7 @@ void job_done(struct job *job)
 	body_done(&job->message.body);
 	buf_done(&job->own_key);
 	buf_done(&job->fingerprint);
+	buf_done(&job->labels);
 	buf_done(&job->cause);
 	buf_done(&job->own_entity.name);
 	buf_done(&job->row.superseded);
@@ -306,6 +315,7 @@ struct park job_to_park(const struct job *job)
 		.message = &job->item.message,
 		.key = job->item.key,
 		.fingerprint = buf_bytes(&job->fingerprint),
+		.labels = buf_bytes(&job->labels),
 		.entity =
 			job->entity != NULL ? buf_bytes(&job->own_entity.name) : job->stored_entity,
 		.not_before_ms = job->not_before_ms,

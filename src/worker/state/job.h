@@ -70,7 +70,7 @@ struct job {
 	bool has_handler;                 /* The message has a route that does not ignore it. */
 	bool is_refused;                  /* admit_read has found that the message cannot run. */
 	struct buf own_key;               /* Stores item.key if the worker has made the key. */
-	struct buf fingerprint;
+	struct buf fingerprint, labels;
 	struct entity own_entity;
 	struct entity *entity; /* Points to own_entity of the frame's first job of the entity. */
 	int64_t version;

@@ -138,8 +138,8 @@ bool session_clean(struct worker *w)
 
 /* ---- the beginning of a session -------------------------------------------------------------- */
 
-/* Another consumer with the same queue is only a warning, because a consumer may start over under a
- * new name. */
+/* Another consumer with the same queue is only a warning here, because inbox_register has refused
+ * a new name unless an operator has accepted it. */
 static enum rc register_consumer(struct worker *w, struct err *err)
 {
 	struct session *s = &w->session;

@@ -170,12 +170,12 @@ static void run_row(
 	}                                                      \
 	END_TEST
 
-#define SERIES_ROW(name_, action_)                                 \
-	START_TEST(name_)                                          \
-	{                                                          \
-		run_row((action_), series_points, n_series_points, \
-			"    batch: {max: 1}\n    journal: 1h\n"); \
-	}                                                          \
+#define SERIES_ROW(name_, action_)                                                    \
+	START_TEST(name_)                                                             \
+	{                                                                             \
+		run_row((action_), series_points, n_series_points,                    \
+			"    batch: {max: 1, share_flush: true}\n    journal: 1h\n"); \
+	}                                                                             \
 	END_TEST
 
 #define ROW(name_, action_)                                                     \

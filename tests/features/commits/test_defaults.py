@@ -142,3 +142,20 @@ class Configurations(Defaults):
         self.start(route="property:type", routes={"mail": {"options": {"outside": True}}, "#": {}})
         self.handle(mail="commit(); end('killed')", task="commit(); end('killed')")
         self.assertEqual([self.fate("mail"), self.fate("task")], [("unresolved", []), ("unresolved+", ["1"])])
+
+
+class FollowUps(Defaults):
+    is_long_running = True
+
+    def test_a_retry_that_skips_a_step_does_not_send_under_the_id_of_that_step(self):
+        self.start(role=self.role, outbox=True)
+        for way, send in enumerate(["send", "lambda body: (sql(\"SELECT messaging.publish('', 'out', %s)\", body), "
+                                            "db.commit())"]):
+            first = f"post = {send}\nif attempt == 1: post('reserved'); commit(); end('retry')\n"
+            self.handle(**{f"skips{way}": first + "post('shipped')",
+                           f"repeats{way}": first + "post('reserved'); post('shipped')"})
+            self.assertEqual([self.fate(f"skips{way}")[0], self.fate(f"repeats{way}")[0]], ["failed+", "done"])
+        self.daemon.wait_for(lambda: not self.site.count("messaging.outbox"), "the outbox")
+        sent = {(properties.message_id, body) for _, properties, body in self.site.take("out")}
+        self.assertEqual((len(sent), len(dict(sent)), self.site.count("messaging.sent_id")), (6, 6, 2))
+        self.assertEqual(self.site.count("messaging.parked_view WHERE detail ~ 'message_id'"), 2)

@@ -103,6 +103,7 @@ class Everywhere:
                       "current_setting('application_name'); RETURN NULL; END $$;"
                       "CREATE CONSTRAINT TRIGGER note AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW "
                       "EXECUTE FUNCTION note()")
+        self.configure(batch={"share_flush": True})
         self.send(*([[INSERT, n]] for n in range(300)))
         self.site.settle(self.site.start(), "q")
         self.assertGreater(self.site.count("seen WHERE level = 'off'"), 200)
@@ -357,6 +358,7 @@ class OldCrash(Case):
         self.server = Postgres(self, wal_writer_delay="10s").create().start()
         use_server(self, self.server)
         super().setUp()
+        self.configure(batch={"share_flush": True})
 
     def test_a_series_is_not_acknowledged_after_a_crash_that_the_pooler_has_hidden(self):
         """The series may end by its time just before the last message.  Then the crash undoes nothing."""

@@ -11,14 +11,27 @@ from case import LEVELS, Group, steps_of, walk
 
 def excuses(case, index, detail):
     """Returns the reasons for which message `index` may fail as `detail` says.  Without any it must be done."""
-    if case.setup.is_sql or case.setup.is_parallel or case.setup.is_real:
+    if case.setup.is_sql or case.setup.is_parallel:
         return set()
     work = case.messages[index].work
+    if case.setup.is_real:
+        return of_missing_work(work, detail)
     earlier = case.messages[:index] if case.setup.is_long_running else ()
     before = [step for message in earlier for step in steps_of(message.work)]
     return (of_shape(case.setup, work) | of_levels(case.setup, work) | of_sessions(before, steps_of(work)) |
             of_settings(before, steps_of(work), detail) | of_numbers(case.setup, steps_of(work), detail) |
             of_commits(steps_of(work), detail))
+
+
+def of_missing_work(work, detail):
+    """With real commits, only a program that reports success although its work is not committed may fail."""
+    tags = {tag for node in walk(work) for tag in node.tags}
+    found = {
+        "a connection is closed inside a transaction":
+            "abandoned" in tags and ("left a transaction open" in detail or "neither rolled back" in detail),
+        "COMMIT may follow an error": "careless" in tags and "neither rolled back" in detail,
+    }
+    return {reason for reason, applies in found.items() if applies}
 
 
 def of_commits(steps, detail):

@@ -40,7 +40,8 @@ def handler_of(settings: Settings, url: str) -> dict:
 def consumer_of(settings: Settings, queue: str, url: str) -> dict:
     consumer = {
         "queue": queue, "dedup": settings.dedup, "key": KEYS[settings.key], "on_missing_key": settings.keyless,
-        "fingerprint": "body" if settings.fingerprint == "body" else ["json:/amount"], "body": {"decode": True},
+        "fingerprint": ["json:/amount"] if settings.fingerprint == "amount" else settings.fingerprint,
+        "body": {"decode": True},
         "workers": f"1..{settings.workers}" if settings.scaling == "yes" and settings.workers > 1 else settings.workers,
         "concurrency": settings.concurrency, "handler_timeout": f"{HANDLER_TIMEOUT_S}s",
         "max_message_bytes": settings.max_bytes,

@@ -24,7 +24,8 @@ NEEDS = {"limits": "failures", "key": "copies", "fingerprint": "corrections", "e
          "others": "routes", "not_before": "delays", "version": "order", "late": "delays",
          "keyless": "no_keys", "group": "groups", "debounce": "debounced", "debounced": "order"}
 # A history changes each setting between these values.
-CHANGES = {"key": ("message_id", "json", "routed"), "fingerprint": ("body", "amount"), "refunds": ("no", "yes"),
+CHANGES = {"key": ("message_id", "json", "routed"), "fingerprint": ("auto", "body", "amount"),
+           "refunds": ("no", "yes"),
            "entity": ("account", "iban", "account", "iban", "none"), "others": ("park", "ignore"),
            "not_before": ("no", "yes"), "version": ("no", "yes"), "max_bytes": ("16MiB", "1KiB"),
            "commit": ("real", "at_end"), "interrupted": ("ask", "retry"), "keyless": ("park", "process"),

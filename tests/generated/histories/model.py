@@ -39,8 +39,8 @@ def key_of(content: Content, settings: Settings) -> str | None:
 
 
 def fingerprint_of(content: Content, settings: Settings) -> tuple:
-    return (content.body, content.amount, settings.fingerprint == "body" and (content.payee, content.size),
-            settings.route != "none" and content.kind)
+    return (content.body, content.amount, settings.fingerprint != "amount" and (content.payee, content.size),
+            (settings.route != "none" or settings.fingerprint == "auto") and content.kind)
 
 
 def has_route(content: Content, settings: Settings) -> bool:

@@ -39,6 +39,12 @@ def debounce_folds_only_neighbours(record: Record) -> Iterator[Violation]:
         arrival = record.arrivals_of(winner)[-1 if model.key_of(winner, settings) is None else 0]
         return arrival.begun > record.first_sent(content)
 
+    def should_win(content: Content, other: Content) -> bool:
+        """Of equal versions, the later one wins.  But one without a key may be a copy."""
+        if model.key_of(content, settings) is None or model.key_of(other, settings) is None:
+            return False
+        return first_sent(record, content) > record.first_sent(other)
+
     def is_between(call: Call, content: Content, winner: Content) -> bool:
         return (call.content.account == content.account and call.content.kind != content.kind and
                 record.first_sent(content) < first_sent(record, call.content) and
@@ -53,8 +59,8 @@ def debounce_folds_only_neighbours(record: Record) -> Iterator[Violation]:
             later = [each for each in done if each.version >= content.version]
             if (len(later) == 1 and later[0].version == content.version and model.is_undisturbed(record) and
                     not record.commands and not failed_messages(record) & {content.message, later[0].message} and
-                    not record.due_at[content] and record.first_sent(content) < first_sent(record, later[0])):
-                yield Violation("{} is skipped for {}, which came later with the same version", content, later[0])
+                    not record.due_at[content] and should_win(content, later[0])):
+                yield Violation("{} is skipped for {}, which has the same version", content, later[0])
             continue
         winners = [each for each in done if is_newer(each, content)]
         if not winners:

@@ -59,7 +59,7 @@ class Content:
     message: int = 0      # is sent as json:/id; the default is the content's number
     id: str = "a"         # ends the message_id, because some publishers make a new id for each copy; "none": no key
     amount: int = 100     # is a part of every fingerprint
-    payee: str = "ann"    # is a part of the fingerprint "body" only
+    payee: str = "ann"    # is no part of the fingerprint "amount"
     account: str = "x"    # is sent in the headers account and iban, which name the same entity in two ways
     version: int = 0      # counts minutes after a fixed time; the default is the number of the message
     unit: str = "s"       # the version is written as s, ms, us or iso; "count" is a counter that looks like a time
@@ -105,7 +105,7 @@ class Settings:
     concurrency: int = 1
     key: str = "message_id"    # message_id, json, or routed: the routing key and json:/id
     keyless: str = "park"      # the option on_missing_key is park or process
-    fingerprint: str = "body"  # body or amount
+    fingerprint: str = "auto"  # auto, body or amount
     entity: str = "none"       # none, account or iban
     version: str = "no"
     not_before: str = "no"

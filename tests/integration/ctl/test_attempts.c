@@ -182,7 +182,8 @@ START_TEST(an_endpoint_leaves_the_beginning_of_its_answer)
 {
 	world_begin(&w, "attempts");
 	endpoint_start(&w, NULL);
-	config_handler(&w, "http", ONCE "    options:\n      url: ${ENDPOINT}/\n");
+	config_handler(&w, "http",
+		ONCE "    options:\n      url: ${ENDPOINT}/\n      statuses: {500: retry}\n");
 	publish_text(&w, "a", "status:500 trace ");
 	daemon_start_main(&w, &d);
 	wait_for_failed(1);

@@ -343,32 +343,6 @@ START_TEST(time_limits_secrets_directories_and_the_clock_of_the_host_are_found)
 }
 END_TEST
 
-static bool notes_commit(const char *lines)
-{
-	config_handler(&w, "exec", lines);
-	inboxctl_ok(&w, ARGS("doctor"));
-	return strstr(said, "note [commit]") != NULL;
-}
-
-#define PROGRAM "    options: {command: [/bin/true]}\n"
-#define TWO_WORKERS "    workers: 2\n"
-#define ROUTE(options) "    route: routing_key\n    routes: {a: {" options "}, b: ignore}\n"
-
-START_TEST(a_program_with_several_workers_gets_a_note_until_commit_is_stated)
-{
-	world_begin(&w, "commit");
-	ck_assert(notes_commit(PROGRAM TWO_WORKERS));
-	ck_assert(notes_commit(PROGRAM TWO_WORKERS ROUTE("")));
-	ck_assert(!notes_commit(PROGRAM "    workers: 1\n"));
-	ck_assert(!notes_commit(PROGRAM TWO_WORKERS ROUTE("commit: at_end")));
-	ck_assert(!notes_commit(PROGRAM TWO_WORKERS ROUTE("") "    commit: at_end\n"));
-	ck_assert(!notes_commit(PROGRAM TWO_WORKERS "defaults: {commit: at_end}\n"));
-	ck_assert(
-		!notes_commit(TWO_WORKERS "    options: {command: [/bin/true], outside: true}\n"));
-	world_end(&w);
-}
-END_TEST
-
 UNIT_SUITE_TIMEOUT(180, "integration/doctor", a_good_setup_has_no_finding_and_is_not_changed,
 	SLOW(queues_that_drop_messages_are_found_by_their_arguments),
 	SLOW(policies_and_bindings_are_read_from_the_management_api),
@@ -376,5 +350,4 @@ UNIT_SUITE_TIMEOUT(180, "integration/doctor", a_good_setup_has_no_finding_and_is
 	SLOW(a_large_inbox_of_random_keys_gets_settings_for_the_server),
 	limits_and_settings_of_the_database_are_found,
 	SLOW(from_rabbitmq_4_3_on_the_timeout_for_lost_consumers_gets_a_note),
-	a_program_with_several_workers_gets_a_note_until_commit_is_stated,
 	time_limits_secrets_directories_and_the_clock_of_the_host_are_found)

@@ -114,10 +114,11 @@ START_TEST(a_refused_program_cleans_up_and_its_reason_names_real_commits)
 	WAIT_FOR(parked(&w, NULL) == 1, 20);
 	ck_assert_ptr_nonnull(
 		strstr(sql_text(&w, "SELECT detail FROM parked_view"), "`commit: real`"));
-	ck_assert_int_eq(inboxctl(&w, "inboxd",
-				 ARGS("once", "--commit", "at_end", "--consumer", "job", "--key", "k", "--", "sh", "-c",
-					 "exec /usr/bin/python3 \"$0\" \"$1\" </dev/null", path,
-					 RAISES_LEVEL)),
+	ck_assert_int_eq(
+		inboxctl(&w, "inboxd",
+			ARGS("once", "--commit", "at_end", "--consumer", "job", "--key", "k", "--",
+				"sh", "-c", "exec /usr/bin/python3 \"$0\" \"$1\" </dev/null", path,
+				RAISES_LEVEL)),
 		75);
 	ck_assert_ptr_nonnull(strstr(said, "`--commit real`"));
 	ck_assert_int_eq(access(lock, F_OK), -1);
@@ -134,9 +135,12 @@ static bool is_refused(const char *script)
 	static unsigned n;
 	AUTO(free) char *path = write_file("job.sql", script), *key = xasprintf("%u", n++);
 	const int code = inboxctl(&w, "inboxd",
-		ARGS("once", "--commit", "at_end", "--consumer", "job", "--key", key, "--", "psql", "-XAtq", "-f", path));
-	ck_assert_msg(code == 0 || strstr(said, "`--commit real`") != NULL, "%.2000s", said);
-	return code != 0;
+		ARGS("once", "--commit", "at_end", "--consumer", "job", "--key", key, "--", "psql",
+			"-XAtq", "-f", path));
+	const bool is_own_failure = strstr(said, "the job neither rolled back nor failed") != NULL;
+	ck_assert_msg(code == 0 || is_own_failure || strstr(said, "`--commit real`") != NULL,
+		"%.2000s", said);
+	return code != 0 && !is_own_failure;
 }
 
 #define THEN_RAISES "; BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT 1; TABLE effect; COMMIT;"

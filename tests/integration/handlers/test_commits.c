@@ -251,14 +251,19 @@ END_TEST
 
 START_TEST(nor_does_the_end_of_a_wait_by_a_limit_that_is_not_its_own)
 {
-	begin("limit", RECORDS(ADD_TO("0")), "    handler_timeout: 4s\n");
+	begin("limit", RECORDS(ADD_TO("0")),
+		"    handler_timeout: 4s\n    order: {entity: routing_key}\n");
 	create(ACCOUNTS);
 	daemon_start_main(&w, &d);
 	hold(0);
 	publish_text(&w, "a", "x");
 	WAIT_FOR(log_lines(&d, "event=lock_timeout") != 0, 30);
 	sql(&w, "COMMIT");
-	end_without_errors(1, 1);
+	all_once(&w, 1);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(body) FROM effect"), 0);
+	ck_assert_int_eq(sql_int(&w, "SELECT sum(balance) FROM account"), 1);
+	ck_assert_int_eq(log_lines(&d, "event=parked"), log_lines(&d, "reason=locked"));
+	world_end(&w);
 }
 END_TEST
 

@@ -902,7 +902,7 @@ START_TEST(a_single_message_is_judged_by_its_own_errors_only)
 END_TEST
 
 /* Each try draws a number, and waits for the transaction that has inserted it. */
-START_TEST(a_single_message_waits_for_a_time_limit_once)
+START_TEST(a_message_that_waits_long_for_a_lock_runs_once)
 {
 	struct world w;
 	struct daemon d;
@@ -915,11 +915,11 @@ START_TEST(a_single_message_waits_for_a_time_limit_once)
 	sql(&w, "SELECT setval('one_n_seq', 1000)");
 	sql(&w, "BEGIN; INSERT INTO one SELECT '', generate_series(1001, 2000)");
 	publish_text(&w, "waits", "1");
-	WAIT_FOR(log_lines(&d, "event=lock_timeout") != 0, 60);
+	WAIT_FOR(log_lines(&d, "event=lock_wait") != 0, 60);
+	sleep_to_see_nothing_happen(20000);
 	sql(&w, "ROLLBACK");
 	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM one") == 201, 60);
-	ck_assert_int_eq(
-		sql_int(&w, "SELECT max(n) - 1001 FROM one"), log_lines(&d, "event=lock_timeout"));
+	ck_assert_int_eq(sql_int(&w, "SELECT max(n) FROM one"), 1001);
 	nobody_was_blamed(&w, &d);
 	world_end(&w);
 }
@@ -980,5 +980,5 @@ UNIT_SUITE_TIMEOUT(240, "integration/handlers",
 	a_statement_trigger_that_comes_later_fires_for_each_message,
 	so_does_that_of_a_table_that_takes_over_the_name,
 	SLOW(a_single_message_is_judged_by_its_own_errors_only),
-	a_single_message_waits_for_a_time_limit_once,
+	SLOW(a_message_that_waits_long_for_a_lock_runs_once),
 	after_a_change_of_its_table_a_batch_is_one_statement_again)

@@ -260,7 +260,9 @@ START_TEST(retry_after_makes_a_delay_longer_and_never_shorter)
 	(void)strftime(date, sizeof date, "status:500:%a,_%d_%b_%Y_%H:%M:%S_GMT", gmtime(&then));
 	const char *const bodies[] = {"status:500:1", "status:409:0", "status:500:-5",
 		"status:500:soon", "status:408:45000", date, "status:500:99999999999999999999999"};
-	begin("retryafter", "    retry: {immediate: 0, delays: [90m], jitter: 0%}\n" HTTP);
+	begin("retryafter",
+		"    retry: {immediate: 0, delays: [90m], jitter: 0%}\n" HTTP
+		"      statuses: {500: retry}\n");
 	daemon_start_main(&w, &d);
 	for (size_t i = 0; i < sizeof bodies / sizeof bodies[0]; i++)
 		publish_text(&w, bodies[i], bodies[i]);

@@ -95,17 +95,17 @@ END_TEST
 START_TEST(statuses_mean_what_the_manual_says)
 {
 	static const char *const statuses[] = {
-		"204", "400", "409", "410", "418", "422", "500", "503", "504"};
+		"204", "400", "409", "410", "418", "422", "500", "501", "503", "504", "507"};
 	begin("httpstatus", "http",
 		"    retry: {immediate: 0, delays: [10m]}\n" HTTP
-		"      statuses: {410: done, 418: mismatch}\n");
+		"      statuses: {410: done, 418: mismatch, 501: retry}\n");
 	for (size_t i = 0; i < sizeof statuses / sizeof statuses[0]; i++) {
 		AUTO(free) char *body = xasprintf("status:%s", statuses[i]);
 		publish_text(&w, statuses[i], body);
 	}
 	wait_for_parked_states(&w,
-		"400 failed, 409 waiting, 418 mismatch, 422 failed, 500 waiting, 503 unresolved, "
-		"504 unresolved");
+		"400 failed, 409 waiting, 418 mismatch, 422 failed, 500 unresolved, "
+		"501 waiting, 503 unresolved, 504 unresolved, 507 unresolved");
 	ck_assert_int_eq(inbox_rows(&w), 2);
 	world_end(&w);
 }

@@ -850,11 +850,11 @@ START_TEST(errors_of_programs_say_what_to_do)
 		"  db.cursor().execute('LOCK effect')\n";
 	static const char *const cases[][2] = {{"missing", "write absolute paths"},
 		{"listens", "listen in a separate service"}, {"isolates", "use SERIALIZABLE or READ COMMITTED"}};
-	begin("errs", errs, "", "    retry: {immediate: 0, delays: []}\n");
+	begin("errs", errs, "", "    unprotected: warn\n    retry: {immediate: 0, delays: []}\n");
 	ck_assert_int_eq(setenv("ELSEWHERE", environment("INBOXD_TEST_CONNINFO"), 1), 0);
 	daemon_start_main(&w, &d);
-	publish(&w, w.queue, &(struct msg){.id = "elsewhere"});
 	publish(&w, w.queue, &(struct msg){.id = "nowhere"});
+	publish(&w, w.queue, &(struct msg){.id = "elsewhere"});
 	WAIT_FOR(inbox_rows(&w) == 2, 30);
 	ck_assert_int_eq(log_lines(&d, "succeeded without connecting to PostgreSQL by PGHOST"), 1);
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -874,7 +874,8 @@ static void configure_pooled(const struct pooler *pooler, const char *prepared_s
 			  "dbname=inboxd_test user=inboxd, schema: %s, prepared_statements: %s}}\n",
 			pooler->port, w.name, prepared_statements);
 	config_write(&w, "inboxd", servers,
-		"  main: {queue: %s, workers: 3, handler: exec, options: {command: [cat]}}\n",
+		"  main: {queue: %s, workers: 3, handler: exec, commit: at_end, options: {command: "
+		"[cat]}}\n",
 		w.queue);
 }
 
@@ -941,8 +942,10 @@ START_TEST(programs_work_behind_a_pooler_in_session_mode)
 		pooler.port, environment("INBOXD_TEST_PGPASSWORD"), w.name);
 	(void)snprintf(once_path, sizeof once_path, "%s", write_file("once.py", once));
 	config_write(&w, "inboxd", servers,
-		"  main: {queue: %s, handler: exec, options: {command: [/usr/bin/python3, %s]}}\n"
-		"  lines: {queue: %s.lines, topology: {}, handler: exec, options: {long_running: "
+		"  main: {queue: %s, handler: exec, commit: at_end, options: {command: "
+		"[/usr/bin/python3, %s]}}\n"
+		"  lines: {queue: %s.lines, topology: {}, handler: exec, commit: at_end, options: "
+		"{long_running: "
 		"true, "
 		"command: [/usr/bin/python3, %s]}}\n",
 		w.queue, once_path, w.queue, write_file("lines.py", lines));

@@ -103,7 +103,7 @@ START_TEST(only_a_correction_of_what_was_definitely_refused_gets_a_new_idempoten
 	config_handler(&w, "http",
 		"    retry: {immediate: 1, delays: []}\n    breaker: {failures: 1000, pause: "
 		"100ms}\n"
-		"    options: {url: \"${ENDPOINT}/\", idempotent: true}\n");
+		"    options: {url: \"${ENDPOINT}/\", idempotent: true, statuses: {500: retry}}\n");
 	daemon_start_main(&w, &d);
 	for (size_t step = 0; step < 4; step++) {
 		for (size_t i = 0; i < N_CASES; i++)

@@ -2,6 +2,7 @@
 /* Runs a janitor sweep by sweep, and tests whose rows it deletes, and under which clocks. */
 #include "harness.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "config/config.h"
 #include "stats/stats.h"
@@ -17,7 +18,7 @@ enum { HOUR_S = 3600, DAY_S = 86400 };
 static struct world w;
 static struct daemon janitor;
 static struct stats *stats;
-static struct stats_slot *slot;
+static struct stats_slot *slot, *own_slot;
 static int control_fd; /* See preload_sweeps.c. */
 static int64_t jump_s; /* The same. */
 
@@ -34,6 +35,14 @@ _Noreturn static void become_janitor(int config_fd, int stats_fd, int test_fd)
 	(void)execl(built("inboxd"), "inboxd", "--role", "janitor", "--unit", "here", "--index",
 		"0", NULL);
 	_exit(127);
+}
+
+/* The janitor's clock runs ahead of ours. */
+static struct stats_slot *take_caught_up(const char *consumer)
+{
+	struct stats_slot *taken = stats_slot_take(stats, STATS_CONSUMER, consumer, 0);
+	stats_set(taken, STATS_caught_up_ms, INT64_MAX);
+	return taken;
 }
 
 static void start_janitor(void)
@@ -57,6 +66,9 @@ static void start_janitor(void)
 	ck_assert_int_eq(stats_create(NULL, &stats_fd, &stats, &err), RC_OK);
 	ck_assert_int_eq(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair), 0);
 	slot = stats_slot_take(stats, STATS_JANITOR, "here", 0);
+	own_slot = take_caught_up("renamed");
+	(void)take_caught_up("forever");
+	(void)take_caught_up("kept");
 	(void)snprintf(janitor.log, sizeof janitor.log, "%s/janitor.log", w.dir);
 	janitor.pid = fork();
 	if (janitor.pid == 0)
@@ -140,6 +152,19 @@ START_TEST(only_old_rows_of_its_own_consumers_go_and_none_after_an_error)
 }
 END_TEST
 
+START_TEST(no_key_goes_while_its_copy_may_wait_in_the_queue)
+{
+	begin();
+	stats_set(own_slot, STATS_caught_up_ms, 0);
+	ck_assert_str_eq(sweep(0, 0), "claimed");
+	stats_set(own_slot, STATS_caught_up_ms, clock_ms());
+	ck_assert_str_eq(sweep(0, HOUR_S * 3 / 2), "claimed");
+	stats_set(own_slot, STATS_caught_up_ms, clock_ms() + UINT64_C(1000) * HOUR_S * 5 / 4);
+	ck_assert_str_eq(sweep(0, 0), "own claimed");
+	end();
+}
+END_TEST
+
 START_TEST(keys_are_left_to_another_janitor_that_works_for_the_same_consumers)
 {
 	begin();
@@ -208,6 +233,7 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/janitor",
 	only_old_rows_of_its_own_consumers_go_and_none_after_an_error,
+	no_key_goes_while_its_copy_may_wait_in_the_queue,
 	keys_are_left_to_another_janitor_that_works_for_the_same_consumers,
 	nothing_goes_while_the_clocks_differ_or_for_an_hour_after_a_jump_ahead,
 	nothing_goes_after_a_jump_of_the_servers_clock_in_the_middle_of_a_sweep)

@@ -155,7 +155,8 @@ START_TEST(behind_a_pooler_in_session_mode_a_handler_has_the_same_settings)
 		"sql, options: {statement: 'INSERT INTO effect (key) SELECT $1', "
 		"parameters: [message_id]}",
 		/* The second connection gets a session whose settings were reset. */
-		"exec, options: {command: [/bin/sh, -ec, 'psql -Xqc \"$0\"; psql -Xqc \"$1\"', "
+		"exec, commit: at_end, options: {command: [/bin/sh, -ec, 'psql -Xqc \"$0\"; psql "
+		"-Xqc \"$1\"', "
 		"'SELECT unknown_setting()', 'INSERT INTO effect (key) VALUES (random())']}"};
 	world_begin(&w, "same");
 	sql(&w,

@@ -442,7 +442,7 @@ START_TEST(a_message_is_not_taken_before_its_time_nor_by_another_consumer)
 	(void)park(&world.a, &p);
 	take_none();
 	(void)admin("UPDATE parked SET next_at = now()");
-	world.b.consumer = other_config("  other:\n    queue: q\n    handler: sql\n");
+	world.b.consumer = other_config("  other:\n    queue: other\n    handler: sql\n");
 	session_open(&world.b, NULL);
 	found = take_on(&world.b.x, false, &d);
 	ck_assert(!found);

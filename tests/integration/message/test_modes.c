@@ -104,7 +104,8 @@ static void says_all_three(const char *name, const char *options)
 START_TEST(exit_codes_say_duplicate_and_mismatch)
 {
 	says_all_three("owncodes",
-		"    dedup: own_key\n    options:\n      exit_codes: {3: duplicate, 4: mismatch}\n"
+		"    commit: real\n    dedup: own_key\n    options:\n      exit_codes: {3: "
+		"duplicate, 4: mismatch}\n"
 		"      command: [/bin/sh, -c, 'exit $(cat)']\n");
 }
 END_TEST
@@ -112,7 +113,8 @@ END_TEST
 START_TEST(answers_of_a_program_say_duplicate_and_mismatch)
 {
 	says_all_three("ownanswers",
-		"    dedup: own_key\n    options:\n      long_running: true\n      command: "
+		"    commit: at_end\n    dedup: own_key\n    options:\n      long_running: true\n  "
+		"    command: "
 		"[/bin/sed, -uE, 's/.*\"key\": ?(\"[a-z]*\").*/{\"outcome\": \\1}/']\n");
 }
 END_TEST

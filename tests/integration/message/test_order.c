@@ -60,7 +60,7 @@ END_TEST
 
 START_TEST(an_old_version_is_stale_also_as_a_retry_and_a_failed_one_does_not_count)
 {
-	begin("orderstale", BY_VERSION);
+	begin("orderstale", "    order: {entity: json:/e, version: json:/v, same_version: skip}\n");
 	put(1, 1, fails);
 	put(1, 9, "reject");
 	put(1, 5, NULL);
@@ -84,12 +84,13 @@ START_TEST(an_old_version_is_stale_also_as_a_retry_and_a_failed_one_does_not_cou
 }
 END_TEST
 
-START_TEST(another_message_with_the_same_version_is_skipped_with_a_warning_or_runs)
+START_TEST(another_message_with_the_same_version_runs_or_is_skipped_with_a_warning)
 {
 	for (int runs = 0; runs < 2; runs++) {
 		begin("ordersame",
-			runs ? "    order: {entity: json:/e, version: json:/v, same_version: run}\n"
-			     : BY_VERSION);
+			runs ? BY_VERSION
+			     : "    order: {entity: json:/e, version: json:/v, same_version: "
+			       "skip}\n");
 		publish_text(&w, "a", "{\"e\": 1, \"v\": 1769860800}");
 		publish_text(&w, "b", "{\"e\": 1, \"v\": \"2026-01-31 12:00\"}");
 		publish_text(&w, "older", "{\"e\": 1, \"v\": 1769860799.5}");
@@ -290,7 +291,7 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(300, "integration/order", a_slow_message_holds_back_its_own_entity_only,
 	an_old_version_is_stale_also_as_a_retry_and_a_failed_one_does_not_count,
-	another_message_with_the_same_version_is_skipped_with_a_warning_or_runs,
+	another_message_with_the_same_version_runs_or_is_skipped_with_a_warning,
 	without_a_version_messages_wait_behind_a_failed_one_until_it_is_retried_or_discarded,
 	SLOW(a_correction_takes_the_place_of_the_failed_message),
 	an_operator_lets_a_message_pass_those_that_it_waits_behind,

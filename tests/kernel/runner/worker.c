@@ -237,10 +237,11 @@ static void configure(const char *consumer)
 		"%s', schema: " SCRIPT_SCHEMA ", %s}\n"
 		"defaults: {handler_timeout: 1m, batch: {max: 100, time: 90s}, "
 		"breaker: {failures: 10}, retry: {immediate: 1, delays: [5m], jitter: 0%%}}\n"
-		"consumers: {main: {queue: q, %s%s}}\n",
+		"consumers: {main: {%s%s%s}}\n",
 		w.top, built("handlers"), built("tests/handlers"),
 		environment("INBOXD_TEST_CONNINFO"), statements_port(),
 		pooler_is_under_test() ? "" : "options=-csearch_path=scratch,script", w.database,
+		strstr(consumer, "queue:") == NULL ? "queue: q, " : "",
 		strstr(consumer, "handler:") == NULL ? "handler: scripted, " : "", consumer);
 	config_free(w.config);
 	w.config = config_parse("script", buf_bytes(&text), &errors);

@@ -70,7 +70,6 @@ consumers:
     workers: 2
     handler: sql
     options:
-      typed: true
       statement: INSERT INTO orders (id, account, amount) VALUES (\$1, \$2, \$3)
       parameters: [json:/id, json:/account, json:/amount]
     history: {keep: 1d, search: {order: json:/id}}

@@ -118,7 +118,7 @@ START_TEST(tells_why_and_where_from)
 	expect("inboxd-routing-key", "order.placed");
 	ck_assert(!has("inboxd-body-size"));
 	ck_assert(!has("inboxd-headers-dropped"));
-	ck_assert_uint_eq(count_headers(), 8);
+	ck_assert_uint_eq(count_headers(), 9);
 }
 END_TEST
 
@@ -175,7 +175,7 @@ START_TEST(renames_headers_that_route_and_leaves_out_counts)
 			ck_assert_msg(!has(renamings[i][0]), "%s", renamings[i][0]);
 		n += renamings[i][1] != NULL;
 	}
-	ck_assert_uint_eq(count_headers(), n + 8);
+	ck_assert_uint_eq(count_headers(), n + 9);
 }
 END_TEST
 
@@ -222,7 +222,7 @@ START_TEST(what_a_message_says_anew_takes_the_place_of_what_an_earlier_dead_lett
 	expect("inboxd-consumer", "main");
 	expect("inboxd-else", "theirs");
 	ck_assert(!has("inboxd-body-size"));
-	ck_assert_uint_eq(count_headers(), 8 + 4);
+	ck_assert_uint_eq(count_headers(), 9 + 4);
 }
 END_TEST
 
@@ -301,7 +301,7 @@ START_TEST(ten_thousand_small_headers_are_bounded_too)
 	encode_message();
 	ck_assert_uint_gt(encoded.size, DEAD_LETTER_MAX - 100);
 	struct field f = header("inboxd-headers-dropped");
-	ck_assert_uint_eq(count_headers(), 10000 - (size_t)f.integer + 9);
+	ck_assert_uint_eq(count_headers(), 10001 - (size_t)f.integer + 9);
 }
 END_TEST
 
@@ -314,13 +314,13 @@ START_TEST(a_name_that_has_no_room_for_a_prefix_is_left_out_and_counted)
 	maker_begin(&m);
 	maker_header(&m, name, "fits");
 	encode_message();
-	ck_assert_uint_eq(count_headers(), 9);
+	ck_assert_uint_eq(count_headers(), 10);
 	name[248] = 'y';
 	name[249] = '\0';
 	maker_begin(&m);
 	maker_header(&m, name, "does not");
 	encode_message();
-	ck_assert_uint_eq(count_headers(), 9);
+	ck_assert_uint_eq(count_headers(), 10);
 	expect_number("inboxd-headers-dropped", 1);
 }
 END_TEST
@@ -335,11 +335,11 @@ START_TEST(bytes_that_are_no_headers_cost_themselves_only)
 	ck_assert(bytes_equal(decoded.value[PROP_MESSAGE_ID], bytes_str("id")));
 	expect("good", "1");
 	expect_number("inboxd-headers-dropped", 1);
-	ck_assert_uint_eq(count_headers(), 10);
+	ck_assert_uint_eq(count_headers(), 11);
 	struct dead_letter l = dead_letter_of(&m);
 	l.properties = bytes_of("\xff\xff", 2);
 	encode(&l);
-	ck_assert_uint_eq(count_headers(), 8);
+	ck_assert_uint_eq(count_headers(), 9);
 }
 END_TEST
 
