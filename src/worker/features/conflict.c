@@ -39,19 +39,28 @@ void conflict_postpone(struct worker *w, struct job *job, const struct err *err)
 	job_offer_again(job, OUTCOME_BUSY);
 }
 
+/* `order` asks that other entities go on.  Calls in flight cannot wait for their
+ * worker. */
+static bool lets_others_pass(const struct config_consumer *c)
+{
+	return (config_is_ordered(c) && !c->stream) || config_is_concurrent(c);
+}
+
 /* Without `order`, nothing but its place in the queue keeps a message ahead of later ones.  A
- * message that was parked near the delivery limit still has that place.  Calls in flight cannot
- * wait for their worker. */
+ * message that was parked near the delivery limit still has that place. */
 static bool keeps_place(const struct worker *w, const struct job *job)
 {
-	const struct config_consumer *c = w->consumer;
-	return (c->stream || !config_is_ordered(c)) && !config_is_concurrent(c) &&
+	return !lets_others_pass(w->consumer) &&
 		(job_is_delivery(w, job) || job->is_in_queue_order);
 }
 
+/* A retry has no place, but it waits, too: to end its wait would repeat all that it has done. */
 enum lock_rule conflict_lock_rule(const struct worker *w, const struct job *job)
 {
-	return keeps_place(w, job) ? LOCK_KEEP_PLACE : LOCK_LET_PASS;
+	const struct config_consumer *c = w->consumer;
+	return keeps_place(w, job) || !(lets_others_pass(c) || config_has_groups(c))
+		? LOCK_KEEP_PLACE
+		: LOCK_LET_PASS;
 }
 
 /* In the database the message takes up neither a worker nor the prefetch. */

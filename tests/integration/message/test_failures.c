@@ -472,9 +472,10 @@ START_TEST(a_lock_that_lasts_longer_than_all_attempts_costs_none)
 	PQclear(PQexec(migration, lock));
 	sql(&w, "SELECT parked_retry(id) FROM parked");
 	publish_many(&w, w.queue, "new", 1);
-	WAIT_FOR(log_lines(&d, "lock_timeout role=worker consumer=main key=old") >= 3, 30);
-	/* The delivery keeps its place, and has waited for longer than handler_timeout. */
-	ck_assert_int_eq(log_lines(&d, "lock_timeout role=worker consumer=main key=new0"), 0);
+	WAIT_FOR(log_lines(&d, "event=lock_wait") >= 2, 30);
+	/* Both wait for longer than handler_timeout, and neither begins again. */
+	sleep_to_see_nothing_happen(3000);
+	ck_assert_int_eq(log_lines(&d, "event=lock_timeout"), 0);
 	ck_assert_int_eq(parked(&w, "retry"), 1);
 	PQfinish(migration);
 	all_once(&w, 2);
