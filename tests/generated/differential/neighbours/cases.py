@@ -161,6 +161,7 @@ class Case:
     catcher: tuple = (None, None)  # It says where an exception is caught, and the condition.
     limits: tuple = ()
     has_unused_catcher: bool = False
+    has_listener: bool = False
     sets_role: bool = False
     publishes: bool = False
     queues: bool = True  # The plugin does not wait for the INSERT into the table entry.
@@ -257,6 +258,7 @@ FIXED = {
     "misleading_codes_are_raised": flowing(between([raising(code, 12) for code in MISLEADING], 2)),
     "long_run_of_failures": flowing(between([raising("P0001", 900)], 20), modes=["one"]),
     "endpoint_of_one_route_is_down": flowing(between([calling(12)] * 3, 20)),
+    "listener_hears_a_backlog": flowing(between([[]], 1500), has_listener=True),
     "cached_lookup": flowing(readings(range(4), 1500)),
     **{f"two_daemons_on_a_{kind}_queue": beside(lock_rows(17), daemons=2, queue_type=kind, modes=["order"])
        for kind in QUEUE_TYPES},
@@ -285,4 +287,5 @@ def generated(seed):
     mode = [*MODES][seed % len(MODES)]
     return Case(mode, rounds, catcher, tuple(limits), sets_role=draw.random() < 0.3,
                 queues=draw.random() < 0.5, has_unused_catcher=draw.random() < 0.2,
-                daemons=2 if mode == "order" and draw.random() < 0.7 else 1, queue_type=draw.choice(QUEUE_TYPES))
+                daemons=2 if mode == "order" and draw.random() < 0.7 else 1, queue_type=draw.choice(QUEUE_TYPES),
+                has_listener=draw.random() < 0.5)

@@ -14,6 +14,7 @@ import psycopg2
 import harness
 from cases import LIMITS, LOCKED_ROWS, TABLES
 from harness import administer, poolers, query
+from listener import Listener
 
 PATIENCE_S = 60  # A round is given up so long after its neighbour has ended, and later on a loaded machine.
 
@@ -40,6 +41,7 @@ class Side:
         self.conninfo = site.conninfo(dbname=database)  # Only the consumer connects in this way.
         self.session = self.connect()
         self.sql(case.schema())
+        self.listener = Listener(self) if case.has_listener else None
         self.sent_at, self.overload, self.logins, self.seconds = {}, 0, 0, 0
 
     def connect(self):

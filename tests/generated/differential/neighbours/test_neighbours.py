@@ -69,6 +69,8 @@ def differences(name, case, backlogs, inboxd, plain):
         yield f"delay: {len(undone)} of {len(good)} good messages are not done, such as {sorted(undone)[:5]}"
     elif len(ours) == len(theirs):
         inboxd.site.settle(inboxd.daemon, "q")
+        for side, done in ((inboxd, ours), (plain, theirs)) if case.has_listener else ():
+            yield from side.listener.differences(n for n, _, _ in done)
         if lost := bad - inboxd.parked():
             yield f"{len(lost)} bad messages are not parked, such as {sorted(lost)[:5]}"
 
