@@ -48,7 +48,6 @@ consumers:
     # Three handlers come with inboxd: sql runs statements, exec a program, and http a request.
     handler: sql
     options:
-      typed: true
       statement: INSERT INTO orders (id, total) VALUES ($1, $2)
       parameters: [json:/id, json:/total]
 
@@ -57,12 +56,13 @@ consumers:
     #key: message_id
     # What becomes of a message without one: park, body (its content is its key), process.
     #on_missing_key: park
-    # What may never change between deliveries of one key: body, none, or a list of sources.
-    #fingerprint: body
+    # What may never change between deliveries of one key: auto (body, type and routing key), none,
+    # or a list of sources.
+    #fingerprint: auto
     # What finds duplicates: inbox, own_key (a unique key of your table), none, shadow (only counts them).
     #dedup: inbox
-    # A message whose work did not go through inboxd: warn, fail, allow.
-    #unprotected: warn
+    # A message whose work did not go through inboxd: pause, fail, warn, allow.
+    #unprotected: pause
 
     #stream: false
     # Several workers lose the order of the queue.  `order: {entity: json:/id}` keeps it for each entity.
@@ -75,7 +75,7 @@ consumers:
       #max: auto
       #bytes: 4MiB
       #time: 100ms
-      #share_flush: true
+      #share_flush: false
     #max_message_bytes: 16MiB
     #body: {decode: false}
 

@@ -8,7 +8,7 @@ consumers:
     queue: orders
     topology:                        # declare the queue; leave this out if it exists
       type: quorum
-      arguments: {x-delivery-limit: 1000000, x-single-active-consumer: true}
+      arguments: {x-delivery-limit: 1000000}
     workers: auto
     order: {entity: json:/customer}  # the messages of one customer run one after the other
     outbox: true                     # the plugin publishes

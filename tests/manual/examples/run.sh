@@ -69,7 +69,7 @@ sed 's|uri: amqp://localhost|uri: [amqp://a/shop, amqp://b/shop, amqp://c/other]
 grep -q 'wrong.yaml:1:.*another virtual host' "$root/log" || fail "the virtual host is not told: $(cat "$root/log")"
 
 # The sample configuration also loads with a plugin, if one changes it as its comment says.
-sed -E '/^    (handler: sql|options:|  typed:|  statement:|  parameters:)/d; s/# (handler: orders)$/\1/' \
+sed -E '/^    (handler: sql|options:|  statement:|  parameters:)/d; s/# (handler: orders)$/\1/' \
 	"$root/etc/inboxd/inboxd.yaml" >"$root/sample.yaml"
 echo "handlers: {directory: $project}" >>"$root/sample.yaml"
 quietly "$root/usr/local/sbin/inboxd" --config "$root/sample.yaml" --check
