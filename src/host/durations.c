@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -92,6 +93,14 @@ static bool may_be_months(const struct amount *before, const struct amount *f, c
 			strchr("dw", after.unit[0] | ' ') != NULL);
 }
 
+static bool has_punctuation(const struct amount *f)
+{
+	for (size_t i = 0; i < f->unit_size; i++)
+		if (ispunct((unsigned char)f->unit[i]))
+			return true;
+	return false;
+}
+
 static const char *check_field(
 	const struct amount *before, const struct amount *f, const char *next)
 {
@@ -99,6 +108,9 @@ static const char *check_field(
 	const bool is_zero = strspn(f->number, "0.") >= f->number_size;
 	const bool is_group = f->is_clock || memchr(f->number, '-', f->number_size) != NULL;
 	const bool is_days = read_field(next, &after) && after.is_clock;
+	/* The server would read 2-3 days as years and months, and 1/2 hour as a day and hours. */
+	if (f->unit_size != 0 && (is_group || has_punctuation(f)))
+		return unknown;
 	if (f->unit_size == 0 && !is_zero && !is_group && !is_days)
 		return "a duration has a number without a unit: multiply it in the statement, as "
 		       "in "

@@ -122,6 +122,10 @@ START_TEST(each_field_of_a_duration_gets_its_sign)
 		{"5M", "!months or minutes"},
 		{"1y2m", "!months or minutes"},
 		{"2m 3d", "!months or minutes"},
+		{"3/4 hour", "!no duration"},
+		{"1 / 2 day", "!no duration"},
+		{"2-3 days", "!no duration"},
+		{"1h~2h", "!no duration"},
 		{"infinity", "infinity"},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
