@@ -249,11 +249,19 @@ static void describe_facts(const struct db_result *res, struct buf *out)
 static void advise(const struct db_result *res, struct buf *out)
 {
 	const char *state = ctl_text(res, 0, COLUMN_STATE);
-	if (strcmp(state, "failed") != 0 && strcmp(state, "mismatch") != 0)
+	const char *reason = ctl_text(res, 0, COLUMN_REASON), *next = NULL;
+	const bool is_unresolved = strcmp(state, "unresolved") == 0;
+	const bool has_run = is_unresolved || strcmp(state, "failed") == 0;
+	if (!has_run && strcmp(state, "mismatch") != 0)
 		return;
 	for (size_t i = 0; reasons[i] != NULL; i++)
-		if (strcmp(reasons[i], ctl_text(res, 0, COLUMN_REASON)) == 0)
-			buf_addf(out, "%-12s %s\n", "next", next_steps[i]);
+		if (strcmp(reasons[i], is_unresolved ? "unknown" : reason) == 0)
+			next = next_steps[i];
+	if (has_run && strcmp(ctl_text(res, 0, COLUMN_EFFECT), "committed") == 0)
+		next = "check what its program has committed, and use `inboxctl parked resolve`; "
+		       "another run repeats that work";
+	if (next != NULL)
+		buf_addf(out, "%-12s %s\n", "next", next);
 }
 
 static void describe_body(struct ctl *ctl, const char *id, int64_t size, struct buf *out)

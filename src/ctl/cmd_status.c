@@ -76,11 +76,10 @@ const struct ctl_command ctl_status = {.name = "status",
 	.operands = "",
 	.summary = "Shows what the inboxd on this host does, what is wrong, and what to do",
 	.details =
-		"\nAny user may run this command.  --json prints all counters.  The exit code "
-		"is 0\n"
-		"if each consumer is consuming, stands by or was paused by an operator, nothing\n"
-		"is stalled, and no database has a gap; 1 otherwise; 69 if inboxd is not "
-		"running.",
+		"\nRun it as root, or in the group of inboxd.  --json prints all counters.  The\n"
+		"exit code is 0 if each consumer is consuming, stands by or was paused by an\n"
+		"operator, nothing is stalled, and no database has a gap; 1 otherwise; 69 if\n"
+		"inboxd is not running.",
 	.options = options,
 	.n_options = 2,
 	.size = sizeof(struct status),

@@ -159,7 +159,8 @@ enum rc inbox_find_rival(
 	buf_addf(ret,
 		"consumer \"%s\" has the same queue, and its own keys and parked messages\n"
 		"if that is the old name of \"%s\", use `inboxctl consumers rename` before the new "
-		"one runs, or set `identity: %s`; if another daemon runs it, give each a queue of "
+		"one runs, and otherwise set `identity: %s`; if another daemon runs it, give each "
+		"a queue of "
 		"its own; if it is no longer used: `inboxctl consumers remove %s`",
 		other, c->name, other, other);
 	return RC_OK;

@@ -24,7 +24,8 @@
 	X(PARK_RETRY, "retry", PARK_NEXT_RETRY) \
 	X(PARK_SQL_ERROR, "sql_error", PARK_NEXT_RETRY) \
 	X(PARK_BROKEN, "broken", "fix the handler, and check for committed work before you retry it") \
-	X(PARK_UNKNOWN, "unknown", "find out whether its outside call has had its effect, and resolve it") \
+	X(PARK_UNKNOWN, "unknown", \
+		"find out whether its outside call has had its effect, and use `inboxctl parked resolve`") \
 	X(PARK_HELD_BACK, "held_back", PARK_NEXT_RETRY) \
 	X(PARK_LOCKED, "locked", PARK_NEXT_RETRY) \
 	X(PARK_BREAKER, "breaker", PARK_NEXT_RETRY) \
@@ -32,8 +33,11 @@
 	X(PARK_NOT_BEFORE, "not_before", PARK_NEXT_RETRY) \
 	X(PARK_GROUP, "group", PARK_NEXT_RETRY) \
 	X(PARK_DEBOUNCE, "debounce", PARK_NEXT_RETRY) \
-	X(PARK_NO_ROUTE, "no_route", "add a route, reload, and retry it") \
-	X(PARK_SQL_MISMATCH, "mismatch", "its key was used for other content: discard it, or edit its key") \
+	X(PARK_NO_ROUTE, "no_route", \
+		"add a route, reload, and retry it; if its value is unreadable, edit or discard it") \
+	X(PARK_SQL_MISMATCH, "mismatch", \
+		"if it is another message, edit its key, and add what tells them apart to `key`; " \
+		"otherwise discard it") \
 	X(PARK_SQL_SUPERSEDED, "superseded", "retry the newer message") \
 	X(PARK_SQL_EDITED, "edited", PARK_NEXT_RETRY) \
 	X(PARK_SQL_SENT_AGAIN, "sent_again", PARK_NEXT_RETRY) \

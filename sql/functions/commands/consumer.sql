@@ -293,7 +293,7 @@ BEGIN
     RETURN v_refused;
   ELSIF EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = v_consumer AND i.key < '\xff'::bytea) THEN
     RETURN 'calls of this consumer are in progress or unresolved, and their idempotency keys would change: '
-      'let them end first, or see the column effect of parked_view';
+      'let them end, and resolve those of `inboxctl parked list --state unresolved`';
   END IF;
   PERFORM @schema@.clear_entry(x.id, p_old) FROM @schema@.consumer x WHERE x.id = v_consumer AND x.has_own_entry;
   -- If the new name is that of one of its entries, that entry takes the place of its own.
