@@ -39,6 +39,8 @@ class Case(unittest.TestCase):
             "retry": {"immediate": 2, "delays": []}, **consumer}}}, role=role)
 
     def start(self, **consumer):
+        if {"dedup", "on_missing_key"} & consumer.keys():  # Then the kind of commit has no default.
+            consumer.setdefault("commit", "real")
         self.configure(**consumer)
         self.daemon = self.site.start()
 

@@ -82,7 +82,7 @@ class Newest(Case):
         self.drained()
         done = self.done()
         self.assertEqual([pair for tenant, pair in enumerate(pairs) if (f"{tenant}:1" in done) !=
-                          self.site.value("SELECT messaging.compare_versions(%s, %s) < 0", *pair)], [])
+                          self.site.value("SELECT messaging.compare_versions(%s, %s) <= 0", *pair)], [])
 
     def test_without_deduplication_each_delivery_of_a_group_runs(self):
         self.start(group={"by": "json:/tenant", "rate": "1/h"}, dedup="none", order=ORDER)

@@ -36,7 +36,8 @@ class History(Shop):
 
     def test_each_kind_of_handler_records_its_commits_only(self):
         kinds = [{}, {"dedup": "none"}, {"group": {"by": "json:/tenant"}}, self.endpoint().options,
-                 self.endpoint().options | {"concurrency": 4}, {"handler": "exec", "options": PROGRAM, "commit": "at_end"},
+                 self.endpoint().options | {"concurrency": 4},
+                 {"handler": "exec", "options": PROGRAM, "commit": "at_end"},
                  {"handler": "exec", "options": PROGRAM, "commit": "real"}]
         for number, kind in enumerate(kinds):
             with self.subTest(kind):

@@ -128,7 +128,7 @@ START_TEST(each_call_ends_by_its_own_status_or_time_limit)
 	}
 	WAIT_FOR(parked(&w, NULL) == 6, 30);
 	ck_assert_str_eq(states_by_key(),
-		"400 failed, 409 waiting, 418 mismatch, 500 waiting, 504 unresolved, slow "
+		"400 failed, 409 waiting, 418 mismatch, 500 unresolved, 504 unresolved, slow "
 		"unresolved");
 	ck_assert_str_eq(sql_text(&w, "SELECT key_text(key) FROM parked ORDER BY id DESC"), "slow");
 	ck_assert_int_eq(inbox_rows(&w), 2);
@@ -383,7 +383,7 @@ START_TEST(an_open_breaker_lets_one_call_through_at_a_time)
 {
 	begin("callsbreaker", "http",
 		"    concurrency: 10\n    retry: {immediate: 0, delays: [10m]}\n"
-		"    breaker: {failures: 5, pause: 200ms}\n" HTTP);
+		"    breaker: {failures: 5, pause: 200ms}\n" HTTP "      statuses: {500: retry}\n");
 	publish_all("bad", 5, "status:500 work");
 	WAIT_FOR(log_lines(&d, "event=breaker_open") == 1, 30);
 	publish_all("m", 20, "hold");

@@ -68,7 +68,7 @@ START_TEST(no_delivery_and_no_retry_runs_while_the_consumer_is_held_back)
 {
 	begin("heldall", "    workers: 4\n    retry: {immediate: 0, delays: [10m]}\n" HTTP);
 	daemon_start_main(&w, &d);
-	publish_text(&w, "retry", "status:500 work");
+	publish_text(&w, "retry", "status:409 work");
 	wait_for_parked_states(&w, "retry waiting");
 	publish_text(&w, "refused", "status:429:2 work");
 	WAIT_FOR(log_lines(&d, "event=held_back") == 1, 30);

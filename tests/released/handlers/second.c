@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* This handler uses each callback and many functions of the header, and compiles as C and as C++. */
+/* This handler uses each callback and many functions of the header.  It is valid C and C++. */
 #include "common.h"
 
 #include <unistd.h>

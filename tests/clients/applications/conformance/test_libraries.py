@@ -33,6 +33,7 @@ class Conformance:
     def deploy(self, database=None, **options):
         self.stage.configure({"database": database or {}, "consumers": {"app": {
             "queue": self.stage.queue, "handler": "exec", "workers": 1, "outbox": True, "unprotected": "allow",
+            "commit": AT_END,
             "retry": {"immediate": 0, "delays": ["1h"]}, "breaker": {"failures": 1000},
             "options": {"command": self.command, "long_running": True, "result": True}, **options}}})
         self.stage.ctl("migrate")
