@@ -359,6 +359,8 @@ CREATE TABLE in_progress (
   -- call or program: the lease of a key; row: of a parked message without a key; entity: of the entity of either
   kind         text NOT NULL GENERATED ALWAYS AS (CASE WHEN key >= '\xff' THEN 'entity' WHEN key >= '\xfd' THEN 'row'
       WHEN began_at IS NULL THEN 'call' ELSE 'program' END) STORED,
+  -- as in inbox
+  labels       bytea,
   PRIMARY KEY (consumer, key),
   CHECK (effect IN ('none', 'unknown', 'done', 'denied', 'failed'))
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
@@ -620,7 +622,7 @@ CREATE TABLE parked (
   own_place      bigint,
   -- the uid of the copy that an operator has made of it by an edit
   copy_uid       bigint,
-  -- as in inbox
+  -- as in inbox; NULL: no worker has read them
   labels         bytea,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id),

@@ -4,7 +4,9 @@
 ALTER TABLE @schema@.inbox ADD COLUMN labels bytea;
 COMMENT ON COLUMN @schema@.inbox.labels IS 'hashes of type, user and routing key: see src/message/labels.h';
 ALTER TABLE @schema@.parked ADD COLUMN labels bytea;
-COMMENT ON COLUMN @schema@.parked.labels IS 'as in inbox';
+COMMENT ON COLUMN @schema@.parked.labels IS 'as in inbox; NULL: no worker has read them';
+ALTER TABLE @schema@.in_progress ADD COLUMN labels bytea;
+COMMENT ON COLUMN @schema@.in_progress.labels IS 'as in inbox';
 
 -- A message that is parked now may have arrived before the one that has the stored version.
 DO $$
@@ -32,3 +34,7 @@ SET LOCAL client_min_messages = warning;
 DROP FUNCTION IF EXISTS @schema@.forget_keys;
 DROP FUNCTION IF EXISTS @schema@.forget_messages;
 DROP FUNCTION IF EXISTS @schema@.park_untried;
+DROP FUNCTION IF EXISTS @schema@.insert_key;
+DROP FUNCTION IF EXISTS @schema@.open_leases;
+DROP FUNCTION IF EXISTS @schema@.review_attempt;
+DROP FUNCTION IF EXISTS @schema@.review_attempts;

@@ -106,11 +106,13 @@ static bool has_versions(const struct config_consumer *c, const struct handler_t
 	return c->order.version.text != NULL;
 }
 
-/* Only a parked message can have arrived before the one that was committed last. */
+/* Only a parked message can have arrived before the one that was committed last.  It counts as
+ * having arrived with the first of its copies. */
 static void queue_places(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
 	static const char sql[] =
-		"SELECT (SELECT coalesce(p.own_place, p.place) FROM @.parked p WHERE p.id = t.id), "
+		"SELECT (SELECT pg_catalog.min((SELECT coalesce(p.own_place, p.place) "
+		"FROM @.parked p WHERE p.id = c.id)) FROM @.copies_of(t.id) c), "
 		"(SELECT e.place FROM @.entity e "
 		"WHERE e.consumer = $1::integer AND e.entity = t.entity) "
 		"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bigint[])), "

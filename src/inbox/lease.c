@@ -99,6 +99,7 @@ static void queue_take_keys(
 {
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array fingerprints = {.type = ARRAY_BYTEA};
+	AUTO(array) struct array labels = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array locks = {.type = ARRAY_INT8}, rows = {.type = ARRAY_INT8};
 	const struct lease *first = leases[0];
 	const bool are_programs = first->review != NULL;
@@ -107,17 +108,20 @@ static void queue_take_keys(
 		leases[i]->token = first->token + (are_programs ? (int64_t)i : 0);
 		array_add_bytea(&keys, buf_bytes(&leases[i]->key));
 		array_add_bytea(&fingerprints, leases[i]->fingerprint);
+		array_add_bytea(&labels, bytes_or_empty(leases[i]->labels));
 		if (leases[i]->parked != 0)
 			array_add_int8(&rows, leases[i]->parked);
 		array_add_int8(&locks, inbox_lock_id(x, buf_bytes(&leases[i]->key)));
 	}
-	inbox_queue(x, "SELECT * FROM @.open_leases($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)",
+	inbox_queue(x,
+		"SELECT * FROM @.open_leases($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)",
 		VALUES(VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints),
 			array_value(&locks), array_value(&rows), VALUE_INT(first->token),
 			VALUE_INT(lease_ms),
 			are_programs ? VALUE_INT(db_conn_backend(x->db)) : value_text(NULL),
 			value_key(buf_bytes(&first->entity)),
-			VALUE_INT(!are_programs || inbox_decides(x)), VALUE_INT(!first->asks)),
+			VALUE_INT(!are_programs || inbox_decides(x)), VALUE_INT(!first->asks),
+			array_value(&labels)),
 		ret);
 }
 

@@ -47,18 +47,19 @@ static bool needs_review(const struct claim *c)
 static void queue_review(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
 	static const char sql[] = DB_QUALIFIED
-		"SELECT * FROM @.review_attempts($1, $2, $3, $4, $5, $6) WHERE $7::boolean OR "
+		"SELECT * FROM @.review_attempts($1, $2, $3, $4, $5, $6, $8) WHERE $7::boolean OR "
 		"EXISTS (SELECT FROM @.in_progress WHERE consumer" SQL_EQ "$1::integer AND "
 		"key" SQL_EQ "ANY ((SELECT $2::pg_catalog.bytea[])::pg_catalog.bytea[]))";
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array fingerprints = {.type = ARRAY_BYTEA};
-	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
+	AUTO(array) struct array entities = {.type = ARRAY_BYTEA}, labels = {.type = ARRAY_BYTEA};
 	for (struct claim *c = tx->claims; tx->attempts.is_on && c < tx->claims + tx->n; c++) {
 		if (!needs_review(c))
 			continue;
 		c->review->verdict = REVIEW_NOTHING;
 		array_add_bytea(&keys, c->key);
 		array_add_bytea(&fingerprints, c->fingerprint);
+		array_add_bytea(&labels, bytes_or_empty(c->labels));
 		array_add_bytea(
 			&entities, c->entity != NULL ? buf_bytes(&c->entity->name) : bytes_str(""));
 	}
@@ -67,7 +68,8 @@ static void queue_review(struct inbox *x, struct tx *tx, struct db_result **ret)
 			VALUES(VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints),
 				array_value(&entities), VALUE_INT(!tx->attempts.asks),
 				VALUE_INT(tx->attempts.has_real_commits),
-				VALUE_INT(x->consumer->order.entity.text != NULL)),
+				VALUE_INT(x->consumer->order.entity.text != NULL),
+				array_value(&labels)),
 			ret);
 }
 
@@ -131,6 +133,13 @@ enum rc inbox_end_attempts(
 {
 	FAULT("before-attempt-ended");
 	inbox_queue_begin(x, END_QUICK);
+	if (leases[0]->has_bypassed)
+		inbox_queue(x,
+			"SELECT @.mark_commit(pg_catalog.concat_ws(':', $1::integer, $2::bigint, "
+			"pg_catalog.encode($3, 'hex')), true, true, 0)",
+			VALUES(VALUE_INT(x->id), VALUE_INT(leases[0]->token),
+				value_bytea(buf_bytes(&leases[0]->key))),
+			NULL);
 	for (size_t i = 0; i < n; i++)
 		inbox_queue(x, "SELECT @.end_attempt($1, $2, $3, $4)",
 			VALUES(VALUE_INT(x->id), value_bytea(buf_bytes(&leases[i]->key)),
@@ -146,13 +155,13 @@ enum rc inbox_end_attempts(
 	return RC_OK;
 }
 
-enum rc inbox_review(struct inbox *x, struct bytes key, struct bytes fingerprint, bool asks,
-	struct review *ret, struct err *err)
+enum rc inbox_review(struct inbox *x, struct bytes key, struct bytes fingerprint,
+	struct bytes labels, bool asks, struct review *ret, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_QUICK, "SELECT * FROM @.review_attempt($1, $2, $3, $4)",
+	inbox_send(x, END_QUICK, "SELECT * FROM @.review_attempt($1, $2, $3, $4, $5)",
 		VALUES(VALUE_INT(x->id), value_bytea(key), value_bytea_or_empty(fingerprint),
-			VALUE_INT(!asks)),
+			VALUE_INT(!asks), value_bytea_or_empty(labels)),
 		&res);
 	if (inbox_wait(x, "looking for the commits of an attempt", err) != RC_OK)
 		return err->rc;

@@ -182,11 +182,13 @@ struct lease {
 	struct buf key;
 	struct buf entity;        /* Names an entity to lease with the key, or is empty. */
 	struct bytes fingerprint; /* The fingerprint is borrowed while the lease is taken. */
+	struct bytes labels;      /* So are the labels. */
 	int64_t token;
 	int64_t parked; /* Names the row of a retry, or is 0. */
 	struct effect effect;
 	struct review *review; /* Gets what earlier programs have left.  It is NULL for a call. */
 	bool asks;             /* A program has `interrupted: ask`. */
+	bool has_bypassed;     /* Its own connection may have committed, without a mark. */
 
 	/* inbox_take_leases sets the members below, and loads earlier results into `effect`. */
 	bool is_taken;       /* The row has our token, or may have it, and is still to be ended. */
@@ -222,8 +224,8 @@ enum rc inbox_await_attempt_done(struct inbox *x, struct err *err) MUST_CHECK;
 enum rc inbox_end_attempts(struct inbox *x, struct lease **leases, size_t n, enum host_ending first,
 	struct err *err) MUST_CHECK;
 /* Calls review_attempt in a transaction of its own.  inbox_read_review reads such a binary row. */
-enum rc inbox_review(struct inbox *x, struct bytes key, struct bytes fingerprint, bool asks,
-	struct review *ret, struct err *err) MUST_CHECK;
+enum rc inbox_review(struct inbox *x, struct bytes key, struct bytes fingerprint,
+	struct bytes labels, bool asks, struct review *ret, struct err *err) MUST_CHECK;
 void inbox_read_review(const struct db_result *res, size_t row, struct review *ret);
 /* Calls review_parked.  *ret gets the key and the first commit of each interrupted attempt. */
 enum rc inbox_review_parked(struct inbox *x, struct db_result **ret, struct err *err) MUST_CHECK;

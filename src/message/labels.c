@@ -18,21 +18,28 @@ static void add_label(struct buf *out, uint8_t name, struct bytes value)
 }
 
 struct way {
-	bool was_moved;        /* A broker or a library has published the message again. */
+	bool may_be_rerouted;  /* It was published again, perhaps with another routing key. */
 	bool was_moved_before; /* That had happened before it became a dead letter of inboxd. */
 	struct bytes user_id;  /* A dead letter of inboxd has it as a header. */
 };
 
-static struct way way_of(const struct props *props)
+/* Returns whether the header shows a move, but not that the routing key has stayed the same. */
+static bool may_have_rerouted(struct field f, struct bytes routing_key)
 {
-	static const char *const moves[] = {
-		"x-death", "x-shovelled*", "x-received-from", "x-original-*", "inboxd-queue"};
+	if (bytes_match(f.name, "x-death"))
+		return !bytes_equal(origin_key_of_first_death(f), routing_key);
+	if (bytes_match(f.name, "inboxd-routing-key") || bytes_match(f.name, "x-original-routing*"))
+		return !bytes_equal(f.content, routing_key);
+	return bytes_match(f.name, "x-shovelled*") || bytes_match(f.name, "x-received-from");
+}
+
+static struct way way_of(const struct props *props, struct bytes routing_key)
+{
 	struct way way = {.user_id = props->value[PROP_USER_ID]};
 	struct reader r = reader_of(props->value[PROP_HEADERS]);
 	struct field f;
 	while (field_next(&r, false, &f)) {
-		for (size_t i = 0; i < sizeof moves / sizeof moves[0]; i++)
-			way.was_moved |= bytes_match(f.name, moves[i]);
+		way.may_be_rerouted |= may_have_rerouted(f, routing_key);
 		way.was_moved_before |= bytes_match(f.name, "inboxd-x-death");
 		if (f.kind == FIELD_STRING && bytes_match(f.name, "inboxd-user-id"))
 			way.user_id = f.content;
@@ -43,15 +50,14 @@ static struct way way_of(const struct props *props)
 void labels_add(
 	struct buf *out, const struct message *m, const struct props *props, const char *consumer)
 {
-	const struct way way = way_of(props);
+	const struct way way = way_of(props, m->routing_key);
 	struct message first = *m;
 	if (props->value[PROP_TYPE].size != 0)
 		add_label(out, LABEL_TYPE, props->value[PROP_TYPE]);
 	if (way.user_id.size != 0)
 		add_label(out, LABEL_USER_ID, way.user_id);
-	/* A message that was moved to an exchange may have got any routing key. */
-	if (origin_restore(&first, props, consumer) == ORIGIN_KNOWN &&
-		!(m->exchange.size != 0 ? way.was_moved : way.was_moved_before))
+	if (origin_restore(&first, props, consumer) == ORIGIN_KNOWN && !way.was_moved_before &&
+		(m->exchange.size == 0 || !way.may_be_rerouted))
 		add_label(out, LABEL_ROUTING_KEY, first.routing_key);
 }
 

@@ -53,6 +53,17 @@ static void restore_by_deaths(struct message *m, struct field deaths)
 	}
 }
 
+struct bytes origin_key_of_first_death(struct field deaths)
+{
+	struct reader r = reader_of(deaths.content);
+	struct field death, oldest = {.kind = FIELD_ABSENT}, key;
+	while (deaths.kind == FIELD_ARRAY && field_next(&r, true, &death))
+		oldest = death.kind == FIELD_TABLE ? member(death.content, "routing-keys") : oldest;
+	r = reader_of(oldest.content);
+	return oldest.kind == FIELD_ARRAY && field_next(&r, true, &key) ? key.content
+									: bytes_str("");
+}
+
 static void restore_moved(struct message *m, struct bytes headers)
 {
 	const struct field exchange = member(headers, "x-original-exchange");

@@ -17,4 +17,7 @@ enum origin {
  * its consumer.  Both are borrowed from props, which must be the properties of m. */
 enum origin origin_restore(struct message *m, const struct props *props, const char *consumer);
 
+/* Returns the routing key in the oldest entry of the header x-death, or no bytes. */
+struct bytes origin_key_of_first_death(struct field deaths);
+
 #endif

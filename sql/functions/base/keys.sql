@@ -6,10 +6,10 @@
 
 -- Inserts the row of a key unless it exists, and waits for a transaction that is inserting it.  `command` is its cmin.
 CREATE OR REPLACE FUNCTION @schema@.insert_key(
-  p_consumer integer, p_key bytea, p_fingerprint bytea, OUT is_new boolean, OUT command cid)
+  p_consumer integer, p_key bytea, p_fingerprint bytea, p_labels bytea DEFAULT NULL, OUT is_new boolean, OUT command cid)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (p_consumer, p_key, p_fingerprint)
+  INSERT INTO @schema@.inbox (consumer, key, fingerprint, labels) VALUES (p_consumer, p_key, p_fingerprint, p_labels)
   ON CONFLICT (consumer, key) DO NOTHING RETURNING cmin INTO command;
   is_new := FOUND;
 END $$;

@@ -72,7 +72,8 @@ BEGIN
       SELECT FROM @schema@.parked x, LATERAL (
         SELECT FROM @schema@.in_progress i
         WHERE i.consumer = x.consumer AND i.key = x.key AND (i.committed_at IS NOT NULL OR i.was_unknown) AND
-          NOT @schema@.fingerprints_differ(i.fingerprint, x.fingerprint) @FENCE@) i
+          NOT @schema@.fingerprints_differ(i.fingerprint, x.fingerprint) AND NOT @schema@.labels_differ(i.labels, x.labels)
+        @FENCE@) i
       WHERE x.id = p_id) THEN 'it is failed, not unresolved: retry or discard it' END;
   END IF;
   RETURN CASE

@@ -182,7 +182,7 @@ BEGIN
       properties = r.properties, key = r.key, fingerprint = r.fingerprint, route = r.route, entity = r.entity, place = r.place,
       is_replaced = r.is_replaced, group_name = r.group_name, not_before = r.not_before, debounce_until = r.debounce_until,
       version = r.version, terms = r.terms, revision = r.revision, was_unknown = r.was_unknown, is_unread = r.is_unread,
-      parked_at = r.parked_at, own_place = r.own_place, copy_uid = r.copy_uid
+      parked_at = r.parked_at, own_place = r.own_place, copy_uid = r.copy_uid, labels = r.labels
   WHERE x.id = r.id;
 END $$;
 

@@ -27,8 +27,10 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   m.revision := coalesce(r.revision, m.revision);
   m.uid := coalesce(r.uid, m.uid);
-  IF (r.entity, r.route, r.rules, r.group_name, r.revision, r.uid) IS DISTINCT FROM
-    (m.entity, m.route, m.rules, m.group_name, m.revision, m.uid) THEN
+  m.labels := coalesce(r.labels, m.labels);
+  IF (r.entity, r.route, r.rules, r.group_name, r.revision, r.uid, r.labels) IS DISTINCT FROM
+    (m.entity, m.route, m.rules, m.group_name, m.revision, m.uid, m.labels) THEN
+    r.labels := m.labels;
     r.entity := m.entity;
     r.route := m.route;
     r.rules := m.rules;
@@ -211,7 +213,8 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS
 BEGIN
   IF NOT r.is_unread AND EXISTS (
     SELECT FROM @schema@.inbox x
-    WHERE x.consumer = r.consumer AND x.key = r.key AND @schema@.fingerprints_differ(x.fingerprint, r.fingerprint)) THEN
+    WHERE x.consumer = r.consumer AND x.key = r.key AND
+      (@schema@.fingerprints_differ(x.fingerprint, r.fingerprint) OR @schema@.labels_differ(x.labels, r.labels))) THEN
     r.state := 'mismatch';
     r.reason := 'mismatch';
     r.detail := 'the key is known with other content';

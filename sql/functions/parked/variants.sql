@@ -101,13 +101,14 @@ DECLARE
   v_id     bigint;
   v_effect text;
 BEGIN
-  SELECT x.consumer, x.key, x.fingerprint, x.rules INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  SELECT x.consumer, x.key, x.fingerprint, x.labels, x.rules INTO r FROM @schema@.parked x WHERE x.id = p_id;
   v_id := @schema@.newest_of_key(r.consumer, r.key);
   IF v_id IS NULL OR v_id <= p_id THEN
     RETURN NULL;
   END IF;
   SELECT CASE WHEN x.effect <> 'denied' OR x.was_unknown THEN x.effect END INTO v_effect FROM @schema@.in_progress x
-  WHERE x.consumer = r.consumer AND x.key = r.key AND NOT @schema@.fingerprints_differ(x.fingerprint, r.fingerprint);
+  WHERE x.consumer = r.consumer AND x.key = r.key AND NOT @schema@.fingerprints_differ(x.fingerprint, r.fingerprint) AND
+    NOT @schema@.labels_differ(x.labels, r.labels);
   IF v_effect = 'done' THEN
     RETURN NULL;
   ELSIF v_effect IS NULL AND @schema@.is_by_inbox(r.rules) THEN

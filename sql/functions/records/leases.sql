@@ -23,7 +23,7 @@ BEGIN
     verdict := 'busy';
     RETURN;
   ELSIF l.backend IS NOT NULL THEN
-    v_review := @schema@.review_attempt(l.consumer, l.key, l.fingerprint, p_repeats);
+    v_review := @schema@.review_attempt(l.consumer, l.key, l.fingerprint, p_repeats, l.labels);
     verdict := v_review.verdict;
     is_interrupted := v_review.is_interrupted;
     committed_at := v_review.committed_at;
@@ -32,7 +32,7 @@ BEGIN
     wait_ms := CASE WHEN r.until > clock_timestamp()
       THEN greatest(ceil(extract(epoch FROM r.until - clock_timestamp()) * 1000), 1) END;
     verdict := CASE WHEN wait_ms > 0 THEN 'busy'
-      WHEN @schema@.fingerprints_differ(r.fingerprint, l.fingerprint) AND
+      WHEN (@schema@.fingerprints_differ(r.fingerprint, l.fingerprint) OR @schema@.labels_differ(r.labels, l.labels)) AND
         (r.effect <> 'denied' OR r.was_unknown OR r.called_key IS NOT NULL AND NOT p_is_retry) THEN 'mismatch' ELSE 'free' END;
   END IF;
   IF p_by_inbox AND EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = l.consumer AND x.key = l.key) OR NOT p_is_retry AND
@@ -40,11 +40,12 @@ BEGIN
     verdict := 'known';
     wait_ms := NULL;
   ELSIF verdict = 'free' THEN
-    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)
-    VALUES (l.consumer, l.key, l.fingerprint, l.token, l.until, 'none', l.began_at, l.backend, l.entity_key)
+    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key, labels)
+    VALUES (l.consumer, l.key, l.fingerprint, l.token, l.until, 'none', l.began_at, l.backend, l.entity_key, l.labels)
     ON CONFLICT (consumer, key) DO UPDATE
     SET token = l.token, until = l.until, began_at = l.began_at, backend = l.backend, entity_key = l.entity_key,
         fingerprint = CASE x.effect WHEN 'denied' THEN l.fingerprint ELSE x.fingerprint END,
+        labels = CASE x.effect WHEN 'denied' THEN l.labels ELSE x.labels END,
         effect = CASE x.effect WHEN 'done' THEN 'done' WHEN 'denied' THEN 'none' ELSE 'unknown' END
     RETURNING x.* INTO r;
     effect := r.effect;
@@ -153,7 +154,7 @@ END $$;
 -- with the effect none and the revision 0.  Each other key has a row with its position n, from 1.
 CREATE OR REPLACE FUNCTION @schema@.open_leases(
   p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_locks bigint[], p_parked bigint[], p_token bigint,
-  p_lease_ms bigint, p_backend integer, p_entity bytea, p_by_inbox boolean, p_repeats boolean)
+  p_lease_ms bigint, p_backend integer, p_entity bytea, p_by_inbox boolean, p_repeats boolean, p_labels bytea[] DEFAULT NULL)
 RETURNS TABLE (verdict text, is_interrupted boolean, committed_at text, result bytea, content_type text, n bigint,
   wait_ms bigint, effect text, revision bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
@@ -175,9 +176,11 @@ BEGIN
     END IF;
   END IF;
   WITH taken AS (
-    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)
-    SELECT p_consumer, t.key, t.fingerprint, p_token + c_step * (t.o - 1), l.until, 'none', l.began_at, l.backend, l.entity_key
-    FROM unnest(p_keys, p_fingerprints, c_locked, p_parked) WITH ORDINALITY t (key, fingerprint, is_locked, parked, o)
+    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key, labels)
+    SELECT p_consumer, t.key, t.fingerprint, p_token + c_step * (t.o - 1), l.until, 'none', l.began_at, l.backend, l.entity_key,
+      nullif(t.labels, '')
+    FROM unnest(p_keys, p_fingerprints, p_labels, c_locked, p_parked)
+      WITH ORDINALITY t (key, fingerprint, labels, is_locked, parked, o)
     WHERE t.is_locked AND
       (SELECT true FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
       (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key AND
@@ -188,6 +191,7 @@ BEGIN
   FOREACH n IN ARRAY v_others LOOP
     l.key := p_keys[n];
     l.fingerprint := p_fingerprints[n];
+    l.labels := nullif(p_labels[n], '');
     l.token := p_token + c_step * (n - 1);
     v_leased := @schema@.lease_key(l, p_parked <> '{}', p_by_inbox, p_repeats);
     verdict := v_leased.verdict;
@@ -258,14 +262,14 @@ BEGIN
   IF EXISTS (
     SELECT FROM @schema@.in_progress x
     WHERE x.consumer = NEW.consumer AND x.key = NEW.key AND x.backend IS NOT NULL AND
-      NOT @schema@.fingerprints_differ(x.fingerprint, NEW.fingerprint)) THEN
+      NOT @schema@.fingerprints_differ(x.fingerprint, NEW.fingerprint) AND NOT @schema@.labels_differ(x.labels, NEW.labels)) THEN
     PERFORM @schema@.close_attempt(NEW.consumer, NEW.key, (l.attempt).token, NULL)
     FROM @schema@.lock_attempt(NEW.consumer, NEW.key) l WHERE l.is_locked AND l.backends IS NULL;
   END IF;
   IF OLD.state IS DISTINCT FROM 'failed' AND EXISTS (
     SELECT FROM @schema@.in_progress x
     WHERE x.consumer = NEW.consumer AND x.key = NEW.key AND x.effect IN ('none', 'unknown') AND
-      NOT @schema@.fingerprints_differ(x.fingerprint, NEW.fingerprint)) THEN
+      NOT @schema@.fingerprints_differ(x.fingerprint, NEW.fingerprint) AND NOT @schema@.labels_differ(x.labels, NEW.labels)) THEN
     NEW.state := 'unresolved';
     NEW.was_unknown := true;
     NEW.reason := CASE WHEN NEW.reason IN ('rejected', 'retry') THEN 'unknown' ELSE NEW.reason END;

@@ -169,6 +169,7 @@ END $$;
 --          done, unknown, failed: the effect of the last attempt
 -- is_interrupted: this call has found that an attempt was interrupted after a commit.
 CREATE OR REPLACE FUNCTION @schema@.review_attempt(p_consumer integer, p_key bytea, p_fingerprint bytea, p_repeats boolean,
+  p_labels bytea DEFAULT NULL,
   OUT verdict text, OUT is_interrupted boolean, OUT committed_at text, OUT result bytea, OUT content_type text)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -185,7 +186,7 @@ BEGIN
   verdict := CASE
     WHEN NOT l.is_locked OR r.backend IS NOT NULL OR r.until > clock_timestamp() THEN 'busy'
     WHEN r.effect IS NULL OR r.effect = 'denied' THEN 'free'
-    WHEN @schema@.fingerprints_differ(r.fingerprint, p_fingerprint) THEN 'mismatch'
+    WHEN @schema@.fingerprints_differ(r.fingerprint, p_fingerprint) OR @schema@.labels_differ(r.labels, p_labels) THEN 'mismatch'
     WHEN r.effect = 'none' THEN 'unknown' -- An outside call has vanished.
     ELSE r.effect END;
   committed_at := to_char(r.committed_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"');
@@ -274,7 +275,8 @@ END $$;
 -- For a claim: returns review_attempt for each locked key that has an attempt, with its position n.  A key is also busy if
 -- another one has leased its entity.  p_has_real_commits: an outside call that has left a row counts, too.
 CREATE OR REPLACE FUNCTION @schema@.review_attempts(
-  p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_entities bytea[], p_repeats boolean, p_has_real_commits boolean)
+  p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_entities bytea[], p_repeats boolean, p_has_real_commits boolean,
+  p_labels bytea[] DEFAULT NULL)
 RETURNS TABLE (verdict text, is_interrupted boolean, committed_at text, result bytea, content_type text, n bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 BEGIN
@@ -288,7 +290,8 @@ BEGIN
       SELECT FROM @schema@.in_progress x
       WHERE x.consumer = p_consumer AND x.key = p_keys[i] AND (p_has_real_commits OR x.kind <> 'call')) AND
       pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, p_keys[i])) THEN
-      RETURN QUERY SELECT *, i::bigint FROM @schema@.review_attempt(p_consumer, p_keys[i], p_fingerprints[i], p_repeats);
+      RETURN QUERY SELECT *, i::bigint
+      FROM @schema@.review_attempt(p_consumer, p_keys[i], p_fingerprints[i], p_repeats, p_labels[i]);
     END IF;
   END LOOP;
 END $$;

@@ -200,13 +200,13 @@ BEGIN
       SELECT x.id, x.replaces FROM @schema@.parked x WHERE x.replaced_by = t.id FOR UPDATE) p WHERE t.replaces > 0),
   folded AS MATERIALIZED (
     SELECT p.* FROM tree t, LATERAL (
-      SELECT x.id, x.consumer, x.key, x.fingerprint FROM @schema@.parked x
+      SELECT x.id, x.consumer, x.key, x.fingerprint, x.labels FROM @schema@.parked x
       WHERE x.id = t.id AND x.debounce_until IS NOT NULL AND (x.key = p_key) IS NOT TRUE @FENCE@) p WHERE t.id <> ALL (p_ids)),
   newest AS MATERIALIZED (
-    SELECT DISTINCT ON (f.key) f.consumer, f.key, @schema@.plain_fingerprint(f.fingerprint) AS fingerprint FROM folded f
-    WHERE f.key IS NOT NULL ORDER BY f.key, f.id DESC),
+    SELECT DISTINCT ON (f.key) f.consumer, f.key, @schema@.plain_fingerprint(f.fingerprint) AS fingerprint, f.labels
+    FROM folded f WHERE f.key IS NOT NULL ORDER BY f.key, f.id DESC),
   committed AS MATERIALIZED (
-    SELECT n.key, n.fingerprint FROM newest n WHERE (@schema@.insert_key(n.consumer, n.key, n.fingerprint)).is_new)
+    SELECT n.key, n.fingerprint FROM newest n WHERE (@schema@.insert_key(n.consumer, n.key, n.fingerprint, n.labels)).is_new)
   SELECT array_agg(f.id ORDER BY f.id) INTO v_ids FROM folded f
   WHERE f.key IS NULL OR (f.key, @schema@.plain_fingerprint(f.fingerprint)) IN (TABLE committed);
   PERFORM @schema@.record_superseded(v_ids, p_traits) WHERE p_traits @? '$.*.keep ? (@ > 0)';
@@ -235,6 +235,9 @@ BEGIN
   END IF;
   SELECT array_agg(x.id) AS ids, bool_or(x.replaces > 0) AS replaces,
     array_agg(x.id) FILTER (WHERE @schema@.plain_fingerprint(x.fingerprint) = @schema@.plain_fingerprint(r.fingerprint) AND
+      NOT EXISTS ( -- If no worker has read the labels of a row yet, its next attempt decides.
+        SELECT FROM @schema@.inbox i WHERE i.consumer = r.consumer AND i.key = r.key AND i.labels <> '' AND
+          (x.labels IS NULL OR @schema@.labels_differ(i.labels, x.labels)) @FENCE@) AND
       NOT @schema@.labels_differ(x.labels, r.labels) AND
       (nullif(x.rules, 0) = r.rules OR NOT @schema@.has_old_key(x.consumer, x.key, x.parked_at))) AS copies
   INTO v FROM @schema@.parked x WHERE x.consumer = r.consumer AND x.key = r.key AND x.id <> p_id AND

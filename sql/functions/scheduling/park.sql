@@ -160,6 +160,7 @@ BEGIN
   END IF;
   m.admission := @schema@.admission_of(m.admission, m.reason, m.key IS NOT NULL OR m.attempts > 0);
   m.last_outcome := @schema@.outcome_of(m.reason);
+  m.labels := coalesce(m.labels, '');
   DELETE FROM @schema@.started x -- A message without a key is counted there under the hash of its body.
   WHERE x.consumer = m.consumer AND x.key = coalesce(m.key, '\x06' || sha256(p_body)) AND x.fingerprint = c_plain;
 
@@ -290,7 +291,7 @@ BEGIN
   LOOP
     m.key := v_given.key;
     m.fingerprint := v_given.fingerprint;
-    m.labels := nullif(v_given.labels, '');
+    m.labels := v_given.labels;
     m.reason := convert_from(v_given.reason, 'UTF8');
     m.detail := convert_from(v_given.detail, 'UTF8');
     m.exchange := v_given.exchange;

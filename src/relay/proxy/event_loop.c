@@ -365,8 +365,9 @@ void proxy_end(struct proxy *p, struct proxy_ending *e)
 	end_statements(p, e);
 	if (e->has_exited)
 		proxy_drop_connections(p);
-	DL_FOREACH (p->links, l)
+	DL_FOREACH (p->links, l) {
 		report_transaction(l);
+	}
 	const bool is_good =
 		e->is_good && !e->is_late && p->report.reason == NULL && !p->report.has_left_open;
 	DL_FOREACH_SAFE (p->links, l, next) {

@@ -118,8 +118,7 @@ void proxy_fail(struct proxy *p, const char *doing, struct bytes sqlstate, struc
 			"commit before you send");
 	if (bytes_equal(sqlstate, bytes_str("22IB1"))) /* See claim_id in sql/. */
 		buf_add_str(&p->reason,
-			": an earlier attempt has sent other content under its id, so give each "
-			"message its own message_id");
+			": an earlier attempt has used its id, so give each one a message_id");
 	p->report.reason = buf_str(&p->reason);
 	buf_clear(&p->failed_statement);
 	buf_clear(&p->failed_error);

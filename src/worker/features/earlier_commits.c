@@ -112,7 +112,7 @@ static void conclude_barred(struct worker *w, struct job *job)
 	job_offer_again(job, OUTCOME_BUSY);
 	/* The claim of a retry was rolled back, and one above READ COMMITTED closes no attempt. */
 	if (w->session.db != NULL &&
-		inbox_review(w->session.inbox, job->item.key, park.fingerprint,
+		inbox_review(w->session.inbox, job->item.key, park.fingerprint, park.labels,
 			job->route->interrupted == INTERRUPTED_ASK, r, &err) != RC_OK)
 		session_lost(w, &err);
 	earlier_commits_note(w, job);

@@ -49,6 +49,7 @@ void lease_prepare(struct job *job, const struct lease *pattern, bool leases_ent
 	l->parked = job->row.id;
 	l->asks = job->route->interrupted == INTERRUPTED_ASK;
 	l->fingerprint = buf_bytes(&job->fingerprint);
+	l->labels = buf_bytes(&job->labels);
 	buf_add(&l->key, job->item.key.data, job->item.key.size);
 	if (leases_entity)
 		buf_add(&l->entity, job->own_entity.name.data, job->own_entity.name.size);

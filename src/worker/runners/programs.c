@@ -256,12 +256,15 @@ static enum rc end_some(struct worker *w, struct job **jobs, size_t n,
 static enum rc end_unfinished(struct worker *w, const struct real_run *r, struct err *err)
 {
 	const struct job *job = r->failed;
+	if (job != NULL && needs_attempt(job))
+		job->lease->has_bypassed = r->call.item.has_bypassed;
 	if (end_some(w, r->jobs + r->n_passed, r->n - r->n_passed, is_open, r->ending, err) !=
 			RC_OK ||
 		end_some(w, r->jobs, r->n_passed, is_open, ENDING_AGAIN, err) != RC_OK)
 		return err->rc;
 	return job != NULL && needs_attempt(job)
 		? inbox_review(w->session.inbox, job->item.key, buf_bytes(&job->fingerprint),
+			  buf_bytes(&job->labels),
 			  job->route->interrupted == INTERRUPTED_ASK && !r->call.item.is_again,
 			  job->review, err)
 		: RC_OK;

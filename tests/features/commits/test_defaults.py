@@ -119,10 +119,12 @@ class Outside(Defaults):
             self.daemon.wait_for(lambda: self.fate(key)[0], "the failure")
             self.daemon.wait_for(lambda: "connection of its own" in self.site.ctl("status", status=None).stdout and
                                  "paused" in self.site.ctl("status", status=None).stdout, "the pause")
-            self.assertEqual([self.fate(key), self.fate("after " + key)], [("failed", ["1"]), ("", [])])
+            self.assertEqual([self.fate(key), self.fate("after " + key)], [("failed+", ["1"]), ("", [])])
+            self.site.publish("q", body, message_id=key)
             self.site.ctl("resume", "c")
             self.settle()
-            self.assertEqual(self.fate("after " + key), ("done", ["1"]))
+            self.assertEqual([self.fate(key), self.fate("after " + key)], [("failed+", ["1"]), ("done", ["1"])])
+        self.assertRegex(self.site.ctl("parked", "show", "1").stdout, "next .*parked resolve")
 
 
 class OutsideOfALongRunningProgram(Outside):

@@ -98,6 +98,57 @@ class Labels(Case):
         self.move(letters)
         self.assertEqual((self.site.count("t"), self.parked()), (1, [("a", "mismatch")]))
 
+    def fail_both(self, **properties):
+        self.site.sql("UPDATE works SET n = 0")
+        self.start(retry={"immediate": 0, "delays": []})
+        for routing_key in "paid", "cancelled":
+            self.send("a", routing_key, **properties)
+            self.settle()
+        self.site.sql("UPDATE works SET n = 1")
+
+    def assert_cancelled_has_run_and_paid_stays(self):
+        self.settle()
+        self.assertEqual(self.site.sql("SELECT routing_key FROM t"), [("cancelled",)])
+        self.site.ctl("parked", "retry", "1")
+        self.settle()
+        self.assertIn(("a", "mismatch"), self.parked())
+
+    def test_a_delay_queue_that_keeps_the_routing_key_keeps_its_label(self):
+        self.start()
+        for key in "paid", "cancelled", "paid":
+            self.send("a", key, headers={"x-death": [{"queue": "wait", "exchange": "later", "routing-keys": [key]}]})
+        self.settle()
+        self.assertEqual((self.site.count("t"), self.parked()), (1, [("a", "mismatch")]))
+
+    def test_an_edit_deletes_no_message_with_other_labels(self):
+        self.fail_both()
+        self.site.sql("SELECT messaging.parked_edit(id, body) FROM messaging.parked WHERE id = 2")
+        self.assert_cancelled_has_run_and_paid_stays()
+
+    def test_a_parked_message_whose_labels_are_unknown_is_not_taken_for_a_copy(self):
+        self.fail_both()
+        self.site.sql("UPDATE messaging.parked SET labels = NULL")
+        self.site.ctl("parked", "retry", "2")
+        self.assert_cancelled_has_run_and_paid_stays()
+
+    def test_a_superseded_key_has_its_labels(self):
+        self.start(order={"entity": "header:e"}, debounce={"quiet": "1s"})
+        for routing_key in "paid", "cancelled":
+            for id in "ab":
+                self.send(id, routing_key, headers={"e": "1"})
+            self.settle()
+        self.assertEqual(self.parked(), [("a", "mismatch"), ("b", "mismatch")])
+
+    def test_the_commits_of_a_program_do_not_count_for_a_message_with_other_labels(self):
+        for id, end in ("fails", "exit 1"), ("is killed", "kill -9 $$"):
+            self.start(handler="exec", options={"command": ["sh", "-c", f"psql -Xc 'INSERT INTO t VALUES (1)'; {end}"]})
+            for routing_key in "paid", "cancelled":
+                self.send(id, routing_key)
+                self.settle()
+            self.daemon.stop()
+        self.assertEqual((self.site.count("t"), self.parked()), (2, [
+            ("fails", "failed"), ("fails", "mismatch"), ("is killed", "mismatch"), ("is killed", "unresolved")]))
+
     def test_the_fingerprint_body_has_no_labels_and_needs_no_accept(self):
         self.start()
         self.send("a")
@@ -237,3 +288,11 @@ class Versions(Case):
                       [f"{entity} {n}" for entity, order in enumerate(cases) for n in order])
         self.settle()
         self.assertEqual(self.site.sql("SELECT n, count(*) FROM state GROUP BY n"), [(2, len(cases))])
+
+    def test_a_copy_with_other_properties_has_not_arrived_later(self):
+        self.start(order={"entity": "header:e", "version": "header:v"}, retry={"immediate": 0, "delays": []})
+        for id, works, timestamp in ("a", 0, 1), ("b", 1, 2), ("a", 1, 3):
+            self.site.sql("UPDATE works SET n = %s", works)
+            self.send(id, headers={"e": "1", "v": "1"}, timestamp=timestamp)
+            self.settle()
+        self.assertEqual((self.site.sql("SELECT id FROM t"), self.parked()), ([("b",)], []))
