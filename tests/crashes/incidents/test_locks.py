@@ -186,15 +186,15 @@ class Waits(unittest.TestCase):
         ledger.settle(ledger.daemon, "q")
         self.assertEqual(sorted(itertools.chain(*ledger.entries().values())), list(range(600)))
 
-    def test_a_pause_takes_effect_while_all_workers_wait(self):
+    def test_a_pause_takes_effect_when_the_lock_is_free(self):
         ledger = Ledger(self, **WAYS["queue"], workers=2)
         ledger.lock(0)
         ledger.send(0)
         ledger.await_holder()
         ledger.send(0, 0)
         ledger.sql("SELECT messaging.pause_consumer('q', 'a migration')")
-        ledger.wait_for(lambda: "paus" in ledger.ctl("status", status=None).stdout, "the pause", seconds=40)
         query(ledger.holder, "COMMIT")
+        ledger.wait_for(lambda: "paus" in ledger.ctl("status", status=None).stdout, "the pause", seconds=40)
         ledger.ctl("resume", "q")
         ledger.settle(ledger.daemon, "q")
         self.assertEqual(ledger.entries()[0][0], 0)

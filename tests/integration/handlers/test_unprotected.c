@@ -105,7 +105,9 @@ static void expect_failures(bool is_long_running)
 		const char *detail = sql_text(&w,
 			"SELECT state || ': ' || detail FROM parked WHERE key = key_of('%s')",
 			cases[i][0]);
-		ck_assert_msg(cases[i][1] != NULL ? strncmp(detail, "failed", 6) == 0 &&
+		/* A long-running program that ends is interrupted. */
+		const char *state = is_long_running && i == 3 ? "unresolved" : "failed";
+		ck_assert_msg(cases[i][1] != NULL ? strstr(detail, state) == detail &&
 					strstr(detail, cases[i][1]) != NULL
 						  : detail[0] == '\0',
 			"%s: %s", cases[i][0], detail);

@@ -42,7 +42,7 @@ START_TEST(statements_of_sql_read_and_write_values_as_the_role_does)
 		"ALTER ROLE inboxd SET extra_float_digits = -12");
 	config_handler(&w, "sql",
 		ONE_WORKER WRITES("concat_ws(' ', $2::date, interval '1 day', 'x'::bytea, pi())"));
-	run_with("03.04.26");
+	run_with("03.04.2026");
 	ck_assert_str_eq(bodies(), "03/04/2026 P1D x 3.14");
 	world_end(&w);
 }

@@ -23,7 +23,7 @@ INSERT INTO script.watched VALUES
     "labels": null}', true),
   ('parked_chunk', 'r.parked || ''.'' || r.seq', '{"parked": null, "seq": null}', false),
   ('started', 'key_text(r.key)', '{"key": null, "at": "now", "life": null}', true),
-  ('in_progress', 'key_text(r.key)', '{"key": null, "token": null}', true),
+  ('in_progress', 'key_text(r.key)', '{"key": null, "token": null, "labels": null}', true),
   ('commit_mark', 'r.number', '{"number": null}', false),
   ('entity', 'key_text(r.entity)', '{"entity": null, "rule": null, "place": null}', true),
   ('stream', 'r.queue', '{"queue": null}', true),
