@@ -10,5 +10,6 @@ GRANT EXECUTE ON FUNCTION
   -- inboxctl once --commit real needs these.
   @schema@.find_job, @schema@.begin_job, @schema@.extend_job, @schema@.finish_job, @schema@.mark_commit,
   @schema@.review_attempt, @schema@.lock_attempt, @schema@.stop_sessions, @schema@.close_attempt, @schema@.end_attempt,
-  @schema@.session_since, @schema@.mark_first_commit, @schema@.fingerprints_differ, @schema@.fingerprint_parts
+  @schema@.session_since, @schema@.mark_first_commit, @schema@.fingerprints_differ, @schema@.fingerprint_parts,
+  @schema@.labels_differ
   TO @role@;

@@ -160,4 +160,5 @@ class FollowUps(Defaults):
         self.daemon.wait_for(lambda: not self.site.count("messaging.outbox"), "the outbox")
         sent = {(properties.message_id, body) for _, properties, body in self.site.take("out")}
         self.assertEqual((len(sent), len(dict(sent)), self.site.count("messaging.sent_id")), (6, 6, 2))
-        self.assertEqual(self.site.count("messaging.parked_view WHERE detail ~ 'message_id'"), 2)
+        for key in "skips0", "skips1":
+            self.assertRegex(self.daemon.log(), f"level=warning event=parked .*key={key} .*detail=.* a message_id")
