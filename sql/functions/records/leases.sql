@@ -236,18 +236,27 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.complete_leases(p_consumer integer, p_keys bytea[], p_entities bytea[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
+  v_key      bytea;
+  v_gone     record;
   v_tokens   bigint[];
-  v_entities bytea[];
+  v_entities bytea[] := '{}';
 BEGIN
-  WITH gone AS (
-    DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (p_keys)
-    RETURNING x.kind, x.token, x.entity_key)
-  SELECT array_agg(g.token), array_agg(g.entity_key) INTO v_tokens, v_entities FROM gone g WHERE g.kind <> 'call';
+  -- For `key = ANY`, the planner may read all rows of the consumer, if the table was small when it was analyzed.
+  FOREACH v_key IN ARRAY p_keys LOOP
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = v_key
+    RETURNING x.kind, x.token, x.entity_key INTO v_gone;
+    IF v_gone.kind <> 'call' THEN
+      v_tokens := v_tokens || v_gone.token;
+      v_entities := v_entities || v_gone.entity_key;
+    END IF;
+  END LOOP;
   IF v_tokens IS NOT NULL THEN
     DELETE FROM @schema@.commit_mark m WHERE m.token = ANY (v_tokens);
     DELETE FROM @schema@.sent_id s WHERE s.token = ANY (v_tokens);
-    DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (v_entities) AND x.token = ANY (v_tokens);
   END IF;
+  FOREACH v_key IN ARRAY array_remove(v_entities, NULL) LOOP
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = v_key AND x.token = ANY (v_tokens);
+  END LOOP;
   FOR i IN 1 .. cardinality(p_entities) LOOP
     DELETE FROM @schema@.in_progress x
     WHERE x.consumer = p_consumer AND x.key = @schema@.entity_lease_key(p_entities[i]) AND x.fingerprint = p_keys[i];
