@@ -22,9 +22,11 @@
 	"nullif($1::integer, 0), (SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND " \
 	"objsubid = 1 AND classid::bigint << 32 | objid::bigint = $2::bigint LIMIT 1))"
 
-/* A COMMIT has released its mark when it waits for a standby, but then all others wait, too. */
+/* A COMMIT has released its mark when it waits for a standby, but then all others wait, too.  A
+ * session counts as idle while it describes a statement, which may wait for a lock. */
 static const char activity_sql[] =
-	"SELECT (SELECT pid" WHERE_IS_SESSION " AND state NOT LIKE 'idle%'), "
+	"SELECT (SELECT pid" WHERE_IS_SESSION " AND (state NOT LIKE 'idle%' OR "
+	"wait_event_type = 'Lock')), "
 	"EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND "
 	"usename = session_user AND $1::integer IN (0, pid))";
 
@@ -187,7 +189,8 @@ enum rc db_sample_sessions(struct db_conn *c, struct db_value backends, struct d
 		"FROM unnest($1::bigint[], $2::bigint[]) WITH ORDINALITY s (backend, mark, place), "
 		"coalesce(nullif(backend, 0), (SELECT pid FROM marked m WHERE m.mark = s.mark "
 		"LIMIT 1), 0) found (pid), pg_stat_get_activity(found.pid::integer) a "
-		"WHERE state IS NULL OR state IN ('active', 'disabled')";
+		"WHERE state IS NULL OR state IN ('active', 'disabled') OR "
+		"wait_event_type = 'Lock'";
 	return exec_as_login(c, sql, 2, (struct db_value[]){backends, marks}, ret, err);
 }
 

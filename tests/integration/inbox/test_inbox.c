@@ -9,6 +9,7 @@
 #include "base/fd.h"
 #include "db/internal.h"
 
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/socket.h>
@@ -764,6 +765,24 @@ START_TEST(a_cancelled_transaction_does_not_commit_whatever_catches_the_error)
 }
 END_TEST
 
+/* The server shows a session as idle while it describes a prepared statement. */
+START_TEST(a_lock_is_seen_while_a_statement_is_described)
+{
+	struct interrupter x = {0};
+	inbox_world_begin("");
+	AUTO(free) char *prepare = xasprintf("PREPARE p AS TABLE %s.effect", world.schema);
+	PGconn *pg = db_raw_begin(world.a.db);
+	PQclear(PQexec(pg, prepare));
+	(void)admin("BEGIN; LOCK effect");
+	ck_assert_int_eq(PQsendDescribePrepared(pg, "p"), 1);
+	for (int i = 0; i < 1000 && x.n_locks == 0; i++)
+		(void)poll(NULL, 0, (int)interrupt_lock(&x, 1, false));
+	ck_assert_int_eq(x.n_locks, 1);
+	(void)admin("COMMIT");
+	inbox_world_end();
+}
+END_TEST
+
 /* ---- durability ------------------------------------------------------------------------------ */
 
 static void note_settings_at_commit(void)
@@ -1222,6 +1241,7 @@ UNIT_SUITE_TIMEOUT(120, "inbox/claim", a_new_key_commits_with_its_work,
 	an_error_of_the_work_takes_the_claims_with_it,
 	a_constraint_that_fails_at_commit_takes_everything_back,
 	a_cancelled_transaction_does_not_commit_whatever_catches_the_error,
+	a_lock_is_seen_while_a_statement_is_described,
 	a_commit_is_synchronous_whatever_the_handler_has_set,
 	a_commit_is_as_synchronous_as_it_is_configured,
 	a_warning_of_the_handlers_casts_no_doubt_on_the_commit,
