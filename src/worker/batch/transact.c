@@ -283,10 +283,11 @@ static enum rc fail_interrupted(struct running *r, enum db_interruption why)
 	return RC_RETRY;
 }
 
-/* The user's statement_timeout has ended a statement, or an operator has.  Only a look can say
- * whether that was a wait for a lock. */
+/* A time limit of the user has ended a statement, or an operator has.  After a cancellation, only a
+ * look can say whether that was a wait for a lock. */
 static enum rc explain_cancel(struct running *r, enum rc rc)
 {
+	enum { LONG_WAIT_MS = 200 }; /* To repeat such a wait at once would hold up others. */
 	struct tx_result *t = r->t;
 	struct host_item *item = &r->b->items[0];
 	const struct waited *waited = &r->w->waits.waited;
@@ -294,7 +295,8 @@ static enum rc explain_cancel(struct running *r, enum rc rc)
 	if (t->n_runnable != 1 || item->outcome == HOST_REJECT ||
 		!db_error_is_time_limit(err->sqlstate) || !outcome_is_unruled(item->route, err))
 		return rc;
-	item->is_lock_wait = waited->has_met_lock;
+	item->is_lock_wait = waited->has_met_lock ||
+		(db_error_is_lock_timeout(err->sqlstate) && waited->longest_ms >= LONG_WAIT_MS);
 	if (!db_error_is_cancel(err->sqlstate) || waited->has_met_lock || waited->is_longest_seen)
 		return rc;
 	if (!waited->has_met_full_pool) {
