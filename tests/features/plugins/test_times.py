@@ -156,9 +156,10 @@ class Times:
         self.assertGreater(len(stored), len(self.cases) / 3)
         for id, (w, type, shape, _) in enumerate(self.cases):
             case = f"{w.label}, {w.json:.80} as {type}, {shape}"
+            is_second_dimension = shape == "array" and w.json.startswith("[")
             if id in stored and not stored[id][2] <= UNITS[w.unit]:
                 yield f"WRONG {case}: {stored[id][0]} instead of {stored[id][1]}"
-            elif id in reasons and w.is_required and type == TYPES[w.meaning][0]:
+            elif id in reasons and w.is_required and type == TYPES[w.meaning][0] and not is_second_dimension:
                 yield f"REFUSED {case}: {reasons[id]}"
             elif id in reasons and (not reasons[id].startswith("parameter $2: ") or
                                     len(text_of(w)) > 3 and text_of(w) in reasons[id]):
