@@ -203,7 +203,7 @@ struct config_consumer {
 	uint32_t handler_timeout_ms; /* Is the longest of its own and its routes'. */
 	uint32_t crash_limit;
 	uint32_t delivery_limit;   /* of the queue; 0: auto, see mq/limit.h */
-	uint32_t breaker_failures; /* parked in a row; 0: auto, which ignores final failures */
+	uint32_t breaker_failures; /* parked in a row; 0: auto */
 	uint32_t breaker_pause_ms;
 	uint32_t parked_max;
 	uint32_t keep_s;    /* how long a key is known at least; 0: for ever */
@@ -240,11 +240,6 @@ static inline uint32_t config_shortest_timeout_ms(const struct config_consumer *
 	for (size_t i = 0; i < c->n_routes; i++)
 		ms = c->routes[i]->handler_timeout_ms < ms ? c->routes[i]->handler_timeout_ms : ms;
 	return ms;
-}
-
-static inline uint32_t config_breaker_failures(const struct config_consumer *c)
-{
-	return c->breaker_failures != 0 ? c->breaker_failures : 10;
 }
 
 /* An argument of a queue that is declared, such as x-delivery-limit; NULL: it has none. */

@@ -108,7 +108,7 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 			spare_worker(c, &m);
 			break;
 		case CONTROL_TRY:
-			limits_try_now(&c->limits);
+			limits_start_afresh(&c->limits);
 			break;
 		}
 	}

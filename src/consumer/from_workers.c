@@ -155,14 +155,12 @@ static void note_summary(struct consumer *c, const struct summary *s, uint64_t n
 {
 	if (s->parked == PARKED_UNKNOWN)
 		return;
+	limits_note_resumed(&c->limits, s->resumed_at, c->tasks.last_summary_ms == 0);
 	tasks_note_summary(&c->tasks, s, now_ms);
 	status_note_summary(&c->status, s->flags, s->late_s, now_ms);
 	limits_check_parked(&c->limits, s->parked);
 	pause_note_operator(&c->limits.pause, s->pause, now_ms);
 	c->limits.pause.flags = s->flags;
-	if (s->resumed_at != c->limits.resumed_at)
-		limits_try_now(&c->limits);
-	c->limits.resumed_at = s->resumed_at;
 }
 
 /* Handles the answer to a retry, to the count of a crash, or to the request for a summary. */

@@ -94,9 +94,7 @@ static void watch_stall(
 	const uint64_t usual_ms = MIN(4 * r->usual_ms, timeout_ms);
 	const uint64_t least_ms = MAX(timeout_ms / 3, STALLED_LEAST_MS);
 	const uint64_t shown = stats_get(r->slot, STATS_state);
-	r->is_failing = state->now_ms < r->blocked_until_ms ||
-		(stats_is_failing(r->slot) &&
-			stats_get(r->slot, STATS_failed_in_row) >= r->config->breaker_failures);
+	r->is_failing = state->now_ms < r->blocked_until_ms || stats_is_failing(r->slot);
 	if ((shown != CONSUMER_CONSUMING && shown != CONSUMER_NO_WORKER) ||
 		!(r->is_failing || are_waiting(r, state, f->n_queued)))
 		r->waiting_since_ms = 0;
@@ -113,8 +111,7 @@ static void watch_expiry(
 {
 	const uint64_t shown = stats_get(r->slot, STATS_state);
 	const uint64_t shared_ms = f->is_shared ? r->config->broker->consumer_timeout_ms : 0;
-	const bool is_consuming = shown == CONSUMER_CONSUMING ||
-		(shown == CONSUMER_BREAKER_OPEN && stats_get(r->slot, STATS_broken_since_ms) == 0);
+	const bool is_consuming = shown == CONSUMER_CONSUMING || stats_has_broken_route(r->slot);
 	catch_up_step(&r->catch_up,
 		&(struct catch_up_facts){.now_ms = state->now_ms,
 			.is_subscribed = state->is_accepted,

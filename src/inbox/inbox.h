@@ -175,6 +175,7 @@ struct park {
 	uint32_t attempts, crashes;
 	uint64_t delay_ms;
 	bool is_refused;          /* by the admission, whatever the reason is */
+	bool is_uncounted;        /* It waits like a delayed message, beyond parked.max. */
 	bool is_delay_asked;      /* by the handler, so nothing may shorten it */
 	uint64_t not_before_ms;   /* since 1970; 0: it names no time */
 	struct bytes preliminary; /* the key that it would have without a route */

@@ -121,6 +121,7 @@ static void add_row(struct buf *out, const struct inbox *x, const struct park *p
 	add_text(out, "detail", p->detail != NULL ? p->detail : "");
 	add_text(out, "sqlstate", p->sqlstate != NULL ? p->sqlstate : "");
 	add_text(out, "admission", p->is_refused ? "pending" : NULL);
+	add_text(out, "lane", p->is_uncounted ? "delayed" : NULL);
 	add_text(out, "asked_until", p->is_delay_asked ? "infinity" : NULL);
 	add_number(out, "attempts", true, p->attempts);
 	add_number(out, "crashes", true, p->crashes);

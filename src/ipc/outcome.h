@@ -43,8 +43,10 @@ struct outcome_traits {
 		.skips_handler = 1) \
 	/* The message is parked behind an older message of its entity. */ \
 	X(OUTCOME_BEHIND, "parked", .settles = 1, .adds_parked = 1, .skips_handler = 1) \
-	/* The message is parked, because a service stays busy, or a row stays locked. */ \
+	/* The message is parked while a service is busy, a row locked, or its route broken. */ \
 	X(OUTCOME_SET_BACK, "parked", .settles = 1, .adds_parked = 1) \
+	/* The same for a broken route that has its share of parked.max. */ \
+	X(OUTCOME_UNCOUNTED, "parked", .settles = 1) \
 	/* The message is parked until the time that it names. */ \
 	X(OUTCOME_DELAYED, "parked", .settles = 1, .skips_handler = 1) \
 	/* The message is parked until its group has its turn. */ \

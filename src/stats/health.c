@@ -29,7 +29,8 @@ bool health_is_ready(const struct stats *s, struct buf *out)
 	bool is_ready = true;
 	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++) {
 		enum consumer_state state = stats_state(slot);
-		if (atomic_load(&slot->role) != STATS_CONSUMER || stats_state_is_well(state))
+		if (atomic_load(&slot->role) != STATS_CONSUMER || stats_state_is_well(state) ||
+			(state == CONSUMER_BREAKER_OPEN && stats_has_broken_route(slot)))
 			continue;
 		is_ready = false;
 		buf_addf(out, "consumer %s: %s%s%s\n", slot->name, stats_state_name(state),
@@ -44,7 +45,7 @@ bool health_is_flowing(const struct stats *s)
 {
 	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++)
 		if (atomic_load(&slot->role) == STATS_CONSUMER &&
-			stats_get(slot, STATS_stalled_s) != 0)
+			(stats_get(slot, STATS_stalled_s) != 0 || stats_has_broken_route(slot)))
 			return false;
 	return true;
 }

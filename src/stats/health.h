@@ -21,7 +21,8 @@ bool health_is_publishing(const struct stats *s);
  * readiness either. */
 bool health_has_no_gap(const struct stats *s);
 
-/* Whether no consumer is stalled.  A restart would not help, so readiness ignores that. */
+/* Whether no consumer is stalled, and no route broken.  A restart would not help, so readiness
+ * ignores that. */
 bool health_is_flowing(const struct stats *s);
 
 #endif

@@ -245,9 +245,7 @@ struct stats_distribution {
 /* The circuit breaker of a route: see worker/features/breaker.c.  Times are monotonic. */
 struct stats_breaker {
 	_Atomic uint64_t in_row; /* Counts the messages that have failed since the last success. */
-	/* Also counts those that wait behind such a message, or belong to a failing group. */
-	_Atomic uint64_t signs;
-	_Atomic uint64_t since_ms, sign_at_ms; /* of the first and of the last of these */
+	_Atomic uint64_t since_ms; /* of the first failure or refusal since then; or 0 */
 	_Atomic uint64_t try_at_ms;            /* No outside call is made before. */
 	_Atomic uint64_t shown_until_ms;       /* If no message fails until then, none waits. */
 	_Atomic uint64_t missing_since_ms, missing_at_ms; /* See worker/features/conflict.c. */
@@ -470,6 +468,13 @@ static inline void stats_set(struct stats_slot *slot, enum stats_counter c, uint
 static inline uint64_t stats_get(const struct stats_slot *slot, enum stats_counter c)
 {
 	return atomic_load_explicit(&slot->counter[c], memory_order_relaxed);
+}
+
+/* Says whether the breaker of a route is open, and the consumer still takes messages. */
+static inline bool stats_has_broken_route(const struct stats_slot *slot)
+{
+	return stats_get(slot, STATS_state) == CONSUMER_BREAKER_OPEN &&
+		stats_get(slot, STATS_broken_since_ms) == 0;
 }
 
 /* Says whether a consumer's last messages have all failed, and something is still parked. */

@@ -68,7 +68,8 @@ BEGIN
   r.losses := r.losses + (p_lost IS TRUE)::integer;
   r.runs_alone := r.runs_alone OR p_lost IS NULL;
   r.next_at := clock_timestamp() + p_delay_ms * interval '1 ms';
-  IF p_delay_ms = 0 AND r.attempts = 0 AND r.reason = 'redelivered' THEN -- It keeps its place in the queue's order.
+  -- It keeps its place in the queue's order.  After a lost session, the worker itself waits before it connects again.
+  IF (p_delay_ms = 0 OR p_lost) AND r.attempts = 0 AND r.reason = 'redelivered' THEN
     r.next_at := r.parked_at;
   END IF;
   PERFORM @schema@.settle_parked(r);

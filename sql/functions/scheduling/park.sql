@@ -93,12 +93,12 @@ BEGIN
 END $$;
 
 -- Returns in which lane the message m waits, and until when.  r is its row, or NULL for a delivery.  A plain message waits for
--- p_delay_ms in the lane "retry".
+-- p_delay_ms in m.lane, or without that in the lane "retry".
 CREATE OR REPLACE FUNCTION @schema@.choose_lane(
   m @schema@.parked, r @schema@.parked, p_delay_ms bigint, OUT lane text, OUT next_at timestamptz)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  lane := CASE WHEN m.reason = 'behind' AND r.replay IS NOT NULL THEN 'replay' ELSE 'retry' END;
+  lane := CASE WHEN m.reason = 'behind' AND r.replay IS NOT NULL THEN 'replay' ELSE coalesce(m.lane, 'retry') END;
   next_at := clock_timestamp() + p_delay_ms * interval '1 ms';
   IF m.state = 'mismatch' THEN
     RETURN;
@@ -312,7 +312,7 @@ BEGIN
   RETURN QUERY SELECT unnest(array_positions(v_are_new, true))::bigint, NULL::bytea;
 END $$;
 
--- Ends the backoff of the messages that have failed or were held in the last p_ms, because their handler may work again.
+-- Ends the backoff of the messages that have failed or were held in the last p_ms, because an operator has resumed the consumer.
 CREATE OR REPLACE FUNCTION @schema@.wake_failed(p_consumer integer, p_rules integer, p_ms bigint) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ AS $$
 BEGIN

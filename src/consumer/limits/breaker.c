@@ -2,6 +2,8 @@
 /* The breaker. */
 #include "consumer/limits/breaker.h"
 
+#include <sys/param.h>
+
 bool breaker_parked(struct breaker *b, uint64_t tag, uint64_t now_ms)
 {
 	b->parked++;
@@ -11,22 +13,29 @@ bool breaker_parked(struct breaker *b, uint64_t tag, uint64_t now_ms)
 		return false;
 	if (b->in_row == 0)
 		b->since_ms = now_ms;
-	bool opens = !b->is_open &&
-		(++b->in_row >= b->limit || (b->crash_limit != 0 && b->crashes >= b->crash_limit));
+	const bool opens = !b->is_open && (++b->in_row >= b->limit || b->crashes >= b->crash_limit);
 	b->is_open = b->is_open || opens;
-	if (opens || b->is_trying)
+	if (opens || (b->is_trying && ++b->tried >= b->tries)) {
 		b->try_at_ms = now_ms + b->pause_ms;
+		b->tries = opens ? 1 : MIN(2 * b->tries, b->max_parked);
+		b->tried = 0;
+	}
 	b->is_trying = false;
 	return opens;
+}
+
+void breaker_reset(struct breaker *b)
+{
+	b->in_row = b->crashes = 0;
+	b->is_open = b->is_trying = false;
 }
 
 bool breaker_succeeded(struct breaker *b, uint64_t tag)
 {
 	bool closes = b->is_open;
-	b->done_tag = tag > b->done_tag ? tag : b->done_tag;
-	b->in_row = b->crashes = 0;
-	b->crash_limit = b->crash_limit != 0 ? BREAKER_CRASHES : 0;
-	b->is_open = b->is_trying = false;
+	b->done_tag = MAX(tag, b->done_tag);
+	b->crash_limit = BREAKER_CRASHES;
+	breaker_reset(b);
 	return closes;
 }
 

@@ -1,25 +1,26 @@
 /* SPDX-License-Identifier: MIT */
 /* Stops the consumer before a handler that fails everything moves the whole queue into the table
- * `parked`.  After so many failures or crashes in a row, one message at a time is tried, until one
- * is done.  With parked.max messages parked, none is tried.  Pure.
+ * `parked`.  After so many failures or crashes in a row, the queue pauses until a message is done.
+ * Messages are tried one at a time, twice as many after each pause, so a run of n bad ones delays
+ * the next by log2(n) pauses.  With parked.max messages parked, none is tried.  Pure.
  *
- * The workers keep the breakers of the routes: see worker/features/breaker.c. */
+ * This is the second level of the breaker.  The first is worker/features/breaker.c. */
 #ifndef INBOXD_CONSUMER_LIMITS_BREAKER_H
 #define INBOXD_CONSUMER_LIMITS_BREAKER_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* These hold for `breaker.failures: auto`.  A crash costs a new process and a new session. */
+/* A crash costs a new process and a new session. */
 enum {
-	BREAKER_FAILURES = 1000,
+	BREAKER_FAILURES = 1000, /* for `breaker.failures: auto` */
 	BREAKER_CRASHES = 100,
 	BREAKER_FIRST_CRASHES = 10, /* before the first success of the present builds */
 };
 
 struct breaker {
 	uint32_t limit;                /* of failures in a row */
-	uint32_t crash_limit, crashes; /* So many of them open it, too, unless the limit is 0. */
+	uint32_t crash_limit, crashes; /* So many of them open it, too. */
 	uint64_t pause_ms;             /* between tries while it is open */
 	uint32_t in_row;
 	uint64_t since_ms; /* of the first of those */
@@ -27,6 +28,7 @@ struct breaker {
 	bool is_open;
 	bool is_trying; /* one message runs, and its outcome is not known yet */
 	uint64_t try_at_ms;
+	uint32_t tries, tried; /* So many messages may fail from then on, and so many have. */
 
 	uint32_t max_parked;
 	uint32_t parked; /* number of parked messages: the last count of the database, and new ones
@@ -38,6 +40,8 @@ struct breaker {
 bool breaker_parked(struct breaker *b, uint64_t tag, uint64_t now_ms);
 /* The delivery was done.  True: the breaker closes. */
 bool breaker_succeeded(struct breaker *b, uint64_t tag);
+/* Closes it, and forgets all failures. */
+void breaker_reset(struct breaker *b);
 /* The outcome says nothing about the handler (a duplicate, a busy key, an outage): another message
  * may be tried. */
 void breaker_undecided(struct breaker *b);

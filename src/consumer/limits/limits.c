@@ -14,13 +14,13 @@ enum { SEVERAL_GROUPS = 3 };
 void limits_init(struct limits *t, const struct config_consumer *config, struct stats_slot *slot,
 	uint64_t now_ms)
 {
-	const bool is_auto = config->breaker_failures == 0;
+	const uint32_t failures = config->breaker_failures;
 	*t = (struct limits){
 		.config = config,
 		.slot = slot,
 		.pause = {.queue = config->queue, .slot = slot},
-		.breaker = {.limit = is_auto ? BREAKER_FAILURES : config->breaker_failures,
-			.crash_limit = is_auto ? BREAKER_FIRST_CRASHES : 0,
+		.breaker = {.limit = failures != 0 ? failures : BREAKER_FAILURES,
+			.crash_limit = BREAKER_FIRST_CRASHES,
 			.pause_ms = config->breaker_pause_ms,
 			.max_parked = config->parked_max},
 		.backpressure = {.n_workers = config_side_by_side(config),
@@ -32,8 +32,6 @@ void limits_init(struct limits *t, const struct config_consumer *config, struct 
 			.keeps_order =
 				config_side_by_side(config) == 1 || config_is_ordered(config),
 			.started_ms = now_ms},
-		/* A reload may have replaced a process whose breaker was open. */
-		.wake_since_ms = stats_get(slot, STATS_broken_since_ms),
 	};
 	stats_set(slot, STATS_broken_since_ms, 0);
 	rate_limit_init(&t->rate_limit, config->rate);
@@ -47,26 +45,15 @@ void limits_done(struct limits *t)
 
 /* ---- the breakers of the routes -------------------------------------------------------------- */
 
-static void wake_retries(struct limits *t, uint64_t since_ms)
-{
-	t->wake_since_ms = t->wake_since_ms != 0 ? MIN(t->wake_since_ms, since_ms) : since_ms;
-}
-
 static void try_routes_now(struct limits *t)
 {
-	for (size_t i = 0; t->routes != NULL && i < t->config->n_routes; i++) {
-		struct stats_breaker *b = t->routes[i].breaker;
-		b->try_at_ms = 0;
-		if (stats_breaker_is_open(b))
-			wake_retries(t, b->since_ms);
-	}
+	for (size_t i = 0; t->routes != NULL && i < t->config->n_routes; i++)
+		t->routes[i].breaker->try_at_ms = 0;
 }
 
 /* They stay open over a reload, which may not have fixed anything. */
 void limits_watch_routes(struct limits *t, struct stats *stats)
 {
-	if (t->config->breaker_failures != 0)
-		return;
 	t->routes = xcalloc(t->config->n_routes, sizeof *t->routes);
 	for (size_t i = 0; i < t->config->n_routes; i++)
 		t->routes[i].breaker =
@@ -77,18 +64,16 @@ void limits_watch_routes(struct limits *t, struct stats *stats)
 static void note_route(struct limits *t, struct route_watch *r, const char *name)
 {
 	const bool is_open = stats_breaker_is_open(r->breaker);
-	if (is_open == (r->open_since_ms != 0))
+	if (is_open == r->is_open)
 		return;
-	if (is_open) {
+	r->is_open = is_open;
+	if (is_open)
 		log_event(L_WARNING, "breaker_open", LS("queue", t->config->queue),
 			LS("route", name),
 			LS("next", "failures do not count as attempts until a message is done"));
-	} else {
+	else
 		log_event(
 			L_INFO, "breaker_closed", LS("queue", t->config->queue), LS("route", name));
-		wake_retries(t, r->open_since_ms);
-	}
-	r->open_since_ms = is_open ? r->breaker->since_ms : 0;
 }
 
 static void update_routes(struct limits *t, uint64_t now_ms)
@@ -98,8 +83,7 @@ static void update_routes(struct limits *t, uint64_t now_ms)
 	for (size_t i = 0; t->routes != NULL && i < t->config->n_routes; i++) {
 		const char *name = t->config->routes[i]->name;
 		note_route(t, &t->routes[i], name);
-		if (t->routes[i].open_since_ms == 0 ||
-			now_ms >= t->routes[i].breaker->shown_until_ms)
+		if (!t->routes[i].is_open || now_ms >= t->routes[i].breaker->shown_until_ms)
 			continue;
 		if (name != NULL)
 			buf_addf(&names, "%s \"%s\"", n == 0 ? "" : ",", name);
@@ -245,16 +229,28 @@ static void note_done(struct limits *t, uint64_t tag)
 		return;
 	log_event(L_INFO, "breaker_closed", LS("queue", t->config->queue));
 	stats_set(t->slot, STATS_broken_since_ms, 0);
-	wake_retries(t, t->breaker.since_ms);
 }
 
-void limits_try_now(struct limits *t)
+void limits_start_afresh(struct limits *t)
 {
 	try_routes_now(t);
-	if (!t->breaker.is_open)
+	breaker_reset(&t->breaker);
+	stats_set(t->slot, STATS_broken_since_ms, 0);
+}
+
+/* Only an operator may shorten the delays of the messages that have failed meanwhile. */
+void limits_note_resumed(struct limits *t, int64_t resumed_at, bool is_first)
+{
+	uint64_t since_ms = t->breaker.is_open ? t->breaker.since_ms : UINT64_MAX;
+	const bool is_new = resumed_at != t->resumed_at && !is_first;
+	t->resumed_at = resumed_at;
+	if (!is_new)
 		return;
-	t->breaker.try_at_ms = 0;
-	wake_retries(t, t->breaker.since_ms);
+	for (size_t i = 0; t->routes != NULL && i < t->config->n_routes; i++)
+		if (t->routes[i].is_open)
+			since_ms = MIN(since_ms, t->routes[i].breaker->since_ms);
+	t->wake_since_ms = since_ms != UINT64_MAX ? since_ms : 0;
+	limits_start_afresh(t);
 }
 
 void limits_note_delivery_task(struct limits *t)
@@ -278,7 +274,7 @@ static void count_failures(struct limits *t, enum outcome v)
 	const bool is_stuck =
 		v == OUTCOME_BEHIND && (t->breaker.in_row != 0 || !delays_on_purpose(t->config));
 	if (is_stuck || outcome_traits[v].is_failure || v == OUTCOME_OWN_FAILURE ||
-		v == OUTCOME_SET_BACK)
+		v == OUTCOME_SET_BACK || v == OUTCOME_UNCOUNTED)
 		stats_add(t->slot, STATS_failed_in_row, 1);
 }
 
@@ -300,7 +296,7 @@ void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_
 		log_event(L_ERROR, "breaker_open", LS("queue", t->config->queue),
 			LU("parked_in_a_row", t->breaker.in_row),
 			LU("try_every_ms", t->breaker.pause_ms),
-			LS("next", "paused; one message is tried at a time until one is done"));
+			LS("next", "paused; twice as many messages are tried after each pause"));
 	}
 }
 
@@ -320,11 +316,8 @@ void limits_note_answer(struct limits *t, bool is_retry, enum outcome v, uint64_
 		backpressure_answered(&t->backpressure, v == OUTCOME_DONE, now_ms);
 	if (v == OUTCOME_DONE) {
 		t->refused_groups = 0;
-		stats_set(t->slot, STATS_failed_in_row, 0);
-	}
-	/* For a number in breaker.failures, only a delivery ends a row of failures. */
-	if (v == OUTCOME_DONE && (t->breaker.is_open || t->config->breaker_failures == 0))
 		note_done(t, 0);
+	}
 }
 
 void limits_check_parked(struct limits *t, uint32_t counted)

@@ -203,7 +203,7 @@ struct limit limit_of_outage(const struct pause *p, const struct limit_facts *f)
 /* Holds what the consumer has last seen of the circuit breaker of a route. */
 struct route_watch {
 	struct stats_breaker *breaker;
-	uint64_t open_since_ms; /* Is 0 while the breaker is closed. */
+	bool is_open;
 };
 
 struct limits {
@@ -230,8 +230,10 @@ void limits_done(struct limits *t);
 /* Advances the slow start and the pause.  The loop calls this function once in each step. */
 enum pause_action limits_update(struct limits *t, const struct limit_facts *f, bool is_draining);
 
-/* Lets an open breaker try a delivery and its retries at once. */
-void limits_try_now(struct limits *t);
+/* Ends the pause of the queue, and lets each route with an open breaker make its next call. */
+void limits_start_afresh(struct limits *t);
+/* Takes consumer.resumed_at from a summary. */
+void limits_note_resumed(struct limits *t, int64_t resumed_at, bool is_first);
 
 /* Notes that a worker has got deliveries, which may test an open breaker. */
 void limits_note_delivery_task(struct limits *t);

@@ -19,7 +19,7 @@ void conclude_failed(struct worker *w, struct job *job)
 	RUN_STAGES(w, at_failure, job, &park);
 	park.attached = &job->run->attached;
 	parking_store(w, job, &park);
-	breaker_spare(w, job);
+	breaker_refine(w, job, &park);
 }
 
 /* ---- after COMMIT ---------------------------------------------------------------------------- */

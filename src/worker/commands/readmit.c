@@ -26,6 +26,7 @@ static struct job job_of(const struct due *due)
 		.key_for_handler = due->replay.id != 0 ? due->replay.key : due->called_key,
 		.is_key_given = due->replay.id != 0,
 		.was_refused = due->was_unanswered,
+		.was_held = bytes_equal(due->reason, bytes_str(park_reason_name(PARK_BREAKER))),
 		.is_in_queue_order = due->attempts == 1 &&
 			bytes_equal(due->reason, bytes_str(park_reason_name(PARK_REDELIVERED))),
 		.was_accepted = due->was_accepted,

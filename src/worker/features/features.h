@@ -10,16 +10,14 @@
 
 /* Counts a job that has its final outcome for the breaker of its route. */
 void breaker_note(const struct worker *w, const struct job *job);
-/* Notes a failure that does not open the breaker, but may be a sign of a broken handler. */
-void breaker_note_sign(const struct worker *w, const struct config_route *route);
 /* Notes that a service is busy.  Returns true if that holds back only the job's route. */
 bool breaker_takes_refusal(const struct worker *w, const struct job *job, uint64_t least_ms);
 /* Returns true if jobs[i] may not make its outside call now.  It is then left out. */
 bool breaker_holds(struct worker *w, struct job **jobs, size_t i);
 /* Returns whether other messages fail, too, so that the crash of a retry does not count. */
 bool breaker_excuses_crash(const struct worker *w, const struct config_route *route);
-/* Changes the outcome of a parked failure that says nothing about the handler. */
-void breaker_spare(const struct worker *w, struct job *job);
+/* Changes the outcome of a parked failure that counts for one level of the breaker, or for none. */
+void breaker_refine(const struct worker *w, struct job *job, const struct park *park);
 
 /* ---- delay.c --------------------------------------------------------------------------------- */
 

@@ -86,11 +86,9 @@ static void count_failure(struct worker *w, struct job *job)
 		return;
 	}
 	*g = (struct failing_group){id, g->id == id ? g->in_row + 1 : 1};
-	if (g->in_row > 1) {
+	if (g->in_row > 1)
 		parking_refine(job, OUTCOME_OWN_FAILURE);
-		breaker_note_sign(w, job->route);
-	}
-	if (g->in_row >= config_breaker_failures(w->consumer))
+	if (g->in_row >= STATS_BREAKER_FAILURES)
 		(void)hold_group(w, buf_bytes(&group), w->consumer->breaker_pause_ms,
 			"its messages were parked one after another");
 }

@@ -334,7 +334,7 @@ static void conclude_program(struct worker *w, struct job *job)
 	outcome_dispose(job->route, job->run, job->attempts, random_u32(), &park);
 	park.attached = &job->run->attached;
 	earlier_commits_park(w, job, park);
-	breaker_spare(w, job);
+	breaker_refine(w, job, &park);
 }
 
 static void conclude_all(struct worker *w, struct real_run *r)

@@ -117,6 +117,7 @@ struct job {
 	enum turn turn;
 	bool is_left_out;       /* The job does not run, or not again, so its outcome is final. */
 	bool is_held;           /* It does not run, because the breaker of its route is open. */
+	bool was_held;          /* It was parked for that reason. */
 	bool has_turn;          /* It may make the call that such a breaker allows in a pause. */
 	bool is_returned;       /* The consumer has got it back before the end of its frame. */
 	bool is_in_queue_order; /* It was parked near the delivery limit, and has not run yet. */

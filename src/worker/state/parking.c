@@ -131,12 +131,6 @@ static enum outcome conclude_delayed(
 	return park->reason == PARK_GROUP ? OUTCOME_QUEUED : OUTCOME_DELAYED;
 }
 
-/* With `breaker.failures: auto`, bad data does not open the breaker of its route. */
-enum outcome parking_outcome_of_bad_data(const struct worker *w)
-{
-	return w->consumer->breaker_failures == 0 ? OUTCOME_INVALID : OUTCOME_PARKED;
-}
-
 static enum outcome conclude_answer(
 	struct worker *w, const struct job *job, const struct park *park, enum park_outcome outcome)
 {
@@ -159,7 +153,7 @@ static enum outcome conclude_answer(
 		log_parked(w, level_of(park), "parked", park, reason, detail);
 		if (park->reason <= PARK_UNDECODABLE ||
 			(park->reason == PARK_REJECTED && job->run == NULL))
-			return parking_outcome_of_bad_data(w);
+			return OUTCOME_INVALID;
 		return park->reason == PARK_NO_ROUTE ? OUTCOME_UNROUTED : OUTCOME_PARKED;
 	case PARK_MISMATCH:
 		span_fail(job->span, bytes_str("mismatch"));
@@ -169,7 +163,7 @@ static enum outcome conclude_answer(
 			"a message was parked as mismatch: its key is known with other content");
 		log_parked(w, L_WARNING, "parked", park, "mismatch",
 			"the key is known with other content");
-		return parking_outcome_of_bad_data(w);
+		return OUTCOME_INVALID;
 	case PARK_UNRESOLVED:
 		span_fail(job->span, bytes_str("unresolved"));
 		parking_note_unresolved(w, job->route);

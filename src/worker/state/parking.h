@@ -46,8 +46,6 @@ void parking_store_unhandled(
 void parking_store_pieces(struct worker *w, struct job *job, const struct park *park);
 /* Replaces OUTCOME_PARKED, and no other outcome, by one that says more about the parking. */
 void parking_refine(struct job *job, enum outcome outcome);
-/* Returns the outcome of a message that was parked because of its own content. */
-enum outcome parking_outcome_of_bad_data(const struct worker *w);
 /* Parks deliveries with one commit, and sets their outcomes.  The session must be open.
  * If it returns false, the caller must park the deliveries one by one. */
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n);

@@ -37,12 +37,15 @@ def hanging_messages(bank, act, count=5):
     yield (count + 3) * TIMEOUT_S
 
 
-def broken_handler(bank, damage, repair, cause, seconds=LONG_S, every_s=None):
+def broken_handler(bank, damage, repair, cause, seconds=LONG_S, every_s=None, may_fail="false"):
+    """`may_fail` is the condition of the messages that an operator must retry after the repair."""
     bank.expect(cause, 1.5 * PAUSE_S, keeps_order=False)
     bank.every_s = every_s or bank.every_s
     bank.sql(damage)
     yield seconds
     bank.sql(repair)
+    if gives_up := bank.sql(f"SELECT id FROM messaging.parked WHERE state = 'failed' AND ({may_fail})"):
+        bank.ctl("parked", "retry", *(str(number) for number, in gives_up), "--yes")
     bank.repaired()
 
 
@@ -62,8 +65,16 @@ def partner_is_down_at_night(bank):
     return partner_is_down(bank, every_s=240 / FACTOR)
 
 
+def partner_is_down_for_one_tenant(bank):
+    """The breaker does not open, so the first messages fail when all of retry.delays have passed."""
+    bank.expect("parked as|held back", 660 / FACTOR)
+    return partner_is_down(bank, may_fail=f"changed_at > parked_at + interval '{0.8 * 670 / FACTOR} s'")
+
+
 def always_crashes(bank):
-    return broken_handler(bank, "UPDATE world SET act = 'crash'", "UPDATE world SET act = ''", "signal 9", 2 * SHORT_S)
+    """The first messages reach crash_limit before the breaker opens."""
+    return broken_handler(bank, "UPDATE world SET act = 'crash'", "UPDATE world SET act = ''", "signal 9", 2 * SHORT_S,
+                          may_fail="id IN (SELECT id FROM messaging.parked ORDER BY id LIMIT 9)")
 
 
 def locked_row(bank):

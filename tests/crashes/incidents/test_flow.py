@@ -6,7 +6,7 @@ import random
 import unittest
 
 from bank import Bank
-from incidents import CROSSED, INCIDENTS, full_disk
+from incidents import CROSSED, INCIDENTS, full_disk, partner_is_down_for_one_tenant
 
 SETTINGS = {"": {}, "_with_two_workers": {"workers": 2}, "_with_auto_workers": {"workers": "auto"},
             "_with_an_order": {"order": {"entity": "json:/account"}}}
@@ -34,7 +34,7 @@ def add_all():
         for settings in SETTINGS if name in WITH_ALL_SETTINGS else [""]:
             add(Alone, name, [incident], settings)
     for settings in FEW:
-        add(Alone, "a_partner_that_is_down", [INCIDENTS["a_partner_that_is_down"]], settings)
+        add(Alone, "a_partner_that_is_down", [partner_is_down_for_one_tenant], settings)
     pairs = list(itertools.product(itertools.combinations(CROSSED, 2), SETTINGS))
     for names, settings in random.Random(os.environ.get("INBOXD_TEST_TURN", "0")).sample(pairs, PAIRS):
         add(Pairs, "_and_".join(names), [CROSSED[name] for name in names], settings)

@@ -16,7 +16,7 @@ def await_status(bank, text):
 
 
 class Breaker(unittest.TestCase):
-    def try_at_once(self, action):
+    def break_route(self):
         bank = Bank(self, **LONG).open()
         bank.sql("UPDATE world SET act = 'retry'")
         for _ in range(30):
@@ -24,20 +24,21 @@ class Breaker(unittest.TestCase):
         await_status(bank, "breaker open")
         bank.wait_for(lambda: bank.count("messaging.parked WHERE next_at > now() + '5 min'") == 30, "all retries")
         bank.sql("UPDATE world SET act = ''")
-        action(bank)
-        bank.wait_for(lambda: bank.count("entry") == 30, "all messages", seconds=30)
+        return bank
 
     def test_resume_tries_at_once(self):
-        self.try_at_once(lambda bank: bank.ctl("resume", "bank"))
+        bank = self.break_route()
+        bank.ctl("resume", "bank")
+        bank.wait_for(lambda: bank.count("entry") == 30, "all messages", seconds=30)
 
-    def test_a_reload_tries_at_once(self):
-        self.try_at_once(lambda bank: bank.daemon.reload())
-
-    def test_so_does_one_that_replaces_the_consumer(self):
-        def change(bank):
-            bank.configure({**bank.servers, "consumers": {"bank": {**bank.consumer, "workers": 2}}})
-            bank.daemon.reload()
-        self.try_at_once(change)
+    def test_neither_a_success_nor_a_reload_shortens_a_delay(self):
+        bank = self.break_route()
+        bank.daemon.reload()
+        bank.send()
+        bank.wait_for(lambda: "event=breaker_closed" in bank.log(), "the closing")
+        bank.send()
+        bank.wait_for(lambda: bank.count("entry") == 2, "both new messages")
+        self.assertEqual(bank.count("messaging.parked WHERE next_at > now() + '5 min'"), 30)
 
     def test_a_violated_policy_is_no_missing_privilege(self):
         bank = Bank(self, retry={"delays": ["100ms"]}).open()
@@ -58,7 +59,7 @@ class Breaker(unittest.TestCase):
                 for _ in range(30):
                     bank.send(act="reject")
                 await_status(bank, state)
-                bank.wait_for(lambda bank=bank, parked=parked: bank.count("messaging.parked") == parked)
+                bank.wait_for(lambda bank=bank, parked=parked: bank.count("messaging.parked") >= parked)
                 bank.wait_for(lambda bank=bank: bank.status().code == 1, "the exit code 1", seconds=30, every_s=0.5)
 
 

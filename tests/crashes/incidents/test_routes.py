@@ -3,6 +3,7 @@
 import itertools
 import time
 import unittest
+import urllib.request
 
 import harness
 from bank import SCHEMA, compile_plugin, tested_build
@@ -23,7 +24,9 @@ class Shop(Site):
         self.declare("q")
         routes = {"book": {"handler": "bank"},
                   "call": {"handler": "http", "options": {"url": endpoint.url, "statuses": {"503": "busy"}}}}
+        self.web = self.reserve_port()
         self.configure({"handlers": {"directory": [harness.shared("bank", compile_plugin), self.build.handlers]},
+                        "web": {"listen": f"127.0.0.1:{self.web}"},
                         "consumers": {"q": {"queue": "q", "route": "property:type", "routes": routes,
                                             "breaker": {"pause": f"{PAUSE_S}s"}, **settings}}})
         self.ctl("migrate")
@@ -114,7 +117,28 @@ class Runs(unittest.TestCase):
         self.assertGreater(shop.queued("q"), 25)
 
     def test_a_thousand_failures_pause_the_queue(self):
-        self.pause_after(1000, Shop(self, breaker={}), act="retry")
+        self.pause_after(1000, Shop(self, breaker={}, routes={"book": {"handler": "bank"}}), act="retry")
+
+    def test_but_a_broken_route_stops_no_other_and_leaves_the_daemon_ready(self):
+        shop = Shop(self, breaker={"failures": 50, "pause": "1h"}, parked={"max": 100})
+        shop.sql("UPDATE world SET act = 'retry'")
+        shop.send("book", 300)
+        shop.send("call")
+        shop.wait_for(lambda: shop.calls, "the other route")
+        shop.await_status('the route "book"')
+        self.assertEqual(shop.ctl("status", status=None).returncode, 1)
+        with urllib.request.urlopen(f"http://127.0.0.1:{shop.web}/readyz") as answer:
+            self.assertEqual(answer.status, 200)
+        shop.sql("UPDATE world SET act = ''")
+        shop.wait_for(lambda: shop.count("entry") == 300, "all messages", seconds=45)
+
+    def test_resume_starts_afresh(self):
+        shop = Shop(self, breaker={"failures": 20, "pause": "1h"})
+        shop.send("book", 35, act="reject")
+        shop.send("book")
+        shop.await_status("one is tried at a time")
+        shop.ctl("resume", "q")
+        shop.wait_for(lambda: shop.count("entry") == 1, "the good message")
 
     def test_so_do_a_thousand_invalid_messages(self):
         self.pause_after(1000, Shop(self, breaker={}), act="reject")

@@ -650,8 +650,8 @@ def limits_hold_for_delayed(record: Record) -> Iterator[Violation]:
             begun = min(record.due_at[row.content] for row in rows)
             if any(call.answer == 200 and call.ended > begun for call in record.calls if call.begun < snapshot.ended):
                 return
-            rows = rows[math.ceil((max(failed_at.setdefault(row.id, row.changed_at) for row in rows) - begun) /
-                                  BREAKER_PAUSE_S):]
+            pauses = (max(failed_at.setdefault(row.id, row.changed_at) for row in rows) - begun) / BREAKER_PAUSE_S
+            rows = rows[2 ** max(math.ceil(pauses), 0) - 1:]
         if len(rows) > allowed:
             yield Violation(f"more than {allowed} delayed messages fail in spite of the limit {LIMIT}")
 

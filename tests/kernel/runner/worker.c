@@ -236,7 +236,7 @@ static void configure(const char *consumer)
 		"database: {conninfo: '%s port=%d sslmode=disable gssencmode=disable "
 		"%s', schema: " SCRIPT_SCHEMA ", %s}\n"
 		"defaults: {handler_timeout: 1m, batch: {max: 100, time: 90s}, "
-		"breaker: {failures: 10}, retry: {immediate: 1, delays: [5m], jitter: 0%%}}\n"
+		"retry: {immediate: 1, delays: [5m], jitter: 0%%}}\n"
 		"consumers: {main: {%s%s%s}}\n",
 		w.top, built("handlers"), built("tests/handlers"),
 		environment("INBOXD_TEST_CONNINFO"), statements_port(),
@@ -603,11 +603,10 @@ static void run_breaker(char *state)
 {
 	(void)start();
 	struct stats_slot *slot = stats_slot_take(w.process.stats, STATS_CONSUMER, "main", 0);
-	const bool is_open = strcmp(state, "open") == 0, is_failing = strcmp(state, "failing") == 0;
+	const bool is_open = strcmp(state, "open") == 0;
 	stats_set(slot, STATS_broken_since_ms, strcmp(state, "paused") == 0);
-	slot->breaker = (struct stats_breaker){.in_row = is_open ? STATS_BREAKER_FAILURES : 0,
-		.signs = is_open || is_failing ? 2 : 0,
-		.sign_at_ms = clock_ms()};
+	slot->breaker = (struct stats_breaker){
+		.in_row = is_open ? STATS_BREAKER_FAILURES : 0, .since_ms = is_open};
 }
 
 static void run_migration(char *nothing)

@@ -5,7 +5,7 @@
 
 static struct breaker closed_breaker(void)
 {
-	return (struct breaker){.limit = 3, .pause_ms = 1000, .max_parked = 100};
+	return (struct breaker){.limit = 3, .crash_limit = 10, .pause_ms = 1000, .max_parked = 100};
 }
 
 static struct breaker open_breaker(uint64_t now_ms)
@@ -68,6 +68,22 @@ START_TEST(tries_one_message_after_each_pause)
 	ck_assert(!breaker_parked(&b, 0, 1700));
 	ck_assert(!breaker_lets_through(&b, 2699));
 	ck_assert(breaker_lets_through(&b, 2700));
+}
+END_TEST
+
+START_TEST(tries_twice_as_many_after_each_pause)
+{
+	struct breaker b = open_breaker(0);
+	for (uint64_t pause = 1, expected = 1; pause <= 6; pause++, expected *= 2) {
+		uint64_t tried = 0;
+		for (; breaker_lets_through(&b, pause * 1000); tried++) {
+			breaker_try(&b);
+			(void)breaker_parked(&b, 0, pause * 1000);
+		}
+		ck_assert_uint_eq(tried, expected);
+	}
+	breaker_reset(&b);
+	ck_assert(!breaker_parked(&b, 0, 0) && breaker_lets_through(&b, 0));
 }
 END_TEST
 
@@ -145,7 +161,7 @@ END_TEST
 
 UNIT_SUITE("consumer/breaker", opens_at_the_limit_and_says_so_once,
 	one_that_is_done_begins_the_row_anew, few_crashes_open_it_only_before_the_first_success,
-	tries_one_message_after_each_pause,
+	tries_one_message_after_each_pause, tries_twice_as_many_after_each_pause,
 	those_that_were_under_way_when_it_opened_do_not_put_the_try_off, closes_when_one_is_done,
 	a_try_that_tells_nothing_is_followed_by_another_at_once,
 	while_it_is_closed_nothing_is_a_try, what_is_late_does_not_count_for_the_row,

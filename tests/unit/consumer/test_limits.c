@@ -139,11 +139,10 @@ START_TEST(the_count_of_the_database_replaces_our_own)
 }
 END_TEST
 
-START_TEST(a_retry_that_is_done_closes_an_open_breaker_but_ends_no_row_of_failures)
+START_TEST(a_retry_that_is_done_closes_an_open_breaker)
 {
 	begin();
 	limits_note_outcome(&t, 1, OUTCOME_PARKED, NOW_MS);
-	limits_note_answer(&t, true, OUTCOME_DONE, NOW_MS);
 	limits_note_outcome(&t, 2, OUTCOME_PARKED, NOW_MS);
 	limits_note_answer(&t, true, OUTCOME_PARKED, NOW_MS);
 	ck_assert(t.breaker.is_open);
@@ -268,7 +267,6 @@ UNIT_SUITE("consumer/limits", each_member_is_the_strictest_of_all_causes,
 	the_cap_is_the_work_of_a_second, only_a_default_prefetch_without_a_stated_order_has_a_cap,
 	with_an_order_to_keep_no_connection_begins_with_a_part_of_the_prefetch,
 	each_newly_parked_message_is_counted_but_only_failures_open_the_breaker,
-	the_count_of_the_database_replaces_our_own,
-	a_retry_that_is_done_closes_an_open_breaker_but_ends_no_row_of_failures,
+	the_count_of_the_database_replaces_our_own, a_retry_that_is_done_closes_an_open_breaker,
 	a_refusal_holds_the_consumer_until_a_retry_has_run,
 	the_prefetch_is_that_of_the_slow_start_unless_another_limit_is_stricter)

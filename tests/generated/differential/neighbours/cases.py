@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Describes the cases: a schema, limits on the role, and rounds, in each of which a backlog meets a neighbour."""
 import itertools
+import math
 import random
 from dataclasses import dataclass
 from typing import NamedTuple
@@ -169,9 +170,11 @@ class Case:
     has_updates: bool = True
     daemons: int = 1  # They start at the same time, and have the same configuration.
     queue_type: str = "classic"
+    pause_s: int = 30  # This is breaker.pause.
+    parked_max: int = 10000
 
     def __post_init__(self):
-        self.options = MODES[self.mode]
+        self.options = {**MODES[self.mode], "breaker": {"pause": f"{self.pause_s}s"}, "parked": {"max": self.parked_max}}
         self.workers = self.options.get("workers", 1)
         self.pace_s = self.pace_s or (PACE_S if self.mode == "four" else 0)
 
@@ -182,6 +185,12 @@ class Case:
             lines += [f"round {number}: {hold.begin}; after {hold.seconds} s {hold.end}" for hold in each.holds]
             lines += [f"round {number}: {text}" for text in runs[:6] + ["..."] * (len(runs) > 6)]
         return "\n".join(lines)
+
+    def pauses_s(self):
+        """Returns for how long the pauses of the queue may delay a good message.  Each doubles the tries."""
+        runs = (len(list(run)) for each in self.rounds
+                for kind, run in itertools.groupby(message.kind for message in each.extra) if kind == "bad")
+        return self.pause_s * sum(math.ceil(math.log2(max(count - 998, 1))) for count in runs)
 
     def catching(self, statement):
         return f"BEGIN {statement}; EXCEPTION WHEN {self.catcher[1]} THEN NULL; END"
@@ -257,7 +266,11 @@ FIXED = {
     "every_class_is_raised": flowing(between([raising(code, 12) for code in CLASSES], 2)),
     "misleading_codes_are_raised": flowing(between([raising(code, 12) for code in MISLEADING], 2)),
     "long_run_of_failures": flowing(between([raising("P0001", 900)], 20), modes=["one"]),
+    "longer_run_of_invalid_messages": flowing(between([violating("23514", 1100)], 50), pause_s=1, modes=["one"]),
+    "bursts_come_before_their_customer": {
+        "rounds": [Round([], between([violating("23503", 12)], 30), quiet_s=3)] * 7, "has_updates": False},
     "endpoint_of_one_route_is_down": flowing(between([calling(12)] * 3, 20)),
+    "one_route_exceeds_parked_max": flowing(between([calling(250)] * 2, 20), parked_max=200),
     "listener_hears_a_backlog": flowing(between([[]], 1500), has_listener=True),
     "cached_lookup": flowing(readings(range(4), 1500)),
     **{f"two_daemons_on_a_{kind}_queue": beside(lock_rows(17), daemons=2, queue_type=kind, modes=["order"])
@@ -272,6 +285,8 @@ def fixed():
 
 def generated(seed):
     """Returns a case of up to three rounds, whose neighbours take at most 40 s in all."""
+    if seed % 5 == 4:
+        return outage(seed)
     draw = random.Random(seed)
     catcher = draw.choice([(None, None), *CATCHERS])
     limits = [name for name in LIMITS if name not in CATCHES.get(catcher[1], ()) and draw.random() < 0.25]
@@ -289,3 +304,20 @@ def generated(seed):
                 queues=draw.random() < 0.5, has_unused_catcher=draw.random() < 0.2,
                 daemons=2 if mode == "order" and draw.random() < 0.7 else 1, queue_type=draw.choice(QUEUE_TYPES),
                 has_listener=draw.random() < 0.5)
+
+
+def outage(seed):
+    """Returns a case in which bursts of any length fail, on one route or on two, and good messages follow each."""
+    draw = random.Random(seed)
+    has_calls = draw.random() < 0.5
+    lengths = [draw.randint(1, 40) for _ in range(draw.randint(3, 7))] + [draw.choice([150, 600, draw.randint(990, 1300)])]
+    rounds = []
+    for count in draw.sample(lengths, len(lengths)):
+        bursts = [violating("23503", count), raising("P0001", count)]
+        if has_calls:  # Only the messages of a broken route may exceed parked.max.
+            bursts += [calling(count)] * 2
+        else:
+            bursts.append(violating("23514", count))
+        rounds.append(Round([], between([draw.choice(bursts)], draw.randint(1, 30)), quiet_s=draw.choice([0, 1, 3])))
+    return Case([*MODES][seed % len(MODES)], rounds, has_updates=False, queue_type=draw.choice(QUEUE_TYPES),
+                pause_s=draw.choice([1, 2]), parked_max=500 if has_calls else 10000)

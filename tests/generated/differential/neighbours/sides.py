@@ -141,6 +141,10 @@ class Inboxd(Side):
     def parked(self):
         return {int(key) for key, in self.sql("SELECT key FROM messaging.parked_view")}
 
+    def given_up(self):
+        return {int(key) for key, in self.sql("SELECT key FROM messaging.parked_view WHERE state = 'failed' AND "
+                                              "attempts > 1")}
+
 
 class NotYet(Exception):
     """The order of a line has not arrived."""

@@ -57,9 +57,12 @@ def differences(name, case, backlogs, inboxd, plain):
     if used := {n: attempt - 1 for n, attempt, _ in ours if attempt > 1 and n in good - excused}:
         yield f"attempts: {len(used)} good messages have used {sum(used.values())}, such as {sorted(used)[:5]}"
 
+    if given_up := inboxd.given_up():  # No case lasts as long as retry.delays.
+        yield f"retries: {len(given_up)} messages have failed for good too soon, such as {sorted(given_up)[:5]}"
+
     plain_s = {n: seconds for n, _, seconds in theirs}
     longer_s = {n: seconds - plain_s[n] for n, _, seconds in ours if n in good}
-    bound_s = (SLACK_S + PARKING_S * len(bad)) * (1 + max(inboxd.overload, plain.overload))
+    bound_s = (SLACK_S + PARKING_S * len(bad)) * (1 + max(inboxd.overload, plain.overload)) + case.pauses_s()
     if case.workers > 1 and poolers.under_test():  # Nobody makes way while all sessions of the pool wait for a lock.
         bound_s += max(each.seconds for each in case.rounds)
     if slow := [n for n in longer_s if longer_s[n] > bound_s]:
