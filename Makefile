@@ -112,7 +112,7 @@ PLUGIN_LDFLAGS := $(filter --coverage,$(MODE)) $(SANITIZERS) -shared $(HARDENING
 
 # ---- what is built ---------------------------------------------------------------------------
 ROOMS := base stats message config ipc mq db inbox host plugin relay
-ROLES := supervisor consumer worker publisher janitor web tracer check dev
+ROLES := supervisor consumer worker publisher janitor observer web tracer check dev
 sources_in = $(sort $(wildcard $(1:%=src/%/*.c) $(1:%=src/%/*/*.c)))
 LIB_SRC := $(call sources_in,$(ROOMS))
 ROLE_SRC := $(call sources_in,$(ROLES))

@@ -31,6 +31,8 @@ database:
   #synchronous_commit: on
   # A pooler needs no setting.  With false, no statement stays prepared:
   #prepared_statements: true
+  # session, if a pooler has that mode:
+  #pool_mode: transaction
   #connect_timeout: 10s
   # Further workers leave a tenth of the connections free.  A lower budget:
   # max_connections: 50

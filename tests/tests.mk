@@ -427,7 +427,7 @@ check-poolers:
 
 .PHONY: check-installation
 check-installation:
-	$(call prepare,check,all $(B)/tests/bench/distance)
+	$(call prepare,poolers,all $(B)/tests/bench/distance)
 	$(PYTHON_RUN) $(NO_DISK) --set max_connections=400 $(B) tests/features/installation $(SUITES)
 
 .PHONY: check-plugins

@@ -9,6 +9,10 @@
 
 #include <stdint.h>
 
+/* Pgpool-II sends a query that begins so to the primary.  Otherwise it looks up each function in
+ * the catalog, and in the middle of a pipeline that can make it hang. */
+#define SQL_FOR_PRIMARY "/*NO LOAD BALANCE*/"
+
 /* Name a built-in operator, whatever the search path is.  All operators that are written so have
  * one precedence, and are applied from left to right. */
 #define SQL_OP(name) " OPERATOR(pg_catalog." name ") "

@@ -8,16 +8,15 @@
 enum link_kind {
 	LINK_UNKNOWN,
 	LINK_DIRECT,
-	LINK_FORWARDED, /* The server has another port, but the session is as a direct one. */
-	LINK_SESSION_POOLER,
-	LINK_KEEPING_POOLER, /* It is in transaction mode, and keeps prepared statements. */
-	LINK_POOLER,         /* It is in transaction mode, or must be treated so. */
+	LINK_PROXY,          /* The session is ours, but it may come from a pool. */
+	LINK_KEEPING_POOLER, /* Sessions count as shared, and the pooler keeps our statements. */
+	LINK_POOLER,         /* Sessions count as shared. */
 	LINK_COUNT,
 };
 
-static inline bool link_is_pooled(enum link_kind link)
+static inline bool link_is_shared(enum link_kind link)
 {
-	return link >= LINK_SESSION_POOLER;
+	return link >= LINK_KEEPING_POOLER;
 }
 
 static inline const char *link_text(enum link_kind link)
@@ -25,11 +24,9 @@ static inline const char *link_text(enum link_kind link)
 	static const char *const texts[LINK_COUNT] = {
 		[LINK_UNKNOWN] = "",
 		[LINK_DIRECT] = "direct",
-		[LINK_FORWARDED] = "through a forwarded port, or a proxy such as Pgpool-II",
-		[LINK_SESSION_POOLER] = "through a pooler in session mode",
-		[LINK_KEEPING_POOLER] =
-			"through a pooler in transaction mode, with prepared statements",
-		[LINK_POOLER] = "through a pooler in transaction mode, without prepared statements",
+		[LINK_PROXY] = "through a proxy, in sessions of their own",
+		[LINK_KEEPING_POOLER] = "through a pooler, with prepared statements",
+		[LINK_POOLER] = "through a pooler, without prepared statements",
 	};
 	return link < LINK_COUNT ? texts[link] : "";
 }

@@ -31,12 +31,13 @@ struct need {
 	int64_t first;   /* Counts the sessions of one worker for each consumer. */
 	int64_t workers; /* Counts those of the least numbers of workers. */
 	int64_t most;    /* Counts those of the greatest numbers. */
-	int64_t others;  /* Counts those of the janitor, the publishers and the page. */
+	int64_t others;  /* Counts those of the janitor, the observer, the publishers and the page.
+			  */
 };
 
 static struct need need_of(const struct config *config, const struct config_database *database)
 {
-	struct need n = {.others = 1};
+	struct need n = {.others = 2};
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		const struct config_consumer *c = config->consumers[i];
 		const int64_t each = c->database == database ? sessions_of_worker(c) : 0;
@@ -77,23 +78,21 @@ static void check_database(
 	struct db_conn *db = NULL;
 	struct err err;
 	findings_about(f, "database", database->name);
-	if (database->max_connections != 0 && n.workers > database->max_connections)
+	if (database->max_connections != 0 && n.workers + n.others > database->max_connections)
 		findings_add(f, FINDING_WARNING, "connections",
-			"the workers need %" PRId64 " connections, but max_connections is %" PRIu32
+			"inboxd needs %" PRId64 " connections, but max_connections is %" PRIu32
 			"; each consumer still gets one worker" FINDING_NEXT
 			"raise that option, or set workers: auto",
-			n.workers, database->max_connections);
+			n.workers + n.others, database->max_connections);
 	if (findings_is_away(f, database) || f->lacks_secrets ||
 		db_conn_open(database, "inboxd --check",
 			(struct db_limits){.statement_ms = STATEMENT_MS, .is_check = true}, &db,
 			&err) != RC_OK)
 		return;
-	if (!link_is_pooled(db_link(db))) {
-		if (db_read_connection_limit(db, &limit, &err) == RC_OK)
-			compare(f, n, &limit);
-		else
-			findings_add(f, FINDING_SKIPPED, "connections", "%s", err.text);
-	}
+	if (db_read_connection_limit(db, &limit, &err) != RC_OK)
+		findings_add(f, FINDING_SKIPPED, "connections", "%s", err.text);
+	else if (!link_is_shared(db_link(db))) /* A pool may need fewer. */
+		compare(f, n, &limit);
 	db_conn_close(db);
 }
 

@@ -126,19 +126,6 @@ static enum rc check_rival(
 	return RC_OK;
 }
 
-static void check_pooled_settings(
-	struct findings *f, const struct config_database *database, struct db_conn *db)
-{
-	AUTO(buf) struct buf names = {0};
-	db_find_settings_of_others(db, &names);
-	if (names.size != 0)
-		findings_add(f, FINDING_WARNING, "settings",
-			"connect_query or another client has set %s in a pooled session of "
-			"database \"%s\", and inboxd resets that for all clients" FINDING_NEXT
-			"use ALTER ROLE … SET, or give inboxd a pool of its own",
-			buf_str(&names), database->name);
-}
-
 /* place: NULL for all but the last host of the consumer. */
 static void check_database(struct findings *f, const struct config_consumer *c, struct host *host,
 	const struct mq_place *place, struct transactions_check *transactions)
@@ -155,7 +142,6 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	limits.is_check = true;
 	enum rc rc = db_conn_open(c->database, "inboxd --check", limits, &db, &err);
 	if (rc == RC_OK) {
-		check_pooled_settings(f, c->database, db);
 		inbox_init(&inbox, db, c);
 		rc = inbox_check_schema(&inbox, &err);
 	} else if (rc == RC_UNAVAILABLE) {

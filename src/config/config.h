@@ -61,9 +61,10 @@ struct config_database {
 	char *schema;             /* NULL: the database decides, see db/default_schema.h */
 	char *synchronous_commit; /* on, remote_apply, remote_write, local */
 	bool prepared_statements; /* false also says that a pooler may share the session */
+	enum { POOL_TRANSACTION, POOL_SESSION } pool_mode;
 	bool outbox;              /* is published, whether a consumer needs that or not */
 	uint32_t connect_timeout_ms;
-	uint32_t max_connections; /* of all workers; 0: only the server limits them */
+	uint32_t max_connections; /* of the daemon; 0: only the server limits them */
 };
 
 /* The configured password belongs to the configured login, and is dropped with it. */
@@ -380,6 +381,7 @@ enum config_part {
 	CONFIG_FOR_WORKER,    /* one consumer with its database, no broker; secrets shown */
 	CONFIG_FOR_PUBLISHER, /* a broker, a database and their schedules; secrets shown */
 	CONFIG_FOR_JANITOR,   /* all, but no broker and no handler's options; secrets shown */
+	CONFIG_FOR_OBSERVER,  /* the database that `only` names; secrets shown */
 	CONFIG_FOR_WEB,       /* the page's database, no broker or consumer; secrets shown */
 	CONFIG_FOR_TRACER,    /* traces only; secrets shown */
 };

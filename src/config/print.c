@@ -243,6 +243,7 @@ void config_print(const struct config *c, enum config_part part, const char *onl
 		[CONFIG_FOR_WORKER] = OPTION_OF_BROKER | OPTION_OF_SERVICE,
 		[CONFIG_FOR_PUBLISHER] = OPTION_OF_SERVICE,
 		[CONFIG_FOR_JANITOR] = OPTION_OF_BROKER | OPTION_OF_HANDLER | OPTION_OF_SERVICE,
+		[CONFIG_FOR_OBSERVER] = OPTION_OF_BROKER | OPTION_OF_SERVICE,
 		[CONFIG_FOR_WEB] = OPTION_OF_BROKER,
 		[CONFIG_FOR_TRACER] = OPTION_OF_BROKER | OPTION_OF_DATABASE | OPTION_OF_SERVICE,
 	};
@@ -262,6 +263,8 @@ void config_print(const struct config *c, enum config_part part, const char *onl
 		broker = strsep(&rest, "/");
 		database = rest;
 	}
+	if (part == CONFIG_FOR_OBSERVER)
+		database = only;
 	if (part == CONFIG_FOR_WEB)
 		database = c->web.database != NULL ? c->web.database->name : "";
 	print_section(&p, SECTION_TOP, c);
@@ -271,7 +274,7 @@ void config_print(const struct config *c, enum config_part part, const char *onl
 	if ((p.left_out & OPTION_OF_DATABASE) == 0)
 		print_sections(&p, "database", SECTION_DATABASE, (void *const *)c->databases,
 			c->n_databases, database);
-	if (pair == NULL && part != CONFIG_FOR_WEB && part != CONFIG_FOR_TRACER)
+	if (pair == NULL && part < CONFIG_FOR_OBSERVER)
 		print_sections(&p, "consumer", SECTION_CONSUMER, (void *const *)c->consumers,
 			c->n_consumers, only);
 	if (pair != NULL)

@@ -274,8 +274,8 @@ static void open_session(struct once *o)
 		&err);
 	if (db_is_shared(ctl->db) && !o->sockets.has_proxy_only)
 		ctl_fail(ctl, EX_CONFIG,
-			"a job needs a session of its own, which a pooler in transaction mode does "
-			"not give: connect directly, by --conninfo, or use --commit real");
+			"a job needs sessions of its own: connect directly, by --conninfo, or set "
+			"`pool_mode: session` if the pooler has that mode, or use --commit real");
 	o->attempt.db = ctl->db;
 	o->attempt.synchronous_commit = o->login.synchronous_commit;
 	const char *error = sockets_open(&o->sockets, db_raw_begin(ctl->db), false);

@@ -36,9 +36,7 @@ static enum rc log_in_and_ask(struct db_conn *c, const struct config_database *d
 	if (db_log_in(c, database, application_name, has_options, err) != RC_OK ||
 		check_session(c, err) != RC_OK)
 		return err->rc;
-	if (!c->limits.is_bare && db_find_link(c, database, err) != RC_OK)
-		return err->rc = RC_UNAVAILABLE;
-	return RC_OK;
+	return c->limits.is_bare ? RC_OK : db_find_link(c, database, err);
 }
 
 /* A proxy that takes a login only without options is a pooler, although it has passed the process
@@ -51,33 +49,31 @@ static enum rc add_options(struct db_conn *c, const struct config_database *data
 		return RC_OK;
 	if (is_direct || log_in_and_ask(c, database, application_name, false, err) != RC_OK)
 		return err->rc;
-	c->link = link_is_pooled(c->link) ? c->link : LINK_SESSION_POOLER;
+	c->is_pooled = true;
+	if (!link_is_shared(c->link) && database->pool_mode != POOL_SESSION)
+		c->link = LINK_POOLER;
 	return RC_OK;
 }
 
 /* RESET restores startup options, so handlers get our settings that way.  But a pooler may refuse
- * them, and so the first login only asks.
- *
- * Behind a pooler, only a program gets our settings for the session.  A wrong guess of the mode can
- * then not pass them to other clients of a plugin's pool. */
+ * them, and so the first login only asks. */
 static enum rc log_in(struct db_conn *c, const struct config_database *database,
 	const char *application_name, struct err *err)
 {
 	const bool wants_options = db_is_for_handlers(c->limits) && database->prepared_statements &&
-		!c->limits.is_bare;
+		database->pool_mode != POOL_SESSION && !c->limits.is_bare;
 	const bool is_sent = wants_options && c->limits.last_link != LINK_UNKNOWN &&
-		!link_is_pooled(c->limits.last_link);
+		!link_is_shared(c->limits.last_link);
 	if (log_in_and_ask(c, database, application_name, is_sent, err) != RC_OK)
 		return err->rc;
 	if (c->limits.is_bare)
 		return RC_OK;
-	if (!link_is_pooled(c->link) && wants_options && !is_sent &&
+	if (!c->is_pooled && wants_options && !is_sent &&
 		add_options(c, database, application_name, err) != RC_OK)
 		return err->rc;
 	c->keeps_statements = database->prepared_statements && c->link != LINK_POOLER;
-	c->is_shared = !database->prepared_statements ||
-		(link_is_pooled(c->link) &&
-			(c->link != LINK_SESSION_POOLER || !c->limits.is_for_programs));
+	c->is_shared = !database->prepared_statements || link_is_shared(c->link) ||
+		(c->is_pooled && !db_is_for_handlers(c->limits));
 	c->backend = c->is_shared ? 0 : c->backend;
 	c->is_foreign = c->is_shared;
 	c->tables.is_off = c->is_shared || c->limits.is_for_programs;
@@ -92,7 +88,7 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 	c->leaves_names = limits.is_for_programs;
 	c->transaction = 1;
 	(void)snprintf(c->mark_key, sizeof c->mark_key, "%" PRIu64, random_u64() >> 1);
-	(void)snprintf(c->gate_key, sizeof c->gate_key, "%" PRIu64, random_u64() >> 1);
+	db_renew_gate(c);
 	c->given_options = db_given_options(database->conninfo);
 	db_conn_patience(c, database->connect_timeout_ms);
 	if (log_in(c, database, application_name, err) != RC_OK) {
@@ -100,6 +96,10 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 		return err_ctx(err, "database \"%s\"", database->name);
 	}
 	const char *schema = database->schema;
+	if (db_refuse_settings_of_others(c, err) != RC_OK) {
+		db_conn_close(c);
+		return err_ctx(err, "database \"%s\"", database->name);
+	}
 	enum rc rc = db_settings_begin(c, err);
 	if (rc == RC_OK && schema == NULL) {
 		db_queue_own_limits(c);
@@ -124,13 +124,14 @@ void db_conn_close(struct db_conn *c)
 		return;
 	db_forget_statements(c);
 	PQfinish(c->pg);
-	db_conn_close(c->onlooker);
 	free(c->schema_name);
 	db_forget_password(c);
 	free(c->given_options);
 	buf_done(&c->schema);
 	buf_done(&c->sql);
 	db_settings_done(c);
+	buf_done(&c->found);
+	buf_done(&c->gates.cancelled);
 	buf_done(&c->clean_inside);
 	buf_done(&c->clean_after);
 	buf_done(&c->tables.definitions);
@@ -178,7 +179,7 @@ const char *db_sql(struct db_conn *c, const char *text)
 
 int db_conn_backend(const struct db_conn *c)
 {
-	return link_is_pooled(c->link) ? 0 : c->backend;
+	return c->is_pooled ? 0 : c->backend;
 }
 
 enum link_kind db_link(const struct db_conn *c)
@@ -198,7 +199,7 @@ bool db_keeps_statements(const struct db_conn *c)
 
 bool db_has_lost_options(const struct db_conn *c)
 {
-	return link_is_pooled(c->link) && c->given_options[0] != '\0';
+	return c->is_pooled && c->given_options[0] != '\0';
 }
 
 bool db_was_dismissed(const struct db_conn *c)

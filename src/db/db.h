@@ -8,6 +8,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/link.h"
+#include "base/look.h"
 #include "config/config.h"
 
 struct db_conn;
@@ -48,8 +49,6 @@ struct db_limits {
 	/* Is that of the last session.  It may save a session for handlers its second login. */
 	enum link_kind last_link;
 	bool has_no_client_check; /* db_conn_open finds that out: the server refuses the setting */
-	/* Waits end as soon as this other session gets an answer.  It may be NULL. */
-	const struct db_conn *beside;
 	uint32_t program_ms; /* is the time that a program of db_open_for_program has; 0: any */
 	uint32_t first_host; /* so many hosts of the conninfo are tried last */
 	const char *broker;  /* the default of the SQL function publish; may be NULL */
@@ -68,9 +67,6 @@ bool db_is_shared(const struct db_conn *c);
 bool db_keeps_statements(const struct db_conn *c);
 /* Whether a pooler may have dropped `options` that the user has given in the conninfo. */
 bool db_has_lost_options(const struct db_conn *c);
-/* Before the first handler: adds the names of the settings that a pooled session has, and that the
- * cleaning will reset. */
-void db_find_settings_of_others(struct db_conn *c, struct buf *names);
 
 /* The session is given up when an answer takes a few seconds longer than the limit for a statement;
  * 0: never.  The raw connection has no such limit. */
@@ -83,48 +79,32 @@ typedef uint32_t db_watcher(void *arg, uint32_t waited_ms, bool is_answered);
 void db_conn_watch(struct db_conn *c, db_watcher *watcher, void *arg);
 /* Calls the watcher for the borrower of the raw connection.  Returns UINT32_MAX without one. */
 uint32_t db_note_wait(struct db_conn *c, uint32_t waited_ms, bool is_answered);
+/* Whether something can be read from the socket. */
+bool db_has_answer(const struct db_conn *c);
 /* Shuts the connection down, so that the present wait ends with a lost session. */
 void db_give_up(struct db_conn *c, uint32_t waited_ms);
 
 /* ---- the look from a second session: see inspect.c ------------------------------------------- */
 
-enum db_seen {
-	DB_SEEN_NOTHING, /* There is no second session, and err says why. */
-	DB_SEEN_ANSWER,  /* The session has got an answer meanwhile. */
-	DB_SEEN_IDLE,    /* The session runs no statement, or cannot be found. */
-	DB_SEEN_RUNNING,
-	DB_SEEN_STANDBY, /* Its COMMIT waits for a synchronous standby. */
-	DB_SEEN_LOCK, /* It waits for a lock, and *ret is the session that all waiters wait for. */
-};
-struct db_holder {
-	char transaction[48]; /* Identifies the holder's present transaction. */
-	char name[200];       /* Is for people. */
-};
-/* Opens the second session in advance, so that the next look is quick. */
-void db_look_begin(const struct config_database *database, struct db_conn *c);
-/* Finds out what a session is doing.  That can take some seconds for each address of the server,
- * and the time of the name lookup.  The second session stays until db_look_end, which leaves it
- * open while it keeps a cancelled transaction from committing. */
-enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
-	struct db_holder *ret, struct err *err);
-void db_look_end(struct db_conn *c);
-
-/* Says why inboxd has cancelled a statement of the present transaction. */
-enum db_interruption { DB_NOT_INTERRUPTED, DB_INTERRUPTED_LOCK, DB_INTERRUPTED_TIME };
-/* After db_look_at: cancels the running statement, so that its transaction cannot commit even if
- * some code catches the error.  Returns false if it is too late for that.  The wait for a lock is
- * then ended with the session. */
-bool db_interrupt(struct db_conn *c, enum db_interruption why);
+struct db_session_id db_session_id(const struct db_conn *c);
+/* Finds out what another session of the same server and role is doing. */
+enum rc db_look_at(struct db_conn *c, const struct db_session_id *id, struct db_sight *ret,
+	struct err *err) MUST_CHECK;
+/* Cancels its running statement, and sets *ret unless it is too late for that.  A wait for a lock
+ * is then ended with the session.  c may hold its gate afterwards, until db_release_gates has seen
+ * the end of all cancelled transactions. */
+enum rc db_cancel(struct db_conn *c, const struct db_session_id *id, enum db_interruption why,
+	bool *ret, struct err *err) MUST_CHECK;
+bool db_holds_gates(const struct db_conn *c);
+enum rc db_release_gates(struct db_conn *c, struct err *err) MUST_CHECK;
+/* Must follow each db_cancel, in the other session.  With a reason, its transaction cannot commit.
+ */
+void db_note_interruption(struct db_conn *c, enum db_interruption why);
 enum db_interruption db_interruption(const struct db_conn *c);
 /* The key of the advisory lock that a transaction must get, in shared mode, in front of its COMMIT.
  */
 const char *db_gate_key(const struct db_conn *c);
 
-/* Lets another session find this one: by its process, or if that is 0, by its mark. */
-struct db_session_id {
-	int64_t backend, mark;
-};
-struct db_session_id db_session_id(const struct db_conn *c);
 /* Returns a row for each of these sessions that runs a statement now, and for each that the server
  * says nothing about.  `backends` and `marks` are arrays of bigint. */
 enum db_sample_column {
@@ -157,9 +137,9 @@ enum rc db_is_set_read_only(
  * or in that of db_queue_wrap, with nothing queued. */
 enum rc db_conn_reset(struct db_conn *c, struct err *err) MUST_CHECK;
 
-/* Precedes the begin of a handler's transaction.  In a shared session, it queues what removes all
- * that other clients of the pooler have left. */
-void db_queue_clean_after_others(struct db_conn *c);
+/* Says that the next transaction is a handler's, so that a shared session is left as it was found.
+ */
+void db_expect_handler(struct db_conn *c);
 
 /* Precedes a handler's statement outside a transaction.  In a shared session it begins one that is
  * READ ONLY.  Other clients then do not get the session until db_end_wrap has cleaned it. */

@@ -79,8 +79,8 @@ static enum rc ask(struct db_conn *c, const char *texts, const char *names, stru
 	c->guard.statement.text =
 		xasprintf("%sSELECT WHERE CASE WHEN %s OR pg_catalog.textne(%s, %s) "
 			  "THEN %s.refuse_statements() END",
-			c->link == LINK_FORWARDED ? DB_FOR_PRIMARY : "", is_changed, lookup,
-			db_result_text(meaning, 0, 0), buf_str(&c->schema));
+			SQL_FOR_PRIMARY, is_changed, lookup, db_result_text(meaning, 0, 0),
+			buf_str(&c->schema));
 	return RC_OK;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Opens a second session to find what a session waits for, and to end that wait; or to find which
- * settings inboxd overrides.
+/* Finds from a second session what a session waits for, and ends that wait; or finds which settings
+ * inboxd overrides.
  *
  * SQL can catch a cancellation, and COMMIT is often on its way already.  So a transaction takes an
  * advisory lock in front of its COMMIT, the gate, and the second session takes that lock before it
@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/hash.h"
 #include "base/utf8.h"
 
 #include <inttypes.h>
@@ -22,13 +23,9 @@
 	"nullif($1::integer, 0), (SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND " \
 	"objsubid = 1 AND classid::bigint << 32 | objid::bigint = $2::bigint LIMIT 1))"
 
-/* A COMMIT has released its mark when it waits for a standby, but then all others wait, too.  A
- * session counts as idle while it describes a statement, which may wait for a lock. */
-static const char activity_sql[] =
-	"SELECT (SELECT pid" WHERE_IS_SESSION " AND (state NOT LIKE 'idle%' OR "
-	"wait_event_type = 'Lock')), "
-	"EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND "
-	"usename = session_user AND $1::integer IN (0, pid))";
+/* A session counts as idle while it describes a statement, which may wait for a lock. */
+static const char activity_sql[] = "SELECT pid, wait_event = 'SyncRep'" WHERE_IS_SESSION
+				   " AND (state NOT LIKE 'idle%' OR wait_event_type = 'Lock')";
 
 /* Any role may read these columns of other sessions.  A prepared transaction has the pid 0.  In a
  * deadlock all sessions wait, and any of them is named. */
@@ -42,123 +39,103 @@ static const char holder_sql[] =
 	"ORDER BY pg_blocking_pids(pid) <> '{}', pid LIMIT 1) holder "
 	"LEFT JOIN pg_stat_activity USING (pid)";
 
+/* Also returns the cancelled transaction, which needs its gate for as long as it has locks. */
 static const char cancel_sql[] =
-	"SELECT CASE WHEN $3::bigint IS NULL OR pg_try_advisory_xact_lock($3::bigint) "
+	"SELECT (SELECT virtualtransaction FROM pg_locks l WHERE l.pid = pg_stat_activity.pid "
+	"LIMIT 1), CASE WHEN $3::bigint = 0 OR pg_try_advisory_xact_lock($3::bigint) "
 	"THEN pg_cancel_backend(pid) WHEN $4::boolean THEN NOT pg_terminate_backend(pid) "
 	"END" WHERE_IS_SESSION;
 
-/* A session belongs to the role of its login, which ALTER ROLE ... SET role hides. */
+enum {
+	MOST_GATES = 1000
+}; /* They all stay in the server's table of locks until the last is free. */
+
+/* A session belongs to the role of its login, which ALTER ROLE ... SET role hides.  A transaction
+ * would see the other sessions as they were at its first look. */
 static enum rc exec_as_login(struct db_conn *c, const char *sql, size_t n,
 	const struct db_value *args, struct db_result **ret, struct err *err)
 {
-	db_queue_once(c, "SELECT set_config('role', 'none', true)", NULL);
+	db_queue_once(c, "SELECT set_config('role', 'none', true), pg_stat_clear_snapshot()", NULL);
 	return db_exec(c, sql, n, args, false, ret, err);
 }
 
-/* The numbers of processes mean nothing on another server of the conninfo. */
-static bool is_same_server(const struct db_conn *a, const struct db_conn *b)
+static enum rc exec_about(struct db_conn *c, const char *sql, const struct db_session_id *id,
+	const char *may_terminate, struct db_result **ret, struct err *err)
 {
-	return strcmp(PQhost(a->pg), PQhost(b->pg)) == 0 &&
-		strcmp(PQport(a->pg), PQport(b->pg)) == 0;
+	AUTO(free) char *backend = xasprintf("%" PRId64, id->backend);
+	AUTO(free) char *mark = xasprintf("%" PRId64, id->mark);
+	AUTO(free) char *gate = xasprintf("%" PRId64, id->gate);
+	const struct db_value args[] = {
+		{.data = backend}, {.data = mark}, {.data = gate}, {.data = may_terminate}};
+	return exec_as_login(c, sql, may_terminate != NULL ? 4 : 2, args, ret, err);
 }
 
-static void close_onlooker(struct db_conn *c)
+enum rc db_look_at(
+	struct db_conn *c, const struct db_session_id *id, struct db_sight *ret, struct err *err)
 {
-	db_conn_close(c->onlooker);
-	c->onlooker = NULL;
-}
-
-static enum rc open_onlooker(
-	const struct config_database *database, struct db_conn *c, struct err *err)
-{
-	enum { PATIENCE_MS = 3000 };
-	const struct db_limits limits = {
-		.first_host = c->limits.first_host, .beside = c->is_given_up ? NULL : c};
-	struct config_database same = *database;
-	same.prepared_statements = !c->is_shared; /* That saves questions to a pooler. */
-	same.schema = c->schema_name;             /* Looking for it could wait for the same lock. */
-	same.connect_timeout_ms = MIN(same.connect_timeout_ms, PATIENCE_MS);
-	if (c->onlooker != NULL && db_conn_is_alive(c->onlooker, false)) {
-		c->onlooker->limits.beside = limits.beside;
-		return RC_OK;
-	}
-	close_onlooker(c);
-	if (db_conn_open(&same, "inboxd", limits, &c->onlooker, err) != RC_OK)
+	AUTO(result) struct db_result *activity = NULL, *holder = NULL;
+	if (exec_about(c, activity_sql, id, NULL, &activity, err) != RC_OK)
 		return err->rc;
-	c->onlooker->patience_ms = same.connect_timeout_ms;
+	const struct db_value pid = {.data = db_result_text(activity, 0, 0)};
+	if (pid.data != NULL && exec_as_login(c, holder_sql, 1, &pid, &holder, err) != RC_OK)
+		return err->rc;
+	if (holder != NULL && db_result_rows(holder) != 0) {
+		utf8_clean(db_result_value(holder, 0, 0), ret->holder, sizeof ret->holder);
+		utf8_clean(db_result_value(holder, 0, 1), ret->text, sizeof ret->text);
+		ret->seen = DB_SEEN_LOCK;
+	} else if (id->gate != 0 && bytes_equal(db_result_value(activity, 0, 1), bytes_str("t"))) {
+		ret->seen = DB_SEEN_STANDBY;
+	} else {
+		ret->seen = pid.data != NULL ? DB_SEEN_RUNNING : DB_SEEN_IDLE;
+	}
 	return RC_OK;
 }
 
-void db_look_begin(const struct config_database *database, struct db_conn *c)
-{
-	struct err ignored;
-	(void)open_onlooker(database, c, &ignored);
-}
-
-static enum db_seen look_at(const struct config_database *database, struct db_conn *c,
-	struct db_holder *ret, struct err *err)
-{
-	AUTO(result) struct db_result *activity = NULL, *holder = NULL;
-	AUTO(free) char *backend = xasprintf("%d", c->backend);
-	const struct db_value session[] = {{.data = backend}, {.data = c->mark_key}};
-	if (open_onlooker(database, c, err) != RC_OK)
-		return DB_SEEN_NOTHING;
-	if (!is_same_server(c, c->onlooker)) {
-		(void)err_set(err, RC_UNAVAILABLE, "a new session reaches another server");
-		return DB_SEEN_NOTHING;
-	}
-	if (exec_as_login(c->onlooker, activity_sql, 2, session, &activity, err) != RC_OK)
-		return DB_SEEN_NOTHING;
-	const struct db_value pid = {.data = db_result_text(activity, 0, 0)};
-	if (pid.data != NULL &&
-		exec_as_login(c->onlooker, holder_sql, 1, &pid, &holder, err) != RC_OK)
-		return DB_SEEN_NOTHING;
-	if (holder != NULL && db_result_rows(holder) != 0) {
-		utf8_clean(
-			db_result_value(holder, 0, 0), ret->transaction, sizeof ret->transaction);
-		utf8_clean(db_result_value(holder, 0, 1), ret->name, sizeof ret->name);
-		return DB_SEEN_LOCK;
-	}
-	if (c->is_committing && db_result_text(activity, 0, 1)[0] == 't')
-		return DB_SEEN_STANDBY;
-	return pid.data != NULL ? DB_SEEN_RUNNING : DB_SEEN_IDLE;
-}
-
-enum db_seen db_look_at(const struct config_database *database, struct db_conn *c,
-	struct db_holder *ret, struct err *err)
-{
-	const enum db_seen seen = look_at(database, c, ret, err);
-	return seen != DB_SEEN_LOCK && seen != DB_SEEN_STANDBY && db_has_answer(c) ? DB_SEEN_ANSWER
-										   : seen;
-}
-
-void db_look_end(struct db_conn *c)
-{
-	if (c->onlooker != NULL && !c->onlooker->is_inside)
-		close_onlooker(c);
-}
-
-/* The second session holds the gate until db_sync_end.  A COMMIT that is not sent yet needs none,
- * because db_queue_commit asks c->interruption. */
-bool db_interrupt(struct db_conn *c, enum db_interruption why)
+/* A COMMIT that is not sent yet needs no gate, because db_queue_commit asks c->interruption. */
+enum rc db_cancel(struct db_conn *c, const struct db_session_id *id, enum db_interruption why,
+	bool *ret, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	AUTO(free) char *backend = xasprintf("%d", c->backend);
-	const struct db_value args[] = {{.data = backend}, {.data = c->mark_key},
-		{.data = c->is_committing ? c->gate_key : NULL},
-		{.data = why == DB_INTERRUPTED_LOCK ? "true" : "false"}};
-	struct err ignored;
-	c->onlooker->limits.beside = NULL; /* The first session will get an answer now. */
-	if (c->is_committing && !c->onlooker->is_inside)
-		db_queue_begin(c->onlooker);
-	const bool is_cancelled =
-		exec_as_login(c->onlooker, cancel_sql, 4, args, &res, &ignored) == RC_OK &&
-		bytes_equal(db_result_value(res, 0, 0), bytes_str("t"));
-	if (is_cancelled || why == DB_INTERRUPTED_LOCK)
-		c->interruption = why;
-	if (!is_cancelled && why == DB_INTERRUPTED_LOCK)
-		db_give_up(c, 0);
-	return is_cancelled;
+	if (id->gate != 0 && c->gates.n >= MOST_GATES)
+		return RC_OK;
+	if (id->gate != 0 && c->gates.n++ == 0)
+		db_queue_begin(c);
+	if (exec_about(c, cancel_sql, id, why == DB_INTERRUPTED_LOCK ? "t" : "f", &res, err) !=
+		RC_OK)
+		return err->rc;
+	*ret = bytes_equal(db_result_value(res, 0, 1), bytes_str("t"));
+	if (*ret && id->gate != 0 && db_result_text(res, 0, 0) != NULL)
+		buf_addf(&c->gates.cancelled, " %s", db_result_text(res, 0, 0));
+	return RC_OK;
+}
+
+bool db_holds_gates(const struct db_conn *c)
+{
+	return c->gates.n != 0;
+}
+
+enum rc db_release_gates(struct db_conn *c, struct err *err)
+{
+	static const char sql[] = "SELECT FROM pg_locks WHERE virtualtransaction = ANY "
+				  "(string_to_array($1, ' ')) LIMIT 1";
+	AUTO(result) struct db_result *res = NULL;
+	if (c->gates.n == 0)
+		return RC_OK;
+	if (db_exec(c, sql, 1, &(struct db_value){.data = buf_str(&c->gates.cancelled)}, false,
+		    &res, err) != RC_OK)
+		return err->rc;
+	if (db_result_rows(res) != 0)
+		return RC_OK;
+	c->gates.n = 0;
+	buf_clear(&c->gates.cancelled);
+	db_queue_rollback(c);
+	return db_run(c, err);
+}
+
+void db_note_interruption(struct db_conn *c, enum db_interruption why)
+{
+	c->is_gate_taken = true;
+	c->interruption = why != DB_NOT_INTERRUPTED ? why : c->interruption;
 }
 
 enum db_interruption db_interruption(const struct db_conn *c)
@@ -173,7 +150,13 @@ const char *db_gate_key(const struct db_conn *c)
 
 struct db_session_id db_session_id(const struct db_conn *c)
 {
-	return (struct db_session_id){c->backend, strtoll(c->mark_key, NULL, 10)};
+	const char *const parts[] = {PQhost(c->pg), PQport(c->pg), PQdb(c->pg), PQuser(c->pg)};
+	uint64_t server = HASH_QUICK_START;
+	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
+		server = hash_quick(server, bytes_str(parts[i]));
+	return (struct db_session_id){server, c->limits.first_host, c->backend,
+		strtoll(c->mark_key, NULL, 10),
+		c->is_committing ? strtoll(c->gate_key, NULL, 10) : 0};
 }
 
 enum rc db_sample_sessions(struct db_conn *c, struct db_value backends, struct db_value marks,

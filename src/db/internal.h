@@ -23,9 +23,6 @@ enum db_awaited {
 };
 
 #define DB_NAME_PREFIX "inboxd_"
-/* Pgpool-II sends a query that begins so to the primary.  Otherwise it looks up each function in
- * the catalog, and in the middle of a pipeline that can make it hang. */
-#define DB_FOR_PRIMARY "/*NO LOAD BALANCE*/"
 
 /* A statement text that the server has parsed under a name, or may be asked to. */
 struct db_statement {
@@ -73,6 +70,7 @@ struct db_pending {
 	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
 	struct db_statement *kept;      /* It is a handler's, and runs with its kept types. */
 	bool guards;                    /* The statement is the guard. */
+	bool notes_session;             /* Its result is c->found. */
 	bool checks_tables;             /* It checks the temporary tables that have stayed. */
 };
 
@@ -130,7 +128,8 @@ struct db_conn {
 	struct db_type_list lasting_types, row_types;
 
 	enum link_kind link;
-	bool hides_discard;               /* This may be Pgpool-II, and the role may run DO. */
+	bool is_pooled; /* A pooler has answered the login. */
+	bool may_use_do;
 	bool is_shared, keeps_statements; /* See db_is_shared and db_keeps_statements. */
 	bool has_options;                 /* Our settings are startup options. */
 	struct buf settings;  /* gives our settings to a transaction of a shared session */
@@ -148,18 +147,24 @@ struct db_conn {
 	int backend; /* the server's process; 0 if the session is shared */
 	uint64_t opened_ms;
 	char mark_key[24], gate_key[24]; /* of advisory locks: see inspect.c */
-	struct db_conn *onlooker;        /* the second session of a look; may be NULL */
+	bool is_gate_taken;              /* by the observer */
+	struct {                         /* that this session holds for others */
+		size_t n;
+		struct buf cancelled; /* Lists their transactions. */
+	} gates;
 	enum db_interruption interruption;
 	bool is_given_up;  /* by us: the server did not answer */
 	bool is_dismissed; /* by the server, with all other sessions */
 	bool is_unsafe;    /* COMMIT did not wait for the standbys */
 
-	bool is_foreign;         /* Other clients may have had it since it was cleaned. */
+	bool is_foreign;         /* Other clients may have had it since `found` was noted. */
+	bool expects_handler;    /* See db_expect_handler. */
+	struct buf found;        /* What they have left, as the SQL function note_session says. */
 	bool is_used;            /* by a handler, since the session was cleaned */
 	bool keeps_deferred;     /* See db_conn_keep_deferred. */
 	bool has_content;        /* db_queue_plain has sent some, and errors may quote it */
 	bool leaves_names;       /* handlers leave prepared statements behind */
-	bool may_lock;           /* One of their statements may take an advisory lock. */
+	bool may_outlast; /* One of their statements may leave what a rollback does not undo. */
 	bool has_numbers;        /* See db_note_numbers. */
 	bool keeps_state;        /* see db_conn_keep_state */
 	bool has_changed_limits; /* see db_conn_changed_limits */
@@ -177,6 +182,7 @@ struct db_conn {
 	struct db_guard guard;
 	uint64_t names_used;
 	bool is_stale; /* the server must parse all statements again */
+	bool has_failed_statement; /* The server has refused one of them for that reason. */
 
 	struct db_pending *pending; /* in the order in which they were sent */
 	size_t pending_cap, pending_n, pending_taken;
@@ -199,7 +205,7 @@ static inline bool db_is_for_handlers(struct db_limits limits)
 
 /* ---- link.c ---------------------------------------------------------------------------------- */
 
-/* In a new session: sets link, backend, has_options and hides_discard. */
+/* In a new session: sets link, backend, has_options, is_pooled and may_use_do. */
 enum rc db_find_link(
 	struct db_conn *c, const struct config_database *database, struct err *err) MUST_CHECK;
 
@@ -218,9 +224,6 @@ void db_forget_password(struct db_conn *c);
  * server.  has_options: our settings are sent as startup options. */
 enum rc db_log_in(struct db_conn *c, const struct config_database *database,
 	const char *application_name, bool has_options, struct err *err) MUST_CHECK;
-/* Returns another connection to the same address, with none of our settings.  It may have failed.
- */
-PGconn *db_log_in_beside(const struct db_conn *c, const struct config_database *database);
 
 /* ---- kept_tables.c --------------------------------------------------------------------------- */
 
@@ -235,14 +238,22 @@ bool db_blames_tables(struct db_conn *c, struct db_pending p, enum rc rc, const 
 
 enum db_cleaning {
 	CLEAN_ALL,
-	CLEAN_FOR_OTHERS,   /* No handler has run, but other clients of a pooler may have. */
 	CLEAN_AFTER_COMMIT, /* Empty temporary tables may stay. */
 	CLEAN_IN_SERIES,    /* The same, and the next transaction is queued behind it. */
 };
 /* Outside a transaction: queues what removes all that handlers have left, if one has run. */
 void db_queue_clean_session(struct db_conn *c, enum db_cleaning when);
-/* In front of COMMIT: sees to it that a shared session keeps no advisory lock if that fails. */
-void db_queue_bind_locks(struct db_conn *c);
+/* Behind the BEGIN of a handler's transaction: notes what other clients have left in a shared
+ * session, and hides their settings. */
+void db_queue_note_session(struct db_conn *c);
+/* In front of COMMIT: sees to it that nothing of a handler stays in a shared session if that fails.
+ */
+void db_queue_bind_session(struct db_conn *c);
+
+/* ---- others.c -------------------------------------------------------------------------------- */
+
+/* In a new session: RC_FATAL if a pooled one has settings that a handler would have to guess at. */
+enum rc db_refuse_settings_of_others(struct db_conn *c, struct err *err) MUST_CHECK;
 
 /* ---- settings.c ------------------------------------------------------------------------------ */
 
@@ -290,9 +301,13 @@ void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
 /* The same with parameters. */
 void db_queue_with(struct db_conn *c, struct db_pending p, const char *sql, size_t n,
 	const struct db_value *args);
+/* As db_queue, for a statement whose result no caller takes. */
+void db_queue_in_context(struct db_conn *c, const char *sql, size_t n, const struct db_value *args);
 /* As db_queue, for a statement that is not worth a name. */
 void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret);
 void db_queue_guard_statement(struct db_conn *c);
+/* Pgpool-II and Odyssey forget all prepared statements when they see a DISCARD. */
+#define DB_DISCARD(c, what) ((c)->may_use_do ? "DO 'BEGIN DISCARD " what "; END'" : "DISCARD " what)
 /* Returns false if DISCARD SEQUENCES would waste the values that a sequence has cached. */
 static inline bool db_discards_sequences(const struct db_conn *c)
 {
@@ -319,8 +334,8 @@ const char *db_context_leave(struct db_conn *c);
 /* The next result, as PQgetResult has it, waited for as long as patience lasts; NULL also when the
  * session was given up, which the next call of anything will find lost. */
 PGresult *db_answer(struct db_conn *c);
-/* Whether something can be read from the socket. */
-bool db_has_answer(const struct db_conn *c);
+/* Chooses another key for the gate, because the observer may still hold the last one. */
+void db_renew_gate(struct db_conn *c);
 /* Notes that so many bytes were queued.  When many have piled up, it waits until they are on their
  * way.  False: the session is lost. */
 bool db_limit_unsent(struct db_conn *c, size_t size);

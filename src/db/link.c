@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* Finds out at the login whether a pooler stands between inboxd and the server, and of which kind.
+/* Finds out at the login what stands between inboxd and the server.
  *
- * A pooler invents the process id that it sends at the login.  One that keeps prepared statements
- * gives them other names.  No pooler tells its mode, so a second client tests whether the server's
- * process is shared. */
+ * A session is ours if the server's own process id has come with the login, or if the user has
+ * stated `pool_mode: session`.  Any other one counts as shared. */
 #include "db/internal.h"
 
 #include "base/backoff.h"
@@ -11,11 +10,6 @@
 #include "base/pg_port.h"
 
 #include <inttypes.h>
-#include <poll.h>
-
-enum { ROUNDS = 8, HEAD_START_MS = 20 };
-
-#define PID_SQL "SELECT pg_catalog.pg_backend_pid()"
 
 /* The statement looks for itself.  Both round trips are one transaction, so they reach the same
  * process. */
@@ -40,100 +34,50 @@ static enum rc find_renaming(struct db_conn *c, bool *ret, struct err *err)
 	return db_exec(c, "COMMIT", 0, NULL, false, NULL, err);
 }
 
-struct process {
-	int pid, port;
-	bool has_options, may_use_do;
-};
+enum { PID, PORT, CLIENT_PORT, OPTIONS, MAY_USE_DO, IS_KEPT };
+static const char process_sql[] = DB_QUALIFIED
+	"SELECT pg_catalog.pg_backend_pid(), pg_catalog.current_setting('port')::integer, "
+	"pg_catalog.inet_client_port(), pg_catalog.current_setting('inboxd.options', true), "
+	"pg_catalog.has_language_privilege('plpgsql', 'USAGE'), "
+	"EXISTS (SELECT FROM pg_catalog.pg_prepared_statements "
+	"WHERE pg_catalog.texteq(statement, pg_catalog.current_query()))";
 
-static enum rc ask_process(struct db_conn *c, struct process *ret, struct err *err)
+static enum rc find_pooler(
+	struct db_conn *c, const struct config_database *database, struct err *err)
 {
-	static const char sql[] = DB_QUALIFIED DB_FOR_PRIMARY PID_SQL
-		", pg_catalog.current_setting('port')::integer, "
-		"pg_catalog.current_setting('inboxd.options', true), "
-		"pg_catalog.has_language_privilege('plpgsql', 'USAGE')";
-	AUTO(result) struct db_result *res = NULL;
-	db_queue_unlimited(c);
-	db_queue(c, sql, 0, NULL, true, &res);
-	if (db_exec(c, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
-		return err->rc;
-	*ret = (struct process){(int)db_result_int(res, 0, 0), (int)db_result_int(res, 0, 1),
-		bytes_equal(db_result_value(res, 0, 2), bytes_str("sent")),
-		db_result_int(res, 0, 3) != 0};
+	bool is_renaming = false;
+	/* Other clients may have left their names in the server's process. */
+	c->names_used = random_u64() >> 16;
+	if (database->prepared_statements && find_renaming(c, &is_renaming, err) != RC_OK)
+		return err->rc = RC_UNAVAILABLE;
+	if (is_renaming && database->pool_mode == POOL_SESSION)
+		return err_set(err, RC_FATAL,
+			"`pool_mode` is session, but the pooler shares its sessions: remove that "
+			"option, or change the pooler's mode");
+	c->link = is_renaming                         ? LINK_KEEPING_POOLER
+		: database->pool_mode == POOL_SESSION ? LINK_PROXY
+						      : LINK_POOLER;
 	return RC_OK;
-}
-
-/* Takes the other client's answer, if it has one, and returns whether that is `pid`. */
-static bool has_other_got(PGconn *other, int pid)
-{
-	bool has_got = false;
-	(void)PQconsumeInput(other);
-	for (PGresult *res; PQisBusy(other) == 0 && (res = PQgetResult(other)) != NULL;
-		PQclear(res))
-		has_got |= PQntuples(res) == 1 && strtol(PQgetvalue(res, 0, 0), NULL, 10) == pid;
-	return has_got;
-}
-
-/* In transaction mode, either we get another process, or the other client gets ours.  If the pool
- * is full, that client asks first, and so it is served first.  Our number of questions varies, so
- * that a pool that takes turns cannot keep step. */
-static enum rc find_sharing(struct db_conn *c, PGconn *other, bool *ret, struct err *err)
-{
-	*ret = false;
-	for (int round = 0; round < ROUNDS && !*ret; round++) {
-		if (PQisBusy(other) == 0 && PQsendQuery(other, PID_SQL) == 1)
-			(void)poll(&(struct pollfd){.fd = PQsocket(other), .events = POLLIN}, 1,
-				HEAD_START_MS);
-		for (int i = 0; i <= round % 2; i++) {
-			struct process now = {0};
-			if (ask_process(c, &now, err) != RC_OK)
-				return err->rc;
-			*ret |= now.pid != c->backend;
-		}
-		*ret |= has_other_got(other, c->backend);
-	}
-	return RC_OK;
-}
-
-/* Only handlers gain enough from a session of their own to pay for a second login. */
-static enum rc find_mode(struct db_conn *c, const struct config_database *database, struct err *err)
-{
-	bool is_sharing = true;
-	enum rc rc = RC_OK;
-	if (!db_is_for_handlers(c->limits))
-		return RC_OK;
-	PGconn *other = db_log_in_beside(c, database);
-	if (PQstatus(other) == CONNECTION_OK)
-		rc = find_sharing(c, other, &is_sharing, err);
-	else if (c->limits.is_for_programs)
-		rc = db_fail_with_text(err, RC_UNAVAILABLE, PQerrorMessage(other));
-	PQfinish(other);
-	c->link = is_sharing ? LINK_POOLER : LINK_SESSION_POOLER;
-	return rc == RC_OK ? rc : err_ctx(err, "finding the mode of the pooler");
 }
 
 enum rc db_find_link(struct db_conn *c, const struct config_database *database, struct err *err)
 {
-	bool is_renaming = false;
-	struct process first = {0};
-	if (ask_process(c, &first, err) != RC_OK)
-		return err->rc;
-	c->backend = first.pid;
-	c->has_options = first.has_options;
-	if (first.pid == PQbackendPID(c->pg)) {
-		const bool is_same = first.port == strtol(pg_port_of(PQport(c->pg)), NULL, 10);
-		c->link = is_same ? LINK_DIRECT : LINK_FORWARDED;
-		c->hides_discard = !is_same && first.may_use_do;
-		return RC_OK;
-	}
-	c->link = LINK_POOLER;
-	if (!database->prepared_statements)
-		return RC_OK;
-	/* Other clients may have left their names in the server's process. */
-	c->names_used = random_u64() >> 16;
-	if (find_renaming(c, &is_renaming, err) != RC_OK)
-		return err->rc;
-	if (!is_renaming)
-		return find_mode(c, database, err);
-	c->link = LINK_KEEPING_POOLER;
-	return RC_OK;
+	AUTO(result) struct db_result *process = NULL;
+	db_queue_unlimited(c);
+	db_queue(c, process_sql, 0, NULL, true, &process);
+	if (db_exec(c, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
+		return err->rc = RC_UNAVAILABLE;
+	if (db_result_int(process, 0, IS_KEPT) != 0 && db_is_for_handlers(c->limits))
+		return err_set(err, RC_FATAL,
+			"the pooler keeps unnamed statements, so values would get outdated types: "
+			"set pool_reserve_prepared_statement to no in Odyssey, or "
+			"prepared_statements_cache_size to 0 in PgCat");
+	c->backend = (int)db_result_int(process, 0, PID);
+	c->has_options = bytes_equal(db_result_value(process, 0, OPTIONS), bytes_str("sent"));
+	c->may_use_do = db_result_int(process, 0, MAY_USE_DO) != 0;
+	c->is_pooled = c->backend != PQbackendPID(c->pg);
+	const bool is_direct = pg_ports_are_direct(PQsocket(c->pg), PQport(c->pg),
+		db_result_int(process, 0, PORT), db_result_int(process, 0, CLIENT_PORT));
+	c->link = is_direct ? LINK_DIRECT : LINK_PROXY;
+	return c->is_pooled ? find_pooler(c, database, err) : RC_OK;
 }

@@ -226,13 +226,6 @@ enum rc db_log_in(struct db_conn *c, const struct config_database *database,
 	return RC_OK;
 }
 
-PGconn *db_log_in_beside(const struct db_conn *c, const struct config_database *database)
-{
-	AUTO(target) struct target t = {0};
-	target_of(c->pg, &t);
-	return connect_to(&t, database, "inboxd", NULL, false);
-}
-
 /* ---- sessions of programs -------------------------------------------------------------------- */
 
 struct parameters {

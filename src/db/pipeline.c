@@ -2,6 +2,7 @@
 /* Statements that travel together, and their results in order. */
 #include "db/internal.h"
 
+#include "base/catalog.h"
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/hash.h"
@@ -92,7 +93,8 @@ bool db_is_dropping_statements(const struct db_conn *c)
 }
 
 /* Between transactions, after a statement was found stale: deallocates all that the server has
- * parsed.  A pooler that keeps statements notices DEALLOCATE ALL, and forgets ours. */
+ * parsed.  A shared session has the statements of others, too, so there new names must do until the
+ * server has refused one.  PgBouncer notices DEALLOCATE ALL, and parses them again. */
 static void refresh_statements(struct db_conn *c)
 {
 	static const char only_ours[] =
@@ -106,12 +108,13 @@ static void refresh_statements(struct db_conn *c)
 	const bool was_keeping = c->keeps_statements;
 	db_forget_statements(c);
 	c->keeps_statements = false;
-	if (was_keeping)
+	if (was_keeping && (!c->is_shared || c->has_failed_statement))
 		(void)!db_exec(c,
 			c->limits.is_for_programs && !c->is_shared ? only_ours
 								   : DB_QUALIFIED "DEALLOCATE ALL",
 			0, NULL, false, NULL, &ignored);
 	c->keeps_statements = was_keeping;
+	c->has_failed_statement = false;
 }
 
 static void give_name(struct db_conn *c, struct db_statement *s)
@@ -219,12 +222,11 @@ static const char *prepare(struct db_conn *c, const char *sql, bool is_handlers)
 }
 
 /* Returns the text to send for a statement of ours.  It may be in memory. */
-static const char *for_primary(const struct db_conn *c, const char *sql, struct buf *memory)
+static const char *for_primary(const char *sql, struct buf *memory)
 {
-	if (c->link != LINK_FORWARDED ||
-		(strncmp(sql, "SELECT ", 7) != 0 && strncmp(sql, "WITH ", 5) != 0))
+	if (strncmp(sql, "SELECT ", 7) != 0 && strncmp(sql, "WITH ", 5) != 0)
 		return sql;
-	buf_add_str(memory, DB_FOR_PRIMARY);
+	buf_add_str(memory, SQL_FOR_PRIMARY);
 	buf_add_str(memory, sql);
 	return buf_str(memory);
 }
@@ -237,8 +239,6 @@ static void queue(struct db_conn *c, struct db_pending p, const char *sql, bool 
 	int lengths[DB_PARAMETERS_MAX];
 	int formats[DB_PARAMETERS_MAX];
 	size_t size = 0;
-	AUTO(buf) struct buf memory = {0};
-	sql = is_handlers ? sql : for_primary(c, sql, &memory);
 	const char *name = prepare(c, sql, is_handlers);
 
 	assert(n <= DB_PARAMETERS_MAX);
@@ -259,15 +259,22 @@ static void queue(struct db_conn *c, struct db_pending p, const char *sql, bool 
 	c->is_lost = c->is_lost || !db_limit_unsent(c, size);
 }
 
+static void queue_own(struct db_conn *c, struct db_pending p, const char *sql, size_t n,
+	const struct db_value *args, bool binary_result)
+{
+	AUTO(buf) struct buf memory = {0};
+	queue(c, p, for_primary(sql, &memory), false, n, args, binary_result);
+}
+
 void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql)
 {
-	queue(c, (struct db_pending){kind}, sql, false, 0, NULL, false);
+	queue_own(c, (struct db_pending){kind}, sql, 0, NULL, false);
 }
 
 void db_queue_with(struct db_conn *c, struct db_pending p, const char *sql, size_t n,
 	const struct db_value *args)
 {
-	queue(c, p, sql, false, n, args, false);
+	queue_own(c, p, sql, n, args, false);
 }
 
 static void queue_context(struct db_conn *c, const char *sql)
@@ -294,7 +301,7 @@ void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret)
 	queue_context(c, db_context_enter(c, &sql, &memory));
 	if (c->is_lost)
 		return;
-	sql = for_primary(c, sql, &marked);
+	sql = for_primary(sql, &marked);
 	await(c, PQsendQueryParams(c->pg, sql, 0, NULL, NULL, NULL, NULL, 0),
 		(struct db_pending){AWAIT_QUERY, .ret = ret});
 }
@@ -319,14 +326,23 @@ void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_valu
 	AUTO(buf) struct buf memory = {0};
 	refresh_statements(c); /* Its round trip would end the context. */
 	queue_context(c, db_context_enter(c, &sql, &memory));
-	queue(c, (struct db_pending){AWAIT_QUERY, .ret = ret}, sql, false, n, args, binary_result);
+	queue_own(c, (struct db_pending){AWAIT_QUERY, .ret = ret}, sql, n, args, binary_result);
+}
+
+void db_queue_in_context(struct db_conn *c, const char *sql, size_t n, const struct db_value *args)
+{
+	AUTO(buf) struct buf memory = {0};
+	queue_context(c, db_context_enter(c, &sql, &memory));
+	queue_own(c, (struct db_pending){AWAIT_CONTEXT}, sql, n, args, false);
 }
 
 enum rc db_queue_handlers(
 	struct db_conn *c, const char *sql, size_t n, const struct db_value *args, struct err *err)
 {
 	c->is_used = true;
-	c->may_lock = c->may_lock || (c->is_shared && strcasestr(sql, "advisory_lock") != NULL);
+	if (c->is_shared && !c->may_outlast)
+		c->may_outlast = strcasestr(sql, "advisory_lock") != NULL ||
+			strcasestr(sql, "prepare") != NULL;
 	db_note_for_tables(c, sql);
 	db_lend(c);
 	queue(c, (struct db_pending){AWAIT_QUERY}, sql, true, n, args, false);
@@ -510,7 +526,12 @@ static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 	const char *state = PQresultErrorField(res, PG_DIAG_SQLSTATE);
 	enum rc rc = p.kind == AWAIT_COMMIT ? judge_commit(c, res, err) : judge(c, res, err);
 	if (state != NULL && db_error_cause(state) == DB_CAUSE_STALE_STATEMENT)
-		db_drop_statements(c);
+		c->is_stale = c->has_failed_statement = true;
+	if (p.notes_session && rc == RC_OK) {
+		buf_clear(&c->found);
+		buf_add_str(&c->found, PQgetvalue(res, 0, 0));
+		c->is_foreign = false;
+	}
 	note_for_guard(c, p, rc, state);
 	if (p.statement != NULL)
 		note_statement(c, p, res, rc);
@@ -565,12 +586,10 @@ enum rc db_sync_end(struct db_conn *c, struct err *err)
 	if (PQtransactionStatus(c->pg) == PQTRANS_IDLE) {
 		c->is_taken = false;
 		c->is_foreign = c->is_shared;
+		buf_clear(&c->found);
 	}
-	if (c->onlooker != NULL && c->onlooker->is_inside) { /* It releases the gate. */
-		struct err ignored;
-		c->onlooker->is_inside = false;
-		(void)!db_exec(c->onlooker, "ROLLBACK", 0, NULL, false, NULL, &ignored);
-	}
+	if (c->is_gate_taken)
+		db_renew_gate(c);
 	c->idle_since_us = c->is_inside ? 0 : clock_us();
 	return rc;
 }

@@ -104,7 +104,7 @@ struct pg_conn *db_raw_begin(struct db_conn *c)
 		(void)!db_run(c, &ignored);
 	if (c->is_lost || PQexitPipelineMode(c->pg) != 1)
 		return NULL;
-	c->is_used = c->may_lock = c->tables.is_off = true;
+	c->is_used = c->may_outlast = c->tables.is_off = true;
 	(void)PQsetnonblocking(c->pg, 0);
 	/* Handles what libpq has read already, so that a program finds the rest in the socket. */
 	(void)PQisBusy(c->pg);

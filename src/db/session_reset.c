@@ -3,8 +3,11 @@
  * messages of a batch, and after a transaction.
  *
  * A pooler gives the session to another client as soon as a round trip ends outside a transaction.
- * So there, each round trip that ends a handler's transaction also cleans the session. */
+ * So there, a handler's transaction first notes what others have left, and the round trip that ends
+ * it restores that. */
 #include "db/internal.h"
+
+#include "base/fd.h"
 
 void db_conn_keep_state(struct db_conn *c)
 {
@@ -28,17 +31,14 @@ bool db_is_used(const struct db_conn *c)
 
 /* PostgreSQL evaluates the arguments of concat in their order.  Advisory locks are released only
  * after the transaction, since they may protect its work. */
-static const char *cleaning_sql(struct db_conn *c, bool is_inside)
+static void add_cleaning(struct buf *sql, struct db_conn *c, bool is_inside)
 {
-	struct buf *sql = is_inside ? &c->clean_inside : &c->clean_after;
-	if (sql->size == 0) {
-		buf_addf(sql, "SELECT pg_catalog.concat(%s.clean_session($1, $2, $3), ' '%s",
-			buf_str(&c->schema),
-			is_inside ? "" : ", pg_catalog.pg_advisory_unlock_all()");
-		db_add_restoring(sql, c, is_inside);
-		buf_add_str(sql, ")");
-	}
-	return buf_str(sql);
+	const bool has_found = c->found.size != 0;
+	buf_addf(sql, "SELECT pg_catalog.concat(%s.%s($1, $2, $3), ' '%s", buf_str(&c->schema),
+		has_found ? "restore_session" : "clean_session",
+		is_inside || has_found ? "" : ", pg_catalog.pg_advisory_unlock_all()");
+	db_add_restoring(sql, c, is_inside);
+	buf_add_str(sql, ")");
 }
 
 static struct db_value value_of(bool is_true)
@@ -50,12 +50,34 @@ static struct db_value value_of(bool is_true)
 static void queue_cleaning(
 	struct db_conn *c, enum db_awaited kind, bool seeks_names, const char *tables_to_keep)
 {
-	const struct db_value args[] = {value_of(db_discards_sequences(c)), value_of(seeks_names),
-		{.data = tables_to_keep}};
+	AUTO(buf) struct buf restoring = {0};
+	const bool is_inside = kind == AWAIT_QUERY, has_found = c->found.size != 0;
+	struct buf *sql = has_found ? &restoring : is_inside ? &c->clean_inside : &c->clean_after;
+	const struct db_value args[] = {value_of(db_discards_sequences(c)),
+		value_of(has_found ? is_inside : seeks_names),
+		{.data = has_found ? buf_str(&c->found) : tables_to_keep}};
+	if (sql->size == 0)
+		add_cleaning(sql, c, is_inside);
 	db_queue_as(c, kind,
 		DB_SET_BEGIN DB_RESET_ROLE
 		", pg_catalog.set_config('statement_timeout', '0', true)" DB_SET_END);
-	db_queue_with(c, (struct db_pending){kind}, cleaning_sql(c, kind == AWAIT_QUERY), 3, args);
+	db_queue_with(c, (struct db_pending){kind}, buf_str(sql), 3, args);
+}
+
+/* Another client may have left a role that may not call the function.  In a series, the session has
+ * stayed ours, and only the settings that were found must be hidden again. */
+void db_queue_note_session(struct db_conn *c)
+{
+	AUTO(buf) struct buf sql = {0};
+	if (!c->is_foreign && c->found.size == 0)
+		return;
+	db_queue_as(c, AWAIT_CONTEXT,
+		DB_SET_BEGIN ", pg_catalog.set_config('inboxd.found_role', "
+			     "pg_catalog.current_setting('role'), true)"
+			     ", pg_catalog.set_config('role', NULL, true)" DB_SET_END);
+	buf_addf(&sql, "SELECT %s.note_session()%s", buf_str(&c->schema), buf_str(&c->of_pooler));
+	db_queue_with(c, (struct db_pending){AWAIT_CONTEXT, .notes_session = true}, buf_str(&sql),
+		0, NULL);
 }
 
 void db_queue_clean(struct db_conn *c)
@@ -72,14 +94,15 @@ void db_queue_check_names(struct db_conn *c)
 {
 	static const char check[] = "SELECT pg_catalog.int4div(1, (NOT EXISTS (SELECT FROM "
 				    "pg_catalog.pg_prepared_statements WHERE from_sql))::integer)";
-	if (!c->leaves_names && !c->keeps_state)
+	if (!c->leaves_names && !c->keeps_state && c->found.size == 0)
 		db_queue_as(c, AWAIT_QUERY, check);
 }
 
 void db_queue_forget_numbers(struct db_conn *c)
 {
 	if (c->has_numbers && db_discards_sequences(c))
-		db_queue_as(c, AWAIT_QUERY, "DISCARD SEQUENCES");
+		db_queue_as(c, AWAIT_QUERY,
+			c->link == LINK_DIRECT ? "DISCARD SEQUENCES" : DB_DISCARD(c, "SEQUENCES"));
 	c->has_numbers = false;
 }
 
@@ -88,44 +111,31 @@ void db_queue_forget_numbers(struct db_conn *c)
  * its next PREPARE fails.  That counts as a failure of the guard, and the rollback searches.
  *
  * Behind a pooler the cleaning is a transaction block, so that its failure keeps the session from
- * other clients.  In a series it is one, so that it is not rolled back with the next message. */
+ * other clients.  In a series it is one, so that it is not rolled back with the next message.  A
+ * session that has gone back to the pool is no longer ours to clean. */
 void db_queue_clean_session(struct db_conn *c, enum db_cleaning when)
 {
 	const bool is_routine = c->guard.routine_in == c->transaction && !c->leaves_names &&
 		!c->catalog.may_prepare;
 	const bool is_block = (c->is_shared || when == CLEAN_IN_SERIES) && c->trial == NULL;
-	const enum db_awaited kind = when == CLEAN_FOR_OTHERS ? AWAIT_CONTEXT : AWAIT_CLEAN;
-	if (!db_is_used(c) && when != CLEAN_FOR_OTHERS)
+	c->is_used = c->is_used && !c->is_foreign;
+	if (!db_is_used(c) && c->found.size == 0)
 		return;
-	c->is_foreign = false;
 	if (is_block)
-		db_queue_as(c, kind, "BEGIN");
-	queue_cleaning(
-		c, kind, !is_routine, when >= CLEAN_AFTER_COMMIT ? db_tables_to_keep(c) : NULL);
-	/* Where statements are kept, db_queue does that before the next transaction. */
-	if (c->is_stale && !c->keeps_statements)
-		db_queue_as(c, kind, "DEALLOCATE ALL");
+		db_queue_as(c, AWAIT_CLEAN, "BEGIN");
+	queue_cleaning(c, AWAIT_CLEAN, !is_routine,
+		when >= CLEAN_AFTER_COMMIT ? db_tables_to_keep(c) : NULL);
 	if (is_block) /* The word tells it from the commit of a message, in logs and tests. */
-		db_queue_as(c, kind, "END");
+		db_queue_as(c, AWAIT_CLEAN, "END");
 }
 
-/* After a COMMIT that fails, the server skips the cleaning.  The rollback undoes everything but the
- * advisory locks of the session, so those become locks of the transaction. */
-void db_queue_bind_locks(struct db_conn *c)
+/* After a COMMIT that fails, the server skips the cleaning.  The rollback undoes everything but
+ * advisory locks and prepared statements. */
+void db_queue_bind_session(struct db_conn *c)
 {
-#define TRY(function)                                                                  \
-	"CASE WHEN pg_catalog.int2eq(objsubid, 1::smallint) THEN pg_catalog." function \
-	"(pg_catalog.int8or(pg_catalog.int8shl(classid::bigint, 32), objid::bigint)) " \
-	"ELSE pg_catalog." function "(classid::integer, objid::integer) END"
-	/* clang-format off */
-	static const char sql[] =
-		"SELECT pg_catalog.count(CASE WHEN pg_catalog.texteq(mode, 'ShareLock') "
-		"THEN " TRY("pg_try_advisory_xact_lock_shared") " "
-		"ELSE " TRY("pg_try_advisory_xact_lock") " END), pg_catalog.pg_advisory_unlock_all() "
-		"FROM pg_catalog.pg_locks WHERE pg_catalog.texteq(locktype, 'advisory') "
-		"AND pg_catalog.int4eq(pid, pg_catalog.pg_backend_pid())";
-	/* clang-format on */
-	if (c->is_shared && db_is_used(c) && (c->may_lock || c->catalog.may_lock) &&
+	const struct db_value found = {.data = c->found.size != 0 ? buf_str(&c->found) : NULL};
+	if (c->is_shared && !c->is_foreign && db_is_used(c) &&
+		(c->may_outlast || c->catalog.may_lock || c->catalog.may_prepare) &&
 		(c->catalog.has_deferrable || c->isolation == DB_SERIALIZABLE))
-		db_queue_as(c, AWAIT_CONTEXT, sql);
+		db_queue_in_context(c, db_sql(c, "SELECT @.bind_session($1)"), 1, &found);
 }

@@ -144,7 +144,7 @@ static void note_settings_of_pooler(struct db_conn *c)
 {
 	static const char *const names[] = {
 		"application_name", "client_encoding", "TimeZone", "DateStyle"};
-	for (size_t i = 0; link_is_pooled(c->link) && i < sizeof names / sizeof names[0]; i++) {
+	for (size_t i = 0; c->is_pooled && i < sizeof names / sizeof names[0]; i++) {
 		const char *value = PQparameterStatus(c->pg, names[i]);
 		char *literal = value != NULL ? PQescapeLiteral(c->pg, value, strlen(value)) : NULL;
 		if (literal != NULL)
@@ -168,6 +168,8 @@ static enum rc make_settings(struct db_conn *c, struct err *err)
 	buf_clear(&c->settings);
 	buf_add_str(&c->settings, DB_SET_BEGIN);
 	each_setting(c->limits, c->own.times, add_call, &c->settings);
+	/* Another client may have left a role. */
+	buf_add_str(&c->settings, ", pg_catalog.set_config('role', NULL, true)");
 	buf_addf(&c->settings, ", pg_catalog.pg_advisory_xact_lock_shared(%s)", c->mark_key);
 	buf_add_str(&c->settings, DB_SET_END);
 	buf_add_str(&for_session, DB_SET_BEGIN);
@@ -265,22 +267,6 @@ static enum rc read_forms(struct db_conn *c, struct err *err)
 	return RC_OK;
 }
 
-/* A pooler makes the excepted ones itself, for each client. */
-void db_find_settings_of_others(struct db_conn *c, struct buf *names)
-{
-	static const char sql[] = DB_QUALIFIED
-		"SELECT pg_catalog.string_agg(name, ', ') FROM pg_catalog.pg_settings "
-		"WHERE pg_catalog.texteq(source, 'session') AND name OPERATOR(pg_catalog.<>) ALL ("
-		"'{application_name,client_encoding,TimeZone,DateStyle,IntervalStyle,"
-		"standard_conforming_strings}') AND pg_catalog.textne(setting, reset_val)";
-	AUTO(result) struct db_result *res = NULL;
-	struct err ignored;
-	if (link_is_pooled(c->link) && c->is_shared &&
-		db_exec(c, sql, 0, NULL, false, &res, &ignored) == RC_OK &&
-		db_result_text(res, 0, 0) != NULL)
-		buf_add_str(names, db_result_text(res, 0, 0));
-}
-
 bool db_is_check(const struct db_conn *c)
 {
 	return c->limits.is_check;
@@ -354,10 +340,11 @@ static void queue_times(struct db_conn *c, struct db_setter *to)
 
 void db_queue_own_limits(struct db_conn *c)
 {
-	const struct db_times between = c->is_shared ? c->user.times : c->session;
 	if (c->is_inside)
 		queue_times(c, &c->own);
-	else if (c->has_changed_limits || !times_equal(between, c->own.times))
+	else if (c->is_shared)
+		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
+	else if (c->has_changed_limits || !times_equal(c->session, c->own.times))
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->own.set));
 }
 

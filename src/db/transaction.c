@@ -49,8 +49,7 @@ static void queue_rollback(struct db_conn *c)
 
 /* A plan fits the size that the tables had when it was made.  One that was made for an empty table
  * reads the whole table when it has grown, until somebody runs ANALYZE.  Idle time does not count,
- * since a bad plan costs nothing then, and planning delays the next message.  Pgpool-II would
- * forget all prepared statements if it saw the command. */
+ * since a bad plan costs nothing then, and planning delays the next message. */
 static void queue_discard_plans(struct db_conn *c)
 {
 	const uint64_t now_us = clock_us();
@@ -59,8 +58,7 @@ static void queue_discard_plans(struct db_conn *c)
 	c->idle_since_us = 0;
 	if (now_us - c->planned_us >= PLAN_US) {
 		c->planned_us = now_us;
-		db_queue_as(c, AWAIT_QUERY,
-			c->hides_discard ? "DO 'BEGIN DISCARD PLANS; END'" : "DISCARD PLANS");
+		db_queue_as(c, AWAIT_QUERY, DB_DISCARD(c, "PLANS"));
 	}
 }
 
@@ -71,12 +69,9 @@ static void queue_rollback_if_open(struct db_conn *c)
 		queue_rollback(c);
 }
 
-void db_queue_clean_after_others(struct db_conn *c)
+void db_expect_handler(struct db_conn *c)
 {
-	if (!c->is_foreign || c->trial != NULL)
-		return;
-	queue_rollback_if_open(c);
-	db_queue_clean_session(c, CLEAN_FOR_OTHERS);
+	c->expects_handler = true;
 }
 
 void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
@@ -95,6 +90,9 @@ void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
 	db_hand_back(c);
 	if (!is_held)
 		db_queue_as(c, AWAIT_QUERY, begin[c->trial != NULL ? c->trial_isolation : level]);
+	if (c->expects_handler && (!is_held || c->is_foreign))
+		db_queue_note_session(c);
+	c->expects_handler = false;
 	if (c->trial != NULL)
 		db_queue_as(c, AWAIT_QUERY, "SAVEPOINT inboxd_trial");
 	queue_discard_plans(c);
@@ -129,7 +127,7 @@ static void queue_commit(struct db_conn *c)
 	 * lastval() and currval() have here. */
 	if (c->is_shared)
 		db_queue_forget_numbers(c);
-	db_queue_bind_locks(c);
+	db_queue_bind_session(c);
 	if (c->interruption != DB_NOT_INTERRUPTED) /* Some code has caught the cancellation. */
 		db_queue_as(c, AWAIT_QUERY, "SELECT pg_catalog.int4div(1, 0)");
 	/* Deferred triggers get the handler's path and role.  If the session is not used, only
@@ -175,9 +173,9 @@ void db_queue_wrap(struct db_conn *c)
 	if (c->is_wrapped)
 		db_queue_as(c, AWAIT_CONTEXT,
 			PQtransactionStatus(c->pg) == PQTRANS_INERROR ? "ROLLBACK" : "COMMIT");
-	else
-		db_queue_clean_after_others(c);
 	db_queue_as(c, AWAIT_CONTEXT, "BEGIN READ ONLY");
+	if (!c->is_wrapped)
+		db_queue_note_session(c);
 	db_queue_as(c, AWAIT_CONTEXT, buf_str(&c->settings));
 	c->times = c->own.times;
 	c->is_inside = c->is_wrapped = c->is_lent = true;

@@ -3,11 +3,14 @@
  * still acknowledges what we send. */
 #include "db/internal.h"
 
+#include "base/backoff.h"
 #include "base/clock.h"
 
+#include <inttypes.h>
 #include <limits.h>
 #include <openssl/ssl.h>
 #include <poll.h>
+#include <stdio.h>
 #include <sys/param.h>
 #include <sys/socket.h>
 
@@ -46,23 +49,23 @@ bool db_has_answer(const struct db_conn *c)
 		poll(&(struct pollfd){.fd = PQsocket(c->pg), .events = POLLIN}, 1, 0) > 0;
 }
 
-/* Waits until the server says or takes something, but at most for left_ms.  A pooler may have no
- * connection for a second session until the first one's transaction has ended. */
+void db_renew_gate(struct db_conn *c)
+{
+	(void)snprintf(c->gate_key, sizeof c->gate_key, "%" PRIu64, random_u64() >> 1 | 1);
+	c->is_gate_taken = false;
+}
+
+/* Waits until the server says or takes something, but at most for left_ms. */
 static void poll_server(struct db_conn *c, bool has_unsent, uint32_t left_ms)
 {
-	const struct db_conn *beside = c->limits.beside;
-	struct pollfd fds[] = {
-		{.fd = PQsocket(c->pg), .events = (short)(POLLIN | (has_unsent ? POLLOUT : 0))},
-		{.fd = beside != NULL ? PQsocket(beside->pg) : -1, .events = POLLIN}};
+	struct pollfd fd = {
+		.fd = PQsocket(c->pg), .events = (short)(POLLIN | (has_unsent ? POLLOUT : 0))};
 	/* Bytes that are decrypted already make no socket readable.  GSS does not tell whether it
 	 * has some. */
 	SSL *ssl = PQsslStruct(c->pg, "OpenSSL");
 	if (ssl != NULL && SSL_pending(ssl) > 0)
 		return;
-	(void)poll(fds, beside != NULL ? 2 : 1,
-		(int)MIN(left_ms, PQgssEncInUse(c->pg) ? GSS_POLL_MS : INT_MAX));
-	if (fds[0].revents == 0 && fds[1].revents != 0)
-		db_give_up(c, 0);
+	(void)poll(&fd, 1, (int)MIN(left_ms, PQgssEncInUse(c->pg) ? GSS_POLL_MS : INT_MAX));
 }
 
 /* Returns how long a session without a watcher may still wait, or gives it up. */

@@ -30,7 +30,7 @@ static void queue_claim(struct inbox *x, struct tx *tx, struct results *ret)
 		c->state = c->key.size == 0 ? CLAIM_UNKEYED : CLAIM_BUSY;
 		c->is_handled = c->is_known = false;
 	}
-	db_queue_clean_after_others(x->db);
+	db_expect_handler(x->db);
 	early_lock_queue_begin(x, tx->claims, tx->n, &ret->begin);
 	for (size_t i = 0; x->parts[i] != NULL; i++)
 		if (x->parts[i]->queue_claim != NULL)
@@ -87,7 +87,7 @@ void inbox_cancel(struct inbox *x, struct tx *tx)
 
 /* ---- commit ---------------------------------------------------------------------------------- */
 
-/* Fails unless the transaction that claimed is still open, and db_interrupt has not cancelled one
+/* Fails unless the transaction that claimed is still open, and db_cancel has not cancelled one
  * of its statements.  Then PostgreSQL does not execute the COMMIT behind it.  If the user or the
  * handler has set remote_apply, the levels on and off do not replace it. */
 #define GATE_SQL                                                                                  \

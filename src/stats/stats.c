@@ -123,6 +123,7 @@ struct stats_slot *stats_slot_take(
 	memset(slot->counter, 0, sizeof slot->counter);
 	memset(slot->histogram, 0, sizeof slot->histogram);
 	slot->breaker = (struct stats_breaker){0};
+	slot->look.state = LOOK_NONE;
 	stats_set(slot, STATS_state_since_s, (uint64_t)time(NULL));
 	slot->trouble[0] = slot->error[0] = slot->groups[0] = '\0';
 	memset(slot->name, 0, sizeof slot->name);
@@ -245,8 +246,8 @@ struct stats_buckets stats_sum_buckets(
 
 const char *stats_role_name(enum stats_role role)
 {
-	static const char *const names[] = {
-		"", "supervisor", "consumer", "worker", "publisher", "janitor", "web", "tracer"};
+	static const char *const names[] = {"", "supervisor", "consumer", "worker", "publisher",
+		"janitor", "web", "tracer", "observer"};
 	return names[role];
 }
 

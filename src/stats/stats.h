@@ -8,6 +8,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
+#include "base/look.h"
 
 #include <inttypes.h>
 #include <stdatomic.h>
@@ -15,7 +16,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 26
+#define STATS_VERSION 27
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
@@ -35,6 +36,7 @@ enum stats_role {
 	STATS_JANITOR,
 	STATS_WEB,
 	STATS_TRACER,
+	STATS_OBSERVER,
 };
 
 /* What is counted.  Gauges are set, the others only grow. */
@@ -139,9 +141,11 @@ enum stats_counter {
 	STATS_running_tag,     /* of the only delivery to which the handler's time limit applies */
 	STATS_can_store, /* 1: the database has passed inbox_probe_parking, and not failed since */
 	STATS_workers,   /* that the consumer wants now */
-	STATS_sessions,  /* that a worker has */
-	STATS_logins,    /* that it is opening */
-	STATS_database,  /* These three belong to stats/capacity.h. */
+	STATS_sampled_until_ms, /* Until then, the observer is to measure the next gauge. */
+	STATS_locked_workers,   /* of a consumer, that wait for a lock now */
+	STATS_sessions,         /* that a worker has */
+	STATS_logins,           /* that it is opening */
+	STATS_database,         /* These three belong to stats/capacity.h. */
 	STATS_capacity,
 	STATS_capacity_at_ms,
 	STATS_handler_timeout_ms, /* of the worker's present route */
@@ -257,6 +261,19 @@ static inline bool stats_breaker_is_open(const struct stats_breaker *b)
 	return b->in_row >= STATS_BREAKER_FAILURES;
 }
 
+/* A worker's question to the observer: see stats/looks.h. */
+enum look_state { LOOK_NONE, LOOK_ASKED, LOOK_TAKEN, LOOK_ANSWERED };
+struct stats_look {
+	_Atomic uint32_t state;
+	_Atomic uint32_t consumer;  /* Is the index of the slot of the worker's consumer. */
+	struct db_session_id login; /* Says where the worker has logged in. */
+	uint64_t asked_ms;
+	struct db_session_id session;
+	enum db_interruption cancels;
+	struct db_sight sight; /* These two are the answer. */
+	bool is_cancelled;
+};
+
 struct stats_slot {
 	_Atomic uint32_t role;
 	_Atomic int32_t pid;
@@ -267,6 +284,8 @@ struct stats_slot {
 	_Atomic uint64_t counter[STATS_COUNT];
 	struct stats_distribution histogram[STATS_HISTOGRAM_COUNT];
 	struct stats_breaker breaker; /* of a consumer's routes that have no struct stats_route */
+	struct stats_look look;
+	_Atomic uint32_t rings;       /* of an observer */
 	char trouble[STATS_TEXT_MAX]; /* why the process cannot do its work now; "": it can */
 	char error[STATS_TEXT_MAX];   /* the last one, also when it is over */
 	union {

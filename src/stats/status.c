@@ -494,7 +494,7 @@ void status_add(struct buf *out, const struct stats *s, enum status_form form, u
 
 	buf_add_str(out, is_json ? "{\"consumers\": " : "");
 	table_print(&consumers, out);
-	for (enum link_kind link = LINK_SESSION_POOLER; link < LINK_COUNT && !is_json; link++)
+	for (enum link_kind link = LINK_PROXY; link < LINK_COUNT && !is_json; link++)
 		if (has_link[link])
 			buf_addf(out, "\nworkers reach their database %s\n", link_text(link));
 	if (is_json || n_publishers != 0) {

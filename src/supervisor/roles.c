@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "consumer/consumer.h"
 #include "janitor/janitor.h"
+#include "observer/observer.h"
 #include "plugin/crash.h"
 #include "publisher/publisher.h"
 #include "tracer/tracer.h"
@@ -94,6 +95,11 @@ static int run_janitor(const struct role_start *s)
 	janitor_main(s->config, s->stats, s->slot, take_witness());
 }
 
+static int run_observer(const struct role_start *s)
+{
+	observer_main(s->config->databases[0], s->stats, s->slot);
+}
+
 static int run_web(const struct role_start *s)
 {
 	web_main(&s->config->web, s->stats, s->slot);
@@ -113,6 +119,8 @@ static const struct role roles[] = {
 	{"janitor", STATS_JANITOR, CONFIG_FOR_JANITOR, run_janitor, .stops_last = true,
 		.last_ms = JANITOR_SIGN_OFF_MS, .stuck_ms = DATABASE_STUCK_MS,
 		.again_ms = JANITOR_AGAIN_MS},
+	{"observer", STATS_OBSERVER, CONFIG_FOR_OBSERVER, run_observer, .stops_last = true,
+		.stuck_ms = DATABASE_STUCK_MS},
 	{"web", STATS_WEB, CONFIG_FOR_WEB, run_web, .stuck_ms = STUCK_MS},
 	{"tracer", STATS_TRACER, CONFIG_FOR_TRACER, run_tracer, .is_plain_environment = true,
 		.stops_last = true, .stuck_ms = STUCK_MS},

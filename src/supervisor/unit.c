@@ -152,17 +152,18 @@ static void init_process(struct unit *u, struct process *p, const struct config 
 			loads && i < copies->n ? copies->each[i].fd : -1;
 }
 
-/* A janitor has the name of its database, and a publisher's name ends with it. */
-static int witness_fd_of(const struct unit_host *host, const struct role *lead, const char *name,
-	const struct config_consumer *consumer)
+/* A janitor and an observer have the name of their database, and a publisher's name ends with it.
+ */
+static const char *database_of(const struct config *config, const struct role *lead,
+	const char *name, const struct config_consumer *consumer)
 {
 	if (consumer != NULL)
-		name = consumer->database->name;
-	else if (lead->counters == STATS_PUBLISHER)
-		name = strchr(name, '/') + 1;
-	else if (lead->counters != STATS_JANITOR)
-		return -1;
-	return witnesses_fd(host->witnesses, name);
+		return consumer->database->name;
+	if (lead->counters == STATS_PUBLISHER)
+		return strchr(name, '/') + 1;
+	if (lead->counters == STATS_WEB)
+		return config->web.database != NULL ? config->web.database->name : NULL;
+	return lead->counters != STATS_TRACER ? name : NULL;
 }
 
 void unit_begin_generation(struct unit *u)
@@ -184,7 +185,11 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 	u->name = xstrdup(name);
 	unit_begin_generation(u);
 	u->config_fds[0] = u->config_fds[1] = u->control_fd = -1;
-	u->witness_fd = witness_fd_of(host, lead, name, consumer);
+	const char *database = database_of(config, lead, name, consumer);
+	const bool has_witness = consumer != NULL || lead->counters == STATS_PUBLISHER ||
+		lead->counters == STATS_JANITOR;
+	u->database = database != NULL ? xstrdup(database) : NULL;
+	u->witness_fd = has_witness ? witnesses_fd(host->witnesses, database) : -1;
 	u->stuck_limit_ms = lead->stuck_ms + 2 * longest_connecting_ms(config);
 	if (add_config(u, config, lead, &u->config_fds[0], &err) != RC_OK ||
 		(consumer != NULL &&
@@ -202,7 +207,7 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 		u->overtime_ms = consumer_overtime_ms(consumer);
 		u->n_workers = consumer->workers;
 		u->least_workers = config_least_workers(consumer);
-		u->database = xstrdup(consumer->database->name);
+		u->has_real_commits = consumer->has_real_commits;
 		u->memory_limit = consumer->memory_max +
 			MESSAGE_COPIES * larger(consumer->batch_bytes, consumer->max_message_bytes);
 	}

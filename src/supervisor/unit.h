@@ -86,7 +86,8 @@ struct unit {
 	uint32_t least_workers;
 	uint32_t n_granted;       /* the first so many are to run now */
 	uint32_t worker_sessions; /* that each has; 0: not known yet */
-	char *database;           /* of the workers */
+	bool has_real_commits;
+	char *database; /* in which it works; may be NULL */
 };
 
 /* Makes a unit; starts nothing yet.  name: the consumer's, BROKER/DATABASE of a publisher, or "".

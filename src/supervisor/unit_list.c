@@ -12,7 +12,8 @@ bool unit_list_each(const struct config *config, unit_list_take_fn *take, void *
 		is_fine = take(arg, "tracer", "", NULL);
 	for (size_t i = 0; is_fine && i < config->n_databases; i++)
 		is_fine = config_is_for_page_only(config, config->databases[i]) ||
-			take(arg, "janitor", config->databases[i]->name, NULL);
+			(take(arg, "janitor", config->databases[i]->name, NULL) &&
+				take(arg, "observer", config->databases[i]->name, NULL));
 	for (size_t i = 0; is_fine && i < config->n_consumers; i++)
 		is_fine = take(arg, "consumer", config->consumers[i]->name, config->consumers[i]);
 	for (size_t i = 0; is_fine && i < config->n_brokers * config->n_databases; i++) {

@@ -69,6 +69,7 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 void worker_end(struct worker *w)
 {
 	session_done(w);
+	db_conn_close(w->waits.observer.db);
 	handlers_done(&w->handlers);
 	tickets_free(w->calls.tickets);
 	free(w->size.of_calls);

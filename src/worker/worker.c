@@ -224,6 +224,8 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 		session_set_witness(&w, witness);
 		w.jobs.spans = spans;
 		job_context_count(&w.jobs, stats);
+		if (w.jobs.consumer_slot != NULL)
+			slot->look.consumer = (uint32_t)(w.jobs.consumer_slot - stats->slot);
 		w.activity = activity_open(slot, consumer->concurrency + BATCH_SHOWN_MAX);
 		code = loop(&w);
 		activity_close(w.activity);

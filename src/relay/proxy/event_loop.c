@@ -3,8 +3,10 @@
 #include "relay/proxy/internal.h"
 
 #include "base/base64.h"
+#include "base/catalog.h"
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/pg_port.h"
 
 #include <poll.h>
 #include <sys/epoll.h>
@@ -87,6 +89,7 @@ static void close_link(struct proxy *p, struct link *l)
 	last_failure_done(&l->failed);
 	buf_done(&l->requests.buf);
 	buf_done(&l->tag);
+	buf_done(&l->next_query);
 	DL_DELETE(p->links, l);
 	free(l);
 }
@@ -204,8 +207,10 @@ void proxy_use_relay(struct proxy *p, bool is_on)
 struct proxy *proxy_new(PGconn *conn, const char *schema, const struct proxy_hooks *hooks)
 {
 	PGresult *res = PQexec(conn,
+		SQL_FOR_PRIMARY
 		"SELECT pg_catalog.pg_backend_pid(), pg_catalog.current_setting('role'), "
-		"pg_catalog.current_setting('inboxd.options', true)");
+		"pg_catalog.current_setting('inboxd.options', true), "
+		"pg_catalog.current_setting('port'), pg_catalog.inet_client_port()");
 	struct proxy *p = NULL;
 	if (PQntuples(res) == 1) {
 		p = xmalloc(sizeof *p);
@@ -215,6 +220,9 @@ struct proxy *proxy_new(PGconn *conn, const char *schema, const struct proxy_hoo
 			.database = xstrdup(PQdb(conn)),
 			.role = xstrdup(PQgetvalue(res, 0, 1)),
 			.is_pooled = strtol(PQgetvalue(res, 0, 0), NULL, 10) != PQbackendPID(conn),
+			.is_direct = pg_ports_are_direct(PQsocket(conn), PQport(conn),
+				strtol(PQgetvalue(res, 0, 3), NULL, 10),
+				strtol(PQgetvalue(res, 0, 4), NULL, 10)),
 			.is_session_mode = strcmp(PQgetvalue(res, 0, 2), "lost") == 0,
 			.epoll_fd = epoll_create1(EPOLL_CLOEXEC)};
 		own_statements_init(p);

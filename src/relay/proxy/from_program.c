@@ -164,7 +164,10 @@ static bool take(struct link *l, const struct message *m)
 	if ((link_is_idle(l) && !before_series(l)) ||
 		(!l->is_skipping && !before_message(l, m, &is_copy)) || l->is_over)
 		return false;
-	link_send(l, m->type, m->body, OWNER_PROGRAM);
+	if (m->type == 'Q')
+		link_query_in_turn(l, m->body, OWNER_PROGRAM);
+	else
+		link_send(l, m->type, m->body, OWNER_PROGRAM);
 	if (is_copy) /* No statement of the proxy may reach a server that waits for data. */
 		link_wait(l);
 	return true;
@@ -177,7 +180,8 @@ void link_take_requests(struct link *l)
 		queue_size(&server_of(l)->out) < PROXY_OUT_MAX) {
 		if (l->is_wrapped && !l->is_waiting) {
 			if (mark_in_transaction(l)) {
-				link_query(l, "COMMIT", OWNER_PROXY);
+				link_query_in_turn(
+					l, bytes_of("COMMIT", sizeof "COMMIT"), OWNER_PROXY);
 				l->is_wrapped = false;
 			}
 			continue;

@@ -217,6 +217,10 @@ static void take(struct link *l, const struct message *m, struct request r)
 	case 'Z':
 		take_ready(l, m, r);
 		break;
+	case '3': /* The proxy's own Close is not among the requests. */
+		if (r.type == 'C')
+			take_result(l, m, r);
+		break;
 	case 'A': /* A notification comes only after the commit. */
 		pass_tag(l);
 		pass(l, m);
@@ -251,5 +255,9 @@ void link_take_answers(struct link *l)
 			return;
 		take(l, &m, r);
 		wire_took(in, &m);
+		if (l->next_query.size != 0 && count_requests(l) == 0) {
+			link_send(l, 'Q', buf_bytes(&l->next_query), l->next_owner);
+			buf_clear(&l->next_query);
+		}
 	}
 }

@@ -122,6 +122,8 @@ struct link {
 	bool is_committing; /* The series has a mark, whose error must end the transaction. */
 	bool is_copying;
 	bool is_wrapped; /* The proxy has put BEGIN in front of a Query, and will commit it. */
+	struct buf next_query; /* See link_query_in_turn. */
+	enum owner next_owner;
 	struct buf tag;  /* Holds that Query's last CommandComplete until the commit. */
 
 	char state; /* Holds 'I', 'T' or 'E', as in ReadyForQuery. */
@@ -143,7 +145,7 @@ struct proxy {
 	struct proxy_hooks hooks;
 	char *schema, *user, *database, *role;
 	char *first_mark_sql, *mark_sql, *publish_sql;
-	bool is_pooled, has_had_cause;
+	bool is_direct, is_pooled, has_had_cause;
 	bool is_session_mode;
 	int epoll_fd;
 	bool is_moving; /* The hook before_input runs, and the program's input waits. */
@@ -192,6 +194,9 @@ static inline bool link_needs_mark(const struct link *l)
 void link_expect(struct link *l, uint8_t type, enum owner owner);
 void link_send(struct link *l, uint8_t type, struct bytes body, enum owner owner);
 void link_query(struct link *l, const char *sql, enum owner owner);
+/* Pgpool-II with a standby takes no Query while extended messages are unanswered.  So unless the
+ * connection is direct, the Query waits for their answers.  Nothing may be sent behind it. */
+void link_query_in_turn(struct link *l, struct bytes body, enum owner owner);
 /* Executes a statement within the series.  Its parameters are in the binary format. */
 void link_execute(
 	struct link *l, const char *sql, size_t n, const struct bytes *args, enum owner owner);

@@ -23,7 +23,9 @@ void link_expect(struct link *l, uint8_t type, enum owner owner)
 	l->is_skipping = l->is_skipping && type != 'S';
 	if (l->is_skipping)
 		return;
-	buf_add(&l->requests.buf, &(struct request){type, (uint8_t)owner}, sizeof(struct request));
+	if (type != 'C' || owner == OWNER_PROGRAM) /* Pgpool-II may answer a Close out of turn. */
+		buf_add(&l->requests.buf, &(struct request){type, (uint8_t)owner},
+			sizeof(struct request));
 	l->is_in_series = strchr("QSF", type) == NULL;
 	l->is_waiting |= !l->is_in_series;
 }
@@ -44,6 +46,17 @@ void link_query(struct link *l, const char *sql, enum owner owner)
 	link_send(l, 'Q', bytes_of(sql, strlen(sql) + 1), owner);
 }
 
+void link_query_in_turn(struct link *l, struct bytes body, enum owner owner)
+{
+	if (l->proxy->is_direct || !l->is_in_series || count_requests(l) == 0) {
+		link_send(l, 'Q', body, owner);
+		return;
+	}
+	buf_add(&l->next_query, body.data, body.size);
+	l->next_owner = owner;
+	link_wait(l);
+}
+
 static void prepare(struct link *l, const char *name, const char *sql, enum owner owner)
 {
 	struct buf *out = &server_of(l)->out.buf;
@@ -55,6 +68,7 @@ static void prepare(struct link *l, const char *name, const char *sql, enum owne
 
 	begin = wire_begin(out, 'P');
 	wire_add_string(out, bytes_str(name));
+	buf_add_str(out, SQL_FOR_PRIMARY);
 	wire_add_string(out, bytes_str(sql));
 	buf_add_u16(out, 0);
 	wire_end(out, begin);

@@ -28,10 +28,26 @@ static void try_once(struct batch *b, struct tx_result *ret)
 	b->runner->transact(b, ret);
 }
 
+/* A crash undoes the commits that are not flushed, and a pooler hides it once it has the session
+ * back.  Nothing more of the series may run then, because it would overtake them. */
+static bool has_lost_series(const struct batch *b, const struct tx_result *t)
+{
+	struct worker *w = b->w;
+	struct err err;
+	if (!b->tx.is_async || w->session.db == NULL || !db_is_shared(w->session.db) ||
+		db_tx_state(w->session.db) != DB_TX_NONE || (t->rc == RC_OK && b->next == NULL) ||
+		inbox_flush(w->session.inbox, &err) == RC_OK)
+		return false;
+	session_lost(w, &err);
+	return true;
+}
+
 static enum outcome try_until_decided(struct batch *b, struct tx_result *t)
 {
 	while (b->tx.n != 0) {
 		try_once(b, t);
+		if (has_lost_series(b, t))
+			return OUTCOME_AGAIN;
 		conclude_ended(b, t);
 		const struct host_item *culprit = tx_result_culprit(t);
 		const struct config_route *route = culprit != NULL ? culprit->route

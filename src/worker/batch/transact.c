@@ -175,7 +175,9 @@ static enum rc call_handler(struct running *r)
 	stats_set(w->slot, STATS_handler_ran, 1);
 	const enum lock_rule rule =
 		t->n_runnable > 1 ? LOCK_GIVE_UP : conflict_lock_rule(w, b->first);
-	waits_begin(w, rule, b->tries.look_ms);
+	enum { AFTER_LOSS_MS = 100 }; /* A pooler's time limit may end the session before a look. */
+	const bool follows_loss = b->first->item.losses != 0 && b->tries.look_ms == 0;
+	waits_begin(w, rule, follows_loss ? AFTER_LOSS_MS : b->tries.look_ms);
 	if (rule == LOCK_KEEP_PLACE && w->consumer->workers > 1 && w->waits.frame_end != NULL)
 		w->waits.rest = b->jobs + b->n;
 	FAULT("before-handler");
@@ -306,7 +308,7 @@ static enum rc explain_cancel(struct running *r, enum rc rc)
 	(void)err_set(&t->err, RC_UNAVAILABLE,
 		"a statement was cancelled, and the pooler had no session to look for a lock");
 	t->err.sqlstate[0] = '\0';
-	waits_give_up(r->w, &t->err);
+	waits_give_up(r->w, t->err.text);
 	return RC_UNAVAILABLE;
 }
 
@@ -406,8 +408,11 @@ static void describe_failure(struct running *r)
 	const struct host_item *culprit = tx_result_culprit(t);
 	t->was_ended = r->b->tx.was_ended || (culprit != NULL && culprit->outcome == HOST_BROKEN);
 	t->has_given_up = t->n_runnable > 1 && host_has_given_up(r->w->host, &t->err);
-	t->was_at_lock = t->n_runnable != 0 && r->w->waits.waited.is_at_lock;
-	t->was_too_slow = t->n_runnable != 0 && r->w->waits.waited.was_too_slow;
+	const struct waited *waited = &r->w->waits.waited;
+	t->was_at_lock = t->n_runnable != 0 && waited->is_at_lock;
+	/* A limit of a pooler or proxy ends the session each time that the statement is at work. */
+	t->was_too_slow = t->n_runnable != 0 &&
+		(waited->was_too_slow || (waited->is_at_work && r->b->first->item.losses != 0));
 	t->is_isolated = host_isolation(r->w->host) != DB_READ_COMMITTED;
 }
 

@@ -160,16 +160,6 @@ static enum rc register_consumer(struct worker *w, struct err *err)
 	return RC_OK;
 }
 
-static void warn_of_pooled_settings(struct db_conn *db)
-{
-	AUTO(buf) struct buf names = {0};
-	db_find_settings_of_others(db, &names);
-	if (names.size != 0)
-		log_event(L_WARNING, "settings_reset", LS("settings", buf_str(&names)),
-			LS("reason", "connect_query or another client of the pooler has set them"),
-			LS("next", "if they are needed, use ALTER ROLE … SET"));
-}
-
 /* Connects the current host to PostgreSQL, and checks the schema. */
 static enum rc log_in(struct worker *w, struct err *err)
 {
@@ -185,7 +175,7 @@ static enum rc log_in(struct worker *w, struct err *err)
 	if (rc != RC_OK)
 		return rc;
 	process_state_set_session(&w->process.state, db_conn_fd(s->db));
-	warn_of_pooled_settings(s->db);
+	w->slot->look.login = db_session_id(s->db);
 	inbox_init(s->inbox, s->db, c);
 	waits_watch(w, s->db);
 	return inbox_check_schema(s->inbox, err);

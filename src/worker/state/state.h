@@ -6,6 +6,7 @@
 
 #include "base/backoff.h"
 #include "base/clock.h"
+#include "observer/observer.h"
 #include "stats/activity.h"
 #include "worker/state/job.h"
 #include "worker/state/points.h"
@@ -54,6 +55,7 @@ enum lock_rule {
 struct waited {
 	bool has_met_lock;
 	bool is_at_lock;        /* The last look has seen a lock. */
+	bool is_at_work;        /* It has seen a statement at work. */
 	bool was_too_slow;      /* The session was given up while a late statement was at work. */
 	bool has_met_full_pool; /* The last look has waited in vain for a session of a pooler. */
 	uint32_t longest_ms;    /* Is the longest time without an answer. */
@@ -80,10 +82,10 @@ struct waits {
 	/* The deliveries from `rest` to `frame_end` come after the running one in its frame. */
 	struct job **rest, **frame_end;
 
-	uint64_t kept_until_ms; /* Unless 0, a second session is open until then. */
+	struct observer observer; /* Is used only where no daemon runs one. */
 	bool expects_lock;      /* The last look of any handler has seen one. */
 	struct known_holder {
-		char transaction[sizeof((struct db_holder *)NULL)->transaction];
+		char transaction[sizeof((struct db_sight *)NULL)->holder];
 		uint64_t since_ms;
 	} holders[KNOWN_HOLDERS]; /* Is a ring of the last transactions that were in the way. */
 	uint32_t n_holders;

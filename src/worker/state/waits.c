@@ -2,19 +2,20 @@
 /* Finds out why a session does not answer, and enforces the time limits of a worker's statements.
  *
  * The server gets no limit from inboxd, because SQL can catch the error of a limit and go on, and
- * because statement_timeout cannot tell a lock from slow work.  Instead the worker looks at its
- * session from a second one: after a second, then less often, and when the time is over.
+ * because statement_timeout cannot tell a lock from slow work.  Instead the worker has the
+ * observer look at its session: after a second, then less often, and when the time is over.
  *
  *   - A lock or a standby is in the way.  That is not the handler's time.  The wait for a lock goes
  *     on unless the lock_rule ends it.
  *   - The statement is at work, and the time is over.  It is cancelled.
  *   - There is no second session, and the time is over.  The session is given up, as in an outage.
  *
- * db_interrupt is the only way to cancel, and its transaction never commits.  Where it is too late
- * for that, the session is given up. */
+ * looks_interrupt is the only way to cancel, and its transaction never commits.  Where it is too
+ * late for that, the session is given up. */
 #include "worker/state/waits.h"
 
 #include "base/fd.h"
+#include "worker/state/looks.h"
 #include "worker/state/report.h"
 
 #include <poll.h>
@@ -26,7 +27,6 @@ enum {
 	QUICK_LOOK_MS = 100,  /* applies while one message after another meets a lock */
 	SILENT_LEAST_MS = 20, /* A shorter wait would be over before the look. */
 	LASTING_MS = 1000,
-	KEPT_MS = 1000,    /* The second session stays so long if the next look may come soon. */
 	STANDBY_MS = 3000, /* A longer wait for a standby is reported as an outage. */
 	RETURN_MS = 1000,  /* A handler whose time is over may take so long to return. */
 	BATCH_PART = 5,    /* A batch waits for a fifth of the time that harms nobody. */
@@ -69,10 +69,8 @@ void waits_begin(struct worker *w, enum lock_rule rule, uint32_t look_ms)
 		: rule == LOCK_LET_PASS && t->expects_lock ? QUICK_LOOK_MS
 							   : 0;
 	t->quick_look_ms = t->quick_ms;
-	if (look_ms != 0) {
-		db_look_begin(w->consumer->database, w->session.db);
-		t->kept_until_ms = clock_ms() + KEPT_MS;
-	}
+	if (look_ms != 0) /* The observer logs in, so that its next look is quick. */
+		(void)looks_ask(w);
 }
 
 void waits_end(struct worker *w)
@@ -87,15 +85,7 @@ void waits_end(struct worker *w)
 
 int waits_tidy(struct worker *w)
 {
-	struct waits *t = &w->waits;
-	if (t->kept_until_ms == 0)
-		return -1;
-	if (clock_ms() < t->kept_until_ms)
-		return clock_left_ms(t->kept_until_ms);
-	for (size_t i = 0; i < w->handlers.n_hosts && w->session.db != NULL; i++)
-		db_look_end(w->session.all[i].db);
-	t->kept_until_ms = 0;
-	return -1;
+	return w->waits.observer.db != NULL ? (int)observer_tidy(&w->waits.observer) : -1;
 }
 
 /* Adds the time since the last look, and in advance the time until the next one. */
@@ -118,29 +108,29 @@ void waits_forget_lock(struct worker *w)
 }
 
 /* Returns for how long this transaction is known to be in the way. */
-static uint64_t note_holder(struct worker *w, const struct db_holder *holder)
+static uint64_t note_holder(struct worker *w, const struct db_sight *sight)
 {
 	struct waits *t = &w->waits;
-	AUTO(free) char *text = xasprintf("a statement waits for a lock of %s", holder->name);
+	AUTO(free) char *text = xasprintf("a statement waits for a lock of %s", sight->text);
 	stats_set_trouble(w->slot, text);
 	stats_set_error(w->slot, "%s", text);
 	for (const struct known_holder *h = t->holders; h < t->holders + KNOWN_HOLDERS; h++)
-		if (strcmp(h->transaction, holder->transaction) == 0)
+		if (strcmp(h->transaction, sight->holder) == 0)
 			return clock_ms() - h->since_ms;
 	struct known_holder *h = &t->holders[t->n_holders++ % KNOWN_HOLDERS];
 	h->since_ms = clock_ms();
-	memcpy(h->transaction, holder->transaction, sizeof h->transaction);
-	log_event(L_INFO, "lock_wait", LS("holder", holder->name));
+	memcpy(h->transaction, sight->holder, sizeof h->transaction);
+	log_event(L_INFO, "lock_wait", LS("holder", sight->text));
 	return 0;
 }
 
 /* Our own statements cannot wait for ever, and neither can a call whose lease runs out. */
-static bool must_end_wait(struct worker *w, const struct db_holder *holder)
+static bool must_end_wait(struct worker *w, const struct db_sight *sight)
 {
 	const struct waits *t = &w->waits;
 	if (t->rule == LOCK_GIVE_UP) /* That is routine, and nothing to report. */
 		return true;
-	const uint64_t holder_ms = note_holder(w, holder);
+	const uint64_t holder_ms = note_holder(w, sight);
 	if (t->until_ms == 0)
 		return t->locked_ms >= inbox_statement_limit_ms(w->consumer) / 2;
 	if (host_has_lease(w->host))
@@ -152,17 +142,17 @@ static bool must_end_wait(struct worker *w, const struct db_holder *holder)
 			consumer_gauge(w, STATS_needed_worker) == w->slot->index + 1);
 }
 
-static void meet_lock(struct worker *w, const struct db_holder *holder)
+static void meet_lock(struct worker *w, const struct db_sight *sight)
 {
 	struct waits *t = &w->waits;
 	t->locked_ms += t->unseen_ms;
 	if (t->rule == LOCK_LET_PASS)
 		t->every_ms = LASTING_MS;
 	excuse_wait(w);
-	if (!must_end_wait(w, holder))
+	if (!must_end_wait(w, sight))
 		report_rest_unstarted(w);
 	else
-		(void)db_interrupt(w->session.db, DB_INTERRUPTED_LOCK);
+		(void)looks_interrupt(w, DB_INTERRUPTED_LOCK);
 }
 
 /* ---- looks ----------------------------------------------------------------------------------- */
@@ -180,9 +170,9 @@ static void meet_standby(struct worker *w)
 		db_give_up(w->session.db, w->waits.silent_ms);
 }
 
-void waits_give_up(struct worker *w, const struct err *why)
+void waits_give_up(struct worker *w, const char *why)
 {
-	log_event(L_WARNING, "session_not_seen", LS("error", why->text),
+	log_event(L_WARNING, "session_not_seen", LS("error", why),
 		LS("next", "giving up the session"));
 	db_give_up(w->session.db, w->waits.silent_ms);
 	w->session.is_server_silent = true;
@@ -190,18 +180,14 @@ void waits_give_up(struct worker *w, const struct err *why)
 
 /* A pooler has a free connection once this session is given up, and the server needs a moment to
  * notice that.  So a second look may still find the statement. */
-static void give_up_unseen(struct worker *w, const struct err *why)
+static void give_up_unseen(struct worker *w, const char *why)
 {
 	struct waits *t = &w->waits;
-	struct db_holder holder;
-	struct err ignored;
 	waits_give_up(w, why);
-	enum db_seen seen = DB_SEEN_NOTHING;
-	if (t->until_ms != 0)
-		seen = db_look_at(w->consumer->database, w->session.db, &holder, &ignored);
+	enum db_seen seen = t->until_ms != 0 ? looks_ask(w).seen : DB_SEEN_NOTHING;
 	if (seen == DB_SEEN_RUNNING) { /* It may have just got its lock, or be about to end. */
 		(void)poll(NULL, 0, QUICK_LOOK_MS);
-		seen = db_look_at(w->consumer->database, w->session.db, &holder, &ignored);
+		seen = looks_ask(w).seen;
 	}
 	t->waited.is_at_lock = seen == DB_SEEN_LOCK;
 	t->waited.was_too_slow = seen == DB_SEEN_RUNNING;
@@ -218,7 +204,7 @@ static void end_late_wait(struct worker *w)
 		return;
 	}
 	t->is_late = true;
-	if (!host_reports_waits(w->host) && db_interrupt(w->session.db, DB_INTERRUPTED_TIME))
+	if (!host_reports_waits(w->host) && looks_interrupt(w, DB_INTERRUPTED_TIME))
 		t->until_ms = clock_ms() + RETURN_MS;
 }
 
@@ -235,39 +221,34 @@ static uint32_t time_left_ms(const struct worker *w)
 static void look(struct worker *w)
 {
 	struct waits *t = &w->waits;
-	struct db_holder holder;
-	struct err err;
 	const bool is_over = time_left_ms(w) == 0;
 	stats_set(w->slot, STATS_handler_until_ms, 0);
 	const uint64_t begun_ms = clock_ms();
-	t->seen = db_look_at(w->consumer->database, w->session.db, &holder, &err);
+	const struct db_sight sight = looks_ask(w);
+	t->seen = sight.seen;
 	t->waited.has_met_full_pool = db_is_shared(w->session.db) &&
 		(t->seen == DB_SEEN_NOTHING || t->seen == DB_SEEN_ANSWER) &&
 		clock_ms() - begun_ms >= SILENT_LEAST_MS;
 	t->expects_lock = t->seen == DB_SEEN_LOCK;
 	if (t->until_ms != 0) {
 		t->waited.is_at_lock = t->seen == DB_SEEN_LOCK;
+		t->waited.is_at_work = t->seen == DB_SEEN_RUNNING;
 		t->waited.has_met_lock |= t->seen == DB_SEEN_LOCK;
 	}
 	if (t->unseen_ms >= t->every_ms)
 		t->every_ms = MIN(2 * MAX(t->every_ms, SILENT_LEAST_MS), LOOK_EVERY_MOST_MS);
 	if (t->seen == DB_SEEN_LOCK)
-		meet_lock(w, &holder);
+		meet_lock(w, &sight);
 	else if (t->seen == DB_SEEN_STANDBY)
 		meet_standby(w);
 	else
 		t->prepaid_ms = t->locked_ms = 0;
 	if (is_over && t->seen == DB_SEEN_NOTHING)
-		give_up_unseen(w, &err);
+		give_up_unseen(w, sight.text);
 	else if (is_over && (t->seen == DB_SEEN_IDLE || t->seen == DB_SEEN_RUNNING))
 		end_late_wait(w);
 	t->unseen_ms = 0;
 	t->quick_look_ms = t->quick_ms != 0 ? MAX(t->quick_ms, 2 * t->silent_ms) : 0;
-	/* Many workers may wait for one lock, and must not need twice their connections. */
-	if (t->quick_ms != 0 || db_interruption(w->session.db) != DB_NOT_INTERRUPTED)
-		t->kept_until_ms = clock_ms() + KEPT_MS;
-	else
-		db_look_end(w->session.db);
 }
 
 static uint32_t next_look_ms(const struct worker *w)

@@ -19,12 +19,11 @@ void waits_begin(struct worker *w, enum lock_rule rule, uint32_t look_ms);
 /* Gives a handler time until until_ms, to which its waits for locks are added. */
 void waits_set_limit(struct worker *w, uint64_t until_ms, uint32_t margin_ms);
 /* Gives up a session whose wait no look could explain.  That counts as an outage. */
-void waits_give_up(struct worker *w, const struct err *why);
+void waits_give_up(struct worker *w, const char *why);
 /* Says that no handler runs any more.  The rule is LOCK_WAIT again. */
 void waits_end(struct worker *w);
 
-/* Closes a second session that is not needed any more.  Returns when to call it again, as the
- * timeout of poll. */
+/* Tidies an observer that runs in this process.  Returns when to call it again, as for poll. */
 int waits_tidy(struct worker *w);
 /* Takes the lock out of the status. */
 void waits_forget_lock(struct worker *w);

@@ -72,7 +72,7 @@ for each in ["SELECT", "RESET ALL", "SET TimeZone = 'EST5EDT'", "RESET search_pa
         expected = self.alone(code).stdout
         for is_pooled in False, True:
             if is_pooled:
-                self.configure({"conninfo": self.site.start_pooler(mode="session")})
+                self.configure({"conninfo": self.site.start_pooler(mode="session"), "pool_mode": "session"})
             for commit in "real", "at_end":
                 with self.subTest(commit=commit, is_pooled=is_pooled):
                     self.assertEqual(self.once(code, commit).stdout, expected)
@@ -83,7 +83,7 @@ for each in ["SELECT", "RESET ALL", "SET TimeZone = 'EST5EDT'", "RESET search_pa
 
     def test_a_reset_in_a_pipeline_loses_no_startup_setting_in_session_mode(self):
         administer(f"ALTER ROLE {self.site.name} SET default_transaction_read_only = on")
-        self.configure({"conninfo": self.site.start_pooler(mode="session")})
+        self.configure({"conninfo": self.site.start_pooler(mode="session"), "pool_mode": "session"})
         code = """
 db = __import__("psycopg").connect(options="-csearch_path=tenant", autocommit=True).pgconn
 db.enter_pipeline_mode()

@@ -15,6 +15,7 @@ import psycopg2
 import harness
 from harness import Site, administer, poolers, query, run
 from harness.postgres import Postgres, use_server
+from naming_proxy import NamingProxy
 
 SCHEMA = """CREATE TABLE t (n integer, at date);
 CREATE TABLE parent (id integer PRIMARY KEY);
@@ -35,14 +36,15 @@ def compile_plugin(directory):
 
 class Case(unittest.TestCase):
     version, mode, found = None, "transaction", "direct"
-    pool_size = 2
+    pool_size, database = 2, {}
 
     def setUp(self):
         self.site, self.keys = self.enterContext(Site("poolers")), itertools.count()
         self.site.sql(SCHEMA)
         self.site.declare("q")
         self.pooler = self.start_pooler()
-        self.conninfo = self.site.conninfo(**{"port": self.pooler.port} if self.pooler else {})
+        self.conninfo = self.site.conninfo(**{name: getattr(self.pooler, name) for name in ("host", "port")
+                                              if hasattr(self.pooler, name)})
         self.configure()
         self.site.ctl("migrate")
 
@@ -53,13 +55,16 @@ class Case(unittest.TestCase):
 
     def configure(self, database={}, **consumer):
         self.site.configure({
-            "database": {"conninfo": self.conninfo, **database},
+            "database": {"conninfo": self.conninfo, **self.database, **database},
             "handlers": {"directory": [harness.shared("statements", compile_plugin), self.site.build.handlers]},
             "consumers": {"c": {"queue": "q", "handler": "statements", **consumer}}})
 
+    @contextlib.contextmanager
     def application(self):
         is_shared = self.version and self.mode == "transaction"
-        return poolers.application(self.conninfo) if is_shared else contextlib.nullcontext()
+        with (poolers.writing_application(self.conninfo),
+              poolers.application(self.conninfo) if is_shared else contextlib.nullcontext()):
+            yield
 
     def send(self, *bodies, copies=1):
         """Publishes lists of steps, or whole bodies, all at once."""
@@ -91,7 +96,7 @@ class Everywhere:
             self.site.settle(daemon, "q")
         self.assertEqual(self.numbers(), list(range(600)))
         self.assertIn(self.found, json.loads(daemon.ctl("status", "--json").stdout)["consumers"][0]["connection"])
-        self.assertEqual(self.found in daemon.ctl("status").stdout, self.version is not None)
+        self.assertEqual(self.found in daemon.ctl("status").stdout, self.pooler is not None)
         self.assertNotRegex(daemon.log(), "level=(warning|error)")
         self.assertNotRegex(self.pooler.log() if self.pooler else "", "WARNING|ERROR")
 
@@ -134,20 +139,18 @@ class Everywhere:
         leftovers = (harness.ROOT / "tests/harness/leftovers.sql").read_text()
         look = "INSERT INTO found " + re.sub("(?m)^--.*\n", "", leftovers)
         self.site.sql("CREATE TABLE found (what text)")
-        self.configure(workers=3, retry={"immediate": 0, "delays": []}, breaker={"failures": 1000})
+        self.configure(workers=3, retry={"immediate": 0, "delays": []})
         endings = [([], ""), ([], "reject"), ([["SELECT 1 / 0"]], ""), ([["INSERT INTO child VALUES (1)"]], "")]
         with self.application():
             daemon = self.site.start()
             self.send([[look]])
             self.site.settle(daemon, "q")
             for leftover, (steps, end) in itertools.product(LEFTOVERS, endings):
-                # Only a failed COMMIT can leave a prepared statement, and nothing can remove that in time.
-                if "PREPARE" not in leftover or "child" not in str(steps):
-                    self.send(*[{"steps": [[leftover.format(role=role)], *steps], "end": end}, [[look]]] * 3)
-                    self.site.settle(daemon, "q")
+                self.send(*[{"steps": [[leftover.format(role=role)], *steps], "end": end}, [[look]]] * 3)
+                self.site.settle(daemon, "q")
         found = "\n".join(what for what, in self.site.sql("SELECT DISTINCT what FROM found"))
         self.assertNotRegex(found, "work_mem|Tokyo|= other|tenant|the role|scratch|news|rest\\b|own\\b")
-        self.assertEqual(self.site.count("messaging.parked"), 9 * len(LEFTOVERS) - 3)
+        self.assertEqual(self.site.count("messaging.parked"), 9 * len(LEFTOVERS))
         here = "database = (SELECT oid FROM pg_database WHERE datname = current_database())"
         self.assertEqual(self.site.count(f"pg_locks WHERE locktype = 'advisory' AND objid IN (7, 8) AND {here}"), 0)
 
@@ -162,7 +165,6 @@ class Everywhere:
                 client.close()
 
         self.site.sql("CREATE SCHEMA tenant; CREATE TABLE tenant.t (n integer)")
-        leave()
         daemon = self.site.start().wait_until_ready()
         for _ in range(3):
             leave()
@@ -204,12 +206,27 @@ class Everywhere:
         command = ["psql", "-Xc", "RESET ALL", "-c", "INSERT INTO t SELECT 1"]
         self.configure(handler="exec", commit="at_end", options={"command": command})
         with self.application():
-            if "transaction mode" in self.found:
+            if "pooler" in self.found:
                 self.assertIn("needs sessions of its own", self.check(status=None).stderr)
                 return
             self.send([], [], copies=2)
             self.site.settle(self.site.start(), "q")
         self.assertEqual(self.numbers(), [1, 1])
+
+    def test_a_program_with_real_commits_runs(self):
+        self.configure(handler="exec", options={"command": ["psql", "-Xc", "INSERT INTO t SELECT 1", "-c",
+                                                            "BEGIN", "-c", "INSERT INTO t SELECT 1", "-c", "COMMIT"]},
+                       handler_timeout="10s")
+        self.send([], [], copies=2)
+        with self.application():
+            self.site.settle(self.site.start(), "q")
+        self.assertEqual(self.numbers(), [1] * 4)
+
+    def test_a_handler_reads_what_it_has_written(self):
+        self.send(*([["SELECT count(*) FROM t"], [INSERT, n], ["SELECT 1 / count(*) FROM t WHERE n = $1", n]]
+                    for n in range(50)))
+        self.site.settle(self.site.start(), "q")
+        self.assertEqual(self.numbers(), list(range(50)))
 
 
 class Direct(Everywhere, Case):
@@ -217,26 +234,82 @@ class Direct(Everywhere, Case):
 
 
 class OldSession(Everywhere, Case):
-    version, mode, pool_size, found = "1.18", "session", 20, "session mode"
+    version, mode, pool_size, found = "1.18", "session", 20, "a pooler, without prepared statements"
 
 
-class NewSession(OldSession):
-    version = "1.24"
+class StatedSession(OldSession):
+    version, database, found = "1.24", {"pool_mode": "session"}, "sessions of their own"
 
 
 class OldTransaction(Everywhere, Case):
-    version, found = "1.18", "transaction mode, without prepared statements"
+    version, found = "1.18", "a pooler, without prepared statements"
 
 
 class NewTransaction(Everywhere, Case):
-    version, found = "1.24", "transaction mode, with prepared statements"
+    version, found = "1.24", "a pooler, with prepared statements"
 
 
-class Pgpool(Everywhere, Case):
-    found = "a proxy such as Pgpool-II"
+class ThreeOnOnePort(OldTransaction):
+    def start_pooler(self):
+        port = self.site.reserve_port()
+        return [poolers.start_pgbouncer(self.site, poolers.pgbouncer(self.version), port=port, so_reuseport=1,
+                                        pool_mode=self.mode, default_pool_size=2) for _ in range(3)][0]
+
+
+class Haproxy(Everywhere, Case):
+    found = "sessions of their own"
 
     def start_pooler(self):
+        return poolers.start_haproxy(self.site)
+
+
+class Pgpool(Haproxy):
+    def start_pooler(self):
         return poolers.start_pgpool(self.site)
+
+
+class PgpoolWithStandby(Pgpool):
+    """The standby gets nearly all reads that Pgpool-II may send there.  It passes on another process id."""
+    found = "a pooler, without prepared statements"
+
+    def setUp(self):
+        self.server = Postgres(self).create().start()
+        use_server(self, self.server)
+        super().setUp()
+
+    def start_pooler(self):
+        standby = self.server.add_standby()
+        self.server.await_replay()
+        return poolers.start_pgpool(self.site, standby)
+
+
+class Guest(Case):
+    """The application and inboxd take turns in the only session of the pool."""
+    version, pool_size = "1.24", 1
+    OWN = ["SET work_mem = '5MB'", "SET search_path = pg_catalog", "SELECT pg_advisory_lock(5), pg_advisory_lock(5)",
+           "SELECT pg_advisory_lock_shared(-5, 6)", "CREATE TEMP TABLE basket (n serial)", "LISTEN offers",
+           "DECLARE list CURSOR WITH HOLD FOR SELECT", "PREPARE price AS SELECT", "SET ROLE {role}"]
+
+    def test_the_session_keeps_what_others_have_left_and_nothing_else(self):
+        role, look = self.site.role("_user"), (harness.ROOT / "tests/harness/leftovers.sql").read_text()
+        administer(f"GRANT {role} TO {self.site.name}")
+        self.configure(retry={"immediate": 0, "delays": []})
+        daemon = self.site.start().wait_until_ready()
+        application = self.enterContext(contextlib.closing(harness.connect(self.conninfo)))
+        for statement in self.OWN:
+            query(application, statement.format(role=role))
+        before = sorted(query(application, look))
+        endings = [([[INSERT, 1]], ""), ([], "reject"), ([["INSERT INTO child VALUES (1)"]], "")]
+        for leftover in [*LEFTOVERS[:-1], "SELECT"]:  # A handler's own DEALLOCATE ALL cannot be undone.
+            self.send(*({"steps": [*steps, [leftover.format(role=role)]], "end": end} for steps, end in endings * 2),
+                      copies=2)
+            self.site.settle(daemon, "q")
+            self.assertEqual(sorted(query(application, look)), before, leftover)
+        self.assertEqual(self.numbers(), [1] * 2 * len(LEFTOVERS))
+
+
+class OldGuest(Guest):
+    version = "1.18"
 
 
 class FullPool(Case):
@@ -318,17 +391,54 @@ class TemporaryTables(Case):
 
 
 class Modes(Case):
-    def test_settings_of_connect_query_are_named_before_they_are_reset(self):
-        def start_pooler():
-            pooler = poolers.start_pgbouncer(self.site, poolers.pgbouncer("1.24"),
-                                             of_database="connect_query='SET search_path = shop'")
-            self.conninfo = self.site.conninfo(port=pooler.port)
-            self.configure()
+    def behind(self, **settings):
+        pooler = poolers.start_pgbouncer(self.site, poolers.pgbouncer("1.24"), **settings)
+        self.conninfo = self.site.conninfo(port=pooler.port)
 
-        start_pooler()
-        self.assertRegex(self.check(status=None).stderr, "has set search_path")
-        start_pooler()
-        self.assertRegex(self.site.start().wait_until_ready().log(), "event=settings_reset .*search_path")
+    def test_a_setting_of_connect_query_is_refused_and_stays(self):
+        self.site.sql("CREATE POLICY own ON t USING (n::text = current_setting('shop.tenant', true)); "
+                      "CREATE FUNCTION region() RETURNS text LANGUAGE sql AS $$ SELECT current_setting('shop.region') $$")
+        for name, mode in itertools.product(("search_path", "shop.tenant", "shop.region"), ("transaction", "session")):
+            with self.subTest(name, mode=mode):
+                self.behind(of_database=f"connect_query='SET {name} = shop'", pool_mode=mode, server_reset_query="")
+                self.configure({"pool_mode": mode})
+                self.assertIn(f"has set {name} in a session", self.check(status=None).stderr)
+                daemon = self.site.start()
+                daemon.wait_for(lambda daemon=daemon: "has set" in daemon.ctl("status", status=None).stdout)
+                daemon.stop()
+                with contextlib.closing(harness.connect(self.conninfo)) as application:
+                    self.assertEqual(query(application, f"SHOW {name}"), [("shop",)])
+
+    def test_but_not_a_harmless_one_or_one_that_the_role_has_too(self):
+        administer(f"ALTER ROLE {self.site.name} SET search_path = shop, public")
+        self.behind(of_database="connect_query='SET search_path = shop, public; SET work_mem = 5000'",
+                    pool_mode="transaction")
+        self.configure()
+        self.send([[INSERT, 1]])
+        self.site.settle(self.site.start(), "q")
+        self.assertEqual(self.numbers(), [1])
+
+    def test_a_pooler_that_evidently_shares_sessions_is_not_believed_to_give_one(self):
+        self.behind(pool_mode="transaction")
+        self.configure({"pool_mode": "session"})
+        self.assertIn("the pooler shares its sessions", self.check(status=None).stderr)
+
+    def test_a_pooler_that_keeps_unnamed_statements_is_refused(self):
+        proxy = self.enterContext(NamingProxy(self.site.libpq_variables()))
+        self.conninfo = self.site.conninfo(port=proxy.server_address[1], sslmode="disable", gssencmode="disable")
+        for prepared_statements in True, False:
+            self.configure({"prepared_statements": prepared_statements})
+            self.assertIn("pool_reserve_prepared_statement", self.check(status=None).stderr)
+
+    def test_a_message_that_exceeds_query_timeout_is_blamed_and_a_lock_is_not(self):
+        self.behind(pool_mode="transaction", query_timeout=0.7)
+        self.configure(retry={"immediate": 0, "delays": []})
+        daemon, holder = self.site.start().wait_until_ready(), self.site.connect()
+        query(holder, "BEGIN; LOCK t")
+        self.send([[INSERT, 0]], [["SELECT pg_sleep(60)"]], *([[INSERT, n]] for n in range(1, 20)))
+        query(holder, "SELECT pg_sleep(5); COMMIT")
+        daemon.wait_for(lambda: self.numbers() == list(range(20)), "the good messages", seconds=40)
+        self.assertEqual(self.site.sql("SELECT key FROM messaging.parked_view"), [("1",)])
 
     def test_a_refusal_of_the_options_in_conninfo_names_the_remedy(self):
         pooler = poolers.start_pgbouncer(self.site, poolers.pgbouncer("1.24"))
@@ -336,19 +446,25 @@ class Modes(Case):
         self.configure()
         self.assertIn("use ALTER ROLE", self.check(status=None).stderr)
 
-    def test_the_mode_is_found_whatever_the_pool_is_like(self):
-        pools = itertools.product(("session", "transaction"), (1, 2, 5), (0, 1), (0, 1))
-        for mode, size, takes_turns, is_busy in pools:
-            if mode == "session" and size < 2 + is_busy:  # The check itself needs two sessions.
-                continue
-            pooler = poolers.start_pgbouncer(self.site, poolers.pgbouncer("1.18"), pool_mode=mode,
-                                             default_pool_size=size, server_round_robin=takes_turns)
-            self.conninfo = self.site.conninfo(port=pooler.port)
-            self.configure()
-            with (self.subTest(mode=mode, size=size, takes_turns=takes_turns, is_busy=is_busy),
-                  poolers.application(self.conninfo, pause_s=0) if is_busy else contextlib.nullcontext()):
-                self.assertIn(f"in {mode} mode", self.check().stdout)
-            pooler.kill()
+
+class Standby(Case):
+    version, pool_size = "1.24", 5
+
+    def setUp(self):
+        self.server = Postgres(self).create().start()
+        use_server(self, self.server)
+        super().setUp()
+
+    def test_a_slow_statement_is_ended_while_the_application_waits_for_a_standby(self):
+        self.site.sql("SET synchronous_commit = local")
+        self.configure({"synchronous_commit": "local"}, handler_timeout="2s", retry={"immediate": 0, "delays": []},
+                       handler="sql", options={"statement": "INSERT INTO t (n) SELECT 1 FROM pg_sleep(20)"})
+        daemon = self.site.start().wait_until_ready()
+        self.server.set("synchronous_standby_names", "missing")
+        self.site.spawn(harness.postgres_program("psql"), self.conninfo, "-Xc", "INSERT INTO parent VALUES (1)")
+        self.send([])
+        daemon.wait_for(lambda: "reason=timed_out" in daemon.log(), seconds=15)
+        self.server.set("synchronous_standby_names", "")
 
 
 class OldCrash(Case):
@@ -364,15 +480,24 @@ class OldCrash(Case):
         """The series may end by its time just before the last message.  Then the crash undoes nothing."""
         self.assertTrue(any(self.crash_undoes_commits(first) for first in range(0, 1000, 200)))
 
-    def crash_undoes_commits(self, first):
+    def test_a_message_that_is_repeated_after_such_a_crash_overtakes_none(self):
+        self.site.sql("ALTER TABLE t ADD place serial; "
+                      "CREATE FUNCTION conflict() RETURNS void LANGUAGE plpgsql AS $$ BEGIN "
+                      "IF NOT pg_try_advisory_xact_lock_shared(1) THEN PERFORM pg_advisory_xact_lock_shared(1); "
+                      "RAISE 'a deadlock' USING ERRCODE = '40P01'; END IF; END $$")
+        self.assertTrue(any(self.crash_undoes_commits(first, [["SELECT conflict()"], [INSERT, first + 199]])
+                            for first in range(0, 1000, 200)))
+        self.assertEqual([n for n, in self.site.sql("SELECT n FROM t ORDER BY place")], self.numbers())
+
+    def crash_undoes_commits(self, first, last=None):
         """The last message fails, so the pooler gets the session back between the commits and their flush."""
         def sessions(condition):
             return [pid for pid, in self.server.sql(f"SELECT pid FROM pg_stat_activity WHERE {condition}")]
 
         holder = self.site.connect()
         query(holder, "SELECT pg_advisory_lock(1)")
-        last = {"steps": [["SELECT pg_advisory_lock(1)"]], "end": "reject"}
-        self.send(*([[INSERT, n]] for n in range(first, first + 200)), last)
+        count, last = (199, last) if last else (200, {"steps": [["SELECT pg_advisory_lock(1)"]], "end": "reject"})
+        self.send(*([[INSERT, n]] for n in range(first, first + count)), last)
         pauses, starts = self.pooler.log().upper().count("PAUSE"), self.server.process.log().count("ready to accept")
         [writer] = sessions("backend_type = 'walwriter'")
         os.kill(writer, signal.SIGSTOP)
@@ -385,7 +510,7 @@ class OldCrash(Case):
         os.kill(writer, signal.SIGKILL)
         daemon.wait_for(lambda: self.server.process.log().count("ready to accept") > starts)
         self.site.connection = self.site.connect()
-        has_undone = len(self.numbers()) < first + 200
+        has_undone = len(self.numbers()) < first + count
         self.pooler.send_signal(signal.SIGUSR2)
         self.site.settle(daemon, "q")
         self.assertEqual(self.numbers(), list(range(first + 200)))

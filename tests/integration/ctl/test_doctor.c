@@ -241,13 +241,13 @@ START_TEST(limits_and_settings_of_the_database_are_found)
 	struct daemon d;
 	begin("server", "    workers: 4\n    batch: {max: 10}\n");
 	daemon_start_main(&w, &d);
-	sql(&w, "ALTER ROLE inboxd CONNECTION LIMIT 6");
+	sql(&w, "ALTER ROLE inboxd CONNECTION LIMIT 7");
 	WAIT_FOR(findings()[0] == '\0', 20); /* the daemon's own sessions are no others */
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	sql(&w, "ALTER ROLE inboxd CONNECTION LIMIT 4");
 	WAIT_FOR(strcmp(findings(), "warning connections") == 0, 20);
 	ck_assert_ptr_nonnull(
-		strstr(said, "needs 5 connections, but CONNECTION LIMIT of role inboxd allows 4"));
+		strstr(said, "needs 6 connections, but CONNECTION LIMIT of role inboxd allows 4"));
 	sql(&w, "ALTER ROLE inboxd CONNECTION LIMIT -1");
 	sql(&w, "UPDATE consumer SET paused_at = now() - interval '4 days'");
 	EXPECT("warning retention", "paused for 4d, and keys are forgotten after 7d");

@@ -885,10 +885,10 @@ START_TEST(a_pooler_in_transaction_mode_is_named_as_the_obstacle)
 	sql(&w, "ALTER ROLE inboxd SET default_transaction_read_only = on");
 	struct pooler pooler = pooler_start(&w, "transaction");
 	configure_pooled(&pooler, "false");
-	check_refuses("connect directly or in session mode");
+	check_refuses("needs sessions of its own");
 	configure_pooled(&pooler, "true");
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(log_lines(&d, "connect directly or in session mode") != 0, 20);
+	WAIT_FOR(log_lines(&d, "needs sessions of its own") != 0, 20);
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	pooler_stop(&pooler);
 	world_end(&w);
@@ -937,8 +937,7 @@ START_TEST(programs_work_behind_a_pooler_in_session_mode)
 	struct pooler pooler = pooler_start(&w, "session");
 	(void)snprintf(servers, sizeof servers,
 		"databases: {default: {conninfo: host=127.0.0.1 port=%d dbname=inboxd_test "
-		"user=inboxd password=%s, schema: "
-		"%s}}\n",
+		"user=inboxd password=%s, pool_mode: session, schema: %s}}\n",
 		pooler.port, environment("INBOXD_TEST_PGPASSWORD"), w.name);
 	(void)snprintf(once_path, sizeof once_path, "%s", write_file("once.py", once));
 	config_write(&w, "inboxd", servers,

@@ -8,6 +8,7 @@
 
 #include "base/fd.h"
 #include "db/internal.h"
+#include "observer/observer.h"
 
 #include <poll.h>
 #include <signal.h>
@@ -713,6 +714,8 @@ START_TEST(a_constraint_that_fails_at_commit_takes_everything_back)
 }
 END_TEST
 
+static struct observer observer;
+
 struct interrupter {
 	int n_locks;
 	bool was_in_time;
@@ -721,16 +724,21 @@ struct interrupter {
 static uint32_t interrupt_lock(void *arg, uint32_t waited_ms, bool is_answered)
 {
 	struct interrupter *x = arg;
-	struct db_holder holder;
-	struct err err;
 	struct db_conn *db = world.a.db;
+	struct stats_look look = {LOOK_ASKED, .session = db_session_id(db)};
 	if (waited_ms == 0 || is_answered || x->n_locks != 0)
 		return 10;
-	if (db_look_at(world.a.consumer->database, db, &holder, &err) == DB_SEEN_LOCK) {
+	observer.database = world.a.consumer->database;
+	observer_answer(&observer, &look);
+	if (look.sight.seen == DB_SEEN_LOCK) {
 		x->n_locks++;
-		x->was_in_time = db_interrupt(db, DB_INTERRUPTED_LOCK);
+		look.state = LOOK_ASKED;
+		look.cancels = DB_INTERRUPTED_LOCK;
+		observer_answer(&observer, &look);
+		x->was_in_time = look.is_cancelled;
+		db_note_interruption(db, DB_INTERRUPTED_LOCK);
 	}
-	db_look_end(db);
+	(void)observer_tidy(&observer);
 	return 10;
 }
 

@@ -89,7 +89,7 @@ START_TEST(a_proxy_that_refuses_options_needs_no_setting)
 	for (int is_set = 0; is_set <= 1; is_set++) {
 		configure(port, "", is_set ? POOLED : "", NULL);
 		ck_assert_msg(check() == EX_OK, "%s", said);
-		HAS_SAID(is_set ? "through a forwarded port" : "through a pooler");
+		HAS_SAID(is_set ? "through a proxy" : "through a pooler");
 	}
 	world_end(&w);
 }
@@ -123,7 +123,7 @@ START_TEST(a_server_that_cannot_check_its_clients_is_used_without_that)
 	struct pooler pooler = pooler_start(&w, "session");
 	for (int way = 0; way < 3; way++) {
 		configure(disguise(way == 2 ? pooler.port : server_port(), &windows), "",
-			way == 1 ? POOLED : "", NULL);
+			(const char *[]){"", POOLED, "pool_mode: session"}[way], NULL);
 		ck_assert_msg(check() == EX_OK, "%s", said);
 		daemon_start(&w, "inboxd", &d);
 		publish_many(&w, w.queue, "m", way + 1);
@@ -141,7 +141,9 @@ END_TEST
 static char *settings_at(int port, const char *handler)
 {
 	sql(&w, "DELETE FROM effect; DELETE FROM inbox");
-	configure(port, "", "outbox: true", handler);
+	configure(port, "",
+		port == server_port() ? "outbox: true" : "outbox: true, pool_mode: session",
+		handler);
 	publish_many(&w, w.queue, "m", 5);
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(effects(&w) == 5, 60);

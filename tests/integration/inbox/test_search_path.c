@@ -48,7 +48,7 @@ START_TEST(every_function_of_the_schema_has_a_search_path_of_its_own)
 		      "pronamespace = '%s'::regnamespace AND prosqlbody IS NULL AND NOT coalesce("
 		      "'search_path=pg_catalog, pg_temp' = ANY (proconfig), false)",
 			world.schema),
-		"clean_session, reset_session");
+		"clean_session, note_session, reset_session, restore_session");
 	inbox_world_end();
 }
 END_TEST

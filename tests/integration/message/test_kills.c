@@ -91,7 +91,7 @@ START_TEST(no_process_outlives_its_supervisor)
 	publish(&w, w.queue, &(struct msg){.id = "long", .act = "sleep:60000"});
 	publish_confirm(&w);
 	WAIT_FOR(queue_state(w.queue).unacked == 1, 10);
-	WAIT_FOR(session_size(&d) == 6, 10);
+	WAIT_FOR(session_size(&d) == 7, 10);
 	ck_assert_int_eq(kill(d.pid, SIGKILL), 0);
 	ck_assert_int_eq(daemon_wait(&d, 10), 128 + SIGKILL);
 	WAIT_FOR(session_size(&d) == 0, 10);

@@ -358,8 +358,8 @@ START_TEST(reloads_under_load_that_change_workers_prefetch_and_batches_lose_and_
 		"inboxd_messages_total{consumer=\"main\",outcome=\"processed\"} %d\n", N * EACH);
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("metrics")), 0);
 	ck_assert_msg(strstr(said, counted) != NULL, "%s", said);
-	/* Supervisor, janitor, consumer, and the two workers of the last shape. */
-	WAIT_FOR(session_size(&d) == 5, 20);
+	/* Supervisor, janitor, observer, consumer, and the two workers of the last shape. */
+	WAIT_FOR(session_size(&d) == 6, 20);
 	ck_assert_int_eq(queue_state(w.queue).consumers, 1);
 	world_end(&w);
 }
@@ -375,8 +375,8 @@ START_TEST(reloads_and_stops_are_no_deaths)
 	daemon_start_main(&w, &d);
 	for (int i = 0; i < RELOADS; i++) {
 		publish_many(&w, w.queue, i == 0 ? "a" : i == 1 ? "b" : i == 2 ? "c" : "d", 50);
-		/* Supervisor, janitor, consumer and four workers; further workers start later. */
-		WAIT_FOR(session_size(&d) == 7, 20);
+		/* Supervisor, janitor, observer, consumer and four workers; others start later. */
+		WAIT_FOR(session_size(&d) == 8, 20);
 		write_shape(&w, 4, 30 + i, 5);
 		reload(&d, TAKEN);
 		WAIT_FOR(log_lines(&d, "event=process_ended") == 6 * (i + 1), 20);
@@ -458,7 +458,7 @@ START_TEST(a_consumer_comes_and_goes_by_reload_and_the_other_is_not_touched)
 	WAIT_FOR(effects_like(&w, "x%") == 100 && is_settled(extra), 30);
 	write_two(&w, NULL);
 	reload(&d, TAKEN);
-	WAIT_FOR(queue_state(extra).consumers == 0 && session_size(&d) == 4, 30);
+	WAIT_FOR(queue_state(extra).consumers == 0 && session_size(&d) == 5, 30);
 	publish_many(&w, extra, "y", 10);
 	publish_many(&w, w.queue, "n", 10);
 	all_once(&w, 410);

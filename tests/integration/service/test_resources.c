@@ -162,7 +162,7 @@ static int64_t waiting_for_ghost(struct world *w)
 {
 	return sql_int(w,
 		"SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND "
-		"application_name <> 'inboxd janitor'");
+		"application_name NOT IN ('inboxd janitor', 'inboxd observer')");
 }
 
 START_TEST(a_standby_that_does_not_come_is_waited_for_longer_than_handlers_may_take)

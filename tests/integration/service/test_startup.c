@@ -36,11 +36,11 @@ START_TEST(the_check_counts_the_processes_of_all_roles)
 		const char *more, *options;
 		int others; /* counts the supervisor, the janitors and so on */
 	} cases[] = {
-		{"", "", 2},
-		{"web: {listen: 9419}\n", "", 3},
-		{"traces: {endpoint: 'http://localhost:4318'}\n", "", 3},
-		{"", "reply: true, ", 3},
-		{"databases: {default: {}, b: {outbox: true}}\n", "", 4},
+		{"", "", 3},
+		{"web: {listen: 9419}\n", "", 4},
+		{"traces: {endpoint: 'http://localhost:4318'}\n", "", 4},
+		{"", "reply: true, ", 4},
+		{"databases: {default: {}, b: {outbox: true}}\n", "", 5},
 	};
 	world_begin(&w, "processes");
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

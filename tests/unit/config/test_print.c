@@ -307,7 +307,7 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"broker:\n  uri: amqp://inboxd@localhost\n  auth: plain\n  heartbeat: 15s\n"
 		"  consumer_timeout: 30m\n  connect_timeout: 10s\n"
 		"database:\n  conninfo: \"\"\n  synchronous_commit: \"on\"\n"
-		"  prepared_statements: true\n  connect_timeout: 10s\n"
+		"  prepared_statements: true\n  pool_mode: transaction\n  connect_timeout: 10s\n"
 		"  outbox: false\n"
 		"consumers:\n  orders:\n    queue: orders\n    handler: sql\n"
 		"    broker: default\n    database: default\n    key: message_id\n"
