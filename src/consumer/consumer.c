@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "config/route.h"
 #include "consumer/internal.h"
+#include "stats/looks.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -167,6 +168,21 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 	return !is_arriving || !facts.may_read;
 }
 
+/* Returns how many workers wait for a lock.  The observer looks only while that is needed. */
+static uint32_t count_locked(struct consumer *c, uint64_t now_ms, bool is_needed)
+{
+	const bool is_sampled = now_ms < stats_get(c->slot, STATS_sampled_until_ms);
+	if (is_needed)
+		stats_set(c->slot, STATS_sampled_until_ms, now_ms + 2 * (uint64_t)STEP_EVERY_MS);
+	if (is_sampled)
+		return (uint32_t)stats_get(c->slot, STATS_locked_workers);
+	stats_set(c->slot, STATS_locked_workers, 0);
+	for (size_t i = 0; is_needed && i < c->stats->n_slots; i++)
+		if (c->stats->slot[i].role == STATS_OBSERVER) /* A consumer knows no database. */
+			looks_ring(&c->stats->slot[i]);
+	return 0;
+}
+
 /* A worker that waits for `rate`, a pause or a full batch is free, so then there is no backlog. The
  * supervisor looks at the counters after any signal of a child. */
 static void choose_workers(
@@ -178,11 +194,14 @@ static void choose_workers(
 	const bool is_full = config_is_concurrent(c->config)
 		? n->free == 0 || n->calls >= n->ready * c->config->concurrency
 		: n->free == 0;
+	const bool is_saturated = has_work && is_full && n->ready != 0;
+	const uint32_t locked = count_locked(c, f->now_ms, is_saturated && n->ready > 1);
 	const uint32_t wanted = scaling_decide(&c->scaling,
 		&(struct scaling_facts){.now_us = f->exact_us,
 			.ready = n->ready,
 			.working = workers_working(n),
-			.is_saturated = has_work && is_full && n->ready != 0});
+			.locked = locked,
+			.is_saturated = is_saturated});
 	c->tasks.dispatch.n_workers = MAX(n->ready, 1);
 	if (wanted == stats_get(c->slot, STATS_workers))
 		return;

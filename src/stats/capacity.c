@@ -21,23 +21,28 @@ void capacity_begin(struct stats_slot *slot, const char *database)
 	stats_set(slot, STATS_database, id_of(database));
 }
 
+bool capacity_is_of(const struct stats_slot *slot, const char *database)
+{
+	return atomic_load(&slot->role) == STATS_WORKER &&
+		stats_get(slot, STATS_database) == id_of(database);
+}
+
 void capacity_store(struct stats_slot *slot, struct capacity capacity)
 {
 	stats_set(slot, STATS_capacity,
 		(uint64_t)MIN(capacity.sessions, MASK) |
 			(uint64_t)MIN(capacity.reserve, MASK) << BITS |
 			(uint64_t)MIN(capacity.unsure, MASK) << 2 * BITS |
-			(uint64_t)capacity.is_unlimited << 3 * BITS);
+			(uint64_t)capacity.is_unlimited << 3 * BITS |
+			(uint64_t)capacity.is_indirect << (3 * BITS + 1));
 	atomic_store(&slot->counter[STATS_capacity_at_ms], capacity.at_ms);
 }
 
 struct holdings capacity_holdings(const struct stats *s, const char *database)
 {
-	const uint64_t id = id_of(database);
 	struct holdings h = {0};
 	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++) {
-		if (atomic_load(&slot->role) != STATS_WORKER ||
-			stats_get(slot, STATS_database) != id)
+		if (!capacity_is_of(slot, database))
 			continue;
 		h.sessions += (uint32_t)stats_get(slot, STATS_sessions);
 		h.logins += (uint32_t)stats_get(slot, STATS_logins);
@@ -45,7 +50,7 @@ struct holdings capacity_holdings(const struct stats *s, const char *database)
 		const uint64_t all = stats_get(slot, STATS_capacity);
 		if (at_ms > h.newest.at_ms)
 			h.newest = (struct capacity){at_ms, all & MASK, all >> BITS & MASK,
-				all >> 2 * BITS & MASK, all >> 3 * BITS != 0};
+				all >> 2 * BITS & MASK, all >> 3 * BITS & 1, all >> (3 * BITS + 1)};
 	}
 	return h;
 }

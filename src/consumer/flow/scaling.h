@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Decides how many workers a consumer wants.  In a backlog it tries more, or fewer, and keeps the
- * number with the better rate.  Pure: data in, decisions out. */
+ * number with the better rate.  It tries no more while they wait for locks, and adds one when all
+ * are stuck with slow messages.  Pure: data in, decisions out. */
 #ifndef INBOXD_CONSUMER_FLOW_SCALING_H
 #define INBOXD_CONSUMER_FLOW_SCALING_H
 
@@ -11,14 +12,17 @@ struct scaling_facts {
 	uint64_t now_us;
 	uint32_t ready;    /* Counts the workers that can work. */
 	uint32_t working;  /* Counts the tasks and calls that are running. */
+	uint32_t locked;   /* Counts the workers that wait for a lock. */
 	bool is_saturated; /* Work waits, and no worker can take it. */
 };
 
 /* Sums up a time in which the number of ready workers has not changed. */
 struct scaling_period {
 	uint64_t since_us;
-	uint64_t saturated_us, working_us; /* These integrate the facts over that time. */
-	uint64_t tasks, done, tasks_us;    /* Only tasks that have begun in the period count. */
+	uint64_t saturated_us, working_us,
+		locked_us;                /* These integrate the facts over that time. */
+	uint64_t tasks, done, tasks_us;   /* Only tasks that have begun in the period count. */
+	double us_us, us_done, done_done; /* These sums of products give the error of the rate. */
 };
 
 struct scaling {
@@ -28,13 +32,18 @@ struct scaling {
 	struct scaling_period period;
 	struct scaling_point {
 		uint32_t workers; /* Is 0 unless another number is being tried. */
-		double rate;
+		uint64_t tasks;
+		double rate, variance; /* The variance is relative. */
+		bool is_crowded;       /* Hardly more than one worker gets on at a time. */
 	} before;
 	double kept_rate; /* Is that of the number that the last failed experiment has confirmed. */
 	bool tries_fewer; /* The next experiment goes down. */
 	bool is_near;     /* An experiment has failed, so the next steps are smaller. */
 	uint64_t rest_us; /* Grows with each experiment that fails. */
 	uint64_t try_at_us; /* No experiment begins earlier. */
+	uint64_t usual_us;  /* Is the moving average of the tasks' durations. */
+	uint64_t moved_us;  /* Says when a task has last begun or ended, or none has run. */
+	uint32_t stalls;    /* Counts the workers that were added since a task has ended. */
 	uint64_t needed_us; /* Says when all workers were last needed. */
 };
 

@@ -17,8 +17,8 @@ static enum rc ask_server(struct worker *w, struct capacity *ret, struct err *er
 		return err->rc;
 	const struct holdings after = capacity_holdings(w->stats, database);
 	const uint32_t own = MIN(before.sessions, after.sessions);
-	const uint32_t others = limit.used - MIN(own, limit.used);
-	*ret = (struct capacity){.sessions = limit.most - MIN(others, limit.most),
+	/* Behind a pooler, the server may have fewer sessions than the workers. */
+	*ret = (struct capacity){.sessions = limit.most + own - MIN(limit.used, limit.most + own),
 		.reserve = limit.reserve,
 		.unsure =
 			MAX(before.sessions + before.logins, after.sessions + after.logins) - own};
@@ -29,10 +29,10 @@ static enum rc ask_server(struct worker *w, struct capacity *ret, struct err *er
 enum rc capacity_measure(struct worker *w, struct err *err)
 {
 	struct capacity capacity = {.is_unlimited = true};
-	if (!link_is_pooled(db_link(w->session.db)) && ask_server(w, &capacity, err) != RC_OK &&
-		!db_error_is_invalid_statement(err->sqlstate))
+	if (ask_server(w, &capacity, err) != RC_OK && !db_error_is_invalid_statement(err->sqlstate))
 		return err->rc;
 	capacity.at_ms = clock_ms();
+	capacity.is_indirect = db_link(w->session.db) != LINK_DIRECT;
 	capacity_store(w->slot, capacity);
 	return RC_OK;
 }

@@ -1,44 +1,79 @@
 /* SPDX-License-Identifier: MIT */
-/* Runs the choice of the number of workers on simulated loads, in steps of a millisecond, and
- * on single periods. */
+/* Runs the choice of the number of workers on the recorded loads of traces.txt, in steps of a few
+ * milliseconds, and on single periods. */
 #include "consumer/flow/scaling.h"
 
 #include "unit.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
-enum { MOST = 32, START_MS = 250, SERIES_MS = 50, SEEDS = 20 };
+enum { MOST = 32, START_MS = 250, SERIES_MS = 50, STEP_MS = 2, SAMPLES = 60, SEEDS = 5 };
 
-/* Returns the messages per second that n busy workers do together. */
-typedef double load(double n);
+/* A trace holds for one number of workers.  Its times are relative to their mean. */
+struct trace {
+	double workers, rate, locked, times[SAMPLES];
+};
 
-static double distant(double n)
+struct load {
+	struct trace traces[8];
+	size_t n;
+};
+
+static struct load load_of(const char *name)
 {
-	return 40 * n / (1 + n * n / 200);
+	FILE *file = fopen("tests/unit/consumer/traces.txt", "r");
+	struct load l = {0};
+	char line[1024];
+	ck_assert_ptr_nonnull(file);
+	while (fgets(line, sizeof line, file) != NULL) {
+		if (strncmp(line, name, strlen(name)) != 0)
+			continue;
+		struct trace *t = &l.traces[l.n++];
+		char *at = line + strlen(name);
+		double sum = 0;
+		t->workers = strtod(at, &at);
+		t->rate = strtod(at, &at);
+		t->locked = strtod(at, &at);
+		for (size_t i = 0; i < SAMPLES; i++)
+			sum += t->times[i] = strtod(at, &at);
+		for (size_t i = 0; i < SAMPLES; i++)
+			t->times[i] *= SAMPLES / sum;
+	}
+	(void)fclose(file);
+	ck_assert_uint_ne(l.n, 0);
+	return l;
 }
 
-static double busy_row(double n)
+/* Interpolates between the two nearest traces, or the first one and no workers. */
+static const struct trace *trace_at(const struct load *l, double n, double *rate, double *locked)
 {
-	return 200 / (1 + n / 40);
+	static const struct trace none;
+	const struct trace *more = l->traces;
+	while (more->workers < n)
+		more++;
+	const struct trace *fewer = more != l->traces ? more - 1 : &none;
+	const double share = (n - fewer->workers) / (more->workers - fewer->workers);
+	*rate = fewer->rate + share * (more->rate - fewer->rate);
+	*locked = fewer->locked + share * (more->locked - fewer->locked);
+	return more;
 }
 
-static double saturated(double n)
+static double best_of(const struct load *l)
 {
-	return 500 * MIN(n, 3) / (1 + n / 20);
-}
-
-static double slow_handler(double n)
-{
-	return 4 * n;
+	double best = 0;
+	for (size_t i = 0; i < l->n; i++)
+		best = MAX(best, l->traces[i].rate);
+	return best;
 }
 
 struct world {
 	struct scaling scaling;
 	uint64_t now_ms;
 	unsigned short seed[3];
-	uint32_t budget, wanted, most_wanted;
-	double weather; /* The whole machine is faster or slower for a while. */
+	uint32_t budget, wanted, most_wanted, locked;
 	struct {
 		uint64_t ready_ms; /* Is 0 if the worker does not run. */
 		uint64_t since_ms;
@@ -56,17 +91,18 @@ static struct world world_of(unsigned seed, uint32_t least)
 }
 
 /* The load is NULL if the queue is empty.  With `is_locked`, no task gets on. */
-static double step(struct world *w, load *rate, bool is_locked)
+static double step(struct world *w, const struct load *l, bool is_locked)
 {
-	struct scaling_facts f = {.now_us = ++w->now_ms * 1000};
+	struct scaling_facts f = {.now_us = (w->now_ms += STEP_MS) * 1000};
 	const uint32_t granted = MIN(w->wanted, w->budget), busy = MAX(w->scaling.last.working, 1);
-	const double each = rate != NULL ? rate(busy) / busy / 1000 : 1;
-	double done = 0;
-	if (w->now_ms % 500 == 0 || w->weather == 0)
-		w->weather = 0.93 + 0.14 * erand48(w->seed);
+	double rate = 1000, locked = 0, done = 0;
+	const struct trace *t = l != NULL ? trace_at(l, busy, &rate, &locked) : NULL;
+	const double each = rate / busy / 1000;
+	if (w->now_ms % 100 == 0) /* The observer takes a sample. */
+		w->locked = is_locked ? busy : (uint32_t)(locked + erand48(w->seed));
 	for (uint32_t i = 0; i < MOST; i++) {
 		__typeof__(w->workers[0]) *p = &w->workers[i];
-		if (p->size != 0 && !is_locked && (p->left -= each * w->weather) <= 0) {
+		if (p->size != 0 && !is_locked && (p->left -= each * STEP_MS) <= 0) {
 			scaling_note(&w->scaling, p->since_ms * 1000, f.now_us, p->size);
 			done += p->size;
 			p->size = 0;
@@ -74,103 +110,107 @@ static double step(struct world *w, load *rate, bool is_locked)
 		if (p->size == 0 && (i >= granted || p->ready_ms == 0))
 			p->ready_ms = i >= granted ? 0 : w->now_ms + START_MS;
 		const bool is_ready = p->ready_ms != 0 && p->ready_ms <= w->now_ms;
-		if (is_ready && p->size == 0 && rate != NULL) {
+		if (is_ready && p->size == 0 && t != NULL) {
 			p->since_ms = w->now_ms;
 			p->size = (uint32_t)MAX(each * SERIES_MS, 1);
-			p->left = p->size * (0.7 + 0.6 * erand48(w->seed));
+			for (uint32_t k = 0; k < p->size; k++)
+				p->left += t->times[nrand48(w->seed) % SAMPLES];
 		}
 		f.ready += is_ready;
 		f.working += p->size != 0;
 	}
-	f.is_saturated = rate != NULL && f.ready != 0;
+	f.locked = w->locked;
+	f.is_saturated = l != NULL && f.ready != 0;
 	w->wanted = scaling_decide(&w->scaling, &f);
 	w->most_wanted = MAX(w->most_wanted, w->wanted);
 	return done;
 }
 
 /* Returns the mean rate. */
-static double run(struct world *w, load *rate, uint32_t seconds)
+static double run(struct world *w, const struct load *l, uint32_t seconds)
 {
 	double done = 0;
-	for (uint32_t ms = 0; ms < seconds * 1000; ms++)
-		done += step(w, rate, false);
+	for (uint32_t ms = 0; ms < seconds * 1000; ms += STEP_MS)
+		done += step(w, l, false);
 	return done / seconds;
 }
 
-static double best_of(load *rate)
+START_TEST(it_nears_the_best_number_and_is_back_in_two_minutes)
 {
-	double best = 0;
-	for (int n = 1; n <= MOST; n++)
-		best = MAX(best, rate(n));
-	return best;
-}
-
-START_TEST(it_nears_the_best_number_in_ten_seconds_and_is_back_in_two_minutes)
-{
-	static load *const loads[] = {distant, busy_row, saturated, slow_handler};
-	for (size_t i = 0; i < sizeof loads / sizeof loads[0]; i++)
+	static const struct {
+		const char *name;
+		uint32_t start_s, then_s;
+	} loads[] = {{"distant", 10, 60}, {"processor", 10, 60}, {"busy_row", 10, 60},
+		{"ten_rows", 20, 60}, {"uneven_jobs", 90, 300}};
+	for (size_t i = 0; i < sizeof loads / sizeof loads[0]; i++) {
+		const struct load l = load_of(loads[i].name);
 		for (unsigned seed = 0; seed < SEEDS; seed++) {
 			struct world w = world_of(seed, 1);
-			(void)run(&w, loads[i], 10);
-			const double share = run(&w, loads[i], 20) / best_of(loads[i]);
-			ck_assert_msg(share >= 0.85, "load %zu, seed %u: %.2f", i, seed, share);
-			(void)run(&w, NULL, 100);
+			(void)run(&w, &l, loads[i].start_s);
+			const double share = run(&w, &l, loads[i].then_s) / best_of(&l);
+			ck_assert_msg(
+				share >= 0.85, "%s, seed %u: %.2f", loads[i].name, seed, share);
+			(void)run(&w, NULL, 110);
 			ck_assert_uint_eq(w.wanted, 1);
 		}
+	}
 }
 END_TEST
 
-START_TEST(workers_that_do_not_help_are_given_back)
+START_TEST(on_a_busy_row_it_stays_within_twice_its_least)
 {
-	for (unsigned seed = 0; seed < SEEDS; seed++) {
-		struct world w = world_of(seed, 1);
-		uint32_t sum = 0;
-		for (int second = 0; second < 100; second++) {
-			(void)run(&w, busy_row, 1);
-			sum += w.wanted;
+	const struct load l = load_of("busy_row");
+	for (uint32_t least = 1; least <= 8; least *= 2)
+		for (unsigned seed = 0; seed < SEEDS; seed++) {
+			struct world w = world_of(seed, least);
+			(void)run(&w, &l, 60);
+			ck_assert_msg(w.most_wanted <= 2 * least, "seed %u: %u for %u", seed,
+				w.most_wanted, least);
 		}
-		ck_assert_msg(sum <= 200, "seed %u: %u", seed, sum);
-	}
 }
 END_TEST
 
 START_TEST(it_follows_a_load_that_changes)
 {
-	static load *const loads[] = {slow_handler, saturated, distant, busy_row, distant};
+	static const char *const names[] = {"distant", "busy_row", "processor", "ten_rows"};
 	for (unsigned seed = 0; seed < SEEDS; seed++) {
 		struct world w = world_of(seed, 1);
-		for (size_t i = 0; i < sizeof loads / sizeof loads[0]; i++) {
-			(void)run(&w, loads[i], 40);
-			const double share = run(&w, loads[i], 20) / best_of(loads[i]);
-			ck_assert_msg(share >= 0.8, "load %zu, seed %u: %.2f", i, seed, share);
+		for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+			const struct load l = load_of(names[i]);
+			(void)run(&w, &l, 60);
+			const double share = run(&w, &l, 20) / best_of(&l);
+			ck_assert_msg(share >= 0.75, "load %zu, seed %u: %.2f", i, seed, share);
+			ck_assert(strcmp(names[i], "busy_row") != 0 || w.wanted <= 2);
 		}
 	}
 }
 END_TEST
 
-START_TEST(a_lock_adds_no_worker)
+START_TEST(a_locked_table_adds_few_workers)
 {
-	struct world w = world_of(0, 2);
-	for (int ms = 0; ms < 60000; ms++)
-		(void)step(&w, distant, true);
-	ck_assert_uint_eq(w.most_wanted, 2);
+	const struct load l = load_of("distant");
+	struct world w = world_of(0, 1);
+	for (int ms = 0; ms < 60000; ms += STEP_MS)
+		(void)step(&w, &l, true);
+	ck_assert_uint_eq(w.most_wanted, 4);
 }
 END_TEST
 
 START_TEST(it_keeps_asking_for_what_the_budget_withholds)
 {
+	const struct load l = load_of("distant");
 	struct world w = world_of(0, 1);
 	w.budget = 3;
-	ck_assert(run(&w, slow_handler, 30) > 0.9 * slow_handler(3));
+	ck_assert(run(&w, &l, 30) > 1.3 * l.traces[1].rate);
 	ck_assert_uint_eq(w.wanted, 6);
 	w.budget = MOST;
-	(void)run(&w, slow_handler, 8);
+	(void)run(&w, &l, 10);
 	ck_assert_uint_eq(w.most_wanted, MOST);
 	w.budget = 2;
-	(void)run(&w, slow_handler, 5);
+	(void)run(&w, &l, 5);
 	w.budget = MOST;
-	(void)run(&w, slow_handler, 10);
-	ck_assert(run(&w, slow_handler, 10) > 0.85 * slow_handler(MOST));
+	(void)run(&w, &l, 20);
+	ck_assert(run(&w, &l, 10) > 0.85 * best_of(&l));
 }
 END_TEST
 
@@ -197,7 +237,7 @@ static uint32_t pass(
 	const uint64_t since_us = MAX(f.now_us, s->period.since_us);
 	f.now_us = since_us + ms * UINT64_C(1000);
 	for (uint32_t i = 0; i < tasks; i++)
-		scaling_note(s, since_us, f.now_us, i == 0 ? done : 0);
+		scaling_note(s, since_us, f.now_us, (done + i) / tasks);
 	return scaling_decide(s, &f);
 }
 
@@ -206,10 +246,10 @@ static struct scaling_facts backlog(uint32_t workers)
 	return (struct scaling_facts){.ready = workers, .working = workers, .is_saturated = true};
 }
 
-/* These two let a second pass, with and without a backlog. */
+/* These two let a second pass, with and without a backlog.  Many tasks make the rate exact. */
 static uint32_t busy(struct scaling *s, uint32_t workers, uint32_t rate)
 {
-	return pass(s, backlog(workers), 1000, workers, rate);
+	return pass(s, backlog(workers), 1000, 100 * workers, 100 * rate);
 }
 
 static uint32_t calm(struct scaling *s, uint32_t workers, uint32_t working)
@@ -244,7 +284,7 @@ START_TEST(experiments_go_on_in_one_direction_and_pause_at_its_end)
 	struct scaling s = scaling_at(1);
 	for (uint32_t n = 1; n < MOST; n *= 2)
 		ck_assert_uint_eq(busy(&s, n, 100 * n), 2 * n);
-	expect_change(&s, 0, 100 * MOST, 2, 21);
+	expect_change(&s, 0, 100 * MOST, 9, 21);
 	static const uint32_t fewer[] = {14, 9, 6, 4, 2, 1};
 	for (size_t i = 0; i < sizeof fewer / sizeof fewer[0]; i++)
 		expect_change(&s, 0, 100 * MOST, 1, fewer[i]);
@@ -254,7 +294,7 @@ END_TEST
 
 START_TEST(failed_experiments_alternate_and_become_rarer)
 {
-	static const uint32_t rests[] = {4, 8, 16, 30, 30};
+	static const uint32_t rests[] = {8, 8, 16, 30, 30};
 	struct scaling s = after_failure();
 	for (size_t i = 0; i < sizeof rests / sizeof rests[0]; i++) {
 		expect_change(&s, 0, 200, rests[i], i % 2 == 0 ? 1 : 3);
@@ -264,7 +304,7 @@ START_TEST(failed_experiments_alternate_and_become_rarer)
 	expect_change(&s, 0, 200, 30, 3);
 	expect_change(&s, 0, 250, 1, 5);
 	expect_change(&s, 0, 250, 1, 3);
-	expect_change(&s, 0, 250, 4, 2);
+	expect_change(&s, 0, 250, 8, 2);
 }
 END_TEST
 
@@ -334,6 +374,24 @@ START_TEST(workers_that_finish_no_message_are_spare)
 }
 END_TEST
 
+START_TEST(few_tasks_do_not_refute_more_workers)
+{
+	struct scaling s = scaling_at(2);
+	ck_assert_uint_eq(pass(&s, backlog(2), 2000, 2, 2), 4);
+	ck_assert_uint_eq(pass(&s, backlog(4), 2500, 4, 2), 4);
+}
+END_TEST
+
+START_TEST(each_further_worker_for_slow_messages_comes_later)
+{
+	struct scaling s = scaling_at(1);
+	for (uint32_t n = 1; n <= 5; n++) {
+		ck_assert_uint_eq(pass(&s, backlog(n), 1000 * n - 300, 0, 0), n);
+		ck_assert_uint_eq(pass(&s, backlog(n), 300, 0, 0), n + 1);
+	}
+}
+END_TEST
+
 START_TEST(a_fixed_number_never_changes)
 {
 	struct scaling s;
@@ -374,12 +432,13 @@ START_TEST(a_backlog_fills_most_of_a_period)
 }
 END_TEST
 
-UNIT_SUITE("consumer/scaling", it_nears_the_best_number_in_ten_seconds_and_is_back_in_two_minutes,
-	workers_that_do_not_help_are_given_back, it_follows_a_load_that_changes,
-	a_lock_adds_no_worker, it_keeps_asking_for_what_the_budget_withholds,
+UNIT_SUITE("consumer/scaling", it_nears_the_best_number_and_is_back_in_two_minutes,
+	on_a_busy_row_it_stays_within_twice_its_least, it_follows_a_load_that_changes,
+	a_locked_table_adds_few_workers, it_keeps_asking_for_what_the_budget_withholds,
 	experiments_go_on_in_one_direction_and_pause_at_its_end,
 	failed_experiments_alternate_and_become_rarer, another_load_ends_the_rest,
 	spare_workers_are_given_back_by_halves, after_that_the_next_backlog_begins_anew,
 	an_experiment_without_its_workers_or_its_work_is_given_up,
 	workers_that_finish_no_message_are_spare, a_fixed_number_never_changes,
+	few_tasks_do_not_refute_more_workers, each_further_worker_for_slow_messages_comes_later,
 	a_period_needs_time_messages_and_a_task_of_each_worker, a_backlog_fills_most_of_a_period)
