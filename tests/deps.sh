@@ -233,7 +233,7 @@ for purpose in "${@:-}"; do
 	plugins) wanted+=$HARNESS$PLUGINS ;;
 	environment) wanted+=$'python3-asyncpg -\npython3-msgpack -\npython3-protobuf -\npython3-psycopg -\n' ;;
 	pooler) wanted+=$HARNESS$'pgbouncer -\n' ;;
-	poolers) wanted+=$BUILD$CHECK$'libevent-dev -\npgpool2 -\n' ;;
+	poolers) wanted+=$BUILD$CHECK$'haproxy -\nlibevent-dev -\npgpool2 -\n' ;;
 	kills) wanted+=$HARNESS$'python3-celery -\n' ;;
 	suites) wanted+=$BUILD$HARNESS$OTHER_SUITES ;;
 	systemd) wanted+="systemd command -v systemd-analyze" ;;

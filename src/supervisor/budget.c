@@ -13,7 +13,8 @@ enum {
 	YIELD_MS = 6000,  /* Another daemon notices within this time that it must yield. */
 	CALM_MS = 5000,
 	BLIND_WORKERS = 4, /* So many first workers log in while the capacity is unknown. */
-	ROUND_PART = 3,    /* A round takes a third of what is free. */
+	POOL_MOST = 8,
+	ROUND_PART = 3, /* A round takes a third of what is free. */
 };
 #define PLENTY INT64_C(1000000000)
 
@@ -54,9 +55,36 @@ static int64_t level_of(const struct budget_facts *f, int64_t leeway)
 {
 	const struct capacity *c = &f->capacity;
 	const int64_t level = is_known(f) && !c->is_unlimited
-		? (int64_t)c->sessions - c->reserve + leeway
+		? (int64_t)c->sessions - c->reserve - f->occasional + leeway
 		: PLENTY;
-	return f->most != 0 ? MIN(level, f->most) : level;
+	return f->most != 0 ? MIN(level, (int64_t)f->most - f->occasional) : level;
+}
+
+static uint32_t workers_in_use(const struct claimant *c)
+{
+	return MAX(MAX(c->granted, c->running), c->least);
+}
+
+/* Lowers what ranges want beyond their least numbers, so that each has an even share.  One that
+ * gets more waits until the workers of the others have ended. */
+static void spare_pool(struct claimant *all, size_t n)
+{
+	AUTO(free) struct claimant *beyond = xcalloc(n, sizeof *beyond);
+	AUTO(free) uint32_t *share = xcalloc(n, sizeof *share);
+	int64_t sessions = POOL_MOST, left = POOL_MOST;
+	for (size_t i = 0; i < n; i++) {
+		beyond[i] = (struct claimant){.wanted = 1 + all[i].wanted - all[i].least,
+			.cost = all[i].cost + all[i].has_programs};
+		sessions += beyond[i].cost;
+		left -= (int64_t)(workers_in_use(&all[i]) - all[i].least) * beyond[i].cost;
+	}
+	divide(beyond, n, sessions, share);
+	for (size_t i = 0; i < n; i++) {
+		const uint32_t most = all[i].least + share[i] - 1;
+		all[i].wanted = MIN(most, workers_in_use(&all[i]));
+		for (; all[i].wanted < most && left >= beyond[i].cost; left -= beyond[i].cost)
+			all[i].wanted++;
+	}
 }
 
 bool budget_allows(const struct budget_facts *f, int64_t sessions)
@@ -64,11 +92,12 @@ bool budget_allows(const struct budget_facts *f, int64_t sessions)
 	return sessions <= level_of(f, f->capacity.unsure);
 }
 
+/* The occasional sessions that are open have been counted for others. */
 static void take_back(
 	struct budget *b, const struct budget_facts *f, struct claimant *all, size_t n)
 {
 	AUTO(free) uint32_t *share = xcalloc(n, sizeof *share);
-	const int64_t level = level_of(f, f->capacity.unsure);
+	const int64_t level = level_of(f, f->capacity.unsure + f->occasional);
 	int64_t granted = 0;
 	bool has_taken = false;
 	divide(all, n, level, share);
@@ -117,12 +146,12 @@ static bool admit_first(struct budget *b, const struct budget_facts *f, struct c
 }
 
 /* The consumer with the fewest workers is served first. */
-static void admit_further(
-	struct budget *b, const struct budget_facts *f, struct claimant *all, size_t n)
+static void admit_further(struct budget *b, const struct budget_facts *f, struct claimant *all,
+	size_t n, int64_t most)
 {
 	AUTO(free) uint32_t *share = xcalloc(n, sizeof *share);
 	int64_t left = level_of(f, 0) - sessions_in_use(f, all, n);
-	int64_t room = f->capacity.is_unlimited ? left : part_of(left);
+	int64_t room = MIN(most, f->capacity.is_unlimited ? left : part_of(left));
 	divide(all, n, level_of(f, 0), share);
 	while (room > 0) {
 		struct claimant *next = NULL;
@@ -142,13 +171,23 @@ static void admit_further(
 bool budget_decide(struct budget *b, const struct budget_facts *f, struct claimant *all, size_t n)
 {
 	const bool is_round_over = !f->is_logging_in || f->now_ms >= b->round_ms + ROUND_MS;
+	if (f->capacity.is_indirect && f->most == 0)
+		spare_pool(all, n);
 	take_back(b, f, all, n);
 	if (admit_first(b, f, all, n, is_round_over))
 		return true;
 	const uint64_t at_ms = f->capacity.at_ms;
-	if (is_round_over && at_ms != 0 && f->now_ms >= b->calm_until_ms &&
-		(f->capacity.is_unlimited ? is_known(f)
-					  : at_ms >= b->round_ms && f->now_ms < at_ms + FRESH_MS))
-		admit_further(b, f, all, n);
-	return !is_round_over || b->round_ms == f->now_ms;
+	if (!is_round_over || at_ms == 0 || f->now_ms < b->calm_until_ms)
+		return !is_round_over;
+	if (f->capacity.is_unlimited ? is_known(f)
+				     : at_ms >= b->round_ms && f->now_ms < at_ms + FRESH_MS) {
+		admit_further(b, f, all, n, PLENTY);
+	} else if (at_ms >= b->round_ms && f->logged_in >= sessions_in_use(f, all, n)) {
+		/* All workers are too busy to measure.  One more fits by the last numbers, and
+		 * will. */
+		struct budget_facts last = *f;
+		last.capacity.at_ms = f->now_ms;
+		admit_further(b, &last, all, n, 1);
+	}
+	return b->round_ms == f->now_ms;
 }

@@ -3,7 +3,8 @@
  *
  * Every consumer gets its first worker.  Further ones share what the server has beyond its reserve,
  * and end when others need that.  Another daemon may be counting the same free connections, so
- * workers are admitted in rounds, and the server is asked again after each. */
+ * workers are admitted in rounds, and the server is asked again after each.  A pool's size cannot
+ * be asked, so there all ranges together add only a few sessions. */
 #ifndef INBOXD_SUPERVISOR_BUDGET_H
 #define INBOXD_SUPERVISOR_BUDGET_H
 
@@ -13,12 +14,16 @@ struct claimant {
 	uint32_t wanted, running; /* These count workers. */
 	uint32_t cost;            /* Counts the sessions of each. */
 	uint32_t granted;         /* Holds the last decision, and gets the next. */
+	uint32_t least;
+	bool has_programs; /* With real commits, each worker takes one more session of a pool. */
 };
 
 struct budget_facts {
 	uint64_t now_ms;
 	struct capacity capacity; /* Is the newest that a worker has measured. */
 	uint32_t most;            /* Holds the option max_connections, or 0. */
+	uint32_t logged_in;       /* Counts the sessions that the workers have. */
+	uint32_t occasional;      /* Counts the sessions that other roles may open at any time. */
 	uint32_t draining;        /* Counts the sessions of consumers that are being stopped. */
 	bool is_logging_in;       /* A worker of the last round has not measured yet. */
 };

@@ -34,7 +34,9 @@ static struct database_budget *budget_of(struct supervisor *s, const char *datab
 static struct claimant claimant_of(struct unit *u, uint64_t round_ms, bool *is_logging_in)
 {
 	const uint64_t wanted = u->lead->pid != 0 ? stats_get(u->lead->slot, STATS_workers) : 0;
-	struct claimant c = {.wanted = (uint32_t)MIN(MAX(wanted, u->least_workers), u->n_workers),
+	struct claimant c = {.least = u->least_workers,
+		.has_programs = u->has_real_commits,
+		.wanted = (uint32_t)MIN(MAX(wanted, u->least_workers), u->n_workers),
 		.granted = u->n_granted};
 	for (uint32_t i = 0; i < u->n_workers; i++) {
 		const struct process *p = &u->workers[i];
@@ -64,8 +66,10 @@ static void warn_of_lack(struct database_budget *b, const struct budget_facts *f
 static bool decide(struct supervisor *s, const struct config_database *database, uint64_t now_ms)
 {
 	struct database_budget *b = budget_of(s, database->name);
+	const struct holdings holdings = capacity_holdings(s->host.stats, database->name);
 	struct budget_facts f = {.now_ms = now_ms,
-		.capacity = capacity_holdings(s->host.stats, database->name).newest,
+		.capacity = holdings.newest,
+		.logged_in = holdings.sessions,
 		.most = database->max_connections};
 	struct unit *u;
 	size_t n = 0;
@@ -74,6 +78,8 @@ static bool decide(struct supervisor *s, const struct config_database *database,
 	AUTO(free) struct claimant *all = xcalloc(n + 1, sizeof *all);
 	n = 0;
 	DL_FOREACH (s->units, u) {
+		f.occasional += !unit_consumes(u) && u->database != NULL &&
+			u->state == UNIT_RUNNING && strcmp(u->database, database->name) == 0;
 		if (!u->has_handlers || strcmp(u->database, database->name) != 0 ||
 			is_waiting(s, u))
 			continue;

@@ -16,6 +16,7 @@ from pathlib import Path
 import pika
 import psycopg2
 
+import traces
 from harness import ROOT, Site, administer, connect, poolers, query, run, shared
 
 SCHEMA = "CREATE TABLE done (place bigserial, queue text, entity integer, n integer)"
@@ -63,7 +64,7 @@ class Case(unittest.TestCase):
     def sessions(self):
         return collections.Counter(dict(self.site.sql(
             "SELECT substr(application_name, 8), count(*) FROM pg_stat_activity WHERE datname = current_database() "
-            "AND application_name ~ '^inboxd (?!janitor|--check)' GROUP BY 1")))
+            "AND application_name ~ '^inboxd (?!janitor|observer|--check)' GROUP BY 1")))
 
     def expect_each_once(self):
         self.site.wait_for(lambda: self.done() >= self.sent, "all messages")
@@ -152,12 +153,12 @@ class Budget(Case):
     def test_further_workers_leave_a_tenth_free_and_the_checks_say_so(self):
         self.limit(30)
         self.configure({f"q{i}": {"workers": 8} for i in range(4)})
-        self.assertRegex(self.check(), "needs 33 connections, but CONNECTION LIMIT of database .* allows 30.* a tenth")
+        self.assertRegex(self.check(), "needs 34 connections, but CONNECTION LIMIT of database .* allows 30.* a tenth")
         self.assertIn("a tenth stays free", self.site.ctl("doctor", status=None).stdout)
         daemon = self.site.start().wait_until_ready()
-        daemon.wait_for(lambda: sorted(self.sessions().values()) == [6, 6, 7, 7], "27 sessions with that of the test")
+        daemon.wait_for(lambda: sorted(self.sessions().values()) == [6] * 4, "27 with the test, janitor and observer")
         daemon.wait_for(lambda: "event=workers_limited" in daemon.log())
-        self.assertRegex(daemon.ctl("status").stdout, r"q0 .* [67]/8 +[67]\n")
+        self.assertRegex(daemon.ctl("status").stdout, r"q0 .* 6/8 +6\n")
         self.limit(10)
         daemon.wait_for(lambda: sorted(self.sessions().values()) == [2, 2, 2, 2], "fewer sessions")
         self.assertNotRegex(daemon.log(), "process_died|event=paused")
@@ -176,7 +177,7 @@ class Budget(Case):
 
     def test_the_option_is_shared_by_backlogs_and_changes_without_a_restart(self):
         consumers = {queue: {"workers": "auto"} for queue in ("a", "b", "quiet")}
-        self.configure(consumers, max_connections=9)
+        self.configure(consumers, max_connections=11)
         self.assertEqual(self.check(), "")
         daemon = self.site.start().wait_until_ready()
         self.send("a", 8000, ms=50)
@@ -184,11 +185,63 @@ class Budget(Case):
         self.send("b", 5000, ms=50)
         daemon.wait_for(lambda: self.sessions() == {"a": 4, "b": 4, "quiet": 1}, "equal shares")
         leaders = set(daemon.pids("consumer"))
-        self.configure(consumers, max_connections=5)
+        self.configure(consumers, max_connections=7)
         self.assertTrue(daemon.reload())
         daemon.wait_for(lambda: self.sessions() == {"a": 2, "b": 2, "quiet": 1}, "smaller shares")
         self.assertEqual(set(daemon.pids("consumer")), leaders)
         self.assertNotRegex(daemon.log(), "level=(warning|error)")
+
+    def test_waiting_workers_need_one_more_session_in_all(self):
+        self.limit(30)
+        self.configure({"q": {"workers": 20, "order": {"entity": "json:/e"}}})
+        daemon, holder = self.site.start().wait_until_ready(), self.site.connect()
+        daemon.wait_for(lambda: self.sessions() == {"q": 20}, "all workers")
+        query(holder, "BEGIN; LOCK done")
+        with self.application():
+            self.send("q", 400)
+            daemon.wait_for(lambda: self.site.count("messaging.parked") == 400, "their parking")
+        query(holder, "COMMIT")
+        self.expect_each_once()
+
+    def test_the_janitor_displaces_no_worker(self):
+        self.limit(11)
+        self.configure({"q": {"workers": 9}})
+        daemon = self.site.start().wait_until_ready()
+        daemon.wait_for(lambda: self.sessions() == {"q": 6}, "six workers")
+        workers, others = set(daemon.pids("worker")), [self.site.connect() for _ in ("janitor", "observer")]
+        until = time.monotonic() + 6
+        while time.monotonic() < until:
+            self.assertEqual(set(daemon.pids("worker")), workers)
+            time.sleep(0.2)
+        for session in others:
+            session.close()
+
+
+class Pools(Case):
+    """The application shares a pool, or a server behind a proxy, with two backlogs."""
+
+    def share(self, pooler, most=10):
+        self.conninfo = self.site.conninfo(host=getattr(pooler, "host", "127.0.0.1"), port=pooler.port)
+        self.configure({"a": {"workers": "auto"}, "b": {"workers": "auto"}})
+        for queue in "ab":
+            self.send(queue, 800, ms=50)
+        daemon, seen = self.site.start(), []
+        with poolers.writing_application(self.conninfo):
+            daemon.wait_for(lambda: seen.append(len(daemon.pids("worker"))) or self.done() >= self.sent, "all messages")
+        self.assertIn(max(seen), range(most - 2, most + 1))
+
+    def test_pgbouncer_with_its_defaults(self):
+        self.share(poolers.start_pgbouncer(self.site, "/usr/sbin/pgbouncer"))
+
+    def test_pgpool(self):
+        self.share(poolers.start_pgpool(self.site, children=20))
+
+    def test_haproxy(self):
+        self.share(poolers.start_haproxy(self.site))
+
+    def test_a_proxy_that_invents_a_pid_and_has_no_pool(self):
+        self.limit(10)
+        self.share(poolers.start_pgbouncer(self.site, "/usr/sbin/pgbouncer", server_lifetime=0), most=6)
 
 
 class Auto(Case):
@@ -210,19 +263,37 @@ class Auto(Case):
                          [2500, 2, 2, 2])
         self.assertNotRegex(daemon.log(), "level=(warning|error)")
 
-    def test_a_lock_or_an_outage_adds_none(self):
+    def test_quick_messages_do_not_wait_for_slow_ones(self):
+        self.configure({"q": {"workers": "auto"}})
+        daemon = self.site.start().wait_until_ready()
+        for busy in 1, 2:
+            self.send("q", 1, ms=25000)
+            daemon.wait_for(lambda busy=busy: self.site.count("pg_stat_activity WHERE wait_event = 'PgSleep' AND "
+                                                              "datname = current_database()") == busy)
+        self.send("q", 100)
+        daemon.wait_for(lambda: self.done()["q"] == 100, "the quick ones", seconds=15)
+
+    def test_workers_that_need_one_row_stay_few(self):
+        self.site.sql(traces.LOADS["busy_row"])
+        self.configure({"q": {"workers": "8..32"}})
+        self.send("q", 400)
+        daemon, seen = self.site.start(), []
+        daemon.wait_for(lambda: seen.append(self.workers(daemon)) or self.done() >= self.sent, "all messages")
+        self.assertLessEqual(max(seen), 16)
+
+    def test_a_locked_table_adds_few_and_an_outage_none(self):
         self.configure({"q": {"workers": "auto"}})
         daemon, holder = self.site.start().wait_until_ready(), self.site.connect()
         query(holder, "BEGIN; LOCK done")
         self.send("q", 500)
         daemon.wait_for(lambda: "event=slow_batch" in daemon.log(), "a long wait")
-        self.assertEqual(self.workers(daemon), 1)
+        self.assertLessEqual(self.workers(daemon), 4)
         self.limit(0)
         self.site.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'inboxd q' "
                       "AND datname = current_database()")
         daemon.wait_for(lambda: "event=paused" in daemon.log(), "the outage")
         time.sleep(2)  # A period of the measurement is shorter.
-        self.assertEqual(self.workers(daemon), 1)
+        self.assertLessEqual(self.workers(daemon), 4)
         self.limit(-1)
         query(holder, "COMMIT")
         self.expect_each_once()

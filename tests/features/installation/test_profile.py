@@ -81,7 +81,7 @@ class Profile(Case):
         self.daemon.wait_for(lambda: "paused" in self.daemon.ctl("status", status=None).stdout, "the pause")
         self.expect("status", "paused")
         watching = self.site.spawn(self.site.build.inboxctl, "-c", self.site.config, "profile", "c", "--seconds", "600")
-        self.site.wait_for(lambda: self.site.count("pg_stat_activity WHERE query LIKE 'WITH marked%%' AND "
+        self.site.wait_for(lambda: self.site.count("pg_stat_activity WHERE query LIKE '%%*/WITH marked%%' AND "
                                                    "datname = current_database()"), "the first samples")
         self.daemon.kill()
         self.assertEqual(watching.wait(), 69)

@@ -140,9 +140,10 @@ enum { NOW = 100000 };
 
 /* clang-format off */
 #define SERVER(age_ms, sessions) .capacity = {NOW - (age_ms), sessions, RESERVE}
-#define POOLER(age_ms) .capacity = {NOW - (age_ms), .is_unlimited = true}
-#define HAS(n, wanted) {wanted, n, 1, n}
-#define NEW(cost) {1, 0, cost, 0}
+#define UNTOLD(age_ms) .capacity = {NOW - (age_ms), .is_unlimited = true}
+#define PROXY .capacity = {NOW, .is_unlimited = true, .is_indirect = true}
+#define HAS(n, wanted) {wanted, n, 1, n, .least = 1}
+#define NEW(cost) {1, 0, cost, 0, .least = 1}
 
 static const struct decision {
 	const char *title;
@@ -166,20 +167,33 @@ static const struct decision {
 	{"the capacity is older than the round", {NOW - 100}, {SERVER(101, 20)}, {HAS(1, 20)},
 		{1}, {NOW - 100}},
 	{"the capacity is not fresh", {0}, {SERVER(1500, 20)}, {HAS(1, 20)}, {1}},
+	{"but all workers are busy", {0}, {SERVER(50000, 20), .logged_in = 1}, {HAS(1, 20)},
+		{2}, {NOW}, true},
+	{"a pool has its eight until they have ended", {0}, {PROXY},
+		{{20, 9, 1, 9, .least = 1}, HAS(1, 20)}, {5, 1}},
 	{"the machine has just started", {0}, {.now_ms = 1000}, {HAS(3, 20)}, {3}},
 	{"connections were lacking", {.calm_until_ms = NOW + 1}, {SERVER(0, 20)}, {HAS(1, 20)},
 		{1}, {.calm_until_ms = NOW + 1}},
-	{"a pooler admits all at once", {0}, {POOLER(9999), .most = 12}, {HAS(1, 20)},
+	{"a server that does not tell admits all", {0}, {UNTOLD(9999), .most = 12}, {HAS(1, 20)},
 		{12}, {NOW}, true},
-	{"unless its answer is stale", {0}, {POOLER(10000)}, {HAS(1, 20)}, {1}},
+	{"unless its answer is stale", {0}, {UNTOLD(10000)}, {HAS(1, 20)}, {1}},
 	{"the fewest workers come first", {0}, {SERVER(0, 18)}, {HAS(3, 9), HAS(2, 9)},
 		{3, 3}, {NOW}, true},
 	{"in either order", {0}, {SERVER(0, 18)}, {HAS(2, 9), HAS(3, 9)}, {3, 3}, {NOW}, true},
 	{"unless they are enough", {0}, {SERVER(0, 18)}, {HAS(2, 2), HAS(3, 9)},
 		{2, 4}, {NOW}, true},
-	{"all sessions of a worker must fit", {0}, {POOLER(0), .most = 10},
+	{"all sessions of a worker must fit", {0}, {UNTOLD(0), .most = 10},
 		{{9, 1, 2, 1}, {1, 5, 1, 1}}, {2, 1}, {NOW}, true},
+	{"ranges add eight to a pool", {0}, {PROXY}, {HAS(1, 20), HAS(1, 3), {9, 9, 1, 9, .least = 9}},
+		{7, 3, 9}, {NOW}, true},
+	{"programs count there", {0}, {PROXY}, {{20, 1, 1, 1, .least = 1, .has_programs = true}},
+		{5}, {NOW}, true},
+	{"unless the option says more", {0}, {PROXY, .most = 14, .occasional = 2}, {HAS(1, 20)},
+		{12}, {NOW}, true},
+	{"other roles need room", {0}, {SERVER(0, 13), .occasional = 2}, {HAS(1, 20)}, {1}},
 
+	{"but when they use it, nobody yields", {0}, {SERVER(0, 15), .occasional = 2}, {HAS(5, 5)},
+		{5}},
 	{"a lack takes workers back", {0}, {SERVER(9999, 12)}, {HAS(5, 5)},
 		{2}, {.calm_until_ms = NOW + 5000}},
 	{"unless it is stale", {0}, {SERVER(10000, 12)}, {HAS(5, 5)}, {5}},
@@ -203,7 +217,7 @@ static const struct decision {
 		{0}, {0, NOW - 5999}, true},
 	{"until it should have yielded", {0, NOW - 6000}, {SERVER(0, 5)}, {NEW(5), NEW(5)},
 		{1, 1}, {NOW, NOW}, true},
-	{"a pooler admits them all", {0}, {POOLER(0)}, {NEW(5), HAS(3, 9), NEW(5)},
+	{"a server that does not tell admits them", {0}, {UNTOLD(0)}, {NEW(5), HAS(3, 9), NEW(5)},
 		{1, 3, 1}, {NOW, NOW}, true},
 };
 /* clang-format on */
