@@ -972,7 +972,7 @@ static pid_t terminate_in(const char *word)
 	(void)snprintf(sql, sizeof sql,
 		"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid = %d AND state = "
 		"'active' "
-		"AND query LIKE '%s%%' AND wait_event = 'PgSleep'",
+		"AND query LIKE '%%%s%%' AND wait_event = 'PgSleep'",
 		victim, word);
 	POLL_UNTIL((done = has_rows(pg, sql)), 20, 5);
 	PQfinish(pg);

@@ -83,7 +83,9 @@ START_TEST(functions_and_views_can_be_created_again_and_have_a_search_path)
 			if (body == NULL ||
 				end < body) /* Its names are bound when it is created. */
 				continue;
-			if (memmem(text, (size_t)(body - text), "_session(p_sequences", 20) != NULL)
+			if (memmem(text, (size_t)(body - text), "_session(p_sequences", 20) !=
+					NULL ||
+				memmem(text, (size_t)(body - text), ".note_session(", 14) != NULL)
 				continue; /* It must reset search_path. */
 			ck_assert_msg(memmem(text, (size_t)(body - text),
 					      "SET search_path = pg_catalog, pg_temp", 37) != NULL,
