@@ -46,8 +46,8 @@ static int run_resume(struct ctl *ctl)
 		(void)fprintf(stderr, "resumed: all daemons go on within 5 s\n");
 	else
 		(void)fprintf(stderr,
-			"no operator had paused it, but an open breaker tries again within 5 s; "
-			"see inboxctl status\n");
+			"no operator had paused it, but an open breaker runs its messages within "
+			"5 s; without one, inboxctl parked retry runs the waiting messages\n");
 	return EX_OK;
 }
 

@@ -136,6 +136,7 @@ STAGES(park_stage, at_failure) = {
 
 STAGES(park_stage, at_parking) = {
 	{order_at_parking, has_versions},
+	{breaker_at_parking, has_entities},
 };
 
 #define CHOOSE(w, point)                                                             \

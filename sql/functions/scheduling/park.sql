@@ -102,13 +102,15 @@ BEGIN
   next_at := clock_timestamp() + p_delay_ms * interval '1 ms';
   IF m.state = 'mismatch' THEN
     RETURN;
-  ELSIF m.reason IN ('group', 'debounce') OR m.reason = 'held_back' AND m.group_name IS NOT NULL THEN
+  ELSIF m.reason IN ('group', 'debounce') OR m.reason = 'held_back' AND m.group_name IS NOT NULL OR
+    m.lane = 'delayed' AND m.reason NOT IN ('not_before', 'behind') THEN
     lane := CASE WHEN r.id IS NOT NULL AND m.entity IS NOT NULL THEN 'awaited' ELSE 'delayed' END;
   ELSIF m.reason = 'not_before' OR m.state = 'waiting' AND r.id IS NULL AND m.not_before > clock_timestamp() THEN
     lane := 'delayed';
     next_at := m.not_before;
-  ELSIF m.reason = 'behind' AND @schema@.will_be_woken(m.consumer, m.entity, m.place) THEN
-    next_at := NULL;
+  ELSIF m.reason = 'behind' THEN
+    lane := CASE WHEN lane = 'delayed' AND r.id IS NOT NULL THEN 'awaited' ELSE lane END;
+    next_at := CASE WHEN NOT @schema@.will_be_woken(m.consumer, m.entity, m.place) THEN next_at END;
   END IF;
 END $$;
 
@@ -318,9 +320,11 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITM
 BEGIN
   PERFORM @schema@.postpone_parked(ARRAY(
     SELECT x.id FROM @schema@.parked x
-    WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = 'retry' AND x.next_at > now() AND
-      x.last_outcome IN ('failed', 'none') AND x.token IS DISTINCT FROM x.run_token AND
+    WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = l.name AND x.next_at > now() AND
+      (x.last_outcome = 'failed' OR x.last_outcome = 'none' AND (l.name = 'retry' OR x.reason = 'breaker')) AND
+      x.token IS DISTINCT FROM x.run_token AND
       x.changed_at > now() - p_ms * interval '1 ms' AND
       (greatest(x.asked_until, x.not_before) > now()) IS NOT TRUE
-    ORDER BY x.next_at FOR NO KEY UPDATE SKIP LOCKED), now());
+    ORDER BY x.next_at FOR NO KEY UPDATE SKIP LOCKED), now())
+  FROM unnest('{retry, awaited, delayed}'::text[]) l (name);
 END $$;

@@ -93,6 +93,12 @@ static bool is_uncounted(const struct worker *w, const struct config_route *rout
 		w->consumer->parked_max / 2;
 }
 
+void breaker_at_parking(const struct worker *w, const struct job *job, struct park *park)
+{
+	if (park->reason == PARK_BEHIND)
+		park->is_uncounted = is_uncounted(w, job->route);
+}
+
 static void refine_waiting(const struct worker *w, struct job *job, const struct park *park)
 {
 	if (park->is_uncounted)

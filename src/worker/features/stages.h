@@ -11,6 +11,8 @@
 /* Saves the attempt of a message that has failed, if its handler is broken. */
 frame_stage breaker_before_run;
 park_stage breaker_at_failure;
+/* Keeps the messages behind those of a broken route from filling parked.max. */
+park_stage breaker_at_parking;
 
 /* ---- delay.c --------------------------------------------------------------------------------- */
 

@@ -110,7 +110,7 @@ static enum outcome conclude_behind(
 		job_count(&w->jobs, job->route, STATS_behind);
 	log_parked(w, L_INFO, "parked", park, park_reason_name(park->reason),
 		"an older message of its entity is parked");
-	return OUTCOME_BEHIND;
+	return park->is_uncounted ? OUTCOME_UNCOUNTED : OUTCOME_BEHIND;
 }
 
 static void note_due(struct worker *w, const struct park *park)

@@ -60,15 +60,13 @@ def partner_is_down(bank, **options):
 
 
 def partner_is_down_at_night(bank):
-    """The breaker does not open, so a message may wait for the last of retry.delays."""
-    bank.expect("parked as waiting", 660 / FACTOR)
-    return partner_is_down(bank, every_s=240 / FACTOR)
+    return partner_is_down_for_one_tenant(bank, every_s=240 / FACTOR)
 
 
-def partner_is_down_for_one_tenant(bank):
+def partner_is_down_for_one_tenant(bank, **options):
     """The breaker does not open, so the first messages fail when all of retry.delays have passed."""
     bank.expect("parked as|held back", 660 / FACTOR)
-    return partner_is_down(bank, may_fail=f"changed_at > parked_at + interval '{0.8 * 670 / FACTOR} s'")
+    return partner_is_down(bank, may_fail=f"changed_at > parked_at + interval '{0.8 * 670 / FACTOR} s'", **options)
 
 
 def always_crashes(bank):

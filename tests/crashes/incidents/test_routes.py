@@ -120,7 +120,7 @@ class Runs(unittest.TestCase):
         self.pause_after(1000, Shop(self, breaker={}, routes={"book": {"handler": "bank"}}), act="retry")
 
     def test_but_a_broken_route_stops_no_other_and_leaves_the_daemon_ready(self):
-        shop = Shop(self, breaker={"failures": 50, "pause": "1h"}, parked={"max": 100})
+        shop = Shop(self, breaker={"failures": 50, "pause": "1h"}, parked={"max": 100}, retry={"delays": ["5s"] * 9})
         shop.sql("UPDATE world SET act = 'retry'")
         shop.send("book", 300)
         shop.send("call")
@@ -131,6 +131,26 @@ class Runs(unittest.TestCase):
             self.assertEqual(answer.status, 200)
         shop.sql("UPDATE world SET act = ''")
         shop.wait_for(lambda: shop.count("entry") == 300, "all messages", seconds=45)
+
+    def test_with_an_order_it_stops_no_other_either_and_recovers(self):
+        shop = Shop(self, breaker={"pause": "2s"}, parked={"max": 200}, order={"entity": "json:/e"}, prefetch=10,
+                    retry={"delays": ["2s"] * 30})
+        shop.sql("UPDATE world SET act = 'retry'")
+        for number in range(400):
+            shop.send("book", e=number % 20)
+        shop.send("call", e="other")
+        shop.wait_for(lambda: shop.calls, "the other route")
+        shop.sql("UPDATE world SET act = ''")
+        shop.wait_for(lambda: shop.count("entry") == 400, "all messages")
+
+    def test_resume_also_wakes_the_messages_beyond_parked_max(self):
+        shop = Shop(self, breaker={"pause": "1h"}, parked={"max": 60}, retry={"immediate": 0, "delays": ["1h"]})
+        shop.sql("UPDATE world SET act = 'retry'")
+        shop.send("book", 100)
+        shop.wait_for(lambda: shop.count("messaging.parked") == 100, "all failures")
+        shop.sql("UPDATE world SET act = ''")
+        shop.ctl("resume", "q")
+        shop.wait_for(lambda: shop.count("entry") == 100, "all messages")
 
     def test_resume_starts_afresh(self):
         shop = Shop(self, breaker={"failures": 20, "pause": "1h"})

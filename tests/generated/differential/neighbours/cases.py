@@ -314,8 +314,8 @@ def outage(seed):
     rounds = []
     for count in draw.sample(lengths, len(lengths)):
         bursts = [violating("23503", count), raising("P0001", count)]
-        if has_calls:  # Only the messages of a broken route may exceed parked.max.
-            bursts += [calling(count)] * 2
+        if has_calls:  # Messages may exceed parked.max only while another route works.
+            bursts = [calling(count)] * 2 + (bursts if count <= 40 else [])
         else:
             bursts.append(violating("23514", count))
         rounds.append(Round([], between([draw.choice(bursts)], draw.randint(1, 30)), quiet_s=draw.choice([0, 1, 3])))
