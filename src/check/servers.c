@@ -126,6 +126,16 @@ static enum rc check_rival(
 	return RC_OK;
 }
 
+/* The next login notices if the pooler passes this session on as it is, before it changes any. */
+static void leave_a_session(const struct config_database *database)
+{
+	struct db_conn *db = NULL;
+	struct err ignored;
+	if (db_conn_open(database, "inboxd --check", (struct db_limits){.is_check = true}, &db,
+		    &ignored) == RC_OK)
+		db_conn_close(db);
+}
+
 /* place: NULL for all but the last host of the consumer. */
 static void check_database(struct findings *f, const struct config_consumer *c, struct host *host,
 	const struct mq_place *place, struct transactions_check *transactions)
@@ -140,6 +150,8 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 		return;
 	struct db_limits limits = host_limits(host, inbox_statement_limit_ms(c));
 	limits.is_check = true;
+	if (c->database->pool_mode == POOL_SESSION)
+		leave_a_session(c->database);
 	enum rc rc = db_conn_open(c->database, "inboxd --check", limits, &db, &err);
 	if (rc == RC_OK) {
 		inbox_init(&inbox, db, c);

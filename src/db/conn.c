@@ -96,7 +96,7 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 		return err_ctx(err, "database \"%s\"", database->name);
 	}
 	const char *schema = database->schema;
-	if (db_refuse_settings_of_others(c, err) != RC_OK) {
+	if (db_meet_others(c, err) != RC_OK) {
 		db_conn_close(c);
 		return err_ctx(err, "database \"%s\"", database->name);
 	}
@@ -131,6 +131,7 @@ void db_conn_close(struct db_conn *c)
 	buf_done(&c->sql);
 	db_settings_done(c);
 	buf_done(&c->found);
+	buf_done(&c->own_names);
 	buf_done(&c->gates.cancelled);
 	buf_done(&c->clean_inside);
 	buf_done(&c->clean_after);

@@ -160,6 +160,7 @@ struct db_conn {
 	bool is_foreign;         /* Other clients may have had it since `found` was noted. */
 	bool expects_handler;    /* See db_expect_handler. */
 	struct buf found;        /* What they have left, as the SQL function note_session says. */
+	struct buf own_names;    /* Lists the application's own settings, with commas. */
 	bool is_used;            /* by a handler, since the session was cleaned */
 	bool keeps_deferred;     /* See db_conn_keep_deferred. */
 	bool has_content;        /* db_queue_plain has sent some, and errors may quote it */
@@ -252,8 +253,8 @@ void db_queue_bind_session(struct db_conn *c);
 
 /* ---- others.c -------------------------------------------------------------------------------- */
 
-/* In a new session: RC_FATAL if a pooled one has settings that a handler would have to guess at. */
-enum rc db_refuse_settings_of_others(struct db_conn *c, struct err *err) MUST_CHECK;
+/* In a new session: sets own_names, and refuses a pooled one that would mislead a handler. */
+enum rc db_meet_others(struct db_conn *c, struct err *err) MUST_CHECK;
 
 /* ---- settings.c ------------------------------------------------------------------------------ */
 

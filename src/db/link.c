@@ -34,30 +34,45 @@ static enum rc find_renaming(struct db_conn *c, bool *ret, struct err *err)
 	return db_exec(c, "COMMIT", 0, NULL, false, NULL, err);
 }
 
-enum { PID, PORT, CLIENT_PORT, OPTIONS, MAY_USE_DO, IS_KEPT };
+enum { PID, PORT, CLIENT_PORT, OPTIONS, MAY_USE_DO, IS_KEPT, WAS_TAKEN };
 static const char process_sql[] = DB_QUALIFIED
 	"SELECT pg_catalog.pg_backend_pid(), pg_catalog.current_setting('port')::integer, "
 	"pg_catalog.inet_client_port(), pg_catalog.current_setting('inboxd.options', true), "
 	"pg_catalog.has_language_privilege('plpgsql', 'USAGE'), "
 	"EXISTS (SELECT FROM pg_catalog.pg_prepared_statements "
-	"WHERE pg_catalog.texteq(statement, pg_catalog.current_query()))";
+	"WHERE pg_catalog.texteq(statement, pg_catalog.current_query())), "
+	"pg_catalog.current_setting('inboxd.session', true)";
+
+/* A pooler in session mode resets this harmless setting before it gives the session away.  So a
+ * later login that finds it knows that `pool_mode` is wrong. */
+static enum rc take_session(struct db_conn *c, struct err *err)
+{
+	db_queue_unlimited(c);
+	db_queue_as(
+		c, AWAIT_QUERY, "SELECT pg_catalog.set_config('inboxd.session', 'taken', false)");
+	c->link = LINK_PROXY;
+	return db_exec(c, "COMMIT", 0, NULL, false, NULL, err) == RC_OK
+		? RC_OK
+		: (err->rc = RC_UNAVAILABLE);
+}
 
 static enum rc find_pooler(
-	struct db_conn *c, const struct config_database *database, struct err *err)
+	struct db_conn *c, const struct config_database *database, bool was_taken, struct err *err)
 {
 	bool is_renaming = false;
 	/* Other clients may have left their names in the server's process. */
 	c->names_used = random_u64() >> 16;
 	if (database->prepared_statements && find_renaming(c, &is_renaming, err) != RC_OK)
 		return err->rc = RC_UNAVAILABLE;
-	if (is_renaming && database->pool_mode == POOL_SESSION)
+	c->link = is_renaming ? LINK_KEEPING_POOLER : LINK_POOLER;
+	if (database->pool_mode != POOL_SESSION)
+		return RC_OK;
+	if (is_renaming || (was_taken && db_is_for_handlers(c->limits)))
 		return err_set(err, RC_FATAL,
-			"`pool_mode` is session, but the pooler shares its sessions: remove that "
-			"option, or change the pooler's mode");
-	c->link = is_renaming                         ? LINK_KEEPING_POOLER
-		: database->pool_mode == POOL_SESSION ? LINK_PROXY
-						      : LINK_POOLER;
-	return RC_OK;
+			"`pool_mode` is session, but the pooler shares its sessions, or does not "
+			"reset them: remove that option, or change the pooler's mode and let it "
+			"reconnect");
+	return take_session(c, err);
 }
 
 enum rc db_find_link(struct db_conn *c, const struct config_database *database, struct err *err)
@@ -79,5 +94,7 @@ enum rc db_find_link(struct db_conn *c, const struct config_database *database, 
 	const bool is_direct = pg_ports_are_direct(PQsocket(c->pg), PQport(c->pg),
 		db_result_int(process, 0, PORT), db_result_int(process, 0, CLIENT_PORT));
 	c->link = is_direct ? LINK_DIRECT : LINK_PROXY;
-	return c->is_pooled ? find_pooler(c, database, err) : RC_OK;
+	const bool was_taken =
+		bytes_equal(db_result_value(process, 0, WAS_TAKEN), bytes_str("taken"));
+	return c->is_pooled ? find_pooler(c, database, was_taken, err) : RC_OK;
 }

@@ -34,8 +34,8 @@ bool db_is_used(const struct db_conn *c)
 static void add_cleaning(struct buf *sql, struct db_conn *c, bool is_inside)
 {
 	const bool has_found = c->found.size != 0;
-	buf_addf(sql, "SELECT pg_catalog.concat(%s.%s($1, $2, $3), ' '%s", buf_str(&c->schema),
-		has_found ? "restore_session" : "clean_session",
+	buf_addf(sql, "SELECT pg_catalog.concat(%s.%s, ' '%s", buf_str(&c->schema),
+		has_found ? "restore_session($1, $2, $3)" : "clean_session($1, $2, $3)",
 		is_inside || has_found ? "" : ", pg_catalog.pg_advisory_unlock_all()");
 	db_add_restoring(sql, c, is_inside);
 	buf_add_str(sql, ")");
@@ -75,9 +75,9 @@ void db_queue_note_session(struct db_conn *c)
 		DB_SET_BEGIN ", pg_catalog.set_config('inboxd.found_role', "
 			     "pg_catalog.current_setting('role'), true)"
 			     ", pg_catalog.set_config('role', NULL, true)" DB_SET_END);
-	buf_addf(&sql, "SELECT %s.note_session()%s", buf_str(&c->schema), buf_str(&c->of_pooler));
+	buf_addf(&sql, "SELECT %s.note_session($1)%s", buf_str(&c->schema), buf_str(&c->of_pooler));
 	db_queue_with(c, (struct db_pending){AWAIT_CONTEXT, .notes_session = true}, buf_str(&sql),
-		0, NULL);
+		1, &(struct db_value){.data = buf_str(&c->own_names)});
 }
 
 void db_queue_clean(struct db_conn *c)

@@ -153,10 +153,11 @@ static bool needs_own_session(const struct host *h)
 	return h->plugin->traits.holds_transaction && commits_of(h) != INBOXD_COMMIT_REAL;
 }
 
-#define NEEDS_OWN_SESSION                                                                     \
-	"this handler needs sessions of its own: connect directly, or through a pooler with " \
-	"`pool_mode: session`, and without `prepared_statements: false`; or give all routes " \
-	"of a program `commit: real`"
+#define NEEDS_OWN_SESSION                                                                   \
+	"this handler needs sessions of its own: connect directly; or put the pooler into " \
+	"session "                                                                          \
+	"mode first, and then give inboxd's database `pool_mode: session`, without "        \
+	"`prepared_statements: false`; or give all routes of a program `commit: real`"
 
 /* After open or idle, whose result is rc: a pooler may give the session to other clients again. */
 static enum rc end_outside(struct host *h, enum rc rc, struct err *err)

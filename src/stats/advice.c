@@ -198,7 +198,8 @@ struct advice advice_for(const struct stats *s, const struct stats_slot *slot)
 		c.workers_alive += other != slot && stats_is_alive(other);
 		if (other != slot && other->trouble[0] != '\0')
 			c.lock = other->trouble;
-		c.link = MAX(c.link, (enum link_kind)stats_get(other, STATS_link));
+		if (stats_is_alive(other))
+			c.link = MAX(c.link, (enum link_kind)stats_get(other, STATS_link));
 		c.could_batch |= stats_get(other, STATS_could_batch) != 0;
 		if (stats_get(other, STATS_could_join_at_s) + HINT_S >= (uint64_t)time(NULL))
 			c.join_route = other->join_route;

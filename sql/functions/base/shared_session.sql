@@ -18,24 +18,40 @@ BEGIN
     WHERE d.refclassid = 'pg_namespace'::regclass AND d.refobjid = nullif(pg_my_temp_schema(), 0);
 END $$;
 
--- Returns what other clients have left, or NULL.  The pooler makes the excepted settings itself, for each client.
-CREATE OR REPLACE FUNCTION @schema@.describe_session(p_path text, p_role text) RETURNS jsonb
+-- Returns what other clients have left, or NULL.  The pooler makes the excepted settings itself, for each client.  p_names
+-- lists settings that pg_settings may lack; those are reset until the end of the transaction.
+CREATE OR REPLACE FUNCTION @schema@.describe_session(p_path text, p_role text, p_names text) RETURNS jsonb
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_settings jsonb := (
+    SELECT jsonb_object_agg(s.name, v) FROM pg_settings s, coalesce(CASE s.name WHEN 'search_path' THEN p_path END, s.setting) v
+    WHERE s.source = 'session' AND v <> s.reset_val AND s.name !~ '^transaction_' AND
+      s.name NOT IN ('application_name', 'client_encoding', 'TimeZone', 'DateStyle'));
+  v_name     text;
+  v_value    text;
 BEGIN
-  RETURN nullif(jsonb_strip_nulls(jsonb_build_object(
-    'role', nullif(p_role, current_setting('role')),
-    'objects', (SELECT jsonb_agg(o.undo) FROM @schema@.session_objects() o),
-    'settings', (
-      SELECT jsonb_object_agg(s.name, v) FROM pg_settings s, coalesce(CASE s.name WHEN 'search_path' THEN p_path END, s.setting) v
-      WHERE s.source = 'session' AND v <> s.reset_val AND s.name !~ '^transaction_' AND
-        s.name NOT IN ('application_name', 'client_encoding', 'TimeZone', 'DateStyle')))), '{}');
+  FOREACH v_name IN ARRAY string_to_array(p_names, ',') LOOP
+    v_value := current_setting(v_name, true);
+    CONTINUE WHEN (v_value <> '') IS NOT TRUE;
+    CONTINUE WHEN EXISTS (SELECT FROM pg_settings s WHERE lower(s.name) = lower(v_name));
+    CONTINUE WHEN v_value = set_config(v_name, NULL, true);
+    v_settings := coalesce(v_settings, '{}') || jsonb_build_object(v_name, v_value);
+  END LOOP;
+  SELECT t.relname INTO v_name FROM pg_depend d JOIN pg_class t ON t.oid = d.objid JOIN pg_class c USING (relname)
+  WHERE d.refclassid = 'pg_namespace'::regclass AND d.refobjid = nullif(pg_my_temp_schema(), 0) AND
+    d.classid = 'pg_class'::regclass AND c.relpersistence <> 't' LIMIT 1;
+  IF FOUND THEN
+    RAISE 'the temporary table % of another client hides the real one', v_name USING ERRCODE = 'cannot_connect_now';
+  END IF;
+  RETURN nullif(jsonb_strip_nulls(jsonb_build_object('role', nullif(p_role, current_setting('role')),
+    'objects', (SELECT jsonb_agg(o.undo) FROM @schema@.session_objects() o), 'settings', v_settings)), '{}');
 END $$;
 
 -- The same, and hides their settings from the handler.  It has no search_path, as clean_session.
-CREATE OR REPLACE FUNCTION @schema@.note_session() RETURNS pg_catalog.jsonb LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION @schema@.note_session(p_names pg_catalog.text) RETURNS pg_catalog.jsonb LANGUAGE plpgsql AS $$
 DECLARE
   c_found CONSTANT pg_catalog.jsonb :=
-    @schema@.describe_session(pg_catalog.current_setting('search_path'), pg_catalog.current_setting('inboxd.found_role'));
+    @schema@.describe_session(pg_catalog.current_setting('search_path'), pg_catalog.current_setting('inboxd.found_role'), p_names);
 BEGIN
   RESET ALL;
   RETURN c_found;

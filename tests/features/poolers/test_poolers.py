@@ -295,7 +295,7 @@ class Guest(Case):
         administer(f"GRANT {role} TO {self.site.name}")
         self.configure(retry={"immediate": 0, "delays": []})
         daemon = self.site.start().wait_until_ready()
-        application = self.enterContext(contextlib.closing(harness.connect(self.conninfo)))
+        application = self.enterContext(contextlib.closing(harness.connect(f"{self.conninfo} application_name=application")))
         for statement in self.OWN:
             query(application, statement.format(role=role))
         before = sorted(query(application, look))
@@ -306,6 +306,34 @@ class Guest(Case):
             self.site.settle(daemon, "q")
             self.assertEqual(sorted(query(application, look)), before, leftover)
         self.assertEqual(self.numbers(), [1] * 2 * len(LEFTOVERS))
+
+    def test_a_temporary_table_of_another_client_gets_no_row(self):
+        self.configure(retry={"immediate": 0, "delays": []})
+        daemon = self.site.start().wait_until_ready()
+        application = self.enterContext(contextlib.closing(harness.connect(self.conninfo)))
+        query(application, "CREATE TEMP TABLE t (LIKE public.t)")
+        self.send([[INSERT, 1]])
+        daemon.wait_for(lambda: "has left the temporary table t" in daemon.ctl("status", status=None).stdout)
+        self.assertEqual(query(application, "TABLE pg_temp.t"), [])
+        query(application, "DROP TABLE pg_temp.t")
+        self.site.settle(daemon, "q")
+        self.assertEqual(self.numbers(), [1])
+
+    def test_the_own_settings_of_the_application_stay_wherever_they_are_read(self):
+        self.site.sql("CREATE FUNCTION a() RETURNS text RETURN current_setting('shop.a', true); "
+                      "CREATE VIEW b AS SELECT current_setting('shop.b', true); "
+                      "CREATE TABLE c (x text DEFAULT current_setting('shop.c', true))")
+        application = self.enterContext(contextlib.closing(harness.connect(self.conninfo)))
+        program = {"handler": "exec", "options": {"command": ["psql", "-Xc", "INSERT INTO t (n) VALUES (1)"]}}
+        for consumer in {}, program:
+            query(application, "RESET ALL")
+            self.configure(**consumer)
+            daemon = self.site.start().wait_until_ready()
+            query(application, "SET shop.a = 1; SET shop.b = 2; SET shop.c = 3")
+            self.send([[INSERT, 1]])
+            self.site.settle(daemon, "q")
+            daemon.stop()
+            self.assertEqual(query(application, "SELECT a(), *, current_setting('shop.c') FROM b"), [("1", "2", "3")])
 
 
 class OldGuest(Guest):
@@ -402,16 +430,18 @@ class Modes(Case):
             with self.subTest(name, mode=mode):
                 self.behind(of_database=f"connect_query='SET {name} = shop'", pool_mode=mode, server_reset_query="")
                 self.configure({"pool_mode": mode})
-                self.assertIn(f"has set {name} in a session", self.check(status=None).stderr)
+                refusal = f"has set {name} in a session" + "|does not reset" * (mode == "session")
+                self.assertRegex(self.check(status=None).stderr, refusal)
                 daemon = self.site.start()
-                daemon.wait_for(lambda daemon=daemon: "has set" in daemon.ctl("status", status=None).stdout)
+                daemon.wait_for(lambda d=daemon, said=refusal: re.search(said, d.ctl("status", status=None).stdout))
                 daemon.stop()
                 with contextlib.closing(harness.connect(self.conninfo)) as application:
                     self.assertEqual(query(application, f"SHOW {name}"), [("shop",)])
 
     def test_but_not_a_harmless_one_or_one_that_the_role_has_too(self):
+        self.site.sql("CREATE FUNCTION f() RETURNS text RETURN current_setting('plpgsql.variable_conflict')")
         administer(f"ALTER ROLE {self.site.name} SET search_path = shop, public")
-        self.behind(of_database="connect_query='SET search_path = shop, public; SET work_mem = 5000'",
+        self.behind(of_database="connect_query='SET search_path = shop, public; SET work_mem = 5000; DO $$BEGIN END$$'",
                     pool_mode="transaction")
         self.configure()
         self.send([[INSERT, 1]])
@@ -422,6 +452,14 @@ class Modes(Case):
         self.behind(pool_mode="transaction")
         self.configure({"pool_mode": "session"})
         self.assertIn("the pooler shares its sessions", self.check(status=None).stderr)
+
+    def test_a_check_finds_that_without_prepared_statements_too_and_does_no_harm(self):
+        self.behind(pool_mode="transaction", max_prepared_statements=0, default_pool_size=1)
+        self.configure({"pool_mode": "session"})
+        self.assertIn("the pooler shares its sessions", self.check(status=None).stderr)
+        with contextlib.closing(harness.connect(self.conninfo)) as application:
+            self.assertEqual(query(application, "SELECT name FROM pg_settings WHERE source = 'session' AND "
+                                                "name ~ 'timeout|read_only'"), [])
 
     def test_a_pooler_that_keeps_unnamed_statements_is_refused(self):
         proxy = self.enterContext(NamingProxy(self.site.libpq_variables()))
@@ -438,7 +476,7 @@ class Modes(Case):
         self.send([[INSERT, 0]], [["SELECT pg_sleep(60)"]], *([[INSERT, n]] for n in range(1, 20)))
         query(holder, "SELECT pg_sleep(5); COMMIT")
         daemon.wait_for(lambda: self.numbers() == list(range(20)), "the good messages", seconds=40)
-        self.assertEqual(self.site.sql("SELECT key FROM messaging.parked_view"), [("1",)])
+        self.assertEqual(daemon.wait_for(lambda: self.site.sql("SELECT key FROM messaging.parked_view")), [("1",)])
 
     def test_a_refusal_of_the_options_in_conninfo_names_the_remedy(self):
         pooler = poolers.start_pgbouncer(self.site, poolers.pgbouncer("1.24"))

@@ -40,7 +40,7 @@ START_TEST(the_check_counts_the_processes_of_all_roles)
 		{"web: {listen: 9419}\n", "", 4},
 		{"traces: {endpoint: 'http://localhost:4318'}\n", "", 4},
 		{"", "reply: true, ", 4},
-		{"databases: {default: {}, b: {outbox: true}}\n", "", 5},
+		{"databases: {default: {}, b: {outbox: true}}\n", "", 6},
 	};
 	world_begin(&w, "processes");
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
