@@ -70,6 +70,8 @@ consumers:
     # Several workers lose the order of the queue.  `order: {entity: json:/id}` keeps it for each entity.
     # With `auto`, their number follows the load.
     #workers: 1
+    # So many workers run at once, in all consumers with this option.
+    #shared_limit: 4
     #prefetch: 400
     #prefetch_bytes: 256MiB
     #batch:

@@ -4,6 +4,7 @@
 -- `make schema` writes this file.  To change a table, add a migration.  See "The SQL" in docs/internals.md.
 
 CREATE SEQUENCE history_id;
+CREATE SEQUENCE last_value;
 CREATE SEQUENCE parked_token;
 
 -- what operators have done; never deleted by inboxd
@@ -33,7 +34,7 @@ CREATE TABLE commit_mark (
   -- a mark has the id of its transaction; -1, -2 and so on count transactions that publish; 0 extends the lease until
   -- "at"
   number  bigint NOT NULL,
-  -- the server process that may go on committing after a mark
+  -- the session that has committed; NULL: the program has acknowledged its message
   backend integer,
   at      timestamptz NOT NULL,
   -- commit, publishing or extension: see number
@@ -379,6 +380,22 @@ CREATE TABLE inbox (
   labels      bytea,
   PRIMARY KEY (consumer, key)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05, autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
+
+-- messages without a key that a program has acknowledged, until the broker knows that
+CREATE TABLE keyless_run (
+  token      bigint NOT NULL,
+  consumer   integer NOT NULL,
+  -- the server process of the worker; 0 behind a pooler; NULL: it has given up
+  backend    integer,
+  -- with tag, names the delivery; 0: tag is the id of a parked message
+  connection bigint NOT NULL,
+  tag        bigint NOT NULL,
+  at         timestamptz NOT NULL,
+  until      timestamptz NOT NULL,
+  hash       bytea NOT NULL,
+  PRIMARY KEY (token)
+) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
+CREATE INDEX keyless_run_hash ON keyless_run (consumer, hash);
 
 -- the database in which daemons work; without a row, none has used the schema
 CREATE TABLE lineage (

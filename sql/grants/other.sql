@@ -33,10 +33,11 @@ BEGIN
   IF has_table_privilege(v_role, '@schema@.parked'::regclass, 'INSERT') THEN -- The role is a daemon.
     EXECUTE format('GRANT INSERT, UPDATE ON @schema@.rules TO %s', v_role);
     EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON @schema@.commit_mark, @schema@.due_batch, @schema@.group_turn, '
-      '@schema@.group_limit, @schema@.queue_lease, @schema@.sent_id TO %s', v_role);
+      '@schema@.group_limit, @schema@.queue_lease, @schema@.sent_id, @schema@.keyless_run TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.group_view, @schema@.replay, @schema@.parked_view TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.create_partitions, @schema@.forget_history, @schema@.record_handled, '
-      '@schema@.record_sent, @schema@.record_superseded, @schema@.feed_replay, @schema@.count_history TO %s', v_role);
+      '@schema@.record_sent, @schema@.record_superseded, @schema@.feed_replay, @schema@.count_history, '
+      '@schema@.restore_lastval TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, '
       '@schema@.mark_first_commit, @schema@.end_attempt, @schema@.finish_job TO %s', v_role);
   END IF;

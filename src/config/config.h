@@ -203,6 +203,7 @@ struct config_consumer {
 	bool outbox;                 /* its handler publishes messages */
 	uint32_t handler_timeout_ms; /* Is the longest of its own and its routes'. */
 	uint32_t crash_limit;
+	uint32_t shared_limit;     /* 0: none */
 	uint32_t delivery_limit;   /* of the queue; 0: auto, see mq/limit.h */
 	uint32_t breaker_failures; /* parked in a row; 0: auto */
 	uint32_t breaker_pause_ms;

@@ -206,6 +206,8 @@ static const struct option consumer[] = {
 	{"workers", "processes, each with a connection; more than one loses order", OPTION_RANGE,
 		CONSUMER(workers_text), "1", 1, 64, .zero = "auto",
 		.beyond = "for many calls to an endpoint at once, set concurrency"},
+	{"shared_limit", "workers that run at once, in all consumers with this option",
+		OPTION_COUNT, CONSUMER(shared_limit), NULL, 1, 1000, .computed = "no limit"},
 	{"concurrency", "outside calls that each worker keeps in flight; more than one loses order",
 		OPTION_COUNT, CONSUMER(concurrency), "1", 1, 10000},
 	{"prefetch", "unacknowledged messages held at a time", OPTION_COUNT, CONSUMER(prefetch),

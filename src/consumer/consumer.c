@@ -365,6 +365,7 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 	};
 	begin(&c, witness);
 	limits_watch_routes(&c.limits, stats);
+	confirmed_begin(c.slot);
 	const int code = run(&c);
 	deliveries_give_back(&c, clock_ms());
 	deliveries_forget_if_lost(&c);

@@ -166,6 +166,7 @@ void deliveries_forget_if_lost(struct consumer *c)
 {
 	if (c->connection.n_ended == c->window.generation)
 		return;
+	confirmed_note_end(&c->confirmed, &c->connection, c->connection.n_ended == c->orderly_end);
 	if (c->window.n_near_limit != 0)
 		log_event(L_WARNING, "returned_near_limit", LS("queue", c->config->queue),
 			LU("deliveries", c->window.n_near_limit),
@@ -198,6 +199,7 @@ uint64_t deliveries_settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms
 			connection_nack(&c->connection, tag);
 	}
 	stats_add(c->slot, STATS_acked, before - c->window.n_decided);
+	confirmed_update(&c->confirmed, &c->connection, c->window.n_decided, now_ms);
 	return wait_ms != UINT64_MAX ? now_ms + wait_ms : UINT64_MAX;
 }
 
@@ -209,6 +211,8 @@ void deliveries_give_back(struct consumer *c, uint64_t now_ms)
 		return;
 	(void)deliveries_settle(c, now_ms, 0);
 	size_t held = c->window.n_held;
+	if (connection_is_open(&c->connection) && c->window.n_running + c->window.n_decided == 0)
+		c->orderly_end = c->connection.n_ended + 1;
 	FAULT("before-give-back");
 	connection_close(&c->connection, 0);
 	FAULT("given-back");

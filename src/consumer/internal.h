@@ -4,6 +4,7 @@
 #ifndef INBOXD_CONSUMER_INTERNAL_H
 #define INBOXD_CONSUMER_INTERNAL_H
 
+#include "consumer/broker/confirmed.h"
 #include "consumer/broker/broker.h"
 #include "consumer/broker/journal.h"
 #include "consumer/broker/resize.h"
@@ -80,6 +81,8 @@ struct consumer {
 	bool stop_requested; /* A signal has asked the process to stop. */
 
 	struct connection connection;
+	struct confirmed confirmed;
+	uint32_t orderly_end; /* Is n_ended after the last close that has lost no outcome. */
 	struct resize resize;
 	struct standby standby;
 	struct incoming incoming;

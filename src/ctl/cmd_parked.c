@@ -258,8 +258,9 @@ static void advise(const struct db_result *res, struct buf *out)
 		if (strcmp(reasons[i], is_unresolved ? "unknown" : reason) == 0)
 			next = next_steps[i];
 	if (has_run && strcmp(ctl_text(res, 0, COLUMN_EFFECT), "committed") == 0)
-		next = "check what its program has committed, and use `inboxctl parked resolve`; "
-		       "another run repeats that work";
+		next = "check what its program has committed, and use `inboxctl parked resolve "
+		       "done`; "
+		       "`resolve again` and `retry` repeat that work";
 	if (next != NULL)
 		buf_addf(out, "%-12s %s\n", "next", next);
 }

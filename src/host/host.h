@@ -73,6 +73,8 @@ struct host_call {
 	struct host_item item;
 	struct inboxd_ticket ticket;
 	char *texts[6]; /* owned; those of item */
+	bool (*acknowledge)(void *arg); /* Only host_run_real needs these two. */
+	void *arg;
 };
 
 /* What a handler has asked for by hold_back. */

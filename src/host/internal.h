@@ -291,6 +291,7 @@ struct plugin {
 struct real_attempt {
 	bool is_on;
 	const char *name, *cause;
+	const struct host_call *call;
 };
 
 struct host {
@@ -447,7 +448,7 @@ void first_abi_adapt(struct host *h);
 	X(alloc) X(json_tree) X(rows_tree) X(option_tree) X(unexpected) X(misuse) X(sqlstate) \
 	X(count) X(backtrace) X(blame_handler) \
 	X(header_tree) X(read) X(execute) X(json_text) X(publish_value) X(set_result_value) \
-	X(waited) X(get_node) X(exec_values) X(bypassed)
+	X(waited) X(get_node) X(exec_values) X(bypassed) X(acknowledge)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

@@ -152,7 +152,8 @@ AT(host, waited, 808);
 AT(host, get_node, 816);
 AT(host, exec_values, 824);
 AT(host, bypassed, 832);
-SIZE(host, 840);
+AT(host, acknowledge, 840);
+SIZE(host, 848);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

@@ -190,6 +190,12 @@ static enum host_ending ending_of(const struct inboxd_call *call)
 	return call->item->is_again ? ENDING_AGAIN : ENDING_FAILED;
 }
 
+int32_t lend_acknowledge(struct inboxd_call *call)
+{
+	const struct host_call *c = call->host->real.call;
+	return c != NULL && c->acknowledge(c->arg);
+}
+
 enum rc host_run_real(struct host *h, struct host_call *c, const char *attempt, int64_t token,
 	enum host_ending *ret, struct err *err)
 {
@@ -204,7 +210,7 @@ enum rc host_run_real(struct host *h, struct host_call *c, const char *attempt, 
 	entry_begin_calls(h, item, 1);
 	struct inboxd_call *call = &h->calls.each[0];
 	timer_t timer = kill_timer_new(item->effect->kill_at_ms);
-	h->real = (struct real_attempt){true, attempt, cause.size != 0 ? buf_str(&cause) : NULL};
+	h->real = (struct real_attempt){true, attempt, cause.size != 0 ? buf_str(&cause) : NULL, c};
 	h->entry.lease_until_ms = item->effect->until_ms;
 	enum rc rc = entry_run(h, ENTRY_CALL, h->plugin->handler->handle, call, err);
 	h->entry.lease_until_ms = 0;

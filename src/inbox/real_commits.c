@@ -128,6 +128,18 @@ enum rc inbox_await_attempt_done(struct inbox *x, struct err *err)
 	return inbox_wait(x, "noting that a program has ended", err);
 }
 
+enum rc inbox_acknowledge(struct inbox *x, const struct lease *l, bool *ret, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_SAFE, "SELECT @.mark_acknowledged($1, $2, $3)",
+		VALUES(VALUE_INT(x->id), value_bytea(buf_bytes(&l->key)), VALUE_INT(l->token)),
+		&res);
+	if (inbox_wait(x, "noting an early acknowledgement", err) != RC_OK)
+		return err->rc;
+	*ret = db_result_int(res, 0, 0) != 0;
+	return RC_OK;
+}
+
 enum rc inbox_end_attempts(
 	struct inbox *x, struct lease **leases, size_t n, enum host_ending first, struct err *err)
 {

@@ -220,6 +220,10 @@ void lease_free(struct lease *lease);
  * any other use of the session.  Then *ret has a row unless the attempt was closed meanwhile. */
 void inbox_send_attempt_done(struct inbox *x, const struct lease *l, struct db_result **ret);
 enum rc inbox_await_attempt_done(struct inbox *x, struct err *err) MUST_CHECK;
+/* Commits durably that a program has acknowledged its message.  *ret is false for a closed attempt.
+ */
+enum rc inbox_acknowledge(
+	struct inbox *x, const struct lease *l, bool *ret, struct err *err) MUST_CHECK;
 /* Ends attempts that are not done, with one commit.  Only the first one may have run. */
 enum rc inbox_end_attempts(struct inbox *x, struct lease **leases, size_t n, enum host_ending first,
 	struct err *err) MUST_CHECK;

@@ -20,6 +20,7 @@ static void add_label(struct buf *out, uint8_t name, struct bytes value)
 struct way {
 	bool may_be_rerouted;  /* It was published again, perhaps with another routing key. */
 	bool was_moved_before; /* That had happened before it became a dead letter of inboxd. */
+	struct bytes type;     /* Celery and Symfony have it as a header. */
 	struct bytes user_id;  /* A dead letter of inboxd has it as a header. */
 };
 
@@ -35,7 +36,7 @@ static bool may_have_rerouted(struct field f, struct bytes routing_key)
 
 static struct way way_of(const struct props *props, struct bytes routing_key)
 {
-	struct way way = {.user_id = props->value[PROP_USER_ID]};
+	struct way way = {.type = props->value[PROP_TYPE], .user_id = props->value[PROP_USER_ID]};
 	struct reader r = reader_of(props->value[PROP_HEADERS]);
 	struct field f;
 	while (field_next(&r, false, &f)) {
@@ -43,6 +44,10 @@ static struct way way_of(const struct props *props, struct bytes routing_key)
 		way.was_moved_before |= bytes_match(f.name, "inboxd-x-death");
 		if (f.kind == FIELD_STRING && bytes_match(f.name, "inboxd-user-id"))
 			way.user_id = f.content;
+		if (f.kind == FIELD_STRING && props->value[PROP_TYPE].size == 0 &&
+			(bytes_match(f.name, "task") ||
+				(way.type.size == 0 && bytes_match(f.name, "type"))))
+			way.type = f.content;
 	}
 	return way;
 }
@@ -52,8 +57,8 @@ void labels_add(
 {
 	const struct way way = way_of(props, m->routing_key);
 	struct message first = *m;
-	if (props->value[PROP_TYPE].size != 0)
-		add_label(out, LABEL_TYPE, props->value[PROP_TYPE]);
+	if (way.type.size != 0)
+		add_label(out, LABEL_TYPE, way.type);
 	if (way.user_id.size != 0)
 		add_label(out, LABEL_USER_ID, way.user_id);
 	if (origin_restore(&first, props, consumer) == ORIGIN_KNOWN && !way.was_moved_before &&

@@ -109,7 +109,7 @@ static bool open_directory(struct sockets *s)
 }
 
 /* Programs often keep the port of the server when they give up its host. */
-static void listen_on_port(const struct sockets *s, const char *port)
+void sockets_listen_on_port(const struct sockets *s, const char *port)
 {
 	char name[32];
 	(void)snprintf(
@@ -191,7 +191,7 @@ char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd)
 	if (!open_directory(s))
 		return xasprintf(
 			"no private socket below %s: %s", base_directory(), strerror(errno));
-	listen_on_port(s, pg_port_of(PQport(conn)));
+	sockets_listen_on_port(s, pg_port_of(PQport(conn)));
 	s->relay = relay_new(PQuser(conn), PQdb(conn), isolation);
 	add_escaped(&s->user, PQuser(conn));
 	add_escaped(&s->database, PQdb(conn));

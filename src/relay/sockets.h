@@ -60,6 +60,8 @@ size_t sockets_count(const struct sockets *s);
 
 /* Also listens on a port, if the process can. */
 void sockets_open_loopback(struct sockets *s);
+/* Lets programs reach the socket under this port, too. */
+void sockets_listen_on_port(const struct sockets *s, const char *port);
 void sockets_change_password(struct sockets *s);
 
 /* "DATABASE_URL=…" for the port, or else for the private socket; owned. */

@@ -23,8 +23,26 @@ bool alone_enter(struct stats *s, struct stats_slot *slot)
 	return false;
 }
 
+/* A worker that is just taking its ticket counts as ahead of all others. */
+bool alone_has_turn(struct stats *s, struct stats_slot *slot, uint32_t most)
+{
+	enum { TAKING = 1 };
+	if (atomic_load(&slot->ticket) == 0) {
+		atomic_store(&slot->ticket, TAKING);
+		atomic_store(&slot->ticket, atomic_fetch_add(&s->tickets, 1) + TAKING + 1);
+	}
+	const uint64_t own = atomic_load(&slot->ticket);
+	uint32_t ahead = 0;
+	for (size_t i = 0; i < s->n_slots; i++) {
+		const uint64_t other = atomic_load(&s->slot[i].ticket);
+		ahead += other != 0 && other < own;
+	}
+	return ahead < most;
+}
+
 void alone_leave(struct stats *s, struct stats_slot *slot)
 {
+	atomic_store(&slot->ticket, 0);
 	atomic_store(&slot->is_running, false);
 	if (atomic_load(&s->alone) == number_of(s, slot))
 		atomic_store(&s->alone, 0);

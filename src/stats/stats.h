@@ -16,7 +16,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 27
+#define STATS_VERSION 28
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
@@ -139,8 +139,11 @@ enum stats_counter {
 				*/
 	STATS_needed_worker,   /* number, from 1, of a worker that should end its wait for a lock */
 	STATS_running_tag,     /* of the only delivery to which the handler's time limit applies */
-	STATS_can_store, /* 1: the database has passed inbox_probe_parking, and not failed since */
-	STATS_workers,   /* that the consumer wants now */
+	STATS_can_store,  /* 1: the database has passed inbox_probe_parking, and not failed since */
+	STATS_connection, /* These three belong to consumer/broker/confirmed.h. */
+	STATS_lost_connection,
+	STATS_confirmed_ms,
+	STATS_workers,          /* that the consumer wants now */
 	STATS_sampled_until_ms, /* Until then, the observer is to measure the next gauge. */
 	STATS_locked_workers,   /* of a consumer, that wait for a lock now */
 	STATS_sessions,         /* that a worker has */
@@ -277,6 +280,7 @@ struct stats_look {
 struct stats_slot {
 	_Atomic uint32_t role;
 	_Atomic int32_t pid;
+	_Atomic uint64_t ticket;   /* a worker's: see stats/alone.h */
 	_Atomic bool is_running;   /* a worker's: see stats/alone.h */
 	char name[STATS_NAME_MAX]; /* of its unit, as the supervisor calls it; written before role
 				    */
@@ -352,6 +356,7 @@ static inline void stats_warning_release(struct stats_warning *w)
 struct stats {
 	uint32_t magic, version;
 	uint64_t life; /* random: a daemon that is started again has another one */
+	_Atomic uint64_t tickets; /* that workers have taken: see stats/alone.h */
 	_Atomic uint32_t
 		alone;     /* number of the slot, from 1, whose worker is to run alone; 0: none */
 	char config[1024]; /* the supervisor's file; written before it has a slot */

@@ -163,7 +163,9 @@ static void force_stop(struct supervisor *s)
 	s->is_stop_forced = true;
 	log_event(L_WARNING, "stop_forced",
 		LS("cause", s->is_dev ? "--dev does not wait for running messages" : NULL),
-		LS("next", "uncommitted work is rolled back, deliveries go back to the broker"));
+		LS("next",
+			"uncommitted work is rolled back, deliveries go back to the broker; a "
+			"program that has committed leaves its message unresolved"));
 	DL_FOREACH (s->units, u) {
 		unit_kill(u);
 	}

@@ -54,6 +54,7 @@ static bool answer(struct worker *w)
 	if (channel_flush(&w->report.channel) != RC_OK)
 		return false;
 	stats_set(w->slot, STATS_handler_ran, 0);
+	keyless_note_report(w);
 	FAULT("answered");
 	spans_send(&w->jobs.spans);
 	after_commit_run(w);
@@ -113,6 +114,11 @@ static bool may_idle(const struct worker *w)
 	return (w->session.db != NULL || w->calls.n != 0) && !large_body_is_in_transaction(w);
 }
 
+static int earlier(int a_ms, int b_ms)
+{
+	return a_ms < 0 || (b_ms >= 0 && b_ms < a_ms) ? b_ms : a_ms;
+}
+
 enum { CHANNEL, SESSIONS };
 
 /* Returns an array in `room`: the channel, the session of each host, what handlers watch, and
@@ -121,6 +127,7 @@ enum { CHANNEL, SESSIONS };
 static const struct pollfd *wait_for_input(
 	struct worker *w, bool takes_commands, struct buf *room, bool *ret_woken)
 {
+	const int tidy_ms = earlier(waits_tidy(w), keyless_tidy(w));
 	const size_t n_hosts = w->handlers.n_hosts;
 	const bool may_wake = may_idle(w);
 	size_t n;
@@ -138,7 +145,6 @@ static const struct pollfd *wait_for_input(
 	const bool has_work =
 		(w->calls.n != 0 && calls_can_advance(w)) || calls_can_resume_retry(w);
 	struct pollfd *fds = (struct pollfd *)(void *)room->data;
-	const int tidy_ms = waits_tidy(w);
 	stats_set(w->slot, STATS_doing, DOING_NOTHING);
 	stats_set(w->slot, STATS_route, 0);
 	(void)poll(fds, room->size / sizeof *fds,
@@ -230,6 +236,7 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 		code = loop(&w);
 		activity_close(w.activity);
 		redelivered_take_back(&w);
+		keyless_done(&w);
 	} else {
 		if (errors.size != 0)
 			(void)err_set(&err, RC_FATAL, "handler refuses its options: %s",

@@ -45,9 +45,9 @@ BEGIN
   FROM (
     SELECT p.prolang, lower(p.prosrc COLLATE "C") AS source FROM pg_proc p
     WHERE p.oid >= 16384 AND p.proname <> 'catalog_facts' AND
-      -- These three functions of inboxd catch errors, but no handler calls them.  Their source tells them from namesakes.
-      (p.proname NOT IN ('create_partitions', 'forget_history', 'server_identity') OR
-        p.prosrc !~ '\.partition_name\(|pg_walfile_name\(') @FENCE@) f
+      -- These functions of inboxd catch errors, but no handler calls them.  Their source tells them from namesakes.
+      (p.proname NOT IN ('create_partitions', 'forget_history', 'server_identity', 'publish_for_program') OR
+        p.prosrc !~ '\.partition_name\(|pg_walfile_name\(|\.restore_lastval\(') @FENCE@) f
   JOIN pg_language l ON l.oid = f.prolang AND (l.lanispl OR l.lanname = 'sql');
 END $$;
 

@@ -32,3 +32,17 @@ BEGIN
   RETURN QUERY DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (p_rows) AND x.consumer @UNINDEXED_NUMBER@ = ANY (p_consumers)
   RETURNING x.consumer;
 END $$;
+
+-- Where the key ends with a count of retries, as in Celery, the first try is done although its retry has failed.  Whoever sends
+-- the message again wants it to run.  So the first try gets a type that no message has, and that one is parked as a mismatch.
+CREATE OR REPLACE FUNCTION @schema@.doubt_first_try(p_consumer integer, p_key bytea) RETURNS void
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  c_first CONSTANT bytea := (
+    SELECT @schema@.key_in_form(regexp_replace(@schema@.key_text(p_key), '[0-9]+$', '0'), c.key_form) FROM @schema@.consumer c
+    WHERE c.id = p_consumer AND c.key_rule ~ ',header:retries($|[|])' AND get_byte(p_key, 0) = 4);
+BEGIN
+  IF c_first <> p_key THEN
+    UPDATE @schema@.inbox i SET labels = '\x00000000' WHERE i.consumer = p_consumer AND i.key = c_first;
+  END IF;
+END $$;

@@ -58,6 +58,7 @@ BEGIN
   DELETE FROM @schema@.group_turn;
   DELETE FROM @schema@.schedule;
   DELETE FROM @schema@.sent_id;
+  DELETE FROM @schema@.keyless_run;
   DELETE FROM @schema@.started;
   DELETE FROM @schema@.stream;
   DELETE FROM @schema@.witness;

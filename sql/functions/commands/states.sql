@@ -393,6 +393,8 @@ BEGIN
     RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
   ELSIF p_is_done IS NULL THEN
     RETURN 'p_is_done must be true or false';
+  ELSIF p_is_done AND r.key IS NULL THEN
+    RETURN 'it has no key that could be recorded as done: discard it';
   ELSIF EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.kind <> 'call')
   THEN -- The token stays, so that the next attempt finds the program's sessions.
     UPDATE @schema@.in_progress x SET effect = CASE WHEN p_is_done THEN 'done' ELSE 'denied' END

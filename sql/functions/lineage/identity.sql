@@ -118,7 +118,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
       ('outbox_lease', 1, 1, 0, 0), ('parked_chunk', 1, 1, 0, 1), ('replay', 1, 1, 0, 1), ('replay_item', 1, 1, 0, 1),
       ('replay_count', 1, 1, 0, 1), ('result', 1, 1, 0, 1), ('rules', 1, 2, 0, 1), ('started', 1, 1, 0, 0),
       ('schedule', 1, 1, 0, 0), ('stream', 1, 1, 0, 0), ('witness', 1, 1, 0, 0), ('queue_lease', 1, 1, 0, 0),
-      ('sent_id', 1, 2, 0, 0)
+      ('sent_id', 1, 2, 0, 0), ('keyless_run', 1, 2, 0, 0)
     ) t (name, unique_indexes, indexes, triggers, foreign_keys), to_regclass('@schema@.' || t.name) r (oid), LATERAL (
       SELECT CASE WHEN count(*) FILTER (WHERE i.indisunique) < t.unique_indexes THEN 'a unique index'
         WHEN p_is_new AND count(*) < t.indexes THEN 'an index'

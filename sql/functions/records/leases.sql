@@ -275,7 +275,8 @@ BEGIN
     PERFORM @schema@.close_attempt(NEW.consumer, NEW.key, (l.attempt).token, NULL)
     FROM @schema@.lock_attempt(NEW.consumer, NEW.key) l WHERE l.is_locked AND l.backends IS NULL;
   END IF;
-  IF OLD.state IS DISTINCT FROM 'failed' AND EXISTS (
+  IF NEW.key IS NULL AND NEW.reason = 'interrupted' AND OLD.state IS DISTINCT FROM 'failed' OR -- See keyless_runs.sql.
+    OLD.state IS DISTINCT FROM 'failed' AND EXISTS (
     SELECT FROM @schema@.in_progress x
     WHERE x.consumer = NEW.consumer AND x.key = NEW.key AND x.effect IN ('none', 'unknown') AND
       NOT @schema@.fingerprints_differ(x.fingerprint, NEW.fingerprint) AND NOT @schema@.labels_differ(x.labels, NEW.labels)) THEN

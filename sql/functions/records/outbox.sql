@@ -112,15 +112,14 @@ END $$;
 
 -- Notes that an attempt with real commits publishes this content under a derived id.  A retry that skips a finished step would
 -- send its next message under the id of that step's message, and the receiver would drop it.
-CREATE OR REPLACE FUNCTION @schema@.claim_id(p_token bigint, p_id uuid, p_digest bytea) RETURNS void
+-- Returns false if the id has had other content.
+CREATE OR REPLACE FUNCTION @schema@.claim_id(p_token bigint, p_id uuid, p_properties jsonb, p_body bytea) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  INSERT INTO @schema@.sent_id AS s (token, id, digest) VALUES (p_token, p_id, p_digest)
-  ON CONFLICT (id) DO UPDATE SET token = p_token WHERE s.digest = p_digest;
-  IF NOT FOUND THEN
-    RAISE EXCEPTION 'an earlier attempt has published other content under the same id: give each message its own message_id'
-      USING ERRCODE = '22IB1';
-  END IF;
+  INSERT INTO @schema@.sent_id AS s (token, id, digest)
+  VALUES (p_token, p_id, sha256(sha256(p_body) || convert_to(coalesce(p_properties ->> 'type', ''), 'UTF8')))
+  ON CONFLICT (id) DO UPDATE SET token = p_token WHERE s.digest = excluded.digest;
+  RETURN FOUND;
 END $$;
 
 -- Returns a time in tenths of a second, which wrap around.
@@ -194,8 +193,10 @@ BEGIN
     properties := @schema@.caused_properties(
       v_cause, jsonb_build_array(v_ordinal, exchange, routing_key)::text, properties);
     IF v_cause ?& '{token, seed}' AND NOT c_has_id AND NOT v_answer THEN
-      PERFORM @schema@.claim_id((v_cause ->> 'token')::bigint, (properties ->> 'message_id')::uuid,
-        sha256(sha256(body) || convert_to(coalesce(properties ->> 'type', ''), 'UTF8')));
+      IF NOT @schema@.claim_id((v_cause ->> 'token')::bigint, (properties ->> 'message_id')::uuid, properties, body) THEN
+        RAISE EXCEPTION 'an earlier attempt has published other content under the same id: give each message its own message_id'
+          USING ERRCODE = '22IB1';
+      END IF;
     END IF;
     IF v_answer AND v_cause ? 'replay' THEN
       v_cause := v_cause || '{"withholds": true}';
@@ -285,6 +286,7 @@ BEGIN
     SELECT e.dead_letter_broker, e.dead_letter_exchange, e.dead_letter_routing_key, NEW.id
     FROM @schema@.consumer c JOIN @schema@.entry_view e ON e.consumer = c.id AND e.entry = coalesce(NEW.entry, c.name)
     WHERE c.id = NEW.consumer AND e.dead_letter_exchange IS NOT NULL AND NEW.replay IS NULL; -- The original is done.
+    PERFORM @schema@.doubt_first_try(NEW.consumer, NEW.key) WHERE NEW.state = 'failed';
   ELSE
     DELETE FROM @schema@.outbox o WHERE o.parked = NEW.id;
   END IF;

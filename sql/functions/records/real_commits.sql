@@ -11,6 +11,8 @@
 -- failed   the program has failed after a commit
 -- denied   the program, the configuration or an operator has asked for another attempt
 --
+-- A program may also acknowledge its message early.  That mark has no backend, and counts as a commit without a time.
+--
 -- A parked message without a key has an attempt under \xfd and its id.  That gets no marks, and only shows that it runs.
 --
 -- A program names its attempt by the text "consumer:token:key", with the key in hexadecimal.
@@ -57,20 +59,71 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ A
   FOR SHARE RETURNING true
 $$;
 
+-- Makes lastval() return this value again, or fail if it is NULL.  lastval() reads the session's copy of the sequence that
+-- nextval has used last, and setval changes that copy.
+CREATE OR REPLACE FUNCTION @schema@.restore_lastval(p_value bigint) RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  IF p_value IS NULL THEN
+    DISCARD SEQUENCES;
+  ELSE
+    PERFORM nextval('@schema@.last_value'), setval('@schema@.last_value', p_value);
+  END IF;
+END $$;
+
+-- Returns the properties of a program's message, with the ids of its member after_rollback in place of the derived ones.
+CREATE OR REPLACE FUNCTION @schema@.with_spare_ids(p_message jsonb) RETURNS jsonb LANGUAGE sql STABLE
+RETURN (p_message -> 'properties') || (p_message -> 'after_rollback') || jsonb_build_object('headers',
+  coalesce(p_message #> '{properties, headers}', '{}') || coalesce(p_message #> '{after_rollback, headers}', '{}'));
+
 -- Publishes the p_number-th message that a program has given to inboxd.  p_message is JSON in UTF-8, with the members of
--- the protocol.
+-- the protocol.  It gets its spare ids if an earlier attempt has sent other content under its own.
 CREATE OR REPLACE FUNCTION @schema@.publish_for_program(p_cause bytea, p_number bigint, p_message bytea, p_body bytea)
 RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_before  CONSTANT text := current_setting('inboxd.cause', true);
   c_cause   CONSTANT jsonb := convert_from(p_cause, 'UTF8');
   c_message CONSTANT jsonb := convert_from(p_message, 'UTF8');
+  v_own     jsonb := c_message -> 'properties';
+  v_lastval bigint;
 BEGIN
+  BEGIN
+    v_lastval := lastval();
+  EXCEPTION WHEN object_not_in_prerequisite_state OR insufficient_privilege THEN
+  END;
+  IF c_message #> '{after_rollback, message_id}' IS NOT NULL AND NOT (CASE WHEN c_cause ? 'seed' THEN
+    @schema@.claim_id((c_cause ->> 'token')::bigint,
+      left(encode(sha256(convert_to(concat(v_own -> 'message_id'), 'UTF8')), 'hex'), 32)::uuid, v_own, p_body)
+    ELSE false END)
+  THEN
+    v_own := @schema@.with_spare_ids(c_message);
+  END IF;
   PERFORM set_config('inboxd.cause', (c_cause || jsonb_build_object('published', p_number))::text, true);
-  PERFORM @schema@.publish(c_message ->> 'exchange', c_message ->> 'routing_key', p_body, c_message -> 'properties', NULL,
-    c_message ->> 'order_key');
-  PERFORM set_config('inboxd.cause', coalesce(c_before, ''), true);
+  PERFORM @schema@.publish(c_message ->> 'exchange', c_message ->> 'routing_key', p_body, v_own, NULL, c_message ->> 'order_key');
+  PERFORM set_config('inboxd.cause', coalesce(c_before, ''), true), @schema@.restore_lastval(v_lastval);
   RETURN true;
+END $$;
+
+-- The same for a message whose transaction was rolled back.  A later attempt may commit it, so it must not use up an id.
+-- Without a seed, none is derived.
+CREATE OR REPLACE FUNCTION @schema@.publish_after_rollback(p_cause bytea, p_number bigint, p_message bytea, p_body bytea)
+RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN @schema@.publish_for_program(
+    convert_to((convert_from(p_cause, 'UTF8')::jsonb - 'seed')::text, 'UTF8'), p_number, p_message, p_body);
+END $$;
+
+-- ---- in the worker's session ----
+
+-- Returns false if the attempt is not open.
+CREATE OR REPLACE FUNCTION @schema@.mark_acknowledged(p_consumer integer, p_key bytea, p_token bigint) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+BEGIN
+  INSERT INTO @schema@.commit_mark (token, number, at)
+  SELECT x.token, pg_current_xact_id()::text::bigint, clock_timestamp() FROM @schema@.in_progress x
+  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND x.effect = 'none' AND x.backend IS NOT NULL
+  FOR SHARE;
+  RETURN FOUND;
 END $$;
 
 -- ---- the end of an attempt ----
@@ -134,8 +187,9 @@ CREATE OR REPLACE FUNCTION @schema@.close_attempt(p_consumer integer, p_key byte
 RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@
 AS $$
 DECLARE
-  r    @schema@.in_progress;
-  v_at timestamptz;
+  r           @schema@.in_progress;
+  v_at        timestamptz;
+  v_is_marked boolean;
 BEGIN
   SELECT * INTO r FROM @schema@.in_progress x
   WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND x.backend IS NOT NULL FOR UPDATE;
@@ -145,19 +199,19 @@ BEGIN
       x.kind <> 'call' AND p_effect IN ('unknown', 'denied');
     RETURN false;
   END IF;
-  WITH gone AS (DELETE FROM @schema@.commit_mark m WHERE m.token = p_token RETURNING m.kind, m.at)
-  SELECT min(g.at) INTO v_at FROM gone g WHERE g.kind = 'commit';
+  WITH gone AS (DELETE FROM @schema@.commit_mark m WHERE m.token = p_token RETURNING m.kind, m.backend, m.at)
+  SELECT min(g.at) FILTER (WHERE g.backend IS NOT NULL), count(*) > 0 INTO v_at, v_is_marked FROM gone g WHERE g.kind = 'commit';
   DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = r.entity_key AND x.token = p_token;
-  IF coalesce(r.committed_at, v_at) IS NULL AND r.effect <> 'done' AND NOT r.was_unknown THEN
+  IF r.committed_at IS NULL AND NOT v_is_marked AND r.effect <> 'done' AND NOT r.was_unknown THEN
     DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key;
   ELSE
     UPDATE @schema@.in_progress x
     SET backend = NULL, until = clock_timestamp(), committed_at = coalesce(x.committed_at, v_at),
-        effect = CASE WHEN x.effect <> 'none' THEN x.effect WHEN v_at IS NULL THEN 'denied' ELSE coalesce(p_effect, 'unknown') END,
+        effect = CASE WHEN x.effect <> 'none' THEN x.effect WHEN v_is_marked THEN coalesce(p_effect, 'unknown') ELSE 'denied' END,
         is_undecided = p_effect IS NULL
     WHERE x.consumer = p_consumer AND x.key = p_key;
   END IF;
-  RETURN v_at IS NOT NULL AND r.effect = 'none';
+  RETURN v_is_marked AND r.effect = 'none';
 END $$;
 
 -- Says what earlier attempts mean for a message, and closes one whose worker is gone.  p_repeats: `interrupted` is retry;
@@ -297,5 +351,5 @@ BEGIN
 END $$;
 
 REVOKE ALL ON FUNCTION
-  @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, @schema@.end_attempt, @schema@.mark_first_commit
-  FROM PUBLIC;
+  @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, @schema@.end_attempt, @schema@.mark_first_commit,
+  @schema@.restore_lastval FROM PUBLIC;

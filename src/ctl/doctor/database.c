@@ -45,6 +45,7 @@ static void check_missing_indexes(const struct visit *v)
 		"SELECT name, name LIKE '%key' OR name = 'outbox_parked' FROM unnest('{action_pkey,"
 		"consumer_entry_pkey,consumer_name_key,consumer_pkey,entity_pkey,in_progress_pkey,"
 		"inbox_pkey,commit_mark_pkey,queue_lease_pkey,sent_id_pkey,sent_id_token,"
+		"keyless_run_pkey,keyless_run_hash,"
 		"migration_pkey,outbox_due,outbox_lease_pkey,outbox_order,outbox_parked,"
 		"outbox_pkey,parked_chunk_pkey,parked_discarded,parked_due,parked_edited,"
 		"parked_entity,parked_key,"

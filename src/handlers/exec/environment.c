@@ -138,25 +138,38 @@ void environment_set_urls(struct environment *e, const struct sockets *s)
 	const bool verifies = s->loopback != NULL && mode != e->n &&
 		(strstr(e->entries[mode], "=verify") != NULL || has(e, "PGSSLROOTCERT"));
 	AUTO(free) char *url = sockets_url_variable(s);
-	put(e, e->url, xasprintf("%s%s", url, verifies ? "?sslmode=disable" : ""));
+	AUTO(buf) struct buf own = {0};
+	buf_addf(&own, "DATABASE_URL=%s%s%s", e->url_scheme, strchr(url, ':'),
+		verifies ? "?sslmode=disable" : "");
+	if (e->url_parameters != NULL)
+		buf_addf(&own, "%c%s", strchr(buf_str(&own), '?') != NULL ? '&' : '?',
+			e->url_parameters);
+	put(e, e->url, xstrdup(buf_str(&own)));
 	put(e, e->jdbc_url, sockets_jdbc_variable(s));
 }
 
-/* If the options name another server, a part of our address would only spoil theirs. */
+/* If the options name another server, a part of our address would only spoil theirs.  A PGPORT
+ * alone names none: it is the default for the program's other connections. */
 static void add_address(struct environment *e, const struct inboxd_host *host,
 	struct inboxd_call *call, PGconn *conn, const struct sockets *s)
 {
 	char *own[ADDRESS_VARIABLES];
+	const size_t port = find(e, "PGPORT");
 	for (size_t i = 0; i < e->n; i++)
-		if (variables_is_address(e->entries[i]))
+		if (variables_is_address(e->entries[i]) && i != port)
 			return;
 	if (s == NULL) { /* or libpq would find the server of this host, without a transaction */
 		take(e, xstrdup("PGHOST=/dev/null/no-database-with-concurrency"));
 		return;
 	}
+	if (port != e->n)
+		sockets_listen_on_port(s, strchr(e->entries[port], '=') + 1);
 	variables_of_socket(s, conn, own);
 	for (size_t i = 0; i < ADDRESS_VARIABLES; i++)
-		take(e, own[i]);
+		if (has(e, own[i]))
+			free(own[i]);
+		else
+			take(e, own[i]);
 	AUTO(free) char *unused = variables_unused(conn);
 	if (unused != NULL) {
 		AUTO(free) char *text =
@@ -170,7 +183,8 @@ static void add_address(struct environment *e, const struct inboxd_host *host,
 void environment_init(struct environment *e, const struct inboxd_host *host,
 	struct inboxd_call *call, PGconn *conn, const struct sockets *s)
 {
-	*e = (struct environment){0};
+	*e = (struct environment){.url_scheme = host->option(call, "url_scheme").data,
+		.url_parameters = host->option(call, "url_parameters").data};
 	add_options(e, host, call);
 	add_address(e, host, call, conn, s);
 	if (host->option_number(call, "long_running") == 1)

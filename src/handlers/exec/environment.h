@@ -15,6 +15,7 @@ struct environment {
 	size_t n, room;
 	size_t n_lasting;     /* entries that do not come from the message */
 	size_t url, jdbc_url; /* their places; SIZE_MAX: they are not ours */
+	const char *url_scheme, *url_parameters; /* Are options; the second may be NULL. */
 };
 
 /* conn: the session; s: the sockets that lead to it.  Both NULL: the program has no database. */

@@ -111,9 +111,14 @@ static int32_t run_message(struct exec *x)
 static int32_t run_with_real_commits(struct exec *x)
 {
 	x->is_real = true;
-	x->is_interrupted = x->asks_for_retry = false;
+	x->is_interrupted = x->asks_for_retry = x->has_acknowledged = false;
 	const int32_t result = run_message(x);
 	x->is_real = false;
+	if (x->is_unacknowledged) {
+		x->is_unacknowledged = false;
+		return x->host->lost(x->call, RELAY_NO_CONNECTION_SQLSTATE,
+			"inboxd could not record that the program begins");
+	}
 	if (result != INBOXD_DONE && x->is_interrupted)
 		(void)x->host->unknown(x->call, NULL);
 	if (result == INBOXD_RETRY && x->asks_for_retry)

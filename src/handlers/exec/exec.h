@@ -66,6 +66,7 @@ struct exec {
 	bool is_real;
 	bool is_interrupted; /* The program was killed, or one of its statements may still run. */
 	bool asks_for_retry, may_publish;
+	bool has_acknowledged, is_unacknowledged; /* The second says that this has failed. */
 	bool may_join; /* The messages that are being published may join an open transaction. */
 	int32_t publish_result;
 
@@ -93,6 +94,7 @@ struct exec {
 	enum life life;
 	enum handshake handshake;
 	bool relies_on_commit; /* it has answered or committed in the transaction of the loan */
+	bool is_framework;     /* See `framework` in docs/protocol.md. */
 	bool greets; /* at any start so far: a message may be sent before the next greeting */
 	bool has_written_early; /* without a message, which has failed */
 	bool is_slow_to_start;  /* so no message is sent before it is ready */
@@ -148,6 +150,7 @@ PGconn *real_open_session(void *arg, const char *const *parameters);
 /* These do the work of exec_begin and exec_end for a message with `commit: real`. */
 void real_begin(struct exec *x);
 int32_t real_end(struct exec *x, bool is_good);
+void exec_acknowledge(struct exec *x, bool waits);
 /* Writes the messages of a line to the outbox, with either kind of commit. */
 int32_t exec_publish(struct exec *x, const struct answer *line);
 

@@ -59,6 +59,7 @@ static void take_ready(struct exec *x, const struct answer *ready)
 {
 	AUTO(buf) struct buf warning = protocol_text(&ready->warning);
 	x->handshake = HANDSHAKE_READY;
+	x->is_framework = ready->is_framework;
 	if (ready->pid != 0)
 		x->watched = (pid_t)ready->pid;
 	if (warning.size != 0)
@@ -94,6 +95,8 @@ static struct answer find_answer(struct exec *x, size_t *ret_size)
 				(struct inboxd_value){(const char *)line.data, line.size});
 		else if (answer.kind == LINE_REPEATABLE && x->may_publish)
 			proxy_set_repeatable(x->sockets.proxy, answer.is_on);
+		else if (answer.kind == LINE_ACKNOWLEDGE)
+			exec_acknowledge(x, answer.waits);
 		else if (answer.kind == LINE_PUBLISH && x->may_publish)
 			(void)exec_publish(x, &answer);
 		else if (answer.kind == LINE_PUBLISH)

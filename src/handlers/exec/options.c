@@ -64,6 +64,15 @@ const struct inboxd_option options_table[] = {
 		.def = "false",
 		.help = "the outside effect happens once for each idempotency key, so a message "
 			"may be repeated"},
+	{.name = "url_scheme",
+		.type = INBOXD_TEXT,
+		.min = 1,
+		.def = "postgresql",
+		.help = "the scheme of DATABASE_URL, such as postgresql+psycopg"},
+	{.name = "url_parameters",
+		.type = INBOXD_TEXT,
+		.min = 1,
+		.help = "the query of DATABASE_URL, such as schema=staging"},
 	UNFIT_OPTION, {.name = NULL}};
 
 static int32_t check_environment(const struct inboxd_host *host, struct inboxd_call *call)

@@ -98,7 +98,7 @@ bool protocol_add_message(
 
 struct members {
 	struct json inboxd, protocol, outcome, delay_ms, after_commit, concurrent, call, unexpected,
-		breaker, alone, pid, on;
+		breaker, alone, pid, on, wait, framework;
 };
 
 static bool is_string(const struct json *v, const char *text)
@@ -123,7 +123,7 @@ static void find_members(const struct json *object, struct members *m, struct an
 		{"reason", &a->reason}, {"result", &a->value}, {"publish", &a->publish},
 		{"warning", &a->warning}, {"concurrent", &m->concurrent}, {"call", &m->call},
 		{"unexpected", &m->unexpected}, {"breaker", &m->breaker}, {"alone", &m->alone},
-		{"pid", &m->pid}, {"on", &m->on}};
+		{"pid", &m->pid}, {"on", &m->on}, {"wait", &m->wait}, {"framework", &m->framework}};
 	for (struct json_each e = json_each_of(object); json_each_next(&e);)
 		for (size_t i = 0; i < sizeof known / sizeof known[0]; i++)
 			if (is_string(&(struct json){JSON_STRING, e.name}, known[i].name))
@@ -222,6 +222,10 @@ struct answer protocol_parse(struct bytes line, bool has_greeted)
 			a.kind = LINE_PUBLISH;
 		else if (is_string(&m.inboxd, "repeatable") && has_greeted)
 			a.kind = LINE_REPEATABLE;
+		else if (is_string(&m.inboxd, "acknowledge") && has_greeted)
+			a.kind = LINE_ACKNOWLEDGE;
+		a.waits = is_true(&m.wait);
+		a.is_framework = is_true(&m.framework);
 		(void)read_count(&m.pid, &a.pid);
 		a.is_on = is_true(&m.on);
 		a.is_alone = is_true(&m.alone);
@@ -265,10 +269,19 @@ bool protocol_publishes(const struct answer *a)
 /* ---- messages that the answer publishes ------------------------------------------------------ */
 
 /* An outgoing message has the form of an incoming one.  SQL's publish checks its properties. */
-enum member { EXCHANGE, ROUTING_KEY, ORDER_KEY, BODY, BODY_BASE64, PROPERTIES, N_MEMBERS };
+enum member {
+	EXCHANGE,
+	ROUTING_KEY,
+	ORDER_KEY,
+	BODY,
+	BODY_BASE64,
+	PROPERTIES,
+	AFTER_ROLLBACK,
+	N_MEMBERS
+};
 
-static const char *const names[] = {
-	"exchange", "routing_key", "order_key", "body", "body_base64", "properties"};
+static const char *const names[] = {"exchange", "routing_key", "order_key", "body", "body_base64",
+	"properties", "after_rollback"};
 
 struct outgoing {
 	struct buf value[N_MEMBERS];
@@ -287,8 +300,8 @@ static const char *read_member(struct outgoing *o, enum member i, const struct j
 	AUTO(buf) struct buf text = {0};
 	if (v->kind == JSON_NULL)
 		return NULL;
-	if (v->kind != (i == PROPERTIES ? JSON_OBJECT : JSON_STRING))
-		return i == PROPERTIES ? "is no object" : "is no string";
+	if (v->kind != (i >= PROPERTIES ? JSON_OBJECT : JSON_STRING))
+		return i >= PROPERTIES ? "is no object" : "is no string";
 	if (o->has[i] || (i == BODY && o->has[BODY_BASE64]) || (i == BODY_BASE64 && o->has[BODY]))
 		return "stands twice";
 	o->has[i] = true;
@@ -311,9 +324,10 @@ static void read_outgoing(struct outgoing *o, const struct json *message)
 		json_unescape(e.name, &name);
 		while (i < N_MEMBERS && strcmp(buf_str(&name), names[i]) != 0)
 			i++;
-		const char *why = i < N_MEMBERS ? read_member(o, i, &e.value)
-						: "is not one of exchange, routing_key, body, "
-						  "body_base64, properties and order_key";
+		const char *why = i < N_MEMBERS
+			? read_member(o, i, &e.value)
+			: "is not one of exchange, routing_key, body, "
+			  "body_base64, properties, order_key and after_rollback";
 		if (why != NULL)
 			(void)snprintf(o->wrong, sizeof o->wrong, "%.40s %s", buf_str(&name), why);
 	}
@@ -334,7 +348,8 @@ static int32_t publish_one(const struct inboxd_host *host, struct inboxd_call *c
 			buf_str(&o.value[ROUTING_KEY]),
 			bytes_of(buf_str(&o.value[BODY]), o.value[BODY].size),
 			o.has[PROPERTIES] ? buf_str(&o.value[PROPERTIES]) : NULL,
-			o.has[ORDER_KEY] ? buf_str(&o.value[ORDER_KEY]) : NULL});
+			o.has[ORDER_KEY] ? buf_str(&o.value[ORDER_KEY]) : NULL,
+			o.has[AFTER_ROLLBACK] ? buf_str(&o.value[AFTER_ROLLBACK]) : NULL});
 }
 
 int32_t protocol_publish(const struct inboxd_host *host, struct inboxd_call *call,

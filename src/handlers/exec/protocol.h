@@ -15,6 +15,7 @@ enum line_kind {
 	LINE_APPLICATION, /* The program describes itself for a check. */
 	LINE_PUBLISH,     /* The program publishes during a message with `commit: real`. */
 	LINE_REPEATABLE,
+	LINE_ACKNOWLEDGE, /* The message must not run again after an interruption. */
 };
 
 /* The JSON members point into the line, and are absent if the line lacks them. */
@@ -23,7 +24,9 @@ struct answer {
 	uint64_t protocol; /* Only LINE_HELLO sets `protocol` and is_concurrent. */
 	bool is_concurrent;
 	uint64_t pid; /* LINE_READY may name the process that does the work. */
+	bool is_framework; /* Only LINE_READY sets this. */
 	bool is_on;   /* Only LINE_REPEATABLE sets this. */
+	bool waits;   /* The program waits for a reply to LINE_ACKNOWLEDGE. */
 
 	int32_t result;      /* Holds a result code of inboxd/handler.h, or a RESULT_… code. */
 	const char *invalid; /* Says why the answer is invalid; `result` is then INBOXD_RETRY. */
@@ -53,7 +56,7 @@ bool protocol_publishes(const struct answer *a);
 struct outgoing_message {
 	const char *exchange, *routing_key;
 	struct bytes body;
-	const char *properties, *order_key; /* Each of these two may be NULL. */
+	const char *properties, *order_key, *after_rollback; /* Each of these may be NULL. */
 };
 typedef int32_t protocol_send_fn(void *arg, const struct outgoing_message *m);
 

@@ -5,6 +5,8 @@
 #include "base/clock.h"
 #include "base/fd.h"
 
+#include <signal.h>
+
 PGconn *real_open_session(void *arg, const char *const *parameters)
 {
 	const struct exec *x = arg;
@@ -39,8 +41,12 @@ static int32_t send_one(void *arg, const struct outgoing_message *m)
 		buf_addf(&envelope, ", \"%s\": ", texts[i][0]);
 		json_add_string(&envelope, bytes_str(texts[i][1]));
 	}
+	if (m->after_rollback != NULL)
+		buf_addf(&envelope, ", \"after_rollback\": %s", m->after_rollback);
 	buf_add_str(&envelope, "}");
-	proxy_publish(x->sockets.proxy, buf_bytes(&envelope), m->body, x->may_join, x->until_ms);
+	const enum joining how = m->after_rollback != NULL ? JOINS_COMMIT : JOINS_TRANSACTION;
+	proxy_publish(x->sockets.proxy, buf_bytes(&envelope), m->body,
+		x->may_join ? how : JOINS_NOTHING, x->until_ms);
 	return INBOXD_DONE;
 }
 
@@ -51,6 +57,22 @@ int32_t exec_publish(struct exec *x, const struct answer *line)
 	if (!x->is_real || x->publish_result == INBOXD_DONE)
 		x->publish_result = protocol_publish(x->host, x->call, &line->publish, send_one, x);
 	return x->publish_result;
+}
+
+/* A program that waits must not begin without the record. */
+void exec_acknowledge(struct exec *x, bool waits)
+{
+	if (x->may_publish && !x->has_acknowledged &&
+		x->host->consumer_option(x->call, "interrupted") != 1) {
+		x->has_acknowledged = x->host->acknowledge(x->call) != 0;
+		x->is_unacknowledged = waits && !x->has_acknowledged;
+	}
+	if (x->is_unacknowledged) {
+		program_signal(&x->program, SIGKILL);
+	} else if (waits) {
+		buf_add_str(&x->program.input, "{\"inboxd\": \"acknowledged\"}\n");
+		program_write(&x->program);
+	}
 }
 
 static bool move(void *x, uint64_t until_ms)
@@ -64,6 +86,7 @@ int32_t real_end(struct exec *x, bool is_good)
 	const struct relay_report *report = proxy_report(x->sockets.proxy);
 	struct proxy_ending e = {.is_good = is_good && x->publish_result == INBOXD_DONE,
 		.has_exited = x->program.pid == 0,
+		.trusts_program = x->is_framework,
 		.until_ms = is_good ? x->until_ms : clock_ms() + PROXY_CANCEL_MS,
 		.move = move};
 	proxy_end(x->sockets.proxy, &e);
@@ -72,7 +95,8 @@ int32_t real_end(struct exec *x, bool is_good)
 	x->may_publish = false;
 	const bool is_done =
 		is_good && !e.is_late && report->reason == NULL && x->publish_result == INBOXD_DONE;
-	x->is_interrupted |= !e.is_certain || (is_good && e.is_late);
+	x->is_interrupted |= !e.is_certain || (is_good && e.is_late) ||
+		(x->has_acknowledged && report->outage[0] != '\0');
 	if (report->has_changed || (x->is_interrupted && !is_done))
 		x->life = LIFE_DISCONNECTED;
 	if (x->publish_result != INBOXD_DONE)

@@ -65,7 +65,7 @@
  *      execute and the functions beside them.
  * 1.13 INBOXD_JOIN_INSERTS and waited.
  * 1.14 get_node, exec_values, and the source headers.
- * 1.15 bypassed.
+ * 1.15 bypassed and acknowledge.
  *
  * struct inboxd_host shows which version has added each function.
  */
@@ -733,6 +733,10 @@ typedef int32_t inboxd_trace_fn(
 typedef struct pg_conn *inboxd_open_session_fn(
 	struct inboxd_call *call, const char *const *parameters);
 
+/* In handle with real commits: records durably that the message must not run again after a failure
+ * or an interruption, as if it had committed.  Returns 0 if that is not recorded.  Since 1.15. */
+typedef int32_t inboxd_acknowledge_fn(struct inboxd_call *call);
+
 /* ---- other functions of the handlers exec and http ------------------------------------------- */
 
 /* The whole message as one line of JSON, as `inboxctl try` reads it: exchange, routing_key,
@@ -917,6 +921,7 @@ struct inboxd_host {
 	inboxd_exec_values_fn *exec_values;
 	/* 1.15 */
 	inboxd_bypassed_fn *bypassed;
+	inboxd_acknowledge_fn *acknowledge;
 };
 
 enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };

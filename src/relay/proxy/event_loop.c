@@ -81,6 +81,7 @@ static void close_link(struct proxy *p, struct link *l)
 	for (size_t i = 0; i < SIDES; i++)
 		endpoint_done(&l->servers[i]);
 	PQfinish(l->pg);
+	held_release(l);
 	if (l->servers[SIDE_RELAY].fd >= 0)
 		(void)close(l->servers[SIDE_RELAY].fd);
 	SSL_free(l->client.ssl);
@@ -291,8 +292,7 @@ void proxy_begin(struct proxy *p, const char *name, const char *cause)
 		run_link(p, l);
 }
 
-/* Serves only the server, because the program's next statement must come behind the message. */
-static void await_answers(struct link *l, uint64_t until_ms)
+void link_await_answers(struct link *l, uint64_t until_ms)
 {
 	struct endpoint *e = server_of(l);
 	while (count_requests(l) != 0 && !l->is_over) {
@@ -309,20 +309,11 @@ static void await_answers(struct link *l, uint64_t until_ms)
 			bytes_str("the session has not answered"));
 }
 
-/* Only the connection that was used last can be the sender's.  Drivers open a transaction for a
- * read, and roll it back later, so such a transaction must not get the message. */
-void proxy_publish(
-	struct proxy *p, struct bytes envelope, struct bytes body, bool may_join, uint64_t until_ms)
+void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, enum joining how,
+	uint64_t until_ms)
 {
-	struct link *l = p->links;
-	p->has_published = false;
-	if (may_join && l != NULL && l->is_used && l->state == 'T' && l->transaction.has_work &&
-		link_is_idle(l) && !l->is_elsewhere && !l->has_other_user) {
-		publish_in_transaction(l, envelope, body);
-		await_answers(l, until_ms);
-	}
-	if (!p->has_published && p->report.reason == NULL)
-		publish_separately(p, envelope, body, until_ms);
+	p->send_until_ms = until_ms;
+	sending_take(p, envelope, body, how);
 	p->n_published++;
 	p->report.has_executed = true;
 	if (!p->is_moving)
@@ -373,9 +364,14 @@ void proxy_end(struct proxy *p, struct proxy_ending *e)
 	end_statements(p, e);
 	if (e->has_exited)
 		proxy_drop_connections(p);
+	if (e->trusts_program)
+		p->report.has_left_open = false;
 	DL_FOREACH (p->links, l) {
 		report_transaction(l);
+		held_release(l);
 	}
+	if (e->trusts_program)
+		p->report.has_left_failed = false;
 	const bool is_good =
 		e->is_good && !e->is_late && p->report.reason == NULL && !p->report.has_left_open;
 	DL_FOREACH_SAFE (p->links, l, next) {

@@ -42,6 +42,12 @@ static bool before_statement(struct link *l, struct shape s)
 		return false;
 	if (s.control == CONTROL_UNKNOWN || (s.work == WORK_ALONE && l->state == 'I'))
 		mark_separately(l);
+	if (s.control == CONTROL_COMMIT)
+		held_before_commit(l);
+	else if (s.control == CONTROL_UNKNOWN && l->held.state == HELD_WAITING)
+		held_release(l);
+	else if (s.control == CONTROL_ROLLBACK && l->held.state == HELD_WAITING)
+		l->held.state = l->held.list != NULL ? HELD_DUE : HELD_WAITING;
 	cause_for_transaction(l, s);
 	l->transaction.is_asked = false;
 	l->transaction.has_work |= s.work != WORK_NONE || s.control == CONTROL_UNKNOWN;

@@ -81,8 +81,8 @@ static void take_error(struct link *l, const struct message *m, struct request r
 	const struct bytes sqlstate = wire_error_field(m->body, 'C');
 	relay_note_error(&l->proxy->report, m->body);
 	if (r.owner == OWNER_PUBLISH ||
-		(r.owner == OWNER_MARK && !bytes_match(sqlstate, "40*") &&
-			!bytes_match(sqlstate, "57*")))
+		((r.owner == OWNER_MARK || r.owner == OWNER_HELD) &&
+			!bytes_match(sqlstate, "40*") && !bytes_match(sqlstate, "57*")))
 		proxy_fail(l->proxy, r.owner == OWNER_MARK ? MARKING : PUBLISHING, sqlstate,
 			wire_error_field(m->body, 'M'));
 	if (r.owner == OWNER_PROGRAM)
@@ -94,6 +94,8 @@ static void take_error(struct link *l, const struct message *m, struct request r
 			report_error(l, m->body);
 		l->has_cause = false;
 	}
+	if (l->held.state == HELD_WRITTEN && !relay_error_of(m->body).is_fatal)
+		l->held.state = HELD_DUE;
 	l->has_own_error = r.owner != OWNER_PROGRAM;
 	l->is_copying = l->keeps_mark = l->transaction.has_mark = false;
 	l->transaction.has_work =
@@ -117,6 +119,8 @@ static void take_ready(struct link *l, const struct message *m, struct request r
 		link_query(l, "ROLLBACK", OWNER_PROXY);
 	if (must_roll_back || l->is_wrapped)
 		return;
+	if (l->state == 'I' || l->held.state == HELD_DUE)
+		held_release(l);
 	if (r.owner < OWNER_QUIET) {
 		pass_tag(l);
 		pass(l, m);
@@ -142,6 +146,8 @@ static void note_tag(struct link *l, struct bytes tag)
 		memcmp(tag.data + tag.size - 2, " 0", 2) != 0;
 	l->transaction.has_written =
 		has_rows || (l->transaction.has_written && !is_rollback && !is_commit);
+	if (is_commit && l->held.state == HELD_WRITTEN)
+		held_forget(l);
 	if (is_rollback && l->n_answered + 1 == l->commit_at)
 		report->has_left_failed = true;
 	else if (is_commit || (has_rows && (l->state == 'I' || l->is_wrapped)))
@@ -173,6 +179,8 @@ static void take_own_row(struct link *l, struct bytes body, enum owner owner)
 	} else if (owner == OWNER_PUBLISH) {
 		l->proxy->has_published = is_true;
 		l->transaction.has_written |= is_true;
+	} else if (owner == OWNER_HELD) {
+		l->held.state = is_true ? l->held.state : HELD_DUE;
 	} else if (owner == OWNER_WRITTEN) {
 		l->transaction.has_written = is_true;
 	} else if (owner == OWNER_SETTING && first != NULL) {

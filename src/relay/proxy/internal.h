@@ -52,6 +52,7 @@ enum owner {
 	OWNER_PROGRAM,
 	OWNER_PROXY, /* The program gets only errors, notices and ReadyForQuery. */
 	OWNER_MARK,  /* The same, and the row says whether a mark was left. */
+	OWNER_HELD,  /* The same, and the row says whether a held message was written. */
 	OWNER_QUIET, /* The program gets nothing of this answer, nor of the following ones. */
 	OWNER_PUBLISH,
 	OWNER_SETTING,
@@ -135,6 +136,14 @@ struct link {
 		bool is_older; /* The snapshot may be older than the attempt. */
 		bool has_mark;
 	} transaction;
+	struct { /* See sending.c. */
+		struct held *list;
+		enum {
+			HELD_WAITING,
+			HELD_WRITTEN, /* A COMMIT is on its way behind them. */
+			HELD_DUE,     /* They are no part of any commit. */
+		} state;
+	} held;
 
 	/* The following members are reset for each attempt. */
 	bool is_used, has_cause;
@@ -156,7 +165,7 @@ struct proxy {
 
 	const char *attempt, *cause;
 	struct buf cause_base64;
-	uint64_t n_published;
+	uint64_t n_published, send_until_ms;
 	bool is_finishing, is_repeatable;
 	bool has_published;    /* The open transaction of a link has taken the last message. */
 	bool has_lost_answers; /* A session has ended, or was closed while it was working. */
@@ -200,6 +209,9 @@ void link_query_in_turn(struct link *l, struct bytes body, enum owner owner);
 /* Executes a statement within the series.  Its parameters are in the binary format. */
 void link_execute(
 	struct link *l, const char *sql, size_t n, const struct bytes *args, enum owner owner);
+/* The same with inboxd's role, which the statement must give back. */
+void link_execute_in_own_role(
+	struct link *l, const char *sql, size_t n, const struct bytes *args, enum owner owner);
 /* Holds the program's next message back until the server has answered everything. */
 void link_wait(struct link *l);
 /* Ends the connection with a FATAL error. */
@@ -223,9 +235,19 @@ void mark_separately(struct link *l);
  * transaction.  cause_for_session returns false if the link must wait. */
 bool cause_for_session(struct link *l);
 void cause_for_transaction(struct link *l, struct shape next);
-void publish_in_transaction(struct link *l, struct bytes envelope, struct bytes body);
-void publish_separately(
-	struct proxy *p, struct bytes envelope, struct bytes body, uint64_t until_ms);
+/* Appends the statement that leaves a mark, with a semicolon, if the attempt has marks. */
+void proxy_add_mark(const struct proxy *p, struct buf *sql, int backend);
+/* Commits statements in the proxy's own session.  A failure becomes the report's reason. */
+bool proxy_commit(struct proxy *p, const char *statements, const char *doing);
+
+/* ---- sending.c ------------------------------------------------------------------------------- */
+
+void sending_take(struct proxy *p, struct bytes envelope, struct bytes body, enum joining how);
+/* Writes the link's held messages into a transaction that is about to commit. */
+void held_before_commit(struct link *l);
+/* Sends them without the transaction. */
+void held_release(struct link *l);
+void held_forget(struct link *l);
 
 /* ---- pooler.c -------------------------------------------------------------------------------- */
 
@@ -261,5 +283,7 @@ void link_cancel(struct link *l);
 /* Each takes what has arrived, as far as the link can go on. */
 void link_take_requests(struct link *l);
 void link_take_answers(struct link *l);
+/* Serves only the server, because the program's next statement must come behind a message. */
+void link_await_answers(struct link *l, uint64_t until_ms);
 
 #endif

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* Sends the proxy's own statements: the mark, and what a program needs for the outbox. */
+/* Sends the proxy's own statements: the mark, and the cause for the SQL function publish. */
 #include "relay/proxy/internal.h"
 
-#include "base/base64.h"
 #include "base/catalog.h"
 #include "base/clock.h"
 #include "base/fd.h"
 
-#include <inttypes.h>
 #include <poll.h>
 
 /* The unnamed statement and the unnamed portal belong to the program. */
@@ -179,11 +177,11 @@ void own_statements_init(struct proxy *p)
 		p->schema);
 }
 
-static void execute_in_own_role(
+void link_execute_in_own_role(
 	struct link *l, const char *sql, size_t n, const struct bytes *args, enum owner owner)
 {
 	const struct bytes role = bytes_str(l->proxy->role);
-	link_execute(l, take_role_sql, 1, &role, owner == OWNER_MARK ? OWNER_PROXY : owner);
+	link_execute(l, take_role_sql, 1, &role, owner < OWNER_QUIET ? OWNER_PROXY : owner);
 	link_execute(l, sql, n, args, owner);
 }
 
@@ -193,7 +191,7 @@ static void execute_mark(struct link *l, const struct bytes args[3])
 	const struct proxy *p = l->proxy;
 	const struct bytes role = bytes_str(p->role);
 	if (!l->has_served || p->is_pooled) {
-		execute_in_own_role(
+		link_execute_in_own_role(
 			l, l->has_served ? p->mark_sql : p->first_mark_sql, 3, args, OWNER_MARK);
 		return;
 	}
@@ -280,16 +278,6 @@ void cause_for_transaction(struct link *l, struct shape next)
 	}
 }
 
-void publish_in_transaction(struct link *l, struct bytes envelope, struct bytes body)
-{
-	AUTO(buf) struct buf number = {0};
-	buf_add_u64(&number, l->proxy->n_published);
-	const struct bytes args[] = {
-		bytes_str(l->proxy->cause), buf_bytes(&number), envelope, body};
-	execute_in_own_role(l, l->proxy->publish_sql, 4, args, OWNER_PUBLISH);
-	link_send(l, 'S', bytes_str(""), OWNER_QUIET);
-}
-
 /* ---- in the proxy's own session -------------------------------------------------------------- */
 
 static void keep_notice(void *notices, const PGresult *res)
@@ -356,18 +344,20 @@ PGconn *proxy_open_session(struct proxy *p, const char *const *parameters, struc
 	return try_login(p, again, notices);
 }
 
-/* Commits a mark and `more`.  A session that was lost while it was idle is opened again. */
-static bool commit_separately(struct proxy *p, int backend, const char *more, const char *doing)
+void proxy_add_mark(const struct proxy *p, struct buf *sql, int backend)
+{
+	if (p->attempt != NULL)
+		buf_addf(sql, "SELECT %s.mark_commit('%s', true, false, %d); ", p->schema,
+			p->attempt, backend);
+}
+
+/* A session that was lost while it was idle is opened again. */
+bool proxy_commit(struct proxy *p, const char *statements, const char *doing)
 {
 	static const char *const parameters[] = {
 		"application_name", "inboxd marks", "client_encoding", "UTF8", NULL};
 	AUTO(buf) struct buf sql = {0};
-	buf_add_str(&sql, "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE; ");
-	if (p->attempt != NULL)
-		buf_addf(&sql, "SELECT %s.mark_commit('%s', true, false, %d); ", p->schema,
-			p->attempt, backend);
-	buf_add_str(&sql, more);
-	buf_add_str(&sql, "; COMMIT");
+	buf_addf(&sql, "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE; %s; COMMIT", statements);
 	PGresult *res = PQexec(p->own, buf_str(&sql));
 	if (PQstatus(p->own) != CONNECTION_OK) {
 		PQclear(res);
@@ -391,30 +381,11 @@ static bool commit_separately(struct proxy *p, int backend, const char *more, co
 
 void mark_separately(struct link *l)
 {
+	AUTO(buf) struct buf sql = {0};
 	if (!link_needs_mark(l) || l->is_skipping)
 		return;
-	l->is_marked = commit_separately(l->proxy, PQbackendPID(l->pg), "", MARKING);
+	proxy_add_mark(l->proxy, &sql, PQbackendPID(l->pg));
+	l->is_marked = proxy_commit(l->proxy, buf_str(&sql), MARKING);
 	if (!l->is_marked)
 		link_refuse(l, "08006", l->proxy->report.reason);
-}
-
-static void add_bytea(struct buf *sql, struct bytes value, const char *behind)
-{
-	buf_add_str(sql, "pg_catalog.decode('");
-	base64_encode(value, sql);
-	buf_addf(sql, "', 'base64')%s", behind);
-}
-
-/* The program cannot commit while the proxy waits here, and PostgreSQL sees no deadlock in that. */
-void publish_separately(
-	struct proxy *p, struct bytes envelope, struct bytes body, uint64_t until_ms)
-{
-	AUTO(buf) struct buf sql = {0};
-	buf_addf(&sql, "SET LOCAL lock_timeout = %d; ", clock_left_ms(until_ms) / 2 + 1);
-	buf_addf(&sql, "SELECT %s.publish_for_program(", p->schema);
-	add_bytea(&sql, bytes_str(p->cause), ", ");
-	buf_addf(&sql, "%" PRIu64 ", ", p->n_published);
-	add_bytea(&sql, envelope, ", ");
-	add_bytea(&sql, body, ")");
-	(void)commit_separately(p, 0, buf_str(&sql), PUBLISHING);
 }

@@ -52,10 +52,16 @@ void proxy_use_relay(struct proxy *p, bool is_on);
  * NULL. Both are borrowed until proxy_end. */
 void proxy_begin(struct proxy *p, const char *name, const char *cause);
 
-/* Writes a message to the outbox, in the program's open transaction if may_join and that has
- * written, and else at once.  `envelope` is JSON for publish_for_program.  A failure becomes the
- * report's reason. */
-void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, bool may_join,
+/* Says how a message takes part in an open transaction of the program that has written. */
+enum joining {
+	JOINS_NOTHING,
+	JOINS_TRANSACTION,
+	JOINS_COMMIT, /* After a rollback it is sent all the same. */
+};
+
+/* Writes a message to the outbox: with such a transaction, or else at once.  `envelope` is JSON for
+ * publish_for_program.  A failure becomes the report's reason. */
+void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, enum joining how,
 	uint64_t until_ms);
 
 /* While is_on, commits leave no mark, because the program says that they may be repeated. */
@@ -69,6 +75,7 @@ enum { PROXY_CANCEL_MS = 50 }; /* Delays the cancellation of a failed program's 
 struct proxy_ending {
 	bool is_good;      /* The program has reported success. */
 	bool has_exited;   /* So all its connections are closed. */
+	bool trusts_program; /* A transaction that has failed or was closed is its own affair. */
 	uint64_t until_ms; /* Statements that still run then are cancelled. */
 	/* Waits for the caller's descriptors, and serves them.  Returns false to give up. */
 	bool (*move)(void *arg, uint64_t until_ms);

@@ -39,8 +39,9 @@ void earlier_commits_before_claim(struct worker *w, struct job **jobs, size_t n,
 static void say_interrupted(
 	struct worker *w, const struct job *job, const char *at, const char *next)
 {
-	AUTO(free) char *reason =
-		xasprintf("its program was interrupted after a commit; the first was at %s", at);
+	AUTO(free) char *reason = at != NULL && at[0] != '\0'
+		? xasprintf("its program was interrupted after a commit; the first was at %s", at)
+		: xstrdup("its program was interrupted after an early acknowledgement");
 	stats_add(w->slot, STATS_interrupted, 1);
 	job_log(L_WARNING, "interrupted", job, reason, next);
 }
@@ -111,7 +112,7 @@ static void conclude_barred(struct worker *w, struct job *job)
 	struct err err;
 	job_offer_again(job, OUTCOME_BUSY);
 	/* The claim of a retry was rolled back, and one above READ COMMITTED closes no attempt. */
-	if (w->session.db != NULL &&
+	if (w->session.db != NULL && job->item.key.size != 0 &&
 		inbox_review(w->session.inbox, job->item.key, park.fingerprint, park.labels,
 			job->route->interrupted == INTERRUPTED_ASK, r, &err) != RC_OK)
 		session_lost(w, &err);
@@ -122,7 +123,8 @@ static void conclude_barred(struct worker *w, struct job *job)
 	park.reason = PARK_REJECTED;
 	park.attempts = job->attempts - 1;
 	park.detail = r->verdict == REVIEW_FAILED
-		? "then its program failed"
+		? (r->committed_at[0] != '\0' ? "then its program failed"
+					      : "its program has failed")
 		: "the attempt was interrupted: check its work, and use inboxctl parked resolve";
 	earlier_commits_park(w, job, park);
 }

@@ -42,6 +42,22 @@ void earlier_commits_note(struct worker *w, struct job *job);
 /* Parks a message, and says what was committed.  job->review may forbid another attempt. */
 void earlier_commits_park(struct worker *w, struct job *job, struct park park);
 
+/* ---- keyless_runs.c -------------------------------------------------------------------------- */
+
+/* Bars the jobs without a key that may have run before.  keyless_conclude must follow, when their
+ * outcomes are final.  `repeats` is a job whose program has asked for a retry, or NULL. */
+enum rc keyless_review(struct worker *w, struct job **jobs, size_t n, uint64_t lease_ms,
+	struct err *err) MUST_CHECK;
+enum rc keyless_acknowledge(
+	struct worker *w, struct job *job, uint64_t lease_ms, struct err *err) MUST_CHECK;
+bool keyless_has_run(const struct job *job);
+void keyless_conclude(struct worker *w, struct job **jobs, size_t n, const struct job *repeats);
+/* Must follow each answer to the consumer. */
+void keyless_note_report(struct worker *w);
+/* Ends the runs whose fate is known.  Returns when to call it again, as a timeout for poll. */
+int keyless_tidy(struct worker *w);
+void keyless_done(struct worker *w);
+
 /* ---- redelivered.c --------------------------------------------------------------------------- */
 
 /* Counts the attempts of redelivered messages before they run, because no process can count them

@@ -33,11 +33,18 @@ static bool wait_a_little(const struct worker *w, uint64_t until_ms)
 	return true;
 }
 
+static bool has_turn(struct worker *w)
+{
+	const uint32_t most = w->consumer->shared_limit;
+	return most == 0 || alone_has_turn(w->stats, w->slot, most);
+}
+
 bool running_begin(struct worker *w)
 {
 	uint64_t until_ms = 0;
 	const bool has_calls = w->calls.n != 0; /* then it runs, whatever the answer is */
-	while (!(has_calls ? alone_may_go_on(w->stats, w->slot) : alone_enter(w->stats, w->slot))) {
+	while (!(has_calls ? alone_may_go_on(w->stats, w->slot)
+			   : has_turn(w) && alone_enter(w->stats, w->slot))) {
 		if (until_ms == 0)
 			until_ms = clock_ms() + (has_calls ? SHORT_TURN_MS : TURN_MS);
 		if (!wait_a_little(w, until_ms))

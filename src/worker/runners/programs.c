@@ -21,6 +21,7 @@ enum { CLAIM_WAIT_MS = 25, CLAIM_WAITS = 200 };
 
 /* Holds the state of one series. */
 struct real_run {
+	struct worker *w;
 	struct job **jobs;
 	size_t n;
 
@@ -101,9 +102,11 @@ static enum rc begin(struct worker *w, struct real_run *r, struct err *err)
 	}
 	if (lease_row(w, r, &pattern, err) != RC_OK)
 		return err->rc;
-	return jobs[0]->row.id != 0 || (jobs[0]->turn == TURN_NOW && config_is_ordered(w->consumer))
-		? lease_check_turns(w, jobs, n, err)
-		: RC_OK;
+	if ((jobs[0]->row.id != 0 ||
+		    (jobs[0]->turn == TURN_NOW && config_is_ordered(w->consumer))) &&
+		lease_check_turns(w, jobs, n, err) != RC_OK)
+		return err->rc;
+	return keyless_review(w, jobs, n, lease_duration_ms(&pattern), err);
 }
 
 /* ---- a program ------------------------------------------------------------------------------- */
@@ -163,6 +166,23 @@ static enum rc await_note(struct worker *w, struct real_run *r, struct err *err)
 	r->note = NULL;
 	r->noted = NULL;
 	return rc;
+}
+
+/* Serves the host while a program runs.  A lost session is noticed again after the program. */
+static bool acknowledge(void *arg)
+{
+	struct real_run *r = arg;
+	struct worker *w = r->w;
+	struct job *job = r->jobs[r->n_passed];
+	struct err err;
+	bool is_marked = false;
+	if (await_note(w, r, &err) != RC_OK)
+		return false;
+	if (job->keyless != NULL)
+		return keyless_acknowledge(w, job, lease_duration_ms(job->lease), &err) == RC_OK;
+	return !is_recorded(w, job) ||
+		(inbox_acknowledge(w->session.inbox, job->lease, &is_marked, &err) == RC_OK &&
+			is_marked);
 }
 
 static enum rc note_finished(struct worker *w, struct real_run *r, struct job *job, struct err *err)
@@ -256,6 +276,10 @@ static enum rc end_some(struct worker *w, struct job **jobs, size_t n,
 static enum rc end_unfinished(struct worker *w, const struct real_run *r, struct err *err)
 {
 	const struct job *job = r->failed;
+	if (job != NULL && keyless_has_run(job) && !r->call.item.is_again) {
+		job->review->is_interrupted = r->ending == ENDING_INTERRUPTED;
+		job->review->verdict = job->review->is_interrupted ? REVIEW_UNKNOWN : REVIEW_FAILED;
+	}
 	if (job != NULL && needs_attempt(job))
 		job->lease->has_bypassed = r->call.item.has_bypassed;
 	if (end_some(w, r->jobs + r->n_passed, r->n - r->n_passed, is_open, r->ending, err) !=
@@ -325,8 +349,9 @@ static void conclude_program(struct worker *w, struct job *job)
 {
 	struct park park = job_to_park(job);
 	earlier_commits_note(w, job);
-	if (job->review->committed_at[0] == '\0' ||
-		(job->run->is_held_back && job->review->verdict == REVIEW_FREE)) {
+	const bool has_begun = job->review->committed_at[0] != '\0' ||
+		job->review->verdict == REVIEW_UNKNOWN || job->review->verdict == REVIEW_FAILED;
+	if (!has_begun || (job->run->is_held_back && job->review->verdict == REVIEW_FREE)) {
 		conclude_failed(w, job);
 		return;
 	}
@@ -348,6 +373,7 @@ static void conclude_all(struct worker *w, struct real_run *r)
 		keep_finished(w, r);
 	else if (r->failed != NULL && !is_excused(w, r))
 		conclude_program(w, r->failed);
+	keyless_conclude(w, r->jobs, r->n, r->call.item.is_again ? r->failed : NULL);
 	host_call_done(&r->call);
 	stats_set(w->slot, STATS_in_batch, 0);
 }
@@ -363,7 +389,7 @@ static void run(struct worker *w, struct series *s)
 		series_end_foreseen(w, s->jobs[n - 1]) == SERIES_GOES_ON)
 		n++;
 	s->n = n;
-	struct real_run r = {.jobs = s->jobs, .n = n};
+	struct real_run r = {w, s->jobs, n, .call = {.acknowledge = acknowledge, .arg = &r}};
 	const uint64_t begun_us = clock_us();
 	run_all(w, &r);
 	w->size.work_us += clock_us() - begun_us;

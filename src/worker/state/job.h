@@ -104,6 +104,7 @@ struct job {
 	uint64_t wait_ms; /* the time until the lease that blocks the key expires */
 
 	struct review *review; /* NULL if no real commits can have preceded */
+	struct keyless_run *keyless; /* Is set between keyless_review and keyless_conclude. */
 
 	/* The members up to `span` describe the current attempt. */
 	uint32_t attempts;    /* Counts the message's attempts, including the current one. */
@@ -174,8 +175,7 @@ static inline bool job_is_duplicate(const struct job *job)
 /* Returns whether an attempt with real commits keeps a claimed message from running. */
 static inline bool job_is_barred(const struct job *job)
 {
-	return job->review != NULL && job->review->verdict >= REVIEW_MISMATCH &&
-		job->claim->state == CLAIM_NEW;
+	return job->review != NULL && job->review->verdict >= REVIEW_MISMATCH && job_is_new(job);
 }
 
 /* Finds the counters of the routes. */

@@ -216,6 +216,7 @@ struct worker {
 	uint64_t origin_at_ms;     /* the earliest time to warn again of an unknown origin */
 	bool has_other_origins;    /* Its keys show that messages come by an exchange, too. */
 	uint64_t origins_at_ms;    /* Says when to look at the keys again. */
+	struct keyless_run *keyless; /* Lists the runs whose rows are still to be ended. */
 	uint64_t sweep_at_ms;      /* the earliest time for earlier_commits_sweep */
 	uint64_t count_at_ms;      /* the earliest time to count the parked messages again */
 };

@@ -98,6 +98,7 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(previous,        "0000000", h->previous(c)) \
 	X(unprotected,     "2220202", h->unprotected(c, "why")) \
 	X(bypassed,        "2222222", h->bypassed(c, "why")) \
+	X(acknowledge,     "0000000", h->acknowledge(c)) \
 	X(warn,            "0000000", FAILS(h->warn(c, "why"))) \
 	X(hold_back,       "1111111", h->hold_back(c, NULL, UINT64_MAX)) \
 	X(retry_after,     "1111111", h->retry_after(c, NULL, 1)) \

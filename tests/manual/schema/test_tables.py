@@ -26,7 +26,7 @@ class Tables(unittest.TestCase):
         for view, in site.sql("SELECT viewname FROM pg_views WHERE schemaname = 'messaging'"):
             site.sql(f"DROP VIEW IF EXISTS {view} CASCADE")
         migrated = dump()
-        site.sql("DROP SEQUENCE parked_token CASCADE")
+        site.sql("DROP SEQUENCE parked_token, last_value CASCADE")
         for table, in site.sql("SELECT tablename FROM pg_tables WHERE schemaname = 'messaging'"):
             site.sql(f"DROP TABLE {table} CASCADE")
         # A foreign key needs its table, and the file has them by name.

@@ -1,0 +1,26 @@
+-- SPDX-License-Identifier: MIT
+-- Lets programs with real commits acknowledge a message early, and publish without changing lastval().
+
+CREATE TABLE @schema@.keyless_run (
+  token      bigint PRIMARY KEY,
+  consumer   integer NOT NULL,
+  backend    integer,
+  connection bigint NOT NULL,
+  tag        bigint NOT NULL,
+  at         timestamptz NOT NULL,
+  until      timestamptz NOT NULL,
+  hash       bytea NOT NULL
+) WITH (autovacuum_vacuum_scale_factor = 0.02, vacuum_truncate = false, toast.vacuum_truncate = false);
+CREATE INDEX keyless_run_hash ON @schema@.keyless_run (consumer, hash);
+COMMENT ON TABLE @schema@.keyless_run IS 'messages without a key that a program has acknowledged, until the broker knows that';
+COMMENT ON COLUMN @schema@.keyless_run.backend IS 'the server process of the worker; 0 behind a pooler; NULL: it has given up';
+COMMENT ON COLUMN @schema@.keyless_run.connection IS 'with tag, names the delivery; 0: tag is the id of a parked message';
+COMMENT ON COLUMN @schema@.commit_mark.backend IS 'the session that has committed; NULL: the program has acknowledged its message';
+
+CREATE SEQUENCE @schema@.last_value MINVALUE -9223372036854775808 CYCLE;
+COMMENT ON SEQUENCE @schema@.last_value IS 'gives a session its lastval() back; the shared value means nothing';
+GRANT USAGE ON SEQUENCE @schema@.last_value TO PUBLIC;
+
+-- This function gets other parameters.
+SET LOCAL client_min_messages = warning;
+DROP FUNCTION IF EXISTS @schema@.claim_id;
