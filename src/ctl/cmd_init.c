@@ -5,6 +5,7 @@
 
 #include "base/fd.h"
 #include "base/json.h"
+#include "config/scalar.h"
 #include "ctl/init/config.h"
 #include "ctl/init/plugin.h"
 
@@ -16,6 +17,11 @@
 #include <sys/wait.h>
 
 enum { OUTPUT_MAX = 16 << 20 };
+
+struct init {
+	struct ctl ctl;
+	struct init_choices choices;
+};
 
 static const struct framework {
 	const char *name, *example;
@@ -99,13 +105,39 @@ static void make_output_private(const struct ctl *ctl)
 			strerror(errno));
 }
 
+static void print_config(const struct init *o, char **command, struct json application)
+{
+	AUTO(buf) struct buf config = {0}, questions = {0}, answers = {0};
+	AUTO(init_variables) struct init_variables variables = {0};
+	struct init_shape shape;
+	struct err err;
+	if (init_variables_find(&variables, application, &err) != RC_OK)
+		ctl_fail(&o->ctl, EX_CONFIG, "%s", err.text);
+	if (!init_choose(application, &o->choices, &shape, &questions, &answers)) {
+		buf_add_str(&answers, " --");
+		init_add_words(&answers, (const char *const *)command);
+		(void)fprintf(stderr,
+			"inboxctl init: inboxd cannot copy this worker, so please choose.\n%s\n"
+			"For example:\n  inboxctl init %s%s\n",
+			buf_str(&questions), o->ctl.verb, buf_str(&answers));
+		ctl_exit(&o->ctl, EX_USAGE);
+	}
+	init_config_write(application, &shape, &variables, &config);
+	ctl_write(buf_bytes(&config));
+}
+
 static int run(struct ctl *ctl)
 {
+	const struct init *o = (const struct init *)ctl;
 	const struct framework *f = frameworks;
 	while (strcmp(f->name, ctl->verb) != 0)
 		f++;
-	char **command =
-		ctl->operands + (ctl->n_operands != 0 && strcmp(ctl->operands[0], "--") == 0);
+	char **command = ctl->operands;
+	if (o->choices.processes > INIT_WORKERS_MOST ||
+		(o->choices.processes != 0 && o->choices.one_at_a_time))
+		ctl_fail(ctl, EX_USAGE,
+			"give either --one-at-a-time, or --processes with at most %d",
+			INIT_WORKERS_MOST);
 	if (command[0] == NULL || command[0][0] == '-')
 		ctl_fail(ctl, EX_USAGE,
 			"init takes a framework and the usual command of its worker, as in: "
@@ -121,11 +153,10 @@ static int run(struct ctl *ctl)
 	for (size_t i = 0; command[i] != NULL; i++)
 		argv[i + 2] = command[i];
 
-	AUTO(buf) struct buf output = {0}, config = {0};
+	AUTO(buf) struct buf output = {0};
 	make_output_private(ctl);
 	run_adapter(ctl, argv, &output);
-	init_config_write(find_description(ctl, &output), &config);
-	ctl_write(buf_bytes(&config));
+	print_config(o, command, (struct json){JSON_OBJECT, find_description(ctl, &output)});
 	return EX_OK;
 }
 
@@ -138,20 +169,43 @@ static int start_plugin(struct ctl *ctl)
 	return init_plugin(ctl, ctl->verb, ctl->n_operands == 1 ? ctl->operands[0] : NULL);
 }
 
+static enum rc take_time(void *to, const char *option, const char *argument, struct err *err)
+{
+	uint64_t *ms = to;
+	if (scalar_read(SCALAR_DURATION, argument, ms) != NULL || *ms == 0)
+		return err_set(err, RC_REJECT, "--%s takes a time, such as 15m", option);
+	return RC_OK;
+}
+
+#define TO(member) offsetof(struct init, choices.member)
+#define FRAMEWORKS .verbs = "celery symfony nestjs"
+static const struct ctl_option options[] = {
+	{0, "one-at-a-time", NULL, "never run two messages at once", TO(one_at_a_time), FRAMEWORKS},
+	{0, "processes", "N", "run so many processes for each queue", TO(processes),
+		ctl_take_number, FRAMEWORKS},
+	{0, "timeout", "TIME", "the time limit of a message, such as 15m", TO(timeout_ms),
+		take_time, FRAMEWORKS},
+	{0, "consumer-timeout", "TIME", "RabbitMQ's consumer_timeout, if that is not 30m",
+		TO(consumer_timeout_ms), take_time, FRAMEWORKS, .is_late = true},
+};
+
 const struct ctl_command ctl_init = {.name = "init",
 	.operands = "celery|symfony|nestjs -- COMMAND … | c|c++|rust|go [NAME]",
 	.summary = "Prints the configuration for an existing application, or starts a plugin",
 	.details =
 		"\n"
 		"COMMAND is the usual command line of the application's worker.  The output has\n"
-		"a consumer for each queue, and the application's passwords.\n"
+		"a consumer for each queue, and the application's passwords.  Where inboxd\n"
+		"cannot copy the worker, init asks for options.\n"
 		"\n"
 		"  inboxctl init celery -- celery -A shop worker > inboxd.yaml\n"
 		"\n"
 		"With a language, it writes source, Makefile, configuration and a test of a\n"
 		"plugin into the directory NAME.  Without NAME, it writes \"orders\" here.",
 	.takes_command = true,
-	.size = sizeof(struct ctl),
+	.options = options,
+	.n_options = sizeof options / sizeof options[0],
+	.size = sizeof(struct init),
 	.verbs = {{"celery", -1, "a command", run}, {"symfony", -1, "a command", run},
 		{"nestjs", -1, "a command", run}, {"c", -1, NULL, start_plugin},
 		{"c++", -1, NULL, start_plugin}, {"rust", -1, NULL, start_plugin},

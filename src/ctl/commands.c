@@ -81,6 +81,9 @@ static int run(struct ctl *ctl, int argc, char **argv)
 {
 	ctl_take_options(ctl, argc, argv);
 	const struct ctl_verb *verb = find_verb(ctl, argv[optind]);
+	optind += verb->name != NULL && optind < argc;
+	if (verb->name != NULL && ctl->command->takes_command) /* Options ended at the verb. */
+		ctl_take_options(ctl, argc, argv);
 	/* An option of another verb is an error: `discard --all --limit 1` would discard all. */
 	for (size_t i = 0; i < ctl->command->n_options; i++) {
 		const struct ctl_option *o = &ctl->command->options[i];
@@ -88,7 +91,7 @@ static int run(struct ctl *ctl, int argc, char **argv)
 			strstr(o->verbs, verb->name) == NULL)
 			ctl_fail(ctl, EX_USAGE, "--%s is not for %s", o->name, verb->name);
 	}
-	int first = optind + (verb->name != NULL && optind < argc);
+	const int first = optind;
 	ctl->verb = verb->name;
 	ctl->n_operands = argc - first;
 	ctl->operands = argv + first;

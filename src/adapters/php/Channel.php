@@ -88,12 +88,13 @@ final class Channel
     }
 
     /** @param ?array<string, mixed> $application is the description for a check. */
-    public function ready(?string $warning = null, ?array $application = null): void
+    public function ready(?string $warning = null, ?array $application = null, bool $isFramework = false): void
     {
         if ($application !== null) {
             self::write(Json::encode(['inboxd' => 'application'] + $application));
         }
-        self::write(Json::encode(array_filter(['inboxd' => 'ready', 'warning' => $warning])));
+        $line = ['inboxd' => 'ready', 'warning' => $warning, 'framework' => $isFramework];
+        self::write(Json::encode(array_filter($line)));
     }
 
     /** inboxd 0.2.0 knows neither resends, nor the answer busy, nor the property mandatory. */

@@ -78,6 +78,7 @@ final class Message
      * @param array<string, int|string|bool> $properties with 'mandatory' => false the message needs no subscriber
      * @param float $delay in seconds
      * @param ?string $orderKey messages with the same order key are published in the order of their commits
+     * @param ?array<string, mixed> $afterRollback makes the message outlast a rollback: see docs/protocol.md
      */
     public function publish(
         string $routingKey,
@@ -87,6 +88,7 @@ final class Message
         array $properties = [],
         float $delay = 0,
         ?string $orderKey = null,
+        ?array $afterRollback = null,
     ): void {
         if (!is_string($body)) {
             $body = Json::encode($body);
@@ -103,6 +105,7 @@ final class Message
             'routing_key' => $routingKey,
             'properties' => (object) $properties,
             'order_key' => $orderKey,
+            'after_rollback' => $afterRollback === null ? null : (object) $afterRollback,
         ] + (Json::isText($body) ? ['body' => $body] : ['body_base64' => base64_encode($body)]));
     }
 
@@ -114,6 +117,19 @@ final class Message
     public function afterCommit(callable $hook): void
     {
         $this->hooks[] = $hook;
+    }
+
+    /**
+     * @internal
+     * @throws Reject if the value stands for work that has not run
+     */
+    public static function finished(mixed $value): mixed
+    {
+        $isPending = $value instanceof \Generator || ($value instanceof \Fiber && !$value->isTerminated())
+            || (is_object($value) && (method_exists($value, 'then') || method_exists($value, 'await')));
+        return $isPending
+            ? throw new Reject('the callback has returned a ' . get_debug_type($value) . ': finish its work first')
+            : $value;
     }
 
     /**

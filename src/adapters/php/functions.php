@@ -33,7 +33,7 @@ if (!function_exists('Inboxd\serve')) {
         $channel->ready();
         while (($message = $channel->receive()) !== null) {
             try {
-                $result = $callback($message);
+                $result = Message::finished($callback($message));
                 $hooks = $message->takeHooks();
                 $channel->done(result: $result, awaitCommit: $hooks !== []);
             } catch (\Throwable $error) {
@@ -46,7 +46,7 @@ if (!function_exists('Inboxd\serve')) {
             $warning = null;
             while (($hook = array_shift($hooks)) !== null) {
                 try {
-                    $hook();
+                    Message::finished($hook());
                 } catch (\Throwable $error) {
                     fwrite(STDERR, "$error\n");
                     $warning = 'an after-commit hook has raised ' . get_debug_type($error) . ': see the log';

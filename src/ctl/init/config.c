@@ -9,32 +9,14 @@
 #include "config/config.h"
 #include "config/env.h"
 #include "config/scalar.h"
-#include "ctl/init/variables.h"
+#include "ctl/init/description.h"
 #include "mq/uri.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <libpq-fe.h>
 
-enum { NAME_SIZE = 56, CONSUMER_TIMEOUT_MS = 30 * 60 * 1000, COMMENT_WIDTH = 98 };
-
-static struct json member(struct json object, const char *pointer)
-{
-	struct json value;
-	(void)json_find(bytes_or_empty(object.raw), pointer, &value);
-	return value.kind != JSON_NULL ? value : (struct json){0};
-}
-
-static char *text_of(struct json object, const char *pointer)
-{
-	const struct json value = member(object, pointer);
-	return json_new_text(&value);
-}
-
-static struct json_each each_of(struct json object, const char *pointer)
-{
-	const struct json value = member(object, pointer);
-	return json_each_of(&value);
-}
+enum { NAME_SIZE = 56, COMMENT_WIDTH = 98 };
 
 /* ---- YAML ------------------------------------------------------------------------------------ */
 
@@ -100,14 +82,13 @@ static void add_value(struct buf *out, struct json value)
 	}
 }
 
-/* Adds the object's members but `options` and `environment`, and then the defaults that it does not
- * replace. */
+/* Adds the members that need no further work, and then the defaults that they do not replace. */
 static void add_members(
 	struct buf *out, int indent, struct json object, const char *const *defaults)
 {
 	for (struct json_each e = json_each_of(&object); json_each_next(&e);) {
 		if (bytes_match(e.name, "\"options\"") || bytes_match(e.name, "\"environment\"") ||
-			e.value.kind == JSON_NULL)
+			bytes_match(e.name, "\"prefetch_each\"") || e.value.kind == JSON_NULL)
 			continue;
 		buf_addf(out, "%*s", indent, "");
 		add_name(out, e.name);
@@ -117,7 +98,7 @@ static void add_members(
 	for (; *defaults != NULL; defaults++) {
 		AUTO(free) char *pointer =
 			xasprintf("/%.*s", (int)strcspn(*defaults, ":"), *defaults);
-		if (member(object, pointer).kind == JSON_ABSENT)
+		if (description_member(object, pointer).kind == JSON_ABSENT)
 			buf_addf(out, "%*s%s\n", indent, "", *defaults);
 	}
 }
@@ -125,7 +106,7 @@ static void add_members(
 /* A consumer is named after its queue.  `used` has the earlier names, each between spaces. */
 static void add_consumer_name(struct buf *out, struct json consumer, struct buf *used)
 {
-	AUTO(free) char *queue = text_of(consumer, "/queue");
+	AUTO(free) char *queue = description_text(consumer, "/queue");
 	for (char *c = queue; *c != '\0'; c++)
 		if (!isalnum((unsigned char)*c) && (c == queue || strchr(".-", *c) == NULL))
 			*c = '_';
@@ -151,7 +132,7 @@ static void add_environment(struct buf *out, struct json own, const struct init_
 	}
 	DICT_EACH (&s->variables, each) {
 		AUTO(free) char *pointer = xasprintf("/%s", each.name);
-		if (member(own, pointer).kind != JSON_ABSENT)
+		if (description_member(own, pointer).kind != JSON_ABSENT)
 			continue;
 		buf_add_str(&lines, "\n        ");
 		config_print_text(&lines, each.name);
@@ -162,23 +143,49 @@ static void add_environment(struct buf *out, struct json own, const struct init_
 		buf_addf(out, "      environment:%s\n", buf_str(&lines));
 }
 
-static void add_consumers(struct buf *out, struct json application, const struct init_variables *s)
+static void add_shape(struct buf *out, struct json consumer, const struct init_shape *shape)
+{
+	const uint64_t prefetch = shape->workers * description_number(consumer, "/prefetch_each");
+	buf_addf(out, "    workers: %" PRIu64 "\n", shape->workers);
+	if (shape->shared_limit != 0)
+		buf_addf(out, "    shared_limit: %" PRIu64 "\n", shape->shared_limit);
+	if (prefetch != 0)
+		buf_addf(out, "    prefetch: %" PRIu64 "\n", prefetch);
+	buf_add_str(out, "    handler_timeout: ");
+	scalar_add(out, SCALAR_DURATION, shape->timeout_ms);
+	buf_add_byte(out, '\n');
+}
+
+static void add_option(struct buf *out, const char *name, const char *value)
+{
+	if (value == NULL)
+		return;
+	buf_addf(out, "      %s: ", name);
+	add_text(out, value);
+	buf_add_byte(out, '\n');
+}
+
+static void add_consumers(struct buf *out, struct json application, const struct init_shape *shape,
+	const struct init_variables *s)
 {
 	const char *const defaults[] = {"handler: exec", "commit: real", "outbox: true",
-		"handler_timeout: 15m  # A message that runs longer is killed.",
 		"parked: {max: 1000000}  # At this number of failed messages the consumer pauses.",
 		s->has_other_database ? "unprotected: allow" : NULL, NULL};
 	static const char *const options[] = {"long_running: true", NULL};
 	AUTO(buf) struct buf used = {0};
 	buf_add_str(out, "consumers:\n");
-	for (struct json_each e = each_of(application, "/consumers"); json_each_next(&e);) {
+	for (struct json_each e = description_each(application, "/consumers");
+		json_each_next(&e);) {
 		buf_add_str(out, "  ");
 		add_consumer_name(out, e.value, &used);
 		buf_add_str(out, ":\n");
 		add_members(out, 4, e.value, defaults);
+		add_shape(out, e.value, shape);
 		buf_add_str(out, "    options:\n");
-		add_members(out, 6, member(e.value, "/options"), options);
-		add_environment(out, member(e.value, "/options/environment"), s);
+		add_members(out, 6, description_member(e.value, "/options"), options);
+		add_option(out, "url_scheme", s->url_scheme);
+		add_option(out, "url_parameters", s->url_parameters);
+		add_environment(out, description_member(e.value, "/options/environment"), s);
 	}
 }
 
@@ -191,25 +198,19 @@ static void add_address(struct buf *out, struct json address, const char *variab
 	buf_add_byte(out, '\n');
 }
 
-static void add_servers(struct buf *out, struct json application, const char *conninfo)
+static void add_servers(struct buf *out, struct json application, uint64_t consumer_timeout_ms,
+	const char *conninfo)
 {
-	uint64_t timeout_ms = 0, ms;
-	for (struct json_each e = each_of(application, "/consumers"); json_each_next(&e);) {
-		AUTO(free) char *text = text_of(e.value, "/handler_timeout");
-		if (scalar_read(SCALAR_DURATION, text, &ms) == NULL && 2 * ms > timeout_ms)
-			timeout_ms = 2 * ms;
-	}
 	buf_add_str(out, "broker:\n  uri: ");
-	add_address(out, member(application, "/broker"), "AMQP_URL");
-	if (timeout_ms > CONSUMER_TIMEOUT_MS) {
+	add_address(out, description_member(application, "/broker"), "AMQP_URL");
+	if (consumer_timeout_ms != 0) {
 		buf_add_str(out, "  consumer_timeout: ");
-		scalar_add(out, SCALAR_DURATION, timeout_ms);
-		buf_addf(out, "  # rabbitmq.conf needs the line: consumer_timeout = %llu\n",
-			(unsigned long long)timeout_ms);
+		scalar_add(out, SCALAR_DURATION, consumer_timeout_ms);
+		buf_add_byte(out, '\n');
 	}
-	if (member(application, "/tls").kind == JSON_OBJECT) {
+	if (description_member(application, "/tls").kind == JSON_OBJECT) {
 		buf_add_str(out, "  tls: ");
-		add_value(out, member(application, "/tls"));
+		add_value(out, description_member(application, "/tls"));
 		buf_add_byte(out, '\n');
 	}
 	AUTO(buf) struct buf quoted = {0};
@@ -230,17 +231,23 @@ static void add_quoted(struct buf *out, char quote, const char *escaped, const c
 	buf_add_byte(out, (uint8_t)quote);
 }
 
+void init_add_words(struct buf *line, const char *const *words)
+{
+	for (; *words != NULL; words++) {
+		const size_t n = strspn(*words, SCALAR_LETTERS "0123456789_./,:-");
+		buf_add_str(line, " ");
+		if (n != 0 && (*words)[n] == '\0')
+			buf_add_str(line, *words);
+		else
+			add_quoted(line, '\'', "'\\''", *words);
+	}
+}
+
 static void add_command(struct buf *out, const char *const *words)
 {
 	AUTO(buf) struct buf line = {0};
-	for (buf_add_str(&line, " "); *words != NULL; words++) {
-		const size_t n = strspn(*words, SCALAR_LETTERS "0123456789_./-");
-		buf_add_str(&line, " ");
-		if (n != 0 && (*words)[n] == '\0')
-			buf_add_str(&line, *words);
-		else
-			add_quoted(&line, '\'', "'\\''", *words);
-	}
+	buf_add_str(&line, " ");
+	init_add_words(&line, words);
 	add_comment(out, buf_str(&line), line.size);
 }
 #define ADD_COMMAND(out, ...) add_command(out, (const char *const[]){__VA_ARGS__, NULL})
@@ -265,7 +272,7 @@ static void add_search_path(struct buf *list, const char *options)
 static void add_schemas(struct buf *list, struct json application, const char *options)
 {
 	add_search_path(list, options);
-	for (struct json_each e = each_of(application, "/tables"); json_each_next(&e);) {
+	for (struct json_each e = description_each(application, "/tables"); json_each_next(&e);) {
 		AUTO(free) char *table = json_new_text(&e.value);
 		int n = 0;
 		for (bool is_quoted = false; table[n] != '\0' && (is_quoted || table[n] != '.');
@@ -295,7 +302,7 @@ static void add_grants(struct buf *out, struct json application, const char *con
 	AUTO(buf) struct buf schemas = {0}, owner = {0};
 	PQconninfoOption *options = PQconninfoParse(conninfo, NULL);
 	const char *database = parameter(options, "dbname", "DATABASE");
-	AUTO(free) char *given = text_of(application, "/database");
+	AUTO(free) char *given = description_text(application, "/database");
 	PQconninfoOption *own = PQconninfoParse(given, NULL);
 	add_schemas(&schemas, application,
 		parameter(own, "options", parameter(options, "options", "")));
@@ -326,7 +333,7 @@ static char *pattern_of(struct json_each e, const char *pointer, const char *alw
 	AUTO(buf) struct buf names = {0};
 	buf_add_str(&names, always);
 	while (json_each_next(&e)) {
-		AUTO(free) char *name = text_of(e.value, pointer);
+		AUTO(free) char *name = description_text(e.value, pointer);
 		buf_add_str(&names, names.size != 0 && name[0] != '\0' ? "|" : "");
 		for (const char *c = name; *c != '\0'; c++)
 			buf_addf(&names, "%s%c", strchr("\\^$.|?*+()[]{}", *c) != NULL ? "\\" : "",
@@ -337,11 +344,12 @@ static char *pattern_of(struct json_each e, const char *pointer, const char *alw
 
 static void add_permissions(struct buf *out, struct json application)
 {
-	const bool is_list = member(application, "/broker").kind == JSON_ARRAY;
-	AUTO(free) char *text = text_of(application, is_list ? "/broker/0" : "/broker");
-	AUTO(free) char *reads = pattern_of(each_of(application, "/consumers"), "/queue", "");
+	const bool is_list = description_member(application, "/broker").kind == JSON_ARRAY;
+	AUTO(free) char *text = description_text(application, is_list ? "/broker/0" : "/broker");
+	AUTO(free) char *reads =
+		pattern_of(description_each(application, "/consumers"), "/queue", "");
 	AUTO(free) char *writes =
-		pattern_of(each_of(application, "/exchanges"), "", "amq\\.default");
+		pattern_of(description_each(application, "/exchanges"), "", "amq\\.default");
 	struct mq_uri uri;
 	struct err ignored;
 	text[strcspn(text, "?")] = '\0';
@@ -355,47 +363,35 @@ static void add_permissions(struct buf *out, struct json application)
 		out, "rabbitmqctl", "set_permissions", "-p", vhost, "inboxd", "^$", writes, reads);
 }
 
-/* The worker's command line may have set variables. */
-static void find_variables(struct init_variables *s, struct json application)
+void init_config_write(struct json application, const struct init_shape *shape,
+	struct init_variables *s, struct buf *out)
 {
-	AUTO(free) char *conninfo = text_of(application, "/database");
-	for (struct json_each e = each_of(application, "/variables");
-		e.is_object && json_each_next(&e);) {
-		AUTO(free) char *name = json_new_text(&(struct json){JSON_STRING, e.name});
-		AUTO(free) char *value = json_new_text(&e.value);
-		(void)setenv(name, value, 1);
-	}
-	init_variables_find(s, conninfo);
-}
-
-void init_config_write(struct bytes description, struct buf *out)
-{
-	const struct json application = {JSON_OBJECT, description};
-	AUTO(free) char *framework = text_of(application, "/framework");
+	AUTO(free) char *framework = description_text(application, "/framework");
 	AUTO(free) char *title = xasprintf("inboxd for an application of %s.  This file has the "
 					   "application's passwords: keep it private.",
 		framework);
-	AUTO(init_variables) struct init_variables s = {0};
-	find_variables(&s, application);
 	add_paragraph(out, title);
 	buf_add_str(out,
 		"# Stop the application's own workers, and try it: inboxd --dev -c inboxd.yaml\n");
-	for (struct json_each e = each_of(application, "/notes"); json_each_next(&e);) {
+	for (struct json_each e = description_each(application, "/notes"); json_each_next(&e);) {
 		AUTO(free) char *note = json_new_text(&e.value);
 		buf_add_str(out, "#\n");
 		add_paragraph(out, note);
 	}
-	for (size_t at = 0; at < s.notes.size; at += strlen(buf_str(&s.notes) + at) + 1) {
+	if (s->has_service) {
 		buf_add_str(out, "#\n");
-		add_paragraph(out, buf_str(&s.notes) + at);
+		add_paragraph(out,
+			"The daemon needs PGSERVICEFILE to find the service, and any other PG "
+			"variables "
+			"of your login.");
 	}
-	add_servers(out, application, buf_str(&s.conninfo));
-	add_consumers(out, application, &s);
+	add_servers(out, application, shape->consumer_timeout_ms, buf_str(&s->conninfo));
+	add_consumers(out, application, shape, s);
 	buf_add_str(out,
 		"\n# inboxd logs in as the application does, which needs no further rights if its "
 		"role may create a\n"
 		"# schema.  For logins of its own, run these commands, and then change `uri` and "
 		"`conninfo`.\n");
-	add_grants(out, application, buf_str(&s.conninfo));
+	add_grants(out, application, buf_str(&s->conninfo));
 	add_permissions(out, application);
 }

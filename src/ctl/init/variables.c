@@ -4,23 +4,33 @@
 
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "ctl/init/description.h"
 #include "relay/variables.h"
 
 #include <fnmatch.h>
 
-/* Libraries and child processes read these, so no adapter sees whether they are used. */
-#define COMMON_VARIABLES                                                                  \
-	"@(PATH|TZ|LANG|LANGUAGE|LC_*|LD_LIBRARY_PATH|LD_PRELOAD|SSL_CERT_*|*_CA_BUNDLE|" \
-	"OPENSSL_CONF|@(HTTP|HTTPS|ALL|NO)_PROXY|@(http|https|all|no)_proxy|KRB5*|PG*)"
+/* These belong to the user's shell, terminal or login, or inboxd sets them. */
+#define NOT_THE_WORKERS                                                                           \
+	"@(_|PWD|OLDPWD|SHLVL|SHELL|PS[0-4]|PROMPT_COMMAND|BASH_FUNC_*|HIST@(FILE|SIZE|CONTROL)|" \
+	"TERM|TERM_@(PROGRAM*|SESSION_ID)|COLORTERM|COLUMNS|LINES|LS_COLORS|LESS@(OPEN|CLOSE)|"   \
+	"TMUX*|"                                                                                  \
+	"STY|DISPLAY|WAYLAND_DISPLAY|XAUTHORITY|HOME|USER|LOGNAME|MAIL|HOSTNAME|TMPDIR|"          \
+	"SSH_@(AUTH_SOCK|AGENT_PID|CLIENT|CONNECTION|TTY)|SUDO_@(USER|UID|GID|COMMAND)|"          \
+	"XDG_@(SESSION_*|RUNTIME_DIR|SEAT|VTNR)|DBUS_SESSION_BUS_ADDRESS|INVOCATION_ID|"          \
+	"JOURNAL_STREAM|NOTIFY_SOCKET|INBOXD_*|DATABASE_URL)"
+/* In a URL, these parameters say where and how to log in.  The others belong to the application. */
+#define OF_LOGIN                                                                              \
+	"@(host|hostaddr|port|dbname|user|password|passfile|service|ssl*|gss*|krb*|require*|" \
+	"channel_binding|target_session_attrs|load_balance_hosts|*_protocol_version|replication)"
 #define UNFIT_FOR_PROXY \
 	"PG@(CHANNELBINDING|REQUIRE*|GSSENCMODE|SSLNEGOTIATION|SSLCERTMODE|MINPROTOCOL*)"
-#define NOTE(s, format, ...) buf_addf(&(s)->notes, format "%c", __VA_ARGS__, 0)
 
 void auto_init_variables(struct init_variables *s)
 {
 	buf_done(&s->conninfo);
 	dict_done(&s->variables);
-	buf_done(&s->notes);
+	free(s->url_scheme);
+	free(s->url_parameters);
 }
 
 static const char *unless_empty(const char *text)
@@ -42,13 +52,6 @@ static const PQconninfoOption *find(const PQconninfoOption *o, const char *keywo
 
 /* ---- conninfo -------------------------------------------------------------------------------- */
 
-static bool has_settings(const char *url)
-{
-	return url != NULL &&
-		fnmatch("*[?&]@(options|@(statement|lock|idle_*)_timeout)=*", url, FNM_EXTMATCH) ==
-		0;
-}
-
 /* Returns the value that libpq uses in the worker, with absolute paths, or NULL. */
 static char *value_of(const PQconninfoOption *all, const PQconninfoOption *o)
 {
@@ -58,7 +61,7 @@ static char *value_of(const PQconninfoOption *all, const PQconninfoOption *o)
 	const PQconninfoOption *service = find(all, "service");
 	const char *value = unless_empty(o->val);
 	/* The application sends its own `options`.  In conninfo they would apply to psql, too. */
-	if (strcmp(o->keyword, "options") == 0 && !has_settings(getenv("DATABASE_URL")))
+	if (strcmp(o->keyword, "options") == 0)
 		value = NULL;
 	if (value == NULL && o != service && (service->val != NULL || inherited(service) != NULL))
 		return NULL; /* The file of services overrides the variables. */
@@ -119,74 +122,79 @@ static bool has_other_database(const PQconninfoOption *all)
 
 /* ---- variables ------------------------------------------------------------------------------- */
 
-static void copy_variables(struct init_variables *s)
+static enum rc copy_variables(struct init_variables *s, struct err *err)
 {
 	for (char **e = environ; *e != NULL; e++) {
 		AUTO(free) char *name = xstrndup(*e, strcspn(*e, "="));
-		if (fnmatch(COMMON_VARIABLES, name, FNM_EXTMATCH) != 0 || strchr(*e, '=') == NULL ||
-			(variables_is_address(name) && !s->has_other_database))
+		if (fnmatch(NOT_THE_WORKERS, name, FNM_EXTMATCH) == 0 || strchr(*e, '=') == NULL ||
+			(variables_is_address(name) && strcmp(name, "PGPORT") != 0 &&
+				!s->has_other_database))
 			continue;
 		if (strcmp(name, "PGHOSTADDR") == 0)
-			NOTE(s, "Warning: a program cannot have %s. Put its value into PGHOST.",
+			return err_set(err, RC_FATAL,
+				"a program cannot have PGHOSTADDR: put its value into PGHOST");
+		if (!s->has_other_database && fnmatch(UNFIT_FOR_PROXY, name, FNM_EXTMATCH) == 0)
+			return err_set(err, RC_FATAL,
+				"%s would also apply to the program's connections to inboxd: unset "
+				"it, "
+				"and put it into the application's connection strings",
 				name);
-		else if (!s->has_other_database &&
-			fnmatch(UNFIT_FOR_PROXY, name, FNM_EXTMATCH) == 0)
-			NOTE(s,
-				"Warning: %s applies only to inboxd's login. Put it into the "
-				"application's connection strings for other servers.",
+		if (!utf8_is_valid(bytes_str(*e)))
+			return err_set(err, RC_FATAL,
+				"the variable %s is not UTF-8: unset it here, and give it to the "
+				"daemon",
 				name);
-		else if (!utf8_is_valid(bytes_str(*e)))
-			NOTE(s, "Warning: the variable %s is left out, because it is not UTF-8.",
-				name);
-		else
-			dict_add(&s->variables, name, strchr(*e, '=') + 1);
+		dict_add(&s->variables, name, strchr(*e, '=') + 1);
 	}
+	return RC_OK;
 }
 
-static void note_url_parameters(struct init_variables *s, const PQconninfoOption *all)
+static void copy_form_of_url(struct init_variables *s, const char *url)
 {
-	const char *url = getenv("DATABASE_URL"), *query = url != NULL ? strrchr(url, '?') : NULL;
-	AUTO(free) char *copy =
-		query != NULL && strchr(query, '@') == NULL ? xstrdup(query + 1) : NULL;
-	AUTO(buf) struct buf names = {0};
+	AUTO(buf) struct buf kept = {0};
+	const char *query = strchr(url, '?');
+	AUTO(free) char *copy = query != NULL ? xstrdup(query + 1) : NULL;
 	for (char *rest = copy; rest != NULL;) {
-		char *name = strsep(&rest, "&");
-		name[strcspn(name, "=")] = '\0';
-		if (name[0] != '\0' && find(all, name)->val == NULL)
-			buf_addf(&names, "%s%s", names.size != 0 ? ", " : "", name);
+		const char *parameter = strsep(&rest, "&");
+		AUTO(free) char *name = xstrndup(parameter, strcspn(parameter, "="));
+		if (name[0] != '\0' && fnmatch(OF_LOGIN, name, FNM_EXTMATCH) != 0)
+			buf_addf(&kept, "%s%s", kept.size != 0 ? "&" : "", parameter);
 	}
-	if (names.size != 0)
-		NOTE(s,
-			"Warning: inboxd sets DATABASE_URL without your parameters %s. If the "
-			"application needs them, set them in its own configuration.",
-			buf_str(&names));
+	if (kept.size != 0)
+		s->url_parameters = xstrdup(buf_str(&kept));
+	if (strstr(url, "://") != NULL && !bytes_match(bytes_str(url), "postgresql://*"))
+		s->url_scheme = xstrndup(url, strcspn(url, ":"));
 }
 
-void init_variables_find(struct init_variables *s, const char *conninfo)
+/* The worker's command line, or a file that it reads, may have set variables. */
+static void set_variables(struct json application)
 {
-	PQconninfoOption *all = conninfo[0] != '\0' ? PQconninfoParse(conninfo, NULL) : NULL;
+	for (struct json_each e = description_each(application, "/variables");
+		e.is_object && json_each_next(&e);) {
+		AUTO(free) char *name = json_new_text(&(struct json){JSON_STRING, e.name});
+		AUTO(free) char *value = json_new_text(&e.value);
+		(void)setenv(name, value, 1);
+	}
+}
+
+enum rc init_variables_find(struct init_variables *s, struct json application, struct err *err)
+{
+	AUTO(free) char *conninfo = description_text(application, "/database");
+	set_variables(application);
+	const bool has_address =
+		conninfo[0] != '\0' || getenv("PGHOST") != NULL || getenv("PGDATABASE") != NULL;
+	PQconninfoOption *all = has_address ? PQconninfoParse(conninfo, NULL) : NULL;
 	if (all == NULL || !write_conninfo(&s->conninfo, all)) {
 		buf_clear(&s->conninfo);
 		buf_add_str(&s->conninfo, conninfo);
 	}
 	if (all != NULL) {
 		AUTO(free) char *service = value_of(all, find(all, "service"));
-		if (service != NULL)
-			NOTE(s,
-				"The daemon needs PGSERVICEFILE to find the service %s, and any "
-				"other PG variables of your login.",
-				service);
-		note_url_parameters(s, all);
+		s->has_service = service != NULL;
 		s->has_other_database = has_other_database(all);
 	}
-	if (s->has_other_database)
-		NOTE(s, "%s",
-			"Your PG variables name another database or user than the application's, "
-			"so the program keeps them. A crash may repeat what it does there.");
-	else
-		NOTE(s, "%s",
-			"psql and other tools in a task log in by `conninfo`, with its user and "
-			"options, unless they name a host.");
-	copy_variables(s);
 	PQconninfoFree(all);
+	if (getenv("DATABASE_URL") != NULL)
+		copy_form_of_url(s, getenv("DATABASE_URL"));
+	return copy_variables(s, err);
 }

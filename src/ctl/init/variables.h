@@ -3,17 +3,22 @@
 #ifndef INBOXD_CTL_INIT_VARIABLES_H
 #define INBOXD_CTL_INIT_VARIABLES_H
 
+#include "base/err.h"
+#include "base/json.h"
 #include "relay/sql/sql.h"
 
 struct init_variables {
 	struct buf conninfo; /* Has also what libpq would take from variables and from the home. */
 	struct dict variables;   /* These go to options.environment. */
-	struct buf notes;        /* Lists what cannot be carried over, each with a NUL. */
+	char *url_scheme, *url_parameters; /* Are the options of exec; each may be NULL. */
+	bool has_service;
 	bool has_other_database; /* libpq's variables name another database than `conninfo`. */
 };
 
-/* Reads the environment of this process into s, which is zero. */
-void init_variables_find(struct init_variables *s, const char *conninfo);
+/* Reads the environment of this process into s, which is zero.  Refuses what a program cannot get.
+ */
+enum rc init_variables_find(
+	struct init_variables *s, struct json application, struct err *err) MUST_CHECK;
 void auto_init_variables(struct init_variables *s);
 
 #endif

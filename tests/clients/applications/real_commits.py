@@ -21,6 +21,7 @@ ROUTES = "route: header:kind\nroutes: {atomic: {commit: at_end}, '#': {commit: r
 class RealCommits:
     """A subclass is also a TestCase, and has consumer().  The checks share a daemon, because starts are slow."""
     hook_rows = ["hook", "saw 1"]
+    sent_words = ["kept", "outside", "undone"]  # A framework sends whatever becomes of the transaction.
 
     def setUp(self):
         stage = self.stage = self.enterContext(Stage())
@@ -94,8 +95,8 @@ class RealCommits:
         self.send("sends")
         self.assertEqual(self.take_rows(1), ["kept"])
         sent = self.take_sent()
-        self.assertEqual([word for word, _ in sent], ["kept", "outside"])
-        self.assertNotEqual(sent[0][1], sent[1][1])
+        self.assertEqual([word for word, _ in sent], self.sent_words)
+        self.assertEqual(len({each for _, each in sent}), len(sent))
 
     def check_a_failure_keeps_its_commit_and_a_repetition_its_ids(self):
         self.send("fail")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Provides a site with the tables, the queue and the variables that the applications expect."""
+import shlex
 import subprocess
 import textwrap
 
@@ -36,6 +37,17 @@ class Stage(harness.Site):
         """Runs a command to its end.  The result has all its output in stdout."""
         return harness.run(command, 0 if check else None, 300, env=self.environment | variables, cwd=cwd,
                            stderr=subprocess.STDOUT)
+
+    def init(self, framework, *command, options=(), cwd=None, **variables):
+        """Returns the file that `inboxctl init` prints.  If it asks for a choice, its example is taken."""
+        words = ["init", framework, *options, "--", *command]
+        for status in None, 0:
+            done = harness.run([self.build.inboxctl, *words], status, 300, env=self.environment | variables, cwd=cwd)
+            if done.returncode == 0:
+                break
+            assert "please choose" in done.stderr, done.stderr
+            words = shlex.split(done.stderr.splitlines()[-1])[1:]
+        return done.stdout
 
     def check(self, **variables):
         """As a reload does, this starts the program once."""

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Tests what `inboxctl init` and `inboxd --check --connect` make of an application's description."""
+import itertools
 import json
 import re
 import shlex
@@ -23,11 +24,11 @@ class Description(test_programs.Case):
         return harness.run([self.site.build.inboxd, "-c", self.site.config, "--check", "--connect"], status,
                            env=self.site.environment).stderr
 
-    def init(self, script='echo noise; printf "%s\\n" "$DESCRIPTION"', **options):
+    def init(self, script='echo noise; printf "%s\\n" "$DESCRIPTION"', choices=(), **options):
         interpreter = self.site.directory / "python-of-test"
         interpreter.write_text(f"#!/bin/sh\n{script}\n")
         interpreter.chmod(0o755)
-        return self.site.ctl("init", "celery", "--", interpreter, "-m", "celery", **options)
+        return self.site.ctl("init", "celery", *choices, "--", interpreter, "-m", "celery", **options)
 
     def test_the_check_waits_for_a_program_that_is_still_busy_starting(self):
         script = "while [ $SECONDS -lt 7 ]; do :; done; echo no such module >&2; exit 1"
@@ -80,8 +81,8 @@ class Description(test_programs.Case):
         options = {"command": [*test_programs.PROGRAM, "lines", *ODD], "environment": {"N": "1"}}
         self.describe(database=self.site.conninfo(), tables=tables, exchanges=["", *ODD],
                       notes=["a\nb: c\u2028d " * 30],
-                      consumers=[{"queue": queue, "options": options, "handler_timeout": "1h"} for queue in ODD])
-        text = self.init().stdout
+                      consumers=[{"queue": queue, "options": options} for queue in ODD])
+        text = self.init(choices=["--timeout=1h", "--consumer-timeout=2h"]).stdout
         config = yaml.safe_load(text)
         self.assertEqual([(each["queue"].replace("$$", "$"), each["commit"]) for each in config["consumers"].values()],
                          [(queue, "real") for queue in ODD])
@@ -96,6 +97,38 @@ class Description(test_programs.Case):
                                     f"handlers: {{directory: {self.site.build.handlers}}}\n")
         self.site.declare(*ODD)
         self.assertEqual(self.check(tables=tables, queues=ODD), "")
+
+    def test_init_prints_a_file_only_when_all_is_chosen_and_its_example_is_enough(self):
+        for shape, limits, choices in itertools.product(
+                [{}, {"workers": 4}, {"workers": 99}, {"one_process": "x"}, {"one_process": "x", "not_serial": "y"}],
+                [{}, {"unlimited": "z"}, {"time_limit_s": 3600}],
+                [[], ["--one-at-a-time"], ["--processes=3", "--timeout=20m"]]):
+            with self.subTest(**shape, **limits, choices=choices):
+                self.describe(consumers=[{"queue": queue} for queue in "ab"], **shape, **limits)
+                done = self.init(choices=choices, status=None)
+                is_copied = "one_process" not in shape and shape.get("workers") != 99
+                is_chosen = is_copied or (choices and "not_serial" not in shape)
+                self.assertEqual(done.returncode, 0 if is_chosen and not limits and len(choices) < 2 else 64)
+                if done.returncode != 0:
+                    done = self.site.ctl(*shlex.split(done.stderr.splitlines()[-1])[1:])
+                config = yaml.safe_load(done.stdout)
+                own = shape.get("workers", 1) if is_copied and not choices else 1
+                expected = (3, None) if len(choices) == 2 else (1, None) if "not_serial" in shape else (own, own)
+                consumer = config["consumers"]["a"]
+                self.assertEqual((consumer["workers"], consumer.get("shared_limit")), expected)
+                self.assertEqual("consumer_timeout" in config["broker"], consumer["handler_timeout"] != "15m")
+
+    def test_init_keeps_the_form_of_the_url_and_refuses_a_variable_that_a_program_cannot_have(self):
+        self.describe(database=self.site.conninfo(), consumers=[{"queue": "q", "options": {
+            "command": ["sh", "-c", "echo $DATABASE_URL"], "long_running": False}}])
+        self.site.environment["DATABASE_URL"] = "postgresql+x://a:b@c/d?sslmode=require&schema=a%20b&options=-cx%3D1"
+        self.site.config.write_text(self.init().stdout + f"handlers: {{directory: {self.site.build.handlers}}}\n")
+        self.site.publish("q", "", message_id="a")
+        daemon = self.site.start()
+        daemon.wait_for(lambda: re.search(r"postgresql\+x://\S*@127.0.0.1:\d+/\w+\?schema=a%20b&options=-cx%3D1\b",
+                                          daemon.log()), "the URL")
+        self.site.environment["PGCHANNELBINDING"] = "prefer"
+        self.assertIn("PGCHANNELBINDING would also apply", self.init(status=78).stderr)
 
     def test_init_prints_nothing_after_an_error(self):
         for script, error in ("echo broken >&2; echo x; exit 1", "broken"), ("echo x", "without reporting"):

@@ -12,7 +12,7 @@ const LOG_LINES = 20;
 try {
   const { options, main, args, variables } = parseCommand(process.argv.slice(2));
   const env = { ...process.env, ...variables };
-  const survey = [require.resolve('../lib/survey.js'), JSON.stringify([Object.keys(env), variables]), main, ...args];
+  const survey = [require.resolve('../lib/survey.js'), JSON.stringify(variables), main, ...args];
   const { output, error } = spawnSync(process.execPath, [...options, ...survey], {
     env: { ...env, NO_COLOR: '1' }, stdio: ['ignore', 'ignore', 'pipe', 'pipe'], encoding: 'utf8',
     maxBuffer: Infinity, timeout: TIMEOUT_S * 1000, killSignal: 'SIGKILL',

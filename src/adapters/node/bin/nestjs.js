@@ -15,8 +15,8 @@ const consumes = !options.includes('--no-consume');
 
 if (consumes) requireInboxd();
 if (!process.argv[1] || process.argv[1].startsWith('-')) {
-  refuseToStart('the command must end with [--except=PROVIDER]... [--redirect=HOST:PORT/DATABASE] [--no-consume] ' +
-    'MAIN_FILE [ARGUMENT]...');
+  refuseToStart('the command must end with [--except=PROVIDER]... [--redirect=USER@HOST:PORT/DATABASE] ' +
+    '[--no-consume] MAIN_FILE [ARGUMENT]...');
 }
 process.argv[1] = path.resolve(process.argv[1]);
 if (!findPackage(process.argv[1])) refuseToStart(`there is no ${process.argv[1]}: check the command and the directory`);

@@ -78,7 +78,7 @@ async function serveApplication(except) {
   }
   const service = new Service(server, consumer);
   await serveMessages(message => service.handle(message), () => shutDown(bootstrap, consumer),
-    [...versionWarnings(), ...bootstrap.warnings].join('; ') || undefined);
+    { framework: true, warning: [...versionWarnings(), ...bootstrap.warnings].join('; ') || undefined });
 }
 
 module.exports = { serveApplication };

@@ -126,6 +126,12 @@ function redirectClients({ prototype }, isDryRun) {
   prototype.publish = function (/** @type {unknown} */ packet, /** @type {(reply: object) => void} */ callback) {
     const message = currentMessage();
     if (!message && this.responseEmitter) return publish.call(this, packet, callback);
+    const { consumer, server } = message?.delivery.service ?? {};
+    if (message && consumer.workers === 1 && this.options.queue === consumer.queue &&
+        haveSameBroker(this.options, server.options)) {
+      callback({ err: message.refuse('client.send to the queue of its handler needs a second worker') });
+      return () => {};
+    }
     if (!message || message.hasRealCommits) {
       const reply = AsyncResource.bind(callback);
       const sent = sendDirectly(this, () => publish.call(this, packet, reply)).catch(err => reply({ err }));

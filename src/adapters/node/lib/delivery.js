@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: MIT
 // Records what Nest and its handlers do with one message, and derives the outcome.
 'use strict';
-const { createHash } = require('node:crypto');
+const { createHash, randomUUID } = require('node:crypto');
 const { Channel } = require('./channel.js');
 const { countedHeaders, deadLetter } = require('./dead_letter.js');
 const { Reject, Retry, outcomeOf } = require('./message.js');
-const { describe, logTrace } = require('./process.js');
+const { describe, logTrace, writeLine } = require('./process.js');
 
 /** @typedef {'ack' | 'requeue' | 'reject'} Verdict */
 
 const FIRST_ACK_WAIT_MS = 250;
-const LONGEST_ACK_WAIT_MS = 60000;
 
 function collectGarbage() {
   require('node:v8').setFlagsFromString('--expose-gc');
@@ -36,6 +35,8 @@ class Delivery {
   /** @type {Promise<unknown> | undefined} */
   #lastCall;
   #mayKeepId;
+  /** @type {string | undefined} */
+  #derivedId;
   /** @type {Map<string, number>} */
   #eventCounts = new Map();
 
@@ -78,8 +79,15 @@ class Delivery {
 
   /** @param {Verdict} verdict */
   settle(verdict) {
+    if (!this.#verdict && verdict === 'ack' && this.service.needsAck) setImmediate(() => this.#reportEarlyAck());
     if (!this.#verdict || this.#verdict === 'ack') this.#verdict = verdict;
     this.#wake?.();
+  }
+
+  /** Most handlers acknowledge as their last step, which inboxd need not record. */
+  #reportEarlyAck() {
+    const { hasRealCommits, hasWork, isRunning } = this.message;
+    if (hasRealCommits && isRunning && hasWork) writeLine(JSON.stringify({ inboxd: 'acknowledge' }));
   }
 
   /**
@@ -103,7 +111,8 @@ class Delivery {
     const name = JSON.stringify(kind);
     const number = (this.#eventCounts.get(name) ?? 0) + 1;
     this.#eventCounts.set(name, number);
-    return createHash('sha256').update(`${idempotencyKey} ${name} ${number}`).digest('hex').slice(0, 32);
+    this.#derivedId = createHash('sha256').update(`${idempotencyKey} ${name} ${number}`).digest('hex').slice(0, 32);
+    return this.#derivedId;
   }
 
   /**
@@ -120,6 +129,7 @@ class Delivery {
       if (!this.#mayKeepId) messageId = undefined;
       this.#mayKeepId = false;
     }
+    const spare = messageId !== undefined && messageId === this.#derivedId ? { message_id: randomUUID() } : {};
     const send = () => message.publish(routingKey, content, {
       ...options,
       exchange,
@@ -128,7 +138,7 @@ class Delivery {
       deliveryMode: undefined, // The message is always persistent.
       headers: CC || BCC ? { ...headers, CC: CC && [CC].flat(), BCC: BCC && [BCC].flat() } : headers,
       answer: exchange === '' && routingKey === message.properties.replyTo,
-    });
+    }, spare);
     if (this.#lastCall) this.inOrder(send).catch(this.fail);
     else send();
   }
@@ -169,13 +179,11 @@ class Delivery {
     const fields = new WeakRef(this.#fields ?? {});
     // A stack trace can refer to the message, too.  After a failure it must be kept, so the wait is short.
     if (!this.#hasFailed) this.#fields = this.exception = undefined;
-    const waitMs = this.#hasFailed ? FIRST_ACK_WAIT_MS : LONGEST_ACK_WAIT_MS;
-    const end = Math.min(performance.now() + waitMs, this.message.deadline);
-    for (let ms = FIRST_ACK_WAIT_MS; performance.now() < end; ms *= 2) {
+    for (let ms = FIRST_ACK_WAIT_MS; ; ms *= 2) {
       let timer;
       await new Promise(resolve => {
         this.#wake = () => resolve(undefined);
-        timer = setTimeout(this.#wake, Math.min(ms, end - performance.now()));
+        timer = setTimeout(this.#wake, ms);
       });
       clearTimeout(timer);
       if (this.#verdict || this.#hasFailed) return;
@@ -200,7 +208,8 @@ class Delivery {
     } else if (verdict === 'requeue') {
       throw new Retry('the handler has called nack or reject, with requeue', { cause });
     } else if (verdict === 'withheld' && (isReal || !hasFailed)) {
-      throw new Retry(hasFailed ? describe(cause) : 'the handler has not called ack, and noAck is false', { cause });
+      // Nest repeats it only after a reconnect, so this is no request to repeat its commits.
+      throw cause instanceof Error ? cause : new Error('the handler has not called ack, and noAck is false');
     } else if (isAnswered) {
       logTrace(cause);
       message.warning = `a request has failed${cause instanceof Error ? ` with ${cause.constructor.name}` : ''}, ` +

@@ -3,9 +3,8 @@
 'use strict';
 const fs = require('node:fs');
 const path = require('node:path');
+const { refuseToStart } = require('./process.js');
 
-/** pg sends these as settings at its login. */
-const SETTINGS = ['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout'];
 const SYSTEM_AUTHORITIES = ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/tls/certs/ca-bundle.crt'];
 /** @type {Map<string, string>} Maps each PEM text that the application has read to its file. */
 const files = new Map();
@@ -32,10 +31,10 @@ function filesOf(options, server, notes) {
   const names = ['ca', 'cert', 'key'].filter(name => options[name]);
   const others = ['crl', 'pfx', 'passphrase', 'servername', 'checkServerIdentity', 'minVersion', 'ciphers']
     .filter(name => options[name]);
-  if (others.length !== 0) notes.push(`Warning: inboxd's login to the ${server} lacks your ${others.join(', ')}.`);
+  if (others.length !== 0) refuseToStart(`inboxd cannot log in to the ${server} with your ${others.join(', ')}`);
   return Object.fromEntries(names.map(name => {
     const [file, wanted] = [files.get(String(options[name]).trim()), `/etc/inboxd/${server}-${name}.pem`];
-    if (!file) notes.push(`Warning: save the TLS option "${name}" of the ${server} as ${wanted}.`);
+    if (!file) notes.push(`Save the TLS option "${name}" of the ${server} as ${wanted}.`);
     return [name, file ?? wanted];
   }));
 }
@@ -62,11 +61,8 @@ function tlsOf({ ssl }, notes) {
  * @param {string[]} notes
  */
 function conninfoOf(client, notes) {
-  const { host, port, database, user, password, connectionParameters: given } = client;
-  const isInUrl = (/** @type {string} */ name) => given[name] && process.env.DATABASE_URL?.includes(`${name}=`);
-  const settings = SETTINGS.filter(isInUrl).map(name => `-c ${name}=${given[name]}`);
-  const options = [given.options ?? '', ...settings].join(' ').trim();
-  if (client.hasPasswordFunction) notes.push('Warning: a function gives the password, so set password_command.');
+  const { host, port, database, user, password, connectionParameters: { options } } = client;
+  if (client.hasPasswordFunction) notes.push('A function gives the password, so set password_command.');
   const tls = tlsOf(client, notes);
   return Object.entries({ host, port: String(port), dbname: database, user, password, options, ...tls })
     .filter(([, value]) => value && typeof value === 'string')

@@ -6,7 +6,7 @@ const { shared, writeLine } = require('./process.js');
 const { finishStatements } = require('./statements.js');
 const { flushSafely } = require('./transactions.js');
 
-const DEFAULT_TIMEOUT_MS = 30000;
+const EX_TEMPFAIL = 75;
 // A symbol replaces `instanceof`, because the exception may come from another copy of this package.
 const OUTCOME = Symbol.for('inboxd.outcome');
 
@@ -69,8 +69,6 @@ class Message {
     this.key = line.key;
     this.idempotencyKey = line.idempotency_key;
     this.attempt = line.attempt;
-    /** Until this value of performance.now(), an answer still comes in time. */
-    this.deadline = performance.now() + 0.9 * (line.timeout_ms ?? DEFAULT_TIMEOUT_MS);
     this.isBatched = line.batched ?? false;
     this.isWithheld = line.withheld ?? false;
     this.hasRealCommits = line.commit === 'real';
@@ -99,15 +97,19 @@ class Message {
    * @param {string} routingKey
    * @param {unknown} body
    * @param {import('../index.js').PublishOptions} options
+   * @param {object} [afterRollback] makes the message outlast a rollback: see after_rollback in docs/protocol.md
    */
-  publish(routingKey, body, options = {}) {
+  publish(routingKey, body, options = {}, afterRollback = undefined) {
     this.requireRunning('publish');
     if (!this.#hasOutbox) throw this.refuse('publish needs "outbox: true" in the consumer');
     const properties = writeProperties(options);
     if (options.delayMs) properties.delay = `${Math.ceil(options.delayMs)} milliseconds`;
     if (options.answer) properties.answer = true;
     if (typeof options.mandatory === 'boolean') properties.mandatory = options.mandatory;
-    const head = { exchange: options.exchange, routing_key: routingKey, order_key: options.orderKey, properties };
+    const head = {
+      exchange: options.exchange, routing_key: routingKey, order_key: options.orderKey, properties,
+      after_rollback: afterRollback,
+    };
     if (body instanceof Uint8Array) {
       this.outbox.push({ ...head, body_base64: Buffer.from(body).toString('base64') });
     } else if (typeof body === 'string') {
@@ -116,15 +118,19 @@ class Message {
       properties.content_type ??= 'application/json';
       this.outbox.push({ ...head, body: JSON.stringify(body) });
     }
-    // A reply must survive a rollback.  So must a copy of this message, which is its retry or its dead letter.
-    const isCopy = body instanceof Uint8Array && this.body.equals(body);
-    if (this.hasRealCommits) flushSafely(this, !isCopy && !options.answer);
+    if (this.hasRealCommits) flushSafely(this);
   }
 
   /** Under `commit: real`, sends what has been published so far. */
   flush() {
     if (!this.hasRealCommits || this.outbox.length === 0) return;
     writeLine(JSON.stringify({ inboxd: 'publish', publish: this.outbox.splice(0) }));
+  }
+
+  /** Returns when inboxd has recorded that the message must not run again after an interruption. */
+  async acknowledge() {
+    writeLine(JSON.stringify({ inboxd: 'acknowledge', wait: true }));
+    if ((await shared.lines?.next())?.done) process.exit(EX_TEMPFAIL);
   }
 
   /** @param {() => unknown} hook */
@@ -143,9 +149,13 @@ class Message {
     return work;
   }
 
+  get hasWork() {
+    return this.#pending.length !== 0;
+  }
+
   async finishWork() {
     do {
-      while (this.#pending.length !== 0) await this.#pending.shift();
+      for (; this.#pending.length !== 0; this.#pending.shift()) await this.#pending[0];
       await finishStatements();
     } while (this.#pending.length !== 0);
   }

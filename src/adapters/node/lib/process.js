@@ -14,7 +14,7 @@ const EX_CONFIG = 78;
  * The launcher and the application may have a copy of this package each, so all state is kept in one global place.
  * @type {{
  *   answers?: number, serves?: boolean, isHandling?: boolean, lastWords?: string, warning?: string,
- *   nest?: any, runsNest?: boolean,
+ *   nest?: any, runsNest?: boolean, lines?: AsyncGenerator<any>,
  *   context?: import('node:async_hooks').AsyncLocalStorage<import('./message.js').Message | undefined>,
  * }}
  */

@@ -7,6 +7,7 @@ const { around, before, load } = require('./nest.js');
 const { shared } = require('./process.js');
 
 function runAsPublisher() {
+  load('@nestjs/core'); // In the other order, a circle of imports makes Nest miss its module for WebSockets.
   const { ClientRMQ, NestMicroservice } = load('@nestjs/microservices');
   shared.runsNest = true;
   before(NestMicroservice.prototype, 'listen', microservice => {

@@ -2,8 +2,9 @@
 // Runs the handler for each line of inboxd, and answers it.
 'use strict';
 const { AsyncLocalStorage } = require('node:async_hooks');
+const { isGeneratorObject } = require('node:util').types;
 const { followCallbacks } = require('./callbacks.js');
-const { Message, outcomeOf } = require('./message.js');
+const { Message, Reject, outcomeOf } = require('./message.js');
 const { describe, logTrace, readLines, refuseToStart, requireInboxd, shared, writeLine } = require('./process.js');
 const { watchStatements } = require('./statements.js');
 
@@ -46,6 +47,12 @@ function answerFailure(error, message) {
   return { outcome, reason: error.message, delay_ms: delayMs, breaker };
 }
 
+/** @param {unknown} result */
+function finished(result) {
+  if (isGeneratorObject(result)) throw new Reject('the handler has returned a generator, whose work has not run');
+  return result;
+}
+
 /**
  * @param {Message} message
  * @param {(message: Message) => unknown} work
@@ -58,7 +65,7 @@ async function run(message, work, hasResult) {
   try {
     let result;
     try {
-      result = await context.run(message, work, message);
+      result = finished(await context.run(message, work, message));
     } finally {
       await message.finishWork();
       message.isRunning = shared.isHandling = false;
@@ -81,7 +88,7 @@ async function run(message, work, hasResult) {
 async function runHooks(message) {
   while (message.hooks.length !== 0) {
     try {
-      await message.hooks.shift()?.();
+      finished(await message.hooks.shift()?.());
     } catch (error) {
       logTrace(error);
       message.warning = `an after-commit hook has raised ${Object(error).constructor?.name}: see the log`;
@@ -92,19 +99,20 @@ async function runHooks(message) {
 /**
  * @param {(message: Message) => unknown} handler
  * @param {() => unknown} [close]
- * @param {string} [warning] is logged at the start
+ * @param {{warning?: string, framework?: boolean}} [ready] has further members of the line `ready`
  * @returns {Promise<never>}
  */
-async function serveMessages(handler, close, warning) {
+async function serveMessages(handler, close, ready) {
   const consumer = requireInboxd();
   if (shared.serves) refuseToStart('a process serves one consumer: call serve once');
   shared.serves = true;
   shared.lastWords = undefined;
   watchStatements();
   followCallbacks(context);
-  writeLine(JSON.stringify({ inboxd: 'ready', warning }));
+  writeLine(JSON.stringify({ inboxd: 'ready', ...ready }));
   let message;
-  for await (const line of readLines()) {
+  shared.lines = readLines();
+  for await (const line of shared.lines) {
     if (line.message) {
       message = new Message(line, consumer.outbox);
       writeLine(await run(message, handler, consumer.result));

@@ -48,7 +48,8 @@ class Service {
   }
 
   /** @param {import('./message.js').Message} message */
-  handle(message) {
+  async handle(message) {
+    if (!this.needsAck && message.hasRealCommits) await message.acknowledge();
     const delivery = (this.delivery = new Delivery(message, this, ++this.#deliveries));
     message.waitFor(Promise.resolve(this.server.handleMessage(delivery.raw(), delivery.channel)).catch(delivery.fail));
     return delivery.conclude();

@@ -11,8 +11,8 @@ const { collectClients, describeApplication } = require('./description.js');
 const { brokerTls, conninfoOf, urlForLibpq, watchCertificates } = require('./login.js');
 const { before, load } = require('./nest.js');
 const { describe, findPackage, logTrace, refuseToStart } = require('./process.js');
-const { consumerFor, notesFor, usedVariables } = require('./proposal.js');
-const { addressOf } = require('./redirect.js');
+const { consumerFor, notesFor, shapeOf } = require('./proposal.js');
+const { loginOf } = require('./redirect.js');
 
 const DESCRIPTION_FD = 3;
 const PROBE = 'SELECT 1 AS inboxd';
@@ -57,7 +57,7 @@ function clientOf(connection) {
 }
 
 /**
- * Takes the database of DATABASE_URL if a connection has it, and otherwise that of the first connection.
+ * Takes the login of DATABASE_URL, or else the only one that the connections have.
  * @param {import('./connections.js').Connection[]} all
  */
 async function chooseDatabase(all) {
@@ -66,8 +66,17 @@ async function chooseDatabase(all) {
   /** @type {any[]} */
   const clients = [];
   for (const [connection] of all) clients.push(await clientOf(connection));
-  const isSame = (/** @type {any} */ a, /** @type {any} */ b) => a && b && addressOf(a) === addressOf(b);
-  const client = clients.find(each => isSame(each, named)) ?? clients.find(Boolean) ?? named;
+  const isSame = (/** @type {any} */ a, /** @type {any} */ b) => a && b && loginOf(a) === loginOf(b);
+  const logins = [...new Set(clients.filter(Boolean).map(loginOf))];
+  if (named && clients.length !== 0 && clients.every(each => each && !isSame(each, named))) {
+    refuseToStart(`DATABASE_URL names ${loginOf(named)}, but inboxd will set it to a login of the application ` +
+      `(${logins.join(', ')}): give the other database another variable`);
+  }
+  if (!url && logins.length > 1) {
+    refuseToStart(`the application logs in as ${logins.join(' and ')}: set DATABASE_URL to the one that is to go ` +
+      'through inboxd');
+  }
+  const client = url ? clients.find(each => isSame(each, named)) ?? named : clients.find(Boolean);
   if (!client && !url) refuseToStart('found no connection to PostgreSQL: set DATABASE_URL for this command');
   const others = all.filter((_, i) => clients[i] && !isSame(clients[i], client));
   /** @type {string[]} */
@@ -75,10 +84,9 @@ async function chooseDatabase(all) {
   return {
     database: client ? conninfoOf(client, notes) : urlForLibpq(url ?? ''),
     connections: all.filter(each => !others.includes(each)),
-    flags: [...(client ? [`--redirect=${addressOf(client)}`] : []), ...others.map(([, name]) => `--except=${name}`)],
+    flags: [...(client ? [`--redirect=${loginOf(client)}`] : []), ...others.map(([, name]) => `--except=${name}`)],
     notes: [
       ...notes,
-      ...others.map(([, name]) => `The provider ${name} uses another database. A crash may repeat its work.`),
       ...(clients.length !== 0 && clients.every(Boolean) ? [] : ['Each driver other than pg must connect to ' +
         'process.env.DATABASE_URL, which inboxd sets.']),
     ],
@@ -86,8 +94,7 @@ async function chooseDatabase(all) {
 }
 
 async function survey() {
-  const [names, variables] = JSON.parse(process.argv.splice(1, 2)[1]);
-  const given = Object.fromEntries(names.map((/** @type {string} */ name) => [name, process.env[name]]));
+  const variables = JSON.parse(process.argv.splice(1, 2)[1]);
   const [directory, commandLine] = [process.cwd(), process.argv.slice(1)];
   process.argv[1] = findPackage(path.resolve(commandLine[0])) ??
     refuseToStart(`there is no ${commandLine[0]}: build the application first`);
@@ -107,20 +114,18 @@ async function survey() {
   const servers = all.filter(server => haveSameBroker(server.options, all[0].options));
   const { database, connections, flags, notes } = await chooseDatabase(findConnections(bootstrap.providers()));
   const launcher = [process.execPath, ...process.execArgv, require.resolve('../bin/nestjs.js')];
-  const environment = Object.fromEntries(
-    Object.entries({ ...usedVariables(given, path.dirname(process.argv[1])), ...variables })
-      .filter(([name]) => !/^(DATABASE_URL|PG(HOST\w*|PORT|USER|DATABASE|SERVICE))$/.test(name)));
-  const options = { command: [...launcher, ...flags, ...commandLine], directory, environment };
+  const options = { command: [...launcher, ...flags, ...commandLine], directory };
   // The adapter checks these connections at its start, so a handler without a statement needs no warning.
   const unprotected = connections.length !== 0 ? 'allow' : undefined;
   fs.writeFileSync(DESCRIPTION_FD, `${JSON.stringify({
     ...await describeApplication(bootstrap, servers[0], clients, connections),
+    ...shapeOf(bootstrap, servers),
     broker: urisOf(servers[0].options),
     tls: urisOf(servers[0].options)[0].protocol === 'amqps:' && brokerTls(servers[0].options.socketOptions, notes),
     database,
     variables: { ...variables, DATABASE_URL: process.env.DATABASE_URL },
     consumers: servers.map(server => ({ ...consumerFor(server), unprotected, options })),
-    notes: [...notesFor(bootstrap, servers, [...launcher, '--no-consume', ...commandLine].join(' ')), ...notes],
+    notes: [...notesFor(bootstrap, [...launcher, '--no-consume', ...commandLine].join(' ')), ...notes],
   })}\n`);
   process.exit(0);
 }

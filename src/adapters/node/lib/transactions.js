@@ -44,12 +44,11 @@ function noteWaitingSend(wait) {
 }
 
 /**
- * Sends what a message has published, now or when no transaction is open.
+ * Sends what a message has published: into its own transaction, or when no transaction is open.
  * @param {Message} message
- * @param {boolean} mayJoin allows the message's own transaction
  */
-function flushSafely(message, mayJoin) {
-  if (open.size === 0 || (mayJoin && owner === message && waiting !== message)) message.flush();
+function flushSafely(message) {
+  if (open.size === 0 || (owner === message && waiting !== message)) message.flush();
   else waiting = message;
 }
 

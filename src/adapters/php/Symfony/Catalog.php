@@ -15,14 +15,10 @@ use Symfony\Component\DependencyInjection\ServiceLocator;
  */
 final class Catalog
 {
-    /**
-     * @param list<string> $failureTransports
-     * @param list<string> $variables are the environment variables that the configuration reads.
-     */
+    /** @param list<string> $failureTransports */
     public function __construct(
         private readonly ServiceLocator $transports,
         public readonly array $failureTransports,
-        public readonly array $variables,
     ) {
     }
 

@@ -26,13 +26,10 @@ final class CommandLine
     /** @var list<string> Holds the script and its arguments. */
     public readonly array $script;
     public readonly string $directory;
-    /** @var list<string> Holds the names of the shell's variables, which the application may extend by putenv(). */
-    public readonly array $inherited;
 
     /** @param list<string> $words */
     public function __construct(array $words)
     {
-        $this->inherited = array_keys(getenv());
         // PWD keeps a symbolic link such as "current", which a deployment changes.
         $shown = (string) getenv('PWD');
         $this->directory = $shown !== '' && realpath($shown) === getcwd() ? $shown : (string) getcwd();

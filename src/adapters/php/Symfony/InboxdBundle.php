@@ -27,6 +27,5 @@ final class InboxdBundle extends Bundle
     {
         // ServicesPass must run after Messenger's compiler pass, which creates the buses.
         $container->addCompilerPass(new ServicesPass(), PassConfig::TYPE_BEFORE_OPTIMIZATION, -100);
-        $container->addCompilerPass(new VariablesPass(), PassConfig::TYPE_BEFORE_REMOVING);
     }
 }

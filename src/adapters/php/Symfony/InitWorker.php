@@ -13,9 +13,6 @@ namespace Inboxd\Symfony;
  */
 final class InitWorker
 {
-    private const VARIABLES = ['APP_ENV', 'APP_DEBUG', 'APP_CACHE_DIR', 'APP_BUILD_DIR', 'APP_LOG_DIR'];
-    private const RESERVED = '/^(INBOXD_.*|PG(HOST.*|PORT|USER|DATABASE|SERVICE)|DATABASE_URL)$/';
-
     private readonly CommandLine $usual;
     /** @var list<string> */
     private readonly array $names;
@@ -63,7 +60,7 @@ final class InitWorker
         foreach ($consumed as $name => $address) {
             foreach (array_intersect($address->queues, $onlyQueues ?? $address->queues) as $queue) {
                 $consumers[$queue] ??= self::consumer($queue, $address->argumentsOf($queue))
-                    + ['options' => $this->options((string) $name, $transports->catalog)];
+                    + ['options' => $this->options((string) $name)];
             }
         }
         if ($consumers === []) {
@@ -71,14 +68,25 @@ final class InitWorker
         }
         $description = ['database' => $transports->database->conninfo()] + Description::of($transports, $consumed);
         if ($transports->database->hidesSettings()) {
-            $this->notes[] = 'Warning: PDO does not reveal its DSN. Copy sslmode and its other parameters to conninfo.';
+            $this->notes[] = 'PDO does not reveal its DSN. Copy sslmode and its other parameters to conninfo.';
         }
         $this->advise($transports->catalog, array_keys($consumers), $description['queues']);
-        return ['inboxd' => 'application', 'consumers' => array_values($consumers), 'notes' => $this->notes]
-            + ['tls' => reset($consumed)->tls(), 'variables' => $this->usual->variables] + $description;
+        $url = $_SERVER['DATABASE_URL'] ?? $_ENV['DATABASE_URL'] ?? null; // A file .env may have set it.
+        return [
+            'inboxd' => 'application',
+            'consumers' => array_values($consumers),
+            'notes' => $this->notes,
+            'tls' => reset($consumed)->tls(),
+            'variables' => (object) ($this->usual->variables + array_filter(['DATABASE_URL' => $url])),
+            // src/ctl/init/choices.c reads these.
+            'one_process' => count($consumers) > 1
+                ? 'serves ' . count($consumers) . ' queues in one process, and prefers the first ones'
+                : null,
+            'unlimited' => 'handlers of Symfony',
+        ] + $description;
     }
 
-    /** @return array<string, Address> the worker's AMQP transports on the broker of the first one */
+    /** @return array<string, Address> the worker's transports */
     private function consumed(TransportFactory $transports): array
     {
         [$consumed, $broker] = [[], null];
@@ -87,12 +95,11 @@ final class InitWorker
             if ($address === null && $transports->catalog === null) {
                 throw new \LogicException("the receiver $name is not an AMQP transport from Standalone::transport()");
             } elseif ($address === null) {
-                $this->notes[] = "The transport $name is not AMQP. Keep running messenger:consume $name.";
+                throw new \LogicException("the transport $name is not AMQP: leave it to a worker of Symfony");
             } elseif ($address->broker !== ($broker ??= $address->broker)) {
-                $this->notes[] = "The transport $name is on another broker or virtual host. Run init for it alone.";
-            } else {
-                $consumed[$name] = $address;
+                throw new \LogicException("the transport $name is on another broker or virtual host: run init for it");
             }
+            $consumed[$name] = $address;
         }
         return $consumed;
     }
@@ -105,11 +112,8 @@ final class InitWorker
      */
     private static function consumer(string $queue, array $arguments): array
     {
-        $consumer = [
-            'queue' => $queue,
-            'on_missing_key' => 'process',
-            'workers' => 1,
-        ];
+        // The adapter checks the application's connection at its start, and any other keeps its own login.
+        $consumer = ['queue' => $queue, 'on_missing_key' => 'process', 'unprotected' => 'allow'];
         if (isset($arguments['x-dead-letter-exchange'])) {
             $key = $arguments['x-dead-letter-routing-key'] ?? null;
             $consumer['dead_letter'] = ['exchange' => $arguments['x-dead-letter-exchange']]
@@ -119,18 +123,14 @@ final class InitWorker
     }
 
     /** @return array<string, mixed> */
-    private function options(string $name, ?Catalog $catalog): array
+    private function options(string $name): array
     {
         $usual = $this->usual;
-        $needed = array_intersect([...self::VARIABLES, ...$catalog?->variables ?? []], $usual->inherited);
-        $variables = $usual->variables + array_intersect_key(getenv(), array_flip($needed));
-        $reserved = preg_grep(self::RESERVED, array_keys($variables));
         $hasBundle = class_exists(InboxdBundle::class, false);
-        return array_filter([
+        return [
             'command' => $hasBundle ? $usual->consuming($name) : [...$usual->php, ...$usual->script],
             'directory' => $usual->directory,
-            'environment' => array_diff_key($variables, array_flip($reserved)),
-        ]);
+        ];
     }
 
     /**
@@ -142,12 +142,8 @@ final class InitWorker
         $others = implode(', ', array_diff($queues, $consumed));
         array_push($this->notes, ...array_keys(array_filter([
             'Set workers to the number of processes that you run today.' => true,
-            'The queues are consumed in parallel: their order in the command is ignored.' => count($consumed) > 1,
             "The command does not consume these queues, so they get no consumer: $others." => $others !== '',
-            "Set doctrine.dbal.url to '%env(resolve:DATABASE_URL)%': inboxd passes its connection in that variable."
-                => $catalog !== null && !in_array('DATABASE_URL', $catalog->variables, true),
-            'Let the script connect by DATABASE_URL or PGHOST, and add its other variables to options.environment.'
-                => $catalog === null,
+            'Let the script connect by DATABASE_URL or PGHOST.' => $catalog === null,
             Description::versionWarning() . '.' => Description::versionWarning() !== null,
         ])));
     }

@@ -23,6 +23,7 @@ final class MessageId
     private static ?Message $cause = null;
     /** @var array<string, int> */
     private static array $counts = [];
+    private static ?string $derived = null;
 
     /** Returns what a message and all its retries have in common. A hash of the body replaces a missing id. */
     public static function original(Message $message): string
@@ -49,6 +50,16 @@ final class MessageId
         }
         $kind = $envelope->getMessage()::class . " $transport " . $envelope->last(AmqpStamp::class)?->getRoutingKey();
         $number = self::$counts[$kind] = (self::$counts[$kind] ?? 0) + 1;
-        return $cause->idempotencyKey === null ? null : md5("$cause->idempotencyKey $kind $number");
+        return self::$derived = $cause->idempotencyKey === null ? null : md5("$cause->idempotencyKey $kind $number");
+    }
+
+    /**
+     * Returns the properties that inboxd takes where a derived id would drop the message.
+     *
+     * @return array<string, string>
+     */
+    public static function spareFor(int|string|null $id): array
+    {
+        return $id !== null && $id === self::$derived ? ['message_id' => bin2hex(random_bytes(16))] : [];
     }
 }

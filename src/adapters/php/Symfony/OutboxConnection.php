@@ -85,6 +85,7 @@ final class OutboxConnection extends Connection
             $headers,
             $properties + ['timestamp' => time(), 'content_type' => 'text/plain'],
             $delayInMs / 1000,
+            afterRollback: MessageId::spareFor($properties['message_id'] ?? null),
         );
     }
 }

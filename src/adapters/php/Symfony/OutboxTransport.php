@@ -80,7 +80,7 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
         $channel = Channel::open();
         $message = $channel->message();
         $isNew = $envelope->last(AmqpReceivedStamp::class) === null;
-        // If such a message were rolled back or dropped as a duplicate, its lock would suppress later dispatches.
+        // If such a message were lost in a crash, or dropped as a duplicate, its lock would suppress later dispatches.
         $holdsLock = $isNew && $envelope->last(DeduplicateStamp::class) !== null;
         if ($channel->hasRealCommits() && ($message === null || $holdsLock || $this->obstacle() !== null)) {
             return $this->own->send($envelope);

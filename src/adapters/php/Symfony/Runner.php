@@ -74,7 +74,7 @@ final class Runner
         ]);
         $description = empty($channel->consumer['describe']) ? null : Description::of($this->transports, [$address]);
         $this->isReady = true;
-        $channel->ready(implode('; ', $warnings), $description);
+        $channel->ready(implode('; ', $warnings), $description, isFramework: true);
     }
 
     /**

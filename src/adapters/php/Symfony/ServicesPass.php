@@ -73,7 +73,7 @@ final class ServicesPass implements CompilerPassInterface
             }
         }
         $container->register('inboxd.catalog', Catalog::class)
-            ->setArguments([ServiceLocatorTagPass::register($container, $transports), $failures, []]);
+            ->setArguments([ServiceLocatorTagPass::register($container, $transports), $failures]);
     }
 
     /** @return list<string> */

@@ -101,6 +101,13 @@ def read() -> bytes | None:
     return line if line.endswith(b"\n") else None
 
 
+def acknowledge() -> None:
+    """Returns when inboxd has recorded that the running message must not run again after an interruption."""
+    send({"inboxd": "acknowledge", "wait": True})
+    if read() is None:
+        os._exit(os.EX_TEMPFAIL)
+
+
 def receive() -> dict[str, Any] | None:
     line = read()
     return None if line is None else dict(json.loads(line))

@@ -89,8 +89,11 @@ class Message:
         are AMQP's, with `headers` among them.  With `mandatory=False` the message needs no subscriber.
         Under `commit: real` the message joins the open transaction if that has written, and otherwise is sent at once.
         """
+        self.send(envelope(routing_key, body, exchange=exchange, delay=delay, order_key=order_key, **properties))
+
+    def send(self, outgoing: dict[str, Any]) -> None:
+        """Publishes a message that has the form of the protocol."""
         self._must_run("publish")
-        outgoing = envelope(routing_key, body, exchange=exchange, delay=delay, order_key=order_key, **properties)
         if not self.has_real_commits:
             self.outgoing.append(outgoing)
             return

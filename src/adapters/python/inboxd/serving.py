@@ -6,6 +6,8 @@ import inspect
 import json
 import sys
 import traceback
+from concurrent.futures import Future
+from types import AsyncGeneratorType, GeneratorType
 from typing import Any, Callable
 
 from . import channel
@@ -52,10 +54,21 @@ def _leads_through(connection: Any) -> bool:
     return list(row.values() if isinstance(row, dict) else row) == [1]
 
 
+def _finished(value: object) -> object:
+    if isinstance(value, Future):
+        return _finished(value.result())
+    if isinstance(value, (list, tuple)):
+        return [_finished(each) for each in value]
+    if inspect.isawaitable(value) or isinstance(value, (GeneratorType, AsyncGeneratorType, map, filter)):
+        raise Reject(f"the callback has returned a {type(value).__name__}, whose work has not run: finish it in the "
+                     "callback, as by run_until_complete")
+    return value
+
+
 def _attempt(work: Callable[[Message], object], message: Message, connection: Any, has_result: bool) -> dict[str, Any]:
     message.outgoing = []
     try:
-        value = work(message)
+        value = _finished(work(message))
         answer: dict[str, Any] = {"outcome": "done", "publish": message.outgoing}
         if has_result and value is not None:
             answer["result"] = json.loads(json.dumps(value, allow_nan=False))
@@ -92,7 +105,7 @@ def _run_hooks(message: Message) -> None:
     """Runs all after-commit hooks, even if some of them fail."""
     while message.hooks:
         try:
-            message.hooks.pop(0)()
+            _finished(message.hooks.pop(0)())
         except Exception as error:
             traceback.print_exc()
             message.warning = f"an after-commit hook has raised {type(error).__name__}: see the log"

@@ -17,6 +17,7 @@ print TEXT              prints a line in the language's usual way, and then half
 hook STEP...            registers the steps as an after-commit hook
 first STEP...           runs the steps only in the first attempt
 batched STEP...         runs the steps only if the message is in a batch
+unfinished              is the last step, and returns a generator
 return VALUE            is the last step, and returns the value
 reject REASON [TIMES]   raises Reject, and repeats the reason so many times
 retry REASON SECONDS, throw REASON, exit CODE
@@ -103,6 +104,7 @@ CASES = {
     "an object as the result": Case(["return", {"a": 1}], result=Like(r'^{"a": ?1}$')),
     "zero as the result": Case(["return", 0], result="0"),
     "reject": Case(*WORK, ["reject", "never"], parked=("failed", Like("never$"), None), real=KEPT),
+    "work that has not run": Case(*WORK, ["unfinished"], parked=("failed", Like("(?i)generator"), None), real=KEPT),
     "a long reason": Case(["reject", "x" * 1000, 2000], parked=("failed", Like("^xxx"), None)),
     "retry": Case(*WORK, ["retry", "later", None], parked=("waiting", Like("later$"), 1), real=KEPT),
     "retry with a delay": Case(["retry", "later", 3 * 3600], parked=("waiting", "later", 3)),

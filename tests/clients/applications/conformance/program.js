@@ -54,6 +54,7 @@ async function run(message, steps) {
   };
   for (const [name, ...parameters] of steps) {
     if (name === 'return') return parameters[0];
+    if (name === 'unfinished') return (function* () { yield; })();
     await actions[name](...parameters);
   }
 }

@@ -72,6 +72,9 @@ function run(PDO $db, Message $message, ?Message $previous, array $steps): mixed
         if ($step[0] === 'return') {
             return $step[1];
         }
+        if ($step[0] === 'unfinished') {
+            return (fn () => yield)();
+        }
         $actions[$step[0]](...array_slice($step, 1));
     }
     return null;

@@ -53,6 +53,8 @@ def run(message, steps):
     for name, *arguments in steps:
         if name == "return":
             return arguments[0]
+        if name == "unfinished":
+            return (each for each in steps)
         actions[name](*arguments)
 
 

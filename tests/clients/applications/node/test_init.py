@@ -20,8 +20,8 @@ class Move(Case):
         self.stage.environment.update(PORT=str(self.port), UNRELATED="a secret")
         del self.stage.environment["DATABASE_URL"]
 
-    def init(self, *command, status=0):
-        return harness.run([self.stage.build.inboxctl, "init", "nestjs", "--", *command], status,
+    def init(self, *command, status=0, options=("--processes=1", "--timeout=15m")):
+        return harness.run([self.stage.build.inboxctl, "init", "nestjs", *options, "--", *command], status,
                            env=self.stage.environment, cwd=self.stage.directory)
 
     def queues(self):
@@ -34,7 +34,7 @@ class Move(Case):
         config = yaml.safe_load(text)
         self.assertIn("--no-consume", text)
         self.assertEqual(config["consumers"]["second"]["options"]["environment"].keys() &
-                         {"A", "DIRECT_URL", "UNRELATED", "PATH"}, {"A", "DIRECT_URL", "PATH"})
+                         {"A", "DIRECT_URL", "UNRELATED", "PATH", "HOME"}, {"A", "DIRECT_URL", "UNRELATED", "PATH"})
         self.assertEqual(config["consumers"]["first"]["unprotected"], "allow")
         self.assertEqual(config["consumers"]["first"]["fingerprint"], ["json:/pattern", "json:/data"])
         self.assertEqual(stage.count("mails"), 0)
@@ -48,8 +48,6 @@ class Move(Case):
         self.assertEqual(browser.getresponse().status, 200)
         (_, properties, body), = stage.take("first")
 
-        for each in config["consumers"].values():
-            each["workers"] = 1
         stage.configure(config)
         stage.ctl("migrate")
         del stage.environment["DIRECT_URL"]
@@ -72,16 +70,36 @@ class Move(Case):
         for ssl, expected in [
                 ("connectionString: 'postgres://h/d?sslmode=verify-full&sslrootcert=ca.pem'", r"full \S+=/.*/ca.pem"),
                 ("ssl: true", "verify-full sslrootcert=/"), ("ssl: {rejectUnauthorized: false}", "sslmode=require "),
-                ("ssl: {ca: 'a text', servername: 'x'}", "verify-full .*lacks your servername.*save the TLS option")]:
+                ("ssl: {ca: 'a text'}", "verify-full .*Save the TLS option"), ("ssl: {crl: 'x'}", "with your crl")]:
             code = f"""const login = require('{ADAPTER}/lib/login.js'), notes = [];
                 login.watchCertificates();
                 const client = new (require('module').createRequire('{self.main}')('pg').Client)({{{ssl}}});
                 console.log(login.conninfoOf(client, notes), notes.join())"""
-            self.assertRegex(self.stage.run("node", "-e", code, cwd=self.stage.directory).stdout, expected)
+            self.assertRegex(self.stage.run("node", "-e", code, cwd=self.stage.directory, check=False).stdout, expected)
 
-    def test_a_prefetch_count_that_is_not_copied_gets_a_comment(self):
-        text = self.init("node", self.main).stdout.replace("\n# ", " ")
-        self.assertRegex(text, "second has prefetchCount 10.* 4 messages")
+    def test_one_message_asks_for_all_choices(self):
+        done = self.init("node", self.main, status=64, options=())
+        self.assertRegex(done.stderr, "(?s)several messages at once.*the queue second, HTTP.*--processes N.*no time limit")
+        self.assertEqual((done.stdout, done.stderr.splitlines()[-1]),
+                         ("", f"  inboxctl init nestjs --one-at-a-time --timeout 15m -- node {self.main}"))
+
+    def test_a_redirect_without_a_user_leads_one_and_fails_on_a_second(self):
+        stage = self.stage
+        url = stage.environment["DIRECT_URL"]
+        code = f"""process.argv[1] = '{self.main}';
+            require('{ADAPTER}/lib/redirect.js').redirectDatabase(process.env.LOGIN);
+            const pg = require('module').createRequire('{self.main}')('pg');
+            (async () => {{ for (const url of process.env.URLS.split(' ')) {{
+              const client = new pg.Client(url); await client.connect();
+              console.log((await client.query('SELECT current_user AS u')).rows[0].u); await client.end(); }} }})()"""
+        led, second = stage.role("_led"), stage.role("_second")
+        variables = {"DATABASE_URL": url.replace(f"//{stage.name}:", f"//{led}:"),
+                     "URLS": f"{url} {url.replace(f'//{stage.name}:', f'//{second}:')}"}
+        address = url.partition("@")[2]
+        self.assertEqual(stage.run("node", "-e", code, LOGIN=f"{stage.name}@{address}", **variables).stdout.split(),
+                         [led, second])
+        self.assertRegex(stage.run("node", "-e", code, LOGIN=address, check=False, **variables).stdout,
+                         f"^{led}\n.*both log in")
 
     def test_the_queue_of_a_client_is_lost_as_by_a_restart_of_the_broker(self):
         stage = self.stage

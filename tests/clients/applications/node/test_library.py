@@ -26,6 +26,14 @@ class Library(Case):
         stage.wait_for(lambda: "publish was called after its message was done" in stage.log())
         self.assertEqual(stage.parked(), [])
 
+    def test_no_message_is_done_before_its_work_has_run(self):
+        stage = self.stage
+        stage.deploy(consumer("dist/cases/plain.js"))
+        self.send("", type="dropped")
+        stage.start()
+        stage.wait_for(lambda: stage.count("mails") != 0)
+        self.assertEqual(stage.count("mails"), 3)
+
     def test_outside_inboxd_one_line_says_how_to_run_it(self):
         for command in ["dist/cases/plain.js"], [LAUNCHER, "dist/shop/main.js"]:
             done = self.stage.run("node", *command, cwd=project(), check=False)

@@ -22,8 +22,8 @@ $transport = new Bridge\\Amqp\\Transport\\AmqpTransport(Bridge\\Amqp\\Transport\
 
 class Init(Case):
     def init(self, command, status=0, cwd=SHOP, **variables):
-        return harness.run([self.stage.build.inboxctl, "init", "symfony", "--", *command.split()], status, cwd=cwd,
-                           env=self.stage.environment | variables)
+        return harness.run([self.stage.build.inboxctl, "init", "symfony", "--one-at-a-time", "--timeout=15m", "--",
+                            *command.split()], status, cwd=cwd, env=self.stage.environment | variables)
 
     def adopt(self, printed, **changes):
         config = yaml.safe_load(printed)
@@ -67,14 +67,16 @@ class Init(Case):
 
     def test_each_queue_gets_a_command_with_the_usual_options(self):
         printed = self.init("env APP_ENV=trial php -d memory_limit=1G ./bin/console messenger:consume json --limit 10 "
-                            "failed topic elsewhere --sleep 5 -m128M").stdout
+                            "topic --sleep 5 -m128M").stdout
         consumers = yaml.safe_load(printed)["consumers"].values()
         self.assertEqual({each["queue"]: " ".join(each["options"]["command"][1:]) for each in consumers}, {
             self.stage.queue + suffix: f"-d memory_limit=1G {CONSOLE} inboxd:consume {transport} --limit 10 -m128M"
             for suffix, transport in [("", "json"), (".topic", "topic")]})
         self.assertEqual({each["options"]["environment"]["APP_ENV"] for each in consumers}, {"trial"})
-        self.assertIn("failed is not AMQP", printed)
-        self.assertIn("elsewhere is on another broker", printed)
+        self.assertEqual({each["shared_limit"] for each in consumers}, {1})
+        for name, refusal in ("failed", "is not AMQP"), ("elsewhere", "is on another broker"):
+            self.assertIn(f"{name} {refusal}",
+                          self.init(f"bin/console messenger:consume json {name}", 78, APP_ENV="trial").stderr)
         self.assertFalse(Path(self.scratch("events")).exists())
         printed = self.init(f"symfony console messenger:consume json topic --queues={self.stage.queue}.topic",
                             APP_ENV="trial").stdout

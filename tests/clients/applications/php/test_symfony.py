@@ -41,8 +41,8 @@ class Trial(Case):
         super().setUp()
         self.stage.environment["APP_ENV"] = "trial"
 
-    def consume(self, transport, *steps, **variables):
-        self.stage.deploy(self.application.consumer(transport))
+    def consume(self, transport, *steps, options="", **variables):
+        self.stage.deploy(self.application.consumer(transport) + options)
         self.stage.run("php", CONSOLE, "trial:send", transport, *steps)
         self.stage.start(**variables)
 
@@ -138,7 +138,7 @@ class Trial(Case):
     def test_the_event_after_the_acknowledgement_follows_the_real_commit(self):
         # The listener's events are compiled into the container.
         self.stage.environment.update(OBSERVER=self.stage.conninfo(), APP_CACHE_DIR=self.scratch("cache"))
-        self.consume("retrying", "one", "two")
+        self.consume("retrying", "one", "two", options="unprotected: allow\n")
         self.stage.wait_for(lambda: len(self.events("running")) == 2)
         self.assertEqual([event["visible"] for event in self.events("handled")], [0, 1])
         self.assertEqual([event["visible"] for event in self.events("running")], [1, 2])

@@ -10,6 +10,7 @@ from real_commits import RealCommits
 
 class Plain(RealCommits, unittest.TestCase):
     hook_rows = ["hook", "end", "saw 1"]
+    sent_words = ["kept", "outside"]
 
     def consumer(self):
         return "outbox: true\n" + program("steps_plain.py")

@@ -17,22 +17,26 @@ class Moving(Case):
     def init(self, *command, status=0):
         return self.stage.ctl("init", "celery", "--", *command, cwd=HERE, status=status)
 
+    def ask(self, *arguments, status=64):
+        return self.init(PYTHON, "-m", "celery", "-Ashop", "worker", *arguments, status=status).stderr
+
     def test_the_configuration_runs_without_the_users_variables(self):
         stage, script = self.stage, self.stage.directory / "celery"
         script.write_text(f"#!{PYTHON}\n")
         script.chmod(0o755)
         self.set(CELERY_TASK_ROUTES={"shop.tasks.mail": "mail"}, CELERY_TASK_TIME_LIMIT=1200,
                  CELERY_TASK_REJECT_ON_WORKER_LOST=True)
-        stage.environment["UNUSED"] = "private"
-        text = self.init("env", "URL_IN=DIRECT_URL", script, "--app=shop", "worker", "-c1", "-Ofair", "--purge").stdout
-        self.assertNotIn("UNUSED", text)
-        self.assertIn("up to 2 tasks run at once", text)
-        config = yaml.safe_load(text)
-        self.assertNotIn("interrupted", config["consumers"]["mail"])
-        for note in "reject_on_worker_lost", "Tasks are also routed to mail":
-            self.assertIn(note, text)
-        self.assertEqual([(each["queue"], each["handler_timeout"]) for each in config["consumers"].values()],
-                         [(stage.queue, "21m"), ("mail", "21m")])
+        stage.environment.update(READ_LATE="live", SSH_AUTH_SOCK="/of/the/login")
+        command = "env", "URL_IN=DIRECT_URL", script, "--app=shop", "worker", "-c2", "-Ofair"
+        text = stage.init("celery", *command, cwd=HERE)
+        self.assertEqual(list(yaml.safe_load(text)["consumers"]), [stage.queue])
+        self.assertIn("does not consume mail", text)
+        config = yaml.safe_load(stage.init("celery", *command, "-Q", f"{stage.queue},mail", cwd=HERE))
+        self.assertEqual(config["consumers"]["mail"]["options"]["environment"].keys() & {"READ_LATE", "SSH_AUTH_SOCK"},
+                         {"READ_LATE"})
+        self.assertEqual([(each["queue"], each["handler_timeout"], each["workers"], each["shared_limit"])
+                          for each in config["consumers"].values()], [(stage.queue, "21m", 2, 2), ("mail", "21m", 2, 2)])
+        self.assertEqual(config["broker"]["consumer_timeout"], "42m")
         self.app.publish(["a", "a", "b"])
         stage.environment = dict(os.environ)
         stage.configure(config)
@@ -42,9 +46,26 @@ class Moving(Case):
         stage.start()
         self.assertEqual(self.mails(2), ["a", "b"])
 
-    def test_init_says_when_it_lowers_the_concurrency(self):
-        for arguments in ["-c100"], ["-c100", "-Pthreads"]:
-            self.assertIn("instead of 100", self.init(PYTHON, "-m", "celery", "-Ashop", "worker", *arguments).stdout)
+    def test_init_asks_where_it_cannot_copy_the_worker(self):
+        for arguments, question in [(["-c100"], "has 100 processes"), (["-c9", "-Pthreads"], "9 tasks at once"),
+                                    (["-c1", "-Qa,b"], "serves 2 queues"), (["-c2"], "no time limit for tasks such as"),
+                                    (["-c2", "--time-limit=3600"], "consumer_timeout = 7320000")]:
+            self.assertIn(question, self.ask(*arguments))
+        self.assertEqual(self.ask("-c2", "--time-limit=60", status=0), "")
+
+    def test_init_refuses_what_no_choice_mends(self):
+        (self.stage.directory / "more.py").write_text("""
+import celery, kombu.common, os
+if os.environ["MORE"] == "broadcast":
+    celery.current_app.amqp.queues.add(kombu.common.Broadcast("all"))
+celery.signals.worker_ready.connect(lambda **_: 0, weak=False)""")
+        self.set(CELERY_IMPORTS=["more"])
+        for arguments, variables, refusal in [
+                (["--uid=65534"], {}, "cannot copy --uid"), (["--purge"], {}, "cannot copy --purge"),
+                ([], {"MORE": "broadcast"}, "Broadcast queue all"), (["-Psolo"], {}, "use the pool prefork"),
+                ([], {"URL_IN": "DIRECT_URL", "DATABASE_URL": "postgresql://a@b/c"}, "DATABASE_URL names a@b:5432/c")]:
+            self.stage.environment.update({"MORE": "", "PYTHONPATH": str(self.stage.directory), **variables})
+            self.assertIn(refusal, self.ask(*arguments, status=78))
 
     def test_init_names_what_is_wrong(self):
         for command, hint in [(["celery", "-A", "shop", "beat"], "command line of one worker"),
@@ -124,7 +145,7 @@ class Programs(Case):
                           "commit: real\nworkers: 3\n")
         return self.stage.start().wait_until_ready()
 
-    def test_each_worker_init_has_one_worker_shutdown(self):
+    def test_the_signals_of_the_start_and_of_the_end_come_once_as_in_celery(self):
         for more, count in ([], 1), (["worker_ready"], 3):
             file = self.stage.directory / f"signals{count}"
             names = ["worker_init", "worker_shutting_down", "worker_shutdown", *more]
@@ -132,9 +153,9 @@ class Programs(Case):
 for name in {names}:
     getattr(signals, name).connect(lambda signal, **_: print(signal.name, file=open({str(file)!r}, "a")), weak=False)
 """)
-            daemon.wait_for(lambda: file.read_text().count("worker_ready") == 3 * len(more))
+            daemon.wait_for(lambda: file.read_text().count("worker_ready") == len(more))
             daemon.stop()
-            self.assertCountEqual(file.read_text().split(), names * count)
+            self.assertCountEqual(file.read_text().split(), names + ["worker_init"] * (count - 1))
             self.assertEqual("cannot share" in daemon.log(), count == 3)
 
     def test_a_port_of_worker_init_is_open_after_a_restart(self):
@@ -181,7 +202,7 @@ def listen(sender, **_):
         self.stage.wait_for(lambda: not os.path.exists(f"/proc/{template}/cwd"))
 
     def test_a_task_that_has_stored_only_its_start_runs_again_after_a_kill(self):
-        self.use_django(CELERY_TASK_TRACK_STARTED=True)
+        self.use_django(CELERY_TASK_TRACK_STARTED=True, CELERY_TASK_ACKS_LATE=True)
         daemon = self.start_ready("commit: real\n")
         self.send("endless")
         started = "SELECT max(date_done) FROM django_celery_results_taskresult WHERE status = 'STARTED'"

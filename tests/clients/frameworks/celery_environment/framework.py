@@ -87,7 +87,7 @@ class Worker(Stage):
         if self.side == OWN:
             self.worker = self.spawn(*command, cwd=HERE)
         else:
-            self.proposal = self.ctl("init", "celery", "--", *command, cwd=HERE).stdout
+            self.proposal = self.init("celery", *command, cwd=HERE)
             config = yaml.safe_load(self.proposal)
             config["consumers"][self.queue].update(commit=self.side, retry={"immediate": 0, "delays": []},
                                                    breaker={"failures": 1000})

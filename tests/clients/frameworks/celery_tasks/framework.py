@@ -5,8 +5,9 @@ import os
 import subprocess
 from pathlib import Path
 
+import yaml
+
 import celery_versions
-import harness
 from comparison import AT_END, OWN, Difference, Framework
 from stage import PREFIX, Stage
 
@@ -43,12 +44,11 @@ def start_worker(stage, python, profile, side):
         worker, starts = stage.spawn(*command, cwd=HERE), stage.directory / "starts"
         worker.wait_for(lambda: starts.exists() and "worker_ready" in starts.read_text(), "its start")
         return
-    proposal = json.loads(harness.run([python, ADAPTER / "init.py", *command],
-                                      cwd=HERE, env=stage.environment).stdout)
+    proposal = yaml.safe_load(stage.init("celery", *command, cwd=HERE))
     (stage.directory / "starts").unlink()
-    stage.configure({"consumers": {each["queue"]: {
-        **each, "handler": "exec", "commit": side, "outbox": True, "retry": {"immediate": 1, "delays": []},
-        "options": {**each["options"], "long_running": True}} for each in proposal["consumers"]}})
+    for each in proposal["consumers"].values() if side == AT_END else ():
+        each.update(commit=side, retry={"immediate": 1, "delays": []})
+    stage.configure(proposal)
     stage.ctl("migrate")
     daemon = stage.start()
     daemon.wait_for(lambda: daemon.log().count("event=consuming") >= len(proposal["consumers"]), "its consumers")

@@ -8,6 +8,8 @@ import shutil
 import signal
 from pathlib import Path
 
+import yaml
+
 import harness
 from comparison import AT_END, OWN, REAL, Difference, Framework
 from stage import PREFIX, Stage
@@ -16,7 +18,6 @@ from .releases import RELEASES, install
 from .scenarios import FORMS
 
 ADAPTER = PREFIX / "share/nodejs/inboxd"
-LAUNCHER = ADAPTER / "bin/nestjs.js"
 SCENARIOS = {each.name: each for queues in FORMS.values() for scenarios in queues.values() for each in scenarios}
 
 
@@ -54,18 +55,18 @@ class Run(Stage):
     def start_worker(self):
         if self.side == OWN:
             return self.spawn("node", self.main, self.form)
-        consumer = {"handler": "exec", "commit": self.side, "outbox": True, "unprotected": "allow",
-                    "key": ["json:/data/name", "json:/data/number"], "on_missing_key": "process",
-                    "handler_timeout": "5m", "retry": {"immediate": 2, "delays": []},
-                    "options": {"long_running": True, "command": ["node", LAUNCHER, self.main, self.form]}}
-        self.configure({"consumers": {queue: {"queue": queue, **consumer} for queue in self.queues}})
+        config = yaml.safe_load(self.init("nestjs", "node", self.main, self.form, options=["--processes", "1"]))
+        (self.directory / "calls").write_text("")
+        for each in config["consumers"].values():  # The usual delays would take minutes.
+            each.update(commit=self.side, retry={"immediate": 2, "delays": []})
+        self.configure(config)
         self.ctl("migrate")
         return self.start()
 
     def send(self, queue, scenario):
         for number in range(scenario.messages):
             body = {"pattern": scenario.pattern or scenario.name, "data": {"name": scenario.name, "number": number}}
-            properties = {"message_id": scenario.name, "headers": {"tenant": 7}}
+            properties = {"message_id": f"{scenario.name} {number}", "headers": {"tenant": 7}}
             if "reply" in scenario.effects:
                 body["id"] = scenario.name
                 properties.update(reply_to="reply", correlation_id=scenario.name)

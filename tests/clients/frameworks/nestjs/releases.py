@@ -16,10 +16,11 @@ LIBRARIES = {"amqp-connection-manager": "4.1.15", "amqplib": "0.10.9", "pg": "8.
 AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
 
 
-def install(version):
+def install(version, more=None):
     """Returns the folder node_modules of a release."""
     others = {f"@nestjs/{name}": RELEASES[version] for name in ("common", "core", "platform-express")}
-    package = json.dumps({"private": True, "dependencies": {"@nestjs/microservices": version, **others, **LIBRARIES}})
+    wanted = {"@nestjs/microservices": version, **others, **LIBRARIES, **(more or {})}
+    package = json.dumps({"private": True, "dependencies": wanted})
 
     def make(directory):
         (directory / "package.json").write_text(package)

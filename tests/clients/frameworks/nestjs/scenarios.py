@@ -22,6 +22,7 @@ class Scenario:
 ROLLED_BACK = "Rolled back and retried"
 NO_DEAD_LETTER = "Rolled back and parked as failed, without a dead letter"
 AGAIN = "call:run call:run row:a"
+NOT_AGAIN = "parked as failed if it has committed or sent something"
 
 AUTO = [
     Scenario("plain", "row:a out:a"),
@@ -42,7 +43,7 @@ AUTO = [
     Scenario("new queue", "new:a"),
     Scenario("new exchange", "row:a"),
     Scenario("emit fails", "row:caught", at_end=("an `emit` that fails", "")),
-    Scenario("emit in a rollback", "out:a row:b", real=("The event is rolled back, too", "row:b")),
+    Scenario("emit in a rollback", "out:a row:b"),
     Scenario("emit beside a rollback", "out:a"),
     Scenario("emit beside the rollback of a job", "out:a"),
     Scenario("emit before a rollback", "out:a"),
@@ -74,11 +75,14 @@ MANUAL = [
     Scenario("late ack after an exception", "call:run", at_end=(ROLLED_BACK, "call:run " * 3)),
     Scenario("late nack", AGAIN),
     Scenario("withheld ack", AGAIN),
-    Scenario("withheld after a write", f"{AGAIN} row:b", at_end=(ROLLED_BACK, AGAIN)),
+    Scenario("withheld after a write", f"{AGAIN} row:b", real=(NOT_AGAIN, "call:run row:b"),
+             at_end=(ROLLED_BACK, AGAIN)),
     Scenario("withheld by a filter", AGAIN),
-    Scenario("withheld by an exception", f"{AGAIN} row:b", at_end=(ROLLED_BACK, AGAIN)),
-    Scenario("withheld by a request", f"{AGAIN} reply reply", at_end=(ROLLED_BACK, f"{AGAIN} reply")),
-    Scenario("withheld by a failed request", f"{AGAIN} reply reply",
+    Scenario("withheld by an exception", f"{AGAIN} row:b", real=(NOT_AGAIN, "call:run row:b"),
+             at_end=(ROLLED_BACK, AGAIN)),
+    Scenario("withheld by a request", f"{AGAIN} reply reply", real=(NOT_AGAIN, "call:run reply"),
+             at_end=(ROLLED_BACK, f"{AGAIN} reply")),
+    Scenario("withheld by a failed request", f"{AGAIN} reply reply", real=(NOT_AGAIN, "call:run reply"),
              at_end=("done even without `ack`", "call:run reply")),
     Scenario("requeue", AGAIN),
     Scenario("republishes", f"{AGAIN} call:run", at_end=("gets a new id", f"{AGAIN} call:run")),

@@ -5,6 +5,8 @@ import json
 import re
 from pathlib import Path
 
+import yaml
+
 import harness
 from comparison import AT_END, CACHE, OWN, REAL, Difference, Framework
 from php.application import ADAPTER
@@ -69,9 +71,7 @@ class Run(Stage):
     def start_inboxd(self):
         consumers = {}
         for each in self.described():
-            each.update({"handler": "exec", "commit": self.side, "outbox": True, "retry": {"delays": ["100ms"] * 3}})
-            each["handler_timeout"] = "15m"
-            each["options"]["long_running"] = True
+            each.update({"commit": self.side, "retry": {"delays": ["100ms"] * 3}})
             if self.side != AT_END:
                 each["interrupted"] = "retry"
             consumers[each["queue"]] = each
@@ -87,7 +87,7 @@ class Run(Stage):
 
     def described(self):
         for command in WORKERS:
-            yield from json.loads(self.run(self.php, f"{ADAPTER}/Symfony/init.php", *command).stdout)["consumers"]
+            yield from yaml.safe_load(self.init("symfony", self.php, *command))["consumers"].values()
 
     def supervise(self):
         for number, command in enumerate(WORKERS):
@@ -153,8 +153,6 @@ class Subject(Framework):
     page = "docs/symfony.md"
     versions = tuple(SUITES)
     differences = {
-        (REAL, "follow-up before a rollback"):
-            Difference("is rolled back with that transaction", lambda seen: len(seen["spy_out"]) == 1),
         (AT_END, "DeduplicateStamp and the rollback of another message"):
             Difference("The locks of a parked message stay", lambda seen: "spy_out" not in seen),
         **{(side, "retry without delay"): Difference("only to its own queue", is_retried_alone)

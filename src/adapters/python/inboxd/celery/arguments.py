@@ -17,6 +17,7 @@ def read(arguments: list[str]) -> argparse.Namespace:
                         choices=["rate_limit", "Request", "bootsteps", "events", "sharing"])
     parser.add_argument("--commit-failures", action="store_true",
                         help="keep what a failed task has committed, and do not park it")
+    parser.set_defaults(is_init=False)
     options, rest = parser.parse_known_args(arguments)
     options.celery = (["-A", options.app] if options.app else []) + ([] if "worker" in rest else ["worker"]) + rest
     return options

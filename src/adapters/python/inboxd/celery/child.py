@@ -60,7 +60,7 @@ class Child:
         if program.consumer.get("describe"):
             channel.send(description.for_check(program.app, program.consumer["queue"], search_path))
         warning = {"warning": "; ".join(program.warnings)} if program.warnings else {}
-        channel.send({"inboxd": "ready", "pid": program.pid, **warning})
+        channel.send({"inboxd": "ready", "pid": program.pid, "framework": True, **warning})
 
     def follow_settings(self) -> None:
         program = self.program

@@ -14,6 +14,7 @@ import click
 
 # inboxd manages the process, and a restart must not purge the queues.
 IGNORED = {"detach": False, "uid": None, "gid": None, "pidfile": None, "purge": False}
+REMEDIES = {False: "let that user run inboxd, as by User= of its service", True: "run celery purge where you need it"}
 
 
 def run(options: argparse.Namespace, start: Callable[[Any, dict[str, Any]], int]) -> None:
@@ -25,6 +26,10 @@ def run(options: argparse.Namespace, start: Callable[[Any, dict[str, Any]], int]
     usual = worker.callback
 
     def intercept(**given: Any) -> None:
+        if options.is_init and (unfit := [name for name in ("uid", "gid", "purge") if given.get(name)]):
+            sys.exit(f"inboxd cannot copy --{unfit[0]}: remove it, and {REMEDIES[unfit[0] == 'purge']}")
+        if os.geteuid() == 0 and given.get("uid") not in (None, "0", "root"):
+            sys.exit(f"tasks would run as root: remove --uid, and {REMEDIES[False]}")
         app = click.get_current_context().obj.app
         kind = app.Worker
         setattr(import_module("celery.apps.worker"), "check_privileges", lambda _: None)  # inboxd has chosen the user.

@@ -31,11 +31,10 @@ def interpreter_of(script: str) -> str:
 def main(words: list[str]) -> None:
     if len(words) == 1 or (len(words) == 3 and words[1] == "-c"):
         words = shlex.split(os.path.expandvars(words[-1]))
-    variables = {}
     while words and (os.path.basename(words[0]) in ("env", "exec") or re.match(r"\w+=", words[0])):
         name, is_variable, value = words.pop(0).partition("=")
         if is_variable:
-            variables[name] = os.environ[name] = value
+            os.environ[name] = value
     names = [os.path.basename(word) for word in words]
     if "celery" not in names or "worker" not in words or {"&&", ";", "&", "multi"} & set(words):
         sys.exit(USAGE)
@@ -49,8 +48,8 @@ def main(words: list[str]) -> None:
     else:
         sys.exit(f"init cannot tell what {words[0]} starts: name its Celery application with -A, and {USAGE}")
     paths = [os.path.abspath(each) for each in os.environ.get("PYTHONPATH", "").split(":") if each]
-    variables["PYTHONPATH"] = os.environ["PYTHONPATH"] = ":".join(dict.fromkeys([ADAPTER, *paths]))
-    os.execv(python[0], [*python, "-m", "inboxd.celery.proposal", json.dumps([tracer, variables]), *words[at + 1:]])
+    os.environ["PYTHONPATH"] = ":".join(dict.fromkeys([ADAPTER, *paths]))
+    os.execv(python[0], [*python, "-m", "inboxd.celery.proposal", json.dumps(tracer), *words[at + 1:]])
 
 
 if __name__ == "__main__":

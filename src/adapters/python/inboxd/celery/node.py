@@ -15,7 +15,7 @@ from celery.utils.log import get_logger
 from celery.worker import state
 from kombu.utils.imports import symbol_by_name
 
-from . import links, queues
+from . import links, queues, template
 from .program import Program
 
 REFUSED = {"add_consumer", "cancel_consumer", "pool_grow", "pool_shrink", "pool_restart", "autoscale", "shutdown"}
@@ -73,7 +73,11 @@ class Node:
             for _ in range(state.REVOKES_MAX if self.is_restart else 0):
                 consumer.connection.drain_events(timeout=0.02)
         self.save_settings()
-        signals.worker_ready.send(sender=consumer)
+        if self.program.is_leader:  # Celery's own worker sends it once for all its processes.
+            signals.worker_ready.send(sender=consumer)
+        elif template.is_used(signals.worker_ready):
+            for ending in template.ENDINGS:  # They would undo the leader's work.
+                ending.receivers.clear()
         get_logger("celery.apps.worker").info("%s ready.", self.program.node)
         consumer.pool.fork()
 

@@ -25,6 +25,10 @@ def consumed(app: Any) -> dict[str, Any]:
     return {each.name: each for each in sorted(found, key=lambda q: (q.name != app.conf.task_default_queue, q.name))}
 
 
+def broadcasts(app: Any) -> list[str]:
+    return [each.alias for each in app.amqp.queues.consume_from.values() if isinstance(each, Broadcast)]
+
+
 def declared(app: Any, name: str) -> list[Any]:
     """Returns the queues that the program of a queue declares.  A broadcast queue is left to its own consumer."""
     known = app.amqp.queues

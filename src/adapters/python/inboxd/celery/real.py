@@ -28,6 +28,7 @@ TRACING = ("sentry-", "baggage", "traceparent", "tracestate", "x-datadog-", "new
 _has_returned = False
 _is_own = contextvars.ContextVar("is_own", default=False)
 _ordinals: dict[uuid.UUID, Iterator[int]] = collections.defaultdict(itertools.count)
+derived_task_ids: set[str] = set()
 
 
 def new_id(*content: object) -> str:
@@ -46,13 +47,13 @@ def new_id(*content: object) -> str:
 def is_aftermath() -> bool:
     """Returns whether a message is a retry or a replacement, or follows the return or failure of the task.
 
-    Such a message must not join the task's open transaction, which will be rolled back.
+    Such a message is sent with the answer, because it must not run before the task has ended.
     """
     return _is_own.get() or (_has_returned and threading.current_thread() is threading.main_thread())
 
 
 def has_other_threads() -> bool:
-    """Returns whether the open transaction may belong to another thread than the sender."""
+    """Returns whether the open transaction may belong to another thread."""
     return any(not each.daemon and each is not threading.current_thread() for each in threading.enumerate())
 
 
@@ -69,6 +70,7 @@ def begin_task(has_returned: bool) -> None:
     global _has_returned
     _has_returned = has_returned
     _ordinals.clear()
+    derived_task_ids.clear()
 
 
 def _noting_return(call: Callable[..., Any]) -> Callable[..., Any]:
@@ -104,6 +106,7 @@ def install() -> None:
             headers = {key: value for key, value in (options.get("headers") or {}).items()
                        if not key.startswith(TRACING)}
             options["task_id"] = new_id(name, args, kwargs, headers, *(str(options.get(each)) for each in TELLING))
+            derived_task_ids.add(options["task_id"])
         # Celery passes parent_id when it sends a link, an errback or the next task of a chain.
         call = _as_own(send_task) if options.get("parent_id") else send_task
         return call(app, name, args, kwargs, *more, **options)

@@ -146,16 +146,21 @@ class Sending:
             given["mandatory"] = False
         headers = {name: value for name, value in headers.items() if name not in NOT_COPIED}
         _add_own_id(message, headers, body)
+        spare: dict[str, Any] = {}  # inboxd takes these ids where the derived ones would drop a message.
         if message.has_real_commits and "message_id" not in given:
             given["message_id"] = real.new_id(exchange, routing_key, given.get("type"), headers.get("id"))
+            spare["message_id"] = str(uuid.uuid4())
+        if headers.get("id") in real.derived_task_ids:
+            spare["headers"] = {OWN_ID: str(uuid.uuid4())}
         given.update(exchange=exchange or "", priority=priority, content_type=content_type,
                      content_encoding=content_encoding, headers=headers)
-        if message.has_real_commits and real.is_aftermath():
-            message.outgoing.append(envelope(routing_key, body, **given))
-        elif message.has_real_commits and real.has_other_threads():
-            return real.publish_alone(message, [envelope(routing_key, body, **given)])
+        outgoing = envelope(routing_key, body, **given)
+        if not message.has_real_commits:
+            message.send(outgoing)
+        elif real.is_aftermath():
+            message.outgoing.append(outgoing)
         else:
-            message.publish(routing_key, body, **given)
+            message.send({**outgoing, "after_rollback": spare})
         return True
 
     def hold_behind_hooks(self, message: Message) -> None:

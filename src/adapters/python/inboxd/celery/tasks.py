@@ -193,6 +193,8 @@ class Tasks:
         self.count += 1
         self.program.board.start_task(args[0], timeout or self.worker.time_limit)
         accept_callback(os.getpid(), time.monotonic())
+        if self.delivery.is_acknowledged and running.has_real_commits():
+            channel.acknowledge()
         if soft := soft_timeout or self.worker.soft_time_limit:
             before = signal.signal(signal.SIGALRM, interrupt)
             signal.setitimer(signal.ITIMER_REAL, soft)

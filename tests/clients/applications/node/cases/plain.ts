@@ -15,6 +15,12 @@ serve(async message => {
   switch (message.properties.type) {
     case 'echo':
       return message.publish(next, message.body, { headers: message.headers });
+    case 'dropped':
+      return ['first', 'second'].forEach(async step => {
+        await fetch('data:,', { method: 'POST', body: step, signal: AbortSignal.timeout(600000) });
+        await sleep(100);
+        await db.query('INSERT INTO mails VALUES ($1)', { bind: [step] });
+      });
     case 'late':
       sleep(100).then(() => message.publish(next, '')).catch(() => console.log('too late'));
   }
