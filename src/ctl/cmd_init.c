@@ -43,7 +43,8 @@ static char *find_script(const struct ctl *ctl, const struct framework *f)
 	AUTO(free) char *installed = xasprintf("%s/../share/%s/%s", here, f->installed, f->script);
 	AUTO(free) char *in_source =
 		xasprintf("%s/../../src/adapters/%s/%s", here, f->in_source, f->script);
-	char *path = realpath(access(installed, R_OK) == 0 ? installed : in_source, NULL);
+	const char *script = access(installed, R_OK) == 0 ? installed : in_source;
+	char *path = realpath(script, NULL);
 	if (path == NULL)
 		ctl_fail(ctl, EX_UNAVAILABLE, "the adapter %s is missing: reinstall inboxd",
 			installed);

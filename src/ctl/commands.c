@@ -87,7 +87,7 @@ static int run(struct ctl *ctl, int argc, char **argv)
 	/* An option of another verb is an error: `discard --all --limit 1` would discard all. */
 	for (size_t i = 0; i < ctl->command->n_options; i++) {
 		const struct ctl_option *o = &ctl->command->options[i];
-		if ((ctl->given & 1u << i) != 0 && o->verbs != NULL &&
+		if ((ctl->given & 1u << i) != 0 && o->verbs != NULL && verb->name != NULL &&
 			strstr(o->verbs, verb->name) == NULL)
 			ctl_fail(ctl, EX_USAGE, "--%s is not for %s", o->name, verb->name);
 	}

@@ -78,10 +78,10 @@ static bool decide(struct supervisor *s, const struct config_database *database,
 	AUTO(free) struct claimant *all = xcalloc(n + 1, sizeof *all);
 	n = 0;
 	DL_FOREACH (s->units, u) {
-		f.occasional += !unit_consumes(u) && u->database != NULL &&
-			u->state == UNIT_RUNNING && strcmp(u->database, database->name) == 0;
-		if (!u->has_handlers || strcmp(u->database, database->name) != 0 ||
-			is_waiting(s, u))
+		if (u->database == NULL || strcmp(u->database, database->name) != 0)
+			continue;
+		f.occasional += !unit_consumes(u) && u->state == UNIT_RUNNING;
+		if (!u->has_handlers || is_waiting(s, u))
 			continue;
 		all[n] = claimant_of(u, b->budget.round_ms, &f.is_logging_in);
 		if (u->state == UNIT_RUNNING)

@@ -194,7 +194,8 @@ enum rc init_variables_find(struct init_variables *s, struct json application, s
 		s->has_other_database = has_other_database(all);
 	}
 	PQconninfoFree(all);
-	if (getenv("DATABASE_URL") != NULL)
-		copy_form_of_url(s, getenv("DATABASE_URL"));
+	const char *url = getenv("DATABASE_URL");
+	if (url != NULL)
+		copy_form_of_url(s, url);
 	return copy_variables(s, err);
 }

@@ -9,7 +9,7 @@
 
 struct init_variables {
 	struct buf conninfo; /* Has also what libpq would take from variables and from the home. */
-	struct dict variables;   /* These go to options.environment. */
+	struct dict variables;             /* These go to options.environment. */
 	char *url_scheme, *url_parameters; /* Are the options of exec; each may be NULL. */
 	bool has_service;
 	bool has_other_database; /* libpq's variables name another database than `conninfo`. */

@@ -23,10 +23,10 @@ struct answer {
 	enum line_kind kind;
 	uint64_t protocol; /* Only LINE_HELLO sets `protocol` and is_concurrent. */
 	bool is_concurrent;
-	uint64_t pid; /* LINE_READY may name the process that does the work. */
+	uint64_t pid;      /* LINE_READY may name the process that does the work. */
 	bool is_framework; /* Only LINE_READY sets this. */
-	bool is_on;   /* Only LINE_REPEATABLE sets this. */
-	bool waits;   /* The program waits for a reply to LINE_ACKNOWLEDGE. */
+	bool is_on;        /* Only LINE_REPEATABLE sets this. */
+	bool waits;        /* The program waits for a reply to LINE_ACKNOWLEDGE. */
 
 	int32_t result;      /* Holds a result code of inboxd/handler.h, or a RESULT_… code. */
 	const char *invalid; /* Says why the answer is invalid; `result` is then INBOXD_RETRY. */

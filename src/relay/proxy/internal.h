@@ -125,7 +125,7 @@ struct link {
 	bool is_wrapped; /* The proxy has put BEGIN in front of a Query, and will commit it. */
 	struct buf next_query; /* See link_query_in_turn. */
 	enum owner next_owner;
-	struct buf tag;  /* Holds that Query's last CommandComplete until the commit. */
+	struct buf tag; /* Holds that Query's last CommandComplete until the commit. */
 
 	char state; /* Holds 'I', 'T' or 'E', as in ReadyForQuery. */
 	struct {

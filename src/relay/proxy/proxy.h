@@ -73,10 +73,10 @@ bool proxy_is_quiet(const struct proxy *p);
 enum { PROXY_CANCEL_MS = 50 }; /* Delays the cancellation of a failed program's statements. */
 
 struct proxy_ending {
-	bool is_good;      /* The program has reported success. */
-	bool has_exited;   /* So all its connections are closed. */
+	bool is_good;        /* The program has reported success. */
+	bool has_exited;     /* So all its connections are closed. */
 	bool trusts_program; /* A transaction that has failed or was closed is its own affair. */
-	uint64_t until_ms; /* Statements that still run then are cancelled. */
+	uint64_t until_ms;   /* Statements that still run then are cancelled. */
 	/* Waits for the caller's descriptors, and serves them.  Returns false to give up. */
 	bool (*move)(void *arg, uint64_t until_ms);
 

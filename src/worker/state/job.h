@@ -103,7 +103,7 @@ struct job {
 	int64_t revision; /* The idempotency key's revision is 0, except for a correction. */
 	uint64_t wait_ms; /* the time until the lease that blocks the key expires */
 
-	struct review *review; /* NULL if no real commits can have preceded */
+	struct review *review;       /* NULL if no real commits can have preceded */
 	struct keyless_run *keyless; /* Is set between keyless_review and keyless_conclude. */
 
 	/* The members up to `span` describe the current attempt. */

@@ -83,7 +83,7 @@ struct waits {
 	struct job **rest, **frame_end;
 
 	struct observer observer; /* Is used only where no daemon runs one. */
-	bool expects_lock;      /* The last look of any handler has seen one. */
+	bool expects_lock;        /* The last look of any handler has seen one. */
 	struct known_holder {
 		char transaction[sizeof((struct db_sight *)NULL)->holder];
 		uint64_t since_ms;
@@ -211,14 +211,14 @@ struct worker {
 	struct buf committed;  /* Holds encoded messages that wait for resume or after_commit. */
 	uint32_t postponed;    /* Counts the messages that conflicts have postponed. */
 	uint32_t busy_retries; /* Counts busy retries; a completed attempt halves the count. */
-	uint64_t last_busy_due_ms; /* Says when the last of these is due again. */
-	uint64_t database_ms;      /* the last time that was read from the database's clock */
-	uint64_t origin_at_ms;     /* the earliest time to warn again of an unknown origin */
-	bool has_other_origins;    /* Its keys show that messages come by an exchange, too. */
-	uint64_t origins_at_ms;    /* Says when to look at the keys again. */
+	uint64_t last_busy_due_ms;   /* Says when the last of these is due again. */
+	uint64_t database_ms;        /* the last time that was read from the database's clock */
+	uint64_t origin_at_ms;       /* the earliest time to warn again of an unknown origin */
+	bool has_other_origins;      /* Its keys show that messages come by an exchange, too. */
+	uint64_t origins_at_ms;      /* Says when to look at the keys again. */
 	struct keyless_run *keyless; /* Lists the runs whose rows are still to be ended. */
-	uint64_t sweep_at_ms;      /* the earliest time for earlier_commits_sweep */
-	uint64_t count_at_ms;      /* the earliest time to count the parked messages again */
+	uint64_t sweep_at_ms;        /* the earliest time for earlier_commits_sweep */
+	uint64_t count_at_ms;        /* the earliest time to count the parked messages again */
 };
 
 /* Limits the messages of a batch that are listed as running, so that a batch has a fixed cost. */

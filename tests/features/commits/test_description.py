@@ -93,6 +93,7 @@ class Description(test_programs.Case):
             if command[:3] == ["psql", "-d", self.site.name]:
                 self.site.sql(command[-1].replace("TO inboxd", f"TO {self.role}"))
         self.site.sql("CREATE TABLE later (id serial)")
+        text = text.replace(" DESCRIPTION:", " COPIED:")
         self.site.config.write_text(text.replace(f"user={self.site.name}", f"user={self.role}") +
                                     f"handlers: {{directory: {self.site.build.handlers}}}\n")
         self.site.declare(*ODD)

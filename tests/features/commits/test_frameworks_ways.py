@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Tests what lets a program act as under a framework's worker: early acknowledgements, and sends that outlast a rollback."""
+"""Tests the ways of frameworks: early acknowledgements, and sends that outlast a rollback."""
 import itertools
 import os
 import random
@@ -39,13 +39,14 @@ class Acknowledged(test_programs.Case):
         for (ending, state), has_id in itertools.product([*endings.items(), ("retry", None)], (True, False)):
             with self.subTest(ending, has_id=has_id):
                 self.mails.write_text("")
-                self.site.publish("q", f"{self.mail}if attempt == 1: end({ending!r})", message_id=ending if has_id else None)
+                self.site.publish("q", f"{self.mail}if attempt == 1: end({ending!r})",
+                                  message_id=ending if has_id else None)
                 self.settle()
                 self.assertEqual((self.n_mails(), self.states()), (1, [state]) if state else (2, []))
                 self.assertEqual(self.site.count("messaging.parked_view WHERE committed_at IS NOT NULL"), 0)
                 self.site.sql("DELETE FROM messaging.parked")
-        self.daemon.wait_for(lambda: not self.site.count("messaging.keyless_run JOIN pg_stat_activity ON pid = backend"),
-                             "the end of the living worker's runs")
+        runs = "messaging.keyless_run JOIN pg_stat_activity ON pid = backend"
+        self.daemon.wait_for(lambda: not self.site.count(runs), "the end of the living worker's runs")
 
     def test_the_option_interrupted_runs_it_again(self):
         self.start(interrupted="retry")
@@ -82,7 +83,8 @@ class Acknowledged(test_programs.Case):
         self.assertTrue(self.daemon.reload())
         self.await_progress()
         first = self.daemon
-        self.daemon = self.site.start(config=self.site.configure(yaml.safe_load(self.site.config.read_text()), name="second"))
+        second = self.site.configure(yaml.safe_load(self.site.config.read_text()), name="second")
+        self.daemon = self.site.start(config=second)
         self.daemon.wait_for(lambda: "event=consuming" in self.daemon.log(), "the second daemon")
         first.stop()
         self.daemon.stop()
@@ -165,12 +167,14 @@ class Sends(test_programs.Case):
 
     def test_a_derived_id_is_neither_used_up_by_a_rollback_nor_given_to_other_content(self):
         self.start(role=self.role, outbox=True)
-        post = "write(); post({}, properties={{'message_id': key}}, after_rollback={{'message_id': key + str(attempt)}})\n"
+        post = ("write(); post({}, properties={{'message_id': key}}, "
+                "after_rollback={{'message_id': key + str(attempt)}})\n")
         again = "if attempt == 1: {}; end('retry')\ndb.commit()"
         self.handle(undone=POST + post.format("'x'") + again.format("db.rollback()"),
                     same=POST + post.format("'x'") + again.format("db.commit()"),
                     other=POST + post.format("str(attempt)") + again.format("db.commit()"))
-        self.assertCountEqual([each for _, each in self.sent()], ["undone1", "undone", "same", "same", "other", "other2"])
+        self.assertCountEqual([each for _, each in self.sent()],
+                              ["undone1", "undone", "same", "same", "other", "other2"])
 
 
 class SharedLimit(test_programs.Case):
@@ -186,7 +190,8 @@ class SharedLimit(test_programs.Case):
             self.site.publish(queue, "at = time.time(); time.sleep(0.05); commit(f'{at} {time.time()}')",
                               message_id=f"{queue} {number}")
         self.site.settle(self.daemon, *queues)
-        spans = [tuple(map(float, value.split())) for value, in self.site.sql("SELECT value FROM t WHERE key !~ 'free'")]
+        spans = [tuple(map(float, value.split()))
+                 for value, in self.site.sql("SELECT value FROM t WHERE key !~ 'free'")]
         self.assertEqual((len(spans), max(sum(a <= at < b for a, b in spans) for at, _ in spans)), (60, 2))
 
 
@@ -198,7 +203,8 @@ class FailedRetries(test_programs.Case):
             self.site.publish("q", f"commit(); {retries} == 2 and end('reject')",
                               headers={"id": key, "retries": retries, "task": task})
             self.settle()
-        for each in ("fails", 0), ("fails", 1), ("fails", 2), ("fails", 0), ("a", 0), ("a", 1), ("a", 0), ("a", 0, "ship"):
+        for each in [("fails", 0), ("fails", 1), ("fails", 2), ("fails", 0),
+                     ("a", 0), ("a", 1), ("a", 0), ("a", 0, "ship")]:
             send(*each)
         self.assertEqual(self.site.sql("SELECT key, state FROM messaging.parked_view ORDER BY id"),
                          [("fails, 2", "failed"), ("fails, 0", "mismatch"), ("a, 0", "mismatch")])

@@ -385,9 +385,10 @@ sql("CALL send()"); sql("DO $$BEGIN CALL send(); END$$"); sql("VACUUM t"); end('
     def test_a_job_writes_behind_a_pooler_in_session_mode(self):
         site = self.site
         administer(f"ALTER ROLE {site.name} SET default_transaction_read_only = on")
-        site.ctl("once", "--conninfo", site.start_pooler(mode="session"), "--consumer", "jobs", "--key", "k",
-                 "--commit",
-                 "real", "--", *PROGRAM, input="commit(); db.autocommit = True; sql('DISCARD ALL'); write()")
+        site.configure({"database": {"conninfo": site.start_pooler(mode="session"), "pool_mode": "session"}},
+                       text="consumers: {c: {queue: q, handler: sql, options: {statement: SELECT 1}}}")
+        site.ctl("once", "--consumer", "jobs", "--key", "k", "--commit", "real", "--", *PROGRAM,
+                 input="commit(); db.autocommit = True; sql('DISCARD ALL'); write()")
         self.assertEqual(self.fate("k"), ("done", ["1", "1"]))
 
 

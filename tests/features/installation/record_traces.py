@@ -9,21 +9,24 @@ import traces
 from harness import ROOT
 
 HEAD = """# SPDX-License-Identifier: MIT
-# Made by tests/features/installation/record_traces.py.  A line has a load, a fixed number of workers, their messages per
-# second, the mean number of those that wait for a lock, and the microseconds that some messages have taken.
+# Made by tests/features/installation/record_traces.py.  A line has a load, a fixed number of workers, their messages
+# per second, the mean number of those that wait for a lock, and the microseconds that some messages have taken.
 """
 LOCKED = "pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()"
-TIMES = """SELECT us FROM (SELECT at, (1e6 * extract(epoch FROM at - lag(at) OVER (PARTITION BY pid ORDER BY at)))::bigint
+TIMES = """SELECT us FROM (
+SELECT at, (1e6 * extract(epoch FROM at - lag(at) OVER (PARTITION BY pid ORDER BY at)))::bigint
 AS us FROM timed WHERE at > %s) t WHERE us IS NOT NULL ORDER BY at"""
 SAMPLES = 60
 
 
 class Record(test_installation.Case):
     def record(self, load, workers):
-        self.site.sql(f"DROP TABLE IF EXISTS account, timed; DROP FUNCTION IF EXISTS work, note CASCADE; {traces.LOADS[load]}; "
-                      "CREATE TABLE timed (pid integer DEFAULT pg_backend_pid(), at timestamptz DEFAULT clock_timestamp()); "
-                      "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO timed DEFAULT VALUES; "
-                      "RETURN NULL; END $$; CREATE TRIGGER work_done AFTER INSERT ON done FOR EACH ROW EXECUTE FUNCTION note()")
+        self.site.sql(f"DROP TABLE IF EXISTS account, timed; DROP FUNCTION IF EXISTS work, note CASCADE; "
+                      f"{traces.LOADS[load]}; CREATE TABLE timed "
+                      "(pid integer DEFAULT pg_backend_pid(), at timestamptz DEFAULT clock_timestamp()); "
+                      "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS "
+                      "$$ BEGIN INSERT INTO timed DEFAULT VALUES; RETURN NULL; END $$; "
+                      "CREATE TRIGGER work_done AFTER INSERT ON done FOR EACH ROW EXECUTE FUNCTION note()")
         self.configure({"q": {"workers": workers}})
         self.send("q", max(8000 - self.site.queued("q"), 0))
         daemon = self.site.start()
@@ -32,10 +35,11 @@ class Record(test_installation.Case):
         daemon.wait_for(lambda: locked.append(self.site.count(LOCKED)) or time.monotonic() > until and
                         len(self.site.sql(TIMES, since)) >= max(SAMPLES, 2 * workers), "enough messages")
         times = [us for us, in self.site.sql(TIMES, since)]
-        rate = self.site.value("SELECT count(*) / extract(epoch FROM now() - %s) FROM timed WHERE at > %s", since, since)
+        rate = self.site.value("SELECT count(*) / extract(epoch FROM now() - %s) FROM timed WHERE at > %s",
+                               since, since)
         daemon.kill()
-        self.site.sql("SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE application_name = 'inboxd q' "
-                      "AND datname = current_database()")
+        self.site.sql("SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity "
+                      "WHERE application_name = 'inboxd q' AND datname = current_database()")
         chosen = [times[i * len(times) // SAMPLES] for i in range(SAMPLES)]
         return f"{load} {workers} {rate:.2f} {statistics.mean(locked):.2f} {' '.join(map(str, chosen))}\n"
 

@@ -295,7 +295,8 @@ class Guest(Case):
         administer(f"GRANT {role} TO {self.site.name}")
         self.configure(retry={"immediate": 0, "delays": []})
         daemon = self.site.start().wait_until_ready()
-        application = self.enterContext(contextlib.closing(harness.connect(f"{self.conninfo} application_name=application")))
+        application = harness.connect(self.conninfo, application_name="application")
+        self.addCleanup(application.close)
         for statement in self.OWN:
             query(application, statement.format(role=role))
         before = sorted(query(application, look))
@@ -425,7 +426,8 @@ class Modes(Case):
 
     def test_a_setting_of_connect_query_is_refused_and_stays(self):
         self.site.sql("CREATE POLICY own ON t USING (n::text = current_setting('shop.tenant', true)); "
-                      "CREATE FUNCTION region() RETURNS text LANGUAGE sql AS $$ SELECT current_setting('shop.region') $$")
+                      "CREATE FUNCTION region() RETURNS text LANGUAGE sql AS "
+                      "$$ SELECT current_setting('shop.region') $$")
         for name, mode in itertools.product(("search_path", "shop.tenant", "shop.region"), ("transaction", "session")):
             with self.subTest(name, mode=mode):
                 self.behind(of_database=f"connect_query='SET {name} = shop'", pool_mode=mode, server_reset_query="")

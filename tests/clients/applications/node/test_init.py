@@ -79,7 +79,8 @@ class Move(Case):
 
     def test_one_message_asks_for_all_choices(self):
         done = self.init("node", self.main, status=64, options=())
-        self.assertRegex(done.stderr, "(?s)several messages at once.*the queue second, HTTP.*--processes N.*no time limit")
+        self.assertRegex(done.stderr,
+                         "(?s)several messages at once.*the queue second, HTTP.*--processes N.*no time limit")
         self.assertEqual((done.stdout, done.stderr.splitlines()[-1]),
                          ("", f"  inboxctl init nestjs --one-at-a-time --timeout 15m -- node {self.main}"))
 

@@ -35,7 +35,8 @@ class Moving(Case):
         self.assertEqual(config["consumers"]["mail"]["options"]["environment"].keys() & {"READ_LATE", "SSH_AUTH_SOCK"},
                          {"READ_LATE"})
         self.assertEqual([(each["queue"], each["handler_timeout"], each["workers"], each["shared_limit"])
-                          for each in config["consumers"].values()], [(stage.queue, "21m", 2, 2), ("mail", "21m", 2, 2)])
+                          for each in config["consumers"].values()],
+                         [(stage.queue, "21m", 2, 2), ("mail", "21m", 2, 2)])
         self.assertEqual(config["broker"]["consumer_timeout"], "42m")
         self.app.publish(["a", "a", "b"])
         stage.environment = dict(os.environ)

@@ -48,7 +48,8 @@ class Worker(Stage):
         self.queues = queues
         self.environment.update(variables, QUEUES=",".join(queues))
         if self.side != OWN:
-            self.configure({"broker": None, "database": None}, text=self.init(self.framework, *self.command(), cwd=HERE))
+            printed = self.init(self.framework, *self.command(), cwd=HERE)
+            self.configure({"broker": None, "database": None}, text=printed)
             self.notes_file.write_text("")
             self.environment = {**os.environ, "TMPDIR": os.environ["INBOXD_TEST_SHARED"]}
             self.ctl("migrate")
@@ -95,8 +96,8 @@ class Celery(Worker):
     framework = "celery"
 
     def command(self):
-        return [celery_versions.SYSTEM_PYTHON, "-m", "celery", "-A", "celery_app", "worker", "-Q", ",".join(self.queues),
-                "-c", self.environment.get("PROCESSES", "1"), "--without-mingle", "--without-gossip"]
+        return [celery_versions.SYSTEM_PYTHON, "-m", "celery", "-A", "celery_app", "worker", "--without-mingle",
+                "--without-gossip", "-Q", ",".join(self.queues), "-c", self.environment.get("PROCESSES", "1")]
 
     def encode(self, steps, key, has_id):
         return [[steps], {}, {}], {"headers": {"task": "run", "id": key, **({"retries": 0} if has_id else {})}}

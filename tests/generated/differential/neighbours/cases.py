@@ -174,7 +174,8 @@ class Case:
     parked_max: int = 10000
 
     def __post_init__(self):
-        self.options = {**MODES[self.mode], "breaker": {"pause": f"{self.pause_s}s"}, "parked": {"max": self.parked_max}}
+        self.options = {**MODES[self.mode], "breaker": {"pause": f"{self.pause_s}s"},
+                        "parked": {"max": self.parked_max}}
         self.workers = self.options.get("workers", 1)
         self.pace_s = self.pace_s or (PACE_S if self.mode == "four" else 0)
 
@@ -310,7 +311,8 @@ def outage(seed):
     """Returns a case in which bursts of any length fail, on one route or on two, and good messages follow each."""
     draw = random.Random(seed)
     has_calls = draw.random() < 0.5
-    lengths = [draw.randint(1, 40) for _ in range(draw.randint(3, 7))] + [draw.choice([150, 600, draw.randint(990, 1300)])]
+    lengths = [draw.randint(1, 40) for _ in range(draw.randint(3, 7))]
+    lengths.append(draw.choice([150, 600, draw.randint(990, 1300)]))
     rounds = []
     for count in draw.sample(lengths, len(lengths)):
         bursts = [violating("23503", count), raising("P0001", count)]

@@ -98,6 +98,7 @@ def shape(worker: Any, n_queues: int) -> dict[str, Any]:
     if pool != "prefork" and (steps or is_used(signals.worker_ready) or threading.active_count() > 1):
         sys.exit(f"in the pool {pool}, tasks share a process with worker_ready, bootsteps and threads, but inboxd "
                  "forks them: start that work in worker_process_init, and use the pool prefork")
+    together: str | None
     if pool != "prefork" and workers > 1:
         together = f"runs {workers} tasks at once in one process"
     elif workers == 1 and n_queues > 1:
@@ -126,8 +127,8 @@ def propose(worker: Any, program: dict[str, Any]) -> dict[str, Any]:
         program["command"] += ["--database", database.address(parameters)]
         line["database"] = conninfo(parameters)
     for name, queue in wanted.items():
-        consumer = {"queue": name, "key": KEY, "on_missing_key": "process", "not_before": "header:eta",
-                    "unprotected": "allow", "options": program}
+        consumer: dict[str, Any] = {"queue": name, "key": KEY, "on_missing_key": "process", "not_before": "header:eta",
+                                    "unprotected": "allow", "options": program}
         if queue.max_priority or "x-max-priority" in (queue.queue_arguments or {}) or worker.prefetch_multiplier == 1:
             consumer["prefetch_each"] = worker.prefetch_multiplier or 4
         line["consumers"].append(consumer)
