@@ -44,6 +44,7 @@ INSERT INTO cases (name, statement) VALUES
   ('publish_after_rollback',
     $$SELECT publish_after_rollback('{}', 0, '{"exchange": "", "routing_key": "q", "properties": {}}', '')$$),
   ('restore_lastval', $$SELECT restore_lastval(1)$$),
+  ('with_spare_ids', $$SELECT with_spare_ids('{}')$$),
   ('review_keyless_runs', $$SELECT review_keyless_runs(1, 0, 1000, '{h}', '{2}', '{1}', '{1}', 1)$$),
   ('code_of_write', $$SELECT code_of_write('effect'::regclass, 'insert', ' VALUES (1)')$$),
   ('code_run_by', $$SELECT code_run_by('INSERT INTO effect VALUES (1)', current_schemas(true))$$),

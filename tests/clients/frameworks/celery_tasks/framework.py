@@ -2,6 +2,7 @@
 """Runs the scenarios of project/ under Celery's prefork worker, and under the consumers that init proposes."""
 import json
 import os
+import socket
 import subprocess
 from pathlib import Path
 
@@ -44,7 +45,11 @@ def start_worker(stage, python, profile, side):
         worker, starts = stage.spawn(*command, cwd=HERE), stage.directory / "starts"
         worker.wait_for(lambda: starts.exists() and "worker_ready" in starts.read_text(), "its start")
         return
-    proposal = yaml.safe_load(stage.init("celery", *command, cwd=HERE))
+    queues = ["-Q", "celery,mail,fragile"] if profile == "routing" else []
+    proposal = yaml.safe_load(stage.init("celery", *command, *queues, cwd=HERE))
+    if profile == "routing":  # init leaves a Broadcast queue to the user.
+        consumers = proposal["consumers"]
+        consumers["everyone"] = {**consumers["celery"], "queue": f"bcast.everyone.{socket.gethostname()}"}
     (stage.directory / "starts").unlink()
     for each in proposal["consumers"].values() if side == AT_END else ():
         each.update(commit=side, retry={"immediate": 1, "delays": []})

@@ -115,7 +115,7 @@ def propose(worker: Any, program: dict[str, Any]) -> dict[str, Any]:
         sys.exit("the application has no tasks: name it with -A, as in: celery -A shop worker")
     if broadcasts := queues.broadcasts(app):
         sys.exit(f"each worker needs its own copy of the Broadcast queue {broadcasts[0]}, but daemons share their "
-                 f"queues: add -X {broadcasts[0]}, and leave that queue to a worker of Celery")
+                 "queues: name the others with -Q, and leave that one to a worker of Celery")
     description.check_broker(app)
     notes = [f"Note: {each}." for each in description.version_warnings()]
     wanted = queues.consumed(app)
