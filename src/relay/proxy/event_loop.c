@@ -134,7 +134,7 @@ static void run_link(struct proxy *p, struct link *l)
 	watch(&l->servers[!l->side], false);
 }
 
-static void run_links(struct proxy *p)
+void proxy_run_links(struct proxy *p)
 {
 	struct link *l, *next;
 	DL_FOREACH_SAFE (p->links, l, next) {
@@ -188,7 +188,7 @@ void proxy_move(struct proxy *p)
 	if (has_input && (p->cause != NULL || p->is_repeatable) && p->hooks.before_input != NULL)
 		p->hooks.before_input(p->hooks.arg);
 	p->is_moving = false;
-	run_links(p);
+	proxy_run_links(p);
 }
 
 /* An idle connection returns to its session at once, where notifications may arrive. */
@@ -200,7 +200,7 @@ void proxy_use_relay(struct proxy *p, bool is_on)
 		if (!is_on && l->side == SIDE_RELAY && l->state == 'I' && link_is_idle(l))
 			state_hand_over(l);
 	}
-	run_links(p);
+	proxy_run_links(p);
 }
 
 /* ---- the proxy ------------------------------------------------------------------------------- */
@@ -309,17 +309,6 @@ void link_await_answers(struct link *l, uint64_t until_ms)
 			bytes_str("the session has not answered"));
 }
 
-void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, enum joining how,
-	uint64_t until_ms)
-{
-	p->send_until_ms = until_ms;
-	sending_take(p, envelope, body, how);
-	p->n_published++;
-	p->report.has_executed = true;
-	if (!p->is_moving)
-		run_links(p);
-}
-
 void proxy_set_repeatable(struct proxy *p, bool is_on)
 {
 	p->is_repeatable = is_on;
@@ -385,7 +374,7 @@ void proxy_end(struct proxy *p, struct proxy_ending *e)
 	p->has_seen_outage = p->report.outage[0] != '\0' &&
 		(!is_good || strcmp(p->report.outage, RELAY_NO_CONNECTION_SQLSTATE) == 0);
 	set_attempt(p, NULL, NULL);
-	run_links(p);
+	proxy_run_links(p);
 	e->is_certain = !p->has_lost_answers;
 }
 

@@ -136,7 +136,7 @@ struct link {
 		bool is_older; /* The snapshot may be older than the attempt. */
 		bool has_mark;
 	} transaction;
-	struct { /* See sending.c. */
+	struct { /* See outbox.c. */
 		struct held *list;
 		enum {
 			HELD_WAITING,
@@ -240,9 +240,15 @@ void proxy_add_mark(const struct proxy *p, struct buf *sql, int backend);
 /* Commits statements in the proxy's own session.  A failure becomes the report's reason. */
 bool proxy_commit(struct proxy *p, const char *statements, const char *doing);
 
-/* ---- sending.c ------------------------------------------------------------------------------- */
+/* ---- outbox.c -------------------------------------------------------------------------------- */
 
-void sending_take(struct proxy *p, struct bytes envelope, struct bytes body, enum joining how);
+bool outbox_can_write(const struct link *l);
+/* Writes a message into the link's transaction. */
+void outbox_write(struct link *l, uint64_t number, struct bytes envelope, struct bytes body,
+	enum owner owner);
+/* Writes it in a transaction of its own, which leaves a mark. */
+void outbox_commit(struct proxy *p, struct bytes envelope, struct bytes body);
+void held_add(struct link *l, struct bytes envelope, struct bytes body);
 /* Writes the link's held messages into a transaction that is about to commit. */
 void held_before_commit(struct link *l);
 /* Sends them without the transaction. */
@@ -283,6 +289,10 @@ void link_cancel(struct link *l);
 /* Each takes what has arrived, as far as the link can go on. */
 void link_take_requests(struct link *l);
 void link_take_answers(struct link *l);
+
+/* ---- event_loop.c ---------------------------------------------------------------------------- */
+
+void proxy_run_links(struct proxy *p);
 /* Serves only the server, because the program's next statement must come behind a message. */
 void link_await_answers(struct link *l, uint64_t until_ms);
 
