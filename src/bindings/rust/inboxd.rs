@@ -139,7 +139,7 @@ pub mod abi {
         pub json_text: unsafe extern "C" fn(Call, *const Tree) -> Value,
         pub publish_value: unsafe extern "C" fn(Call, Text, Text, *const Tree, *const Tree) -> i32,
         pub set_result_value: unsafe extern "C" fn(Call, *const Tree) -> i32,
-        _from_waited: [usize; 3],
+        _from_waited: [usize; 5],
     }
 
     #[repr(C)]
