@@ -4,7 +4,8 @@
 -- `make schema` writes this file.  To change a table, add a migration.  See "The SQL" in docs/internals.md.
 
 CREATE SEQUENCE history_id;
-CREATE SEQUENCE last_value;
+CREATE SEQUENCE last_value MINVALUE -9223372036854775808 CYCLE;
+GRANT USAGE ON SEQUENCE last_value TO PUBLIC;
 CREATE SEQUENCE parked_token;
 
 -- what operators have done; never deleted by inboxd

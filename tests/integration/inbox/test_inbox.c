@@ -783,8 +783,7 @@ START_TEST(a_lock_is_seen_while_a_statement_is_described)
 	PQclear(PQexec(pg, prepare));
 	(void)admin("BEGIN; LOCK effect");
 	ck_assert_int_eq(PQsendDescribePrepared(pg, "p"), 1);
-	for (int i = 0; i < 1000 && x.n_locks == 0; i++)
-		(void)poll(NULL, 0, (int)interrupt_lock(&x, 1, false));
+	POLL_UNTIL((interrupt_lock(&x, 1, false), x.n_locks != 0), 20, 5);
 	ck_assert_int_eq(x.n_locks, 1);
 	(void)admin("COMMIT");
 	inbox_world_end();

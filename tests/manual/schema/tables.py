@@ -22,7 +22,10 @@ RELATIONS = """
     FROM pg_class c
     WHERE relnamespace = current_schema()::regnamespace AND relkind = 'r' ORDER BY relname COLLATE "C" """
 SEQUENCES = """
-    SELECT c.relname FROM pg_class c WHERE relnamespace = current_schema()::regnamespace AND relkind = 'S' AND
+    SELECT c.relname, concat(' MINVALUE ' || nullif(seqmin, 1), CASE WHEN seqcycle THEN ' CYCLE' END),
+      has_sequence_privilege('public', c.oid, 'USAGE')
+    FROM pg_class c JOIN pg_sequence ON seqrelid = c.oid
+    WHERE relnamespace = current_schema()::regnamespace AND
       NOT EXISTS (SELECT FROM pg_depend d WHERE d.objid = c.oid AND d.classid = c.tableoid AND d.deptype = 'i')
     ORDER BY 1"""
 COLUMNS = """
@@ -83,6 +86,10 @@ def table(site, above, oid, name, is_unlogged, options, has_full_identity, descr
         yield comment(text, above.get(part)) + statement(definition) + ";\n"
 
 
+def sequence(name, options, is_public):
+    return f"CREATE SEQUENCE {name}{options};\n" + (f"GRANT USAGE ON SEQUENCE {name} TO PUBLIC;\n" if is_public else "")
+
+
 def migrated_site():
     site = Site("schema")
     site.ctl("migrate", "--conninfo", site.conninfo())
@@ -92,7 +99,7 @@ def migrated_site():
 
 def describe(site):
     above = comments_of_migrations()
-    return "".join([HEAD, "\n", *(f"CREATE SEQUENCE {name};\n" for name, in site.sql(SEQUENCES)),
+    return "".join([HEAD, "\n", *(sequence(*row) for row in site.sql(SEQUENCES)),
                     *(part for row in site.sql(RELATIONS) for part in table(site, above, *row))])
 
 
