@@ -159,6 +159,7 @@ struct db_session_id db_session_id(const struct db_conn *c)
 		c->is_committing ? strtoll(c->gate_key, NULL, 10) : 0};
 }
 
+/* For NULL, pg_stat_get_activity returns all sessions.  A wait may have ended since the sample. */
 enum rc db_sample_sessions(struct db_conn *c, struct db_value backends, struct db_value marks,
 	struct db_result **ret, struct err *err)
 {
@@ -168,7 +169,7 @@ enum rc db_sample_sessions(struct db_conn *c, struct db_value backends, struct d
 		"SELECT place, CASE state WHEN 'active' THEN query END, wait_event_type, "
 		"wait_event, "
 		"CASE wait_event_type WHEN 'Lock' THEN (SELECT application_name FROM "
-		"pg_stat_get_activity((pg_blocking_pids(a.pid))[1]) LIMIT 1) END "
+		"pg_stat_get_activity(coalesce((pg_blocking_pids(a.pid))[1], 0))) END "
 		"FROM unnest($1::bigint[], $2::bigint[]) WITH ORDINALITY s (backend, mark, place), "
 		"coalesce(nullif(backend, 0), (SELECT pid FROM marked m WHERE m.mark = s.mark "
 		"LIMIT 1), 0) found (pid), pg_stat_get_activity(found.pid::integer) a "
