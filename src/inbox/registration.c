@@ -55,13 +55,16 @@ static bool needs_own_queue(const struct inbox *x)
 	return !x->consumer->stream && inbox_decides(x);
 }
 
-/* Under a new name, each copy of a finished message would run again. */
+/* Under a new name, each copy of a finished message would run again.  An old name, and a rename
+ * that a failover has lost, are left to register_entry, which has other advice. */
 static enum rc refuse_new_name(struct inbox *x, const struct inbox_origin *origin, struct err *err)
 {
 	static const char sql[] =
 		"SELECT name, is_certain FROM @.holder_of_keys($1, nullif($2, ''), "
-		"pg_catalog.string_to_array(nullif($3, ''), ' '), $4, $5) "
-		"WHERE @.renamed_to($1, $4, $5) IS NULL";
+		"pg_catalog.string_to_array(nullif($3, ''), ' '), $4, $5) h "
+		"WHERE @.renamed_to($1, $4, $5) IS NULL AND NOT EXISTS (SELECT FROM "
+		"@.former_name($4, $5, NULL) f (name), @.watch_lineage() w "
+		"WHERE f.name = h.name AND w.gap_since IS NOT NULL)";
 	const struct config_consumer *c = x->consumer;
 	AUTO(result) struct db_result *res = NULL;
 	inbox_send(x, END_QUICK, sql,
