@@ -145,18 +145,22 @@ static bool admit_first(struct budget *b, const struct budget_facts *f, struct c
 	return true;
 }
 
-/* The consumer with the fewest workers is served first. */
+/* The consumer with the fewest workers is served first.  Another daemon may not see our slow logins
+ * yet, so they count as part of this round, and their consumers wait for them. */
 static void admit_further(struct budget *b, const struct budget_facts *f, struct claimant *all,
 	size_t n, int64_t most)
 {
 	AUTO(free) uint32_t *share = xcalloc(n, sizeof *share);
-	int64_t left = level_of(f, 0) - sessions_in_use(f, all, n);
-	int64_t room = MIN(most, f->capacity.is_unlimited ? left : part_of(left));
+	int64_t left = level_of(f, 0) - sessions_in_use(f, all, n), unseen = 0;
+	for (const struct claimant *c = all; c < all + n; c++)
+		unseen += (int64_t)c->logging_in * c->cost;
+	int64_t room = MIN(most, f->capacity.is_unlimited ? left : part_of(left + unseen) - unseen);
 	divide(all, n, level_of(f, 0), share);
 	while (room > 0) {
 		struct claimant *next = NULL;
 		for (size_t i = 0; i < n; i++)
 			if (all[i].granted < share[i] && all[i].cost <= left &&
+				all[i].logging_in == 0 &&
 				(next == NULL || all[i].granted < next->granted))
 				next = &all[i];
 		if (next == NULL)

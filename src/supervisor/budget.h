@@ -15,7 +15,8 @@ struct claimant {
 	uint32_t cost;            /* Counts the sessions of each. */
 	uint32_t granted;         /* Holds the last decision, and gets the next. */
 	uint32_t least;
-	bool has_programs; /* With real commits, each worker takes one more session of a pool. */
+	bool has_programs;   /* With real commits, each worker takes one more session of a pool. */
+	uint32_t logging_in; /* Counts the workers that have not measured yet. */
 };
 
 struct budget_facts {

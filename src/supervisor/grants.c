@@ -41,10 +41,11 @@ static struct claimant claimant_of(struct unit *u, uint64_t round_ms, bool *is_l
 	for (uint32_t i = 0; i < u->n_workers; i++) {
 		const struct process *p = &u->workers[i];
 		const uint64_t sessions = p->pid != 0 ? stats_get(p->slot, STATS_sessions) : 0;
+		const bool is_new = p->pid != 0 && stats_get(p->slot, STATS_capacity_at_ms) == 0;
 		c.running += p->pid != 0;
+		c.logging_in += is_new;
 		u->worker_sessions = (uint32_t)MAX(u->worker_sessions, sessions);
-		*is_logging_in |= p->pid != 0 && p->started_ms >= round_ms &&
-			stats_get(p->slot, STATS_capacity_at_ms) == 0;
+		*is_logging_in |= is_new && p->started_ms >= round_ms;
 	}
 	c.cost = MAX(u->worker_sessions, 1);
 	return c;

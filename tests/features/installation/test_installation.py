@@ -166,6 +166,17 @@ class Budget(Case):
         daemon.stop()
         self.assertIn("some consumers cannot run", self.check())
 
+    def test_two_daemons_with_slow_logins_leave_room_for_the_application(self):
+        self.limit(40)
+        conninfo = self.site.conninfo(options="-c post_auth_delay=7", connect_timeout=30)
+        configs = [self.configure({f"q{i}{k}": {"workers": 16} for k in range(2)}, f"daemon{i}", conninfo=conninfo)
+                   for i in range(2)]
+        with self.application():
+            for config in configs:
+                self.site.start(config=config)
+            self.site.wait_for(lambda: self.sessions().total() >= 28, "most of the connections")
+        self.assertNotIn("too many connections", self.site.log())
+
     def test_a_role_that_may_not_read_the_limits_gets_its_workers(self):
         query(self.site.connect("postgres"), "REVOKE SELECT ON pg_roles FROM PUBLIC")
         self.configure({"q": {"workers": 3}})
