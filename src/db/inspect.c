@@ -166,7 +166,7 @@ enum rc db_sample_sessions(struct db_conn *c, struct db_value backends, struct d
 	static const char sql[] =
 		"WITH marked AS MATERIALIZED (SELECT pid, classid::bigint << 32 | objid::bigint AS "
 		"mark FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 1) "
-		"SELECT place, CASE state WHEN 'active' THEN query END, wait_event_type, "
+		"SELECT place, CASE WHEN state <> 'disabled' THEN query END, wait_event_type, "
 		"wait_event, "
 		"CASE wait_event_type WHEN 'Lock' THEN (SELECT application_name FROM "
 		"pg_stat_get_activity(coalesce((pg_blocking_pids(a.pid))[1], 0))) END "
