@@ -10,8 +10,9 @@ DECLARE
 BEGIN
   FOR v_object IN
     SELECT 'TABLE ' || c.oid::regclass FROM pg_class c
-    WHERE c.relnamespace = '@schema@'::regnamespace AND c.relkind IN ('r', 'v') AND c.relowner <> v_owner AND
-      'table ' || c.oid <> ALL (v_before)
+    WHERE c.relnamespace = '@schema@'::regnamespace AND c.relkind IN ('r', 'v', 'S') AND c.relowner <> v_owner AND
+      'table ' || c.oid <> ALL (v_before) AND NOT EXISTS ( -- The sequence of a column follows its table.
+        SELECT FROM pg_depend d WHERE (d.classid, d.objid, d.refclassid) = (c.tableoid, c.oid, c.tableoid) AND c.relkind = 'S')
     UNION ALL
     SELECT 'FUNCTION ' || p.oid::regprocedure FROM pg_proc p
     WHERE p.pronamespace = '@schema@'::regnamespace AND p.proowner <> v_owner AND 'function ' || p.oid <> ALL (v_before)
