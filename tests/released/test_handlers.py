@@ -261,6 +261,11 @@ class Functions(Handlers):
             self.add(f"session_{header.name}", header, SOURCES / "own_session.c")
         self.assert_one_effect_each()
 
+    def test_a_bypass_can_be_allowed(self):
+        for header in headers_for(SOURCES / "bypasses.c"):
+            self.add(f"bypasses_{header.name}", header, SOURCES / "bypasses.c", unprotected="allow")
+        self.assert_one_effect_each()
+
     def test_blaming_the_handler_fails_no_message(self):
         for header in headers_for(SOURCES / "blames.c"):
             self.add(f"blames_{header.name}", header, SOURCES / "blames.c")

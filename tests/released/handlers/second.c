@@ -10,6 +10,7 @@ static const struct inboxd_option options[] = {
 	{"source", INBOXD_TEXT, 0, 0, 0, NULL, NULL, "is checked", NULL},
 	{"list", INBOXD_TEXT, INBOXD_LIST, 0, 0, NULL, NULL, "some texts", NULL},
 	{"map", INBOXD_TEXT, INBOXD_MAP, 0, 0, NULL, NULL, "some texts by name", NULL},
+	{"missing", INBOXD_TEXT, 0, 0, 0, NULL, NULL, "is never set", NULL},
 	{"wait", INBOXD_DURATION, 0, 0, 0, NULL, "2s", "is only read", NULL},
 	{"outside", INBOXD_BOOLEAN, 0, 0, 0, NULL, "false", "whether perform runs", NULL},
 	{NULL, 0, 0, 0, 0, NULL, NULL, NULL, NULL},
