@@ -307,6 +307,8 @@ void db_queue_in_context(struct db_conn *c, const char *sql, size_t n, const str
 /* As db_queue, for a statement that is not worth a name. */
 void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret);
 void db_queue_guard_statement(struct db_conn *c);
+/* Without a transaction, a shared session is back in the pool, and the next may be another one. */
+void db_note_idle(struct db_conn *c);
 /* Pgpool-II and Odyssey forget all prepared statements when they see a DISCARD. */
 #define DB_DISCARD(c, what) ((c)->may_use_do ? "DO 'BEGIN DISCARD " what "; END'" : "DISCARD " what)
 /* Returns false if DISCARD SEQUENCES would waste the values that a sequence has cached. */

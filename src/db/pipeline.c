@@ -579,15 +579,20 @@ enum rc db_next(struct db_conn *c, struct db_result **ret, struct err *err)
 	return take_until(c, AWAIT_QUERY, ret, err);
 }
 
+void db_note_idle(struct db_conn *c)
+{
+	if (PQtransactionStatus(c->pg) != PQTRANS_IDLE)
+		return;
+	c->is_taken = false;
+	c->is_foreign = c->is_shared;
+	buf_clear(&c->found);
+}
+
 enum rc db_sync_end(struct db_conn *c, struct err *err)
 {
 	enum rc rc = take_until(c, AWAIT_SYNC, NULL, err);
 	c->is_committing = false;
-	if (PQtransactionStatus(c->pg) == PQTRANS_IDLE) {
-		c->is_taken = false;
-		c->is_foreign = c->is_shared;
-		buf_clear(&c->found);
-	}
+	db_note_idle(c);
 	if (c->is_gate_taken)
 		db_renew_gate(c);
 	c->idle_since_us = c->is_inside ? 0 : clock_us();

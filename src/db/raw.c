@@ -122,6 +122,7 @@ enum rc db_raw_end(struct db_conn *c, struct err *err)
 	end_watch(c);
 	if (c->is_lost || PQstatus(c->pg) != CONNECTION_OK)
 		return db_lost(c, err);
+	db_note_idle(c);
 	if (PQpipelineStatus(c->pg) == PQ_PIPELINE_OFF &&
 		(PQsetnonblocking(c->pg, 1) != 0 || PQenterPipelineMode(c->pg) != 1))
 		return db_lost(c, err);
