@@ -162,19 +162,19 @@ class FirstError(Author):
                            IF nextval('runs') < 3 THEN RAISE 'later'; END IF; RETURN 1 / 0; END $$""")
         self.assertEqual(self.failure(self.send({"sql": "SELECT step() AS n"}))[:2], ("sql_error", 3))
 
-    def wait_behind_a_lock(self, crashes, **options):
-        """The plugin crashes each time that inboxd cancels its wait."""
+    def wait_behind_a_lock(self, crashes, clause="", **options):
+        """The plugin crashes each time that its wait ends in an error."""
         self.start(**options)
         with self.site.connect().cursor() as holder:
             holder.execute("BEGIN; SELECT FROM seen FOR UPDATE")
-            self.site.publish("c", {"sql": "SELECT n FROM seen FOR UPDATE"}, message_id="good")
+            self.site.publish("c", {"sql": f"SELECT n FROM seen FOR UPDATE {clause}"}, message_id="good")
             self.daemon.wait_for(lambda: self.daemon.log().count("signal=ABRT") >= crashes, f"{crashes} crashes")
             holder.execute("COMMIT")
         self.daemon.wait_for(lambda: self.site.sql("TABLE booked") == [("good", 1)], "the work")
         self.assertEqual(self.site.count("messaging.parked"), 0)
 
     def test_a_lock_costs_no_attempt(self):
-        self.wait_behind_a_lock(1, workers=1)
+        self.wait_behind_a_lock(2, "NOWAIT", workers=1)
 
     def test_a_lock_costs_a_parked_message_no_attempt(self):
         self.wait_behind_a_lock(3, workers=2, order={"entity": "json:/sql"})

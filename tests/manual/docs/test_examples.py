@@ -46,7 +46,7 @@ NOT_RUN = [
     ("applications.md", "install", "needs the reader's application"),
     ("celery.md", "inboxctl init", "needs the reader's application"),
     ("nestjs.md", "inboxctl init|import|node", "needs the reader's application"),
-    ("symfony.md", "mkdir|Inboxd|umask|use", "needs the reader's application"),
+    ("symfony.md", "mkdir|Inboxd|inboxctl init|use", "needs the reader's application"),
     ("publishers.md", "debezium", "configures another product"),
     ("protocol.md", '{"inboxd"', "is a single line of the protocol"),
 ]
