@@ -54,10 +54,13 @@ static bool keeps_place(const struct worker *w, const struct job *job)
 		(job_is_delivery(w, job) || job->is_in_queue_order);
 }
 
-/* A retry has no place, but it waits, too: to end its wait would repeat all that it has done. */
+/* A retry has no place, but it waits, too: to end its wait would repeat all that it has done.  A
+ * trial does not, because it keeps rows locked for work that is rolled back. */
 enum lock_rule conflict_lock_rule(const struct worker *w, const struct job *job)
 {
 	const struct config_consumer *c = w->consumer;
+	if (w->trial.is_on)
+		return LOCK_LET_PASS;
 	return keeps_place(w, job) || !(lets_others_pass(c) || config_has_groups(c))
 		? LOCK_KEEP_PLACE
 		: LOCK_LET_PASS;

@@ -206,7 +206,7 @@ class Groups(Case):
         self.until("count(*) = 5 FROM t")
 
     def test_a_failing_tenant_is_held_back_alone(self):
-        self.start(workers=2, breaker={"pause": "10m", "failures": 10})
+        self.start(workers=2, breaker={"pause": "10m"}, retry={"delays": [], "sqlstates": {"23514": "retry"}})
         self.send(["bad"], range(-300, 0))
         self.until("EXISTS (SELECT FROM messaging.group_view WHERE held_until > now() + '5 minutes')")
         self.send(["good"], range(50))
