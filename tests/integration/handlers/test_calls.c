@@ -15,7 +15,6 @@
 #define ASKS "      reconcile: {url: \"${ENDPOINT}/o/{key}\"}\n"
 #define REPEATS "      idempotent: true\n"
 #define TABLE "    options: {table: effect}\n"
-#define NO_BREAKER "    breaker: {failures: 10000}\n"
 #define OURS "FROM pg_stat_activity WHERE application_name = 'inboxd main'"
 
 enum { N = 150 };
@@ -139,19 +138,31 @@ START_TEST(each_call_ends_by_its_own_status_or_time_limit)
 }
 END_TEST
 
+/* Parks 20 messages.  Four successes between them keep the breaker closed. */
+static void park_twenty(const char *prefix, const char *body)
+{
+	for (int i = 0; i < 4; i++) {
+		AUTO(free) char *id = xasprintf("%s%d", prefix, i);
+		const int64_t n_parked = parked(&w, NULL), n_done = inbox_rows(&w);
+		publish_all(id, 5, body);
+		WAIT_FOR(parked(&w, NULL) == n_parked + 5, 30);
+		publish_text(&w, id, "work");
+		WAIT_FOR(inbox_rows(&w) == n_done + 1, 30);
+	}
+}
+
 START_TEST(retries_are_in_flight_together_and_ask_first_where_they_must)
 {
-	begin("callsretry", "http", MANY NO_BREAKER "    retry: {immediate: 0}\n" HTTP ASKS);
-	publish_all("refused", 20, "status:409 hold");
-	publish_all("dropped", 20, "drop hold");
-	publish_all("lost", 20, "lose");
-	WAIT_FOR(parked(&w, NULL) == 60, 30);
+	begin("callsretry", "http", MANY "    retry: {immediate: 0, delays: [1h, 1h]}\n" HTTP ASKS);
+	park_twenty("refused", "status:409 hold");
+	park_twenty("dropped", "drop hold");
+	park_twenty("lost", "lose");
 	(void)pass_time();
-	WAIT_FOR(requests("POST") == 60 + 40 && inbox_rows(&w) == 20, 30);
+	WAIT_FOR(requests("POST") == 72 + 40 && inbox_rows(&w) == 12 + 20, 30);
 	ck_assert_int_eq(requests("GET"), 40);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM parked WHERE attempts = 2"), 40);
 	go();
-	end_with_all_once(60);
+	end_with_all_once(72);
 }
 END_TEST
 
@@ -554,7 +565,7 @@ END_TEST
 
 START_TEST(with_neither_each_call_is_unresolved_and_none_is_repeated)
 {
-	kill_in_flight("callskillneither", MANY NO_BREAKER HTTP, true);
+	kill_in_flight("callskillneither", MANY HTTP, true);
 	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM parked WHERE state = 'unresolved'") == N, 60);
 	WAIT_FOR(is_settled(w.queue), 30);
 	ck_assert_int_eq(requests("POST"), 1 + N);

@@ -889,6 +889,10 @@ START_TEST(a_single_message_is_judged_by_its_own_errors_only)
 	start_frequent(&w, &d, "b");
 	sql(&w, "BEGIN; LOCK TABLE one");
 	publish_text(&w, "locked", "1");
+	WAIT_FOR(log_lines(&d, "event=lock_wait") != 0, 60);
+	sql(&w,
+		"SELECT pg_cancel_backend(pid) FROM pg_locks WHERE relation = 'one'::regclass AND "
+		"NOT granted");
 	WAIT_FOR(log_lines(&d, "event=lock_timeout") != 0, 60);
 	sql(&w, "COMMIT");
 	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM one") == 201, 60);

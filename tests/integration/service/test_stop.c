@@ -428,8 +428,8 @@ START_TEST(a_stop_costs_the_retry_whose_statement_it_ends_no_attempt)
 	stop_retry(&w, &d, 1, SOON, "", "sql, options: {statement: SELECT pg_sleep(50)}");
 	/* psql sets application_name. */
 	sql(&w, "DELETE FROM parked");
-	stop_retry(
-		&w, &d, 1, SOON, "", "exec, options: {command: [psql, -c, SELECT pg_sleep(50)]}");
+	stop_retry(&w, &d, 1, SOON, "",
+		"exec, commit: at_end, options: {command: [psql, -c, SELECT pg_sleep(50)]}");
 	world_end(&w);
 }
 END_TEST
