@@ -488,8 +488,9 @@ START_TEST(no_more_than_parked_max_are_parked_and_retries_go_on_meanwhile)
 	struct world w;
 	struct daemon d;
 	world_begin(&w, "full");
+	/* With a larger prefetch, the worker may take several messages at once, and runs all. */
 	config_main(&w, "%s",
-		"    parked: {max: 5}\n    prefetch: 20\n    retry: {immediate: 0, delays: "
+		"    parked: {max: 5}\n    prefetch: 3\n    retry: {immediate: 0, delays: "
 		"[2s]}\n");
 	publish(&w, w.queue, &(struct msg){.id = "later", .act = "retry:1"});
 	for (int i = 0; i < 8; i++) {
