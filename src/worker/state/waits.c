@@ -221,14 +221,15 @@ static uint32_t time_left_ms(const struct worker *w)
 static void look(struct worker *w)
 {
 	struct waits *t = &w->waits;
-	const bool is_over = time_left_ms(w) == 0;
 	stats_set(w->slot, STATS_handler_until_ms, 0);
 	const uint64_t begun_ms = clock_ms();
 	const struct db_sight sight = looks_ask(w);
+	const uint64_t look_ms = clock_ms() - begun_ms; /* That can be several seconds. */
+	const bool is_over = time_left_ms(w) == 0;
 	t->seen = sight.seen;
 	t->waited.has_met_full_pool = db_is_shared(w->session.db) &&
 		(t->seen == DB_SEEN_NOTHING || t->seen == DB_SEEN_ANSWER) &&
-		clock_ms() - begun_ms >= SILENT_LEAST_MS;
+		look_ms >= SILENT_LEAST_MS;
 	t->expects_lock = t->seen == DB_SEEN_LOCK;
 	if (t->until_ms != 0) {
 		t->waited.is_at_lock = t->seen == DB_SEEN_LOCK;
@@ -243,7 +244,11 @@ static void look(struct worker *w)
 		meet_standby(w);
 	else
 		t->prepaid_ms = t->locked_ms = 0;
-	if (is_over && t->seen == DB_SEEN_NOTHING)
+	/* An answer does not explain a long wait that a full pool has hidden. */
+	const bool is_unseen = t->seen == DB_SEEN_NOTHING ||
+		(t->until_ms != 0 && t->waited.has_met_full_pool &&
+			t->silent_ms + look_ms >= LASTING_MS);
+	if (is_over && is_unseen)
 		give_up_unseen(w, sight.text);
 	else if (is_over && (t->seen == DB_SEEN_IDLE || t->seen == DB_SEEN_RUNNING))
 		end_late_wait(w);

@@ -364,6 +364,18 @@ class FullPool(Case):
         self.conninfo = self.site.conninfo(port=self.pooler.port)
         self.wait_behind_lock()
 
+    def test_nor_does_one_that_ends_late_while_the_observer_waits_for_the_pool(self):
+        self.configure(retry={"immediate": 0, "delays": []}, handler_timeout="1s")
+        daemon, holder = self.site.start().wait_until_ready(), self.site.connect()
+        query(holder, "BEGIN; LOCK t")
+        self.send([[INSERT, 1], ["SELECT pg_sleep(0.2)"]])
+        daemon.wait_for(lambda: self.site.count("pg_locks WHERE relation = 't'::regclass AND "
+                                                "waitstart < clock_timestamp() - interval '1.5 s'"))
+        query(holder, "COMMIT")
+        self.site.settle(daemon, "q")
+        self.assertEqual(self.numbers(), [1])
+        self.assertIn("event=session_not_seen", daemon.log())  # It did not go on without time, and risk a kill.
+
 
 class TemporaryTables(Case):
     """A table that stays for the next message must be the one that this message would have made."""
