@@ -7,7 +7,7 @@
 const fs = require('node:fs');
 const { Readable } = require('node:stream');
 const { pipeline } = require('node:stream/promises');
-const postgres = require('postgres');
+const postgres = require('postgres').default;
 
 const { id, do: what } = JSON.parse(fs.readFileSync(0));
 

@@ -163,4 +163,9 @@ class Bootstrap {
   }
 }
 
-module.exports = { Bootstrap, GOLEVELUP, NoConnection, isServable, requireNest, serverOf };
+exports.Bootstrap = Bootstrap;
+exports.GOLEVELUP = GOLEVELUP;
+exports.NoConnection = NoConnection;
+exports.isServable = isServable;
+exports.requireNest = requireNest;
+exports.serverOf = serverOf;

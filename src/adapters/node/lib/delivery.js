@@ -234,4 +234,4 @@ class Delivery {
   }
 }
 
-module.exports = { Delivery };
+exports.Delivery = Delivery;

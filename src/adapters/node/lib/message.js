@@ -173,4 +173,7 @@ class Message {
   }
 }
 
-module.exports = { Message, Reject, Retry, outcomeOf };
+exports.Message = Message;
+exports.Reject = Reject;
+exports.Retry = Retry;
+exports.outcomeOf = outcomeOf;

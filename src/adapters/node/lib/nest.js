@@ -4,7 +4,7 @@
 const { findPackage, shared } = require('./process.js');
 
 /** Has the oldest and the newest tested release of @nestjs/microservices in each line. */
-const TESTED = [['10.0.0', '10.4.22'], ['11.0.0', '11.2.12'], ['12.0.1', '12.6.3']];
+const TESTED = [['10.0.0', '10.4.22'], ['11.0.0', '11.2.16'], ['12.0.1', '12.8.0']];
 
 /**
  * @param {string} name

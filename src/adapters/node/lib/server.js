@@ -108,4 +108,4 @@ class Service {
   }
 }
 
-module.exports = { Service };
+exports.Service = Service;

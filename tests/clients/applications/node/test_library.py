@@ -47,8 +47,8 @@ class Package(Case):
         shutil.copytree(ADAPTER, directory)
         # tsc would skip a script that has declarations beside it, unless it is named.
         files = [path for pattern in ("*.js", "*.d.ts", "*/*.js") for path in glob.glob(f"{directory}/{pattern}")]
-        tsc(directory, "--strict", "--allowJs", "--checkJs", "--noEmit", "--noUnusedLocals", "--skipLibCheck",
-            "--module", "nodenext", "--target", "es2022", "--types", "node", *files)
+        tsc(directory, "--ignoreConfig", "--strict", "--allowJs", "--checkJs", "--noEmit", "--noUnusedLocals",
+            "--skipLibCheck", "--module", "nodenext", "--target", "es2025", "--types", "node", *files)
 
     def test_it_has_the_version_of_inboxd(self):
         with open(f"{ADAPTER}/package.json", encoding="utf-8") as file:

@@ -26,7 +26,7 @@ SCHEMA = """
 CREATE TABLE head (id serial PRIMARY KEY, word text UNIQUE DEFERRABLE INITIALLY DEFERRED);
 ALTER SEQUENCE head_id_seq RESTART 101;
 CREATE TABLE total AS SELECT 0 AS n"""
-NEST_PACKAGES = {"@nestjs/schedule": "6.0.0", "@nestjs/websockets": "11.2.12", "@nestjs/platform-ws": "11.2.6"}
+NEST_PACKAGES = {"@nestjs/schedule": "12.0.5", "@nestjs/websockets": "12.8.0", "@nestjs/platform-ws": "12.6.3"}
 
 
 class Worker(Stage):
