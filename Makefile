@@ -83,6 +83,8 @@ endif
 LEAST := librabbitmq=0.11 libpq=14 yaml-0.1=0.2.5 libsystemd=249 libssl=3.0 libcrypto=3.0 libmicrohttpd=0.9.72 \
   libcurl=7.76 zlib=1.2.11 libdw=0.186
 LEAST_GLIBC := 34
+LEAST_GCC := 16
+LEAST_CLANG := 22
 PKGS := $(foreach each,$(LEAST),$(firstword $(subst =, ,$(each))))
 $(call once,PKG_CFLAGS,$(PKG_CONFIG) --cflags $(PKGS))
 $(call once,PKG_LIBS,$(PKG_CONFIG) --libs $(PKGS))
@@ -94,7 +96,7 @@ $(call once,CURL_LIBS,$(PKG_CONFIG) --libs libcurl)
 OUR_CPPFLAGS := -D_GNU_SOURCE -Isrc -Isrc/include -I$(B)/gen
 # uthash's default falls through in a way that clang warns about.
 OUR_CPPFLAGS += -DHASH_FUNCTION=HASH_FNV
-OUR_CFLAGS = -std=gnu11 $(WARNINGS) $(MODE) $(HARDENING) $(CF_PROTECTION) -fPIE $(PKG_CFLAGS)
+OUR_CFLAGS = -std=gnu23 $(WARNINGS) $(MODE) $(HARDENING) $(CF_PROTECTION) -fPIE $(PKG_CFLAGS)
 # Beside ASan, gcc's shared UBSan ignores its option log_path, so that tests would miss its reports.
 $(call once,OWN_UBSAN,$(CC) -static-libubsan -E - </dev/null >/dev/null 2>&1 && \
   echo -static-libubsan -Xlinker --exclude-libs=libubsan.a)
@@ -190,7 +192,7 @@ $(B)/obj/%.o: %.c $(B)/flags | $(B)/.libraries
 define plugin
 @mkdir -p $(@D)
 $(call say,SO)
-$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
+$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu23 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
   -MMD -MP -MF $@.d $(PLUGIN_LDFLAGS) $(LDFLAGS) -o $@ $<
 endef
 
@@ -202,7 +204,7 @@ $(B)/handlers/%.so: src/handlers/examples/%.c $(B)/flags | $(B)/.libraries
 $(B)/pic/%.o: %.c $(B)/flags | $(B)/.libraries
 	@mkdir -p $(@D)
 	$(call say,CC)
-	$(Q)$(CC) $(OUR_CPPFLAGS) -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
+	$(Q)$(CC) $(OUR_CPPFLAGS) -std=gnu23 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
 
 $(B)/handlers/exec.so: $(EXEC_SRC:%.c=$(B)/pic/%.o)
 $(B)/handlers/http.so: $(HTTP_SRC:%.c=$(B)/pic/%.o)
@@ -223,6 +225,8 @@ $(B)/flags $(B)/places $(B)/sources: Makefile
 # Looked for once: a plain line for each library instead of a hundred lines about missing headers.
 $(B)/.libraries:
 	@mkdir -p $(@D)
+	@printf '#if __GNUC__ < $(LEAST_GCC) && __clang_major__ < $(LEAST_CLANG)\n#error\n#endif\n' | $(CC) -E - >/dev/null 2>&1 || { \
+	  echo "$(CC) is too old or missing: inboxd needs GCC $(LEAST_GCC) or newer; see docs/install.md" >&2; exit 1; }
 	@wrong=$$(for each in $(LEAST); do name=$${each%=*} least=$${each#*=}; \
 	    $(PKG_CONFIG) --atleast-version=$$least $$name 2>/dev/null && continue; \
 	    found=$$($(PKG_CONFIG) --modversion $$name 2>/dev/null) && found="$$found is too old"; \
@@ -231,7 +235,7 @@ $(B)/.libraries:
 	  minor=$$(echo __GLIBC_MINOR__ | $(CC) $(CPPFLAGS) $(CFLAGS) -include features.h -E -P - | tail -n 1); \
 	  case $$minor in \
 	  [0-9]*) [ $$minor -ge $(LEAST_GLIBC) ] || echo "glibc 2.$$minor is too old: inboxd needs 2.$(LEAST_GLIBC) or newer";; \
-	  *) echo "glibc is missing: inboxd needs 2.$(LEAST_GLIBC) or newer, and a compiler for it";; \
+	  *) echo "glibc is missing: inboxd needs 2.$(LEAST_GLIBC) or newer";; \
 	  esac); \
 	[ -z "$$wrong" ] || { printf '%s\n' "$$wrong" "on Debian: apt-get install $$(tests/deps.sh list build)" >&2; exit 1; }
 	@touch $@

@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 120
     # The tests install Debian's packages as root, and some of them create namespaces.
     container:
-      image: debian:12
+      image: gcc:16  # Debian with this compiler
       options: --init --privileged --shm-size=1g
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
@@ -27,5 +27,8 @@ jobs:
         with:
           fetch-depth: 0  # The tests of upgrades build the releases from the history.
           persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run

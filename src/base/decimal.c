@@ -3,6 +3,7 @@
 #include "base/decimal.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 
 /* A larger exponent has the same effect as this one, because no text has so many digits. */
 #define EXPONENT_MAX INT64_C(1000000000000)
@@ -36,7 +37,7 @@ struct number {
 static void multiply(struct number *n, int64_t tens)
 {
 	for (; tens > 0 && n->digits != 0 && !n->is_too_long; tens--)
-		n->is_too_long = __builtin_mul_overflow(n->digits, 10, &n->digits);
+		n->is_too_long = ckd_mul(&n->digits, n->digits, 10);
 }
 
 static void take_digits(struct reader *r, struct number *n, bool is_fraction)
@@ -49,7 +50,7 @@ static void take_digits(struct reader *r, struct number *n, bool is_fraction)
 			continue;
 		multiply(n, n->zeros);
 		n->zeros = 0;
-		n->is_too_long |= __builtin_add_overflow(n->digits, *r->p - '0', &n->digits);
+		n->is_too_long |= ckd_add(&n->digits, n->digits, *r->p - '0');
 	}
 }
 

@@ -6,6 +6,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <strings.h>
 
 struct unit {
@@ -53,8 +54,7 @@ static const char *read_digits(const char *text, uint64_t *ret, const char **ret
 	if (*p == '0' && isdigit((unsigned char)p[1]) != 0)
 		return "write it without the leading zero: nothing here is octal";
 	for (; isdigit((unsigned char)*p) != 0; p++)
-		if (__builtin_mul_overflow(value, 10, &value) ||
-			__builtin_add_overflow(value, *p - '0', &value))
+		if (ckd_mul(&value, value, 10) || ckd_add(&value, value, *p - '0'))
 			return too_large;
 	if (*p == '_' ||
 		(*p != '\0' && strchr("eEx", *p) != NULL && isxdigit((unsigned char)p[1]) != 0))
@@ -126,9 +126,8 @@ static const char *read_part(enum scalar_kind kind, struct sum *sum)
 		return "write each unit once, the largest first: 1h30m";
 	if (!scale_fraction(digits, (size_t)(end - digits), unit->factor, &fraction))
 		return kinds[kind].not_whole;
-	if (__builtin_mul_overflow(whole, unit->factor, &whole) ||
-		__builtin_add_overflow(whole, fraction, &whole) ||
-		__builtin_add_overflow(sum->value, whole, &sum->value))
+	if (ckd_mul(&whole, whole, unit->factor) || ckd_add(&whole, whole, fraction) ||
+		ckd_add(&sum->value, sum->value, whole))
 		return too_large;
 	sum->rest = name + size;
 	sum->unit = unit;

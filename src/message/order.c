@@ -8,6 +8,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <stdckdint.h>
 
 void order_rule_done(struct order_rule *rule)
 {
@@ -50,8 +51,7 @@ static bool parse_time(const char *text, int64_t *ret)
 	bool is_time = timestamp_parse_number(text, &m)
 		? is_recent(m.seconds) && strpbrk(text, ".eE") != NULL
 		: timestamp_parse_date(text, &m);
-	return is_time && !__builtin_mul_overflow(m.seconds, NS, ret) &&
-		!__builtin_add_overflow(*ret, m.nanoseconds, ret);
+	return is_time && !ckd_mul(ret, m.seconds, NS) && !ckd_add(ret, *ret, m.nanoseconds);
 }
 
 /* 0: it is not a recent time in any unit. */

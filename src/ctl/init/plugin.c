@@ -2,6 +2,7 @@
 /* The files are those of src/bindings/project/, a working plugin whose name is then replaced. */
 #include "ctl/init/plugin.h"
 
+#include "base/backoff.h"
 #include "base/embed.h"
 #include "base/fd.h"
 #include "base/json.h"
@@ -107,7 +108,7 @@ static void write_file(
 	fill_in_handlers(&text);
 	if (f->is_secret) {
 		uint8_t token[16];
-		arc4random_buf(token, sizeof token);
+		random_fill(token, sizeof token);
 		buf_add_hex(&text, bytes_of(token, sizeof token));
 		buf_add_byte(&text, '\n');
 	}

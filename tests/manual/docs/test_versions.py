@@ -38,6 +38,11 @@ class Versions(unittest.TestCase):
             self.assertIn(f"{package} is missing: inboxd needs {version} or newer", missing)
         self.assertEqual(look_for_libraries(LEAST | {"libpq": "13.20"}).count("inboxd needs"), 1)
 
+    def test_make_names_an_old_or_missing_compiler(self):
+        for compiler in "cc -U__GNUC__ -D__GNUC__=15 -U__clang_major__", "no-such-cc":
+            self.assertIn(f"{compiler} is too old or missing: inboxd needs GCC 16",
+                          look_for_libraries(LEAST, f"CC={compiler}"))
+
     def test_make_names_an_old_c_library(self):
         with tempfile.TemporaryDirectory() as directory:
             Path(directory, "features.h").write_text("#define __GLIBC__ 2\n#define __GLIBC_MINOR__ 28\n")

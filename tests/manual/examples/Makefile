@@ -4,7 +4,7 @@
 #   make            every NAME.c here becomes NAME.so, to be copied into `pkg-config --variable=handlerdir inboxd`
 CC ?= cc
 CFLAGS ?= -O2 -g
-WARNINGS := -std=gnu11 -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror
+WARNINGS := -std=gnu23 -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror
 INBOXD := $(shell pkg-config --cflags inboxd)
 
 HANDLERS := $(patsubst %.c,%.so,$(wildcard *.c))

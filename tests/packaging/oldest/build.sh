@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MIT
-# Builds inboxd with the compiler, the C library and the other libraries in the versions of RHEL 9.
+# Builds inboxd with GCC 16, and with the C library and the other libraries in the versions of RHEL 9.
 #
 #   tests/packaging/oldest/build.sh MAKE BUILD-DIRECTORY
 #
@@ -14,7 +14,7 @@ build=$(realpath "$2")
 . "$(dirname "$0")/../../harness/conda.sh"
 
 [ "$(uname -m)" = x86_64 ] || { echo "this target needs an x86-64 machine" >&2 && exit 1; }
-compiler=$(prefix_of gcc_impl_linux-64=11 sysroot_linux-64=2.34)
+compiler=$(prefix_of gcc_impl_linux-64=16 sysroot_linux-64=2.34)
 libraries=$(prefix_of elfutils=0.186 libsystemd0=249 libpq=14 openssl=3.0 yaml=0.2.5 libmicrohttpd=0.9)
 curl=$(prefix_of libcurl=7.76) # It needs another OpenSSL than the others.
 

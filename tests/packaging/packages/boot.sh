@@ -6,10 +6,11 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 . tests/packaging/packages/common.sh
+. tests/harness/conda.sh
 release=$1
 shift
 out=$PWD/build/packages/$release
-nspawn='' init='' cgroups=()
+nspawn='' init='' compiler='' cgroups=()
 
 make_root() {
 	local packages
@@ -24,6 +25,16 @@ make_root() {
 	conf/image/root.sh "$release" "$out/root" $packages >"$out/root.log" 2>&1 ||
 		fail "$(tail -n 30 "$out/root.log")"
 	echo "$packages" >"$out/packages"
+}
+
+# Debian's compiler is too old.  This one is mounted at /opt/gcc, and uses Debian's headers, libraries and linker.
+# The built-in specs add no run path to the programs.
+offer_compiler() {
+	compiler=$(prefix_of gcc_impl_linux-64=16)
+	install -m 0755 /dev/stdin "$out/root/usr/local/bin/cc" <<-'END'
+		#!/bin/sh
+		exec /opt/gcc/bin/x86_64-conda-linux-gnu-gcc --sysroot=/ -B/usr/bin/ -specs=builtin.specs "$@"
+	END
 }
 
 # The container's systemd takes over the control group that it is started in, so it gets a new one.
@@ -47,11 +58,11 @@ boot() {
 	done
 	exec setpriv --pdeathsig TERM systemd-nspawn --boot --register=no --keep-unit --private-network \
 		--volatile=overlay --link-journal=no --console=read-only --machine "inboxd-test-$$" \
-		--hostname localhost --directory "$out/root" --bind-ro "$PWD:/mnt"
+		--hostname localhost --directory "$out/root" --bind-ro "$PWD:/mnt" --bind-ro "$compiler:/opt/gcc"
 }
 
 inside() {
-	nsenter --target "$init" --all env -i PATH=/usr/sbin:/usr/bin HOME=/root LANG=C.UTF-8 "$@"
+	nsenter --target "$init" --all env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin HOME=/root LANG=C.UTF-8 "$@"
 }
 
 has_booted() {
@@ -70,6 +81,7 @@ clean_up() {
 [ "$(id -u)" = 0 ] || fail "a container needs root"
 trap clean_up EXIT
 make_root
+offer_compiler
 make_cgroups
 echo "booting Debian $release (see $out/boot.log and journal.log)"
 boot </dev/null >"$out/boot.log" 2>&1 &

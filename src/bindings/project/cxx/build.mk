@@ -2,4 +2,4 @@
 CXXFLAGS = -O2 -g -Wall -Wextra
 
 orders.so: orders.cc
-	$(CXX) -std=c++17 $(CXXFLAGS) $$(pkg-config --cflags inboxd) -shared -fPIC -Wl,-z,defs -o $@ $^ $(LDFLAGS) $(LDLIBS)
+	$(CXX) -std=c++23 $(CXXFLAGS) $$(pkg-config --cflags inboxd) -shared -fPIC -Wl,-z,defs -o $@ $^ $(LDFLAGS) $(LDLIBS)
