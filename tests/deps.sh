@@ -8,12 +8,12 @@
 # The purposes are the cases at the end.  lint-new is what finds the new files; it then asks for the linters of their
 # languages: lint-c, ...
 # As root it installs what is missing; otherwise it prints the one line that would, and fails.  The servers that come
-# along are not started by it.
+# along are not started by it.  Debian's GCC and Node.js are too old, so it installs neither.
 set -euo pipefail
 
-# package, and how to tell that it is there where another one may give the same (a newer Node, say).
+# package, and how to tell that it is there where another one may give the same (a newer Go, say).
 BUILD="
-gcc             command -v cc
+binutils        command -v ld
 libc6-dev       -
 make            -
 pkg-config      command -v pkg-config
@@ -39,7 +39,6 @@ python3-psycopg2 -
 "
 UNIT="
 check -
-g++   command -v c++
 "
 HARNESS="$DEMO
 postgresql-client command -v psql
@@ -85,10 +84,9 @@ npm                            command -v npm
 ca-certificates                -
 "
 PLUGINS="
-g++             command -v c++
-clang           -
-libc++-dev      -
-libc++abi-dev   -
+clang-22        -
+libc++-22-dev   -
+libc++abi-22-dev -
 libpython3-dev  -
 rustc           command -v rustc
 cargo           command -v cargo
@@ -117,7 +115,7 @@ node-split2    -
 node-xtend     -
 "
 MODEL="
-gcc       command -v gcc
+binutils  command -v ld
 libc6-dev -
 spin      -
 "
@@ -149,13 +147,13 @@ runc              command -v runc
 procps            -
 "
 LINT="
-clang        -
-clang-format -
-clang-tidy   -
-cppcheck     -
-lcov         -
-libclang-rt-dev -
-shellcheck   -
+clang-22           -
+clang-format-22    -
+clang-tidy-22      -
+cppcheck           -
+lcov               -
+libclang-rt-22-dev -
+shellcheck         -
 "
 
 # Each folder of tests/clients/applications names the packages that it needs, one in a line.
@@ -241,7 +239,7 @@ for purpose in "${@:-}"; do
 	page) wanted+=$HARNESS$'chromium -\nchromium-driver -\npython3-selenium -\nfonts-inter -\nfonts-dejavu-core -\n' ;;
 	completion) wanted+=$'python3 command -v python3\nzsh command -v zsh' ;;
 	instructions) wanted+=$DEMO"valgrind command -v valgrind" ;;
-	mutants) wanted+=$BUILD$CHECK$'clang -\nlibclang-rt-dev -\nlld -\nllvm -\n' ;;
+	mutants) wanted+=$BUILD$CHECK$'clang-22 -\nlibclang-rt-22-dev -\nlld-22 -\nllvm-22 -\n' ;;
 	model) wanted+=$MODEL ;;
 	bench) wanted+=$BUILD$HARNESS$BENCH ;;
 	deb) wanted+=$BUILD$DEB ;;
@@ -249,7 +247,7 @@ for purpose in "${@:-}"; do
 	packages) wanted+=$DEMO$PACKAGES ;;
 	lint) wanted+=$BUILD$UNIT$LINT ;;
 	lint-new) wanted+="$BUILD"$'git command -v git\npython3 command -v python3' ;;
-	lint-c) wanted+=$'clang-format -\nclang-tidy -\ncppcheck -\ncheck -\ng++ command -v c++' ;;
+	lint-c) wanted+=$'clang-format-22 -\nclang-tidy-22 -\ncppcheck -\ncheck -' ;;
 	lint-shell) wanted+="shellcheck -" ;;
 	lint-python) wanted+=$'flake8 -\nmypy -' ;;
 	lint-javascript) wanted+="nodejs command -v node" ;;
@@ -273,6 +271,10 @@ names=$(awk 'NF { printf "%s%s", n++ ? " " : "", $1 }' <<<"$wanted")
 if [ -n "$just_list" ]; then
 	echo "$names"
 	exit 0
+fi
+if [[ " $names " = *" nodejs "* ]] && ! node -e 'process.exit(+(parseInt(process.versions.node) < 26))' 2>/dev/null; then
+	echo "this target needs Node.js 26 or newer, with npm: put it into PATH" >&2
+	exit 1
 fi
 if ! command -v dpkg-query >/dev/null; then
 	echo "not a Debian: nothing is checked; wanted are, by Debian's names: $names" >&2

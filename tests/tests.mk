@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Builds and runs the tests, the demo and the benchmarks; a part of the Makefile.
 
-CLANG ?= clang
+CLANG ?= clang-22
 $(call once,CHECK_LIBS,$(PKG_CONFIG) --libs check)
 TEST_CPPFLAGS := -Itests/unit -Itests/harness
 
@@ -107,12 +107,12 @@ $(B)/tests/neighbours: $(call obj,$(INSTRUCTIONS_SRC)) $(LIB)
 $(B)/tests/handlers/%.so: tests/harness/handlers/%.c $(B)/flags | $(B)/.libraries
 	@mkdir -p $(@D)
 	$(call say,SO)
-	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 -g -O1 -fPIC $(PQ_CFLAGS) -MMD -MP -shared -o $@ $<
+	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu23 -g -O1 -fPIC $(PQ_CFLAGS) -MMD -MP -shared -o $@ $<
 
 $(B)/tests/handlers/%.so: tests/harness/handlers/%.cc $(B)/flags | $(B)/.libraries
 	@mkdir -p $(@D)
 	$(call say,SO)
-	$(Q)$(CXX) -Isrc/include -std=c++20 -Wall -Wextra -g -O1 -fPIC -MMD -MP -shared -o $@ $<
+	$(Q)$(CXX) -Isrc/include -std=c++23 -Wall -Wextra -g -O1 -fPIC -MMD -MP -shared -o $@ $<
 
 # ---- what runs them --------------------------------------------------------------------------
 RUN := $(Q)exec tests/run.sh
@@ -581,8 +581,8 @@ Parts of check-packaging
   check-install       what install and uninstall put, leave and remove
   check-completion    the tab key in a real bash and a real zsh
   check-systemd       the units are valid and locked down
-  check-oldest        a build with gcc 11, glibc 2.34 and the libraries of RHEL 9, which micromamba installs
-  check-packages      check-deb and check-image; they need root and a mirror of Debian
+  check-oldest        a build with glibc 2.34 and the libraries of RHEL 9, which micromamba installs
+  check-packages      check-deb and check-image; they need root, micromamba and a mirror of Debian
   check-deb           the packages, the service, the tutorial and plugins, under a real systemd on each of RELEASES
   check-image         the container image, run by podman
 Parts of check-speed and check-harness
@@ -608,7 +608,7 @@ Tools
   bench-programs      builds what bench runs of ours
 with the variables
   SUITES=name...      only the suites whose names begin so, in a target that has suites
-  CLANG=clang         the compiler for fuzz
+  CLANG=clang-22      the compiler for fuzz
   CXX=g++             C++ compiler, for lint-headers and the test of a C++ handler
   INBOXD_TEST_LANES=  how many tests run side by side; three for each processor
   INBOXD_TEST_PGBIN= INBOXD_TEST_RABBITBIN=   directories with the programs of other servers than Debian's

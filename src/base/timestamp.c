@@ -21,7 +21,7 @@ static const char *read_fraction(const char *p, bool has_seconds, uint32_t *ret)
 	const bool is_colon = p != NULL && *p == ':' && has_seconds && strspn(p + 1, DIGITS) >= 3;
 	if (p == NULL || (*p != '.' && *p != ',' && !is_colon))
 		return p;
-	for (uint32_t unit = NS / 10; isdigit((uint8_t) * ++p); unit /= 10)
+	for (uint32_t unit = NS / 10; isdigit((uint8_t)*++p); unit /= 10)
 		*ret += unit * (uint32_t)(*p - '0');
 	return p;
 }

@@ -63,12 +63,9 @@ static int list(struct ctl *ctl)
 	return EX_OK;
 }
 
-#define RUNTIME_DIRECTORY                                                          \
-	{                                                                          \
-		0, "runtime-directory", "DIR",                                     \
-			"the daemon's runtime directory; skips the configuration", \
-			offsetof(struct builds, directory)                         \
-	}
+#define RUNTIME_DIRECTORY                                                                          \
+	{0, "runtime-directory", "DIR", "the daemon's runtime directory; skips the configuration", \
+		offsetof(struct builds, directory)}
 
 static const struct ctl_option list_options[] = {RUNTIME_DIRECTORY};
 

@@ -207,7 +207,7 @@ static int adopt(struct ctl *ctl)
 	if (!d->moved || d->dry_run || isatty(STDIN_FILENO) != 0)
 		confirm(d, "");
 	change(ctl, "SELECT @.adopt_database($1)",
-		d->copy            ? "copy"
+		d->copy ? "copy"
 			: d->moved ? "moved"
 				   : "restored");
 	(void)fputs(d->copy ? "adopted: daemons work here within 10 s, but neither consume the "

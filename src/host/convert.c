@@ -187,6 +187,7 @@ static bool add_string(struct conversion *c, struct buf *out, struct bytes text)
 		return refuse(c, "a string is not UTF-8");
 	buf_add_byte(out, '"');
 	for (size_t i = 0; i < text.size; i++) {
+		/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a null text has no size. */
 		const uint8_t byte = text.data[i];
 		if (byte >= ' ' && byte != '"' && byte != '\\')
 			continue;

@@ -39,7 +39,7 @@ struct handlers {
 	struct handler_place {
 		size_t host;
 		const struct handler_traits *traits;
-	} * places; /* config_route.plugin is the index into `places`. */
+	} *places; /* config_route.plugin is the index into `places`. */
 };
 
 /* Loads the copies, and creates the hosts.  Call handlers_done even after an error. */

@@ -23,7 +23,7 @@ struct build {
 	struct build_file {
 		char *name;
 		struct buf content;
-	} * files; /* The plugin comes first, then copied libraries and debugging information. */
+	} *files; /* The plugin comes first, then copied libraries and debugging information. */
 	size_t n_files;
 	struct buf needed; /* Lists the names of the plugin and its libraries, each with a NUL. */
 	struct buf directories; /* Lists where the other libraries are, each behind a colon. */

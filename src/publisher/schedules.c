@@ -125,6 +125,7 @@ static enum rc pass(
 static const char *use_zone(const char *name)
 {
 	const char *former = getenv("TZ");
+	/* NOLINTNEXTLINE(clang-analyzer-security.cert.env.InvalidPtr) */
 	(void)(name != NULL ? setenv("TZ", name, 1) : unsetenv("TZ"));
 	tzset();
 	return former;

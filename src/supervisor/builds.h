@@ -25,7 +25,7 @@ struct builds {
 		uint64_t stamp;       /* Sums up the sizes and times of all these files. */
 		enum build_state state;
 		struct build_id unloaded; /* A rollback has found this installed; or it is "". */
-	} * files;
+	} *files;
 	struct string_list directories; /* owned */
 	bool has_plugins;
 	bool stands_in;               /* See builds_stand_in. */

@@ -151,15 +151,15 @@ static void apply(struct supervisor *s, const char *event)
 	unsigned changed = 0, removed = 0;
 	s->change.units = NULL;
 	DL_FOREACH (s->units, u) {
-		struct unit *new = unit_find_like(wanted, u);
-		if (u->state == UNIT_RUNNING && new != NULL && unit_equals(u, new)) {
-			builds_take_stamps(&u->builds, &new->builds);
+		struct unit *like = unit_find_like(wanted, u);
+		if (u->state == UNIT_RUNNING && like != NULL && unit_equals(u, like)) {
+			builds_take_stamps(&u->builds, &like->builds);
 			unit_try_now(u);
-			DL_DELETE(wanted, new);
-			unit_free(new);
+			DL_DELETE(wanted, like);
+			unit_free(like);
 			continue;
 		}
-		removed += new == NULL && u->state == UNIT_RUNNING &&unit_consumes(u);
+		removed += like == NULL && u->state == UNIT_RUNNING && unit_consumes(u);
 		unit_drain(u, clock_ms(), config->stop_timeout_ms);
 	}
 	DL_FOREACH (wanted, u) {

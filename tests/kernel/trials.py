@@ -75,8 +75,9 @@ class Copy(contextlib.ExitStack):
 
     def make(self, *goals):
         return subprocess.run(
-            ["make", "-r", f"-j{os.cpu_count()}", "VARIANT=kernel", f"B={B}", f"CC={os.environ.get('CLANG', 'clang')}",
-             "WERROR=", *goals], cwd=self.root, env=os.environ | {"MAKEFLAGS": ""}, text=True,
+            ["make", "-r", f"-j{os.cpu_count()}", "VARIANT=kernel", f"B={B}", "WERROR=",
+             f"CC={os.environ.get('CLANG', 'clang-22')}", *goals],
+            cwd=self.root, env=os.environ | {"MAKEFLAGS": ""}, text=True,
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
     def tests(self, names):
@@ -163,9 +164,9 @@ class Copy(contextlib.ExitStack):
         return set()
 
     def read_profiles(self, profiles):
-        output_of("llvm-profdata", "merge", "-o", profiles / "all", *profiles.glob("*.profraw"))
-        report = json.loads(output_of("llvm-cov", "export", "--skip-expansions", "--skip-functions", "--num-threads=1",
-                                      f"--instr-profile={profiles}/all", self.build / "inboxd"))
+        output_of("llvm-profdata-22", "merge", "-o", profiles / "all", *profiles.glob("*.profraw"))
+        report = json.loads(output_of("llvm-cov-22", "export", "--skip-expansions", "--skip-functions",
+                                      "--num-threads=1", f"--instr-profile={profiles}/all", self.build / "inboxd"))
         conditions, segments = {}, {}
         for file in report["data"][0]["files"]:
             if not (source := self.sources.get(os.path.relpath(file["filename"], self.root))):

@@ -46,8 +46,8 @@ def c_linters(language, standard):
 
 
 LANGUAGES = {
-    "C": Language("lint-c", ".c .h", "", c_linters("c", "11")),
-    "C++": Language("lint-c", ".cc .cpp .cxx .hh .hpp", "", c_linters("c++", "++20")),
+    "C": Language("lint-c", ".c .h", "", c_linters("c", "23")),
+    "C++": Language("lint-c", ".cc .cpp .cxx .hh .hpp", "", c_linters("c++", "++23")),
     "shell": Language("lint-shell", ".sh .bash", "(ba|da|k)?sh", [
         Linter("shellcheck", ["{SHELLCHECK}", "--external-sources"])]),
     "Python": Language("lint-python", ".py .pyi", r"python[0-9.]*", [

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MIT
 # Defines the targets that run the linters.  The Makefile includes this file.
 
-CLANG_FORMAT ?= clang-format
-CLANG_TIDY ?= clang-tidy
+CLANG_FORMAT ?= clang-format-22
+CLANG_TIDY ?= clang-tidy-22
 CPPCHECK ?= cppcheck
 SHELLCHECK ?= shellcheck
 NM ?= nm
@@ -13,7 +13,7 @@ SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(
   $(wildcard tests/harness/handlers/*.c tests/generated/fuzz/*.c))
 SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh tests/*/*/*.sh conf/*.sh conf/*/*.sh \
   conf/completion/*.bash conf/debian/inboxd.p*))
-PLAIN_FLAGS = $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 $(PKG_CFLAGS)
+PLAIN_FLAGS = $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu23 $(PKG_CFLAGS)
 
 lint:
 	$(call prepare,lint,all)
@@ -75,7 +75,7 @@ lint-headers: | $(B)/.libraries
 lint-cppcheck: | $(B)/.libraries
 	$(Q)$(call say,LINT)
 	@mkdir -p $(B)/lint/cppcheck
-	$(Q)$(CPPCHECK) --quiet --error-exitcode=1 --std=c11 --enable=warning,performance,portability \
+	$(Q)$(CPPCHECK) --quiet --error-exitcode=1 --std=c23 --enable=warning,performance,portability \
 	  --inline-suppr '-DElfW(type)=Elf64_##type' --suppress=uninitvar --suppress=ctuuninitvar --suppress=normalCheckLevelMaxBranches \
 	  --cppcheck-build-dir=$(B)/lint/cppcheck \
 	  $(filter -I% -D%,$(OUR_CPPFLAGS) $(PLACES)) $(filter src/%,$(SOURCES))

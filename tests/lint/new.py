@@ -17,7 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 import languages
 import older
 
-PROGRAMS = {"CLANG_FORMAT": "clang-format", "CLANG_TIDY": "clang-tidy", "CPPCHECK": "cppcheck",
+PROGRAMS = {"CLANG_FORMAT": "clang-format-22", "CLANG_TIDY": "clang-tidy-22", "CPPCHECK": "cppcheck",
             "SHELLCHECK": "shellcheck"}
 
 

@@ -11,12 +11,12 @@
 
 enum { UNFIT_WARN, UNFIT_FAIL, UNFIT_ALLOW };
 
-#define UNFIT_OPTION                                                                            \
-	{                                                                                       \
-		.name = "unfit_values", .type = INBOXD_WORD,                                    \
-		.words = (const char *const[]){"warn", "fail", "allow", NULL}, .def = "warn",   \
-		.help = "what to do if a key, property or header cannot be passed on unchanged" \
-	}
+#define UNFIT_OPTION                                                           \
+	{.name = "unfit_values",                                               \
+		.type = INBOXD_WORD,                                           \
+		.words = (const char *const[]){"warn", "fail", "allow", NULL}, \
+		.def = "warn",                                                 \
+		.help = "what to do if a key, property or header cannot be passed on unchanged"}
 
 /* `what` names the problem without quoting the message; `instead` says how the receiver can get the
  * value.  Returns false if the message is rejected, and then nothing may be sent or started. */

@@ -366,6 +366,7 @@ class Value
 		std::vector<inboxd_tree> items;
 		if (kind_ != INBOXD_IS_NULL)
 			all.text = detail::lend(text_);
+		items.reserve(items_.size());
 		for (const Value &item : items_)
 			items.push_back(item.tree(room));
 		if (!items.empty()) {

@@ -296,7 +296,7 @@ struct temp_tables {
 		uint32_t oid;
 		char on_commit; /* Holds a letter ON_COMMIT_…, or '?' if the action is unknown. */
 		bool is_absent; /* The table is dropped, but a rollback may bring it back. */
-	} * tables;
+	} *tables;
 	size_t n;
 	bool is_used; /* The connection has had a temporary object of any kind. */
 };

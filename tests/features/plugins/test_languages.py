@@ -194,7 +194,7 @@ class C(Language, Author):
 
 
 class CByClang(C):
-    variables = ("CC=clang",)
+    variables = ("CC=clang-22",)
 
 
 class Cxx(Language, Author):
@@ -202,7 +202,7 @@ class Cxx(Language, Author):
 
 
 class CxxByClang(Cxx):
-    variables = ("CXX=clang++",)
+    variables = ("CXX=clang++-22",)
 
 
 class Go(Language, Author):

@@ -47,7 +47,7 @@ class Runtimes(Author):
         self.assertEqual(self.booked(), 0)
 
     def test_an_exception_of_llvms_library_is_caught(self):
-        self.compile(THROWS, "-std=c++20", "-stdlib=libc++", "-Wno-deprecated", compiler="clang++")
+        self.compile(THROWS, "-std=c++23", "-stdlib=libc++", "-Wno-deprecated", compiler="clang++-22")
         self.assertIn("stoi", self.attempt({}, "--expect", "reject")["reason"])
 
     def test_untouched_memory_replaces_no_worker(self):

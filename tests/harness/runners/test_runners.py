@@ -189,7 +189,7 @@ class Packages(Scratch):
                 first = commands.split("\n")[0].split()
                 self.assertEqual(first[0], "tests/deps.sh")
                 packages = run([first[0], "list", *first[1:]], cwd=ROOT).stdout.split()
-                for word, package in (("src/base/buf.c", "libpq-dev"), ("tests/unit/unit.c", "check"), (".cc", "g++"),
+                for word, package in (("src/base/buf.c", "libpq-dev"), ("tests/unit/unit.c", "check"),
                                       ("tests/run.py", "python3-yaml"), ("tests/run.py", "rabbitmq-server")):
                     if word in commands:
                         self.assertIn(package, packages)

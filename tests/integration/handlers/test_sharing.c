@@ -320,7 +320,7 @@ START_TEST(a_sequence_keeps_its_cache)
 		AUTO(free) char *id = xasprintf("m%d", i);
 		/* The messages cause single statements, joined ones, and the reset of a session. */
 		send_statement(id,
-			i < 10               ? "ok"
+			i < 10 ? "ok"
 				: i % 5 != 0 ? "queue"
 					     : "sql,ok",
 			"PREPARE p AS SELECT");

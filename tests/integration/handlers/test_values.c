@@ -24,10 +24,7 @@ enum {
 	OVER_8K = 256,
 };
 
-#define VALUE(text, oddness)                       \
-	{                                          \
-		text, sizeof(text) - 1, 1, oddness \
-	}
+#define VALUE(text, oddness) {text, sizeof(text) - 1, 1, oddness}
 static const struct value {
 	const char *text;
 	size_t size, times;

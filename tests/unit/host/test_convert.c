@@ -306,7 +306,7 @@ static void describe(struct arena *memory, const struct inboxd_tree *node, const
 		buf_addf(out, "!%s", c.error);
 	else
 		buf_addf(out, "%s%s",
-			is_json                    ? "json "
+			is_json ? "json "
 				: parameter.binary ? "bytes "
 						   : "",
 			result.data != NULL ? (const char *)result.data : "NULL");

@@ -3,10 +3,7 @@
 
 #include "unit.h"
 
-#define TEXT(s)                                                     \
-	{                                                           \
-		.data = (const uint8_t *)(s), .size = sizeof(s) - 1 \
-	}
+#define TEXT(s) {.data = (const uint8_t *)(s), .size = sizeof(s) - 1}
 #define U32(s) "\0\0\0" s
 #define U64(s) "\0\0\0\0\0\0\0" s
 #define ENTRY     \

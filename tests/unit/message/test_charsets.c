@@ -87,7 +87,8 @@ static bool check_charset(const char *name)
 
 START_TEST(each_extension_of_ascii_keeps_ascii_and_its_own_characters)
 {
-	FILE *list = popen("iconv -l", "r"); /* NOLINT(cert-env33-c): a fixed command */
+	/* NOLINTNEXTLINE(cert-env33-c,bugprone-command-processor): a fixed command */
+	FILE *list = popen("iconv -l", "r");
 	char name[128];
 	int n = 0;
 	ck_assert_ptr_nonnull(list);

@@ -6,10 +6,7 @@
 #include "maker.h"
 #include "unit.h"
 
-#define RAW(literal)                                            \
-	{                                                       \
-		(const uint8_t *)(literal), sizeof(literal) - 1 \
-	}
+#define RAW(literal) {(const uint8_t *)(literal), sizeof(literal) - 1}
 #define SIZE(last_byte) "\0\0\0\0\0\0\0" last_byte
 #define BOM "\xef\xbb\xbf"
 

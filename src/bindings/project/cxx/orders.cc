@@ -62,8 +62,7 @@ static void check(inboxd::Context &in)
 		in.omit_perform();
 }
 
-INBOXD_PLUGIN(
-	inboxd::Plugin(handle)
+INBOXD_PLUGIN(inboxd::Plugin(handle)
 		.check(check)
 		.perform(perform)
 		.version("1")
