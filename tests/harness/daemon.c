@@ -18,7 +18,11 @@
 #include <unistd.h>
 
 enum { RUNNING = -1, MOST_DAEMONS = 8 };
-static struct daemon *daemons[MOST_DAEMONS];
+/* Has copies, because the test's variable may be gone when the world ends. */
+static struct {
+	uintptr_t variable;
+	struct daemon copy;
+} daemons[MOST_DAEMONS];
 
 /* ---- configuration --------------------------------------------------------------------------- */
 
@@ -372,8 +376,9 @@ void daemon_start_logging(struct world *w, const char *file, const char *log, st
 		become(log, argv);
 	}
 	for (size_t i = 0; i < MOST_DAEMONS; i++)
-		if (daemons[i] == NULL || daemons[i] == ret) {
-			daemons[i] = ret;
+		if (daemons[i].variable == 0 || daemons[i].variable == (uintptr_t)ret) {
+			daemons[i].variable = (uintptr_t)ret;
+			daemons[i].copy = *ret;
 			return;
 		}
 	ck_abort_msg("too many daemons");
@@ -412,14 +417,16 @@ int daemon_stop(struct daemon *d)
 void daemons_end_all(void)
 {
 	for (size_t i = 0; i < MOST_DAEMONS; i++) {
-		struct daemon *d = daemons[i];
-		if (d == NULL)
+		struct daemon *d = &daemons[i].copy;
+		siginfo_t info;
+		if (daemons[i].variable == 0)
 			continue;
-		if (d->status == RUNNING)
+		/* This fails if the test has seen its end. */
+		if (waitid(P_PID, d->pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0)
 			ck_assert_int_eq(daemon_stop(d), 0);
 		WAIT_FOR(session_size(d) == 0, 10);
 		ck_assert_int_eq(log_lines(d, "Sanitizer"), 0); /* of any process */
-		daemons[i] = NULL;
+		daemons[i].variable = 0;
 	}
 }
 

@@ -137,9 +137,7 @@ static void add_frame(struct buf *out, uint8_t type, struct buf *payload)
 void publish_nested(const char *queue)
 {
 	enum { LEVEL_SIZE = 7 };
-	/* As deep as a frame allows, or far beyond the limit of 100 in librabbitmq 0.14. */
-	const uint32_t depth =
-		amqp_version_number() < AMQP_VERSION_CODE(0, 14, 0, 0) ? 17000 : 1000;
+	const uint32_t depth = 17000; /* as deep as a frame allows */
 	AUTO(buf) struct buf frames = {0}, payload = {0};
 	buf_add_u32(&payload, AMQP_BASIC_PUBLISH_METHOD);
 	buf_add(&payload, "\0\0\0", 3); /* no ticket, the default exchange */

@@ -59,7 +59,7 @@ set_up_service() {
 		    topology: {}
 		    handler: sql
 		    options: {statement: INSERT INTO effects VALUES ($1), parameters: [json:/id]}
-		  scripts: {queue: scripts, topology: {}, handler: exec, options: {command: [/bin/sh, -ex]}}
+		  scripts: {queue: scripts, topology: {}, handler: exec, commit: at_end, options: {command: [/bin/sh, -ex]}}
 	END
 	quietly inboxctl migrate
 	quietly inboxd --check --connect
@@ -140,8 +140,8 @@ the_supervisor_replaces_each_process_that_is_killed() {
 		pid=$(pgrep -P "$(property MainPID)" -f "^inboxd: $role")
 		kill -KILL "$pid"
 		within 10 says "process_died.* pid=$pid " journal --priority warning
+		finish_message # A consumer starts again only after its program.
 		within 30 pid_of "$role"
-		finish_message
 	done
 	prints 0 property NRestarts
 	exec 3<>/dev/tcp/127.0.0.1/9419
