@@ -129,8 +129,6 @@ CREATE TABLE daemon (
   asked_at       timestamptz,
   -- the last seen_at before this incarnation
   former_seen_at timestamptz,
-  -- at seen_at the server had one standby, for which the daemon waited
-  is_synchronous boolean NOT NULL DEFAULT false,
   PRIMARY KEY (id)
 );
 
@@ -192,19 +190,21 @@ CREATE TABLE gap (
   resolved_at   timestamptz,
   -- a daemon has vanished, and nobody has found a lost commit
   is_presumed   boolean NOT NULL DEFAULT false,
-  -- the consumers with a waiting message of which a later copy is lost
-  corrected     text[] NOT NULL DEFAULT '{}'::text[],
   -- the consumers whose lost messages inboxctl recover has parked, all of them
   recovered     text[] NOT NULL DEFAULT '{}'::text[],
   -- the resolved gap in which all its commits were lost; a daemon has reported them late
   part_of       integer,
+  -- the lost messages of all consumers have had their turns
+  is_recovered  boolean NOT NULL DEFAULT false,
+  -- the last sign of life from inboxctl recover
+  advanced_at   timestamptz,
   PRIMARY KEY (id)
 );
 
 -- the keys of lost commits
 CREATE TABLE gap_key (
   gap             integer NOT NULL,
-  -- its name, because its row may be lost, too; empty for the name of a timeout that was cancelled after the gap
+  -- its name, because its row may be lost, too; empty for the name of a timeout: see note_timeout
   consumer        text NOT NULL,
   key             bytea NOT NULL,
   at              timestamptz NOT NULL,
@@ -220,6 +220,8 @@ CREATE TABLE gap_key (
   last_at         timestamptz,
   -- the time of the last one in which its parked message has failed for good
   failed_at       timestamptz,
+  -- when its work was committed in the gap, or may have been
+  ran_at          timestamptz,
   PRIMARY KEY (gap, consumer, key),
   CHECK (outside IN ('call', 'program'))
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
@@ -429,6 +431,20 @@ CREATE TABLE lineage (
   addresses     text[],
   -- the time of a failover, until each daemon has reported or has a gap
   awaited_since timestamptz,
+  -- the last incarnation that has met a recorded broker, or was adopted
+  proven        bigint,
+  -- the last incarnation that was refused for an address or a broker
+  doubted       bigint,
+  -- the last incarnation that an operator has adopted
+  adopted       bigint,
+  -- the first login in the last incarnation
+  entered_at    timestamptz,
+  -- the last id of parked at entered_at; no gap can concern later rows
+  last_parked   bigint,
+  -- the same for outbox
+  last_outbox   bigint,
+  -- the same for outbox_delayed
+  last_delayed  bigint,
   PRIMARY KEY (is_only),
   CHECK (is_only)
 );
@@ -454,7 +470,7 @@ CREATE UNLOGGED TABLE order_lock (
   PRIMARY KEY (hash)
 ) WITH (vacuum_truncate=false);
 
--- in an adopted copy: the queues of the original, which no daemon may consume here
+-- in an adopted copy: the virtual hosts of the original, which no daemon may use here
 CREATE TABLE original_queue (
   consumer integer NOT NULL,
   entry    text NOT NULL,
@@ -511,25 +527,37 @@ CREATE INDEX outbox_untried ON outbox (broker, ((((hashtext(exchange) # is_answe
     1048575)), id)
   WHERE attempts = 0;
 
+-- where the outbox is published; the columns are as in consumer
+CREATE TABLE outbox_broker (
+  broker  text NOT NULL,
+  cluster text,
+  places  text[] NOT NULL,
+  vhost   text NOT NULL,
+  PRIMARY KEY (broker)
+);
+
 -- messages that were published with a delay; they move to outbox when they are due
 CREATE TABLE outbox_delayed (
-  id          bigint GENERATED ALWAYS AS IDENTITY,
-  broker      text NOT NULL,
-  due_at      timestamptz NOT NULL,
-  order_key   text,
-  exchange    text NOT NULL,
-  routing_key text NOT NULL,
-  properties  jsonb NOT NULL,
-  body        bytea NOT NULL,
+  id              bigint GENERATED ALWAYS AS IDENTITY,
+  broker          text NOT NULL,
+  due_at          timestamptz NOT NULL,
+  order_key       text,
+  exchange        text NOT NULL,
+  routing_key     text NOT NULL,
+  properties      jsonb NOT NULL,
+  body            bytea NOT NULL,
   -- the name of a timeout; NULL for a message of the function publish
-  name        text COLLATE "C",
-  history     bigint,
-  -- due_at of a timeout that is held after a gap; that is infinite then
-  held_due_at timestamptz,
+  name            text COLLATE "C",
+  history         bigint,
+  -- due_at of a message that a gap holds; that is infinite then
+  held_due_at     timestamptz,
   -- as in outbox
-  cause_terms text[] COLLATE "C",
+  cause_terms     text[] COLLATE "C",
+  -- a complete recovery ends the hold, so no operator must decide
+  awaits_recovery boolean NOT NULL DEFAULT false,
   PRIMARY KEY (broker, due_at, id)
 ) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
+CREATE INDEX outbox_delayed_held ON outbox_delayed ((properties ->> 'message_id')) WHERE held_due_at IS NOT NULL;
 CREATE INDEX outbox_delayed_history ON outbox_delayed (history) WHERE history IS NOT NULL;
 CREATE UNIQUE INDEX outbox_delayed_name_key ON outbox_delayed (name) WHERE name IS NOT NULL;
 
@@ -642,6 +670,8 @@ CREATE TABLE parked (
   copy_uid       bigint,
   -- as in inbox; NULL: no worker has read them
   labels         bytea,
+  -- next_at of a message that a gap holds: see keep_held
+  held_next_at   timestamptz,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id),
   CHECK (CASE WHEN replaced_by IS NOT NULL THEN next_at IS NULL AND (state IN ('waiting', 'failed')) AND replaced_by
@@ -670,6 +700,7 @@ CREATE INDEX parked_group ON parked (rules, group_name, lane, next_at)
 -- These messages run, or may have left a call behind that still runs.
 CREATE INDEX parked_group_running ON parked (group_name, consumer, changed_at)
   WHERE group_name IS NOT NULL AND (token = run_token OR runs_alone OR crashes > 0 OR last_outcome = 'unanswered');
+CREATE INDEX parked_held ON parked (consumer, id) WHERE held_next_at IS NOT NULL;
 CREATE UNIQUE INDEX parked_key ON parked (consumer, key, fingerprint) WHERE key IS NOT NULL;
 -- Messages that were parked before their first attempt: looked for after every attempt, among thousands that are due.
 CREATE INDEX parked_never_run ON parked (consumer, next_at)
@@ -694,6 +725,9 @@ CREATE TRIGGER parked_group_due AFTER INSERT OR UPDATE OF next_at, rules, group_
 CREATE TRIGGER parked_group_ended AFTER DELETE OR UPDATE OF token ON parked
   FOR EACH ROW WHEN (old.group_name IS NOT NULL AND old.token = old.run_token)
   EXECUTE FUNCTION wake_group('ended');
+CREATE TRIGGER parked_holding BEFORE UPDATE ON parked
+  FOR EACH ROW WHEN (new.held_next_at IS NOT NULL)
+  EXECUTE FUNCTION keep_held();
 CREATE TRIGGER parked_settled AFTER UPDATE OF state, entity ON parked
   FOR EACH ROW WHEN (old.entity IS NOT NULL AND ((new.state IN ('mismatch', 'discarded')) OR new.entity IS DISTINCT
     FROM old.entity))
@@ -723,6 +757,30 @@ CREATE TABLE queue_lease (
   until timestamptz NOT NULL,
   PRIMARY KEY (queue)
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
+
+-- the messages of a recovery that wait for their turn, or have it
+CREATE TABLE recovery_step (
+  consumer    integer NOT NULL,
+  key         bytea NOT NULL,
+  -- when it had run; place orders equal times
+  at          timestamptz NOT NULL,
+  place       bigint NOT NULL,
+  -- its consumer keeps the order of messages that are due together
+  is_serial   boolean NOT NULL,
+  -- it is not parked, because its cause sends it again
+  is_sent     boolean NOT NULL DEFAULT false,
+  -- that has happened, so it is on its way
+  is_awaited  boolean NOT NULL DEFAULT false,
+  message_id  text,
+  exchange    bytea,
+  routing_key bytea,
+  begun_at    timestamptz,
+  -- those of the parked message at begun_at
+  attempts    integer,
+  PRIMARY KEY (consumer, key)
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
+CREATE INDEX recovery_step_id ON recovery_step (message_id) WHERE message_id IS NOT NULL;
+CREATE INDEX recovery_step_order ON recovery_step (at, place);
 
 -- the requests to run handled messages again
 CREATE TABLE replay (

@@ -196,6 +196,18 @@ static int accept_name(struct ctl *ctl, const char *name, const struct identity 
 	return EX_OK;
 }
 
+/* With another broker, the database may be a copy, whose delayed work must not run. */
+static void check_broker(struct ctl *ctl, const struct identity *new)
+{
+	enum { NAME, VHOST, ENTRY = 6, CLUSTER, PLACES };
+	const struct db_value *a = new->args;
+	AUTO(result) struct db_result *res = ctl_commit(ctl,
+		"SELECT refused FROM @.enter_broker($1, $2, $3, $4, $5) WHERE is_final",
+		VALUES(a[NAME], a[ENTRY], a[CLUSTER], a[PLACES], a[VHOST]));
+	if (db_result_rows(res) != 0 && ctl_text(res, 0, 0) != NULL)
+		ctl_fail(ctl, CTL_NO, "%s", ctl_text(res, 0, 0));
+}
+
 static int accept_consumer(struct ctl *ctl)
 {
 	struct mq_conn *mq = NULL;
@@ -210,6 +222,7 @@ static int accept_consumer(struct ctl *ctl)
 		(void)fprintf(stderr, "the broker is not compared: %s\n", err.text);
 	mq_conn_close(mq, true);
 	identify(ctl, c, &place, &new);
+	check_broker(ctl, &new);
 	AUTO(route_change) struct route_change change = {0};
 	const bool has_changed_routes = find_route_change(ctl, c, &change);
 	new.args[N_IDENTITY] = value_text(buf_str(&change.was));

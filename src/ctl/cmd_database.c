@@ -19,6 +19,7 @@ static const char describe_sql[] =
 	"WHEN kinship <> 'same' THEN 'not adopted' WHEN is_copy THEN 'adopted copy' "
 	"ELSE 'original' END, coalesce(refused, CASE kinship "
 	"WHEN 'physical' THEN 'it has the files of the original, on another timeline or port' "
+	"WHEN 'doubted' THEN 'it has the files of the original, at another address or broker' "
 	"WHEN 'logical' THEN 'it has the rows of the original, in another cluster, database or table' "
 	"END, CASE WHEN NOT has_identity THEN 'the server hides its identity, or a part of it' "
 	"END), " CTL_UTC("since") ", " CTL_UTC("last_work_at") ", " CTL_UTC("g.first") ", "
@@ -26,14 +27,14 @@ static const char describe_sql[] =
 	"ELSE 'no' END END, (SELECT pg_catalog.count(*) FROM @.lost_view), "
 	"(SELECT pg_catalog.count(*) FROM @.timeout_view WHERE is_held), "
 	"(SELECT coalesce(pg_catalog.sum(unresolved), 0) FROM @.parked_count_view), "
-	"coalesce(g.actions, 0), original "
+	"coalesce(g.actions, 0), coalesce(@.count_held(), 0), original, @.unrecovered_consumers() "
 	"FROM @.describe_database(), (SELECT pg_catalog.min(since), "
 	"pg_catalog.max(until) + '1 s'::interval, "
 	"pg_catalog.bool_and(has_all_keys), pg_catalog.sum(actions) FROM @.gap_view "
 	"WHERE resolved_at IS NULL) g (first, last, is_named, actions)";
 /* clang-format on */
 static const char describe_columns[] = "state reason since last_work gap_since gap_until all_known "
-				       "#lost #held #unresolved #lost_actions";
+				       "#lost #held #unresolved #lost_actions #held_messages";
 enum {
 	STATE,
 	REASON,
@@ -46,7 +47,9 @@ enum {
 	HELD,
 	UNRESOLVED,
 	ACTIONS,
-	ORIGINAL
+	HELD_MESSAGES,
+	ORIGINAL,
+	UNRECOVERED
 };
 
 static bool has_state(const struct db_result *res, const char *state)
@@ -198,11 +201,12 @@ static int adopt(struct ctl *ctl)
 	if (!d->copy && ctl_text(res, 0, LAST_WORK) != NULL)
 		(void)fprintf(stderr, "The last work that this database knows of is from %s.\n%s",
 			ctl_text(res, 0, LAST_WORK),
-			d->restored ? "Timeouts are held.  Parked calls and programs, also failed "
-				      "ones, become\nunresolved if they may have run since.  "
-				      "Schedules leave out their ticks since then.\n"
-				    : "Daemons that have worked in the original will name what it "
-				      "lacks.  If their\nhosts are gone, use --restored.\n");
+			d->restored
+				? "Waiting messages are held.  Parked calls and programs, also "
+				  "failed ones, become\nunresolved if they may have run since.  "
+				  "Schedules leave out their ticks since then.\n"
+				: "Daemons that have worked in the original will name what it "
+				  "lacks.  If their\nhosts are gone, use --restored.\n");
 	/* In a script, --moved needs no --yes, because it discards nothing. */
 	if (!d->moved || d->dry_run || isatty(STDIN_FILENO) != 0)
 		confirm(d, "");
@@ -210,8 +214,8 @@ static int adopt(struct ctl *ctl)
 		d->copy ? "copy"
 			: d->moved ? "moved"
 				   : "restored");
-	(void)fputs(d->copy ? "adopted: daemons work here within 10 s, but neither consume the "
-			      "queues of the original, nor publish to its virtual host\n"
+	(void)fputs(d->copy ? "adopted: daemons work here within 10 s, but use no virtual host of "
+			      "the original\n"
 			    : "adopted: daemons go on within 10 s\n",
 		stderr);
 	return EX_OK;
@@ -230,7 +234,19 @@ static int resolve(struct ctl *ctl)
 			(void)fprintf(stderr, "%s held timeouts are %s.\n", ctl_text(res, 0, HELD),
 				strcmp(d->timeouts, "send") == 0 ? "sent at their times"
 								 : "cancelled");
-		if (has_some(res, LOST) || has_some(res, HELD) || d->dry_run)
+		if (has_some(res, HELD_MESSAGES))
+			(void)fprintf(stderr,
+				"%s held messages go on, although the gap may have changed or "
+				"stopped them.\n",
+				ctl_text(res, 0, HELD_MESSAGES));
+		if (ctl_text(res, 0, UNRECOVERED) != NULL)
+			(void)fprintf(stderr,
+				"Messages that nobody knows of may be lost for %s.  With a "
+				"journal, "
+				"inboxctl recover finds them.\n",
+				ctl_text(res, 0, UNRECOVERED));
+		if (has_some(res, LOST) || has_some(res, HELD) || has_some(res, HELD_MESSAGES) ||
+			ctl_text(res, 0, UNRECOVERED) != NULL || d->dry_run)
 			confirm(d, "");
 	}
 	change(ctl, "SELECT @.resolve_gaps($1)", d->timeouts);

@@ -7,8 +7,6 @@
 #include "base/clock.h"
 #include "base/fd.h"
 
-#include <stdlib.h>
-
 static void list_plan(const struct recover *r)
 {
 	AUTO(table) struct table t = {0};
@@ -64,44 +62,15 @@ static void show_plan(const struct recover *r, uint64_t *sums)
 			(void)fprintf(stderr, "%s\n", notes[v]);
 }
 
-/* Only the notes of the daemons name lost commands, and a loss without a gap has no notes. */
-static void warn_of_unknown_commands(struct ctl *ctl, bool has_loss)
+/* Commands reach a journal through a daemon, which takes a moment. */
+static void warn_of_unknown_commands(const struct recover *r, bool has_loss)
 {
-	AUTO(result) struct db_result *res = ctl_query(ctl,
-		"SELECT pg_catalog.bool_and(is_settled AND has_all_calls) FROM @.gap "
-		"WHERE resolved_at IS NULL",
-		0, NULL, false);
-	const char *are_known = ctl_text(res, 0, 0);
-	if (are_known != NULL ? are_known[0] == 'f' : has_loss)
-		(void)fputs("The daemons have not reported the whole gap, so inboxctl actions may "
-			    "lack lost commands.  Repeat a discard, edit or mark of that time now, "
-			    "and an erase after the recovery.\n",
+	if (r->has_read_commands || (has_loss && !r->parts[0].has_gap))
+		(void)fputs(
+			"A daemon has not reported, so inboxctl actions may lack lost commands of "
+			"its last seconds.  Repeat a discard, edit or mark of that time now, "
+			"and an erase after the recovery.\n",
 			stderr);
-}
-
-static int by_first_loss(const void *a, const void *b)
-{
-	const struct part *p = a, *q = b;
-	if (p->first_us != q->first_us)
-		return p->first_us < q->first_us ? -1 : 1;
-	return strcmp(p->consumer->name, q->consumer->name);
-}
-
-/* Queues keep no order between them, but a handler may still expect what usually came first.  After
- * this, the plan no longer points to the right parts. */
-static void order_parts(struct recover *r)
-{
-	AUTO(buf) struct buf names = {0};
-	size_t n = 0;
-	qsort(r->parts, r->n_parts, sizeof *r->parts, by_first_loss);
-	for (const struct part *p = r->parts; p < r->parts + r->n_parts; p++)
-		if (p->is_chosen && p->first_us != 0)
-			buf_addf(&names, "%s%s", n++ != 0 ? ", " : "", p->consumer->name);
-	if (n > 1)
-		(void)fprintf(stderr,
-			"The consumers are recovered one after the other: %s.  If a handler needs "
-			"the work of a later one, first run inboxctl recover CONSUMER for that.\n",
-			buf_str(&names));
 }
 
 static int recover(struct ctl *ctl)
@@ -112,10 +81,10 @@ static int recover(struct ctl *ctl)
 	if (ctl->n_operands > 1)
 		ctl_fail(ctl, EX_USAGE, "recover takes at most one consumer");
 	range_choose_parts(r);
+	recover_commands(r);
 	recover_make_plan(r, s);
 	show_plan(r, sums);
-	order_parts(r);
-	warn_of_unknown_commands(ctl, plan_count_lacking(sums) != 0);
+	warn_of_unknown_commands(r, plan_count_lacking(sums) != 0);
 	if (!r->dry_run && plan_count_lacking(sums) != 0 && !r->yes && !ctl_says_yes(""))
 		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
 	const int code = r->dry_run ? EX_OK : recover_run_plan(r, s, sums);
@@ -137,8 +106,8 @@ const struct ctl_command ctl_recover = {.name = "recover",
 	.summary = "Brings back from the journal the messages that the database has lost",
 	.details = "\n"
 		   "Shows what the database lacks after a failover or a restore, and asks.  The\n"
-		   "daemons run exactly that, beside their other work.  If the command is\n"
-		   "killed, repeat it: no message runs twice.",
+		   "daemons run exactly that, in its original order, beside their other work.\n"
+		   "If the command is killed, repeat it: no message runs twice.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,

@@ -65,8 +65,8 @@ static void queue_rows(struct inbox *x, struct tx *tx, struct db_result **ret)
 
 const struct tx_part history_part = {.queue_commit = queue_rows};
 
-/* Each route has "keep" in seconds, "omits", "debounces", as "effect" a handler that acts outside,
- * and as "outside" the word of the SQL function outside_of. */
+/* Each route has "keep" in seconds, "omits", "debounces", "after_commit", as "effect" a handler
+ * that acts outside, and as "outside" the word of the SQL function outside_of. */
 void history_add_traits(struct buf *out, const struct config_consumer *c, const struct handlers *h)
 {
 	buf_add_byte(out, '{');
@@ -84,6 +84,7 @@ void history_add_traits(struct buf *out, const struct config_consumer *c, const 
 		}
 		buf_add_str(out, r->debounce.quiet_ms != 0 ? ", \"debounces\": true" : "");
 		const struct handler_traits *t = h->places[r->plugin].traits;
+		buf_add_str(out, t->has_after_commit ? ", \"after_commit\": true" : "");
 		if (handler_acts_outside(t))
 			buf_addf(out, ", \"effect\": \"%s\"", r->handler);
 		buf_addf(out, ", \"outside\": \"%s\"}",

@@ -59,6 +59,10 @@ size_t inbox_lock_share(const struct inbox *x);
 void inbox_note_key(struct inbox *x, enum note_kind kind, struct bytes key);
 /* Asks whether a call or a program has run for a key while the database has lost its commits. */
 enum rc inbox_ran_in_gap(struct inbox *x, struct bytes key, bool *ret, struct err *err) MUST_CHECK;
+/* Says whether the work of a key may have been committed before, in a gap.  With `has_work`, its
+ * callback would write, too, so that is listed for an operator. */
+enum rc inbox_was_done_in_gap(struct inbox *x, struct bytes key, bool is_redelivered, bool has_work,
+	bool *ret, struct err *err) MUST_CHECK;
 
 /* How long one of our own statements may take; handler_timeout may be too short for them. */
 uint32_t inbox_statement_limit_ms(const struct config_consumer *consumer);
@@ -307,7 +311,7 @@ struct due due_of_row(struct db_result *res, size_t row);
 enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err) MUST_CHECK;
 
 /* Says which work waits for the recovery of lost commits, as the SQL function held_by_gap does. */
-enum gap_hold { GAP_HOLDS_NOTHING, GAP_HOLDS_PARKED, GAP_HOLDS_ALL };
+enum gap_hold { GAP_HOLDS_NOTHING, GAP_HOLDS_PARKED, GAP_HOLDS_ALL, GAP_HOLDS_SOME };
 
 struct parked_summary {
 	int64_t resumed_at;     /* changes with each inboxctl resume */

@@ -94,6 +94,20 @@ static void read_answer(const struct db_result *res, size_t row, struct lease *l
 		l->effect.state = says(res, row, EFFECT, "none") ? EFFECT_NONE : EFFECT_UNKNOWN;
 }
 
+/* A gap may have lost the lease of an earlier delivery. */
+static void queue_doubts(struct inbox *x, struct lease **leases, size_t n)
+{
+	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
+	for (size_t i = 0; i < n; i++)
+		if (leases[i]->is_redelivered)
+			array_add_bytea(&keys, buf_bytes(&leases[i]->key));
+	if (keys.n != 0)
+		inbox_queue(x, "SELECT @.doubt_redelivered($1, $2, $3)",
+			VALUES(VALUE_INT(x->id), array_value(&keys),
+				value_text(leases[0]->review != NULL ? "program" : "call")),
+			NULL);
+}
+
 static void queue_take_keys(
 	struct inbox *x, struct lease **leases, size_t n, uint64_t lease_ms, struct db_result **ret)
 {
@@ -169,6 +183,7 @@ enum rc inbox_take_leases(
 	const enum inbox_end end = are_programs ? END_QUICK : END_PROVEN;
 	FAULT("before-lease");
 	inbox_queue_begin(x, end);
+	queue_doubts(x, leases, n);
 	queue_take_keys(x, leases, n, lease_ms, &others);
 	if (leases[0]->entity.size != 0)
 		queue_take_entities(x, leases, n, &entities);

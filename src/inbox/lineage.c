@@ -154,10 +154,13 @@ enum {
 	TIMEOUTS,
 	IS_NAMED,
 	IS_AWAITED,
+	HAS_HAD_GAP,
+	IS_RECOVERING,
+	PEERS,
 	SIGN
 };
 
-#define WATCH_SQL "SELECT *, @.awaits_reports(), " LINEAGE_SIGN_SQL " FROM @.watch_lineage()"
+#define WATCH_SQL "SELECT *, " LINEAGE_SIGN_SQL " FROM @.watch_lineage(), @.watch_gaps($1)"
 
 bool lineage_takes_watch(struct lineage *l)
 {
@@ -203,13 +206,13 @@ static void show_gap(const struct lineage *l, const struct db_result *res)
 			LU("held_timeouts", timeouts), LS("next", next));
 }
 
-/* Somebody else has committed the trace, and may not have waited for the disk or a standby. */
-static enum rc note_trace(struct lineage *l, struct db_conn *db, int64_t trace, struct err *err)
+/* Notes the next actions after *id, and moves that on.  Somebody else has committed them, and may
+ * not have waited for the disk or a standby. */
+static enum rc note_actions(struct lineage *l, struct db_conn *db, int64_t *id, struct err *err)
 {
 	AUTO(result) struct db_result *actions = NULL;
 	db_queue_begin(db);
-	queue(db, "SELECT * FROM @.recent_actions($1)", VALUES(VALUE_INT(l->witness->seen.action)),
-		&actions);
+	queue(db, "SELECT * FROM @.recent_actions($1)", VALUES(VALUE_INT(*id)), &actions);
 	queue(db, INBOX_WRITE_WAL_SQL, 0, NULL, NULL);
 	queue_commit(l, db, true);
 	if (db_run(db, err) != RC_OK)
@@ -221,12 +224,49 @@ static enum rc note_trace(struct lineage *l, struct db_conn *db, int64_t trace, 
 			.consumer = (int32_t)db_result_int(actions, i, 2)};
 		lineage_note(l, note, db_result_text(actions, i, 3));
 		notes_add_key(&l->notes, db_result_value(actions, i, 4));
-		l->witness->seen.action = note.proof;
+		*id = note.proof;
 	}
-	l->witness->seen.trace = trace;
-	lineage_note(l, (struct note){.kind = NOTE_TRACE, .proof = trace}, "");
 	lineage_keep(l);
 	return RC_OK;
+}
+
+/* While a command is open, it may commit actions before those that are seen, with an older trace.
+ * So all of them are looked at again. */
+static enum rc note_trace(struct lineage *l, struct db_conn *db, int64_t trace, struct err *err)
+{
+	AUTO(result) struct db_result *last = NULL;
+	db_queue_begin(db);
+	queue(db, "SELECT @.last_action()", 0, NULL, &last);
+	db_queue_commit(db);
+	if (db_run(db, err) != RC_OK)
+		return err->rc;
+	int64_t id = l->witness->seen.action, before;
+	do {
+		before = id;
+		if (note_actions(l, db, &id, err) != RC_OK)
+			return err->rc;
+	} while (id != before && id < db_result_int(last, 0, 0));
+	lineage_note(l, (struct note){.kind = NOTE_TRACE, .proof = trace}, "");
+	lineage_keep(l);
+	if (db_result_value(last, 0, 0).data != NULL) {
+		l->witness->seen.action = db_result_int(last, 0, 0);
+		l->witness->seen.trace = trace;
+	}
+	return RC_OK;
+}
+
+/* A restored database may not know a daemon that has worked and died since its backup. */
+static void note_peers(struct lineage *l, struct bytes ids)
+{
+	uint64_t sum = 0;
+	for (struct reader r = reader_of(ids); reader_left(&r) != 0;)
+		sum += reader_u64(&r);
+	if (atomic_exchange(&l->witness->peers, sum) == sum || ids.size == 0)
+		return;
+	lineage_note(l, (struct note){.kind = NOTE_PEER}, "");
+	for (struct reader r = reader_of(ids); reader_left(&r) != 0;)
+		notes_add_key(&l->notes, reader_bytes(&r, sizeof sum));
+	lineage_keep(l);
 }
 
 enum rc lineage_watch(struct lineage *l, struct db_conn *db, struct err *err)
@@ -238,7 +278,7 @@ enum rc lineage_watch(struct lineage *l, struct db_conn *db, struct err *err)
 		db_queue_own_limits(db);
 	else
 		db_queue_begin(db);
-	queue(db, WATCH_SQL, 0, NULL, &res);
+	queue(db, WATCH_SQL, VALUES(VALUE_INT(l->witness->daemon)), &res);
 	if (l->misdated_us != 0) {
 		queue(db, "SELECT @.note_misdated($1::timestamptz, $2::timestamptz)",
 			VALUES(VALUE_TIME(l->misdated_us),
@@ -262,6 +302,9 @@ enum rc lineage_watch(struct lineage *l, struct db_conn *db, struct err *err)
 	l->witness->seen.sessions = (uint64_t)db_result_int(res, 0, SESSIONS);
 	l->witness->seen.may_have_gap = db_result_value(res, 0, SINCE).data != NULL ||
 		db_result_int(res, 0, IS_AWAITED) != 0;
+	l->witness->seen.has_had_gap = db_result_int(res, 0, HAS_HAD_GAP) != 0;
+	l->witness->seen.is_recovering = db_result_int(res, 0, IS_RECOVERING) != 0;
+	note_peers(l, db_result_value(res, 0, PEERS));
 	show_gap(l, res);
 	/* The janitor must not wait for a standby. */
 	const int64_t trace = db_result_int(res, 0, TRACE);
@@ -357,11 +400,6 @@ static enum rc check_notes(struct entry *e, const struct notes *notes, bool are_
 	return RC_OK;
 }
 
-static void auto_notes(struct notes *n)
-{
-	buf_done(&n->data);
-}
-
 static enum rc check_rings(struct entry *e, struct err *err)
 {
 	const struct lineage *l = e->l;
@@ -430,6 +468,14 @@ static enum rc find(struct entry *e, struct err *err)
 	return take_sign(l, l->sign, err);
 }
 
+static bool has_other_keys(const struct lineage *l)
+{
+	for (size_t i = 0; i < WITNESS_ACQUAINTANCES; i++)
+		if (l->witness->known[i].noted != 0 && l->witness->known[i].id != l->id)
+			return true;
+	return false;
+}
+
 static enum rc decide(struct entry *e, struct err *err)
 {
 	struct lineage *l = e->l;
@@ -438,10 +484,11 @@ static enum rc decide(struct entry *e, struct err *err)
 	db_conn_add_addresses(e->db, &address, &addresses);
 	queue(e->db,
 		"SELECT * FROM @.enter_database($1::timestamptz, $2::timestamptz, $3, "
-		"pg_catalog.string_to_array($4, ','))",
+		"pg_catalog.string_to_array($4, ','), $5, $6)",
 		VALUES(VALUE_TIME(l->known != NULL ? l->known->since : 0),
 			VALUE_TIME(l->known != NULL ? l->known->contact_us : 0),
-			value_text(buf_str(&address)), value_text(buf_str(&addresses))),
+			value_text(buf_str(&address)), value_text(buf_str(&addresses)),
+			inbox_host_name(), VALUE_INT(has_other_keys(l))),
 		&res);
 	if (db_run(e->db, err) != RC_OK)
 		return err_ctx(err, "checking the database");
@@ -455,8 +502,13 @@ static enum rc decide(struct entry *e, struct err *err)
 		return refuse(l, why, err);
 	}
 	if (db_result_text(res, 0, 0) != NULL) {
-		AUTO(free) char *why = xasprintf("%s; " ADOPT_NEXT, db_result_text(res, 0, 0));
-		return refuse(l, why, err);
+		const bool is_unused = strcmp(db_result_text(res, 0, 1), "unused") == 0;
+		AUTO(free) char *why = xasprintf("%s; %s", db_result_text(res, 0, 0),
+			is_unused
+				? "or to begin without them, run `inboxctl database adopt --moved`"
+				: ADOPT_NEXT);
+		queue_commit(l, e->db, false);
+		return db_run(e->db, err) == RC_OK ? refuse(l, why, err) : err->rc;
 	}
 	e->has_changed = strcmp(db_result_text(res, 0, 1), "same") != 0;
 	e->must_be_whole = db_result_int(res, 0, 2) != 0;
@@ -500,11 +552,6 @@ static enum rc record(struct entry *e, int64_t tick, bool *ret_must_wait, struct
 		VALUES(VALUE_INT(l->witness->daemon), inbox_host_name(),
 			writes ? VALUE_INT(tick) : value_text(NULL)),
 		&res);
-	if (writes)
-		queue(e->db, "SELECT @.note_standby($1, $2)",
-			VALUES(VALUE_INT(l->witness->daemon),
-				value_text(l->database->synchronous_commit)),
-			NULL);
 	queue_commit(l, e->db, e->has_changed || e->has_lost);
 	FAULT("before-entry-committed");
 	if (db_run(e->db, err) != RC_OK)
@@ -545,11 +592,12 @@ enum rc lineage_enter(struct lineage *l, struct db_conn *db, struct err *err)
 	if (check_rings(&e, err) != RC_OK || record(&e, tick, &must_wait, err) != RC_OK ||
 		lineage_watch(l, db, err) != RC_OK)
 		return err->rc;
-	return must_wait ? refuse(l,
-				   "after a failover or a restore, outside calls and timeouts wait "
-				   "up to 15 s for what other daemons know of lost commits",
-				   err)
-			 : RC_OK;
+	return must_wait
+		? refuse(l,
+			  "after a failover or a restore, outside calls and the outbox wait "
+			  "up to 15 s for what other daemons know of lost commits",
+			  err)
+		: RC_OK;
 }
 
 /* The commit does not wait for a standby, which would delay the stop if there is none. */
@@ -566,7 +614,7 @@ enum rc lineage_sign_off(struct lineage *l, struct db_conn *db, struct err *err)
 enum rc lineage_check_rights(struct db_conn *db, struct err *err)
 {
 	db_queue_begin(db);
-	queue(db, WATCH_SQL, 0, NULL, NULL);
+	queue(db, WATCH_SQL, VALUES(VALUE_INT(0)), NULL);
 	queue(db, "SELECT @.find_lineage(0)", 0, NULL, NULL);
 	queue(db, INBOX_WRITE_WAL_SQL " WHERE false", 0, NULL, NULL);
 	db_queue_commit(db);

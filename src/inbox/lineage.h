@@ -80,6 +80,19 @@ static inline bool lineage_may_have_gap(const struct lineage *l)
 	return l->witness->seen.may_have_gap;
 }
 
+/* Returns false if no message can have run in a gap. */
+static inline bool lineage_has_had_gap(const struct lineage *l)
+{
+	return l != NULL && l->witness != NULL && l->witness->seen.has_had_gap;
+}
+
+/* While inboxctl recover gives messages their turns, processes look for work so often. */
+enum { RECOVERY_LOOK_MS = 5 };
+static inline bool lineage_is_recovering(const struct lineage *l)
+{
+	return l->witness->seen.is_recovering;
+}
+
 /* Returns RC_UNAVAILABLE if a transaction runs in another database than the one that was entered,
  * or if the server has been set read-only.  The transaction's result must then not be used. */
 enum rc lineage_check_sign(struct lineage *l, struct sign sign, struct err *err) MUST_CHECK;

@@ -28,6 +28,24 @@ enum rc inbox_ran_in_gap(struct inbox *x, struct bytes key, bool *ret, struct er
 	return RC_OK;
 }
 
+enum rc inbox_was_done_in_gap(struct inbox *x, struct bytes key, bool is_redelivered, bool has_work,
+	bool *ret, struct err *err)
+{
+	static const char sql[] =
+		"SELECT d, CASE WHEN d AND $5::boolean THEN @.record_action('doubt', $1, $2, NULL, "
+		"'its hooks are left out, because they may have run in the gap') END "
+		"FROM @.was_done_in_gap($1::integer, $2::bytea, $3, $4) d";
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_QUICK, sql,
+		VALUES(VALUE_INT(x->id), value_key(key), VALUE_INT(inbox_decides(x)),
+			VALUE_INT(is_redelivered), VALUE_INT(has_work)),
+		&res);
+	if (inbox_wait(x, "looking for a key in the gaps", err) != RC_OK)
+		return err->rc;
+	*ret = db_result_int(res, 0, 0) != 0;
+	return RC_OK;
+}
+
 /* ---- the part -------------------------------------------------------------------------------- */
 
 /* A stream ignores messages by a claim without a key, and brings them again by itself. */

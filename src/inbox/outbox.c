@@ -7,15 +7,23 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 
-enum rc outbox_is_at_original(struct outbox *x, const char *cluster, const char *places,
-	const char *vhost, bool *ret, struct err *err)
+enum rc outbox_enter_broker(struct outbox *x, const char *cluster, const char *places,
+	const char *vhost, struct buf *ret_refused, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	if (db_exec(x->db, db_sql(x->db, "SELECT @.is_originals_vhost($1, $2, $3)"),
-		    VALUES(value_text(cluster), value_text(places), value_text(vhost)), true, &res,
-		    err) != RC_OK)
+	db_queue_begin(x->db);
+	db_queue(x->db,
+		db_sql(x->db,
+			"SELECT refused, pg_catalog.set_config('synchronous_commit', 'off', true) "
+			"FROM @.enter_broker(NULL, $1, $2, $3, $4)"),
+		VALUES(value_text(x->broker), value_text(cluster), value_text(places),
+			value_text(vhost)),
+		true, &res);
+	db_queue_commit(x->db);
+	if (db_run(x->db, err) != RC_OK)
 		return err_ctx(err, "checking the broker");
-	*ret = db_result_int(res, 0, 0) != 0;
+	if (db_result_text(res, 0, 0) != NULL)
+		buf_add_str(ret_refused, db_result_text(res, 0, 0));
 	return RC_OK;
 }
 

@@ -18,9 +18,9 @@ struct outbox {
 	struct floor floor;
 };
 
-/* Whether the database is an adopted copy, whose original uses this virtual host of this broker. */
-enum rc outbox_is_at_original(struct outbox *x, const char *cluster, const char *places,
-	const char *vhost, bool *ret, struct err *err) MUST_CHECK;
+/* Records the virtual host to which the outbox is published, or appends why it must not be. */
+enum rc outbox_enter_broker(struct outbox *x, const char *cluster, const char *places,
+	const char *vhost, struct buf *ret_refused, struct err *err) MUST_CHECK;
 
 /* Whether a message is due. */
 enum rc outbox_is_due(struct outbox *x, bool *ret, struct err *err) MUST_CHECK;

@@ -90,6 +90,25 @@ static enum rc refuse_new_name(struct inbox *x, const struct inbox_origin *origi
 		c->name, other, other, c->identity, c->name);
 }
 
+/* A copy of the database may show only by its broker. */
+static enum rc enter_broker(struct inbox *x, const struct inbox_origin *origin, struct err *err)
+{
+	const struct config_consumer *c = x->consumer;
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_QUICK, "SELECT * FROM @.enter_broker($1, $2, $3, $4, $5)",
+		VALUES(value_text(c->identity), value_text(c->name), value_text(origin->cluster),
+			value_text(origin->places), value_text(origin->vhost)),
+		&res);
+	if (inbox_wait(x, NULL, err) != RC_OK) {
+		(void)grants_advise_daemon(x->db, err);
+		return err_ctx(err, "registering consumer \"%s\"", c->name);
+	}
+	return db_result_text(res, 0, 0) == NULL
+		? RC_OK
+		: err_set(err, db_result_int(res, 0, 1) != 0 ? RC_FATAL : RC_UNAVAILABLE,
+			  "consumer \"%s\": %s", c->name, db_result_text(res, 0, 0));
+}
+
 enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struct err *err)
 {
 	static const char register_sql[] =
@@ -108,7 +127,8 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 		value_text(c->name)};
 	AUTO(result) struct db_result *res = NULL;
 
-	if (needs_own_queue(x) && refuse_new_name(x, origin, err) != RC_OK)
+	if (enter_broker(x, origin, err) != RC_OK ||
+		(needs_own_queue(x) && refuse_new_name(x, origin, err) != RC_OK))
 		return err->rc;
 	inbox_send(x, END_SAFE, register_sql, 12, args, &res);
 	if (inbox_wait(x, NULL, err) != RC_OK) {

@@ -395,6 +395,9 @@ enum rc inbox_summarize_parked(
 	int64_t ms = db_result_int(res, 0, 0);
 	bool does_one_wait = db_result_value(res, 0, 0).data != NULL;
 	ret->next_due_ms = !does_one_wait ? UINT64_MAX : ms > 0 ? (uint64_t)ms : 0;
+	if (x->lineage != NULL && lineage_is_recovering(x->lineage) &&
+		x->consumer->journal_s != 0 && ret->next_due_ms > RECOVERY_LOOK_MS)
+		ret->next_due_ms = RECOVERY_LOOK_MS;
 	ret->parked = (uint32_t)db_result_int(res, 0, 1);
 	ret->position.offset = (uint64_t)db_result_int(res, 0, 4);
 	ret->position.mark = (uint64_t)db_result_int(res, 0, 5);

@@ -188,6 +188,7 @@ struct lease {
 	struct effect effect;
 	struct review *review; /* Gets what earlier programs have left.  It is NULL for a call. */
 	bool asks;             /* A program has `interrupted: ask`. */
+	bool is_redelivered;
 	bool has_bypassed;     /* Its own connection may have committed, without a mark. */
 
 	/* inbox_take_leases sets the members below, and loads earlier results into `effect`. */

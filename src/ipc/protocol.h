@@ -76,6 +76,7 @@ enum summary_flag {
 	SUMMARY_LATE_ELSEWHERE = 8, /* the oldest due message is left to another daemon */
 	SUMMARY_GAP_HOLDS_PARKED = 16, /* see enum gap_hold */
 	SUMMARY_GAP_HOLDS_ALL = 32,
+	SUMMARY_GAP_HOLDS_SOME = 64,
 };
 
 /* Asks for the lease of the queue; see consumer/broker/standby.h. */

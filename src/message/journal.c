@@ -2,6 +2,8 @@
 /* Writes and reads the pages of a journal. */
 #include "message/journal.h"
 
+#include "base/fd.h"
+
 #define FORMAT UINT32_C(0x49424a31) /* "IBJ1" */
 
 void journal_add(struct buf *page, const struct journal_entry *entry, struct bytes more)
@@ -31,6 +33,30 @@ bool journal_read_message(
 	return true;
 }
 
+void journal_add_command(struct buf *page, const struct journal_command *command, uint64_t now_us)
+{
+	AUTO(buf) struct buf head = {0};
+	buf_add_u64(&head, (uint64_t)command->at_us);
+	buf_add_byte(&head, (uint8_t)command->consumer.size);
+	buf_add(&head, command->consumer.data, command->consumer.size);
+	journal_add(page,
+		&(struct journal_entry){
+			JOURNAL_COMMAND, (uint64_t)command->id, now_us, buf_bytes(&head)},
+		command->what);
+}
+
+bool journal_read_command(const struct journal_entry *entry, struct journal_command *ret)
+{
+	struct reader r = reader_of(entry->data);
+	if (entry->kind != JOURNAL_COMMAND)
+		return false;
+	ret->id = (int64_t)entry->id;
+	ret->at_us = (int64_t)reader_u64(&r);
+	ret->consumer = reader_bytes(&r, reader_u8(&r));
+	ret->what = reader_bytes(&r, reader_left(&r));
+	return !r.bad;
+}
+
 /* The flags name content_type and delivery_mode. */
 struct bytes journal_properties(void)
 {
@@ -55,7 +81,7 @@ bool journal_next(struct reader *r, struct journal_entry *ret)
 	ret->id = reader_u64(r);
 	ret->value = reader_u64(r);
 	ret->data = reader_bytes(r, reader_u32(r));
-	r->bad |= kind < JOURNAL_MESSAGE || kind > JOURNAL_MARK;
+	r->bad |= kind < JOURNAL_MESSAGE || kind > JOURNAL_COMMAND;
 	ret->kind = r->bad ? JOURNAL_MARK : (enum journal_kind)kind;
 	return !r->bad;
 }

@@ -20,6 +20,7 @@ enum journal_kind {
 	 * when it writes.  With data, it is a hole: entries may be missing from its time up to the
 	 * time in its data. */
 	JOURNAL_MARK,
+	JOURNAL_COMMAND, /* A daemon has seen an operator's command. */
 };
 
 /* Says what became of a delivery, in one byte behind its message.  The numbers are stored, and
@@ -52,6 +53,15 @@ void journal_add(struct buf *page, const struct journal_entry *entry, struct byt
 /* Reads the message of an entry.  Returns false if it has none. */
 bool journal_read_message(
 	const struct journal_entry *entry, struct message *ret, enum journal_outcome *ret_outcome);
+
+/* Describes a row of the SQL function recent_actions. */
+struct journal_command {
+	int64_t id, at_us;
+	struct bytes consumer, what;
+};
+void journal_add_command(struct buf *page, const struct journal_command *command, uint64_t now_us);
+/* Returns false if the entry is no command. */
+bool journal_read_command(const struct journal_entry *entry, struct journal_command *ret);
 
 /* Returns the AMQP properties of a page, in wire form. */
 struct bytes journal_properties(void);

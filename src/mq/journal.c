@@ -78,20 +78,41 @@ static bool is_stream(struct mq_conn *mq, const struct config_consumer *c)
 	return false;
 }
 
+/* The broker changes no argument of a stream, and tells x-max-age only when it refuses another. */
+static enum rc refuse_shorter(const struct config_consumer *c, struct err *err)
+{
+	static const char current[] = "but current is '";
+	const char *found =
+		strstr(err->text, "'x-max-age'") != NULL ? strstr(err->text, current) : NULL;
+	char *unit = NULL;
+	const unsigned long age_s = found != NULL ? strtoul(found + strlen(current), &unit, 10) : 0;
+	if (age_s == 0 || *unit != 's' || age_s >= c->journal_s)
+		return RC_OK;
+	return err_set(err, RC_FATAL,
+		"the stream keeps messages for %lus, and cannot be changed: restore that value of "
+		"`journal`; or while the database has no gap, stop the daemons and delete the "
+		"stream",
+		age_s);
+}
+
 enum rc mq_journal_open(
 	struct mq_conn *mq, const struct config_consumer *c, bool *ret_differs, struct err *err)
 {
 	*ret_differs = with_topology(mq, c, mq_declare, err) != RC_OK;
-	return *ret_differs && !is_stream(mq, c) ? err->rc : mq_confirm_select(mq, err);
+	return *ret_differs && (refuse_shorter(c, err) != RC_OK || !is_stream(mq, c))
+		? err->rc
+		: mq_confirm_select(mq, err);
 }
 
 enum rc mq_journal_check(struct mq_conn *mq, const struct config_consumer *c, struct err *err)
 {
-	return is_stream(mq, c) ||
-			(mq_channel_reopen(mq, err) == RC_OK &&
-				with_topology(mq, c, mq_check_queue, err) == RC_OK)
-		? RC_OK
-		: err_ctx(err, "journal");
+	enum rc rc = RC_OK;
+	if (!is_stream(mq, c))
+		rc = mq_channel_reopen(mq, err) == RC_OK ? with_topology(mq, c, mq_check_queue, err)
+							 : err->rc;
+	else if (with_topology(mq, c, mq_declare, err) != RC_OK)
+		rc = refuse_shorter(c, err);
+	return rc == RC_OK ? RC_OK : err_ctx(err, "journal");
 }
 
 enum rc mq_journal_await(struct mq_conn *mq, uint32_t wait_ms, enum mq_event_kind kind,

@@ -43,6 +43,7 @@ struct publisher {
 	/* The members below describe the connection to the broker (broker.c). */
 	struct mq_conn *mq; /* mq is NULL while the broker is disconnected. */
 	struct mq_place place;
+	bool is_recorded; /* The database has accepted that place. */
 	size_t which_uri;
 	struct backoff mq_backoff;
 	uint64_t next_mq_ms;

@@ -17,6 +17,7 @@ enum {
 	LEASE_STALLED_MS = 15000, /* Says when a lease holder stuck at one message is reported. */
 	STATEMENT_MS = 30000,
 	QUICK_STEP_MS = 1000, /* p->step doubles if a full step takes less than QUICK_STEP_MS. */
+	REFUSED_MS = 5000,    /* Spaces the tries with a broker that the database has refused. */
 };
 
 static void database_lost(struct publisher *p, const struct err *err)
@@ -31,19 +32,21 @@ static void database_lost(struct publisher *p, const struct err *err)
 }
 
 /* A copy of the database must not publish to the virtual host of the original, because the
- * consumers there would handle its messages. */
-static enum rc refuse_original(struct publisher *p, struct err *err)
+ * consumers there would handle its messages.  Nor may it publish elsewhere before it is adopted. */
+static enum rc enter_broker(struct publisher *p, struct err *err)
 {
 	const struct mq_place *at = &p->place;
-	bool is_refused = false;
-	if (p->mq != NULL &&
-		outbox_is_at_original(
-			&p->outbox, at->cluster, at->places, at->vhost, &is_refused, err) != RC_OK)
+	AUTO(buf) struct buf refused = {0};
+	if (p->mq == NULL)
+		return RC_OK;
+	if (outbox_enter_broker(&p->outbox, at->cluster, at->places, at->vhost, &refused, err) !=
+		RC_OK)
 		return err->rc;
-	if (is_refused)
-		broker_lost(p,
-			"the database is a copy, and this is the virtual host of the original; "
-			"give the copy another one");
+	p->is_recorded = refused.size == 0;
+	if (!p->is_recorded) {
+		broker_lost(p, buf_str(&refused));
+		p->next_mq_ms = clock_ms() + REFUSED_MS;
+	}
 	return RC_OK;
 }
 
@@ -56,7 +59,7 @@ void publisher_open_outbox(struct publisher *p)
 	if (db_conn_open(p->database, "inboxd publisher", limits, &p->outbox.db, &err) != RC_OK ||
 		migrate_check(p->outbox.db, &err) != RC_OK ||
 		lineage_enter(&p->outbox.lineage, p->outbox.db, &err) != RC_OK ||
-		refuse_original(p, &err) != RC_OK) {
+		enter_broker(p, &err) != RC_OK) {
 		database_lost(p, &err);
 		return;
 	}
@@ -181,17 +184,17 @@ static enum rc count_refused(struct publisher *p, struct err *err)
 	return RC_OK;
 }
 
-/* A connection to the broker is opened only when there is a message for it. */
+/* A connection to the broker is opened to record it, and then only when there is a message. */
 static enum rc connect_if_due(struct publisher *p, struct err *err)
 {
 	bool is_due = false;
 	if (outbox_is_due(&p->outbox, &is_due, err) != RC_OK)
 		return err->rc;
-	if (is_due)
+	if (is_due || !p->is_recorded)
 		broker_connect(p);
 	else
 		errors_set(&p->errors, PUBLISHER_NO_BROKER, "");
-	return refuse_original(p, err);
+	return enter_broker(p, err);
 }
 
 void publisher_poll(struct publisher *p)
@@ -199,7 +202,8 @@ void publisher_poll(struct publisher *p)
 	struct outbox_taken taken = {0};
 	struct err err;
 	uint64_t now = clock_ms();
-	p->poll_at_ms = now + POLL_EVERY_MS;
+	p->poll_at_ms = now +
+		(lineage_is_recovering(&p->outbox.lineage) ? RECOVERY_LOOK_MS : POLL_EVERY_MS);
 	enum rc rc = record(p, &err);
 	if (rc == RC_OK && lineage_takes_watch(&p->outbox.lineage))
 		rc = lineage_watch(&p->outbox.lineage, p->outbox.db, &err);

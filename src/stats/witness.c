@@ -10,6 +10,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 
@@ -206,11 +207,11 @@ struct acquaintance *witness_meet(struct witness *w, int64_t lineage)
 
 /* ---- holes of journals ----------------------------------------------------------------------- */
 
-static uint64_t hash_of(const char *journal)
+static uint64_t hash_of(const char *text)
 {
 	uint8_t hash[HASH_SIZE];
 	uint64_t first;
-	hash_sha256(bytes_str(journal), hash);
+	hash_sha256(bytes_str(text), hash);
 	memcpy(&first, hash, sizeof first);
 	return first | 1;
 }
@@ -302,6 +303,21 @@ static void note_boot(struct witness *w)
 	memcpy(w->boot, id.data, sizeof w->boot);
 }
 
+/* A copy of the file still knows of commits, but does not show that its daemon is the original's.
+ */
+static void note_home(struct witness *w, int fd)
+{
+	char host[HOST_NAME_MAX + 1] = "";
+	struct stat file = {0};
+	(void)gethostname(host, sizeof host - 1);
+	(void)fstat(fd, &file);
+	AUTO(free) char *home = xasprintf("%s %ju", host, (uintmax_t)file.st_ino);
+	for (size_t i = 0; w->home != 0 && w->home != hash_of(home) && i < WITNESS_ACQUAINTANCES;
+		i++)
+		w->known[i].contact_us = 0;
+	w->home = hash_of(home);
+}
+
 enum rc witness_open(const char *directory, const char *database, int *ret_fd, struct err *err)
 {
 	AUTO(free) char *path =
@@ -324,6 +340,8 @@ enum rc witness_open(const char *directory, const char *database, int *ret_fd, s
 	/* After a power failure, the database may know ticks that the file has lost. */
 	w->tick += (int64_t)(random_u32() | UINT32_C(1) << 31);
 	note_boot(w);
+	note_home(w, fd);
+	w->peers = 0;
 	memset(&w->seen, 0, sizeof w->seen);
 	witness_unmap(w);
 	*ret_fd = TAKE_FD(fd);

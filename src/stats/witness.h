@@ -23,6 +23,7 @@ enum note_kind {
 	NOTE_STARTED,
 	NOTE_FINISHED,
 	NOTE_ACTION,
+	NOTE_PEER,
 };
 /* With this proof, the keys of a NOTE_DONE were found in the inbox, so their commits are older. */
 enum { NOTE_IS_OLD = -1 };
@@ -48,6 +49,11 @@ struct notes {
 	size_t last; /* Says where the last note begins. */
 };
 
+static inline void auto_notes(struct notes *n)
+{
+	buf_done(&n->data);
+}
+
 /* Begins a note, whose position, tick and sizes are ignored. */
 void notes_begin(struct notes *n, struct note note, const char *name);
 /* Adds a key to the last note.  An empty key stands for a message without one. */
@@ -61,7 +67,7 @@ struct bytes note_keys(const struct note *note);
 /* A daemon has worked in this lineage. */
 struct acquaintance {
 	_Atomic int64_t id, since; /* These are the columns of the table lineage. */
-	_Atomic int64_t contact_us;
+	_Atomic int64_t contact_us; /* It is 0 if the file was copied since. */
 	_Atomic int64_t noted; /* Holds the tick of the last note. */
 	_Atomic int64_t early; /* Holds the last tick at which a message ran before its time. */
 };
@@ -79,6 +85,8 @@ struct sightings {
 	_Atomic uint32_t first_host; /* Logins skip so many hosts of the conninfo at first. */
 	_Atomic bool may_have_gap;   /* The database has a gap, or reports are missing. */
 	_Atomic bool has_ended;      /* The daemon is stopping, and only janitors are left. */
+	_Atomic bool has_had_gap;    /* It may still have the keys of a gap. */
+	_Atomic bool is_recovering;  /* inboxctl recover gives messages their turns. */
 };
 
 /* A consumer has acknowledged messages that its journal may lack. */
@@ -102,6 +110,8 @@ struct witness {
 	char boot[8]; /* Holds the beginning of the kernel's boot id at the last start. */
 	/* The host has gone down while the daemon ran, and the database is not told yet. */
 	_Atomic bool may_lack_notes;
+	uint64_t home;          /* Holds a hash of the host's name and the file's inode, or 0. */
+	_Atomic uint64_t peers; /* Holds a hash of the other daemons that were noted last. */
 };
 
 /* Opens the file `witness.DATABASE` in a directory, or without a directory a memfd.  A file of

@@ -46,3 +46,8 @@ BEGIN
     UPDATE @schema@.inbox i SET labels = '\x00000000' WHERE i.consumer = p_consumer AND i.key = c_first;
   END IF;
 END $$;
+
+-- Returns the key under which a replay runs a row of the history.
+CREATE OR REPLACE FUNCTION @schema@.replay_key(p_replay integer, p_history bigint) RETURNS bytea
+LANGUAGE sql STABLE
+RETURN '\x01' || convert_to(format('(replay %s of history %s)', p_replay, p_history), 'UTF8');

@@ -1,31 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: who consumes.
 
--- The nodes and addresses of a broker, from two registrations.
-CREATE OR REPLACE FUNCTION @schema@.all_places(p_places text[], q_places text[]) RETURNS text[]
-LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT array_agg(DISTINCT x ORDER BY x) FROM unnest(p_places || q_places) x
-$$;
-
--- Whether two brokers are different.  The names of their clusters decide.  If one has no name, they are the same
--- broker if they share a node or an address.  NULL: it is not known yet.
-CREATE OR REPLACE FUNCTION @schema@.is_other_broker(
-  p_cluster text, p_places text[], q_cluster text, q_places text[]) RETURNS boolean
-LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT coalesce(p_cluster <> q_cluster, NOT p_places && q_places)
-$$;
-
--- Returns whether this is an adopted copy, whose original uses this virtual host.
-CREATE OR REPLACE FUNCTION @schema@.is_originals_vhost(p_cluster text, p_places text, p_vhost text) RETURNS boolean
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-  SELECT EXISTS (
-    SELECT FROM @schema@.original_queue o
-    WHERE o.vhost = p_vhost AND NOT @schema@.is_other_broker(o.cluster, o.places, nullif(p_cluster, ''),
-      string_to_array(p_places, ' ')))
-$$;
-
-REVOKE ALL ON FUNCTION @schema@.is_originals_vhost FROM PUBLIC;
-
 -- The consumer that a name means: its own, or else that of an entry of exactly one consumer.
 CREATE OR REPLACE FUNCTION @schema@.identity_of(p_name text) RETURNS text
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
@@ -99,13 +74,9 @@ DECLARE
   e record; -- the entry as it is stored; all NULL: it is new
   n record; -- as it is to be
 BEGIN
-  IF EXISTS (
-    SELECT FROM @schema@.original_queue o
-    WHERE (o.vhost, o.queue) = (p_vhost, p_queue) AND NOT @schema@.is_other_broker(o.cluster, o.places, p_cluster, p_places))
-  THEN
+  IF @schema@.is_originals_vhost(p_cluster, array_to_string(p_places, ' '), p_vhost) THEN
     consumer := 0;
-    refused := 'this database is a copy, and the queue is that of the original; give it another broker or virtual host; '
-      'if the original is gone for good, run `inboxctl database adopt --moved --force`';
+    refused := 'the database is a copy, and this is the virtual host of the original';
     RETURN;
   END IF;
   LOOP
@@ -384,6 +355,7 @@ BEGIN
   DELETE FROM @schema@.in_progress x WHERE x.consumer = c.id;
   DELETE FROM @schema@.stream x WHERE x.consumer = c.id;
   DELETE FROM @schema@.due_batch x WHERE x.consumer = c.id;
+  DELETE FROM @schema@.recovery_step x WHERE x.consumer = c.id;
   DELETE FROM @schema@.consumer_entry x WHERE x.consumer = c.id;
   DELETE FROM @schema@.consumer x WHERE x.id = c.id;
 END $$;

@@ -1,12 +1,17 @@
 -- SPDX-License-Identifier: MIT
 -- These functions serve `inboxctl database`.  They run with the owner's rights, and record what they do.
 
--- Describes this database.  `kinship` is that of the function with this name.
+-- Describes this database.  `kinship` is that of the function with this name, or `doubted` if a daemon has refused it for its
+-- address or broker, and none has worked here since the server started.
 CREATE OR REPLACE FUNCTION @schema@.describe_database(OUT kinship text, OUT refused text, OUT has_identity boolean,
   OUT since timestamptz, OUT last_work_at timestamptz, OUT original text, OUT is_copy boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   kinship := @schema@.kinship();
+  IF kinship = 'same' AND (
+    SELECT l.doubted = i.now AND l.proven IS DISTINCT FROM i.now FROM @schema@.lineage l, @schema@.incarnation() i (now)) THEN
+    kinship := 'doubted';
+  END IF;
   has_identity := (SELECT s.system IS NOT NULL AND s.timeline IS NOT NULL FROM @schema@.server_identity() s);
   since := (SELECT l.since FROM @schema@.lineage l);
   last_work_at := (SELECT max(d.seen_at) FROM @schema@.daemon d);
@@ -33,36 +38,22 @@ $$;
 -- Makes this database the beginning of another lineage, which has nothing to do for the original.
 CREATE OR REPLACE FUNCTION @schema@.make_copy() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+DECLARE
+  v_table text;
 BEGIN
   UPDATE @schema@.lineage SET id = hashtextextended(gen_random_uuid()::text, 0);
-  INSERT INTO @schema@.original_queue (consumer, entry, cluster, places, vhost, queue)
-  SELECT e.consumer, e.entry, e.cluster, e.places, e.vhost, e.queue FROM @schema@.entry_view e WHERE e.places IS NOT NULL
-  ON CONFLICT (consumer, entry) DO NOTHING;
-  UPDATE @schema@.consumer SET cluster = NULL, places = NULL;
-  UPDATE @schema@.consumer_entry SET cluster = NULL, places = NULL;
+  PERFORM @schema@.give_up_brokers();
   PERFORM @schema@.stop_parked(array_agg(p.id), 'discarded') FROM @schema@.parked p
   WHERE p.state <> 'discarded' AND p.entity IS NULL;
   -- Each of the others looks for its successor, and would pass all rows that are discarded in the same statement.
   PERFORM @schema@.stop_parked(ARRAY[p.id], 'discarded') FROM (
     SELECT x.id FROM @schema@.parked x WHERE x.state <> 'discarded' ORDER BY x.place) p;
   UPDATE @schema@.replay r SET unparked = 0 WHERE r.unparked > 0;
-  UPDATE @schema@.gap g SET resolved_at = clock_timestamp(), is_settled = true WHERE g.resolved_at IS NULL;
+  UPDATE @schema@.gap g SET resolved_at = coalesce(g.resolved_at, clock_timestamp()), is_settled = true, has_all_calls = true;
   UPDATE @schema@.rules SET daemons = '{}', asked_at = NULL;
-  DELETE FROM @schema@.replay_item;
-  DELETE FROM @schema@.outbox;
-  DELETE FROM @schema@.outbox_delayed;
-  DELETE FROM @schema@.outbox_lease;
-  DELETE FROM @schema@.in_progress;
-  DELETE FROM @schema@.commit_mark;
-  DELETE FROM @schema@.due_batch;
-  DELETE FROM @schema@.group_turn;
-  DELETE FROM @schema@.schedule;
-  DELETE FROM @schema@.sent_id;
-  DELETE FROM @schema@.keyless_run;
-  DELETE FROM @schema@.started;
-  DELETE FROM @schema@.stream;
-  DELETE FROM @schema@.witness;
-  DELETE FROM @schema@.daemon;
+  FOR v_table IN SELECT s.name FROM @schema@.stored_states() s WHERE s.in_copy = 'emptied' LOOP
+    EXECUTE format('DELETE FROM @schema@.%I', v_table);
+  END LOOP;
 END $$;
 
 -- An operator says what this database is.  Returns NULL, or the reason why nothing was done.
@@ -81,7 +72,8 @@ BEGIN
     RETURN d.refused;
   END IF;
   PERFORM @schema@.take_over(NULL);
-  UPDATE @schema@.lineage l SET addresses = NULL, awaited_since = CASE p_how WHEN 'moved' THEN l.awaited_since END;
+  UPDATE @schema@.lineage l SET addresses = NULL, adopted = @schema@.incarnation(), proven = @schema@.incarnation(),
+    awaited_since = CASE p_how WHEN 'moved' THEN l.awaited_since END;
   IF p_how = 'copy' THEN
     PERFORM @schema@.make_copy();
   ELSIF d.kinship = 'same' THEN -- A copy that was moved or restored is still a copy.
@@ -106,7 +98,7 @@ DECLARE
 BEGIN
   PERFORM @schema@.lock_lineage();
   PERFORM FROM @schema@.gap g WHERE g.resolved_at IS NULL FOR UPDATE; -- This waits for set_timeout.
-  v_held := (SELECT count(*) FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL);
+  v_held := (SELECT count(*) FROM @schema@.timeout_view t WHERE t.is_held);
   IF NOT EXISTS (SELECT FROM @schema@.gap g WHERE g.resolved_at IS NULL) THEN
     RETURN 'the database has no unresolved gap';
   ELSIF v_held > 0 AND (p_timeouts IN ('send', 'cancel')) IS NOT TRUE THEN
@@ -114,10 +106,9 @@ BEGIN
       'and give --timeouts send or --timeouts cancel', v_held);
   END IF;
   PERFORM @schema@.settle_gap(g.id) FROM @schema@.gap g WHERE NOT g.is_settled;
-  UPDATE @schema@.outbox_delayed d SET due_at = d.held_due_at, held_due_at = NULL
-  WHERE d.held_due_at IS NOT NULL AND p_timeouts = 'send';
-  PERFORM @schema@.delete_timeout(d.name) FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL;
-  UPDATE @schema@.gap g SET resolved_at = clock_timestamp(), is_presumed = false WHERE g.resolved_at IS NULL;
+  PERFORM @schema@.delete_timeout(t.name) FROM @schema@.timeout_view t WHERE t.is_held AND p_timeouts = 'cancel';
+  UPDATE @schema@.gap g SET is_presumed = false WHERE g.resolved_at IS NULL;
+  PERFORM @schema@.close_gaps();
   UPDATE @schema@.daemon d SET left_at = clock_timestamp()
   WHERE d.left_at IS NULL AND d.incarnation <> (SELECT @schema@.incarnation());
   PERFORM @schema@.record_action('resolve gap', 0,

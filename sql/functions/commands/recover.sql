@@ -1,22 +1,16 @@
 -- SPDX-License-Identifier: MIT
 -- These functions serve `inboxctl recover`, which parks the messages of a journal that the database lacks.  Daemons then run
--- them like retries.  The keys make that safe to repeat, so a recovery has no state of its own.
+-- them like retries, in the turns of recover_steps.sql.  The keys make that safe to repeat.
 
--- Returns what the command must know before it reads a journal.  Times are in seconds since 1970.  `waiting` counts the
--- parked messages that have had no attempt yet, but not those that have arrived after the gap.  It is 0 if all of them are
--- behind a message that has failed, or wait for the end of the recovery.
+-- Returns what the command must know before it reads a journal.  Times are in seconds since 1970.
 --
 -- Keys from before kept_s may have been deleted on purpose: by the present retention, by an earlier one, or with a removed
 -- consumer.  That one may have had this queue under any name, unless this consumer has only registered again after a gap.
 CREATE OR REPLACE FUNCTION @schema@.recovery_facts(p_name text, OUT key_form smallint, OUT key_rule text,
-  OUT fingerprint_rule text, OUT gap_s bigint, OUT found_s bigint, OUT kept_s bigint, OUT rekeyed_s bigint, OUT waiting bigint,
-  OUT is_ready boolean)
+  OUT fingerprint_rule text, OUT gap_s bigint, OUT found_s bigint, OUT kept_s bigint, OUT rekeyed_s bigint, OUT is_ready boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
-  -- Recovered messages have no later place.  Their times are from the clocks of the daemons, and so cannot tell them apart.
-  c_last_place CONSTANT bigint := (
-    SELECT g.first_place + g.places FROM @schema@.gap g WHERE g.resolved_at IS NULL ORDER BY g.id LIMIT 1);
-  c            @schema@.consumer;
+  c @schema@.consumer;
 BEGIN
   SELECT * INTO c FROM @schema@.consumer x WHERE x.name = p_name;
   key_form := c.key_form;
@@ -30,27 +24,38 @@ BEGIN
       a.at < c.registered_at AND (a.detail = 'it was ' || p_name OR (a.at > to_timestamp(gap_s)) IS NOT TRUE))))));
   rekeyed_s := ceil(extract(epoch FROM greatest(c.rekeyed_at,
     CASE WHEN @schema@.former_name(c.vhost, c.queue, c.id) IS NOT NULL THEN c.registered_at END)));
-  waiting := 0;
-  IF @schema@.held_by_gap(p_name, true, EXISTS (
-    SELECT FROM @schema@.rules r WHERE r.consumer = c.id AND r.daemons <> '{}' AND r.definition ? 'entity')) = 0 THEN
-    SELECT CASE WHEN bool_or(p.next_at IS NOT NULL) THEN count(*) ELSE 0 END INTO waiting FROM @schema@.parked p
-    WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('urgent', 'retry') AND
-      (p.attempts = 0 OR p.attempts = 1 AND p.token = p.run_token) AND (p.place > c_last_place) IS NOT TRUE;
-  END IF;
   is_ready := @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL AND
     NOT EXISTS (SELECT FROM @schema@.original_queue);
 END $$;
 
--- Says where to look for a loss that no gap describes.  None is from before first_s, and the last failover or restore can only
--- have lost commits after whole_s.  has_reports: the daemons have checked this database, or have had the time to.
+-- Says where to look for a loss that no unresolved gap describes.  None is from before first_s, and commits can only be lost after
+-- whole_s.  A gap that was resolved without a recovery counts as long as the journal should reach it.
+-- has_reports: the daemons have checked this database, or have had the time to.
 CREATE OR REPLACE FUNCTION @schema@.recovery_range(p_name text, OUT first_s bigint, OUT whole_s bigint, OUT has_reports boolean)
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-  SELECT floor(extract(epoch FROM (SELECT max(g.resolved_at) FROM @schema@.gap g WHERE g.part_of IS NULL))),
-    floor(extract(epoch FROM coalesce(
-      @schema@.whole_until(), (SELECT c.registered_at FROM @schema@.consumer c WHERE c.name = p_name)))),
+  SELECT floor(extract(epoch FROM CASE WHEN u.since IS NULL
+      THEN (SELECT max(g.resolved_at) FROM @schema@.gap g WHERE g.part_of IS NULL AND p_name = ANY (g.recovered)) END)),
+    floor(extract(epoch FROM least(u.since, coalesce(
+      @schema@.whole_until(), (SELECT c.registered_at FROM @schema@.consumer c WHERE c.name = p_name))))),
     (SELECT bool_or(d.incarnation = (SELECT @schema@.incarnation())) FROM @schema@.daemon d) IS NOT FALSE AND
       NOT @schema@.awaits_reports() AND NOT EXISTS (SELECT FROM @schema@.gap g WHERE NOT g.is_settled)
+  FROM (
+    SELECT min(g.since) FROM @schema@.gap g, @schema@.consumer c
+    WHERE c.name = p_name AND g.resolved_at > now() - c.journal_s * interval '1 second' AND NOT g.is_presumed AND
+      g.part_of IS NULL AND p_name <> ALL (g.recovered)) u (since)
 $$;
+
+-- Does report_actions for the commands that a journal has.  p_ats is in microseconds since 2000.
+CREATE OR REPLACE FUNCTION @schema@.recover_actions(p_names bytea[], p_whats bytea[], p_ids bigint[], p_ats bigint[]) RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+BEGIN
+  PERFORM @schema@.lock_lineage();
+  PERFORM @schema@.report_actions(array_agg(c.id), array_agg(t.what), array_agg(t.id), array_agg(x.at))
+  FROM unnest(p_names, p_whats, p_ids, p_ats) t (name, what, id, at_us)
+  LEFT JOIN @schema@.consumer c ON c.name = convert_from(t.name, 'UTF8'),
+    LATERAL (SELECT '2000-01-01Z'::timestamptz + t.at_us * interval '1 us') x (at)
+  WHERE x.at >= (SELECT min(g.since) FROM @schema@.gap g WHERE g.resolved_at IS NULL) HAVING count(*) > 0;
+END $$;
 
 -- Returns the position and the verdict of each message that the database lacks.  An empty key stands for none.  p_ats has
 -- the times of the journal, in microseconds since 1970.  Despite its name, p_are_duplicates has values of enum
@@ -140,7 +145,8 @@ END $$;
 -- whose cause has no commit from before it.  With is_repeated, that commit is lost, and the cause has run again or is known to be
 -- missing.  Otherwise only a journal can tell, because the key may have expired, or belong to another database.
 --
--- A program with real commits is no such cause: it may have published by a commit that the database still has.
+-- A program with real commits is no such cause: it may have published by a commit that the database still has.  Nor is a call,
+-- which does not run again if an operator resolves it as done.
 CREATE OR REPLACE FUNCTION @schema@.find_lost_causes(p_name text, p_keys bytea[], p_ats bigint[], p_consumers bytea[],
   p_causes bytea[])
 RETURNS TABLE (n bigint, is_repeated boolean)
@@ -165,7 +171,7 @@ BEGIN
     FROM (SELECT 'epoch'::timestamptz + t.at_us * interval '1 us') j (at) @FENCE@) x
   LEFT JOIN LATERAL (SELECT k.at FROM @schema@.inbox k WHERE k.consumer = c.id AND k.key = x.cause @FENCE@) i ON true
   WHERE (c.name, x.cause) <> (p_name, t.key) AND (i.at <= x.lost_at) IS NOT TRUE AND NOT EXISTS (
-    SELECT FROM @schema@.rules r, jsonb_each(r.traits) e WHERE r.consumer = c.id AND e.value ->> 'outside' = 'program');
+    SELECT FROM @schema@.rules r, jsonb_each(r.traits) e WHERE r.consumer = c.id AND e.value ->> 'outside' IN ('call', 'program'));
 END $$;
 
 -- Opens a gap of unknown size for a loss that only the journal shows, whose first message is from p_first_us.
@@ -183,7 +189,8 @@ END $$;
 
 -- Lets the held work of a consumer go on if all its lost messages are parked, and returns whether they are.  p_is_covered says
 -- that its journal has the whole gap.  Then a lost delivery that has not been parked again was a mere copy of a parked message.
-CREATE OR REPLACE FUNCTION @schema@.end_recovery(p_name text, p_is_covered boolean) RETURNS boolean
+-- Held messages that have run in the gap get their turns.  p_is_serial is for recovery_step.
+CREATE OR REPLACE FUNCTION @schema@.end_recovery(p_name text, p_is_covered boolean, p_is_serial boolean) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   c_gaps CONSTANT integer[] := ARRAY(SELECT g.id FROM @schema@.gap g WHERE g.resolved_at IS NULL);
@@ -197,6 +204,16 @@ BEGIN
   WHERE c.name = p_name AND k.gap = ANY (c_gaps) AND k.consumer = p_name AND k.is_stored AND (
     SELECT bool_and(p.changed_at < k.at) FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key);
   PERFORM @schema@.supersede_by_lost_runs(p_name);
+  INSERT INTO @schema@.recovery_step (consumer, key, at, place, is_serial)
+  SELECT p.consumer, p.key, k.ran_at, p.place, p_is_serial FROM @schema@.consumer c, @schema@.parked p, LATERAL (
+    SELECT x.ran_at FROM @schema@.gap_key x WHERE x.gap = ANY (c_gaps) AND x.consumer = p_name AND x.key = p.key @FENCE@) k
+  WHERE c.name = p_name AND p.consumer = c.id AND p.held_next_at IS NOT NULL AND k.ran_at IS NOT NULL
+  ON CONFLICT (consumer, key) DO NOTHING;
+  PERFORM @schema@.release_parked(ARRAY(
+    SELECT p.id FROM @schema@.consumer c JOIN @schema@.parked p ON p.consumer = c.id
+    WHERE c.name = p_name AND p.held_next_at IS NOT NULL AND
+      (@LOOKUP@ FROM @schema@.recovery_step s WHERE s.consumer = p.consumer AND s.key = p.key) IS NULL
+    ORDER BY p.held_next_at, p.id));
   UPDATE @schema@.gap g SET recovered = g.recovered || p_name WHERE g.id = ANY (c_gaps) AND p_name <> ALL (g.recovered);
   RETURN true;
 END $$;
@@ -226,17 +243,34 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_J
       (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = c.id AND i.key = k.key AND i.effect = 'unknown'))) s
 $$;
 
+-- Gives a message of a journal its turn.  One that was parked has run at the time of its note.  Without complete notes it may have
+-- run when it was due, at s.at.  If they say that it has not run, it comes last.
+CREATE OR REPLACE FUNCTION @schema@.add_step(s @schema@.recovery_step, g @schema@.gap, p_has_waited boolean) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  PERFORM @schema@.note_run(s.consumer, s.key, s.at) WHERE NOT (p_has_waited AND g.is_settled AND g.has_all_keys);
+  IF p_has_waited THEN
+    s.at := coalesce((
+      SELECT greatest(k.ran_at, s.at) FROM @schema@.consumer c JOIN @schema@.gap_key k ON k.consumer = c.name
+      WHERE c.id = s.consumer AND k.gap = g.id AND k.key = s.key AND k.ran_at IS NOT NULL), greatest(g.found_at, s.at));
+  END IF;
+  s.is_awaited := false;
+  INSERT INTO @schema@.recovery_step AS x SELECT s.*
+  ON CONFLICT (consumer, key) DO UPDATE SET at = greatest(x.at, s.at) WHERE x.begun_at IS NULL;
+END $$;
+
 -- Parks messages with the verdicts of find_lacking, in their order, and ahead of those that were parked after the gap.
 -- They have no rules, so a daemon reads them before they run.  p_reasons says why no daemon could run a message, or is
--- empty.  An erased message only takes its key, as erase_parked does.  There are two more verdicts:
+-- empty.  An erased message only takes its key, as erase_parked does.  The verdict `follows` says that its cause will send it
+-- again.  So it only ceases to be missed, and with an entity a failed row keeps its place for that.
 --
--- waited   is `run` for a message that was parked in the gap, and has become due there
--- follows  its cause will send it again, so it only ceases to be missed; with an entity, a failed row keeps its place for that
+-- p_dues is 0 for a message that was done at once, or else the time at which it was due.  It is -1 if that is after the gap.
 --
 -- Returns how many of the first messages are dealt with.  That is fewer than all if a worker has locked a key.
 CREATE OR REPLACE FUNCTION @schema@.recover_messages(p_name text, p_entry text, p_queue text, p_keys bytea[],
   p_fingerprints bytea[], p_routes bytea[], p_properties bytea[], p_sizes bigint[], p_ats bigint[], p_verdicts bytea[],
-  p_reasons bytea[], p_details bytea[], p_entities bytea[], p_exchanges bytea[], p_routing_keys bytea[], p_bodies bytea[])
+  p_reasons bytea[], p_details bytea[], p_entities bytea[], p_exchanges bytea[], p_routing_keys bytea[], p_bodies bytea[],
+  p_dues bigint[], p_message_ids bytea[], p_is_serial boolean)
 RETURNS integer LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   c_consumer CONSTANT integer := (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_name);
@@ -244,6 +278,7 @@ DECLARE
   g          @schema@.gap;
   m          record;
   r          @schema@.parked;
+  s          @schema@.recovery_step;
   v_parked   record;
   v_done     integer := 0;
 BEGIN
@@ -251,13 +286,26 @@ BEGIN
   PERFORM set_config('inboxd.entry', coalesce(nullif(p_entry, p_name), ''), true);
   FOR m IN
     SELECT nullif(t.key, '') AS key, t.fingerprint, nullif(convert_from(t.route, 'UTF8'), '') AS route, t.properties, t.size,
-      'epoch'::timestamptz + t.at_us * interval '1 us' AS at, coalesce(nullif(t.verdict, 'waited'), 'run') AS verdict,
-      t.verdict = 'waited' AS has_waited, nullif(convert_from(t.reason, 'UTF8'), '') AS reason,
+      'epoch'::timestamptz + t.at_us * interval '1 us' AS at, t.verdict, t.due_us,
+      nullif(convert_from(t.message_id, 'UTF8'), '') AS message_id, nullif(convert_from(t.reason, 'UTF8'), '') AS reason,
       convert_from(t.detail, 'UTF8') AS detail, nullif(t.entity, '') AS entity, t.exchange, t.routing_key, t.body
     FROM unnest(p_keys, p_fingerprints, p_routes, p_properties, p_sizes, p_ats, p_verdicts, p_reasons, p_details, p_entities,
-        p_exchanges, p_routing_keys, p_bodies)
-      t (key, fingerprint, route, properties, size, at_us, verdict, reason, detail, entity, exchange, routing_key, body)
+        p_exchanges, p_routing_keys, p_bodies, p_dues, p_message_ids)
+      t (key, fingerprint, route, properties, size, at_us, verdict, reason, detail, entity, exchange, routing_key, body, due_us,
+        message_id)
   LOOP
+    IF m.verdict IN ('run', 'follows', 'unresolved') AND m.key IS NOT NULL AND m.due_us >= 0 THEN
+      s.consumer := c_consumer;
+      s.key := m.key;
+      s.at := greatest(m.at, 'epoch'::timestamptz + m.due_us * interval '1 us');
+      s.place := g.first_place + g.places + v_done;
+      s.is_serial := p_is_serial;
+      s.is_sent := m.verdict = 'follows';
+      s.message_id := m.message_id;
+      s.exchange := m.exchange;
+      s.routing_key := m.routing_key;
+      PERFORM @schema@.add_step(s, g, m.due_us > 0);
+    END IF;
     IF m.verdict = 'erased' OR m.verdict = 'follows' AND (m.entity IS NULL OR m.key IS NULL OR
       EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = c_consumer AND i.key = m.key) OR
       @schema@.newest_of_key(c_consumer, m.key) IS NOT NULL) THEN
@@ -316,9 +364,11 @@ BEGIN
     WHERE m.reason = 'too_large' AND m.key IS NULL;
     PERFORM @schema@.doubt_parked(v_parked.id)
     WHERE m.verdict = 'unresolved' OR m.verdict = 'run' AND (g.is_settled AND g.has_all_calls) IS NOT TRUE;
-    PERFORM @schema@.doubt_outcomes(ARRAY[v_parked.id]) WHERE m.has_waited AND (g.is_settled AND g.has_all_keys) IS NOT TRUE;
+    PERFORM @schema@.doubt_outcomes(ARRAY[v_parked.id])
+    WHERE m.verdict = 'run' AND m.due_us > 0 AND (g.is_settled AND g.has_all_keys) IS NOT TRUE;
     PERFORM @schema@.wait_behind(p) FROM @schema@.parked p
     WHERE m.entity IS NOT NULL AND m.reason IS NULL AND p.id = v_parked.id AND p.state @UNINDEXED@ = 'waiting';
+    PERFORM @schema@.hold_parked(ARRAY[v_parked.id], 'awaited'); -- This lane does not count for parked.max.
   END LOOP;
   UPDATE @schema@.gap x SET places = x.places + v_done WHERE x.id = g.id;
   PERFORM @schema@.record_action('recover', c_consumer, p_detail => v_done || ' messages') WHERE v_done > 0;
@@ -327,4 +377,5 @@ END $$;
 
 REVOKE ALL ON FUNCTION
   @schema@.recovery_facts, @schema@.recovery_range, @schema@.find_lacking, @schema@.find_lost_causes, @schema@.begin_recovery,
-  @schema@.recover_messages, @schema@.end_recovery, @schema@.unrecovered_consumers, @schema@.count_stopped_by_gaps FROM PUBLIC;
+  @schema@.recover_messages, @schema@.end_recovery, @schema@.unrecovered_consumers, @schema@.count_stopped_by_gaps,
+  @schema@.recover_actions FROM PUBLIC;

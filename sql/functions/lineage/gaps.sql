@@ -207,14 +207,14 @@ DECLARE
   v_held   bigint := 0;
 BEGIN
   IF c_whole IS NULL AND (SELECT g.part_of IS NOT NULL FROM @schema@.gap g WHERE g.id = v_gap) IS NOT FALSE THEN
-    UPDATE @schema@.outbox_delayed d SET held_due_at = d.due_at, due_at = 'infinity'
-    WHERE d.name IS NOT NULL AND d.held_due_at IS NULL;
-    GET DIAGNOSTICS v_held = ROW_COUNT;
+    v_held := @schema@.hold_timeouts();
+    -- A delayed message that has run in the gap must wait for its turn in the recovery.
+    PERFORM @schema@.hold_outgoing(p_last) WHERE EXISTS (SELECT FROM @schema@.consumer c WHERE c.journal_s IS NOT NULL);
   END IF;
   IF v_gap IS NOT NULL THEN
     UPDATE @schema@.gap g
     SET since = CASE WHEN p_first < g.since THEN c_since ELSE g.since END, until = greatest(g.until, p_last), is_settled = false,
-        is_presumed = false, recovered = '{}', timeouts = g.timeouts + v_held,
+        is_presumed = false, recovered = '{}', is_recovered = false, timeouts = g.timeouts + v_held,
         part_of = CASE WHEN c_whole IS NOT NULL THEN g.part_of END
     WHERE g.id = v_gap;
     RETURN v_gap;
@@ -298,43 +298,57 @@ BEGIN
     SELECT n.* FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
     WHERE n.n IN (SELECT unnest(v_lost.notes))),
   named AS (
-    INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, is_stored, is_done, outside, last_at, failed_at)
+    INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, is_stored, is_done, outside, last_at, failed_at,
+      ran_at)
     SELECT v_gap, x.name, x.key, min(x.at), bool_or(x.kind IN (c_done, c_stored)), bool_or(x.kind = c_stored),
-      bool_or(x.kind = c_done), min('call') FILTER (WHERE x.kind = c_call), max(x.at), max(x.at) FILTER (WHERE x.kind = c_failed)
+      bool_or(x.kind = c_done), min('call') FILTER (WHERE x.kind = c_call), max(x.at), max(x.at) FILTER (WHERE x.kind = c_failed),
+      min(x.at) FILTER (WHERE x.kind = c_done)
     FROM lost x WHERE x.key <> '' GROUP BY x.name, x.key
     ON CONFLICT (gap, consumer, key) DO UPDATE
     SET is_acknowledged = k.is_acknowledged OR excluded.is_acknowledged, is_stored = k.is_stored OR excluded.is_stored,
       is_done = k.is_done OR excluded.is_done, outside = coalesce(k.outside, excluded.outside),
-      last_at = greatest(k.last_at, excluded.last_at), failed_at = greatest(k.failed_at, excluded.failed_at))
+      last_at = greatest(k.last_at, excluded.last_at), failed_at = greatest(k.failed_at, excluded.failed_at),
+      ran_at = coalesce(k.ran_at, excluded.ran_at))
   UPDATE @schema@.gap g
   SET messages = g.messages + (
       SELECT count(DISTINCT (x.name, x.key)) FILTER (WHERE x.key <> '') + count(*) FILTER (WHERE x.key = '') FROM lost x
       WHERE x.kind IN (c_done, c_stored) AND (
         SELECT k.is_acknowledged FROM @schema@.gap_key k
         WHERE k.gap = v_gap AND k.consumer = x.name AND k.key = x.key) IS NOT TRUE),
-    has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind IN (c_done, c_stored) AND x.key = ''),
-    corrected = ARRAY(
-      SELECT unnest(g.corrected) UNION
-      SELECT x.name FROM lost x WHERE x.kind = c_stored AND (
-        @LOOKUP@ FROM @schema@.parked p
-        WHERE p.consumer = x.consumer AND p.key = x.key AND p.state @UNINDEXED@ = 'waiting' AND p.parked_at < x.at AND
-          @schema@.is_by_inbox(p.rules) LIMIT 1))
+    has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind IN (c_done, c_stored) AND x.key = '')
   WHERE g.id = v_gap;
+  -- A later copy of a waiting message may have corrected it.  One that was done gets its turn in the recovery.
+  PERFORM @schema@.hold_parked(ARRAY(
+    SELECT p.id FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n, LATERAL (
+      SELECT x.id FROM @schema@.parked x
+      WHERE x.consumer = n.consumer AND x.key = n.key AND x.parked_at < n.at AND @schema@.is_by_inbox(x.rules) @FENCE@) p
+    WHERE n.n IN (SELECT unnest(v_lost.notes)) AND (n.kind = c_stored OR
+      n.kind = c_done AND (SELECT c.journal_s IS NOT NULL FROM @schema@.consumer c WHERE c.id = n.consumer))));
   PERFORM @schema@.doubt_key(n.consumer, n.key, 'call', n.at, n.until, true)
   FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
   WHERE n.kind = c_call AND n.n IN (SELECT unnest(v_lost.notes));
   RETURN cardinality(v_lost.notes);
 END $$;
 
--- Returns what operators have done lately, for a daemon's notes.  `what` has the action, a zero byte and the key.
+-- Returns the next actions of the last hour, for a daemon's notes.  `what` has the action, a zero byte and the key.
 CREATE OR REPLACE FUNCTION @schema@.recent_actions(p_after bigint)
 RETURNS TABLE (id bigint, at timestamptz, consumer integer, name text, what bytea)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
   SELECT a.id, a.at, a.consumer, coalesce((SELECT c.name FROM @schema@.consumer c WHERE c.id = a.consumer), ''),
     convert_to(left(a.action, 20), 'UTF8') || '\x00'::bytea || substr(coalesce(a.key, ''), 1, 300)
-  FROM (
-    SELECT * FROM @schema@.action x WHERE x.id > p_after ORDER BY x.id DESC LIMIT CASE p_after WHEN 0 THEN 1000 ELSE 20000 END) a
-  WHERE a.at > now() - interval '1 hour' AND a.action NOT IN ('lost', 'recover', 'adopt', 'resolve gap') ORDER BY a.id
+  FROM @schema@.action a
+  WHERE a.id > coalesce(nullif(p_after, 0), (
+      SELECT x.id FROM @schema@.action x WHERE x.at < now() - interval '1 hour' ORDER BY x.id DESC LIMIT 1), 0) AND
+    a.action NOT IN ('lost', 'doubt', 'recover', 'adopt', 'resolve gap')
+  ORDER BY a.id LIMIT 5000
+$$;
+
+-- Returns the last id of the table action, or NULL while an open transaction may still commit a smaller one.
+CREATE OR REPLACE FUNCTION @schema@.last_action() RETURNS bigint
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+  SELECT (SELECT coalesce(max(a.id), 0) FROM @schema@.action a) WHERE NOT EXISTS (
+    SELECT FROM pg_locks l JOIN pg_database d ON d.oid = l.database
+    WHERE d.datname = current_database() AND l.relation = '@schema@.action'::regclass AND l.mode = 'RowExclusiveLock')
 $$;
 
 -- Returns whether an action was meant to keep a message from running.
@@ -342,11 +356,13 @@ CREATE OR REPLACE FUNCTION @schema@.is_preventive(p_action text) RETURNS boolean
 LANGUAGE sql IMMUTABLE RETURN p_action IN ('discard', 'edit', 'erase', 'mark');
 
 -- Records the noted actions that the database lacks as actions "lost", whose detail begins with the former one.  What they
--- have kept from running does not run now: the message fails, and the consumer is paused again.
+-- have kept from running does not run now: the message fails, the consumer is paused again, and its replay stops.  An
+-- erased message may have been in the outbox.
 CREATE OR REPLACE FUNCTION @schema@.report_actions(p_consumers integer[], p_whats bytea[], p_ids bigint[], p_ats timestamptz[])
 RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' @NO_JIT@ AS $$
 DECLARE
-  r record;
+  r           record;
+  v_has_erase boolean := false;
 BEGIN
   FOR r IN
     WITH noted AS (
@@ -358,7 +374,9 @@ BEGIN
     recorded AS (
       INSERT INTO @schema@.action AS a (person, action, consumer, key, detail)
       SELECT 'inboxd', 'lost', n.consumer, n.key, n.detail FROM noted n
-      WHERE NOT EXISTS (SELECT FROM @schema@.action x WHERE x.action = 'lost' AND x.detail = n.detail) ORDER BY n.at
+      WHERE NOT EXISTS (
+        SELECT FROM @schema@.action x WHERE x.action = 'lost' AND x.detail = n.detail AND x.key IS NOT DISTINCT FROM n.key)
+      ORDER BY n.at
       RETURNING a.id, a.consumer, a.key, split_part(a.detail, ' ', 1) AS action)
     SELECT x.*, lead(x.action) OVER (PARTITION BY x.consumer, x.action IN ('pause', 'resume') ORDER BY x.id) AS next
     FROM recorded x
@@ -366,6 +384,8 @@ BEGIN
     UPDATE @schema@.consumer c
     SET paused_at = clock_timestamp(), paused_by = 'inboxd', pause_reason = 'the database had lost an operator''s pause'
     WHERE r.action = 'pause' AND r.next IS NULL AND c.id = r.consumer AND c.paused_at IS NULL;
+    PERFORM @schema@.hold_replay(r.consumer, g.id) FROM @schema@.gap g WHERE r.action = 'stop' AND g.resolved_at IS NULL;
+    v_has_erase := v_has_erase OR r.action = 'erase';
     CONTINUE WHEN r.key IS NULL OR NOT @schema@.is_preventive(r.action);
     PERFORM @schema@.stop_parked(array_agg(p.id), 'failed', 'unknown',
       format('the database has lost an operator''s %s of it: repeat that', r.action)) FROM @schema@.parked p
@@ -373,6 +393,7 @@ BEGIN
     PERFORM @schema@.doubt_key(r.consumer, r.key, @schema@.outside_of(r.consumer, NULL), now(), now(), true)
       WHERE r.action = 'mark';
   END LOOP;
+  PERFORM @schema@.hold_outgoing('infinity') WHERE v_has_erase;
 END $$;
 
 -- Checks the notes that prove no loss by themselves, after all others.  The attempt of a program with real commits is opened
@@ -381,6 +402,7 @@ END $$;
 -- 6 started   the program has started, which matters if commits are lost
 -- 7 finished  it has ended well on another server, so its last commits may be lost even if nothing else is
 -- 8 action    the daemon has seen this row of recent_actions
+-- 9 peer      it has seen that the daemon with the id in p_keys has not left
 CREATE OR REPLACE FUNCTION @schema@.check_programs(p_daemon bigint, p_kinds bigint[], p_consumers bigint[], p_names bytea[],
   p_keys bytea[], p_rows bigint[], p_ats bigint[], p_untils bigint[])
 RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
@@ -388,6 +410,7 @@ DECLARE
   c_started  CONSTANT integer := 6;
   c_finished CONSTANT integer := 7;
   c_action   CONSTANT integer := 8;
+  c_peer     CONSTANT integer := 9;
   c_gap      CONSTANT integer := @schema@.current_gap();
   r          record;
 BEGIN
@@ -407,6 +430,9 @@ BEGIN
   PERFORM @schema@.report_actions(array_agg(n.consumer), array_agg(n.key), array_agg(n.proof), array_agg(n.at))
   FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
   WHERE n.kind = c_action AND c_gap IS NOT NULL HAVING count(*) > 0;
+  PERFORM @schema@.expect_report(('x' || encode(n.key, 'hex'))::bit(64)::bigint, max(n.at))
+  FROM @schema@.read_notes(p_kinds, p_consumers, p_names, p_keys, p_rows, p_ats, p_untils) n
+  WHERE n.kind = c_peer AND n.at > now() - interval '30 days' GROUP BY n.key;
   RETURN 0;
 END $$;
 
@@ -424,14 +450,25 @@ BEGIN
   HAVING count(*) > 0;
 END $$;
 
+-- Records that the work of a key may have been committed in the gap at p_at, unless a note has the time.
+CREATE OR REPLACE FUNCTION @schema@.note_run(p_consumer integer, p_key bytea, p_at timestamptz) RETURNS void
+LANGUAGE sql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+  INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, ran_at)
+  SELECT g.id, c.name, p_key, p_at, false, p_at FROM @schema@.gap g, @schema@.consumer c
+  WHERE g.resolved_at IS NULL AND c.id = p_consumer
+  ON CONFLICT (gap, consumer, key) DO UPDATE SET ran_at = coalesce(k.ran_at, p_at)
+$$;
+
 -- Names waiting messages that may have had their turn in a gap whose notes are not complete.  No journal knows what became of
--- them.  They run all the same, because most of them were done.
+-- them.  They run after the gap all the same, because most of them were done.
 CREATE OR REPLACE FUNCTION @schema@.doubt_outcomes(p_ids bigint[]) RETURNS void
 LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   INSERT INTO @schema@.action (person, action, consumer, key, parked, detail)
   SELECT 'inboxd', 'doubt', p.consumer, p.key, p.id, 'it runs again, but may have failed for good or been superseded in the gap'
   FROM @schema@.parked p WHERE p.id = ANY (p_ids) AND p.state @UNINDEXED@ = 'waiting' ORDER BY p.id;
+  PERFORM @schema@.note_run(p.consumer, p.key, least(now(), coalesce(p.held_next_at, p.next_at, p.parked_at)))
+  FROM @schema@.parked p WHERE p.id = ANY (p_ids) AND p.state @UNINDEXED@ = 'waiting';
 END $$;
 
 -- A daemon says what its notes of the current gap have left out, because newer notes have overwritten older ones.
@@ -445,8 +482,8 @@ BEGIN
   PERFORM @schema@.repeat_failures(@schema@.current_gap());
 END $$;
 
--- Runs when all daemons have reported, or had the time to.  Unless their notes name every call of the gap, it holds each
--- parked message that may have run, and pauses the streams whose calls would be repeated.  Notes never name a message
+-- Runs when all daemons have reported, or had the time to.  Unless their notes name every call of the gap, it doubts each
+-- parked or replayed message that may have run, and pauses the streams whose calls would be repeated.  Notes never name a message
 -- without a protected key.  A late report settles the gap again.
 CREATE OR REPLACE FUNCTION @schema@.settle_gap(p_gap integer) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
@@ -465,21 +502,26 @@ BEGIN
       @schema@.outside_of(r.consumer, r.route) IS NOT NULL
   WHERE p.state IN ('waiting', 'failed') AND p.changed_at < g.found_at AND (p.replaced_by IS NULL OR p.key IS NULL) AND
     NOT (g.has_all_calls AND p.key IS NOT NULL AND (p.rules = 0 OR @schema@.is_by_inbox(p.rules))) AND
-    ((p.next_at > v_due_by) IS NOT TRUE OR p.token = p.run_token);
+    ((coalesce(p.held_next_at, p.next_at) > v_due_by) IS NOT TRUE OR p.token = p.run_token);
   PERFORM @schema@.supersede_by_lost_runs(c.name) FROM @schema@.consumer c;
   PERFORM @schema@.doubt_outcomes(ARRAY(
     SELECT p.id FROM @schema@.parked p
     WHERE p.state = 'waiting' AND p.place <= g.first_place AND p.parked_at < g.found_at AND p.replaced_by IS NULL AND
-      ((p.next_at > v_due_by) IS NOT TRUE OR p.token = p.run_token)
+      ((coalesce(p.held_next_at, p.next_at) > v_due_by) IS NOT TRUE OR p.token = p.run_token)
     EXCEPT
     SELECT a.parked FROM @schema@.action a WHERE a.action = 'doubt' AND a.at >= g.found_at))
   WHERE NOT g.has_all_keys;
+  PERFORM @schema@.doubt_key(r.consumer, @schema@.replay_key(r.id, h.id), @schema@.outside_of(r.consumer, h.route), now(), now(), true)
+  FROM @schema@.replay r JOIN @schema@.replay_item i ON i.replay = r.id JOIN @schema@.history h ON h.id = i.history
+  WHERE NOT g.has_all_calls AND r.effects <> '{}' AND r.started_at < g.found_at;
+  PERFORM @schema@.hold_unknown(g) WHERE NOT (g.has_all_keys AND g.has_all_calls OR g.is_recovered) AND g.part_of IS NULL;
   UPDATE @schema@.consumer c
   SET paused_at = clock_timestamp(), paused_by = 'inboxd', pause_reason = 'the database has lost commits, so the stream would '
     'repeat calls; see inboxctl database, and move the offset or resume'
   WHERE NOT g.has_all_calls AND c.paused_at IS NULL AND EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = c.id) AND
     EXISTS (SELECT FROM @schema@.rules r, jsonb_each(r.traits) t
-      WHERE r.consumer = c.id AND r.daemons <> '{}' AND @schema@.outside_of(c.id, t.key) IN ('call', 'program'));
+      WHERE r.consumer = c.id AND r.daemons <> '{}' AND
+        (@schema@.outside_of(c.id, t.key) IN ('call', 'program') OR t.value ? 'after_commit'));
 END $$;
 
 -- Resolves a settled gap that is part of a resolved one, unless it shows an operator something new.
@@ -496,14 +538,13 @@ BEGIN
   UPDATE @schema@.gap_key k SET is_acknowledged = false FROM @schema@.consumer c
   WHERE NOT w.has_all_keys AND k.gap = p_gap AND k.consumer = ANY (w.recovered) AND c.name = k.consumer AND k.is_stored AND (
     SELECT bool_and(p.changed_at < k.at) FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key);
-  UPDATE @schema@.gap g SET resolved_at = clock_timestamp()
+  PERFORM @schema@.close_gaps() FROM @schema@.gap g
   WHERE g.id = p_gap AND g.resolved_at IS NULL AND (g.has_all_keys OR NOT w.has_all_keys) AND
+    NOT EXISTS (SELECT FROM @schema@.gap x WHERE x.resolved_at IS NULL AND x.id <> p_gap) AND
     NOT EXISTS (SELECT FROM @schema@.lost_view v WHERE v.gap = p_gap) AND
     NOT EXISTS (SELECT FROM @schema@.action a WHERE a.action IN ('lost', 'doubt') AND a.at >= g.found_at) AND
     NOT EXISTS (SELECT FROM @schema@.outbox_delayed d WHERE d.held_due_at IS NOT NULL);
 END $$;
-
--- ---- what waits for the recovery
 
 -- Records for how long a consumer keeps a journal, so that erase can record which messages still have a copy there.
 CREATE OR REPLACE FUNCTION @schema@.note_journal(p_consumer integer, p_journal_s bigint) RETURNS void
@@ -511,34 +552,6 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   UPDATE @schema@.consumer c SET journal_s = p_journal_s WHERE c.id = p_consumer AND coalesce(c.journal_s, 0) < p_journal_s
 $$;
 
--- Returns which work of a consumer depends on messages that are lost, or may be.  Without a journal, nothing can bring back an
--- unknown loss, so such work waits only for the reports of the daemons.
---
--- 0  none
--- 1  its parked messages, because the correction or the outcome of one may be lost
--- 2  all, because the lost messages come first in its order
-CREATE OR REPLACE FUNCTION @schema@.held_by_gap(p_name text, p_has_journal boolean, p_has_order boolean) RETURNS integer
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
-DECLARE
-  g record;
-BEGIN
-  SELECT bool_or(p_name = ANY (x.corrected)) AS is_corrected,
-    bool_or(NOT x.is_settled OR p_has_journal AND NOT x.has_all_keys) AS is_unknown,
-    bool_or((@LOOKUP@ FROM @schema@.gap_key k WHERE k.gap = x.id AND k.consumer = p_name ORDER BY k.key LIMIT 1)) AS has_lost,
-    min(x.found_at) AS found_at
-  INTO g FROM @schema@.gap x WHERE x.resolved_at IS NULL AND p_name <> ALL (x.recovered);
-  g.is_unknown := g.is_unknown OR @schema@.awaits_reports();
-  IF p_has_journal AND p_has_order AND (g.is_unknown OR g.has_lost) THEN
-    RETURN 2;
-  ELSIF g.is_unknown AND EXISTS (
-    SELECT FROM @schema@.consumer c JOIN @schema@.parked p ON p.consumer = c.id
-    WHERE c.name = p_name AND p.@IN_DUE_INDEX@ AND p.state @UNINDEXED@ = 'waiting' AND
-      p.parked_at < coalesce(g.found_at, 'infinity')) THEN
-    RETURN 1;
-  END IF;
-  RETURN (g.is_corrected IS TRUE)::integer;
-END $$;
-
 REVOKE ALL ON FUNCTION
-  @schema@.awaits_reports, @schema@.note_journal, @schema@.held_by_gap, @schema@.leave_trace, @schema@.restore_doubts,
+  @schema@.awaits_reports, @schema@.note_journal, @schema@.last_action, @schema@.leave_trace, @schema@.restore_doubts,
   @schema@.ran_in_gap, @schema@.check_notes, @schema@.check_programs, @schema@.recent_actions, @schema@.end_report FROM PUBLIC;

@@ -33,6 +33,15 @@ EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR undefined_func
   RETURN false;
 END $$;
 
+-- Returns whether this server has replayed WAL since its start: after a crash, or from a base backup or a snapshot.
+CREATE OR REPLACE FUNCTION @schema@.was_recovered() RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN pg_last_wal_replay_lsn() IS NOT NULL;
+EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR undefined_function THEN
+  RETURN true;
+END $$;
+
 -- Compares this database with the one that the table lineage describes.
 --
 -- unused    no daemon has worked in the schema
@@ -79,11 +88,11 @@ BEGIN
   ) t (name, used) WHERE t.used > coalesce(pg_sequence_last_value(t.name::regclass), 0);
 END $$;
 
--- After a failover, each daemon that has not signed off must report, unless its commits have waited for this very server.
+-- When commits may be lost, each daemon that has not signed off must report.
 CREATE OR REPLACE FUNCTION @schema@.begin_roll_call() RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   UPDATE @schema@.lineage SET awaited_since = clock_timestamp()
-  WHERE EXISTS (SELECT FROM @schema@.daemon d WHERE d.left_at IS NULL AND NOT (d.is_synchronous AND @schema@.was_standby()))
+  WHERE EXISTS (SELECT FROM @schema@.daemon d WHERE d.left_at IS NULL)
 $$;
 
 -- Makes this database the one in which daemons work.  Its `since` becomes later than p_after, whatever the clock says.
@@ -91,13 +100,14 @@ CREATE OR REPLACE FUNCTION @schema@.take_over(p_after timestamptz) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   PERFORM @schema@.advance_sequences() WHERE @schema@.kinship() = 'logical';
-  PERFORM @schema@.begin_roll_call() WHERE @schema@.kinship() = 'physical';
+  PERFORM @schema@.begin_roll_call() WHERE @schema@.kinship() <> 'same';
   INSERT INTO @schema@.lineage AS l (id, since, system, timeline, port, database, database_name, relation)
   SELECT @schema@.lineage_id(), greatest(clock_timestamp(), p_after + interval '1 us'), s.* FROM @schema@.server_identity() s
   ON CONFLICT (is_only) DO UPDATE
   SET since = greatest(excluded.since, l.since + interval '1 us'), system = excluded.system, timeline = excluded.timeline,
       port = excluded.port, database = excluded.database, database_name = excluded.database_name, relation = excluded.relation,
       drop_after = NULL, drop_asked_at = NULL;
+  PERFORM @schema@.note_old_rows();
 END $$;
 
 -- ---- complete and writable
@@ -109,16 +119,16 @@ CREATE OR REPLACE FUNCTION @schema@.why_incomplete(p_is_new boolean) RETURNS tex
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
   SELECT coalesce((
     SELECT format('table %s lacks %s', t.name, f.lacks) FROM (VALUES
-      ('inbox', 1, 1, 0, 0), ('parked', 2, 17, 8, 1), ('action', 1, 3, 0, 0), ('commit_mark', 1, 1, 0, 0),
+      ('inbox', 1, 1, 0, 0), ('parked', 2, 18, 9, 1), ('action', 1, 3, 0, 0), ('commit_mark', 1, 1, 0, 0),
       ('consumer', 2, 2, 1, 0), ('consumer_entry', 1, 1, 0, 1), ('daemon', 1, 1, 0, 0), ('due_batch', 1, 2, 0, 0),
       ('entity', 1, 1, 0, 0), ('gap', 1, 1, 0, 0), ('gap_key', 1, 1, 0, 0), ('group_limit', 1, 1, 0, 0),
       ('group_turn', 0, 2, 0, 0), ('history', 1, 3, 0, 0), ('history_count', 1, 2, 0, 0), ('history_cursor', 1, 1, 0, 0),
       ('history_gap', 1, 1, 0, 0), ('in_progress', 1, 1, 0, 0), ('lineage', 1, 1, 0, 0), ('migration', 1, 1, 0, 0),
-      ('order_lock', 1, 1, 0, 0), ('original_queue', 1, 1, 0, 0), ('outbox', 2, 7, 0, 1), ('outbox_delayed', 2, 3, 0, 0),
+      ('order_lock', 1, 1, 0, 0), ('original_queue', 1, 1, 0, 0), ('outbox', 2, 7, 0, 1), ('outbox_delayed', 2, 4, 0, 0),
       ('outbox_lease', 1, 1, 0, 0), ('parked_chunk', 1, 1, 0, 1), ('replay', 1, 1, 0, 1), ('replay_item', 1, 1, 0, 1),
       ('replay_count', 1, 1, 0, 1), ('result', 1, 1, 0, 1), ('rules', 1, 2, 0, 1), ('started', 1, 1, 0, 0),
       ('schedule', 1, 1, 0, 0), ('stream', 1, 1, 0, 0), ('witness', 1, 1, 0, 0), ('queue_lease', 1, 1, 0, 0),
-      ('sent_id', 1, 2, 0, 0), ('keyless_run', 1, 2, 0, 0)
+      ('sent_id', 1, 2, 0, 0), ('keyless_run', 1, 2, 0, 0), ('outbox_broker', 1, 1, 0, 0), ('recovery_step', 1, 3, 0, 0)
     ) t (name, unique_indexes, indexes, triggers, foreign_keys), to_regclass('@schema@.' || t.name) r (oid), LATERAL (
       SELECT CASE WHEN count(*) FILTER (WHERE i.indisunique) < t.unique_indexes THEN 'a unique index'
         WHEN p_is_new AND count(*) < t.indexes THEN 'an index'
@@ -130,11 +140,11 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
           THEN 'a foreign key' END AS lacks
       FROM pg_index i WHERE i.indrelid = r.oid AND i.indisvalid) f
     WHERE f.lacks IS NOT NULL LIMIT 1),
-    CASE WHEN NOT p_is_new THEN NULL
-      WHEN EXISTS (SELECT FROM pg_stat_activity a WHERE a.datname = current_database() AND a.application_name = 'pg_restore')
-        THEN 'pg_restore is connected'
-      WHEN EXISTS (SELECT FROM pg_subscription_rel s WHERE s.srsubstate NOT IN ('s', 'r'))
-        THEN 'a subscription is still copying its tables' END)
+    (SELECT min(a.application_name) || ' is connected, and may be restoring it' FROM pg_stat_activity a
+     WHERE p_is_new AND a.datname = current_database() AND a.application_name IN ('pg_restore', 'psql') AND
+       a.pid <> pg_backend_pid()),
+    (SELECT 'a subscription is still copying its tables' FROM pg_subscription_rel s
+     WHERE p_is_new AND s.srsubstate NOT IN ('s', 'r') LIMIT 1))
 $$;
 
 -- Returns whether new sessions of a database are read-only by ALTER DATABASE or ALTER ROLE ALL.  A role is often read-only
@@ -193,46 +203,66 @@ BEGIN
   FROM @schema@.daemon d WHERE d.id = p_daemon;
 END $$;
 
--- Decides whether this database is the one to work in.  p_since is the last lineage.since that the daemon knows, and
--- p_contact its last login; both are NULL if it has never worked in this lineage.  Such a daemon is believed only if it has
--- reached the server at an address that the original's daemons have.  p_addresses has all that it is configured with.
+-- Returns whether any table of the database outside this schema has had rows.
+CREATE OR REPLACE FUNCTION @schema@.has_application_rows() RETURNS boolean
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT EXISTS (
+    SELECT FROM pg_class c
+    WHERE c.relkind = 'r' AND c.relpersistence <> 't' AND pg_relation_size(c.oid) > 0 AND c.relnamespace NOT IN (
+      'pg_catalog'::regnamespace, 'information_schema'::regnamespace, '@schema@'::regnamespace))
+$$;
+
+-- Decides whether this database is the one to work in.  p_since is the last lineage.since that the daemon knows, and NULL if it
+-- has never worked in this lineage.  p_contact is its last login, and NULL also if its state is a copy.  Such a daemon is believed
+-- only if it has reached the server at an address that the original's daemons have.  p_addresses has all that it is configured
+-- with.  p_has_other_keys: it has done work in another lineage.  The caller commits a refusal, too.
 --
 -- must_be_whole: the daemon has taken the database over, but must roll back if it finds a lost commit.
 -- is_outdated: the daemon has worked in a successor of this database.
 CREATE OR REPLACE FUNCTION @schema@.enter_database(p_since timestamptz, p_contact timestamptz, p_address text, p_addresses text[],
+  p_host text DEFAULT NULL, p_has_other_keys boolean DEFAULT false,
   OUT refused text, OUT kinship text, OUT must_be_whole boolean, OUT since timestamptz, OUT is_outdated boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_addresses_kept CONSTANT integer := 100;
-  l                @schema@.lineage;
+  c_incarnation    CONSTANT bigint := @schema@.incarnation();
+  c_is_first       CONSTANT boolean := NOT EXISTS (SELECT FROM @schema@.daemon d WHERE d.incarnation = c_incarnation);
+  c_is_local       CONSTANT boolean := p_address ~ '^(/|@|localhost:|127\.|::1:)'; -- Any host has these addresses.
   s                CONSTANT record := @schema@.server_identity();
-  -- A failover or a copy may look like a restart here, and this is the first login since then.
-  c_is_unclear     CONSTANT boolean := (s.system IS NULL OR s.timeline IS NULL) AND
-    NOT EXISTS (SELECT FROM @schema@.daemon d WHERE d.incarnation = (SELECT @schema@.incarnation()));
+  l                @schema@.lineage;
+  v_is_at_home     boolean; -- This is NULL if no address is recorded.
 BEGIN
   SELECT * INTO l FROM @schema@.lineage;
   kinship := @schema@.kinship();
   must_be_whole := kinship = 'logical';
   is_outdated := (kinship IN ('same', 'logical') AND l.since < p_since) IS TRUE;
+  v_is_at_home := CASE WHEN l.addresses IS NOT NULL THEN p_address = ANY (l.addresses) AND
+    (NOT c_is_local OR p_host IN (SELECT d.host FROM @schema@.daemon d) IS NOT FALSE) END;
   refused := CASE
-    WHEN kinship = 'unused' THEN NULL
+    WHEN kinship = 'unused' THEN CASE WHEN p_since IS NULL AND p_has_other_keys AND @schema@.has_application_rows()
+      THEN 'the inbox is new, but the application has rows, so copies of finished messages would run again: restore the keys '
+        'that this daemon has stored' END
     WHEN is_outdated THEN 'another database has taken the place of this one'
-    WHEN kinship = 'same' AND c_is_unclear AND p_since IS NULL AND p_address <> ALL (l.addresses)
-      THEN 'the server hides a part of its identity, and no daemon of the original knows its address; a copy here needs --force'
-    WHEN kinship = 'same' THEN NULL
+    WHEN kinship = 'same' THEN CASE WHEN c_is_first AND p_contact IS NULL AND NOT v_is_at_home
+      THEN 'the database may be a copy, because no daemon has worked at this address or since the start of its server' END
     WHEN kinship = 'physical' AND p_address = ANY (l.addresses) AND @schema@.was_standby() AND
-      (cardinality(l.addresses) > 1 OR p_address !~ '^(/|@|localhost:|127\.|::1:)') THEN NULL -- Any host has these addresses.
-    WHEN p_since IS NULL THEN 'the database is a copy, or was moved, and this daemon has not worked in the original'
+      (cardinality(l.addresses) > 1 OR NOT c_is_local) THEN NULL
+    WHEN p_since IS NULL OR p_contact IS NULL AND v_is_at_home IS NOT TRUE
+      THEN 'the database is a copy, or was moved, and this daemon has not worked in the original'
     WHEN kinship = 'physical' THEN NULL
     WHEN EXISTS (SELECT FROM @schema@.daemon d WHERE d.seen_at > p_contact + interval '1 hour')
       THEN 'the database is a copy, or was moved, and this daemon has not worked in the original recently'
     ELSE 'the database is a copy of "' || @schema@.living_original() || '", which still takes writes' END;
   IF refused IS NOT NULL THEN
+    UPDATE @schema@.lineage x SET doubted = c_incarnation
+    WHERE kinship = 'same' AND NOT is_outdated AND x.doubted IS DISTINCT FROM c_incarnation;
     RETURN;
   ELSIF kinship <> 'same' THEN
     PERFORM @schema@.take_over(p_since);
-  ELSIF c_is_unclear THEN
-    PERFORM @schema@.begin_roll_call();
+    UPDATE @schema@.lineage SET proven = c_incarnation WHERE kinship = 'unused';
+  ELSIF c_is_first THEN -- A restored backup looks like a crash, and a server that hides its identity may have failed over.
+    PERFORM @schema@.note_old_rows();
+    PERFORM @schema@.begin_roll_call() WHERE s.system IS NULL OR s.timeline IS NULL OR @schema@.was_recovered();
   END IF;
   UPDATE @schema@.lineage x
   SET system = coalesce(x.system, s.system), timeline = coalesce(x.timeline, s.timeline), database_name = s.database_name,
@@ -271,7 +301,18 @@ BEGIN
   has_all_keys := v_gaps.has_all_keys;
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.find_lineage, @schema@.enter_database, @schema@.watch_lineage FROM PUBLIC;
+-- Returns more of that.  `peers` has the ids of the other daemons that have not left, in eight bytes each.
+CREATE OR REPLACE FUNCTION @schema@.watch_gaps(p_daemon bigint,
+  OUT is_awaited boolean, OUT has_had_gap boolean, OUT is_recovering boolean, OUT peers bytea)
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @PLAN_ONCE@ AS $$
+BEGIN
+  is_awaited := @schema@.awaits_reports();
+  has_had_gap := EXISTS (SELECT FROM @schema@.gap g WHERE g.resolved_at IS NULL OR g.resolved_at > now() - interval '31 days');
+  is_recovering := EXISTS (SELECT FROM @schema@.gap g WHERE g.resolved_at IS NULL AND g.advanced_at > now() - interval '5 s');
+  peers := (SELECT string_agg(int8send(d.id), '' ORDER BY d.id) FROM @schema@.daemon d WHERE d.left_at IS NULL AND d.id <> p_daemon);
+END $$;
+
+REVOKE ALL ON FUNCTION @schema@.find_lineage, @schema@.enter_database, @schema@.watch_lineage, @schema@.watch_gaps FROM PUBLIC;
 
 -- Daemons of earlier releases have worked here, so a copy of this database is a copy from now on.
 SELECT @schema@.take_over(NULL)

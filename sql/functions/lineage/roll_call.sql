@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- These functions record which daemons work here, and decide what the silence of one means after a failover.
+-- These functions record which daemons work here, and decide what the silence of one means after a failover or a restore.
 --
 -- A database loses only its last commits.  So if it knows that a daemon has left, it has all that this daemon has done.  Any other
 -- daemon must report, because only its notes can show a loss.  The model is tests/generated/model/roll_call.pml.
@@ -11,27 +11,27 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- A daemon says that its last notes may not have reached the disk.  Its row stays under another id, for which nobody will report.
+-- That does not matter if the same server has merely started again, and the other notes show no loss.
 CREATE OR REPLACE FUNCTION @schema@.note_power_failure(p_daemon bigint) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-  INSERT INTO @schema@.daemon (id, host, incarnation, tick, pruned, seen_at, is_synchronous)
-  SELECT hashtextextended(gen_random_uuid()::text, 0), d.host, d.incarnation, d.tick, d.pruned, d.seen_at, d.is_synchronous
-  FROM @schema@.daemon d WHERE d.id = p_daemon AND d.left_at IS NULL AND d.incarnation <> @schema@.incarnation()
+  INSERT INTO @schema@.daemon (id, host, incarnation, tick, pruned, seen_at)
+  SELECT hashtextextended(gen_random_uuid()::text, 0), d.host, d.incarnation, d.tick, d.pruned, d.seen_at
+  FROM @schema@.daemon d, @schema@.lineage l, @schema@.server_identity() s
+  WHERE d.id = p_daemon AND d.left_at IS NULL AND d.incarnation <> @schema@.incarnation() AND
+    (l.since > d.seen_at OR s.system IS NULL OR s.timeline IS NULL OR @schema@.current_gap() IS NOT NULL)
 $$;
 
--- Records whether the daemon's commits, with its p_synchronous_commit, are on each server that can be promoted.  With several
--- receivers of the WAL, a role without privileges cannot see which of them has confirmed a commit.
-CREATE OR REPLACE FUNCTION @schema@.note_standby(p_daemon bigint, p_synchronous_commit text) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  v_is_synchronous boolean := false;
+-- Another daemon has seen p_daemon at work at p_at.  If the database has lost its arrival, it must report all the same.
+CREATE OR REPLACE FUNCTION @schema@.expect_report(p_daemon bigint, p_at timestamptz) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  IF p_synchronous_commit IN ('on', 'remote_apply') AND current_setting('synchronous_standby_names') <> '' THEN
-    BEGIN
-      v_is_synchronous := (SELECT count(*) = 1 FROM pg_stat_replication);
-    EXCEPTION WHEN insufficient_privilege OR feature_not_supported THEN -- A managed server may hide the view.
-    END;
+  INSERT INTO @schema@.daemon AS d (id, host, incarnation, tick, pruned, seen_at)
+  VALUES (p_daemon, '', 0, 1, 0, coalesce(@schema@.whole_until(), p_at))
+  ON CONFLICT (id) DO UPDATE SET left_at = NULL, asked_at = NULL
+  WHERE d.left_at < p_at - interval '1 second' AND d.incarnation <> @schema@.incarnation(); -- A sign-off takes time to commit.
+  IF FOUND THEN
+    PERFORM @schema@.begin_roll_call();
   END IF;
-  UPDATE @schema@.daemon d SET is_synchronous = v_is_synchronous WHERE d.id = p_daemon AND d.is_synchronous <> v_is_synchronous;
 END $$;
 
 -- Finds the daemons that were killed long ago, so that a later failover does not wait for them.  Only a daemon that writes anyway
@@ -63,8 +63,8 @@ BEGIN
     v_gap := @schema@.open_gap(@schema@.whole_until(), clock_timestamp());
     UPDATE @schema@.gap g SET is_presumed = c_is_new WHERE g.id = v_gap;
   ELSIF (SELECT bool_and(g.is_presumed) FROM @schema@.gap g WHERE g.resolved_at IS NULL) AND @schema@.have_all_reported() THEN
-    UPDATE @schema@.gap g SET resolved_at = clock_timestamp() WHERE g.resolved_at IS NULL;
-    UPDATE @schema@.outbox_delayed d SET due_at = d.held_due_at, held_due_at = NULL WHERE d.held_due_at IS NOT NULL;
+    UPDATE @schema@.gap g SET is_settled = true WHERE g.resolved_at IS NULL;
+    PERFORM @schema@.close_gaps();
   END IF;
   FOR v_gap IN SELECT g.id FROM @schema@.gap g WHERE NOT g.is_settled LOOP
     PERFORM @schema@.settle_gap(v_gap);
@@ -75,7 +75,8 @@ END $$;
 -- Records that the daemon's notes below p_tick are checked, unless that is NULL.  Rows of `witness` are deleted one such
 -- record later, when no transaction can be left that has written a smaller tick.
 --
--- Returns whether outside calls and timeouts must still wait, because another daemon may know of lost commits.
+-- Returns whether outside calls must still wait, because another daemon may know of lost commits.  has_timeouts: so must the
+-- publisher, because a gap would hold some of its messages.
 CREATE OR REPLACE FUNCTION @schema@.end_entry(p_daemon bigint, p_host text, p_tick bigint,
   OUT must_wait boolean, OUT has_timeouts boolean)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
@@ -94,8 +95,9 @@ BEGIN
   must_wait := NOT @schema@.have_all_reported() AND clock_timestamp() - greatest(
     (SELECT greatest(l.since, l.awaited_since) FROM @schema@.lineage l),
     (SELECT max(g.found_at) FROM @schema@.gap g WHERE NOT g.is_settled)) BETWEEN '-1 minute' AND '15 seconds';
-  has_timeouts := must_wait AND EXISTS (SELECT FROM @schema@.outbox_delayed d WHERE d.name IS NOT NULL);
+  has_timeouts := must_wait AND (EXISTS (SELECT FROM @schema@.outbox_delayed) OR EXISTS (SELECT FROM @schema@.schedule) OR
+    (SELECT min(o.id) FROM @schema@.outbox o) <= (SELECT l.last_outbox FROM @schema@.lineage l)) IS TRUE;
   PERFORM @schema@.end_roll_call() WHERE NOT must_wait;
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.sign_off, @schema@.note_power_failure, @schema@.note_standby, @schema@.end_entry FROM PUBLIC;
+REVOKE ALL ON FUNCTION @schema@.sign_off, @schema@.note_power_failure, @schema@.end_entry FROM PUBLIC;

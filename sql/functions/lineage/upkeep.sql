@@ -38,7 +38,7 @@ BEGIN
     SELECT k.ctid FROM @schema@.gap_key k
     WHERE k.gap = ANY (ARRAY(
       SELECT g.id FROM @schema@.gap g WHERE g.resolved_at < now() - interval '31 days' UNION ALL
-      SELECT @schema@.next_gap() WHERE @schema@.have_all_reported())) -- cancel_timeout has expected a gap in vain.
+      SELECT @schema@.next_gap() WHERE @schema@.have_all_reported())) -- note_timeout has expected a gap in vain.
     LIMIT c_most));
   GET DIAGNOSTICS v_rows = ROW_COUNT;
   has_more := has_more OR v_rows = c_most;
@@ -74,10 +74,12 @@ BEGIN
   UPDATE @schema@.lineage l SET is_mended = true WHERE NOT l.is_mended RETURNING l.misdated * tstzrange(c_soon, NULL)
     INTO v_ahead;
   IF NOT isempty(v_ahead) THEN
-    UPDATE @schema@.outbox o SET next_at = now(), created_at = least(o.created_at, now()) WHERE o.next_at > c_soon;
+    UPDATE @schema@.outbox o SET next_at = now(), created_at = least(o.created_at, now())
+    WHERE o.next_at > c_soon AND isfinite(o.next_at);
     PERFORM @schema@.postpone_parked(ARRAY[p.id], greatest(p.next_at - (greatest(p.changed_at, lower(v_ahead)) - now()),
       CASE WHEN NOT p.is_released THEN p.not_before END)) FROM @schema@.parked p
-    WHERE p.next_at > c_soon AND (p.changed_at > c_soon OR p.next_at <@ v_ahead AND p.next_at IS DISTINCT FROM p.not_before);
+    WHERE p.next_at > c_soon AND p.held_next_at IS NULL AND
+      (p.changed_at > c_soon OR p.next_at <@ v_ahead AND p.next_at IS DISTINCT FROM p.not_before);
     UPDATE @schema@.in_progress i SET until = c_soon WHERE i.until <@ v_ahead;
     UPDATE @schema@.due_batch b SET until = c_soon WHERE b.taken_at > c_soon;
     UPDATE @schema@.group_turn t SET at = now() WHERE t.at <@ v_ahead;

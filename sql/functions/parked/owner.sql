@@ -219,6 +219,46 @@ BEGIN
   WHERE x.id = p_parked AND p_outcome IN ('parked', 'failed', 'mismatch', 'unresolved');
 END $$;
 
+-- ---- rows that a gap holds
+
+-- Keeps a held row from becoming due, whoever changes it.  The hold ends when the row stops, or an operator retries it.
+CREATE OR REPLACE FUNCTION @schema@.keep_held() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_never CONSTANT timestamptz := '9000-01-01Z'; -- No time can be subtracted from infinity.
+BEGIN
+  NEW.held_next_at := coalesce(nullif(NEW.next_at, c_never), NEW.held_next_at);
+  IF NEW.state = 'waiting' AND NEW.lane <> 'urgent' THEN
+    NEW.next_at := CASE WHEN NEW.next_at IS NOT NULL THEN c_never END;
+  ELSE
+    NEW.next_at := CASE WHEN NEW.next_at IS NOT NULL THEN NEW.held_next_at END;
+    NEW.held_next_at := NULL;
+  END IF;
+  RETURN NEW;
+END $$;
+
+-- Holds those of the rows that wait.  With p_lane they also change their lane.
+CREATE OR REPLACE FUNCTION @schema@.hold_parked(p_ids bigint[], p_lane text DEFAULT NULL) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  UPDATE @schema@.parked x
+  SET held_next_at = coalesce(x.next_at, x.parked_at), lane = coalesce(p_lane, nullif(x.lane, 'urgent'), 'retry')
+  WHERE x.id = ANY (p_ids) AND x.state @UNINDEXED@ = 'waiting' AND x.held_next_at IS NULL;
+END $$;
+
+-- Ends the hold of rows.  Those whose time has come are due in this order.
+CREATE OR REPLACE FUNCTION @schema@.release_parked(p_ids bigint[]) RETURNS void
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_id bigint;
+BEGIN
+  FOREACH v_id IN ARRAY p_ids LOOP
+    UPDATE @schema@.parked x
+    SET held_next_at = NULL, next_at = CASE WHEN x.next_at IS NOT NULL THEN greatest(x.held_next_at, clock_timestamp()) END
+    WHERE x.id = v_id AND num_nonnulls(x.held_next_at) = 1;
+  END LOOP;
+END $$;
+
 -- ---- rows that sleep
 
 -- Whether an older parked message of the entity will wake the one at this place.  The lock keeps that

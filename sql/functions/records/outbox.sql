@@ -147,6 +147,7 @@ DECLARE
   v_delay   interval;
   v_answer  boolean := false;
   v_history bigint;
+  v_is_held boolean := false;
   c_has_id  CONSTANT boolean := properties ? 'message_id';
 BEGIN
   IF v_cause IS NULL AND current_setting('inboxd.attempt', true) <> '' THEN
@@ -207,11 +208,17 @@ BEGIN
     IF v_cause ? 'withholds' THEN
       RETURN;
     END IF;
+    v_is_held := order_key IS NULL AND NOT v_answer AND ( -- A follow-up waits for its turn in a recovery.
+      @LOOKUP@ FROM @schema@.recovery_step s
+      WHERE s.message_id = properties ->> 'message_id' AND s.begun_at IS NULL AND s.exchange = convert_to(publish.exchange, 'UTF8') AND
+        s.routing_key = convert_to(publish.routing_key, 'UTF8') LIMIT 1) IS TRUE;
   END IF;
-  IF v_delay > '0' THEN
-    INSERT INTO @schema@.outbox_delayed (broker, due_at, order_key, exchange, routing_key, properties, body, history, cause_terms)
-    VALUES (broker, clock_timestamp() + v_delay, order_key, exchange, routing_key, properties, body, v_history,
-      @schema@.cause_terms(v_cause));
+  IF v_delay > '0' OR v_is_held THEN
+    INSERT INTO @schema@.outbox_delayed (broker, due_at, held_due_at, awaits_recovery, order_key, exchange, routing_key, properties,
+      body, history, cause_terms)
+    SELECT broker, CASE WHEN v_is_held THEN 'infinity' ELSE t.due_at END, CASE WHEN v_is_held THEN t.due_at END, v_is_held,
+      order_key, exchange, routing_key, properties, body, v_history, @schema@.cause_terms(v_cause)
+    FROM (SELECT coalesce(@schema@.first_run_at(v_cause), clock_timestamp()) + greatest(v_delay, '0')) t (due_at);
     RETURN;
   END IF;
   -- The lock tells outbox_floor since when this transaction may have messages, in tenths of a second.

@@ -41,33 +41,67 @@ BEGIN
   END LOOP;
 END $$;
 
--- Cancels a timeout, and returns whether one was waiting.  During a gap, the message that sets the timeout may be lost, and
--- come back later.  So the name is noted, and set_timeout then holds the timeout for an operator.  A held timeout that was due in
--- the gap may have been sent.  Then neither answer is certain, so that is recorded for the operator.
+-- During a gap, the calls for a timeout come out of their order, because lost messages run after newer ones.  So this notes the
+-- last call in gap_key, with its time and whether it has set the timeout.  That also holds for a gap that is not found yet, because
+-- a daemon has still to report.  p_ran_at is the caller's first_run_at.
 --
--- Both also hold for a gap that is not found yet, because a daemon has still to report.
+-- Returns 'set' or 'cancel' if such a call has overtaken this one, or NULL.  Without journal and notes, any message may be lost.
+CREATE OR REPLACE FUNCTION @schema@.note_timeout(p_name text, p_is_set boolean, p_ran_at timestamptz) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  c_gap  CONSTANT integer := coalesce((SELECT min(g.id) FROM @schema@.gap g WHERE g.resolved_at IS NULL),
+    CASE WHEN NOT @schema@.have_all_reported() THEN @schema@.next_gap() END);
+  c_key  CONSTANT bytea := convert_to(p_name, 'UTF8');
+  v_last @schema@.gap_key;
+BEGIN
+  IF c_gap IS NULL OR (octet_length(p_name) <= 255) IS NOT TRUE OR @schema@.current_cause() ? 'withholds' THEN
+    RETURN NULL;
+  END IF;
+  SELECT * INTO v_last FROM @schema@.gap_key k WHERE (k.gap, k.consumer, k.key) = (c_gap, '', c_key) FOR UPDATE;
+  IF v_last.at > p_ran_at OR p_is_set AND NOT v_last.is_done AND v_last.at < now() AND EXISTS (
+    SELECT FROM @schema@.gap g, @schema@.consumer c
+    WHERE g.id = c_gap AND NOT g.has_all_keys AND c.name = @schema@.current_cause() #>> '{headers, inboxd-consumer}' AND
+      c.journal_s IS NULL) THEN
+    RETURN CASE WHEN v_last.is_done THEN 'set' ELSE 'cancel' END;
+  END IF;
+  INSERT INTO @schema@.gap_key AS k (gap, consumer, key, at, is_acknowledged, is_done)
+  VALUES (c_gap, '', c_key, coalesce(p_ran_at, now()), false, p_is_set)
+  ON CONFLICT (gap, consumer, key) DO UPDATE SET at = excluded.at, is_done = p_is_set;
+  RETURN NULL;
+END $$;
+
+-- Does delete_timeout for an application.  A held timeout that was due in a gap may have been sent, so then neither answer is
+-- certain.  Nor is it if a newer call has set the timeout, which stays.  Both are recorded for the operator.
+CREATE OR REPLACE FUNCTION @schema@.take_timeout(p_name text, p_ran_at timestamptz, p_overtaken_by text) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_is_doubted CONSTANT boolean := EXISTS (
+    SELECT FROM @schema@.outbox_delayed d WHERE d.name = p_name COLLATE "C" AND (
+      d.held_due_at <= coalesce(p_ran_at, (SELECT max(g.found_at) FROM @schema@.gap g WHERE g.resolved_at IS NULL)) OR
+      d.due_at <= (SELECT l.awaited_since FROM @schema@.lineage l)));
+BEGIN
+  IF p_overtaken_by = 'set' THEN
+    PERFORM @schema@.record_action('doubt', 0,
+      p_detail => format('the timeout "%s" stays as a newer call has set it, although a lost message has used it', p_name));
+  ELSIF NOT @schema@.delete_timeout(p_name) THEN
+    RETURN false;
+  ELSIF c_is_doubted AND NOT @schema@.current_cause() ? 'withholds' THEN
+    PERFORM @schema@.record_action('doubt', 0,
+      p_detail => format('the cancelled timeout "%s" may have been sent in the gap', p_name));
+  END IF;
+  RETURN true;
+END $$;
+
+-- Cancels a timeout, and returns whether one was waiting.
 CREATE OR REPLACE FUNCTION @schema@.cancel_timeout(name text) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  c_is_doubted  CONSTANT boolean := EXISTS (
-    SELECT FROM @schema@.outbox_delayed d WHERE d.name = cancel_timeout.name COLLATE "C" AND (
-      d.held_due_at <= (SELECT max(g.found_at) FROM @schema@.gap g WHERE g.resolved_at IS NULL) OR
-      d.due_at <= (SELECT l.awaited_since FROM @schema@.lineage l)));
-  c_gaps        CONSTANT integer[] := coalesce((SELECT array_agg(g.id) FROM @schema@.gap g WHERE g.resolved_at IS NULL),
-    CASE WHEN NOT @schema@.have_all_reported() THEN ARRAY[@schema@.next_gap()] END);
-  c_was_waiting CONSTANT boolean := @schema@.delete_timeout(name);
+  c_ran_at CONSTANT timestamptz := @schema@.first_run_at(@schema@.current_cause());
 BEGIN
-  IF c_is_doubted AND c_was_waiting AND NOT @schema@.current_cause() ? 'withholds' THEN
-    PERFORM @schema@.record_action('doubt', 0,
-      p_detail => format('the cancelled timeout "%s" may have been sent in the gap', name));
-  END IF;
-  INSERT INTO @schema@.gap_key (gap, consumer, key, at, is_acknowledged)
-  SELECT g.id, '', convert_to(name, 'UTF8'), now(), false FROM unnest(c_gaps) g (id)
-  WHERE NOT @schema@.current_cause() ? 'withholds' ON CONFLICT (gap, consumer, key) DO NOTHING;
-  RETURN c_was_waiting;
+  RETURN @schema@.take_timeout(name, c_ran_at, @schema@.note_timeout(name, false, c_ran_at));
 END $$;
 
--- Returns the seed for the id of a timeout, or NULL if the id must be random.  A message that comes back from a journal must set
+-- Returns the seed for the id of a timeout, or NULL if the id must be random.  A message whose commit is lost must set
 -- its timeout under the same id, because the first one may be on its way.  Any other run of the key needs another id: that follows
 -- an operator's `forget`, or comes a whole retention.keep later.  Each attempt of a program with real commits is such a run.
 CREATE OR REPLACE FUNCTION @schema@.timeout_seed(p_cause jsonb) RETURNS text
@@ -81,11 +115,14 @@ BEGIN
          WHERE p.consumer = c.id AND p.key = k.key AND p.state @UNINDEXED@ = 'waiting'),
         now())) / nullif(c.keep_s, 0)))
     FROM @schema@.consumer c, @schema@.key_in_form(p_cause #>> '{headers, inboxd-key}', c.key_form) k (key)
-    WHERE c.name = p_cause #>> '{headers, inboxd-consumer}' AND c.journal_s IS NOT NULL);
+    WHERE c.name = p_cause #>> '{headers, inboxd-consumer}');
 END $$;
 
 -- Publishes a message after `delay`, in place of the timeout with this name.  Returns whether one was waiting.  The other
 -- parameters are those of publish.
+--
+-- A message that runs again after a gap sets the deadline that it had set.  Its timeout is held until the recovery is over, which may
+-- cancel or send it.  If a newer call has cancelled it, it is held for an operator.
 --
 -- The message id is random, or comes from timeout_seed.  An id from the caller, or from the cause alone, could be that of an
 -- earlier timeout that was sent, and the receiver would then drop this one.
@@ -95,8 +132,10 @@ CREATE OR REPLACE FUNCTION @schema@.set_timeout(
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_cause       CONSTANT jsonb := @schema@.current_cause();
+  c_ran_at      CONSTANT timestamptz := @schema@.first_run_at(c_cause);
   v_history     bigint;
   v_wrong       text;
+  v_newer_call  text;
   v_was_waiting boolean;
   v_is_held     boolean;
 BEGIN
@@ -115,10 +154,13 @@ BEGIN
       USING ERRCODE = 'invalid_parameter_value',
             HINT = 'a timeout has the properties of publish, except message_id, delay and answer';
   END IF;
-  v_was_waiting := @schema@.delete_timeout(name);
+  v_newer_call := @schema@.note_timeout(name, true, c_ran_at);
+  v_was_waiting := @schema@.take_timeout(name, c_ran_at, v_newer_call);
+  IF v_newer_call = 'set' THEN
+    RETURN v_was_waiting;
+  END IF;
   PERFORM FROM @schema@.gap g
-  WHERE g.resolved_at IS NULL AND (
-    @LOOKUP@ FROM @schema@.gap_key k WHERE (k.gap, k.consumer, k.key) = (g.id, '', convert_to(name, 'UTF8'))) FOR KEY SHARE;
+  WHERE g.resolved_at IS NULL AND (v_newer_call IS NOT NULL OR c_ran_at IS NOT NULL AND NOT g.is_recovered) FOR KEY SHARE;
   v_is_held := FOUND;
   properties := @schema@.caused_properties(c_cause || jsonb_build_object('seed',
     CASE WHEN c_cause -> 'resend' ? 'inboxd-resend' AND c_cause ? 'seed' AND NOT c_cause ?| '{token, replay}'
@@ -129,13 +171,12 @@ BEGIN
   IF c_cause ? 'history' THEN
     v_history := @schema@.record_sent(c_cause, exchange, routing_key, properties);
   END IF;
-  INSERT INTO @schema@.outbox_delayed (name, broker, due_at, held_due_at, order_key, exchange, routing_key, properties, body,
-    history, cause_terms)
+  INSERT INTO @schema@.outbox_delayed (name, broker, due_at, held_due_at, awaits_recovery, order_key, exchange, routing_key,
+    properties, body, history, cause_terms)
   SELECT name, coalesce(broker, c_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default'),
-    CASE WHEN v_is_held THEN 'infinity' ELSE t.due_at END, CASE WHEN v_is_held THEN t.due_at END, order_key, exchange,
-      routing_key,
-    properties, body, v_history, @schema@.cause_terms(c_cause)
-  FROM (SELECT clock_timestamp() + greatest(delay, '0')) t (due_at)
+    CASE WHEN v_is_held THEN 'infinity' ELSE t.due_at END, CASE WHEN v_is_held THEN t.due_at END,
+    v_is_held AND v_newer_call IS NULL, order_key, exchange, routing_key, properties, body, v_history, @schema@.cause_terms(c_cause)
+  FROM (SELECT coalesce(c_ran_at, clock_timestamp()) + greatest(delay, '0')) t (due_at)
   WHERE NOT c_cause ? 'withholds';
   RETURN v_was_waiting;
 END $$;

@@ -5,10 +5,6 @@
 -- run like any due message.  So a message is in exactly one of these tables until the commit of its work.  It is parked
 -- under a key of its own, which leaves the inbox row of the original alone.  See tests/generated/model/replay.pml.
 
-CREATE OR REPLACE FUNCTION @schema@.replay_key(p_replay integer, p_history bigint) RETURNS bytea
-LANGUAGE sql STABLE
-RETURN '\x01' || convert_to(format('(replay %s of history %s)', p_replay, p_history), 'UTF8');
-
 -- Returns the parked messages of a replay that are to run next, in their order.  A message that has failed, or that is
 -- behind an older one of its entity, holds back no other.  A message whose worker was killed does.
 CREATE OR REPLACE FUNCTION @schema@.replay_queue(p_replay integer)

@@ -17,7 +17,7 @@
 #include <sys/param.h>
 #include <utlist.h>
 
-enum { CONFIRM_MS = 30000, IDLE_MS = 60000 };
+enum { CONFIRM_MS = 30000, IDLE_MS = 500 };
 
 struct page {
 	struct page *prev, *next;
@@ -53,6 +53,8 @@ struct journal {
 	uint64_t tag; /* Counts the pages that were published on the connection. */
 	size_t which_uri;
 	bool has_warned;
+	int64_t action;     /* The commands up to this sighting of the witness are written. */
+	int64_t first_tick; /* Those in the notes from this tick on are not. */
 };
 
 static uint64_t free_pages(struct page **list)
@@ -149,6 +151,17 @@ static enum rc await_broker(struct journal *j, size_t n_pages, struct err *err)
 	return RC_OK;
 }
 
+static enum rc write_page(struct journal *j, struct buf *page, struct err *err)
+{
+	if (page->size == 0)
+		return RC_OK;
+	j->tag++;
+	const enum rc rc = mq_publish(j->mq, bytes_str(""), bytes_str(j->name),
+		journal_properties(), buf_bytes(page), err);
+	buf_clear(page);
+	return rc == RC_OK ? await_broker(j, 1, err) : rc;
+}
+
 /* A long page could fill the socket before an alarm is noticed, so a connection begins with a short
  * one.  It also tells a reader that a new stream has all entries from whole_us on. */
 static enum rc write_mark(struct journal *j, struct err *err)
@@ -158,12 +171,38 @@ static enum rc write_mark(struct journal *j, struct err *err)
 		&(struct journal_entry){JOURNAL_MARK, j->writer,
 			j->state.confirmed == 0 ? j->whole_us : clock_unix_us()},
 		bytes_of(NULL, 0));
-	j->tag++;
-	if (mq_publish(j->mq, bytes_str(""), bytes_str(j->name), journal_properties(),
-		    buf_bytes(&page), err) != RC_OK ||
-		await_broker(j, 1, err) != RC_OK)
+	if (write_page(j, &page, err) != RC_OK)
 		return err->rc;
 	set_blocked(j, false);
+	return RC_OK;
+}
+
+/* Copies the operators' commands from the notes, which may be lost with this host. */
+static enum rc write_commands(struct journal *j, struct err *err)
+{
+	AUTO(buf) struct buf page = {0};
+	AUTO(notes) struct notes notes = {0};
+	const int64_t action = j->witness->seen.action, tick = j->witness->tick;
+	if (action == j->action)
+		return RC_OK;
+	(void)witness_read(j->witness, RING_CALLS, j->first_tick, &notes);
+	size_t at = 0;
+	for (const struct note *note; (note = notes_next(&notes, &at)) != NULL;) {
+		struct reader keys = reader_of(note_keys(note));
+		const struct journal_command command = {note->proof, note->at_us, note_name(note),
+			reader_bytes(&keys, reader_u16(&keys))};
+		if (note->kind == NOTE_ACTION &&
+			note->incarnation == j->witness->seen.incarnation &&
+			(command.consumer.size == 0 ||
+				bytes_match(command.consumer, j->config->identity)))
+			journal_add_command(&page, &command, clock_unix_us());
+		if (page.size >= JOURNAL_PAGE_BYTES && write_page(j, &page, err) != RC_OK)
+			return err->rc;
+	}
+	if (write_page(j, &page, err) != RC_OK)
+		return err->rc;
+	j->action = action;
+	j->first_tick = tick;
 	return RC_OK;
 }
 
@@ -217,7 +256,8 @@ static void *run(void *arg)
 			rc = write_mark(j, &err);
 		if (rc == RC_OK && is_new && j->taken == NULL)
 			set_trouble(j, NULL);
-		if (rc == RC_OK && write_taken(j, &err) == RC_OK) {
+		if (rc == RC_OK && write_commands(j, &err) == RC_OK &&
+			write_taken(j, &err) == RC_OK) {
 			backoff_reset(&backoff);
 			continue;
 		}

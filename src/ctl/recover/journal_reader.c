@@ -160,6 +160,17 @@ bool journal_reader_next(struct journal_reader *r, struct journaled *ret)
 	}
 }
 
+bool journal_reader_next_command(struct journal_reader *r, struct journal_command *ret)
+{
+	for (;;) {
+		const struct journal_entry entry = read_entry(r);
+		if (entry.kind == JOURNAL_MARK && entry.id == r->mark)
+			return false;
+		if (journal_read_command(&entry, ret))
+			return true;
+	}
+}
+
 uint64_t journal_reader_hole_s(const struct journal_reader *r, uint64_t since_s, uint64_t until_s)
 {
 	for (struct reader holes = reader_of(buf_bytes(&r->holes)); reader_left(&holes) != 0;) {

@@ -23,6 +23,8 @@ void journal_reader_close(struct journal_reader *r);
 
 /* Returns false at the end. */
 bool journal_reader_next(struct journal_reader *r, struct journaled *ret);
+/* Does the same for commands, and passes over the messages. */
+bool journal_reader_next_command(struct journal_reader *r, struct journal_command *ret);
 /* Returns the beginning of a hole that was read and lies between these Unix times, or 0. */
 uint64_t journal_reader_hole_s(const struct journal_reader *r, uint64_t since_s, uint64_t until_s);
 /* Keeps the connection alive while nothing is read.  Call it every few seconds. */

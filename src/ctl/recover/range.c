@@ -14,7 +14,7 @@
 
 enum { REPORTS_MS = 30000 }; /* Daemons try again every 5 s, and then wait 15 s for each other. */
 
-enum { KEY_FORM, KEY_RULE, FINGERPRINT_RULE, GAP, FOUND, KEPT, REKEYED, WAITING, IS_READY };
+enum { KEY_FORM, KEY_RULE, FINGERPRINT_RULE, GAP, FOUND, KEPT, REKEYED, IS_READY };
 
 static struct db_result *read_facts(struct ctl *ctl, const struct config_consumer *c)
 {
@@ -184,12 +184,6 @@ void range_choose_parts(struct recover *r)
 			named != NULL ? "no such consumer" : "no consumer", database->name);
 	await_reports(ctl, r->parts[0].consumer);
 	compare_clocks(r);
-}
-
-uint64_t recover_count_waiting(struct ctl *ctl, const struct config_consumer *c)
-{
-	AUTO(result) struct db_result *facts = read_facts(ctl, c);
-	return (uint64_t)ctl_integer(facts, 0, WAITING);
 }
 
 /* Only in a gap, or in a range that the operator has named, is the absence of any message a loss.

@@ -3,7 +3,6 @@
 #ifndef INBOXD_CTL_RECOVER_RECOVER_H
 #define INBOXD_CTL_RECOVER_RECOVER_H
 
-#include "ctl/common/progress.h"
 #include "ctl/recover/journal_reader.h"
 #include "ctl/recover/plan.h"
 #include "inbox/lineage.h"
@@ -28,7 +27,6 @@ struct part {
 	bool is_rekeyed, has_gap;
 	bool is_chosen; /* Other journals are read only for the causes of messages. */
 	bool is_read, is_covered;
-	uint64_t first_us; /* Holds the time of its oldest message that runs again, or 0. */
 	uint64_t n_read, n_damaged, lacking[VERDICT_NONE];
 };
 
@@ -41,8 +39,7 @@ struct recover {
 	struct part *parts;
 	size_t n_parts;
 	struct plan plan;
-	struct progress progress;
-	uint64_t n_parked;
+	bool has_read_commands;
 };
 
 /* ---- range.c --------------------------------------------------------------------------------- */
@@ -57,8 +54,6 @@ bool range_counts_as_loss(const struct recover *r, const struct part *p, uint64_
 void range_refuse(struct ctl *ctl, const struct part *p);
 /* Does that if the key of a message from this time may have been deleted by now. */
 void range_check_keys(struct recover *r, struct part *p, uint64_t oldest_us);
-/* Counts the recovered messages of a consumer that the daemons have not run yet. */
-uint64_t recover_count_waiting(struct ctl *ctl, const struct config_consumer *c);
 
 /* ---- step.c ---------------------------------------------------------------------------------- */
 
@@ -84,13 +79,17 @@ bool step_read(
 void step_judge(struct ctl *ctl, struct step *s, const struct part *p);
 /* Marks the follow-ups among these whose causes are lost, or may be. */
 void step_find_causes(struct ctl *ctl, struct step *s, const struct part *p);
+/* Returns whether a consumer keeps what order it needs among messages that are due together. */
+bool step_is_serial(const struct config_consumer *c);
 /* Parks candidates by their verdicts.  Returns how many of the first ones are dealt with. */
 size_t step_park(
 	struct ctl *ctl, const struct part *p, const struct candidate *const *list, size_t n);
 void step_clear(struct step *s);
 
-/* ---- survey.c, run.c ------------------------------------------------------------------------- */
+/* ---- commands.c, survey.c, run.c ------------------------------------------------------------- */
 
+/* Restores the lost commands of a gap of unknown size, once. */
+void recover_commands(struct recover *r);
 /* Fills r->plan and the counts of the parts.  `s` is an empty step to work with. */
 void recover_make_plan(struct recover *r, struct step *s);
 /* Returns the exit code.  `sums` counts the messages of the chosen parts by verdict. */

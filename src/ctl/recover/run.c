@@ -1,35 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads the journals again, parks the planned messages for the daemons, and closes the gap. */
+/* Reads the journals again, parks the planned messages, gives them their turns, and closes the gap.
+ */
 #include "ctl/recover/recover.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "ctl/common/progress.h"
 
 #include <inttypes.h>
 #include <poll.h>
 #include <sys/param.h>
 
-enum {
-	WAITING_MAX = 1000,
-	QUIET_MS = 6000, /* A consumer notices within this time that it may go on. */
-};
-
-/* Waits until the daemons have left at most `most` of a consumer's recovered messages. */
-static void await_daemons(
-	struct recover *r, const struct part *p, uint64_t most, struct journal_reader *reader)
-{
-	for (;;) {
-		const uint64_t begun_ms = clock_ms();
-		const uint64_t waiting = recover_count_waiting(&r->ctl, p->consumer);
-		progress_show(&r->progress, r->n_parked - MIN(r->n_parked, waiting), false);
-		if (waiting <= most)
-			return;
-		if (reader != NULL)
-			journal_reader_wait(reader);
-		/* Counting a long backlog must leave most of the time to the daemons. */
-		(void)poll(NULL, 0, WAIT_MS + 10 * (int)(clock_ms() - begun_ms));
-	}
-}
+enum { QUIET_MS = 6000 }; /* A consumer notices within this time that it may go on. */
 
 /* Returns the planned verdict, unless the database has the message by now, or forbids it to run. */
 static enum verdict last_verdict(const struct recover *r, const struct candidate *c)
@@ -38,12 +20,9 @@ static enum verdict last_verdict(const struct recover *r, const struct candidate
 	return planned == VERDICT_RUN || c->verdict >= VERDICT_ERASED ? c->verdict : planned;
 }
 
-/* So few messages wait at a time that parked.max does not pause the deliveries.  A consumer that
- * waits for the recovery gets all at once. */
 static void recover_part(struct recover *r, struct part *p, struct step *s)
 {
 	const struct config_consumer *c = p->consumer;
-	const uint64_t room = MAX(1, MIN(WAITING_MAX, c->parked_max / 4));
 	struct journal_reader *reader =
 		journal_reader_open(&r->ctl, c, (uint64_t)p->from_s - MARGIN_S);
 	for (bool has_more = true; has_more; step_clear(s)) {
@@ -57,10 +36,8 @@ static void recover_part(struct recover *r, struct part *p, struct step *s)
 				list[n++] = each;
 		}
 		for (size_t at = 0; at < n;) {
-			await_daemons(r, p, room, reader);
-			const size_t n_done = step_park(&r->ctl, p, list + at, MIN(n - at, room));
+			const size_t n_done = step_park(&r->ctl, p, list + at, n - at);
 			at += n_done;
-			r->n_parked += n_done;
 			if (n_done == 0) {
 				journal_reader_wait(reader);
 				(void)poll(NULL, 0, WAIT_MS);
@@ -80,6 +57,7 @@ static void begin_recovery(struct recover *r)
 	if (first_us != UINT64_MAX)
 		db_result_free(ctl_commit(
 			&r->ctl, "SELECT @.begin_recovery($1)", VALUES(VALUE_INT(first_us))));
+	recover_commands(r);
 }
 
 /* Lets the consumer's work go on.  Returns false if lost messages may remain.  Consumers that share
@@ -94,16 +72,42 @@ static bool end_recovery(struct recover *r, const struct part *p)
 			return true;
 		is_covered &= q->is_chosen && q->is_covered;
 	}
-	AUTO(result) struct db_result *res = ctl_commit(&r->ctl, "SELECT @.end_recovery($1, $2)",
-		VALUES(value_text(p->consumer->identity), VALUE_INT(is_covered)));
+	AUTO(result) struct db_result *res =
+		ctl_commit(&r->ctl, "SELECT @.end_recovery($1, $2, $3)",
+			VALUES(value_text(p->consumer->identity), VALUE_INT(is_covered),
+				VALUE_INT(step_is_serial(p->consumer))));
 	return ctl_text(res, 0, 0)[0] == 't';
 }
 
-enum { GAPS, LOST, UNKNOWN, HELD, ACTIONS, DOUBTS, STOPPED };
+/* Lets the daemons run the held messages, each in its turn. */
+static void take_turns(struct ctl *ctl)
+{
+	enum { ENDED, CONSUMER, IS_PAUSED };
+	AUTO(result) struct db_result *all =
+		ctl_query(ctl, "SELECT pg_catalog.count(*) FROM @.recovery_step", 0, NULL, false);
+	struct progress progress = progress_begin("recover", (uint64_t)ctl_integer(all, 0, 0));
+	bool has_told = false;
+	for (uint64_t done = 0, ended_ms = clock_ms();;) {
+		AUTO(result) struct db_result *res =
+			ctl_commit(ctl, "SELECT * FROM @.advance_recovery()", 0, NULL);
+		const char *consumer = ctl_text(res, 0, CONSUMER);
+		done += (uint64_t)ctl_integer(res, 0, ENDED);
+		progress_show(&progress, consumer != NULL ? MIN(done, progress.all) : progress.all,
+			consumer == NULL);
+		if (consumer == NULL)
+			return;
+		const bool is_paused = ctl_text(res, 0, IS_PAUSED)[0] == 't';
+		if (is_paused && !has_told)
+			(void)fprintf(stderr, "\nwaiting for inboxctl resume %s\n", consumer);
+		has_told = is_paused;
+		ended_ms = ctl_integer(res, 0, ENDED) != 0 ? clock_ms() : ended_ms;
+		(void)poll(NULL, 0, (int)MIN(2 + (clock_ms() - ended_ms) / 8, WAIT_MS));
+	}
+}
 
-/* A message that was lost before its acknowledgement is in no journal, but comes from its queue.
- * The place of a follow-up counts as stopped until its cause has sent it again. */
-static struct db_result *await_state(struct ctl *ctl, bool has_follow_ups)
+enum { GAPS, LOST, UNKNOWN, HELD, ACTIONS, DOUBTS, STOPPED, HELD_MESSAGES, UNSENT };
+
+static struct db_result *read_state(struct ctl *ctl)
 {
 	static const char sql[] =
 		"SELECT pg_catalog.count(*), (SELECT pg_catalog.count(*) FROM @.lost_view), "
@@ -111,11 +115,20 @@ static struct db_result *await_state(struct ctl *ctl, bool has_follow_ups)
 		"is_held), "
 		"pg_catalog.sum(actions), (SELECT pg_catalog.count(*) FROM @.action_view a WHERE "
 		"a.action = 'doubt' AND a.at >= pg_catalog.min(g.found_at)), "
-		"@.count_stopped_by_gaps() FROM @.gap_view g WHERE resolved_at IS NULL";
+		"@.count_stopped_by_gaps(), @.count_held(), "
+		"(SELECT pg_catalog.count(*) FROM @.missing_follow_ups()) "
+		"FROM @.gap_view g WHERE resolved_at IS NULL";
+	return ctl_query(ctl, sql, 0, NULL, false);
+}
+
+/* A message that was lost before its acknowledgement is in no journal, but comes from its queue.
+ * The place of a follow-up counts as stopped until its cause has sent it again. */
+static struct db_result *await_state(struct ctl *ctl, bool has_follow_ups)
+{
 	int64_t fewest = INT64_MAX;
 	for (uint64_t until_ms = 0;; (void)poll(NULL, 0, WAIT_MS)) {
-		struct db_result *res = ctl_query(ctl, sql, 0, NULL, false);
-		const int64_t left = ctl_integer(res, 0, LOST) +
+		struct db_result *res = read_state(ctl);
+		const int64_t left = ctl_integer(res, 0, LOST) + ctl_integer(res, 0, UNSENT) +
 			(has_follow_ups ? ctl_integer(res, 0, STOPPED) : 0);
 		if (left < fewest) {
 			fewest = left;
@@ -127,12 +140,10 @@ static struct db_result *await_state(struct ctl *ctl, bool has_follow_ups)
 	}
 }
 
-/* The gap closes by itself only if nothing of it is left to decide. */
-static int conclude(struct ctl *ctl, bool is_whole, const uint64_t *sums)
+/* Ends the command unless the whole gap is examined, and all its messages are there. */
+static void expect_all(struct ctl *ctl, bool is_whole, const uint64_t *sums)
 {
 	AUTO(result) struct db_result *res = await_state(ctl, sums[VERDICT_FOLLOWS] != 0);
-	const uint64_t n_stopped = MAX(sums[VERDICT_UNRESOLVED] + sums[VERDICT_FAILED],
-		(uint64_t)ctl_integer(res, 0, STOPPED));
 	if (ctl_integer(res, 0, LOST) != 0)
 		ctl_fail(ctl, CTL_NO,
 			"%s lost messages have not come back: see inboxctl database lost, and give "
@@ -145,6 +156,15 @@ static int conclude(struct ctl *ctl, bool is_whole, const uint64_t *sums)
 			ctl_text(res, 0, UNKNOWN));
 	if (!is_whole)
 		ctl_fail(ctl, CTL_NO, "the journals cannot show that no other message is lost");
+}
+
+/* The gap closes by itself only if nothing of it is left to decide. */
+static int conclude(struct ctl *ctl, const uint64_t *sums)
+{
+	db_result_free(ctl_commit(ctl, "SELECT @.finish_recovery()", 0, NULL));
+	AUTO(result) struct db_result *res = read_state(ctl);
+	const uint64_t n_stopped = MAX(sums[VERDICT_UNRESOLVED] + sums[VERDICT_FAILED],
+		(uint64_t)ctl_integer(res, 0, STOPPED));
 	if (ctl_integer(res, 0, GAPS) == 0) {
 		if (plan_count_lacking(sums) == 0)
 			(void)fputs("nothing to recover: the database has all messages of the "
@@ -153,45 +173,47 @@ static int conclude(struct ctl *ctl, bool is_whole, const uint64_t *sums)
 		return EX_OK;
 	}
 	if (ctl_integer(res, 0, DOUBTS) != 0)
-		(void)fputs("cancelled timeouts may have been sent in the gap, or parked messages "
-			    "may have failed or been superseded there: check those that inboxctl "
+		(void)fputs("cancelled timeouts may have been sent in the gap, parked messages may "
+			    "have "
+			    "failed or been superseded there, or other work may differ: check what "
+			    "inboxctl "
 			    "actions lists as doubt, and run inboxctl database resolve\n",
 			stderr);
-	if (ctl_integer(res, 0, HELD) + ctl_integer(res, 0, ACTIONS) != 0) {
-		(void)fprintf(stderr, "the gap stays open, because %s: see inboxctl database\n",
-			ctl_integer(res, 0, HELD) != 0 ? "timeouts are held"
-						       : "commands of operators are lost");
+	const bool needs_person = n_stopped + sums[VERDICT_ERASED] != 0;
+	if (needs_person)
+		(void)fprintf(stderr,
+			"%" PRIu64 " messages wait for you in inboxctl parked, and %" PRIu64
+			" were erased\n",
+			n_stopped, sums[VERDICT_ERASED]);
+	const char *why = ctl_integer(res, 0, HELD) != 0  ? "timeouts are held"
+		: ctl_integer(res, 0, ACTIONS) != 0       ? "commands of operators are lost"
+		: ctl_integer(res, 0, HELD_MESSAGES) != 0 ? "messages are held"
+		: ctl_integer(res, 0, DOUBTS) != 0        ? "of these doubts"
+							  : NULL;
+	if (why != NULL) {
+		(void)fprintf(
+			stderr, "the gap stays open, because %s: see inboxctl database\n", why);
 		return EX_OK;
 	}
-	if (ctl_integer(res, 0, DOUBTS) != 0)
-		return EX_OK;
 	db_result_free(ctl_commit(ctl, "SELECT @.resolve_gaps(NULL)", 0, NULL));
-	if (n_stopped + sums[VERDICT_ERASED] != 0)
-		(void)fprintf(stderr,
-			"the gap is resolved, but %" PRIu64
-			" messages wait for you in inboxctl parked, and %" PRIu64 " were erased\n",
-			n_stopped, sums[VERDICT_ERASED]);
-	else
-		(void)fputs("all lost messages are back, and the gap is resolved\n", stderr);
+	(void)fputs(needs_person ? "the gap is resolved\n"
+				 : "all lost messages are back, and the gap is resolved\n",
+		stderr);
 	return EX_OK;
 }
 
 int recover_run_plan(struct recover *r, struct step *s, const uint64_t *sums)
 {
+	struct part *const end = r->parts + r->n_parts;
 	bool is_whole = true;
-	r->progress = progress_begin("recover", plan_count_lacking(sums) + sums[VERDICT_FOLLOWS]);
 	begin_recovery(r);
-	for (struct part *p = r->parts; p < r->parts + r->n_parts; p++) {
-		const bool has_work =
-			plan_count_lacking(p->lacking) + p->lacking[VERDICT_FOLLOWS] != 0;
-		if (!p->is_chosen)
-			continue;
-		if (has_work)
+	for (struct part *p = r->parts; p < end; p++)
+		if (p->is_chosen &&
+			plan_count_lacking(p->lacking) + p->lacking[VERDICT_FOLLOWS] != 0)
 			recover_part(r, p, s);
-		is_whole &= end_recovery(r, p);
-		if (has_work)
-			await_daemons(r, p, 0, NULL);
-	}
-	progress_show(&r->progress, r->progress.all, true);
-	return conclude(&r->ctl, is_whole, sums);
+	for (const struct part *p = r->parts; p < end; p++)
+		is_whole &= !p->is_chosen || end_recovery(r, p);
+	take_turns(&r->ctl);
+	expect_all(&r->ctl, is_whole, sums);
+	return conclude(&r->ctl, sums);
 }

@@ -3,7 +3,7 @@
 #include "ctl/recover/recover.h"
 
 #include "base/fd.h"
-#include "message/resend.h"
+#include "base/utf8.h"
 #include "message/terms.h"
 
 #include <sys/param.h>
@@ -69,10 +69,10 @@ bool step_read(
 }
 
 /* Holds the arrays of find_lacking or recover_messages.  The first six are the same for both. */
-enum { N_ARRAYS = 13 };
+enum { N_ARRAYS = 15 };
 struct arrays {
 	struct array each[N_ARRAYS];
-	struct db_value values[N_ARRAYS + 3];
+	struct db_value values[N_ARRAYS + 4];
 	size_t n_values;
 };
 
@@ -168,28 +168,41 @@ void step_find_causes(struct ctl *ctl, struct step *s, const struct part *p)
 }
 
 /* With versions, a parked message usually holds nobody back.  But one that was done must not be
- * passed, or it would be stale.  A debounced one is superseded by its entity.  A timeout is sent
- * again too late to keep its place. */
+ * passed, or it would be stale.  A debounced one is superseded by its entity. */
 static struct bytes entity_to_hold(
 	const struct config_consumer *consumer, const struct candidate *c)
 {
-	struct props props;
 	const bool follows = c->verdict == VERDICT_FOLLOWS;
 	const bool may_have_run =
 		c->outcome <= JOURNAL_WAS_DONE && (c->verdict == VERDICT_RUN || follows);
-	const bool is_late = follows && props_decode(c->id.message.properties, &props) &&
-		resend_is_timeout(&props);
 	const bool is_debounced = c->id.is_debounced && c->verdict <= VERDICT_UNRESOLVED;
-	return (consumer->order.version.text == NULL || may_have_run || is_debounced) && !is_late
+	return consumer->order.version.text == NULL || may_have_run || is_debounced
 		? buf_bytes(&c->id.entity)
 		: bytes_of(NULL, 0);
 }
 
-static const char *verdict_to_park(const struct part *p, const struct candidate *c)
+/* Returns the element of p_dues. */
+static int64_t due_us_of(const struct part *p, const struct candidate *c)
 {
-	const bool has_waited = c->verdict == VERDICT_RUN && c->outcome >= JOURNAL_WAS_PARKED &&
-		(int64_t)(c->id.not_before_ms / 1000) <= MIN(p->until_s, time(NULL));
-	return has_waited ? "waited" : verdict_names[c->verdict];
+	if (c->outcome < JOURNAL_WAS_PARKED)
+		return 0;
+	return (int64_t)(c->id.not_before_ms / 1000) <= MIN(p->until_s, time(NULL))
+		? (int64_t)MAX(c->at_us, c->id.not_before_ms * 1000)
+		: -1;
+}
+
+/* Only an id that is a text can be that of a message in the outbox. */
+static struct bytes message_id_of(const struct candidate *c)
+{
+	struct props props;
+	(void)props_decode(c->id.message.properties, &props);
+	const struct bytes id = bytes_or_empty(props.value[PROP_MESSAGE_ID]);
+	return utf8_is_valid(id) && memchr(id.data, 0, id.size) == NULL ? id : bytes_str("");
+}
+
+bool step_is_serial(const struct config_consumer *c)
+{
+	return config_side_by_side(c) == 1 || config_is_ordered(c);
 }
 
 size_t step_park(
@@ -202,18 +215,21 @@ size_t step_park(
 	for (size_t i = 0; i < n; i++) {
 		const struct identity *id = &list[i]->id;
 		const bool is_refused = id->refusal != PARK_NO_REASON;
-		const struct bytes values[] = {bytes_str(verdict_to_park(p, list[i])),
+		const struct bytes values[] = {bytes_str(verdict_names[list[i]->verdict]),
 			bytes_str(is_refused ? park_reason_name(id->refusal) : ""),
 			bytes_str(is_refused ? id->why.text : ""),
 			entity_to_hold(consumer, list[i]), id->message.exchange,
 			id->message.routing_key, id->message.body};
 		add_common(&a, list[i]);
-		add_bytes(&a, 6, values, N_ARRAYS - 6);
+		add_bytes(&a, 6, values, 7);
+		add_number(&a, 13, due_us_of(p, list[i]));
+		add_bytes(&a, 14, (const struct bytes[]){message_id_of(list[i])}, 1);
 	}
 	add_values(&a, N_ARRAYS);
+	a.values[a.n_values++] = value_text(step_is_serial(consumer) ? "true" : "false");
 	AUTO(result) struct db_result *res = ctl_commit(ctl,
 		"SELECT @.recover_messages($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
-		"$13, $14, $15, $16)",
+		"$13, $14, $15, $16, $17, $18, $19)",
 		a.n_values, a.values);
 	return (size_t)ctl_integer(res, 0, 0);
 }

@@ -99,7 +99,5 @@ void recover_make_plan(struct recover *r, struct step *s)
 		struct part *p = &r->parts[(const struct part *)d->part - r->parts];
 		if (d->verdict != VERDICT_NONE)
 			p->lacking[d->verdict]++;
-		if (d->verdict == VERDICT_RUN && p->first_us == 0)
-			p->first_us = d->at_us;
 	}
 }

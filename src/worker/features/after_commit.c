@@ -51,6 +51,7 @@ static void keep(struct worker *w, const struct job *job)
 	message_encode_head(&w->committed, m);
 	buf_add(&w->committed, m->body.data, m->body.size);
 	short_encode(&w->committed, job_public_key(job));
+	short_encode(&w->committed, job->item.key);
 	buf_add_u32(&w->committed, job->attempts);
 	buf_add_u64(&w->committed, (uint64_t)job->revision);
 	buf_add_byte(&w->committed, job->is_suspended);
@@ -66,14 +67,34 @@ void after_commit_note(struct worker *w, struct job **jobs, size_t n)
 			keep(w, jobs[i]);
 }
 
+/* Both callbacks run at most once, also if the database has lost the first commit. */
+static bool may_have_run(struct worker *w, const struct job *job, struct bytes key)
+{
+	struct err err;
+	bool was_done = false;
+	if (!lineage_has_had_gap(&w->session.lineage))
+		return false;
+	if (inbox_was_done_in_gap(w->session.inbox, key, job->item.message.redelivered,
+		    job->is_suspended, &was_done, &err) != RC_OK) {
+		session_lost(w, &err);
+		return true;
+	}
+	if (was_done)
+		job_log(L_WARNING, "after_commit_failed", job, "the work stays committed",
+			"it is left out, because it may have run before the database lost commits");
+	return was_done;
+}
+
 /* The job only serves to give the handler the message as it has seen it before. */
-static void run_one(struct worker *w, struct job *job, struct host_item *item)
+static void run_one(struct worker *w, struct job *job, struct bytes key, struct host_item *item)
 {
 	struct err err;
 	job_read(&w->jobs, job);
 	session_choose(w, job->route);
 	job->run = item;
 	job_fill_item(job);
+	if (may_have_run(w, job, key))
+		return;
 	process_check_enter(w);
 	enum rc rc = job->is_suspended ? resume_run(w, job, &err) : RC_OK;
 	if (rc == RC_OK && w->session.db != NULL && w->traits->has_after_commit)
@@ -90,13 +111,14 @@ void after_commit_run(struct worker *w)
 	struct message m;
 	while (w->session.db != NULL && reader_left(&r) != 0 && message_decode(&r, &m)) {
 		struct job job = {.item = {.message = m, .key = short_decode(&r)}};
+		const struct bytes stored_key = short_decode(&r);
 		struct host_item item = {0};
 		job.attempts = reader_u32(&r);
 		job.revision = (int64_t)reader_u64(&r);
 		job.is_suspended = reader_u8(&r) != 0;
 		job.replay.id = (int32_t)reader_u32(&r);
 		job.replay.withholds = reader_u8(&r) != 0;
-		run_one(w, &job, &item);
+		run_one(w, &job, stored_key, &item);
 		job_done(&job);
 	}
 	buf_done(&w->committed);

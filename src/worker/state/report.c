@@ -137,6 +137,7 @@ struct summary report_summary_of(const struct worker *w, const struct parked_sum
 			(s->readmit >= READMIT_FORBIDDEN ? SUMMARY_OTHER_RULES : 0) |
 			(s->is_late_elsewhere ? SUMMARY_LATE_ELSEWHERE : 0) |
 			(s->gap_hold == GAP_HOLDS_PARKED ? SUMMARY_GAP_HOLDS_PARKED : 0) |
+			(s->gap_hold == GAP_HOLDS_SOME ? SUMMARY_GAP_HOLDS_SOME : 0) |
 			(s->gap_hold == GAP_HOLDS_ALL ? SUMMARY_GAP_HOLDS_ALL : 0)),
 		.late_s = s->late_s,
 		.resumed_at = s->resumed_at,

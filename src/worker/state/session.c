@@ -397,9 +397,12 @@ void session_init(struct session *s, size_t n_hosts)
 void session_set_witness(struct worker *w, struct witness *witness)
 {
 	const struct config_consumer *c = w->consumer;
-	const bool has_calls = c->has_real_commits || worker_has_calls(w);
+	bool acts_outside = c->has_real_commits || worker_has_calls(w);
+	for (size_t i = 0; i < c->n_routes; i++)
+		acts_outside |= c->routes[i]->owns_plugin &&
+			w->handlers.places[c->routes[i]->plugin].traits->has_after_commit;
 	w->session.lineage = (struct lineage){
-		witness, w->stats, c->database, has_calls ? LINEAGE_CALLER : LINEAGE_WORKER};
+		witness, w->stats, c->database, acts_outside ? LINEAGE_CALLER : LINEAGE_WORKER};
 }
 
 void session_done(struct worker *w)

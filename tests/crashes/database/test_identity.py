@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: MIT
 """Tests which databases a daemon works in, and what inboxctl says about the others."""
+import contextlib
 import json
+import shutil
 import signal
 import time
 import unittest
 
-from harness import run, wait_for
+from harness import connect, run, wait_for
 from shop import WAITING, Shop, send
 
 # Lists a statement that removes each object which a restore creates after the rows.
@@ -53,14 +55,18 @@ class Identity(unittest.TestCase):
             daemon.stop()
         self.assertNotIn("commits_lost", shop.log())
 
-    def test_truncating_all_tables_is_a_new_beginning(self):
+    def test_a_new_inbox_beside_the_rows_of_the_application_must_be_adopted(self):
         shop = Shop(self, ["c"])
         tables = shop.value("SELECT string_agg('messaging.' || tablename, ', ') FROM pg_tables "
                             "WHERE schemaname = 'messaging' AND tablename <> 'migration'")
-        for _ in range(2):
-            shop.sql("TRUNCATE " + tables)
-            daemon = shop.start().wait_until_ready()
+        for more in "", ", effect", "":
+            shop.sql("TRUNCATE " + tables + more)
+            has_rows = shop.effects("c")
+            daemon = shop.start()
             send(shop.channel, 1)
+            if has_rows:
+                daemon.wait_for(lambda: shop.says("the inbox is new", daemon), "the refusal")
+                shop.ctl("database", "adopt", "--moved")
             shop.settle(daemon, "c")
             daemon.stop()
         self.assertEqual(([1, 1], 0), (shop.effects("c"), shop.count("messaging.gap")))
@@ -74,21 +80,40 @@ class Identity(unittest.TestCase):
         staging.wait_for(lambda: shop.says("inboxctl database adopt", staging), "the refusal")
 
     def test_a_copy_that_differs_only_by_its_address_takes_no_message(self):
-        for function in ("pg_current_wal_lsn", "pg_control_system"):
+        for function in ("pg_current_wal_lsn", "pg_control_system", ""):
             shop = Shop(self, ["c"])
-            shop.server.sql(f"REVOKE ALL ON FUNCTION {function} FROM PUBLIC", database=shop.database)
+            if function:
+                shop.server.sql(f"REVOKE ALL ON FUNCTION {function} FROM PUBLIC", database=shop.database)
             shop.start().wait_until_ready().stop()
-            self.assertIn("hides its identity", self.findings(shop, "lineage"))
+            self.assertEqual(bool(function), "hides its identity" in self.findings(shop, "lineage"))
             copy = shop.server.back_up(listen_addresses="", unix_socket_directories=shop.server.disk)
             copy.port = shop.server.port  # Only its socket file tells it from the original.
             copy.start()
             config = shop.write_configuration("staging", shop.conninfo(host=shop.server.disk))
+            shutil.copy(shop.directory / "inboxd.run/witness.default", shop.directory / "staging.run")
             staging = shop.start(config=config)
             send(shop.channel, 1)
-            staging.wait_for(lambda: shop.says("hides a part of its identity", staging), "the refusal")
+            staging.wait_for(lambda: shop.says("may be a copy", staging), "the refusal")
             self.assertEqual(1, shop.queued("c"))
+            self.assertIn("not adopted", staging.ctl("database", status=1).stdout)
             staging.ctl("database", "adopt", "--moved")
             shop.settle(staging, "c")
+
+    def test_another_spelling_of_the_address_needs_no_command_beside_a_working_daemon(self):
+        shop = Shop(self, ["c"])
+        shop.start().wait_until_ready()
+        shop.start(config=shop.write_configuration("other", shop.conninfo(host="localhost"))).wait_until_ready()
+
+    def test_no_daemon_works_while_psql_may_be_restoring(self):
+        shop = Shop(self, ["c"])
+        shop.start().wait_until_ready().stop()
+        self.copy(shop, "moved")
+        shop.server.sql(f"ALTER DATABASE {shop.database} ALLOW_CONNECTIONS false")
+        conninfo = shop.server.conninfo("moved", shop.name)
+        with contextlib.closing(connect(conninfo, application_name="psql")):
+            daemon = shop.start(config=shop.write_configuration(conninfo=conninfo))
+            daemon.wait_for(lambda: shop.says("psql is connected", daemon), "the pause")
+        daemon.wait_until_ready()
 
     def test_the_addresses_of_all_hosts_are_stored_in_one_form(self):
         for by_number in False, True:

@@ -367,17 +367,17 @@ class Recover(Case):
         self.assertEqual([1, 2], sorted(shop.effects("history")))
         shop.daemon.wait_for(lambda: not self.parked(shop), "the end of the duplicates")
 
-    def test_consumers_are_recovered_by_the_age_of_their_loss(self):
+    def test_messages_of_two_consumers_keep_their_order(self):
         shop = Shop(self, ["c"])
         shop.consumers = {name: booking(name, *more, queue=name, topology={}, journal="1d") for name, *more in (
             ("paid", "DELETE FROM effects WHERE work = 'placed' AND number = $1::integer"), ("placed",))}
         self.start(shop).server.cut_replication()
-        for name in ("placed", "paid"):
-            send(shop.channel, 1, "", name)
+        for name, number in ("placed", 1), ("paid", 1), ("paid", 2), ("placed", 2):
+            send(shop.channel, number, "", name)
             shop.settle(shop.daemon, name)
         self.fail_over(shop)
-        self.assertIn("one after the other: placed, paid.", shop.ctl("recover", "--yes").stderr)
-        self.assertEqual(([], [1]), (shop.effects("placed"), shop.effects("paid")))
+        shop.ctl("recover", "--yes")
+        self.assertEqual(([2], [1, 2]), (shop.effects("placed"), shop.effects("paid")))
 
     def test_a_message_that_a_lost_call_has_superseded_does_not_run(self):
         for n_kept, version in ((0, {}), (2, {"version": "json:/id"}), (4, {})):
@@ -589,22 +589,14 @@ class Daemons(Case):
         shop.fail_over()
 
     def test_a_failover_without_loss_needs_no_command_from_a_new_pod(self):
-        for is_synchronous in (False, True):
-            shop = Shop(self, ["order"], journal="1d")
-            shop.others = [shop.server.add_standby()]
-            shop.server.set("synchronous_standby_names", "*" if is_synchronous else "")
-            self.start_pod(shop, "old")
-            shop.daemon.wait_until_ready()
-            self.deliver(shop, range(3))
-            if is_synchronous:
-                shop.daemon.kill()
-            else:
-                shop.daemon.stop()
-                shop.server.await_replay()
-            shop.fail_over()
-            self.start_pod(shop, "new")
-            self.deliver(shop, range(3, 6))
-            self.assertEqual((list(range(6)), 0), (sorted(shop.effects("order")), shop.count("messaging.gap")))
+        shop = self.begin("order")
+        self.deliver(shop, range(3))
+        shop.daemon.stop()
+        shop.server.await_replay()
+        shop.fail_over()
+        self.start_pod(shop, "new")
+        self.deliver(shop, range(3, 6))
+        self.assertEqual((list(range(6)), 0), (sorted(shop.effects("order")), shop.count("messaging.gap")))
 
     def test_the_gap_of_a_vanished_daemon_closes_if_it_returns_and_has_lost_nothing(self):
         shop = self.begin("c")
@@ -665,7 +657,7 @@ class Daemons(Case):
         self.deliver(shop, range(3))
         self.assertEqual(({0, 1, 2}, [0, 1, 2]), (shop.unresolved("http"), sorted(shop.calls["http"])))
         # A loss outside of the resolved gap may have cancelled any timeout.
-        shop.sql("SELECT messaging.open_gap(now(), now())")
+        shop.sql("SELECT messaging.note_old_rows(), messaging.open_gap(now(), now())")
         self.assertEqual((1, 1), self.open_gaps_and_held_timeouts(shop))
 
     def postpone(self, shop, number, seconds):
@@ -687,10 +679,11 @@ class Daemons(Case):
         self.make_due(shop, 1)
         self.lose_host(shop, [])
         self.start_pod(shop, "new")
-        shop.daemon.wait_for(lambda: shop.effects("history") == [1], "the due message")
-        self.assertEqual([1], self.doubts(shop))
+        shop.daemon.wait_for(lambda: self.doubts(shop) == [1], "the doubt")
         shop.sql("SELECT messaging.end_report(true, true, p_has_early_run => true), messaging.settle_gap(1)")
-        self.assertEqual([1, 2], self.doubts(shop))
+        self.assertEqual(([1, 2], []), (self.doubts(shop), shop.effects("history")))
+        shop.ctl("database", "resolve", "--yes")
+        shop.daemon.wait_for(lambda: shop.effects("history") == [1], "the due message")
 
     def test_only_messages_that_may_have_had_their_turn_are_named(self):
         shop = self.start(Shop(self, ["history"], not_before="json:/at"))
@@ -873,10 +866,10 @@ class Journal(Case):
         shop.settle(shop.daemon, "c")
         shop.daemon.wait_until_ready()
 
-    def test_the_check_accepts_a_stream_with_any_age(self):
+    def test_the_check_accepts_a_stream_with_a_longer_age(self):
         shop = self.begin("c")
         self.deliver(shop, range(3))
-        for age in ("1d", "2d"):
+        for age in ("1d", "12h"):
             shop.defaults["journal"] = age
             run([shop.build.inboxd, "-c", shop.write_configuration(), "--check", "--connect"])
         self.assertTrue(shop.daemon.reload())

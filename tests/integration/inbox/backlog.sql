@@ -338,6 +338,29 @@ INSERT INTO cases (name, statement) VALUES
   ('note_journal', $$SELECT note_journal(1, 60)$$),
   ('note_power_failure', $$SELECT note_power_failure(7)$$),
   ('note_standby', $$SELECT note_standby(7, 'on')$$),
+  ('recovery_facts', $$SELECT recovery_facts('c')$$),
+  ('add_step', $$SELECT add_step(pg_temp.step(), g, true) FROM gap g$$),
+  ('begin_step', $$SELECT begin_step(pg_temp.step())$$),
+  ('awaited_by_step', $$SELECT awaited_by_step(pg_temp.step())$$),
+  ('advance_recovery', $$INSERT INTO recovery_step SELECT s.* FROM pg_temp.step() s; SELECT advance_recovery(), advance_recovery()$$),
+  ('doubt_redelivered', $$SELECT doubt_redelivered(1, '{new, waits}', 'call')$$),
+  ('enter_broker', $$SELECT enter_broker('c', 'c', '', 'a:1', '/'), enter_broker(NULL, 'b', '', 'a:1', '/')$$),
+  ('expect_report', $$SELECT expect_report(8, now())$$),
+  ('first_run_at', $$SELECT first_run_at('{"headers": {"inboxd-consumer": "c", "inboxd-key": "7"}}')$$),
+  ('give_up_brokers', $$SELECT give_up_brokers()$$),
+  ('has_application_rows', $$SELECT has_application_rows()$$),
+  ('hold_parked', $$SELECT hold_parked('{1, 1000002}')$$),
+  ('keep_held', $$SELECT hold_parked('{1000002}'), postpone_parked('{1000002}', now())$$),
+  ('release_parked', $$SELECT release_parked('{1, 1000002}')$$),
+  ('last_action', $$SELECT last_action()$$),
+  ('may_lack_calls', $$SELECT may_lack_calls()$$),
+  ('note_old_rows', $$SELECT note_old_rows()$$),
+  ('note_run', $$SELECT note_run(1, 'new', now())$$),
+  ('note_timeout', $$SELECT note_timeout('2', true, now())$$),
+  ('take_timeout', $$SELECT take_timeout('2', now(), NULL)$$),
+  ('was_done_in_gap', $$SELECT was_done_in_gap(1, 'new', true, true)$$),
+  ('was_recovered', $$SELECT was_recovered()$$),
+  ('watch_gaps', $$SELECT watch_gaps(7)$$),
   ('recovery_range', $$SELECT recovery_range('c')$$),
   ('sign_off', $$SELECT sign_off(7)$$),
   ('timeout_seed', $$SELECT note_journal(1, 60),
@@ -379,7 +402,7 @@ INSERT INTO cases (name, statement) VALUES
   ('ran_in_gap', $$SELECT ran_in_gap('c', 'new')$$),
   ('read_notes', $$SELECT read_notes('{1}', '{1}', '{c}', '{k}', '{0}', '{0}', '{0}')$$),
   ('recover_messages', $$SELECT recover_messages('c', 'c', 'q', '{new}', '{""}', '{""}', '{""}', '{0}', '{0}', '{run}', '{""}',
-    '{""}', '{e}', '{""}', '{""}', '{""}')$$),
+    '{""}', '{e}', '{""}', '{""}', '{""}', '{0}', '{id}', true)$$),
   ('doubt_outcomes', $$SELECT doubt_outcomes('{1}')$$),
   ('server_identity', $$SELECT server_identity()$$),
   ('take_over', $$SELECT take_over(NULL)$$),
@@ -474,7 +497,7 @@ INSERT INTO cases (name, statement) VALUES
 INSERT INTO cases (name, statement, bound) VALUES
   ('postpone_outbox', $$SELECT postpone_outbox(1, '404', true)$$, 3000),
   ('remove_consumer', $$DELETE FROM parked WHERE id IN (1000001, 1000002, 1000004); SELECT remove_consumer('c')$$, 2000),
-  ('recent_actions', $$SELECT recent_actions(0)$$, 1000),
+  ('recent_actions', $$SELECT recent_actions(0)$$, 10000),
   ('forget_groups', $$SELECT forget_groups()$$, 3000),
   ('forget_messages', $$SELECT forget_messages(1)$$, 3000),
   ('forget_messages', $$SELECT forget_messages(2)$$, 3000),
@@ -501,10 +524,19 @@ INSERT INTO cases (name, statement, grows) VALUES
   ('resolve_gaps', $$SELECT resolve_gaps('send')$$, 'it releases all timeouts'),
   ('restore_doubts', $$SELECT restore_doubts(1)$$, 'it reads the keys of the gaps, when a consumer is first registered'),
   ('lost_view', $$SELECT * FROM lost_view$$, 'it lists the keys of the gaps'),
-  ('end_recovery', $$SELECT end_recovery('c', true)$$, 'it reads the keys of the gaps, once for a recovery'),
+  ('end_recovery', $$SELECT end_recovery('c', true, true)$$, 'it reads the keys of the gaps, once for a recovery'),
   ('supersede_by_lost_runs', $$SELECT supersede_by_lost_runs('c')$$, 'it reads the keys of the gaps, twice for a recovery'),
   ('count_stopped_by_gaps', $$SELECT count_stopped_by_gaps()$$, 'it reads the keys of the gaps, once for a recovery'),
-  ('recovery_facts', $$SELECT recovery_facts('c')$$, 'it counts the messages that wait for their first attempt'),
+  ('hold_timeouts', $$SELECT hold_timeouts()$$, 'it holds all timeouts, once for a gap'),
+  ('hold_outgoing', $$SELECT hold_outgoing('infinity')$$, 'it holds the whole outbox, once for a gap'),
+  ('hold_unknown', $$SELECT hold_unknown(g) FROM gap g$$, 'it holds all that waits, once for a gap'),
+  ('hold_replay', $$SELECT hold_replay(1, 1)$$, 'it looks for an earlier report among all actions'),
+  ('count_held', $$SELECT count_held()$$, 'it counts all that a gap holds'),
+  ('release_outgoing', $$SELECT release_outgoing(true)$$, 'it releases the whole outbox, once for a gap'),
+  ('close_gaps', $$SELECT close_gaps()$$, 'it releases all that a gap holds'),
+  ('recover_actions', $$SELECT recover_actions('{c}', ARRAY['\x6100'::bytea], '{0}', pg_temp.moments(1))$$, 'it calls report_actions'),
+  ('missing_follow_ups', $$SELECT missing_follow_ups()$$, 'it reads the keys of the gaps'),
+  ('finish_recovery', $$SELECT finish_recovery()$$, 'it releases all that has waited for a recovery'),
   ('work_view', $$SELECT * FROM work_view$$, 'it counts the due messages'),
   ('group_view', $$SELECT * FROM group_view$$, 'it counts the messages that wait for their groups'),
   ('parked_group_view', $$SELECT * FROM parked_group_view$$, 'it groups all parked messages'),
@@ -521,6 +553,10 @@ CREATE FUNCTION pg_temp.seven() RETURNS timeline_view LANGUAGE sql RETURN
 -- Returns a batch with the first message.
 CREATE FUNCTION pg_temp.batch() RETURNS due_batch LANGUAGE sql RETURN (
   SELECT (1, 1, 1, now(), now(), ARRAY[p.id], ARRAY[p.token], ARRAY[p.group_name], '1 s')::due_batch FROM parked p WHERE p.id = 1);
+
+-- Returns a step of a recovery.
+CREATE FUNCTION pg_temp.step() RETURNS recovery_step LANGUAGE sql
+RETURN (1, 'waits', now(), 1, true, true, true, 'id', '', '', NULL, 0)::recovery_step;
 
 -- Returns the times of so many notes.
 CREATE FUNCTION pg_temp.moments(n integer) RETURNS bigint[] LANGUAGE sql

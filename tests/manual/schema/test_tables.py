@@ -16,6 +16,11 @@ class Tables(unittest.TestCase):
     def test_the_file_is_fresh(self):
         self.assertEqual(tables.FILE.read_text(), tables.describe(self.site), "run make schema")
 
+    def test_each_table_has_a_treatment_in_a_gap_and_in_a_copy(self):
+        self.assertCountEqual(self.site.sql("SELECT tablename FROM pg_tables WHERE schemaname = 'messaging'"),
+                              self.site.sql("SELECT name FROM messaging.stored_states()"),
+                              "see sql/functions/lineage/holds.sql")
+
     def test_the_file_leaves_out_nothing_that_pg_dump_shows(self):
         site = self.site
 

@@ -233,7 +233,7 @@ END_TEST
 static const char withheld[] =
 	" history history_id replay replay_item timeline_view search_view "
 	"replay_count history_count history_cursor history_gap lineage daemon gap gap_key "
-	"original_queue schedule last_value ";
+	"original_queue outbox_broker recovery_step schedule last_value ";
 
 /* Every other name that `text` creates as `what` stands in the template. */
 static void expect_granted(const char *text, const char *what, const char *in)

@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: MIT
+"""Tests what a gap holds, and what it lets go on, where the generated histories have no step for it."""
+import signal
+import time
+import unittest
+
+from harness import run
+from shop import Shop, booking, send
+
+SET = "SELECT messaging.set_timeout('remind ' || $1::integer, '{}', '', 'reminders', $1::text)"
+
+
+class Holds(unittest.TestCase):
+    def begin(self, shop):
+        shop.others = [shop.server.add_standby()]
+        shop.daemon = shop.start(config=shop.write_configuration()).wait_until_ready()
+        return shop
+
+    def with_consumer(self, statement, **options):
+        shop = Shop(self, ["c"])
+        shop.consumers = {"orders": booking("orders", statement, queue="orders", **{"topology": {}, **options})}
+        return self.begin(shop)
+
+    def order(self, shop, number):
+        send(shop.channel, number, "", "orders")
+        shop.daemon.wait_for(lambda: number in shop.effects("orders"), "the order")
+
+    def lose_host(self, shop):
+        shop.daemon.kill()
+        shop.fail_over()
+        shop.daemon = shop.start(config=shop.write_configuration("new"))
+
+    def await_gap(self, shop):
+        shop.daemon.wait_for(lambda: shop.count("messaging.gap WHERE is_settled"), "the gap")
+
+    def timeouts(self, shop):
+        return shop.sql("SELECT name, is_held FROM messaging.timeout_view ORDER BY 1")
+
+    def test_the_timeout_of_a_new_message_is_neither_held_nor_cancelled(self):
+        shop = self.with_consumer(SET.format("1 hour"), journal="1d")
+        self.order(shop, 1)
+        shop.server.cut_replication()
+        self.lose_host(shop)
+        self.order(shop, 2)  # The gap is not found yet.
+        self.await_gap(shop)
+        shop.sql("SELECT messaging.cancel_timeout('remind 3')")
+        self.order(shop, 3)
+        shop.ctl("database", "resolve", "--timeouts", "cancel", "--yes")
+        self.assertEqual([("remind 2", False), ("remind 3", False)], self.timeouts(shop))
+
+    def test_a_lost_message_does_not_undo_a_newer_deadline(self):
+        shop = self.with_consumer(SET.format("1 hour"), journal="1d")
+        shop.server.cut_replication()
+        self.order(shop, 1)
+        shop.settle(shop.daemon, "orders")
+        shop.fail_over()
+        self.await_gap(shop)
+        shop.sql("SELECT messaging.set_timeout('remind 1', '9 hours', '', 'reminders', 'newer')")
+        self.assertIn("doubt", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual(1, shop.count("messaging.timeout_view WHERE due_at > now() + '8 hours' AND NOT is_held"))
+
+    def test_a_stream_that_is_read_again_sends_its_timeouts_under_their_ids(self):
+        shop = self.with_consumer(SET.format("0"), topology={"type": "stream"})
+        shop.server.cut_replication()
+        self.order(shop, 1)
+        shop.daemon.wait_for(lambda: shop.queued("reminders") == 1, "the timeout")
+        shop.fail_over()
+        shop.daemon.wait_for(lambda: self.timeouts(shop) == [("remind 1", True)], "the second run")
+        shop.ctl("database", "resolve", "--timeouts", "send", "--yes")
+        shop.daemon.wait_for(lambda: shop.queued("reminders") == 2, "the timeout")
+        self.assertEqual(1, len({properties.message_id for _, properties, _ in shop.take("reminders")}))
+
+    def test_an_unknown_gap_holds_old_messages_and_ticks_but_no_new_ones(self):
+        shop = self.begin(Shop(self, ["history"], not_before="json:/at"))
+        send(shop.channel, 1, at=int(time.time()) + 3600)
+        shop.settle(shop.daemon, "history")
+        shop.daemon.kill()
+        shop.sql("SELECT messaging.publish('', 'sales', 'old'), "
+                 """messaging.publish('', 'sales', 'delayed', '{"delay": "1 s"}')""")
+        shop.server.cut_replication()
+        self.lose_host(shop)
+        self.await_gap(shop)
+        shop.let_an_hour_pass()
+        shop.sql("SELECT messaging.publish('', 'sales', 'new')")
+        send(shop.channel, 2, at=int(time.time()) + 1)
+        shop.daemon.wait_for(lambda: shop.effects("history") and shop.queued("sales"), "new work")
+        self.assertEqual(([2], [b"new"]), (shop.effects("history"), [body for *_, body in shop.take("sales")]))
+        self.assertTrue(shop.count("messaging.outbox WHERE routing_key = 'ticks' AND next_at = 'infinity'"))
+        shop.daemon.wait_for(lambda: shop.says("inboxctl database resolve"), "the reason")
+        self.assertIn("held messages go on", shop.ctl("database", "resolve", status=1).stderr)
+        shop.ctl("database", "resolve", "--yes")
+        shop.daemon.wait_for(lambda: shop.effects("history") == [2, 1] and shop.queued("sales") == 2, "the old work")
+
+    def test_a_lost_erase_holds_what_it_may_have_deleted(self):
+        shop = self.with_consumer("""SELECT messaging.publish('', 'sales', 'secret', '{"delay": "1 hour"}')""",
+                                  journal="1d", history={"keep": "1d"})
+        self.order(shop, 1)
+        shop.server.cut_replication()
+        shop.ctl("erase", "--consumer", "orders", "--key", "1", "--yes")
+        witness = shop.directory / "inboxd.run/witness.default"
+        shop.daemon.wait_for(lambda: b"erase\0" in witness.read_bytes(), "the note")
+        shop.fail_over()
+        self.await_gap(shop)
+        shop.ctl("recover", "--yes")
+        self.assertEqual(1, shop.count("messaging.outbox_delayed WHERE due_at = 'infinity'"))
+
+    def test_a_daemon_that_only_another_one_has_seen_must_report(self):
+        shop = self.begin(Shop(self, ["c"]))
+        witness = shop.directory / "inboxd.run/witness.default"
+        shop.server.cut_replication()
+        other = shop.start(config=shop.write_configuration("other")).wait_until_ready()
+        others = {bytes(each) for each, in shop.sql("SELECT int8send(id) FROM messaging.daemon")}
+        shop.daemon.wait_for(lambda: any(b"\0\x08" + each in witness.read_bytes() for each in others), "the note")
+        other.kill()
+        shop.fail_over()
+        self.await_gap(shop)
+        self.assertEqual([(False,)], shop.sql("SELECT has_all_keys FROM messaging.gap_view"))
+
+    def test_a_crash_of_the_server_asks_for_killed_daemons_and_a_restart_does_not(self):
+        for how, gaps in (signal.SIGINT, 0), (signal.SIGQUIT, 1):
+            shop = Shop(self, ["http"])
+            shop.start().wait_until_ready().kill()
+            shop.server.stop(how)
+            shop.server.start()
+            shop.daemon = shop.start(config=shop.write_configuration("new"))
+            send(shop.channel, 1)
+            shop.daemon.wait_for(lambda: shop.calls["http"], "the call")
+            self.assertEqual(gaps, shop.count("messaging.gap"))
+            shop.daemon.kill()
+
+    def test_a_journal_that_is_longer_than_its_stream_is_refused(self):
+        shop = self.with_consumer("SELECT", journal="1m")
+        self.order(shop, 1)
+        shop.settle(shop.daemon, "orders")
+        shop.daemon.stop()
+        shop.consumers["orders"]["journal"] = "3d"
+        done = run([shop.build.inboxd, "-c", shop.write_configuration(), "--check", "--connect"], status=None)
+        self.assertTrue(done.returncode and "keeps messages for 60s" in done.stderr, done.stderr)
+        shop.daemon = shop.start()
+        self.order(shop, 2)
+        shop.daemon.wait_for(lambda: shop.says("delete the stream"), "the reason")
+        self.assertEqual(1, shop.queued("orders"))
+        shop.channel.queue_delete("orders.journal")
+        shop.settle(shop.daemon, "orders")
