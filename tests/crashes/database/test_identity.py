@@ -63,10 +63,11 @@ class Identity(unittest.TestCase):
             shop.sql("TRUNCATE " + tables + more)
             has_rows = shop.effects("c")
             daemon = shop.start()
-            send(shop.channel, 1)
             if has_rows:
                 daemon.wait_for(lambda: shop.says("the inbox is new", daemon), "the refusal")
                 shop.ctl("database", "adopt", "--moved")
+            daemon.wait_until_ready()
+            send(shop.channel, 1)
             shop.settle(daemon, "c")
             daemon.stop()
         self.assertEqual(([1, 1], 0), (shop.effects("c"), shop.count("messaging.gap")))
