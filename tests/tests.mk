@@ -213,7 +213,7 @@ check-cluster:
 # Restores, failovers, copies and moves of a database, each under load with every kind of work.
 check-database: export INBOXD_TEST_DEADLINE ?= 120
 check-database:
-	$(call prepare,pooler,all $(B)/tests/handlers/effect.so $(B)/tests/handlers/preload_clock.so)
+	$(call prepare,pooler,all $(B)/tests/handlers/effect.so $(B)/tests/handlers/hook.so $(B)/tests/handlers/preload_clock.so)
 	$(PYTHON_RUN) $(B) tests/crashes/database $(SUITES)
 
 # Good messages keep coming while something goes wrong.  The tests mostly wait, so many run at once.  It needs micromamba.
@@ -630,7 +630,8 @@ with the variables
   SUITES_OPTIONS=     of check-suites, such as --commit at_end; --help lists them
   FOOTPRINT_OPTIONS=  of check-footprint, such as --verbose; --help lists them
   HISTORIES_SEED=0 HISTORIES_COUNT=1000   the first seed of check-histories, and the number of generated histories
-  LOSSES_SEED=0 LOSSES_COUNT=6   the same for the histories with lost commits in check-database
+  LOSSES_SEED=0 LOSSES_COUNT=4   the same for the histories with lost commits in check-database
+  COPIES_SEED=0 COPIES_COUNT=4   the same for its copies of a database
   NEIGHBOURS_SEED=0 NEIGHBOURS_COUNT=30   the same for the generated cases of check-neighbours
   INBOXD_TEST_CHECKOUT=   another built checkout, whose programs check-neighbours and check-incidents test
   POOLERS="1.18 1.24"   the versions of PgBouncer behind which check-poolers runs other targets
