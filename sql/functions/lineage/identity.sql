@@ -203,10 +203,11 @@ BEGIN
   FROM @schema@.daemon d WHERE d.id = p_daemon;
 END $$;
 
--- Returns whether any table of the database outside this schema has had rows.
-CREATE OR REPLACE FUNCTION @schema@.has_application_rows() RETURNS boolean
+-- For an unused schema: returns whether any other table of the database has had rows, whose keys would be missing.  Whoever
+-- truncates the schema's tables, which gives them other files, wants to begin without keys.
+CREATE OR REPLACE FUNCTION @schema@.may_lack_keys() RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT EXISTS (
+  SELECT pg_relation_filenode('@schema@.lineage') = '@schema@.lineage'::regclass AND EXISTS (
     SELECT FROM pg_class c
     WHERE c.relkind = 'r' AND c.relpersistence <> 't' AND pg_relation_size(c.oid) > 0 AND c.relnamespace NOT IN (
       'pg_catalog'::regnamespace, 'information_schema'::regnamespace, '@schema@'::regnamespace))
@@ -239,7 +240,7 @@ BEGIN
   v_is_at_home := CASE WHEN l.addresses IS NOT NULL THEN p_address = ANY (l.addresses) AND
     (NOT c_is_local OR p_host IN (SELECT d.host FROM @schema@.daemon d) IS NOT FALSE) END;
   refused := CASE
-    WHEN kinship = 'unused' THEN CASE WHEN p_since IS NULL AND p_has_other_keys AND @schema@.has_application_rows()
+    WHEN kinship = 'unused' THEN CASE WHEN p_since IS NULL AND p_has_other_keys AND @schema@.may_lack_keys()
       THEN 'the inbox is new, but the application has rows, so copies of finished messages would run again: restore the keys '
         'that this daemon has stored' END
     WHEN is_outdated THEN 'another database has taken the place of this one'

@@ -55,22 +55,33 @@ class Identity(unittest.TestCase):
             daemon.stop()
         self.assertNotIn("commits_lost", shop.log())
 
-    def test_a_new_inbox_beside_the_rows_of_the_application_must_be_adopted(self):
+    def test_truncating_all_tables_is_a_new_beginning(self):
         shop = Shop(self, ["c"])
         tables = shop.value("SELECT string_agg('messaging.' || tablename, ', ') FROM pg_tables "
                             "WHERE schemaname = 'messaging' AND tablename <> 'migration'")
-        for more in "", ", effect", "":
-            shop.sql("TRUNCATE " + tables + more)
-            has_rows = shop.effects("c")
-            daemon = shop.start()
-            if has_rows:
-                daemon.wait_for(lambda: shop.says("the inbox is new", daemon), "the refusal")
-                shop.ctl("database", "adopt", "--moved")
-            daemon.wait_until_ready()
+        for _ in range(2):
+            shop.sql("TRUNCATE " + tables)
+            daemon = shop.start().wait_until_ready()
             send(shop.channel, 1)
             shop.settle(daemon, "c")
             daemon.stop()
         self.assertEqual(([1, 1], 0), (shop.effects("c"), shop.count("messaging.gap")))
+
+    def test_a_new_inbox_beside_the_rows_of_the_application_must_be_adopted(self):
+        shop = Shop(self, ["c"])
+        for has_rows in False, True:
+            daemon = shop.start().wait_until_ready()
+            send(shop.channel, 1)
+            shop.settle(daemon, "c")
+            daemon.stop()
+            shop.sql("DROP SCHEMA messaging CASCADE" + "; TRUNCATE effect" * (not has_rows))
+            shop.ctl("migrate")
+        daemon = shop.start()
+        send(shop.channel, 1)
+        daemon.wait_for(lambda: shop.says("the inbox is new", daemon), "the refusal")
+        self.assertEqual([1], shop.effects("c"))
+        shop.ctl("database", "adopt", "--moved")
+        shop.settle(daemon, "c")
 
     def test_a_server_that_hides_its_identity_is_worked_in_but_not_a_copy_on_it(self):
         shop = Shop(self, ["c"])

@@ -348,7 +348,7 @@ INSERT INTO cases (name, statement) VALUES
   ('expect_report', $$SELECT expect_report(8, now())$$),
   ('first_run_at', $$SELECT first_run_at('{"headers": {"inboxd-consumer": "c", "inboxd-key": "7"}}')$$),
   ('give_up_brokers', $$SELECT give_up_brokers()$$),
-  ('has_application_rows', $$SELECT has_application_rows()$$),
+  ('may_lack_keys', $$SELECT may_lack_keys()$$),
   ('hold_parked', $$SELECT hold_parked('{1, 1000002}')$$),
   ('keep_held', $$SELECT hold_parked('{1000002}'), postpone_parked('{1000002}', now())$$),
   ('release_parked', $$SELECT release_parked('{1, 1000002}')$$),

@@ -99,12 +99,20 @@ static int register_at(const char *cluster, const char *places)
 		"  main:\n    queue: q\n    handler: sql\n");
 }
 
+static void adopt(void)
+{
+	(void)admin("SELECT adopt_database('moved')");
+}
+
 /* Their message ids mean nothing to each other. */
 START_TEST(the_same_names_at_another_broker_are_refused_and_both_are_named)
 {
 	inbox_world_begin("");
 	int id = world.a.x.id;
 	ck_assert_int_eq(register_at("one", "a:5672"), id);
+	ck_assert_int_eq(register_at("two", "a:5672"), 0);
+	says("broker one, and would now use vhost '/' of two");
+	adopt();
 	ck_assert_int_eq(register_at("two", "a:5672"), 0);
 	says("the broker one and would now consume from two");
 	says("inboxctl consumers accept main");
@@ -123,6 +131,7 @@ START_TEST(the_nodes_of_a_cluster_without_a_name_are_one_broker)
 {
 	inbox_world_begin("");
 	int id = world.a.x.id;
+	adopt();
 	ck_assert_int_eq(register_at("", "rabbit@a a:5672 b:5672"), id);
 	ck_assert_int_eq(register_at("", "rabbit@b a:5672 b:5672"), id);
 	ck_assert_int_eq(register_at("", "rabbit@b balancer:5672"), id);
@@ -302,11 +311,13 @@ START_TEST(a_consumer_that_finds_another_broker_takes_nothing_from_it_until_that
 	WAIT_FOR(effects(&w) == 1 && is_settled(w.queue), 20);
 	name_cluster("two");
 	close_consuming_connection(w.queue);
-	WAIT_FOR(log_lines(&d, "the broker one and would now consume from two") > 0, 20);
+	WAIT_FOR(log_lines(&d, "the broker one, and would now use") > 0, 20);
 	publish_many(&w, w.queue, "l", 1);
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("consumers")), 0);
 	ck_assert_ptr_nonnull(strstr(said, "one"));
 	ck_assert_int_eq(effects(&w), 1);
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("consumers", "accept", "main")), 1);
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("database", "adopt", "--moved", "--yes")), 0);
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("consumers", "accept", "main")), 0);
 	ck_assert_ptr_nonnull(strstr(said, "one  two"));
 	WAIT_FOR(effects(&w) == 2 && is_settled(w.queue), 20);
