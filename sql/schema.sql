@@ -89,6 +89,10 @@ CREATE TABLE consumer (
   expired_until           timestamptz,
   -- the first queue; it tells follow-ups from those of a consumer of this name elsewhere
   id_seed                 text,
+  -- the shards whose keys it has got, by their queues: see conf/copy-keys.sh
+  copied_from             jsonb NOT NULL DEFAULT '{}',
+  -- the shards that have got its keys, likewise
+  copied_to               jsonb NOT NULL DEFAULT '{}',
   PRIMARY KEY (id),
   UNIQUE (name)
 );
@@ -538,23 +542,25 @@ CREATE TABLE outbox_broker (
 
 -- messages that were published with a delay; they move to outbox when they are due
 CREATE TABLE outbox_delayed (
-  id              bigint GENERATED ALWAYS AS IDENTITY,
-  broker          text NOT NULL,
-  due_at          timestamptz NOT NULL,
-  order_key       text,
-  exchange        text NOT NULL,
-  routing_key     text NOT NULL,
-  properties      jsonb NOT NULL,
-  body            bytea NOT NULL,
+  id                bigint GENERATED ALWAYS AS IDENTITY,
+  broker            text NOT NULL,
+  due_at            timestamptz NOT NULL,
+  order_key         text,
+  exchange          text NOT NULL,
+  routing_key       text NOT NULL,
+  properties        jsonb NOT NULL,
+  body              bytea NOT NULL,
   -- the name of a timeout; NULL for a message of the function publish
-  name            text COLLATE "C",
-  history         bigint,
+  name              text COLLATE "C",
+  history           bigint,
   -- due_at of a message that a gap holds; that is infinite then
-  held_due_at     timestamptz,
+  held_due_at       timestamptz,
   -- as in outbox
-  cause_terms     text[] COLLATE "C",
+  cause_terms       text[] COLLATE "C",
+  -- of a timeout: the routing key of the message that has set it; the timeout follows it to a new shard
+  cause_routing_key bytea,
   -- a complete recovery ends the hold, so no operator must decide
-  awaits_recovery boolean NOT NULL DEFAULT false,
+  awaits_recovery   boolean NOT NULL DEFAULT false,
   PRIMARY KEY (broker, due_at, id)
 ) WITH (autovacuum_vacuum_scale_factor=0.02, vacuum_truncate=false, toast.vacuum_truncate=false);
 CREATE INDEX outbox_delayed_held ON outbox_delayed ((properties ->> 'message_id')) WHERE held_due_at IS NOT NULL;
@@ -813,6 +819,10 @@ CREATE TABLE replay (
   scan_from      bigint NOT NULL DEFAULT 0,
   -- the earlier rows of history that may still be parked for it, in their order
   left_behind    bigint[] NOT NULL DEFAULT '{}'::bigint[],
+  -- the times that its selection meant when it began; NULL: all before started_at
+  period         tstzrange,
+  -- it has no later row of history
+  last_id        bigint,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id) ON DELETE CASCADE
 );

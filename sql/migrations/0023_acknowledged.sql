@@ -24,3 +24,16 @@ GRANT USAGE ON SEQUENCE @schema@.last_value TO PUBLIC;
 -- This function gets other parameters.
 SET LOCAL client_min_messages = warning;
 DROP FUNCTION IF EXISTS @schema@.claim_id;
+
+-- A new shard takes over what waits, and commands know the other shards.
+ALTER TABLE @schema@.consumer ADD copied_from jsonb NOT NULL DEFAULT '{}', ADD copied_to jsonb NOT NULL DEFAULT '{}';
+COMMENT ON COLUMN @schema@.consumer.copied_from IS 'the shards whose keys it has got, by their queues: see conf/copy-keys.sh';
+COMMENT ON COLUMN @schema@.consumer.copied_to IS 'the shards that have got its keys, likewise';
+ALTER TABLE @schema@.outbox_delayed ADD cause_routing_key bytea;
+COMMENT ON COLUMN @schema@.outbox_delayed.cause_routing_key IS
+  'of a timeout: the routing key of the message that has set it; the timeout follows it to a new shard';
+
+-- A repeated command can tell which messages its replay has.
+ALTER TABLE @schema@.replay ADD period tstzrange, ADD last_id bigint;
+COMMENT ON COLUMN @schema@.replay.period IS 'the times that its selection meant when it began; NULL: all before started_at';
+COMMENT ON COLUMN @schema@.replay.last_id IS 'it has no later row of history';

@@ -45,6 +45,8 @@ static void add_cause(struct buf *out, const struct config_consumer *c,
 			.key = item->key,
 			.present_key = item->present_key,
 			.entity = buf_bytes(&entity),
+			.routing_key = m->message->exchange.size != 0 ? m->message->routing_key
+								      : (struct bytes){},
 			.history_s = item->route != NULL ? item->route->history.keep_s : 0,
 			.uid = item->uid,
 			.terms = buf_bytes(&terms),

@@ -105,6 +105,23 @@ enum rc rules_have_keys_without(struct inbox *x, const char *part, bool *ret, st
 	return RC_OK;
 }
 
+enum rc rules_load_shards(struct inbox *x, struct buf *shards, struct err *err)
+{
+	static const char sql[] =
+		"SELECT DISTINCT pg_catalog.jsonb_path_query(copied_from, '$.*.names[*]') #>> '{}' "
+		"FROM @.consumer WHERE id = $1::integer";
+	AUTO(result) struct db_result *res = nullptr;
+	inbox_send(x, END_QUICK, sql, VALUES(VALUE_INT(x->id)), &res);
+	if (inbox_wait(x, "reading the names of other shards", err) != RC_OK)
+		return err->rc;
+	buf_clear(shards);
+	for (size_t row = 0; row < db_result_rows(res); row++) {
+		buf_add_str(shards, db_result_text(res, row, 0));
+		buf_add_byte(shards, 0);
+	}
+	return RC_OK;
+}
+
 enum rc fingerprint_rules_load(struct inbox *x, struct fingerprint_rules *rules, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;

@@ -18,6 +18,10 @@ enum rc rules_register(struct inbox *x, const char *config_path, struct err *err
 enum rc rules_have_keys_without(
 	struct inbox *x, const char *part, bool *ret, struct err *err) MUST_CHECK;
 
+/* Replaces *shards by the names of the consumers whose keys this one has got as a new shard, each
+ * followed by a NUL. */
+enum rc rules_load_shards(struct inbox *x, struct buf *shards, struct err *err) MUST_CHECK;
+
 /* Lists the rules that may have made stored fingerprints.  It is empty if they never changed. */
 struct fingerprint_rules {
 	struct key_rule *all;

@@ -2,6 +2,7 @@
 /* What outbox messages inherit from their cause. */
 #include "message/cause.h"
 
+#include "base/base64.h"
 #include "base/fd.h"
 #include "base/json.h"
 #include "message/resend.h"
@@ -71,6 +72,11 @@ void cause_add_json(struct buf *out, const struct cause *c)
 	if (c->terms.size != 0)
 		buf_addf(out, ", \"terms\": \"%.*s\"", (int)c->terms.size,
 			(const char *)c->terms.data);
+	if (c->routing_key.size != 0) {
+		buf_add_str(out, ", \"routing_key\": \"");
+		base64_encode(c->routing_key, out);
+		buf_add_str(out, "\"");
+	}
 	if (c->history_s != 0)
 		buf_addf(out, ", \"history\": %u", c->history_s);
 	if (c->replay != NULL)

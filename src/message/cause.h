@@ -24,6 +24,7 @@ struct cause {
 	struct bytes key;              /* empty: none, and ids are random */
 	struct bytes present_key;      /* See resend_add_header. */
 	struct bytes entity;           /* See resend_add_entity. */
+	struct bytes routing_key; /* Its timeouts follow this to a new shard.  It may be empty. */
 	const struct props *props;
 	const char *step;   /* ids of different steps are different; NULL: they are random */
 	bool may_resend;    /* The messages get the header of message/resend.h. */
@@ -35,7 +36,7 @@ struct cause {
 
 /* Appends it as the JSON object that sql/functions/records/outbox.sql reads: "broker", "seed" for
  * derived ids, "headers" to pass on, "resend" with headers that replace a message's own, "history",
- * "terms", "replay" and "withholds". */
+ * "terms", "routing_key" in Base64, "replay" and "withholds". */
 void cause_add_json(struct buf *out, const struct cause *c);
 
 #endif

@@ -94,8 +94,20 @@ static void add_extended(
 	add_element(list, rule, bytes_str(r->element));
 }
 
-enum key_result resend_extract_key(const char *consumer, const struct key_rule *rule,
-	const struct source_message *sm, struct buf *ret_key, struct err *err)
+/* Takes the first name from a list of shards.  Returns NULL at its end. */
+static const char *next_name(struct bytes *shards)
+{
+	if (shards->size == 0)
+		return nullptr;
+	const char *name = (const char *)shards->data;
+	const size_t n = strlen(name) + 1;
+	*shards = bytes_of(shards->data + n, shards->size - n);
+	return name;
+}
+
+enum key_result resend_extract_key(const char *consumer, struct bytes shards,
+	const struct key_rule *rule, const struct source_message *sm, struct buf *ret_key,
+	struct err *err)
 {
 	struct resend r;
 	const size_t at = ret_key->size;
@@ -104,11 +116,15 @@ enum key_result resend_extract_key(const char *consumer, const struct key_rule *
 		return result;
 	AUTO(buf) struct buf tag = {0}, extended = {0};
 	const struct bytes key = bytes_of(ret_key->data + at, ret_key->size - at);
-	add_tag(&tag, consumer, key);
-	if (bytes_equal(buf_bytes(&tag), r.tag)) {
-		add_extended(&extended, rule, key, &r);
-		ret_key->size = at;
-		buf_add(ret_key, extended.data, extended.size);
+	for (const char *name = consumer; name != nullptr; name = next_name(&shards)) {
+		buf_clear(&tag);
+		add_tag(&tag, name, key);
+		if (bytes_equal(buf_bytes(&tag), r.tag)) {
+			add_extended(&extended, rule, key, &r);
+			ret_key->size = at;
+			buf_add(ret_key, extended.data, extended.size);
+			break;
+		}
 	}
 	return KEY_OK;
 }
@@ -126,18 +142,22 @@ void resend_add_entity(struct buf *out, const char *consumer, const char *route,
 	key_idempotency(consumer, buf_bytes(&entity), buf_str(&step), out);
 }
 
-enum resend_match resend_match_entity(const char *consumer, const char *route,
+enum resend_match resend_match_entity(const char *consumer, struct bytes shards, const char *route,
 	const struct order_rule *rule, const struct source_message *sm)
 {
 	AUTO(buf) struct buf own = {0};
 	struct field f;
 	if (!props_header(&sm->props, bytes_str(ENTITY_HEADER), &f))
 		return RESEND_UNRELATED;
-	resend_add_entity(&own, consumer, route, rule, sm);
-	if (own.size == 0 || f.content.size < TAG_SIZE ||
-		memcmp(own.data, f.content.data, TAG_SIZE) != 0)
-		return RESEND_UNRELATED;
-	return bytes_equal(buf_bytes(&own), f.content) ? RESEND_SAME_ROUTE : RESEND_SAME_ENTITY;
+	for (const char *name = consumer; name != nullptr; name = next_name(&shards)) {
+		buf_clear(&own);
+		resend_add_entity(&own, name, route, rule, sm);
+		if (own.size != 0 && f.content.size >= TAG_SIZE &&
+			memcmp(own.data, f.content.data, TAG_SIZE) == 0)
+			return bytes_equal(buf_bytes(&own), f.content) ? RESEND_SAME_ROUTE
+								       : RESEND_SAME_ENTITY;
+	}
+	return RESEND_UNRELATED;
 }
 
 bool resend_is_timeout(const struct props *props)

@@ -7,7 +7,10 @@
  *
  * A framework's retry has a new key, or none.  So with `order`, the header inboxd-entity has a hash
  * of the consumer's name and the entity, a space, and a hash that also covers the route.  A timeout
- * has only the first hash, or a fixed text of TAG_SIZE bytes if its sender has no entity. */
+ * has only the first hash, or a fixed text of TAG_SIZE bytes if its sender has no entity.
+ *
+ * A new shard also gets the messages that the old shards have sent to themselves.  So `shards` has
+ * their consumers' names, each followed by a NUL.  It is empty for any other consumer. */
 #ifndef INBOXD_MESSAGE_RESEND_H
 #define INBOXD_MESSAGE_RESEND_H
 
@@ -25,8 +28,9 @@ void resend_add_header(struct buf *out, const char *consumer, struct bytes key,
 	struct bytes present_key, const struct props *props, uint32_t replay);
 
 /* Calls key_extract, and extends the key of a resend. */
-enum key_result resend_extract_key(const char *consumer, const struct key_rule *rule,
-	const struct source_message *sm, struct buf *ret_key, struct err *err);
+enum key_result resend_extract_key(const char *consumer, struct bytes shards,
+	const struct key_rule *rule, const struct source_message *sm, struct buf *ret_key,
+	struct err *err);
 
 /* Returns whether resend_extract_key has extended this key of the message. */
 bool resend_has_key(struct bytes key, const struct props *props);
@@ -37,7 +41,7 @@ void resend_add_entity(struct buf *out, const char *consumer, const char *route,
 	const struct order_rule *rule, const struct source_message *sm);
 /* Returns what a message has in common with the one whose handler has sent it. */
 enum resend_match { RESEND_UNRELATED, RESEND_SAME_ENTITY, RESEND_SAME_ROUTE };
-enum resend_match resend_match_entity(const char *consumer, const char *route,
+enum resend_match resend_match_entity(const char *consumer, struct bytes shards, const char *route,
 	const struct order_rule *rule, const struct source_message *sm);
 
 /* Returns whether the message was set as a timeout. */

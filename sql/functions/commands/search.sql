@@ -73,13 +73,14 @@ LANGUAGE sql IMMUTABLE
 RETURN position(p_text IN p_body) > 0 OR
   position('\x5c'::bytea IN p_body) > 0 AND encode(p_body, 'escape') COLLATE "C" ~ p_pattern;
 
--- Returns the present name of a consumer, and those that it had before.
+-- Returns the present name of a consumer, those that it had before, and those of the shards whose keys it has got.
 CREATE OR REPLACE FUNCTION @schema@.names_of(p_consumer text) RETURNS text[]
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RETURN p_consumer || ARRAY(
     SELECT substr(a.detail, length('it was ') + 1) FROM @schema@.action a JOIN @schema@.consumer c ON c.id = a.consumer
-    WHERE a.action = 'rename' AND c.name = p_consumer);
+    WHERE a.action = 'rename' AND c.name = p_consumer UNION ALL
+    SELECT jsonb_path_query(c.copied_from, '$.*.names[*]') #>> '{}' FROM @schema@.consumer c WHERE c.name = p_consumer);
 END $$;
 
 -- ---- views that the functions return
@@ -431,7 +432,9 @@ RETURNS SETOF @schema@.timeline_view
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ @PLAN_EACH_CALL@ AS $$
 DECLARE
   c_hashes CONSTANT text[] := (SELECT array_agg(@schema@.hash_term(t)) FROM unnest(p_terms) t);
-  c_salted CONSTANT text[] := ARRAY(SELECT @schema@.salt_term(t, c.salt) FROM unnest(c_hashes) t, @schema@.consumer c);
+  c_salted CONSTANT text[] := ARRAY( -- A timeout that has moved to this shard has the salt of the old one.
+    SELECT @schema@.salt_term(t, s.salt) FROM unnest(c_hashes) t, @schema@.consumer c,
+      LATERAL (SELECT c.salt UNION SELECT (jsonb_path_query(c.copied_from, '$.*.salts[*]') #>> '{}')::uuid) s);
   c_names  CONSTANT text[] := ARRAY(
     SELECT concat_ws(' ', n, c.key, u) FROM unnest(p_causes) c, unnest(@schema@.names_of(c.consumer)) n,
       unnest(ARRAY[c.uid, CASE WHEN c.id IS NULL THEN '*' WHEN c.state NOT IN ('mismatch', 'discarded') THEN '-' END]) u

@@ -1,5 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- Only these functions write the table parked.  Others decide, lock the rows, and call them or those of transitions.sql.
+-- The exception is conf/copy-keys.sh, which inserts whole rows of another shard.
 --
 -- They keep three rules.  A row has a next_at only while it waits and nothing replaces it.  Its token changes with its state,
 -- so that an attempt with the old token cannot commit.  A row that waits without next_at is woken by one of the triggers below.

@@ -172,10 +172,11 @@ BEGIN
     v_history := @schema@.record_sent(c_cause, exchange, routing_key, properties);
   END IF;
   INSERT INTO @schema@.outbox_delayed (name, broker, due_at, held_due_at, awaits_recovery, order_key, exchange, routing_key,
-    properties, body, history, cause_terms)
+    properties, body, history, cause_terms, cause_routing_key)
   SELECT name, coalesce(broker, c_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default'),
     CASE WHEN v_is_held THEN 'infinity' ELSE t.due_at END, CASE WHEN v_is_held THEN t.due_at END,
-    v_is_held AND v_newer_call IS NULL, order_key, exchange, routing_key, properties, body, v_history, @schema@.cause_terms(c_cause)
+    v_is_held AND v_newer_call IS NULL, order_key, exchange, routing_key, properties, body, v_history, @schema@.cause_terms(c_cause),
+    decode(c_cause ->> 'routing_key', 'base64')
   FROM (SELECT coalesce(c_ran_at, clock_timestamp()) + greatest(delay, '0')) t (due_at)
   WHERE NOT c_cause ? 'withholds';
   RETURN v_was_waiting;

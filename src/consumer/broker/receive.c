@@ -30,8 +30,8 @@ static enum key_result extract_key(struct receive *r, const struct source_messag
 	const struct config_consumer *c = r->config;
 	buf_clear(&r->key);
 	if (!c->has_keys_by_route) {
-		const enum key_result result =
-			resend_extract_key(c->identity, &c->defaults.key, sm, &r->key, &r->why);
+		const enum key_result result = resend_extract_key(
+			c->identity, (struct bytes){}, &c->defaults.key, sm, &r->key, &r->why);
 		if (result == KEY_OK || !config_has_routes(c))
 			return result;
 	}
@@ -39,7 +39,8 @@ static enum key_result extract_key(struct receive *r, const struct source_messag
 	buf_clear(&r->key);
 	return route == NULL || route->is_ignored
 		? KEY_NONE
-		: resend_extract_key(c->identity, &route->key, sm, &r->key, &r->why);
+		: resend_extract_key(
+			  c->identity, (struct bytes){}, &route->key, sm, &r->key, &r->why);
 }
 
 static void find_key(struct receive *r, const struct source_message *sm)

@@ -62,8 +62,8 @@ static int64_t debounce_version(const struct worker *w, const struct job *job)
 {
 	if (job->version != VERSION_NONE)
 		return job->version;
-	return order_match_cause(w->consumer, job) == RESEND_SAME_ROUTE ? VERSION_NONE
-									: VERSION_NONE + 1;
+	return order_match_cause(&w->jobs, job) == RESEND_SAME_ROUTE ? VERSION_NONE
+								     : VERSION_NONE + 1;
 }
 
 static struct park park_of(const struct worker *w, const struct job *job)

@@ -43,10 +43,11 @@ bool order_is_early(struct job **jobs, size_t i)
 }
 
 /* A resend from before `order` was set is recognized by its key alone. */
-enum resend_match order_match_cause(const struct config_consumer *c, const struct job *job)
+enum resend_match order_match_cause(const struct job_context *context, const struct job *job)
 {
-	const enum resend_match match =
-		resend_match_entity(c->identity, job->route->name, &c->order, &job->message);
+	const struct config_consumer *c = context->consumer;
+	const enum resend_match match = resend_match_entity(c->identity,
+		buf_bytes(&context->shards), job->route->name, &c->order, &job->message);
 	return match == RESEND_UNRELATED && resend_has_key(job->item.key, &job->message.props)
 		? RESEND_SAME_ROUTE
 		: match;
@@ -58,10 +59,11 @@ static int64_t place_of(const struct job *job)
 }
 
 /* Without a key, the message may be a copy of the one that has this version. */
-static enum turn turn_at_same_version(const struct config_consumer *c, const struct job *job)
+static enum turn turn_at_same_version(const struct job_context *context, const struct job *job)
 {
+	const struct config_consumer *c = context->consumer;
 	if (c->same_version == SAME_VERSION_RUN || job->replay.id != 0 ||
-		order_match_cause(c, job) != RESEND_UNRELATED)
+		order_match_cause(context, job) != RESEND_UNRELATED)
 		return TURN_NOW;
 	if (c->same_version == SAME_VERSION_SKIP || job->item.key.size == 0)
 		return TURN_SAME;
@@ -70,7 +72,7 @@ static enum turn turn_at_same_version(const struct config_consumer *c, const str
 
 /* offset: of the stream, after the older messages of the transaction. */
 static enum turn turn_of(
-	const struct config_consumer *c, const struct job *job, uint64_t offset, bool is_held)
+	const struct job_context *context, const struct job *job, uint64_t offset, bool is_held)
 {
 	const struct offsets *at = &job->item.offsets;
 	const struct entity *e = job->entity;
@@ -88,7 +90,7 @@ static enum turn turn_of(
 		return e->state == ENTITY_BEHIND ? TURN_BEHIND : TURN_BUSY;
 	const int age = job->version != VERSION_NONE ? order_compare(job->version, e->version) : 1;
 	if (age == 0)
-		return turn_at_same_version(c, job);
+		return turn_at_same_version(context, job);
 	return age < 0 && !job->replay.runs_stale ? TURN_STALE : TURN_NOW;
 }
 
@@ -119,8 +121,8 @@ static bool lets_pass(const struct job *job, bool has_run)
 
 /* offset: the stored one of a stream.  With has_run, returns the position that was reached, or 0.
  */
-static struct position decide(
-	const struct config_consumer *c, struct job **jobs, size_t n, uint64_t offset, bool has_run)
+static struct position decide(const struct job_context *context, struct job **jobs, size_t n,
+	uint64_t offset, bool has_run)
 {
 	const struct message *last = NULL;
 	bool is_stream_held = false;
@@ -135,7 +137,7 @@ static struct position decide(
 		struct entity *e = job->entity;
 		bool is_held = is_stream_held || (e != NULL && e->is_held);
 		if (!job->is_left_out && (!has_run || is_held))
-			job_set_turn(job, turn_of(c, job, offset, is_held));
+			job_set_turn(job, turn_of(context, job, offset, is_held));
 		if (!lets_pass(job, has_run)) {
 			is_stream_held = job->item.offsets.to != 0;
 			if (e != NULL)
@@ -163,12 +165,12 @@ void order_before_claim(struct worker *w, struct job **jobs, size_t n, struct tx
 
 void order_after_claim(struct worker *w, struct job **jobs, size_t n, struct tx *tx)
 {
-	(void)decide(w->consumer, jobs, n, tx->stream.stored, false);
+	(void)decide(&w->jobs, jobs, n, tx->stream.stored, false);
 }
 
 void order_before_commit(struct worker *w, struct job **jobs, size_t n, struct tx *tx)
 {
-	tx->stream.reached = decide(w->consumer, jobs, n, tx->stream.stored, true);
+	tx->stream.reached = decide(&w->jobs, jobs, n, tx->stream.stored, true);
 }
 
 /* ---- after the transaction ------------------------------------------------------------------- */

@@ -56,7 +56,7 @@ job_stage order_at_outcome;
 park_stage order_at_parking;
 
 /* Returns how closely the job continues a handled message, as a framework's retry does. */
-enum resend_match order_match_cause(const struct config_consumer *c, const struct job *job);
+enum resend_match order_match_cause(const struct job_context *context, const struct job *job);
 
 /* ---- origin.c -------------------------------------------------------------------------------- */
 

@@ -30,6 +30,7 @@ void job_context_done(struct job_context *context)
 	spans_done(&context->spans);
 	buf_done(&context->scratch);
 	fingerprint_rules_done(&context->former);
+	buf_done(&context->shards);
 	free(context->counters);
 }
 
@@ -89,7 +90,8 @@ enum key_result job_find_key(
 {
 	struct key_rule rule = job->route->key;
 	rule.has_first_form = context->has_first_form;
-	return resend_extract_key(context->consumer->identity, &rule, &job->message, ret, err);
+	return resend_extract_key(context->consumer->identity, buf_bytes(&context->shards), &rule,
+		&job->message, ret, err);
 }
 
 static bool add_fingerprint(
@@ -116,8 +118,8 @@ void job_add_preliminary_key(
 	struct key_rule rule = context->consumer->defaults.key;
 	struct err ignored;
 	rule.has_first_form = context->has_first_form;
-	if (resend_extract_key(context->consumer->identity, &rule, &job->message, &key, &ignored) ==
-		KEY_OK)
+	if (resend_extract_key(context->consumer->identity, buf_bytes(&context->shards), &rule,
+		    &job->message, &key, &ignored) == KEY_OK)
 		key_add_preliminary(buf_bytes(&key), out);
 }
 
@@ -175,8 +177,9 @@ void job_add_former_fingerprints(
 	}
 }
 
-/* The consumer's process knows no database, so its keys have the second form. */
-static void make_first_key(const struct job_context *context, struct job *job)
+/* The consumer's process knows no database.  So its keys have the second form, and it takes the
+ * resend of another shard for the original. */
+static void make_key_again(const struct job_context *context, struct job *job)
 {
 	struct err err;
 	enum key_result result = job_find_key(context, job, &job->own_key, &err);
@@ -213,8 +216,9 @@ void job_begin(struct job_context *context, struct job *job)
 	job_read(context, job);
 	if (job->uid == 0 && config_has_terms(job->route) && context->uids != 0)
 		job->uid = (int64_t)(context->uids++ & INT64_MAX);
-	if (context->has_first_form && job->row.id == 0 && job->item.key.size != 0)
-		make_first_key(context, job);
+	if ((context->has_first_form || context->shards.size != 0) && job->row.id == 0 &&
+		job->item.key.size != 0)
+		make_key_again(context, job);
 	if (context->spans.is_on)
 		job->span = span_begin(&context->spans, SPAN_PROCESS,
 			bytes_str(context->consumer->queue), context->consumer->name,

@@ -18,6 +18,7 @@ struct job_context {
 	const struct config_consumer *consumer;
 	bool has_first_form; /* The database has keys and fingerprints of KEY_FORM_FIRST. */
 	struct fingerprint_rules former;
+	struct buf shards; /* See message/resend.h. */
 	struct stats_slot *slot;
 	struct stats *stats;
 	struct stats_slot *consumer_slot; /* NULL outside the daemon */

@@ -298,6 +298,8 @@ static enum rc load_state(struct worker *w, struct err *err)
 {
 	w->database_ms = 0; /* Another server may have another clock. */
 	w->jobs.has_first_form = w->session.inbox->key_form == KEY_FORM_FIRST;
+	if (rules_load_shards(w->session.inbox, &w->jobs.shards, err) != RC_OK)
+		return err->rc;
 	return fingerprint_rules_load(w->session.inbox, &w->jobs.former, err);
 }
 
