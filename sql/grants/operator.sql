@@ -36,7 +36,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.follow_ups, @schema@.select_messages, @schema@.timeline, @schema@.escaped_pattern, @schema@.has_text,
   @schema@.hash_term, @schema@.outbox_rows, @schema@.same_content, @schema@.unsent_of, @schema@.select_unrelated,
   @schema@.erase_unrelated, @schema@.erase, @schema@.erase_outbox, @schema@.erase_steps, @schema@.among,
-  @schema@.salt_term, @schema@.old_snapshot, @schema@.snapshot_holders,
+  @schema@.erase_copied_results, @schema@.salt_term, @schema@.old_snapshot, @schema@.snapshot_holders,
   @schema@.plan_replay, @schema@.start_replay, @schema@.feed_replay, @schema@.stop_replay, @schema@.resume_replay,
   @schema@.select_matches, @schema@.unmatched_sources, @schema@.select_replayable,
   @schema@.history_chart, @schema@.message_chain, @schema@.chain_cause, @schema@.chain_effects,

@@ -14,6 +14,7 @@ enum { PASSES = 10, PAUSE_US = 300000 };
 struct erase {
 	struct selection selection;
 	const char *reason;
+	struct buf members; /* Has the further members for selection_read. */
 	bool yes, dry_run, only_history, with_outbox;
 };
 
@@ -121,17 +122,173 @@ static void subtract_repeated(struct erased *e)
 	buf_done(&e->counted);
 }
 
-static void warn_of_gap(struct erase *e)
+static void run_steps(struct erase *e, const char *json, bool is_dry, struct erased *ret)
 {
-	static const char sql[] = "SELECT FROM @.gap_view WHERE resolved_at IS NULL";
-	while (selection_next_database(&e->selection)) {
-		AUTO(result) struct db_result *res = selection_run(&e->selection, sql, 0, NULL);
-		if (db_result_rows(res) != 0)
-			(void)fputs("the database has lost messages, which this command cannot "
-				    "find: repeat it after inboxctl recover\n",
-				stderr);
+	AUTO(free) char *rest = run_step(e, json, is_dry, ret);
+	AUTO(result) struct db_result *steps = rest != NULL
+		? selection_run(&e->selection, "SELECT * FROM @.erase_steps($1)",
+			  VALUES(value_text(rest)))
+		: NULL;
+	for (size_t i = 0; steps != NULL && i < db_result_rows(steps); i++)
+		free(run_step(e, ctl_text(steps, i, 0), is_dry, ret));
+}
+
+/* ---- shards ---------------------------------------------------------------------------------- */
+
+/* Appends the times of registration, by which conf/copy-keys.sh names consumers. */
+static void add_shards(struct selection *s, const char *consumer, struct buf *out)
+{
+	static const char sql[] = "SELECT extract(epoch FROM registered_at) FROM @.consumer "
+				  "WHERE name = coalesce(@.identity_of($1), name)";
+	AUTO(result) struct db_result *res = selection_run(s, sql, VALUES(value_text(consumer)));
+	for (size_t i = 0; i < db_result_rows(res); i++)
+		buf_addf(out, "%s%s", out->size != 0 ? " " : "", ctl_text(res, i, 0));
+}
+
+/* Appends a line for each shard that has got keys from a selected consumer, and is not in `known`.
+ * With with_older, those from which it has got keys count, too. */
+static void add_other_shards(
+	struct selection *s, struct buf *known, bool with_older, struct buf *out)
+{
+	static const char sql[] =
+		"SELECT DISTINCT s.value ->> 'name', c.name FROM @.consumer c, "
+		"jsonb_each(c.copied_to || CASE WHEN $3 THEN c.copied_from ELSE '{}' END) s "
+		"WHERE c.name = coalesce(@.identity_of($1), c.name) AND "
+		"(s.value -> 'registered')::numeric <> ALL (string_to_array($2, ' ')::numeric[]) "
+		"ORDER BY 1, 2";
+	while (selection_next_database(s)) {
+		AUTO(result) struct db_result *res = selection_run(s, sql,
+			VALUES(value_text(s->consumer), value_text(buf_str(known)),
+				VALUE_INT(with_older)));
+		for (size_t i = 0; i < db_result_rows(res); i++)
+			buf_addf(out,
+				"what the shard %s has of the messages of %s: use a configuration "
+				"with all shards, and no --conninfo, --database or --consumer\n",
+				ctl_text(res, i, 0), ctl_text(res, i, 1));
 	}
 }
+
+static const char *database_of(const struct selection *s)
+{
+	return s->ctl.database != nullptr ? s->ctl.database : "";
+}
+
+/* A follow-up without search values is found by its cause, which may be in another database.  So
+ * this adds the selected messages that have sent any to e->members.  Returns whether there are any.
+ */
+static bool find_causes(struct erase *e)
+{
+	static const char sql[] = "SELECT coalesce(jsonb_agg(u ORDER BY u), '[]') FROM ("
+				  "SELECT jsonb_array_elements_text($2) UNION SELECT m.cause_uid "
+				  "FROM @.select_messages($1::jsonb || "
+				  "jsonb_build_object('causes', $2::jsonb), NULL, NULL) m "
+				  "WHERE m.kind = 'history' AND m.attempts IS NULL AND m.cause_uid "
+				  "IS NOT NULL) t (u)";
+	struct selection *s = &e->selection;
+	AUTO(buf) struct buf causes = {};
+	size_t n_databases = 0;
+	while (selection_next_database(s))
+		n_databases++;
+	if (n_databases == 1 || (s->ctl.n_operands == 0 && s->key == nullptr))
+		return false;
+	buf_add_str(&causes, "[]");
+	for (size_t before = 0; before != causes.size;) {
+		before = causes.size;
+		while (selection_next_database(s)) {
+			AUTO(free) char *json = selection_read(s, buf_str(&e->members), 0);
+			AUTO(result) struct db_result *res = selection_run(
+				s, sql, VALUES(value_text(json), value_text(buf_str(&causes))));
+			buf_clear(&causes);
+			buf_add_str(&causes, ctl_text(res, 0, 0));
+		}
+	}
+	buf_addf(&e->members, "\"causes\": %s, ", buf_str(&causes));
+	return causes.size > strlen("[]");
+}
+
+/* Erases the follow-ups while their causes can still be found, so that the command can be repeated.
+ */
+static void erase_follow_ups(struct erase *e, struct erased *ret)
+{
+	struct selection *s = &e->selection;
+	AUTO(free) char *members = xasprintf(
+		"%s\"among\": {\"history\": \"{}\", \"parked\": \"{}\"}, ", buf_str(&e->members));
+	while (selection_next_database(s)) {
+		AUTO(free) char *json = selection_read(s, members, 0);
+		run_steps(e, json, false, ret);
+	}
+	if (ret->left.size != 0)
+		ctl_fail(&s->ctl, CTL_NO,
+			"only some follow-ups were erased, because these remain:\n%.*s",
+			(int)ret->left.size - 1, buf_str(&ret->left));
+}
+
+/* Appends the selected results of the present database for erase_copied_results, if they may have
+ * copies.  Shards of release 0.6.0 have no record of each other. */
+static void add_results(struct erase *e, struct buf *out)
+{
+	static const char sql[] = "SELECT FROM @.consumer c WHERE ($1 OR c.copied_to <> '{}') AND "
+				  "EXISTS (SELECT FROM @.result r WHERE r.consumer = c.id)";
+	struct selection *s = &e->selection;
+	const bool has_several = s->ctl.conninfo == nullptr && ctl_config(&s->ctl)->n_databases > 1;
+	AUTO(result) struct db_result *res = selection_run(s, sql, VALUES(VALUE_INT(has_several)));
+	if (db_result_rows(res) == 0)
+		return;
+	struct erased found = {};
+	AUTO(free) char *json = selection_read(s, buf_str(&e->members), 0);
+	run_steps(e, json, true, &found);
+	AUTO(free) char *words = xstrdup(buf_str(&found.counted));
+	for (char *rest = words, *word; (word = strsep(&rest, " ")) != nullptr;)
+		if (word[0] == '0' + RESULTS)
+			buf_addf(out, "%s:%s ", database_of(s), word + 1);
+	buf_done(&found.counted);
+	buf_done(&found.failed);
+	buf_done(&found.left);
+}
+
+/* A new shard has copies of results, but not the history by which they are selected.  So the copies
+ * are erased first, and nothing is erased if one is out of reach. */
+static void erase_copies(struct erase *e, bool is_dry, struct erased *ret)
+{
+	AUTO(buf) struct buf results = {}, reached = {}, missing = {};
+	struct selection *s = &e->selection;
+	while (!e->only_history && selection_next_database(s))
+		add_results(e, &results);
+	if (results.size == 0)
+		return;
+	char *chosen = selection_widen(s);
+	while (selection_next_database(s))
+		add_shards(s, nullptr, &reached);
+	selection_narrow(s, chosen);
+	add_other_shards(s, &reached, false, &missing);
+	if (missing.size != 0)
+		ctl_fail(&s->ctl, CTL_NO, "nothing was erased, because this is out of reach:\n%.*s",
+			(int)missing.size - 1, buf_str(&missing));
+	(void)selection_widen(s);
+	while (selection_next_database(s)) {
+		AUTO(result) struct db_result *res =
+			selection_run(s, "SELECT @.erase_copied_results($1, $2, $3, $4)",
+				VALUES(value_text(buf_str(&results)), value_text(database_of(s)),
+					VALUE_INT(is_dry), value_text(e->reason)));
+		ret->counts[RESULTS] += number(res, 0);
+	}
+	selection_narrow(s, chosen);
+}
+
+/* What belongs to a value or a key may have moved to a new shard, or have stayed on an old one. */
+static void add_unexamined(struct erase *e, struct buf *out)
+{
+	AUTO(buf) struct buf searched = {};
+	struct selection *s = &e->selection;
+	selection_add_gaps(s, out);
+	if (e->only_history || (s->ctl.n_operands == 0 && s->key == nullptr))
+		return;
+	while (selection_next_database(s))
+		add_shards(s, s->consumer, &searched);
+	add_other_shards(s, &searched, true, out);
+}
+
+/* ---- the command ----------------------------------------------------------------------------- */
 
 /* Returns whether a message was refused. */
 static bool run_pass(struct erase *e, bool is_dry, struct erased *ret)
@@ -142,15 +299,8 @@ static bool run_pass(struct erase *e, bool is_dry, struct erased *ret)
 	e->selection.digest = 0;
 	while (selection_next_database(&e->selection)) {
 		const size_t n_left = ret->left.size;
-		AUTO(free) char *json = selection_read(
-			&e->selection, e->only_history ? "\"in_history\": true, " : "", 0);
-		AUTO(free) char *rest = run_step(e, json, is_dry, ret);
-		AUTO(result) struct db_result *steps = rest != NULL
-			? selection_run(&e->selection, "SELECT * FROM @.erase_steps($1)",
-				  VALUES(value_text(rest)))
-			: NULL;
-		for (size_t i = 0; steps != NULL && i < db_result_rows(steps); i++)
-			free(run_step(e, ctl_text(steps, i, 0), is_dry, ret));
+		AUTO(free) char *json = selection_read(&e->selection, buf_str(&e->members), 0);
+		run_steps(e, json, is_dry, ret);
 		subtract_repeated(ret);
 		has_refused |= ret->left.size != n_left;
 		if (!e->only_history)
@@ -258,14 +408,21 @@ static int erase(struct ctl *ctl)
 	if (selection_is_empty(&e->selection))
 		ctl_fail(ctl, EX_USAGE, "select messages by NAME=VALUE, --key or another option");
 	selection_check(&e->selection);
+	buf_add_str(&e->members, e->only_history ? "\"in_history\": true, " : "");
+	const bool has_causes = find_causes(e);
 	if (e->dry_run || !e->yes) {
+		erase_copies(e, true, &planned);
 		(void)run_pass(e, true, &planned);
+		add_unexamined(e, &planned.left);
 		report(ctl, &planned, true);
 		if (e->dry_run)
 			return EX_OK;
 		if (!ctl_says_yes("This cannot be undone. "))
 			ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
 	}
+	erase_copies(e, false, &done);
+	if (has_causes)
+		erase_follow_ups(e, &done);
 	e->selection.digest = 0;
 	for (int i = 0; i < PASSES; i++) {
 		const uint64_t before = total(&done), matches = e->selection.digest;
@@ -275,11 +432,11 @@ static int erase(struct ctl *ctl)
 			(e->selection.digest == 0 || e->selection.digest == matches))
 			break;
 	}
+	add_unexamined(e, &done.left);
 	const bool is_complete = done.left.size == 0;
 	report(ctl, &done, false);
 	if (ctl->n_operands != 0 && !e->only_history)
 		warn_of_unsearchable(e);
-	warn_of_gap(e);
 	return is_complete ? EX_OK : CTL_NO;
 }
 

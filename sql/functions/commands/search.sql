@@ -16,6 +16,8 @@
 -- sources    [name, source] of history.search in other databases, by which messages in the outbox match, too
 -- with_values, with_text  the ids of the rows in which src/inbox/search.c has found them, for each table.  Without these, as
 --            for a caller in SQL, only stored search values, plain sources and the stored bytes of bodies are compared.
+-- causes     the uids of messages, also of other databases, whose follow-ups belong to the matches
+-- unreplayed  for select_replayable: leaves out the messages of the replays with these requests
 -- outbox_rows  so many rows of each table of the outbox are read; 0 means all, and the default is 5000
 
 -- ---- terms
@@ -152,7 +154,7 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_members CONSTANT text[] :=
     '{values, key, consumer, route, outcome, build, since, until, text, id, before, in_history, erased, outbox_rows, among, sources,
-      with_values, with_text}';
+      with_values, with_text, causes, unreplayed}';
 BEGIN
   IF jsonb_typeof(p_selection) IS DISTINCT FROM 'object' OR p_selection - c_members <> '{}' OR
     p_selection <> jsonb_strip_nulls(p_selection) THEN
@@ -543,6 +545,9 @@ BEGIN
   IF c_is_wide AND s.terms IS NOT NULL AND c_wider <> p_selection THEN
     v_causes := ARRAY(SELECT m FROM @schema@.select_matches(c_wider, c_causes) m);
   END IF;
+  v_causes := v_causes || ARRAY(
+    SELECT jsonb_populate_record(NULL::@schema@.timeline_view, jsonb_build_object('uid', u))
+    FROM jsonb_array_elements(p_selection -> 'causes') u);
 
   v_related := ARRAY(
     WITH RECURSIVE related AS (

@@ -82,7 +82,7 @@ END $$;
 -- it is the selection for another call.  `failed` has a line for each other message that fails, because its correction is erased.
 --
 -- Dry calls may count a row that belongs to several matches again.  So `counted` names the rows, each in a word that begins with
--- the position of its count.
+-- the position of its count.  The word of a result goes on as CONSUMER:KEY:TIME.
 CREATE OR REPLACE FUNCTION @schema@.erase(p_selection jsonb, p_is_dry boolean, p_reason text DEFAULT NULL,
   OUT history bigint, OUT parked bigint, OUT unhandled bigint, OUT results bigint, OUT outbox bigint, OUT refused text,
   OUT next jsonb, OUT unconfirmed bigint, OUT failed text, OUT counted text)
@@ -99,7 +99,7 @@ DECLARE
 BEGIN
   PERFORM FROM @schema@.replay x WHERE NOT p_is_dry ORDER BY x.id FOR NO KEY UPDATE; -- Else feed_replay could copy content now.
   v_rows := ARRAY(SELECT m FROM @schema@.select_messages(p_selection || '{"erased": false, "outbox_rows": 0}', c_step, NULL) m);
-  SELECT p_selection || jsonb_build_object('before', jsonb_build_array(m.at, m.id)) INTO next
+  SELECT p_selection - 'causes' || jsonb_build_object('before', jsonb_build_array(m.at, m.id)) INTO next
   FROM unnest(v_rows) m WHERE m.is_match ORDER BY m.at DESC, m.id DESC OFFSET c_step - 1;
   -- The record of a sent message has no content, but its routing key may have a part of it.
   v_history := ARRAY(SELECT m.id FROM unnest(v_rows) m WHERE m.kind = 'history' AND m.erased_at IS NULL UNION
@@ -151,7 +151,9 @@ BEGIN
     FROM unnest(v_rows) m, unnest(ARRAY[
       m.kind = 'history' AND m.attempts IS NOT NULL AND m.erased_at IS NULL, m.kind = 'parked',
       m.kind = 'parked' AND m.state <> 'discarded', false, m.state = 'outbox' AND outbox > 0]) WITH ORDINALITY c (counts, n)
-    WHERE c.counts UNION ALL SELECT concat(3, t) FROM unnest(v_results) t) w (word) WHERE p_is_dry;
+    WHERE c.counts UNION ALL
+    SELECT format('3%s:%s:%s', s.consumer, encode(s.key, 'hex'), extract(epoch FROM s.at))
+    FROM @schema@.result s WHERE s.ctid = ANY (v_results)) w (word) WHERE p_is_dry;
   IF p_is_dry OR parked + results + outbox = 0 AND v_history = '{}' THEN
     RETURN;
   END IF;
@@ -191,4 +193,27 @@ BEGIN
   WHERE messages > 0;
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.erase, @schema@.erase_unrelated FROM PUBLIC;
+-- Deletes the copies that a new shard has of the results of other databases, unless p_is_dry, and counts them.  A copy has the
+-- key and the time of its original.  p_results has a word DATABASE:CONSUMER:KEY:TIME for each selected result.  Those of this
+-- database, p_database, are left to erase.
+CREATE OR REPLACE FUNCTION @schema@.erase_copied_results(p_results text, p_database text, p_is_dry boolean, p_reason text)
+RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  c_copies CONSTANT tid[] := ARRAY(
+    SELECT x.ctid FROM (
+      SELECT decode(w[3], 'hex') AS key, w[4]::numeric AS at
+      FROM string_to_table(trim(p_results), ' ') t, string_to_array(t, ':') w
+      GROUP BY 1, 2 HAVING bool_and(w[1] <> p_database)) o,
+      @schema@.consumer c,
+      LATERAL (SELECT s.ctid, s.at FROM @schema@.result s WHERE s.consumer = c.id AND s.key = o.key @FENCE@) x
+    WHERE extract(epoch FROM x.at) = o.at);
+BEGIN
+  IF NOT p_is_dry AND c_copies <> '{}' THEN
+    DELETE FROM @schema@.result s WHERE s.ctid = ANY (c_copies);
+    PERFORM @schema@.record_action('erase', 0,
+      p_detail => concat_ws('; ', 'results from other shards: ' || cardinality(c_copies), p_reason));
+  END IF;
+  RETURN cardinality(c_copies);
+END $$;
+
+REVOKE ALL ON FUNCTION @schema@.erase, @schema@.erase_copied_results, @schema@.erase_unrelated FROM PUBLIC;

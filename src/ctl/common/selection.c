@@ -71,6 +71,36 @@ bool selection_next_database(struct selection *s)
 	return false;
 }
 
+char *selection_widen(struct selection *s)
+{
+	char *chosen = s->ctl.database;
+	if (s->ctl.conninfo == nullptr)
+		s->ctl.database = nullptr;
+	return chosen;
+}
+
+void selection_narrow(struct selection *s, char *database)
+{
+	db_conn_close(s->ctl.db);
+	s->ctl.db = nullptr;
+	s->ctl.database = database;
+}
+
+void selection_add_gaps(struct selection *s, struct buf *out)
+{
+	static const char sql[] = "SELECT FROM @.gap_view WHERE resolved_at IS NULL UNION "
+				  "SELECT FROM @.lineage WHERE awaited_since IS NOT NULL";
+	while (selection_next_database(s)) {
+		AUTO(result) struct db_result *res = selection_run(s, sql, 0, nullptr);
+		const char *name = s->ctl.database;
+		if (db_result_rows(res) != 0)
+			buf_addf(out,
+				"messages that the database%s%s may have lost: repeat the command "
+				"after inboxctl recover and inboxctl database resolve\n",
+				name != nullptr ? " " : "", name != nullptr ? name : "");
+	}
+}
+
 void selection_require_one_database(struct selection *s)
 {
 	char *last = NULL;

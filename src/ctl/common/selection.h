@@ -60,6 +60,15 @@ bool selection_lacks_history(struct selection *s);
  * last one it returns false, and may begin again. */
 bool selection_next_database(struct selection *s);
 
+/* Lets selection_next_database pass through all databases of the configuration, although --database
+ * or --consumer has chosen one.  Returns the argument for selection_narrow, which undoes that. */
+char *selection_widen(struct selection *s);
+void selection_narrow(struct selection *s, char *database);
+
+/* Appends a line for each database that has lost commits, or may have, so that a search there is
+ * incomplete. */
+void selection_add_gaps(struct selection *s, struct buf *out);
+
 /* Chooses the only such database, or ends the command. */
 void selection_require_one_database(struct selection *s);
 

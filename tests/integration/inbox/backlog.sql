@@ -278,6 +278,7 @@ INSERT INTO cases (name, statement) VALUES
   ('corrected_by', $$SELECT corrected_by(1000001)$$),
   ('erase_parked', $$SELECT erase_parked(1000001, false)$$),
   ('erase', $$SELECT erase('{"id": -7, "in_history": true}', false)$$),
+  ('erase_copied_results', $$SELECT erase_copied_results('old:1:0137:1.5 ', 'new', false, NULL)$$),
   ('replay_key', $$SELECT replay_key(1, 1)$$),
   ('replay_queue', $$SELECT replay_queue(1)$$),
   ('replay_limit', $$SELECT replay_limit(1, 20)$$),
