@@ -16,9 +16,10 @@ struct replay {
 	struct selection selection;
 	struct config_rate rate;
 	struct buf effects; /* Holds the names of --effects, each after a line feed. */
+	struct buf missing; /* Has a line for each kind of selected message that is not replayed. */
 	const char *reason, *caused;
 	uint64_t again, stop, resume;
-	bool follow_ups, incomplete, runs_stale, yes, dry_run, list;
+	bool follow_ups, incomplete, runs_stale, rest, yes, dry_run, list;
 };
 
 #define EFFECTS_SQL(parameter) "(string_to_array(" parameter ", E'\\n'))[2:]"
@@ -73,6 +74,96 @@ static struct db_result *read_state(struct replay *r, uint64_t id)
 static bool has_state(const struct db_result *res, const char *state)
 {
 	return strcmp(ctl_text(res, 0, STATE), state) == 0;
+}
+
+static bool skips_caused(const struct replay *r)
+{
+	return r->caused != NULL && strcmp(r->caused, "skip") == 0;
+}
+
+/* Returns the selection for the present database, without the messages of the replays that have one
+ * of `requests`, a list of selections as they were typed.  The caller frees it. */
+static char *read_selection(struct replay *r, const char *requests)
+{
+	AUTO(free) char *members =
+		xasprintf("\"in_history\": true, \"unreplayed\": [%s], ", requests);
+	return selection_read(&r->selection, members, 0);
+}
+
+/* Returns whether there are any. */
+static bool show_missing(struct replay *r)
+{
+	AUTO(buf) struct buf lines = r->missing;
+	r->missing = (struct buf){};
+	buf_add_str(&lines, buf_str(&r->selection.unread));
+	if (lines.size != 0)
+		(void)fprintf(stderr, "not replayed:\n%s", buf_str(&lines));
+	return lines.size != 0;
+}
+
+/* ---- older shards ---------------------------------------------------------------------------- */
+
+/* Looks in the present database for the consumer of a row of check_older_shards.  Returns whether
+ * it is there.  The operator may have named its database, or the consumer. */
+static bool check_older_shard(struct replay *r, const struct db_result *shards, size_t row)
+{
+	static const char sql[] =
+		"SELECT count(*) + (SELECT coalesce(sum(v.remaining + v.parked), 0) FROM "
+		"@.replay_view v "
+		"WHERE v.id = (SELECT max(x.id) FROM @.replay x, jsonb_array_elements($1::jsonb -> "
+		"'unreplayed') q WHERE x.request = " REQUEST_SQL(
+			"q") ")) FROM @.select_replayable($1) "
+			     "WHERE at < $2 AND NOT is_erased AND NOT ($3 AND is_caused)";
+	struct selection *s = &r->selection;
+	AUTO(result) struct db_result *found = run(r,
+		"SELECT name FROM @.consumer WHERE extract(epoch FROM registered_at) = $1::numeric",
+		VALUES(value_text(ctl_text(shards, row, 1))));
+	if (db_result_rows(found) == 0)
+		return false;
+	const char *own = s->consumer, *name = ctl_text(found, 0, 0);
+	s->consumer = nullptr;
+	AUTO(free) char *plain = selection_json(s, true);
+	s->consumer = name;
+	AUTO(free) char *named = selection_json(s, true);
+	AUTO(free) char *requests = xasprintf("%s, %s", plain, named);
+	AUTO(free) char *json = read_selection(r, requests);
+	s->consumer = own;
+	AUTO(result) struct db_result *res = selection_run(s, sql,
+		VALUES(value_text(json), value_text(ctl_text(shards, row, 2)),
+			VALUE_INT(skips_caused(r))));
+	if (number(res, 0, 0) != 0)
+		buf_addf(&r->missing,
+			"%s messages that the shard %s has handled before this one was added: "
+			"repeat the command with --consumer %s\n",
+			ctl_text(res, 0, 0), name, name);
+	return true;
+}
+
+/* The earlier messages of a routing key that has moved are in the history of its old shard. */
+static void check_older_shards(struct replay *r)
+{
+	static const char sql[] =
+		"SELECT DISTINCT f.value ->> 'name', f.value ->> 'registered', f.value ->> 'at' "
+		"FROM @.read_selection($1) s, @.consumer c, jsonb_each(c.copied_from) f WHERE s.id "
+		"IS NULL "
+		"AND c.id = coalesce(s.consumer, c.id) AND s.since < (f.value ->> "
+		"'at')::timestamptz "
+		"ORDER BY 1";
+	struct selection *s = &r->selection;
+	AUTO(free) char *json = selection_json(s, false);
+	AUTO(result) struct db_result *shards = run(r, sql, VALUES(value_text(json)));
+	for (size_t row = 0; row < db_result_rows(shards); row++) {
+		bool is_found = false;
+		char *chosen = selection_widen(s);
+		while (selection_next_database(s))
+			is_found |= check_older_shard(r, shards, row);
+		selection_narrow(s, chosen);
+		if (!is_found)
+			buf_addf(&r->missing,
+				"what the shard %s has handled before this one was added: use a "
+				"configuration with all shards, and no --conninfo\n",
+				ctl_text(shards, row, 0));
+	}
 }
 
 /* ---- the plan -------------------------------------------------------------------------------- */
@@ -157,14 +248,14 @@ static void show_plan(const struct replay *r, const struct db_result *plan)
 			ctl_text(plan, 0, PLAN_EARLIER));
 }
 
-static uint64_t start(struct replay *r, const char *request)
+/* `after` is the last replay of the request, or 0. */
+static uint64_t start(struct replay *r, const char *request, const char *json, uint64_t after)
 {
 	struct ctl *ctl = &r->selection.ctl;
-	AUTO(free) char *json = selection_read(&r->selection, "\"in_history\": true, ", 0);
-	selection_warn_of_unread(&r->selection);
-	const bool skips_caused = r->caused != NULL && strcmp(r->caused, "skip") == 0;
 	AUTO(result) struct db_result *plan = selection_run(
-		&r->selection, plan_sql, VALUES(value_text(json), VALUE_INT(skips_caused)));
+		&r->selection, plan_sql, VALUES(value_text(json), VALUE_INT(skips_caused(r))));
+	if (db_result_rows(plan) == 0 || r->dry_run)
+		(void)show_missing(r);
 	if (db_result_rows(plan) == 0)
 		ctl_fail(ctl, CTL_NO,
 			"the history has no such message that is done and not erased or forgotten; "
@@ -181,23 +272,34 @@ static uint64_t start(struct replay *r, const char *request)
 			"$7") ", $8, $9, " SPACING_SQL("$10") ", $11)",
 		VALUES(value_text(ctl_text(plan, 0, PLAN_CONSUMER)), value_text(json),
 			value_text(ctl_text(plan, 0, PLAN_LAST)), value_text(request),
-			VALUE_INT(r->again), VALUE_INT(r->follow_ups),
+			VALUE_INT(after), VALUE_INT(r->follow_ups),
 			value_text(buf_str(&r->effects)), value_text(r->reason),
-			VALUE_INT(skips_caused), VALUE_INT(config_interval_us(r->rate)),
+			VALUE_INT(skips_caused(r)), VALUE_INT(config_interval_us(r->rate)),
 			VALUE_INT(r->runs_stale)));
 	return number(res, 0, 0);
 }
 
-/* Returns the replay that an earlier command with the same selection has begun, or a new one. */
+/* Returns the replay that an earlier command with the same selection has begun, or a new one.
+ *
+ * The selection may name further messages by now.  If it names only those, as an age does later,
+ * this is a new request.  Otherwise the command may be a repetition, and the further messages may
+ * be new deliveries that the fixed handler has handled.  So they run only on request. */
 static uint64_t find_or_start(struct replay *r)
 {
+	static const char count_sql[] =
+		"SELECT (SELECT coalesce(sum(messages), 0) FROM @.plan_replay($1, $2)), "
+		"(SELECT coalesce(sum(messages), 0) FROM @.plan_replay($1::jsonb - 'unreplayed', "
+		"$2))";
 	struct ctl *ctl = &r->selection.ctl;
 	if (selection_is_empty(&r->selection))
 		ctl_fail(ctl, EX_USAGE,
 			"select messages by NAME=VALUE, --consumer or another option%s",
 			r->again != 0 ? ": --again needs the same selection as that replay" : "");
 	selection_check(&r->selection);
-	(void)selection_lacks_history(&r->selection);
+	if (selection_lacks_history(&r->selection))
+		buf_add_str(&r->missing,
+			"messages without a history: leave them out by --consumer or --route\n");
+	check_older_shards(r);
 	AUTO(free) char *request = selection_json(&r->selection, true);
 	AUTO(result) struct db_result *last = run(r,
 		VIEW_SQL
@@ -208,8 +310,22 @@ static uint64_t find_or_start(struct replay *r)
 		ctl_fail(ctl, EX_USAGE,
 			"replay %" PRIu64 " does not have this selection: remove --again",
 			r->again);
+	AUTO(free) char *json = read_selection(r, r->again == id ? "" : request);
 	if (r->again == id)
-		return start(r, request);
+		return start(r, request, json, id);
+	AUTO(result) struct db_result *counts = selection_run(
+		&r->selection, count_sql, VALUES(value_text(json), VALUE_INT(skips_caused(r))));
+	const uint64_t further = number(counts, 0, 0);
+	if (further != 0 && has_state(last, "finished") &&
+		(r->rest || further == number(counts, 0, 1)))
+		return start(r, request, json, id);
+	if (further != 0)
+		buf_addf(&r->missing,
+			"%" PRIu64
+			" selected messages are in no replay of this selection, because they were "
+			"handled after it began, or have entered its time range: to run only "
+			"these, add --rest\n",
+			further);
 	(void)fprintf(stderr,
 		"This selection is replay %" PRIu64 " of %s, with %s messages left to run.\n"
 		"To run all messages that it selects now once more, add --again %" PRIu64 ".\n",
@@ -286,11 +402,12 @@ static int report(struct replay *r, uint64_t id)
 		(void)fprintf(stderr,
 			"%s messages changed nothing, because their work exists already\n",
 			ctl_text(state, 0, DUPLICATES));
+	const bool is_whole = !show_missing(r);
 	const bool is_in_vain = number(state, 0, DONE) == 0 &&
 		number(state, 0, STALE) + number(state, 0, DUPLICATES) != 0;
 	return r->stop != 0 || r->dry_run ||
 			(has_state(state, "finished") && number(state, 0, PARKED) == 0 &&
-				!is_in_vain)
+				!is_in_vain && is_whole)
 		? EX_OK
 		: CTL_NO;
 }
@@ -303,12 +420,17 @@ static int replay(struct ctl *ctl)
 		1)
 		ctl_fail(ctl, EX_USAGE,
 			"--list, --stop and --resume take no selection, --follow-ups or --again");
+	if (r->rest && r->again != 0)
+		ctl_fail(
+			ctl, EX_USAGE, "--again runs all selected messages, so it takes no --rest");
 	selection_require_one_database(&r->selection);
 	if (r->list) {
 		AUTO(result) struct db_result *all = run(r, VIEW_SQL "ORDER BY id", 0, NULL);
 		ctl_write_rows(ctl, view_columns, all, SIZE_MAX);
 		return EX_OK;
 	}
+	if (r->stop == 0)
+		selection_add_gaps(&r->selection, &r->missing);
 	const uint64_t id = r->stop + r->resume != 0 ? r->stop + r->resume : find_or_start(r);
 	if (!r->dry_run)
 		(r->stop != 0 ? stop : watch)(r, id);
@@ -347,6 +469,8 @@ static const struct ctl_option options[] = {
 		.values = caused_values},
 	{0, "again", "ID", "start a new replay, although replay ID had this selection", TO(again),
 		ctl_take_number},
+	{0, "rest", NULL, "run only what earlier replays of this selection lack", TO(rest),
+		.is_late = true},
 	{0, "stale", NULL, "also run messages whose entity has a newer version", TO(runs_stale),
 		.is_late = true},
 	{0, "reason", "TEXT", "the reason, for inboxctl actions", TO(reason)},

@@ -11,13 +11,19 @@ BEGIN
   RETURN QUERY WITH runs AS (
     SELECT * FROM @schema@.select_history(p_selection, NULL) x
     WHERE x.outcome = 'done' AND x.replay IS NULL AND x.is_withdrawn IS NOT TRUE),
+  earlier AS MATERIALIZED (
+    SELECT r.consumer, coalesce(r.period, tstzrange(NULL, r.started_at)) AS period, r.last_id
+    FROM jsonb_array_elements(p_selection -> 'unreplayed') q
+    JOIN @schema@.replay r ON r.request = sha256(convert_to(q::text, 'UTF8'))),
   own AS MATERIALIZED ( -- The names are computed once for each consumer, and not for each run.
     SELECT c.id, ARRAY(SELECT @schema@.term(':from', unnest(@schema@.names_of(c.name)))) AS terms FROM @schema@.consumer c)
   SELECT h.id, h.at, h.consumer, h.rules, h.route, h.has_omitted, h.erased_at IS NOT NULL, h.terms && o.terms AND (
     (h.consumer, coalesce(@schema@.term_value(h.terms, ':of'), ':' || @schema@.term_value(h.terms, ':cause'))) IN (
       SELECT x.consumer, coalesce(to_hex(x.uid), ':' || @schema@.term_value(x.terms, ':key')) FROM runs x
       WHERE x.erased_at IS NULL)) IS TRUE
-  FROM runs h JOIN own o ON o.id = h.consumer;
+  FROM runs h JOIN own o ON o.id = h.consumer
+  WHERE NOT EXISTS (
+    SELECT FROM earlier e WHERE e.consumer = h.consumer AND h.at <@ e.period AND h.id <= coalesce(e.last_id, h.id));
 END $$;
 
 -- Counts what a selection would replay, by consumer and route.  `effect` names a handler that acts outside the database.
@@ -91,13 +97,14 @@ BEGIN
     RETURN v_id;
   END IF;
   PERFORM @schema@.refuse_second_replay(c_consumer, 0);
-  INSERT INTO @schema@.replay (consumer, request, sends, effects, spacing, runs_stale)
-  VALUES (c_consumer, p_request, p_sends, p_effects, coalesce(p_spacing, '1 us'), p_runs_stale) RETURNING id INTO v_id;
+  INSERT INTO @schema@.replay (consumer, request, sends, effects, spacing, runs_stale, period)
+  VALUES (c_consumer, p_request, p_sends, p_effects, coalesce(p_spacing, '1 us'), p_runs_stale, 'empty') RETURNING id INTO v_id;
   INSERT INTO @schema@.replay_item (replay, history) SELECT v_id, h.id FROM @schema@.select_replayable(p_selection) h
   WHERE h.consumer = c_consumer AND NOT h.is_erased AND NOT (p_skips_caused AND h.is_caused) AND h.id <= p_last_id;
   GET DIAGNOSTICS v_messages = ROW_COUNT;
   PERFORM @schema@.refuse_overlap(c_consumer, v_id);
-  UPDATE @schema@.replay r SET messages = v_messages, unparked = v_messages WHERE r.id = v_id;
+  UPDATE @schema@.replay r SET messages = v_messages, unparked = v_messages, last_id = p_last_id,
+    period = tstzrange(s.since, greatest(s.since, s.until)) FROM @schema@.read_selection(p_selection) s WHERE r.id = v_id;
   PERFORM @schema@.record_action('replay', c_consumer, p_detail => concat_ws('; ',
     format('replay %s: %s messages', v_id, v_messages), CASE WHEN p_sends THEN 'with follow-ups' END,
     'with the effects of ' || nullif(array_to_string(p_effects, ', '), ''), p_reason));

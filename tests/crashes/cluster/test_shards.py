@@ -367,3 +367,41 @@ class Shards(unittest.TestCase):
         lists = re.findall(r"^# (?:\w+:)? +((?:[a-z_]+ ?)+)$", (ROOT / "conf/copy-keys.sh").read_text(), re.M)
         self.assertEqual(sorted(re.findall(r"^CREATE (?:UNLOGGED )?TABLE (\w+)", (ROOT / "sql/schema.sql").read_text(),
                                            re.M)), sorted(" ".join(lists).split()))
+
+    def test_erase_and_replay_know_the_other_shards(self):
+        self.begin("commands", [with_handler("outbox: true",
+                                             "history: {keep: 1h, search: {customer: json:/customer}}")])
+        for customer in "ann", "bob", "eve":
+            self.send("set" if customer == "ann" else "note", key=customer, customer=f"{customer}@example.org")
+        self.wait_for_runs("note", 2 * ACCOUNTS)
+        self.follow_until("sh copy-keys.sh '")
+        self.finish_the_page()
+        results = "SELECT FROM messaging.result WHERE position(%s::bytea IN data) > 0"
+
+        with self.subTest("erase"):
+            self.assertEqual(2 * ACCOUNTS, len(self.everywhere(results, "ann@")))
+            for done in "--dry-run", "--yes":
+                self.assertEqual(2 * ACCOUNTS, json.loads(
+                    self.shell(f"inboxctl erase customer=ann@example.org --json {done}").stdout)["results"])
+            self.assertEqual([], self.everywhere(results, "ann@"))
+            self.assertEqual([], self.everywhere("SELECT name FROM messaging.timeout_view"))
+            self.assertEqual(2 * ACCOUNTS, len(self.everywhere(results, "bob@")))
+        with self.subTest("erase in one shard"):
+            for where in "--conninfo dbname=shard_01 --schema messaging", "--database shard-03", "--consumer orders-01":
+                self.assertIn("orders-0", self.shell(f"inboxctl erase customer=bob@example.org --yes {where} 2>&1",
+                                                     status=1).stdout)
+            self.shell("inboxctl erase --consumer orders-02 --text bob@ --since 1h --yes")
+            self.assertEqual([], self.everywhere(results, "bob@"))
+        with self.subTest("erase of follow-ups on other shards"):
+            self.send("forward", customer="kim@example.org", to=ALL[0])
+            self.wait_for_runs("forwarded")
+            self.shell("inboxctl erase customer=kim@example.org --yes")
+            self.assertEqual([], self.everywhere("SELECT FROM messaging.history WHERE position('kim@' IN body) > 0"))
+        with self.subTest("replay"):
+            self.send("note", key="again", customer="eve@example.org")
+            self.wait_for_runs("note", 3 * ACCOUNTS)
+            command = "inboxctl replay customer=eve@example.org --yes --consumer orders-"
+            self.assertIn("orders-01", self.shell(command + "03", status=1).stderr)
+            for shard in SHARDS:
+                self.shell(command + shard)
+            self.assertEqual(5 * ACCOUNTS, len(self.runs("note")))

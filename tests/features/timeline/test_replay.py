@@ -60,6 +60,43 @@ class Replay(Shop):
         self.assertEqual([action["detail"] for action in self.json("actions")],
                          [f"replay {n}: 1 messages; with the effects of exec; rounding" for n in (2, 1)])
 
+    def test_the_same_age_later_selects_other_messages(self):
+        self.start()
+        self.handle("a", [0])
+        self.ctl(*ALL)
+        # Two hours pass.
+        self.site.sql("UPDATE messaging.history SET at = at - interval '2 hours'")
+        self.handle("b", [0])
+        for _ in range(2):
+            self.ctl(*ALL)
+            self.assertEqual(self.done(), ["a:0", "a:0", "b:0", "b:0"])
+
+    def test_a_repeated_command_fails_for_further_messages_and_runs_them_only_on_request(self):
+        self.start()
+        self.handle("a", [0])
+        self.ctl(*ALL)
+        self.handle("b", [0])
+        self.assertIn("1 selected messages are in no replay", self.ctl(*ALL, status=1).stderr)
+        self.assertEqual(self.done(), ["a:0", "a:0", "b:0"])
+        for more in ["--rest"], ["--rest"], []:
+            self.ctl(*ALL, *more)
+        self.assertEqual(self.done(), ["a:0", "a:0", "b:0", "b:0"])
+
+    def test_neither_it_nor_erase_succeeds_during_a_gap(self):
+        self.start()
+        self.handle("ab", [0])
+        self.site.sql("INSERT INTO messaging.gap (id, incarnation, since, until, first_place, is_settled) "
+                      "VALUES (1, 0, now(), now(), 0, true)")
+        commands = [ALL, ("erase", "tenant=a", "--yes")]
+        for command in commands:
+            with self.subTest(command[0]):
+                done = self.ctl(*command, status=1)
+                self.assertIn("inboxctl recover", done.stdout + done.stderr)
+        self.site.sql("UPDATE messaging.gap SET resolved_at = now()")
+        for command in commands:
+            self.ctl(*command)
+        self.assertEqual(self.done(), ["a:0", "b:0"] * 2)
+
     def test_follow_ups_are_sent_only_on_request_and_replies_never(self):
         self.site.declare("replies")
         self.start(**PUBLISHING, reply=True)
@@ -220,7 +257,8 @@ class Replay(Shop):
                                      {"handler": "exec", "options": PROGRAM, "commit": "real"}]):
             with self.subTest(kind):
                 self.restart(**kind)
-                self.ctl(*ALL, "--effects", "exec", *(["--again", str(last)] if last else []))
+                self.ctl(*ALL, "--effects", "exec", *(["--again", str(last)] if last else []),
+                         status=int("history" in kind))  # Without a history, later messages may be missing.
                 self.assert_once(60)
                 self.assert_in_order()
                 self.site.sql("DELETE FROM t")
