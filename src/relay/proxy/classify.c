@@ -90,7 +90,7 @@ static struct shape shape_of_execute(const struct link *l, const struct sql_stat
 	sql_name(s->name, name);
 	const struct prepared *p = prepared_find(l->statements, bytes_str(name));
 	if (p != NULL && (p->shape.control != CONTROL_NONE || p->shape.work != WORK_PLAIN))
-		return (struct shape){.control = CONTROL_UNKNOWN};
+		return (struct shape){.control = CONTROL_UNKNOWN, .works_after_end = true};
 	return (struct shape){.work = WORK_PLAIN,
 		.acts_at_commit = p != NULL && mentions(buf_bytes(&p->body), "pg_notify")};
 }
@@ -107,6 +107,7 @@ static void add_shape(struct shape *all, struct shape next)
 		(next.control == CONTROL_ROLLBACK && !has_ended && all->control != CONTROL_UNKNOWN))
 		all->control = next.control;
 	all->work = all->work != WORK_NONE || next.work != WORK_NONE ? WORK_PLAIN : WORK_NONE;
+	all->works_after_end |= next.works_after_end || (all->has_end && next.work != WORK_NONE);
 	all->has_several = true;
 	all->acts_at_commit |= next.acts_at_commit;
 	all->changes_session |= next.changes_session;
@@ -125,6 +126,8 @@ struct shape classify(const struct link *l, struct bytes text)
 			all = next;
 		else
 			add_shape(&all, next);
+		all.has_end |= next.control == CONTROL_COMMIT || next.control == CONTROL_ROLLBACK ||
+			next.control == CONTROL_UNKNOWN;
 		all.names_read_only |= next.changes_session &&
 			(sql_has(&s, "READ ONLY") || mentions(own, "read_only"));
 	}

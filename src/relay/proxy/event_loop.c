@@ -6,6 +6,7 @@
 #include "base/catalog.h"
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/json.h"
 #include "base/pg_port.h"
 
 #include <poll.h>
@@ -260,10 +261,13 @@ bool proxy_is_pooled(const struct proxy *p)
 static void set_attempt(struct proxy *p, const char *name, const char *cause)
 {
 	struct link *l;
+	struct json member;
 	p->is_finishing = p->is_repeatable = false;
 	p->attempt = name;
 	p->cause = cause;
 	p->has_had_cause |= cause != NULL;
+	p->withholds = cause != NULL && json_find(bytes_str(cause), "/withholds", &member) &&
+		member.kind != JSON_ABSENT;
 	buf_clear(&p->cause_base64);
 	if (cause != NULL)
 		base64_encode(bytes_str(cause), &p->cause_base64);

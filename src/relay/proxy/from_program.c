@@ -14,8 +14,10 @@ static struct shape shape_of_text(struct link *l, struct bytes text)
 	if (probe != NULL && l->side == SIDE_SESSION && !l->is_elsewhere)
 		probe[strlen(PROXY_PROBE) - 1] = '1';
 	for (size_t i = 0; l->has_ambiguous_encoding && i < text.size; i++)
-		if (text.data[i] >= 0x80)
+		if (text.data[i] >= 0x80) {
 			shape.control = CONTROL_UNKNOWN;
+			shape.works_after_end = true;
+		}
 	return shape;
 }
 
@@ -38,6 +40,8 @@ static void predict_state(struct link *l, struct shape s)
 
 static bool before_statement(struct link *l, struct shape s)
 {
+	if (refuse_loss_of_cause(l, s))
+		return false;
 	if (s.control == CONTROL_COMMIT && !mark_in_transaction(l))
 		return false;
 	if (s.control == CONTROL_UNKNOWN || (s.work == WORK_ALONE && l->state == 'I'))

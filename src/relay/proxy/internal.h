@@ -35,6 +35,8 @@ struct shape {
 	} work;
 	bool has_chain, is_copy, has_several;
 	bool is_procedure;    /* The text is CALL or DO. */
+	bool has_end,
+		works_after_end; /* A statement ends a transaction, and work may follow that. */
 	bool acts_at_commit;  /* NOTIFY and cursors WITH HOLD get no transaction id before that. */
 	bool names_read_only; /* The transaction may be unable to write a mark. */
 	bool changes_session; /* The text may change settings or prepared statements. */
@@ -155,6 +157,7 @@ struct proxy {
 	char *schema, *user, *database, *role;
 	char *first_mark_sql, *mark_sql, *publish_sql;
 	bool is_direct, is_pooled, has_had_cause;
+	bool withholds; /* The attempt is a replay without follow-ups. */
 	bool is_session_mode;
 	int epoll_fd;
 	bool is_moving; /* The hook before_input runs, and the program's input waits. */
@@ -235,6 +238,8 @@ void mark_separately(struct link *l);
  * transaction.  cause_for_session returns false if the link must wait. */
 bool cause_for_session(struct link *l);
 void cause_for_transaction(struct link *l, struct shape next);
+/* Ends the link and returns true if the statement could publish what a replay must withhold. */
+bool refuse_loss_of_cause(struct link *l, struct shape next);
 /* Appends the statement that leaves a mark, with a semicolon, if the attempt has marks. */
 void proxy_add_mark(const struct proxy *p, struct buf *sql, int backend);
 /* Commits statements in the proxy's own session.  A failure becomes the report's reason. */

@@ -278,6 +278,23 @@ void cause_for_transaction(struct link *l, struct shape next)
 	}
 }
 
+/* Behind a pooler the cause ends with its transaction.  A setting of the session would reach other
+ * clients after an error, and withhold their messages. */
+bool refuse_loss_of_cause(struct link *l, struct shape next)
+{
+	struct proxy *p = l->proxy;
+	const bool may_commit = next.is_procedure && next.work == WORK_ALONE && l->state == 'I';
+	if (!p->is_pooled || !p->withholds || !(may_commit || next.works_after_end))
+		return false;
+	proxy_fail(p,
+		"withhold follow-ups behind a pooler, because a procedure or query string may go "
+		"on "
+		"after a commit: replay with a direct connection",
+		bytes_str("0A000"), bytes_str(""));
+	link_refuse(l, "0A000", p->report.reason);
+	return true;
+}
+
 /* ---- in the proxy's own session -------------------------------------------------------------- */
 
 static void keep_notice(void *notices, const PGresult *res)

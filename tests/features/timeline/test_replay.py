@@ -97,6 +97,30 @@ class Replay(Shop):
             self.ctl(*command)
         self.assertEqual(self.done(), ["a:0", "b:0"] * 2)
 
+    def test_behind_a_pooler_nothing_is_published_after_a_commit_within_a_statement(self):
+        self.site.sql("CREATE PROCEDURE send() LANGUAGE plpgsql AS "
+                      "$$BEGIN COMMIT; PERFORM messaging.publish('', 'mail', 'x'); END$$")
+        bodies = {"procedure": "CALL send()", "string": "SELECT 1; COMMIT; SELECT messaging.publish('', 'mail', 'x')",
+                  "plain": "BEGIN; SELECT messaging.publish('', 'mail', 'x'); COMMIT"}
+        self.daemon = self.site.start(config=self.site.configure({
+            "database": {"conninfo": self.site.start_pooler()},
+            "consumers": {"c": {"queue": "q", "handler": "exec", "outbox": True, "history": {"keep": "1h"},
+                                "retry": {"immediate": 0, "delays": []},
+                                "options": {"command": ["sh", "-c", 'psql -Xqc "$(cat)"']}}}}))
+        for key, body in bodies.items():
+            self.site.publish("q", body, message_id=key)
+        self.drained()
+        self.ctl(*ALL, "--effects", "exec", status=None)
+        self.until("NOT EXISTS (TABLE messaging.outbox)")
+        self.assertEqual(len(self.site.take("mail")), 3)
+        self.assertEqual(sorted(key for key, state in self.find("--outcome", "failed") if state == "failed"),
+                         ["procedure", "string"])
+        self.assertIn("withhold follow-ups", self.ctl("parked").stdout)
+        self.ctl("parked", "discard", "--all", "--yes")
+        self.ctl(*ALL, "--effects", "exec", "--again", "1", "--follow-ups")
+        self.until("NOT EXISTS (TABLE messaging.outbox)")
+        self.assertEqual(len(self.site.take("mail")), 3)
+
     def test_follow_ups_are_sent_only_on_request_and_replies_never(self):
         self.site.declare("replies")
         self.start(**PUBLISHING, reply=True)
