@@ -94,11 +94,11 @@ SELECT 'key:' || encode(k, 'hex') FROM (
 END
 
 # The answer has the routing keys that the hash exchange gives to the new queue, and the exchanges that lead to the shards.
-# Nothing is published.  RabbitMQ 3.13 has changed its type for messages.
+# Nothing is published.  RabbitMQ 3.13 has changed its type for messages.  In RabbitMQ 4, eval reads no input if it has an option.
 IFS='|' read -r vhost old_queue queue <names
 : >answer
 if [ -s asked ] || $is_check; then
-	rabbitmqctl -q eval >answer <<END
+	rabbitmqctl eval >answer <<END
 Bytes = fun(Hex) -> << <<(binary_to_integer(H, 16))>> || <<H:2/binary>> <= Hex >> end,
 [Old, New] = [rabbit_misc:r(Bytes(<<"$vhost">>), queue, Bytes(Q)) || Q <- [<<"$old_queue">>, <<"$queue">>]],
 Sources = fun(To) ->

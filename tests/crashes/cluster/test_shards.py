@@ -35,7 +35,7 @@ BEGIN
   CASE m ->> 'do'
   WHEN 'retry' THEN
     PERFORM messaging.publish('orders', m ->> 'account', (m || '{"do": "retried"}')::text,
-      jsonb_build_object('message_id', m ->> 'key', 'delay', '1 day'));
+      jsonb_build_object('message_id', concat(m ->> 'key', m ->> 'suffix'), 'delay', '1 day'));
   WHEN 'forward' THEN
     PERFORM messaging.publish('orders', m ->> 'to', jsonb_build_object(
       'id', 0, 'account', m ->> 'to', 'do', 'forwarded', 'about', m ->> 'customer')::text);
@@ -363,8 +363,33 @@ class Shards(unittest.TestCase):
         self.cluster.wait_for(lambda: not self.everywhere("SELECT FROM messaging.parked WHERE state <> 'discarded'"))
         self.assertEqual([home for home in homes if home[0] in ALL[20:]], self.runs("later"))
 
+    def test_debounce_groups_and_retries_at_the_same_version_go_on(self):
+        self.begin("debounce", [with_handler("outbox: true"), (
+            "{entity: json:/account}", "{entity: json:/account, version: json:/id, same_version: skip}")])
+        self.publisher.finish()
+        self.send("retry", ALL[:20], id=10 ** 6, suffix=" again")  # A framework's retry has a new key.
+        self.wait_for_runs("retry", 20)
+        with open(self.cluster.config, "a") as config:
+            config.write("  debounce: {quiet: 1h, max_wait: 2h}\n  group: {by: json:/account}\n")
+        self.daemon.stop()
+        self.daemon = self.cluster.start()
+        self.send("older", ALL[20:], id=10 ** 6)
+        self.send("newer", ALL[20:], id=10 ** 6 + 1)
+        self.cluster.wait_for(lambda: len(self.parked()) == 40)
+        self.cluster.environment["MAINPID"] = str(self.daemon.pid)
+        self.follow_until("delete queue")
+        self.everywhere("UPDATE messaging.outbox_delayed SET due_at = now() RETURNING id")
+        self.cluster.wait_for(lambda: len(self.everywhere("SELECT FROM messaging.parked")) == 60)
+        for shard in SHARDS:
+            self.shell(f"inboxctl parked retry --database shard-{shard} --state queued --yes")
+        self.cluster.wait_for(lambda: not self.everywhere("SELECT FROM messaging.parked"))
+        self.assertEqual([], self.runs("older"))
+        for step, accounts in ("retried", ALL[:20]), ("newer", ALL[20:]):
+            self.assertEqual(sorted(accounts), [account for account, _ in self.runs(step)])
+            self.assertIn("03", [shard for _, shard in self.runs(step)])
+
     def test_the_script_has_a_treatment_for_each_table(self):
-        lists = re.findall(r"^# (?:\w+:)? +((?:[a-z_]+ ?)+)$", (ROOT / "conf/copy-keys.sh").read_text(), re.M)
+        lists = re.findall(r"^# (?:\w+:)? +([a-z_ ]+)$", (ROOT / "conf/copy-keys.sh").read_text(), re.M)
         self.assertEqual(sorted(re.findall(r"^CREATE (?:UNLOGGED )?TABLE (\w+)", (ROOT / "sql/schema.sql").read_text(),
                                            re.M)), sorted(" ".join(lists).split()))
 
