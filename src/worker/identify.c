@@ -5,14 +5,15 @@
 #include "base/fd.h"
 #include "worker/setup.h"
 
-void identify(const struct config_consumer *c, enum key_form form, const struct message *m,
-	struct identity *ret)
+void identify(const struct config_consumer *c, enum key_form form, struct bytes shards,
+	const struct message *m, struct identity *ret)
 {
 	AUTO(free) struct worker *w = xcalloc(1, sizeof *w);
 	struct job job = {.item = {.message = *m}}, *jobs = &job;
 	struct refusal refusal;
 	w->consumer = c;
 	w->jobs = (struct job_context){.consumer = c, .has_first_form = form == KEY_FORM_FIRST};
+	buf_add(&w->jobs.shards, shards.data, shards.size);
 	stages_choose_admission(w);
 	job_read(&w->jobs, &job);
 	admit_read(w, &jobs, 0, &refusal);

@@ -19,8 +19,9 @@ struct identity {
 	struct err why;
 };
 
-void identify(const struct config_consumer *c, enum key_form form, const struct message *m,
-	struct identity *ret);
+/* message/resend.h explains `shards`. */
+void identify(const struct config_consumer *c, enum key_form form, struct bytes shards,
+	const struct message *m, struct identity *ret);
 void identity_done(struct identity *id);
 
 #endif

@@ -204,10 +204,10 @@ BEGIN
 END $$;
 
 -- For an unused schema: returns whether any other table of the database has had rows, whose keys would be missing.  Whoever
--- truncates the schema's tables, which gives them other files, wants to begin without keys.
+-- has truncated or emptied the schema's tables wants to begin without keys.
 CREATE OR REPLACE FUNCTION @schema@.may_lack_keys() RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT pg_relation_filenode('@schema@.lineage') = '@schema@.lineage'::regclass AND EXISTS (
+  SELECT pg_relation_filenode('@schema@.lineage') = '@schema@.lineage'::regclass AND pg_relation_size('@schema@.lineage') = 0 AND EXISTS (
     SELECT FROM pg_class c
     WHERE c.relkind = 'r' AND c.relpersistence <> 't' AND pg_relation_size(c.oid) > 0 AND c.relnamespace NOT IN (
       'pg_catalog'::regnamespace, 'information_schema'::regnamespace, '@schema@'::regnamespace))

@@ -48,6 +48,16 @@ static void check_rules(
 			c->name);
 }
 
+static void read_shards(struct ctl *ctl, struct part *p)
+{
+	AUTO(result) struct db_result *res = ctl_query(ctl,
+		"SELECT pg_catalog.jsonb_path_query(copied_from, '$.*.names[*]') #>> '{}' "
+		"FROM @.consumer WHERE name = $1",
+		VALUES(value_text(p->consumer->identity)), false);
+	for (size_t row = 0; row < db_result_rows(res); row++)
+		buf_addf(&p->shards, "%s%c", ctl_text(res, row, 0), 0);
+}
+
 void range_refuse(struct ctl *ctl, const struct part *p)
 {
 	ctl_fail(ctl, CTL_NO,
@@ -125,6 +135,7 @@ void range_find(struct recover *r, struct part *p)
 	AUTO(result) struct db_result *facts = read_facts(ctl, c);
 	AUTO(result) struct db_result *range = read_range(ctl, c);
 	check_rules(ctl, c, facts);
+	read_shards(ctl, p);
 	p->key_form = (enum key_form)ctl_integer(facts, 0, KEY_FORM);
 	p->has_gap = ctl_integer(facts, 0, GAP) != 0;
 	note_known(r, p, facts);

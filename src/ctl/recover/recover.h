@@ -20,6 +20,7 @@ enum {
 struct part {
 	const struct config_consumer *consumer;
 	enum key_form key_form;
+	struct buf shards;        /* See message/resend.h. */
 	int64_t from_s;           /* Reading begins here, somewhat before since_s. */
 	int64_t since_s, until_s; /* A message without a key counts only between these times. */
 	int64_t known_s;          /* Keys from before this time may be missing on purpose. */

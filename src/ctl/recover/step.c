@@ -33,7 +33,7 @@ static struct candidate candidate_of(const struct part *p, const struct journale
 		(void)err_set(&c.id.why, RC_REJECT, "the database had lost it");
 	} else {
 		const struct message m = c.id.message;
-		identify(p->consumer, p->key_form, &m, &c.id);
+		identify(p->consumer, p->key_form, buf_bytes(&p->shards), &m, &c.id);
 	}
 	return c;
 }
