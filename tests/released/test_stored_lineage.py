@@ -104,7 +104,7 @@ class Lineage(Base):
         self.assertEqual(site.show("database", status=None)[0]["state"], "adopted copy")
         daemon = site.run(["orders"])
         site.send(Message("orders", "new"))
-        daemon.wait_for(lambda: "the queue is that of the original" in daemon.log(), "the refusal")
+        daemon.wait_for(lambda: "virtual host of the original" in daemon.log(), "the refusal")
         self.assertEqual((site.effects(), site.queued("orders")), ([], 1))
 
     @needs("lineage/copy")

@@ -244,7 +244,8 @@ BEGIN
       THEN 'the inbox is new, but the application has rows, so copies of finished messages would run again: restore the keys '
         'that this daemon has stored' END
     WHEN is_outdated THEN 'another database has taken the place of this one'
-    WHEN kinship = 'same' THEN CASE WHEN c_is_first AND p_contact IS NULL AND NOT v_is_at_home
+    WHEN kinship = 'same' THEN CASE
+      WHEN c_is_first AND l.proven IS DISTINCT FROM c_incarnation AND p_contact IS NULL AND NOT v_is_at_home
       THEN 'the database may be a copy, because no daemon has worked at this address or since the start of its server' END
     WHEN kinship = 'physical' AND p_address = ANY (l.addresses) AND @schema@.was_standby() AND
       (cardinality(l.addresses) > 1 OR NOT c_is_local) THEN NULL
