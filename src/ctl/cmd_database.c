@@ -74,7 +74,7 @@ static void advise(const struct db_result *res)
 			"  inboxctl database adopt --copy      the original goes on\n",
 			stderr);
 	if (has_state(res, "adopted copy"))
-		(void)fputs("\nGive the copy a virtual host and endpoints of its own, and run\n"
+		(void)fputs("\nThe copy needs a virtual host and endpoints of its own, and once\n"
 			    "inboxctl consumers accept NAME for each consumer.\n",
 			stderr);
 	if (ctl_text(res, 0, GAP) == NULL)

@@ -25,7 +25,7 @@ enum {
 
 #define ADOPT_NEXT                                                                              \
 	"nothing runs until `inboxctl database adopt` says what it is: --moved if it replaces " \
-	"the original, or --copy"
+	"the original, --restored if it is also older and the daemons' hosts are gone, or --copy"
 
 static void queue(struct db_conn *db, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret)

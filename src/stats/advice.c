@@ -159,6 +159,11 @@ static void advise(struct advice *c)
 			c->slot->name);
 		break;
 	case CONSUMER_HELD_BACK:
+		if (strcmp(c->reason, STATS_HELD_BY_GAP) == 0) {
+			SAY(c->next,
+				"new messages go on; for the held ones, see inboxctl database");
+			break;
+		}
 		if (stats_get(c->slot, STATS_group_waiting) != 0) {
 			SAY(c->next,
 				"it goes on by itself, and no message loses an attempt; if this "

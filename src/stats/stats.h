@@ -231,6 +231,12 @@ enum consumer_state {
 	CONSUMER_NOT_RUNNING,
 };
 
+/* This reason for CONSUMER_HELD_BACK has nothing to do with the handler. */
+#define STATS_HELD_BY_GAP                                                         \
+	"the database may have lost a correction or outcome of parked messages: " \
+	"if this lasts a minute, run inboxctl recover, or without a journal "     \
+	"inboxctl database resolve"
+
 /* The gauge `stalled`: why a publisher publishes nothing at all. */
 enum publisher_state {
 	PUBLISHER_WELL,

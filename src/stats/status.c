@@ -249,7 +249,7 @@ static void describe_gap(const struct stats_slot *slot, struct buf *out)
 		stats_get(slot, STATS_gap_is_partial) != 0 ? "at least " : "",
 		stats_get(slot, STATS_gap_messages));
 	if (stats_get(slot, STATS_gap_timeouts) != 0)
-		buf_addf(out, "; %" PRIu64 " timeouts are held",
+		buf_addf(out, "; %" PRIu64 " timeouts were held",
 			stats_get(slot, STATS_gap_timeouts));
 }
 

@@ -363,7 +363,9 @@ BEGIN
     SELECT v_parked.id, i, substr(m.body, i * c_piece + 1, c_piece) FROM generate_series(0, (length(m.body) - 1) / c_piece) i
     WHERE m.reason = 'too_large' AND m.key IS NULL;
     PERFORM @schema@.doubt_parked(v_parked.id)
-    WHERE m.verdict = 'unresolved' OR m.verdict = 'run' AND (g.is_settled AND g.has_all_calls) IS NOT TRUE;
+    WHERE m.verdict = 'unresolved' OR m.verdict = 'run' AND (m.due_us >= 0 AND (g.is_settled AND g.has_all_calls) IS NOT TRUE OR
+      m.due_us < 0 AND (g.has_early_run AND NOT g.has_all_calls OR (
+        SELECT i.effect = 'unknown' FROM @schema@.in_progress i WHERE i.consumer = c_consumer AND i.key = m.key)));
     PERFORM @schema@.doubt_outcomes(ARRAY[v_parked.id])
     WHERE m.verdict = 'run' AND m.due_us > 0 AND (g.is_settled AND g.has_all_keys) IS NOT TRUE;
     PERFORM @schema@.wait_behind(p) FROM @schema@.parked p

@@ -385,13 +385,13 @@ BEGIN
     SET paused_at = clock_timestamp(), paused_by = 'inboxd', pause_reason = 'the database had lost an operator''s pause'
     WHERE r.action = 'pause' AND r.next IS NULL AND c.id = r.consumer AND c.paused_at IS NULL;
     PERFORM @schema@.hold_replay(r.consumer, g.id) FROM @schema@.gap g WHERE r.action = 'stop' AND g.resolved_at IS NULL;
+    PERFORM @schema@.doubt_key(r.consumer, r.key, @schema@.outside_of(r.consumer, NULL), now(), now(), true)
+    WHERE r.action = 'mark' OR r.action = 'retry' AND @schema@.may_lack_calls(); -- A retry lets a message run before its time.
     v_has_erase := v_has_erase OR r.action = 'erase';
     CONTINUE WHEN r.key IS NULL OR NOT @schema@.is_preventive(r.action);
     PERFORM @schema@.stop_parked(array_agg(p.id), 'failed', 'unknown',
       format('the database has lost an operator''s %s of it: repeat that', r.action)) FROM @schema@.parked p
     WHERE p.consumer = r.consumer AND p.key = r.key AND p.state @UNINDEXED@ = 'waiting';
-    PERFORM @schema@.doubt_key(r.consumer, r.key, @schema@.outside_of(r.consumer, NULL), now(), now(), true)
-      WHERE r.action = 'mark';
   END LOOP;
   PERFORM @schema@.hold_outgoing('infinity') WHERE v_has_erase;
 END $$;

@@ -238,7 +238,7 @@ BEGIN
   must_be_whole := kinship = 'logical';
   is_outdated := (kinship IN ('same', 'logical') AND l.since < p_since) IS TRUE;
   v_is_at_home := CASE WHEN l.addresses IS NOT NULL THEN p_address = ANY (l.addresses) AND
-    (NOT c_is_local OR p_host IN (SELECT d.host FROM @schema@.daemon d) IS NOT FALSE) END;
+    (NOT c_is_local OR (SELECT bool_or(d.host = p_host) FROM @schema@.daemon d) IS NOT FALSE) END;
   refused := CASE
     WHEN kinship = 'unused' THEN CASE WHEN p_since IS NULL AND p_has_other_keys AND @schema@.may_lack_keys()
       THEN 'the inbox is new, but the application has rows, so copies of finished messages would run again: restore the keys '

@@ -60,10 +60,7 @@ struct limit limit_of_gap(const struct pause *p, const struct limit_facts *f)
 			"the database may have lost messages that come first in the order: see "
 			"inboxctl database, and run inboxctl recover"};
 	} else if ((p->flags & (SUMMARY_GAP_HOLDS_PARKED | SUMMARY_GAP_HOLDS_SOME)) != 0) {
-		l.reason = (struct limit_reason){CONSUMER_HELD_BACK,
-			"the database may have lost a correction or outcome of parked messages: "
-			"if this lasts a minute, run inboxctl recover, or without a journal "
-			"inboxctl database resolve"};
+		l.reason = (struct limit_reason){CONSUMER_HELD_BACK, STATS_HELD_BY_GAP};
 	}
 	l.holds_retries = (p->flags & (SUMMARY_GAP_HOLDS_ALL | SUMMARY_GAP_HOLDS_PARKED)) != 0;
 	if (f->workers.ready == 0) /* The outage must not be hidden. */

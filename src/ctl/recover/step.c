@@ -111,6 +111,16 @@ static void add_values(struct arrays *a, size_t n_arrays)
 		a->values[a->n_values++] = array_value(&a->each[i]);
 }
 
+/* Returns the element of p_dues. */
+static int64_t due_us_of(const struct part *p, const struct candidate *c)
+{
+	if (c->outcome < JOURNAL_WAS_PARKED)
+		return 0;
+	return (int64_t)(c->id.not_before_ms / 1000) <= MIN(p->until_s, time(NULL))
+		? (int64_t)MAX(c->at_us, c->id.not_before_ms * 1000)
+		: -1;
+}
+
 void step_judge(struct ctl *ctl, struct step *s, const struct part *p)
 {
 	AUTO(arrays) struct arrays a = {
@@ -132,6 +142,9 @@ void step_judge(struct ctl *ctl, struct step *s, const struct part *p)
 		for (enum verdict v = 0; v < VERDICT_NONE; v++)
 			if (strcmp(ctl_text(res, row, 1), verdict_names[v]) == 0)
 				c->verdict = v;
+		/* A call whose time has not come is doubted only if it may have been made early. */
+		if (c->verdict == VERDICT_UNRESOLVED && due_us_of(p, c) < 0)
+			c->verdict = VERDICT_RUN;
 		if ((int64_t)(c->at_us / US) < p->known_s)
 			range_refuse(ctl, p);
 	}
@@ -179,16 +192,6 @@ static struct bytes entity_to_hold(
 	return consumer->order.version.text == NULL || may_have_run || is_debounced
 		? buf_bytes(&c->id.entity)
 		: bytes_of(NULL, 0);
-}
-
-/* Returns the element of p_dues. */
-static int64_t due_us_of(const struct part *p, const struct candidate *c)
-{
-	if (c->outcome < JOURNAL_WAS_PARKED)
-		return 0;
-	return (int64_t)(c->id.not_before_ms / 1000) <= MIN(p->until_s, time(NULL))
-		? (int64_t)MAX(c->at_us, c->id.not_before_ms * 1000)
-		: -1;
 }
 
 /* Only an id that is a text can be that of a message in the outbox. */

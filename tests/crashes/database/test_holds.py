@@ -87,9 +87,30 @@ class Holds(unittest.TestCase):
         self.assertEqual(([2], [b"new"]), (shop.effects("history"), [body for *_, body in shop.take("sales")]))
         self.assertTrue(shop.count("messaging.outbox WHERE routing_key = 'ticks' AND next_at = 'infinity'"))
         shop.daemon.wait_for(lambda: shop.says("inboxctl database resolve"), "the reason")
+        self.assertIn("see inboxctl database", shop.status()["consumers"][0]["next"])
         self.assertIn("held messages go on", shop.ctl("database", "resolve", status=1).stderr)
         shop.ctl("database", "resolve", "--yes")
         shop.daemon.wait_for(lambda: shop.effects("history") == [2, 1] and shop.queued("sales") == 2, "the old work")
+
+    def test_a_call_that_is_not_due_is_doubted_only_after_a_lost_retry(self):
+        shop = self.begin(Shop(self, ["payments"], journal="1d"))
+        for number in range(4):
+            if number == 2:
+                shop.server.cut_replication()
+            send(shop.channel, number, "", "payments", at=int(time.time()) + 3600)
+            shop.settle(shop.daemon, "payments")
+        shop.sql("SELECT messaging.parked_retry(id) FROM messaging.parked_view WHERE key IN ('1', '3')")
+        shop.daemon.wait_for(lambda: len(shop.calls["payments"]) == 2, "the early calls")
+        shop.channel.basic_qos(prefetch_count=100)
+        for _, _, page in shop.channel.consume("payments.journal", arguments={"x-stream-offset": "first"},
+                                               inactivity_timeout=60):
+            if b"retry\0" in page:
+                break
+        self.lose_host(shop)
+        self.await_gap(shop)
+        shop.ctl("recover", "--yes")
+        self.assertEqual([("0", "delayed"), ("1", "unresolved"), ("2", "delayed"), ("3", "unresolved")],
+                         shop.sql("SELECT key, state FROM messaging.parked_view ORDER BY 1"))
 
     def test_a_lost_erase_holds_what_it_may_have_deleted(self):
         shop = self.with_consumer("""SELECT messaging.publish('', 'sales', 'secret', '{"delay": "1 hour"}')""",
