@@ -777,11 +777,13 @@ CREATE TABLE recovery_step (
   is_sent     boolean NOT NULL DEFAULT false,
   -- that has happened, so it is on its way
   is_awaited  boolean NOT NULL DEFAULT false,
+  -- it had failed or was discarded, so what its cause sends is dropped
+  is_stopped  boolean NOT NULL DEFAULT false,
   message_id  text,
   exchange    bytea,
   routing_key bytea,
   begun_at    timestamptz,
-  -- those of the parked message at begun_at
+  -- those of the parked message at begun_at; -1: it had not run in the gap
   attempts    integer,
   PRIMARY KEY (consumer, key)
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);

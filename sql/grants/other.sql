@@ -50,7 +50,7 @@ BEGIN
       '@schema@.note_sweep, @schema@.forget_witnesses, @schema@.note_misdated, @schema@.misdated_within, @schema@.mend_times, '
       '@schema@.ran_in_gap, @schema@.describe_database, @schema@.is_originals_vhost, '
       '@schema@.enter_database, @schema@.sign_off, @schema@.note_journal, @schema@.held_by_gap, @schema@.enter_broker, '
-      '@schema@.watch_gaps, @schema@.last_action, @schema@.doubt_redelivered, @schema@.was_done_in_gap, '
+      '@schema@.watch_gaps, @schema@.last_action, @schema@.doubt_repeated, @schema@.was_done_in_gap, '
       '@schema@.note_power_failure, @schema@.awaits_reports, @schema@.recent_actions, @schema@.former_name TO %s', v_role);
   END IF;
   IF has_any_column_privilege(v_role, '@schema@.action'::regclass, 'INSERT') THEN -- record_action needs it.

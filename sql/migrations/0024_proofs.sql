@@ -59,6 +59,7 @@ CREATE TABLE @schema@.recovery_step (
   is_serial   boolean NOT NULL,
   is_sent     boolean NOT NULL DEFAULT false,
   is_awaited  boolean NOT NULL DEFAULT false,
+  is_stopped  boolean NOT NULL DEFAULT false,
   message_id  text,
   exchange    bytea,
   routing_key bytea,
@@ -73,7 +74,8 @@ COMMENT ON COLUMN @schema@.recovery_step.at IS 'when it had run; place orders eq
 COMMENT ON COLUMN @schema@.recovery_step.is_serial IS 'its consumer keeps the order of messages that are due together';
 COMMENT ON COLUMN @schema@.recovery_step.is_sent IS 'it is not parked, because its cause sends it again';
 COMMENT ON COLUMN @schema@.recovery_step.is_awaited IS 'that has happened, so it is on its way';
-COMMENT ON COLUMN @schema@.recovery_step.attempts IS 'those of the parked message at begun_at';
+COMMENT ON COLUMN @schema@.recovery_step.is_stopped IS 'it had failed or was discarded, so what its cause sends is dropped';
+COMMENT ON COLUMN @schema@.recovery_step.attempts IS 'those of the parked message at begun_at; -1: it had not run in the gap';
 
 -- These functions get other parameters.
 SET LOCAL client_min_messages = warning;

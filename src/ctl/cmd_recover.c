@@ -65,7 +65,10 @@ static void show_plan(const struct recover *r, uint64_t *sums)
 /* Commands reach a journal through a daemon, which takes a moment. */
 static void warn_of_unknown_commands(const struct recover *r, bool has_loss)
 {
-	if (r->has_read_commands || (has_loss && !r->parts[0].has_gap))
+	bool has_gap = false;
+	for (const struct part *p = r->parts; p < r->parts + r->n_parts; p++)
+		has_gap |= p->has_gap;
+	if (r->has_read_commands || (has_loss && !has_gap))
 		(void)fputs(
 			"A daemon has not reported, so inboxctl actions may lack lost commands of "
 			"its last seconds.  Repeat a discard, edit or mark of that time now, "

@@ -46,7 +46,7 @@ static void add_cause(struct buf *out, const struct config_consumer *c,
 			.present_key = item->present_key,
 			.entity = buf_bytes(&entity),
 			.routing_key = m->message->exchange.size != 0 ? m->message->routing_key
-								      : (struct bytes){},
+								      : bytes_of(NULL, 0),
 			.history_s = item->route != NULL ? item->route->history.keep_s : 0,
 			.uid = item->uid,
 			.terms = buf_bytes(&terms),

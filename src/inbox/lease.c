@@ -97,14 +97,24 @@ static void read_answer(const struct db_result *res, size_t row, struct lease *l
 /* A gap may have lost the lease of an earlier delivery. */
 static void queue_doubts(struct inbox *x, struct lease **leases, size_t n)
 {
-	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
-	for (size_t i = 0; i < n; i++)
-		if (leases[i]->is_redelivered)
-			array_add_bytea(&keys, buf_bytes(&leases[i]->key));
+	AUTO(array) struct array keys = {.type = ARRAY_BYTEA},
+				 are_redelivered = {.type = ARRAY_INT8};
+	AUTO(array) struct array senders = {.type = ARRAY_BYTEA}, causes = {.type = ARRAY_BYTEA};
+	for (size_t i = 0; i < n; i++) {
+		const struct lease *l = leases[i];
+		if (!l->is_redelivered && l->cause[0].size == 0)
+			continue;
+		array_add_bytea(&keys, buf_bytes(&l->key));
+		array_add_int8(&are_redelivered, l->is_redelivered);
+		array_add_bytea(&senders, bytes_or_empty(l->cause[0]));
+		array_add_bytea(&causes, bytes_or_empty(l->cause[1]));
+	}
 	if (keys.n != 0)
-		inbox_queue(x, "SELECT @.doubt_redelivered($1, $2, $3)",
+		inbox_queue(x, "SELECT @.doubt_repeated($1, $2, $3, $4, $5, $6)",
 			VALUES(VALUE_INT(x->id), array_value(&keys),
-				value_text(leases[0]->review != NULL ? "program" : "call")),
+				value_text(leases[0]->review != NULL ? "program" : "call"),
+				array_value(&are_redelivered), array_value(&senders),
+				array_value(&causes)),
 			NULL);
 }
 

@@ -189,6 +189,7 @@ struct lease {
 	struct review *review; /* Gets what earlier programs have left.  It is NULL for a call. */
 	bool asks;             /* A program has `interrupted: ask`. */
 	bool is_redelivered;
+	struct bytes cause[2]; /* Borrows consumer and key of a follow-up's cause after a gap. */
 	bool has_bypassed;     /* Its own connection may have committed, without a mark. */
 
 	/* inbox_take_leases sets the members below, and loads earlier results into `effect`. */

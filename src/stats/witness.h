@@ -66,9 +66,9 @@ struct bytes note_keys(const struct note *note);
 
 /* A daemon has worked in this lineage. */
 struct acquaintance {
-	_Atomic int64_t id, since; /* These are the columns of the table lineage. */
+	_Atomic int64_t id, since;  /* These are the columns of the table lineage. */
 	_Atomic int64_t contact_us; /* It is 0 if the file was copied since. */
-	_Atomic int64_t noted; /* Holds the tick of the last note. */
+	_Atomic int64_t noted;      /* Holds the tick of the last note. */
 	_Atomic int64_t early; /* Holds the last tick at which a message ran before its time. */
 };
 

@@ -232,8 +232,8 @@ $$;
 CREATE OR REPLACE FUNCTION @schema@.count_stopped_by_gaps() RETURNS bigint
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
   SELECT count(*) FROM (
-    SELECT p.consumer, p.key FROM @schema@.gap g JOIN @schema@.parked p ON p.parked_at BETWEEN g.since AND g.found_at
-    WHERE g.resolved_at IS NULL AND p.state IN ('failed', 'mismatch', 'unresolved')
+    SELECT p.consumer, p.key FROM @schema@.gap g JOIN @schema@.parked p ON p.parked_at >= g.since
+    WHERE g.resolved_at IS NULL AND (p.state = 'unresolved' OR p.state IN ('failed', 'mismatch') AND p.parked_at <= g.found_at)
     UNION
     SELECT c.id, k.key FROM @schema@.gap g JOIN @schema@.gap_key k ON k.gap = g.id JOIN @schema@.consumer c ON c.name = k.consumer
     WHERE g.resolved_at IS NULL AND coalesce((
@@ -243,26 +243,45 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_J
       (@LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = c.id AND i.key = k.key AND i.effect = 'unknown'))) s
 $$;
 
--- Gives a message of a journal its turn.  One that was parked has run at the time of its note.  Without complete notes it may have
--- run when it was due, at s.at.  If they say that it has not run, it comes last.
+-- Gives a message of a journal its turn, at the time of its note.  Without complete notes, it may have run at s.at.  If they say
+-- that a parked message has not run, it comes last, and nothing waits for it.
 CREATE OR REPLACE FUNCTION @schema@.add_step(s @schema@.recovery_step, g @schema@.gap, p_has_waited boolean) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  v_ran_at timestamptz;
 BEGIN
-  PERFORM @schema@.note_run(s.consumer, s.key, s.at) WHERE NOT (p_has_waited AND g.is_settled AND g.has_all_keys);
-  IF p_has_waited THEN
-    s.at := coalesce((
-      SELECT greatest(k.ran_at, s.at) FROM @schema@.consumer c JOIN @schema@.gap_key k ON k.consumer = c.name
-      WHERE c.id = s.consumer AND k.gap = g.id AND k.key = s.key AND k.ran_at IS NOT NULL), greatest(g.found_at, s.at));
+  IF NOT s.is_stopped THEN
+    PERFORM @schema@.note_run(s.consumer, s.key, s.at) WHERE NOT (p_has_waited AND g.is_settled AND g.has_all_keys);
+    SELECT k.ran_at INTO v_ran_at FROM @schema@.consumer c JOIN @schema@.gap_key k ON k.consumer = c.name
+    WHERE c.id = s.consumer AND k.gap = g.id AND k.key = s.key;
+    s.at := coalesce(v_ran_at, greatest(g.found_at, s.at));
   END IF;
+  s.attempts := CASE WHEN v_ran_at IS NULL THEN -1 END;
   s.is_awaited := false;
   INSERT INTO @schema@.recovery_step AS x SELECT s.*
-  ON CONFLICT (consumer, key) DO UPDATE SET at = greatest(x.at, s.at) WHERE x.begun_at IS NULL;
+  ON CONFLICT (consumer, key) DO UPDATE SET at = greatest(x.at, s.at), is_stopped = s.is_stopped, is_sent = s.is_sent
+  WHERE x.begun_at IS NULL;
 END $$;
+
+-- Returns `follows`, unless a follow-up that had arrived at p_at was stopped in the gap.  Then it returns `failed` or `refused`, as
+-- find_lacking does.
+CREATE OR REPLACE FUNCTION @schema@.verdict_of_follow_up(p_consumer integer, p_key bytea, p_at timestamptz, p_has_failed boolean)
+RETURNS text LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+  SELECT CASE
+    WHEN (@LOOKUP@ FROM @schema@.action a WHERE a.key = p_key AND a.consumer = p_consumer AND a.action = 'lost' AND a.at > p_at AND
+      @schema@.is_preventive(split_part(a.detail, ' ', 1)) LIMIT 1) THEN 'failed'
+    WHEN p_key IS NOT NULL AND bool_or(k.is_done) IS NOT TRUE AND (p_has_failed OR max(k.failed_at) = max(k.last_at)) THEN 'refused'
+    ELSE 'follows' END
+  FROM @schema@.gap g, @schema@.consumer c, LATERAL (
+    SELECT * FROM @schema@.gap_key x WHERE x.gap = g.id AND x.consumer = c.name AND x.key = p_key @FENCE@) k
+  WHERE g.resolved_at IS NULL AND c.id = p_consumer
+$$;
 
 -- Parks messages with the verdicts of find_lacking, in their order, and ahead of those that were parked after the gap.
 -- They have no rules, so a daemon reads them before they run.  p_reasons says why no daemon could run a message, or is
 -- empty.  An erased message only takes its key, as erase_parked does.  The verdict `follows` says that its cause will send it
--- again.  So it only ceases to be missed, and with an entity a failed row keeps its place for that.
+-- again.  So it only ceases to be missed, and with an entity a failed row keeps its place for that.  `follows failed` is
+-- the same for a delivery that had failed.
 --
 -- p_dues is 0 for a message that was done at once, or else the time at which it was due.  It is -1 if that is after the gap.
 --
@@ -294,7 +313,14 @@ BEGIN
       t (key, fingerprint, route, properties, size, at_us, verdict, reason, detail, entity, exchange, routing_key, body, due_us,
         message_id)
   LOOP
-    IF m.verdict IN ('run', 'follows', 'unresolved') AND m.key IS NOT NULL AND m.due_us >= 0 THEN
+    s.is_stopped := false;
+    IF m.verdict IN ('follows', 'follows failed') THEN
+      m.verdict := @schema@.verdict_of_follow_up(c_consumer, m.key, m.at, m.verdict <> 'follows');
+      s.is_stopped := m.verdict <> 'follows';
+      PERFORM @schema@.doubt_key(c_consumer, m.key, @schema@.outside_of(c_consumer, m.route), m.at, m.at, true)
+      WHERE m.verdict = 'follows' AND m.due_us >= 0 AND (g.is_settled AND g.has_all_calls) IS NOT TRUE;
+    END IF;
+    IF s.is_stopped OR m.verdict IN ('run', 'follows', 'unresolved') AND m.key IS NOT NULL AND m.due_us >= 0 THEN
       s.consumer := c_consumer;
       s.key := m.key;
       s.at := greatest(m.at, 'epoch'::timestamptz + m.due_us * interval '1 us');

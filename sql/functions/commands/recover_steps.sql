@@ -5,23 +5,30 @@
 -- sends it again.  `inboxctl recover` calls advance_recovery until no step is left.  If it is killed, the next one goes on.
 
 -- Gives the message of the step s its turn.  A held timeout or delayed message that was this very message is sent now, and
--- can no longer be cancelled.
+-- can no longer be cancelled.  A copy would start a stopped message again, so it is dropped, unless another consumer needs it.
 CREATE OR REPLACE FUNCTION @schema@.begin_step(s @schema@.recovery_step) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   v_rows record;
 BEGIN
+  DELETE FROM @schema@.outbox_delayed d
+  WHERE s.is_stopped AND d.properties ->> 'message_id' = s.message_id AND d.held_due_at IS NOT NULL AND
+    (convert_to(d.exchange, 'UTF8'), convert_to(d.routing_key, 'UTF8')) = (s.exchange, s.routing_key) AND
+    (@LOOKUP@ FROM @schema@.recovery_step x WHERE x.message_id = s.message_id AND x.is_sent LIMIT 1) IS NULL;
   UPDATE @schema@.outbox_delayed d SET name = NULL, due_at = clock_timestamp(), held_due_at = NULL, awaits_recovery = false
   WHERE d.properties ->> 'message_id' = s.message_id AND d.held_due_at IS NOT NULL AND
     (convert_to(d.exchange, 'UTF8'), convert_to(d.routing_key, 'UTF8')) = (s.exchange, s.routing_key);
   IF FOUND THEN
     UPDATE @schema@.recovery_step x SET is_awaited = x.is_sent
     WHERE (x.message_id, x.exchange, x.routing_key) = (s.message_id, s.exchange, s.routing_key);
+    PERFORM @schema@.record_action('doubt', x.consumer, x.key,
+      p_detail => 'this follow-up had failed or was discarded in the gap, but another consumer needs its copy')
+    FROM @schema@.recovery_step x WHERE x.message_id = s.message_id AND x.is_stopped;
   END IF;
   SELECT array_agg(p.id ORDER BY p.id) AS ids, coalesce(max(p.attempts), 0) AS attempts INTO v_rows
   FROM @schema@.parked p WHERE p.consumer = s.consumer AND p.key = s.key;
   PERFORM @schema@.release_parked(v_rows.ids);
-  UPDATE @schema@.recovery_step x SET begun_at = clock_timestamp(), attempts = v_rows.attempts
+  UPDATE @schema@.recovery_step x SET begun_at = clock_timestamp(), attempts = coalesce(x.attempts, v_rows.attempts)
   WHERE x.consumer = s.consumer AND x.key = s.key;
 END $$;
 
@@ -40,7 +47,7 @@ $$;
 -- Ends the begun steps if all of them are over, and begins the next ones.  These have one consumer.  If it runs messages side by
 -- side, they must also have run at about the same time.  Returns how many steps have ended, and the consumer that has its turn.
 -- That is NULL when no step is left.
-CREATE OR REPLACE FUNCTION @schema@.advance_recovery(OUT ended integer, OUT consumer text, OUT is_paused boolean)
+CREATE OR REPLACE FUNCTION @schema@.advance_recovery(OUT ended integer, OUT consumer text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
 DECLARE
   c_most     CONSTANT integer := 1000;
@@ -82,7 +89,16 @@ BEGIN
       PERFORM @schema@.begin_step(s);
     END LOOP;
   END IF;
-  SELECT c.name, c.paused_at IS NOT NULL INTO consumer, is_paused FROM @schema@.consumer c WHERE c.id = v_first.consumer;
+  consumer := (SELECT c.name FROM @schema@.consumer c WHERE c.id = v_first.consumer);
+END $$;
+
+-- Sends the held messages whose ids are the keys of lost messages.  They had reached a consumer without a journal.
+CREATE OR REPLACE FUNCTION @schema@.send_lost_again() RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+BEGIN
+  UPDATE @schema@.outbox_delayed d SET name = NULL, due_at = clock_timestamp(), held_due_at = NULL, awaits_recovery = false
+  WHERE d.held_due_at IS NOT NULL AND d.properties ->> 'message_id' IN (
+    SELECT v.key FROM @schema@.lost_view v JOIN @schema@.consumer c ON c.name = v.consumer WHERE c.journal_s IS NULL);
 END $$;
 
 -- Returns the follow-ups that had run in an unresolved gap, and that their causes have not sent again.
@@ -94,8 +110,8 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_J
     (@LOOKUP@ FROM @schema@.parked p WHERE p.consumer = c.id AND p.key = k.key LIMIT 1) IS NULL
 $$;
 
--- Records that all lost messages have had their turns, and lets go what has waited for that.  After a lost `erase`, only an
--- operator can tell what may be sent.
+-- Records that all lost messages have had their turns, and lets go what has waited for that.  Only an operator can tell what may
+-- be sent after a lost `erase`, and whether a timeout is obsolete while the work of a recovered message is still missing.
 CREATE OR REPLACE FUNCTION @schema@.finish_recovery() RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 DECLARE
@@ -108,9 +124,20 @@ BEGIN
   SELECT 'inboxd', 'doubt', m.consumer, m.key, 'this follow-up had run in the gap, but its cause has not sent it again' FROM (
     SELECT * FROM @schema@.missing_follow_ups() EXCEPT
     SELECT a.consumer, a.key FROM @schema@.action a WHERE a.action = 'doubt' AND a.at >= c_found_at) m;
+  WITH undone AS (
+    SELECT p.consumer, p.key, p.state FROM @schema@.gap g JOIN @schema@.gap_key k ON k.gap = g.id
+    JOIN @schema@.consumer c ON c.name = k.consumer JOIN @schema@.parked p ON p.consumer = c.id AND p.key = k.key
+    WHERE g.resolved_at IS NULL AND k.ran_at IS NOT NULL AND p.state IN ('waiting', 'failed', 'unresolved')),
+  named AS (
+    INSERT INTO @schema@.action (person, action, consumer, key, detail)
+    SELECT 'inboxd', 'doubt', u.consumer, u.key, 'it had run in the gap, but now waits for another attempt, out of its order' FROM (
+      SELECT x.consumer, x.key FROM undone x WHERE x.state = 'waiting' EXCEPT
+      SELECT a.consumer, a.key FROM @schema@.action a WHERE a.action = 'doubt' AND a.at >= c_found_at) u)
+  UPDATE @schema@.outbox_delayed d SET awaits_recovery = false WHERE d.awaits_recovery AND d.name IS NOT NULL AND EXISTS (TABLE undone);
   PERFORM @schema@.release_outgoing(false);
   PERFORM @schema@.hold_outgoing('infinity') WHERE EXISTS (
     SELECT FROM @schema@.action a WHERE a.action = 'lost' AND a.at >= c_found_at AND a.detail LIKE 'erase %');
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.advance_recovery, @schema@.missing_follow_ups, @schema@.finish_recovery FROM PUBLIC;
+REVOKE ALL ON FUNCTION @schema@.advance_recovery, @schema@.send_lost_again, @schema@.missing_follow_ups, @schema@.finish_recovery
+  FROM PUBLIC;

@@ -125,14 +125,22 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     WHERE NOT g.has_all_calls AND (g.resolved_at IS NULL OR NOT g.is_presumed AND g.found_at > now() - interval '15 minutes'))
 $$;
 
--- A worker calls this before it leases the keys of redelivered messages.  They may have had their call or program in such a gap,
--- unless the database has seen them before it, or has seen an attempt since.
-CREATE OR REPLACE FUNCTION @schema@.doubt_redelivered(p_consumer integer, p_keys bytea[], p_outside text) RETURNS void
+-- A worker calls this before it leases the keys of redeliveries, and of follow-ups with the consumers and keys of their causes.  A
+-- redelivery may have had its call or program in such a gap, and so may a follow-up whose cause has run there.  That does not hold
+-- if the database has seen the message before the gap, or has seen an attempt since.
+CREATE OR REPLACE FUNCTION @schema@.doubt_repeated(p_consumer integer, p_keys bytea[], p_outside text, p_are_redelivered bigint[],
+  p_senders bytea[], p_causes bytea[]) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   IF @schema@.may_lack_calls() THEN
-    PERFORM @schema@.doubt_key(p_consumer, t.key, p_outside, now(), now(), false) FROM unnest(p_keys) t (key), @schema@.lineage l
-    WHERE pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, t.key)) AND (
+    PERFORM @schema@.doubt_key(p_consumer, t.key, p_outside, now(), now(), false)
+    FROM unnest(p_keys, p_are_redelivered, p_senders, p_causes) t (key, is_redelivered, sender, cause), @schema@.lineage l
+    WHERE (t.is_redelivered = 1 OR (
+      @LOOKUP@ FROM @schema@.gap g, @schema@.consumer c, LATERAL (
+        SELECT x.ran_at FROM @schema@.gap_key x
+        WHERE x.gap = g.id AND x.consumer = c.name AND x.key = @schema@.key_in_form(convert_from(t.cause, 'UTF8'), c.key_form) @FENCE@) k
+      WHERE NOT g.has_all_calls AND convert_to(c.name, 'UTF8') = t.sender AND k.ran_at IS NOT NULL LIMIT 1)) AND
+      pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, t.key)) AND (
       @LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = p_consumer AND i.key = t.key AND i.until > l.entered_at) IS NULL AND (
       @LOOKUP@ FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key AND (p.id @UNINDEXED_NUMBER@ <= l.last_parked OR
         p.was_unknown OR p.last_outcome <> 'none' OR p.not_before > l.entered_at) LIMIT 1) IS NULL;
@@ -222,4 +230,4 @@ BEGIN
   PERFORM @schema@.release_outgoing(true);
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.doubt_redelivered, @schema@.was_done_in_gap, @schema@.held_by_gap, @schema@.count_held FROM PUBLIC;
+REVOKE ALL ON FUNCTION @schema@.doubt_repeated, @schema@.was_done_in_gap, @schema@.held_by_gap, @schema@.count_held FROM PUBLIC;

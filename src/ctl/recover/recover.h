@@ -80,7 +80,7 @@ bool step_read(
 void step_judge(struct ctl *ctl, struct step *s, const struct part *p);
 /* Marks the follow-ups among these whose causes are lost, or may be. */
 void step_find_causes(struct ctl *ctl, struct step *s, const struct part *p);
-/* Returns whether a consumer keeps what order it needs among messages that are due together. */
+/* Returns whether a consumer runs messages that are due together in their order. */
 bool step_is_serial(const struct config_consumer *c);
 /* Parks candidates by their verdicts.  Returns how many of the first ones are dealt with. */
 size_t step_park(

@@ -82,7 +82,7 @@ static bool end_recovery(struct recover *r, const struct part *p)
 /* Lets the daemons run the held messages, each in its turn. */
 static void take_turns(struct ctl *ctl)
 {
-	enum { ENDED, CONSUMER, IS_PAUSED };
+	enum { ENDED, CONSUMER };
 	AUTO(result) struct db_result *all =
 		ctl_query(ctl, "SELECT pg_catalog.count(*) FROM @.recovery_step", 0, NULL, false);
 	struct progress progress = progress_begin("recover", (uint64_t)ctl_integer(all, 0, 0));
@@ -96,11 +96,12 @@ static void take_turns(struct ctl *ctl)
 			consumer == NULL);
 		if (consumer == NULL)
 			return;
-		const bool is_paused = ctl_text(res, 0, IS_PAUSED)[0] == 't';
-		if (is_paused && !has_told)
-			(void)fprintf(stderr, "\nwaiting for inboxctl resume %s\n", consumer);
-		has_told = is_paused;
 		ended_ms = ctl_integer(res, 0, ENDED) != 0 ? clock_ms() : ended_ms;
+		const bool is_slow = clock_ms() > ended_ms + 2 * QUIET_MS;
+		if (is_slow && !has_told)
+			(void)fprintf(stderr,
+				"\nwaiting for consumer \"%s\": see inboxctl status\n", consumer);
+		has_told = is_slow;
 		(void)poll(NULL, 0, (int)MIN(2 + (clock_ms() - ended_ms) / 8, WAIT_MS));
 	}
 }
@@ -137,6 +138,24 @@ static struct db_result *await_state(struct ctl *ctl, bool has_follow_ups)
 		if (fewest == 0 || clock_ms() >= until_ms)
 			return res;
 		db_result_free(res);
+	}
+}
+
+/* Ends the command if it has left out a consumer whose journal may have lost messages. */
+static void expect_others(struct recover *r)
+{
+	static const char sql[] =
+		"SELECT FROM @.lost_view WHERE consumer = $1 UNION SELECT WHERE $1 = ANY "
+		"(pg_catalog.string_to_array(@.unrecovered_consumers(), ', '))";
+	for (const struct part *p = r->parts; p < r->parts + r->n_parts; p++) {
+		if (p->is_chosen)
+			continue;
+		AUTO(result) struct db_result *res =
+			ctl_query(&r->ctl, sql, VALUES(value_text(p->consumer->identity)), false);
+		if (db_result_rows(res) != 0)
+			ctl_fail(&r->ctl, CTL_NO,
+				"the gap is not recovered yet: go on with inboxctl recover %s",
+				p->consumer->name);
 	}
 }
 
@@ -214,6 +233,8 @@ int recover_run_plan(struct recover *r, struct step *s, const uint64_t *sums)
 	for (const struct part *p = r->parts; p < end; p++)
 		is_whole &= !p->is_chosen || end_recovery(r, p);
 	take_turns(&r->ctl);
+	expect_others(r);
+	db_result_free(ctl_commit(&r->ctl, "SELECT @.send_lost_again()", 0, NULL));
 	expect_all(&r->ctl, is_whole, sums);
 	return conclude(&r->ctl, sums);
 }

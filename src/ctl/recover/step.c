@@ -194,6 +194,13 @@ static struct bytes entity_to_hold(
 		: bytes_of(NULL, 0);
 }
 
+static const char *verdict_to_park(const struct candidate *c)
+{
+	return c->verdict == VERDICT_FOLLOWS && c->outcome == JOURNAL_WAS_FAILED
+		? "follows failed"
+		: verdict_names[c->verdict];
+}
+
 /* Only an id that is a text can be that of a message in the outbox. */
 static struct bytes message_id_of(const struct candidate *c)
 {
@@ -205,7 +212,7 @@ static struct bytes message_id_of(const struct candidate *c)
 
 bool step_is_serial(const struct config_consumer *c)
 {
-	return config_side_by_side(c) == 1 || config_is_ordered(c);
+	return config_side_by_side(c) == 1 && !config_is_ordered(c) && !config_has_groups(c);
 }
 
 size_t step_park(
@@ -218,7 +225,7 @@ size_t step_park(
 	for (size_t i = 0; i < n; i++) {
 		const struct identity *id = &list[i]->id;
 		const bool is_refused = id->refusal != PARK_NO_REASON;
-		const struct bytes values[] = {bytes_str(verdict_names[list[i]->verdict]),
+		const struct bytes values[] = {bytes_str(verdict_to_park(list[i])),
 			bytes_str(is_refused ? park_reason_name(id->refusal) : ""),
 			bytes_str(is_refused ? id->why.text : ""),
 			entity_to_hold(consumer, list[i]), id->message.exchange,

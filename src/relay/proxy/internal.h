@@ -35,8 +35,8 @@ struct shape {
 	} work;
 	bool has_chain, is_copy, has_several;
 	bool is_procedure;    /* The text is CALL or DO. */
-	bool has_end,
-		works_after_end; /* A statement ends a transaction, and work may follow that. */
+	bool has_end;         /* A statement ends a transaction. */
+	bool works_after_end; /* Work may follow that. */
 	bool acts_at_commit;  /* NOTIFY and cursors WITH HOLD get no transaction id before that. */
 	bool names_read_only; /* The transaction may be unable to write a mark. */
 	bool changes_session; /* The text may change settings or prepared statements. */

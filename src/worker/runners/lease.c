@@ -8,6 +8,7 @@
 #include "worker/runners/runners.h"
 
 #include "base/fd.h"
+#include "message/terms.h"
 #include "worker/state/parking.h"
 #include "worker/state/waits.h"
 
@@ -47,7 +48,6 @@ void lease_prepare(struct job *job, const struct lease *pattern, bool leases_ent
 	struct lease *l = job->lease;
 	*l = *pattern;
 	l->parked = job->row.id;
-	l->is_redelivered = job->item.message.redelivered;
 	l->asks = job->route->interrupted == INTERRUPTED_ASK;
 	l->fingerprint = buf_bytes(&job->fingerprint);
 	l->labels = buf_bytes(&job->labels);
@@ -68,8 +68,14 @@ enum rc lease_open(
 	AUTO(free) struct lease **leases = xcalloc(n, sizeof(struct lease *));
 	size_t n_keys = 0;
 	JOBS_EACH (job, jobs, n)
-		if (needs_row(job))
-			leases[n_keys++] = job->lease;
+		if (needs_row(job)) {
+			struct lease *l = leases[n_keys++] = job->lease;
+			l->is_redelivered = job->item.message.redelivered;
+			if (!lineage_has_had_gap(&w->session.lineage) ||
+				!terms_find_cause(
+					job->item.message.properties, &l->cause[0], &l->cause[1]))
+				l->cause[0] = l->cause[1] = bytes_str("");
+		}
 	if (n_keys == 0)
 		return RC_OK;
 	return inbox_take_leases(w->session.inbox, leases, n_keys, lease_duration_ms(pattern), err);

@@ -112,6 +112,82 @@ class Holds(unittest.TestCase):
         self.assertEqual([("0", "delayed"), ("1", "unresolved"), ("2", "delayed"), ("3", "unresolved")],
                          shop.sql("SELECT key, state FROM messaging.parked_view ORDER BY 1"))
 
+    def with_follow_ups(self, kind, **options):
+        """Each order sends a message to the consumer of this kind."""
+        shop = Shop(self, [kind])
+        shop.consumers[kind] |= {"topology": {}, "journal": "1d"} | options
+        shop.consumers["orders"] = booking(
+            "orders", f"SELECT messaging.publish('', '{kind}', json_build_object('id', $1::integer, "
+            "'at', extract(epoch FROM now())::bigint + 3600)::text)", queue="orders", topology={}, journal="1d")
+        self.begin(shop).server.cut_replication()
+        self.order(shop, 1)
+        shop.daemon.wait_for(lambda: not shop.count("messaging.outbox WHERE routing_key <> 'ticks'"), "the follow-up")
+        shop.settle(shop.daemon, "orders", kind)
+        return shop
+
+    def test_a_follow_up_repeats_no_call_of_an_unknown_gap(self):
+        for journal in "1d", "off":
+            shop = self.with_follow_ups("http", journal=journal)
+            self.lose_host(shop)
+            self.await_gap(shop)
+            self.assertNotIn("all lost", shop.ctl("recover", "--yes", status=int(journal == "off")).stderr)
+            shop.daemon.wait_for(lambda: shop.count("messaging.parked_view WHERE state = 'unresolved'"), "its end")
+            self.assertEqual([1], shop.calls["http"])
+            shop.daemon.kill()
+
+    def test_a_follow_up_that_was_discarded_stays_stopped(self):
+        shop = self.with_follow_ups("payments")
+        shop.ctl("parked", "discard", "--state", "delayed", "--yes")
+        witness = shop.directory / "inboxd.run/witness.default"
+        shop.daemon.wait_for(lambda: b"discard\0" in witness.read_bytes(), "the note")
+        shop.fail_over()
+        self.await_gap(shop)
+        shop.ctl("recover", "--yes")
+        shop.ctl("database", "resolve", "--yes")
+        self.order(shop, 2)
+        shop.daemon.wait_for(lambda: shop.count("messaging.parked") == 2, "a later follow-up")
+        self.assertEqual([("failed",), ("delayed",)], shop.sql("SELECT state FROM messaging.parked_view ORDER BY id"))
+
+    def test_a_recovered_message_that_fails_keeps_the_timeouts_held(self):
+        shop = Shop(self, ["c"], journal="1d", topology={})
+        shop.consumers = {"orders": booking("orders", SET.format("1 hour"), queue="orders"), "receipts": booking(
+            "receipts", "SELECT messaging.cancel_timeout('remind ' || $1::integer)", queue="receipts",
+            retry={"immediate": 0, "delays": ["1h"], "sqlstates": {"23514": "retry"}})}
+        self.begin(shop).server.cut_replication()
+        self.order(shop, 1)
+        send(shop.channel, 1, "", "receipts")
+        shop.settle(shop.daemon, "orders", "receipts")
+        shop.fail_over()
+        self.await_gap(shop)
+        shop.sql("ALTER TABLE effects ADD CHECK (work <> 'receipts')")
+        self.assertIn("go on with inboxctl recover receipts", shop.ctl("recover", "orders", "--yes", status=1).stderr)
+        self.assertIn("timeouts are held", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual([("remind 1", True)], self.timeouts(shop))
+
+    def test_a_timeout_that_had_reached_a_consumer_without_a_journal_is_sent_again(self):
+        shop = Shop(self, ["c"])
+        shop.consumers = {"orders": booking("orders", SET.format("0").replace("reminders", "c"), queue="orders",
+                                            topology={}, journal="1d"), "c": shop.consumers["c"]}
+        self.begin(shop).server.cut_replication()
+        self.order(shop, 1)
+        shop.daemon.wait_for(lambda: shop.count("effect"), "the timeout")
+        shop.settle(shop.daemon, "orders", "c")
+        shop.fail_over()
+        self.await_gap(shop)
+        self.assertIn("all lost messages are back", shop.ctl("recover", "--yes").stderr)
+        self.assertEqual(1, shop.count("effect"))
+
+    def test_thousands_of_messages_keep_their_order(self):
+        shop = self.with_consumer("SELECT", journal="1d", workers=1)
+        shop.server.cut_replication()
+        for number in range(5000):
+            send(shop.channel, number, "", "orders")
+        shop.settle(shop.daemon, "orders")
+        shop.fail_over()
+        self.await_gap(shop)
+        shop.ctl("recover", "--yes")
+        self.assertTrue(shop.effects("orders") == list(range(5000)))
+
     def test_a_lost_erase_holds_what_it_may_have_deleted(self):
         shop = self.with_consumer("""SELECT messaging.publish('', 'sales', 'secret', '{"delay": "1 hour"}')""",
                                   journal="1d", history={"keep": "1d"})

@@ -341,10 +341,11 @@ INSERT INTO cases (name, statement) VALUES
   ('note_standby', $$SELECT note_standby(7, 'on')$$),
   ('recovery_facts', $$SELECT recovery_facts('c')$$),
   ('add_step', $$SELECT add_step(pg_temp.step(), g, true) FROM gap g$$),
+  ('verdict_of_follow_up', $$SELECT verdict_of_follow_up(1, 'new', now(), false)$$),
   ('begin_step', $$SELECT begin_step(pg_temp.step())$$),
   ('awaited_by_step', $$SELECT awaited_by_step(pg_temp.step())$$),
-  ('advance_recovery', $$INSERT INTO recovery_step SELECT s.* FROM pg_temp.step() s; SELECT advance_recovery(), advance_recovery()$$),
-  ('doubt_redelivered', $$SELECT doubt_redelivered(1, '{new, waits}', 'call')$$),
+  ('advance_recovery', $$INSERT INTO recovery_step SELECT s.* FROM pg_temp.step() s; SELECT advance_recovery()$$),
+  ('doubt_repeated', $$SELECT doubt_repeated(1, '{new, waits}', 'call', '{1, 0}', '{"", c}', '{"", 7}')$$),
   ('enter_broker', $$SELECT enter_broker('c', 'c', '', 'a:1', '/'), enter_broker(NULL, 'b', '', 'a:1', '/')$$),
   ('expect_report', $$SELECT expect_report(8, now())$$),
   ('first_run_at', $$SELECT first_run_at('{"headers": {"inboxd-consumer": "c", "inboxd-key": "7"}}')$$),
@@ -536,6 +537,7 @@ INSERT INTO cases (name, statement, grows) VALUES
   ('release_outgoing', $$SELECT release_outgoing(true)$$, 'it releases the whole outbox, once for a gap'),
   ('close_gaps', $$SELECT close_gaps()$$, 'it releases all that a gap holds'),
   ('recover_actions', $$SELECT recover_actions('{c}', ARRAY['\x6100'::bytea], '{0}', pg_temp.moments(1))$$, 'it calls report_actions'),
+  ('send_lost_again', $$SELECT send_lost_again()$$, 'it reads the keys of the gaps, once for a recovery'),
   ('missing_follow_ups', $$SELECT missing_follow_ups()$$, 'it reads the keys of the gaps'),
   ('finish_recovery', $$SELECT finish_recovery()$$, 'it releases all that has waited for a recovery'),
   ('work_view', $$SELECT * FROM work_view$$, 'it counts the due messages'),
@@ -557,7 +559,7 @@ CREATE FUNCTION pg_temp.batch() RETURNS due_batch LANGUAGE sql RETURN (
 
 -- Returns a step of a recovery.
 CREATE FUNCTION pg_temp.step() RETURNS recovery_step LANGUAGE sql
-RETURN (1, 'waits', now(), 1, true, true, true, 'id', '', '', NULL, 0)::recovery_step;
+RETURN (1, 'waits', now(), 1, true, true, true, false, 'id', '', '', NULL, 0)::recovery_step;
 
 -- Returns the times of so many notes.
 CREATE FUNCTION pg_temp.moments(n integer) RETURNS bigint[] LANGUAGE sql
