@@ -133,7 +133,8 @@ BEGIN
     SELECT 'inboxd', 'doubt', u.consumer, u.key, 'it had run in the gap, but now waits for another attempt, out of its order' FROM (
       SELECT x.consumer, x.key FROM undone x WHERE x.state = 'waiting' EXCEPT
       SELECT a.consumer, a.key FROM @schema@.action a WHERE a.action = 'doubt' AND a.at >= c_found_at) u)
-  UPDATE @schema@.outbox_delayed d SET awaits_recovery = false WHERE d.awaits_recovery AND d.name IS NOT NULL AND EXISTS (TABLE undone);
+  UPDATE @schema@.outbox_delayed d SET awaits_recovery = false
+  WHERE d.awaits_recovery AND d.name IS NOT NULL AND EXISTS (TABLE undone);
   PERFORM @schema@.release_outgoing(false);
   PERFORM @schema@.hold_outgoing('infinity') WHERE EXISTS (
     SELECT FROM @schema@.action a WHERE a.action = 'lost' AND a.at >= c_found_at AND a.detail LIKE 'erase %');

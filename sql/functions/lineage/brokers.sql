@@ -61,10 +61,13 @@ BEGIN
     RETURN;
   END IF;
   SELECT * INTO l FROM @schema@.lineage;
+  -- A new entry runs the parked messages of its consumer.  So until the database is proven, it is compared with the other entries.
   SELECT u.* INTO v_old FROM (
-    SELECT e.cluster, e.places, e.vhost FROM @schema@.entry_view e JOIN @schema@.consumer c ON c.id = e.consumer
-    WHERE c.name = p_name AND e.entry = p_entry AND e.places IS NOT NULL UNION ALL
-    SELECT b.cluster, b.places, b.vhost FROM @schema@.outbox_broker b WHERE p_name IS NULL AND b.broker = p_entry) u;
+    SELECT e.cluster, e.places, e.vhost, e.entry = p_entry AS is_own
+    FROM @schema@.entry_view e JOIN @schema@.consumer c ON c.id = e.consumer
+    WHERE c.name = p_name AND e.places IS NOT NULL AND (e.entry = p_entry OR l.proven IS DISTINCT FROM c_incarnation) UNION ALL
+    SELECT b.cluster, b.places, b.vhost, true FROM @schema@.outbox_broker b WHERE p_name IS NULL AND b.broker = p_entry) u
+  ORDER BY u.is_own DESC, u.vhost <> p_vhost, @schema@.is_other_broker(u.cluster, u.places, c_cluster, c_places) LIMIT 1;
   -- This is NULL without a record, and while the broker is not known.
   v_is_replaced := v_old.vhost <> p_vhost OR @schema@.is_other_broker(v_old.cluster, v_old.places, c_cluster, c_places);
   IF v_is_replaced AND (l.adopted = c_incarnation OR
@@ -73,6 +76,7 @@ BEGIN
     refused := format('the database has used vhost %L of the broker %s, and would now use vhost %L of %s; nothing runs until '
       '`inboxctl database adopt` says what it is: --moved if it is the original, or --copy',
       v_old.vhost, coalesce(v_old.cluster, v_old.places[1]), p_vhost, coalesce(c_cluster, c_places[1], 'its broker'));
+    is_final := v_old.is_own;
     RETURN;
   ELSIF v_is_replaced IS NULL AND v_old.places IS NOT NULL AND l.proven IS DISTINCT FROM c_incarnation THEN
     refused := 'waiting for the broker, to see whether this database is a copy';

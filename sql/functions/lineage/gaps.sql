@@ -5,146 +5,6 @@
 -- that the commit has written: a key in the inbox, or else a row of `witness`.  Neither the position in the WAL nor the id
 -- of the transaction would do, because a server that has gone back uses both again.
 
--- Returns a number that changes whenever commits may have been lost: with each start of a server, and with each restore.
-CREATE OR REPLACE FUNCTION @schema@.incarnation() RETURNS bigint
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT hashtextextended(
-    concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), d.oid, pg_relation_filenode('@schema@.lineage')), 0)
-  FROM pg_database d WHERE d.datname = current_database()
-$$;
-
--- Leaves a proof of the caller's transaction, which daemons see and note.  It is for changes that no daemon makes, and whose
--- loss lets something happen: a cancelled timeout is sent, or a discarded message runs.
-CREATE OR REPLACE FUNCTION @schema@.leave_trace() RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  IF current_setting('inboxd.traced', true) IS DISTINCT FROM 'on' THEN
-    INSERT INTO @schema@.witness (daemon, tick)
-    SELECT 0, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint * 1024 + pg_backend_pid() % 1024
-    WHERE EXISTS (SELECT FROM @schema@.daemon) ON CONFLICT (daemon, tick) DO NOTHING;
-    PERFORM set_config('inboxd.traced', 'on', true);
-  END IF;
-END $$;
-
-CREATE OR REPLACE FUNCTION @schema@.have_all_reported() RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  RETURN NOT EXISTS (SELECT FROM @schema@.daemon d WHERE d.left_at IS NULL AND d.incarnation <> (SELECT @schema@.incarnation()));
-END $$;
-
-CREATE OR REPLACE FUNCTION @schema@.awaits_reports() RETURNS boolean
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  RETURN EXISTS (SELECT FROM @schema@.lineage l WHERE l.awaited_since IS NOT NULL);
-END $$;
-
--- Returns the last time before this incarnation up to which the database is known to have all commits, or NULL.
-CREATE OR REPLACE FUNCTION @schema@.whole_until() RETURNS timestamptz
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  RETURN (
-    SELECT max(CASE d.incarnation WHEN (SELECT @schema@.incarnation()) THEN d.former_seen_at ELSE d.seen_at END)
-    FROM @schema@.daemon d);
-END $$;
-
--- Returns the gap that daemons report to now, or NULL.
-CREATE OR REPLACE FUNCTION @schema@.current_gap() RETURNS integer
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  RETURN (SELECT max(g.id) FROM @schema@.gap g WHERE g.incarnation = (SELECT @schema@.incarnation()) AND g.resolved_at IS NULL);
-END $$;
-
--- Returns the id that the next gap will have.
-CREATE OR REPLACE FUNCTION @schema@.next_gap() RETURNS integer
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  RETURN (SELECT coalesce(max(g.id), 0) + 1 FROM @schema@.gap g);
-END $$;
-
--- ---- what may have happened
-
--- Returns what a route does outside the database, by the newest rules that know it (src/inbox/history.c), or NULL.
---
--- call        it calls an endpoint, and cannot ask whether an earlier call had an effect
--- reconciled  it can ask, or may repeat the call
--- program     it runs a program with real commits
-CREATE OR REPLACE FUNCTION @schema@.outside_of(p_consumer integer, p_route text) RETURNS text
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT t.outside FROM @schema@.rules r, jsonb_each(r.traits) e, LATERAL (
-    SELECT nullif(coalesce(e.value ->> 'outside', CASE WHEN e.value ? 'effect' THEN 'call' END), 'none') AS outside) t
-  WHERE r.consumer = p_consumer ORDER BY e.key = coalesce(p_route, '') DESC, r.since DESC, t.outside LIMIT 1
-$$;
-
--- Stores that a call or a program may have had its effect for a key, as if its worker had vanished.  So a later attempt
--- asks the endpoint, or the message becomes unresolved.  A call may be running until p_until.  Unless p_is_certain, the
--- option `interrupted` decides about a program.  An attempt that has begun after p_until is left alone.
-CREATE OR REPLACE FUNCTION @schema@.doubt_key(
-  p_consumer integer, p_key bytea, p_outside text, p_at timestamptz, p_until timestamptz, p_is_certain boolean) RETURNS void
-LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-DECLARE
-  c_began_at CONSTANT timestamptz := CASE p_outside WHEN 'program' THEN p_at END;
-BEGIN
-  INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, committed_at, is_undecided)
-  SELECT p_consumer, p_key, '', 0, CASE WHEN c_began_at IS NULL THEN p_until ELSE now() END, 'unknown', c_began_at, c_began_at,
-    NOT p_is_certain
-  WHERE NOT EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = p_key)
-  ON CONFLICT (consumer, key) DO UPDATE
-  SET effect = 'unknown', backend = NULL, token = CASE WHEN c_began_at IS NULL THEN 0 ELSE x.token END,
-      until = CASE WHEN c_began_at IS NULL THEN greatest(x.until, excluded.until) ELSE excluded.until END,
-      began_at = excluded.began_at, committed_at = coalesce(x.committed_at, c_began_at), is_undecided = excluded.is_undecided
-  WHERE x.effect <> 'done' AND (x.backend IS NOT NULL AND x.began_at > p_until) IS NOT TRUE;
-  IF FOUND AND p_is_certain THEN
-    PERFORM @schema@.stop_parked(array_agg(p.id), 'unresolved', 'unknown',
-      'it may have run while the database has lost its commits: see inboxctl database') FROM @schema@.parked p
-    WHERE p.consumer = p_consumer AND p.key = p_key AND p.state @UNINDEXED@ IN ('waiting', 'failed') AND
-      @schema@.outside_of(p.consumer, p.route) IN ('call', 'program');
-  END IF;
-END $$;
-
--- Does the same for a parked message that may have run.  One without a protected key fails instead, which also keeps it from
--- running until an operator says so.
-CREATE OR REPLACE FUNCTION @schema@.doubt_parked(p_id bigint) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-DECLARE
-  r record;
-BEGIN
-  SELECT p.consumer, p.key, p.rules, @schema@.outside_of(p.consumer, p.route) AS outside INTO r
-  FROM @schema@.parked p WHERE p.id = p_id;
-  IF r.key IS NOT NULL AND (r.rules = 0 OR @schema@.is_by_inbox(r.rules)) THEN
-    PERFORM @schema@.doubt_key(r.consumer, r.key, r.outside, now(), now(), true);
-  ELSIF r.outside IN ('call', 'program') THEN
-    PERFORM @schema@.stop_parked(ARRAY[p.id], 'failed', 'unknown',
-      'it may have run while the database has lost its commits: see inboxctl database') FROM @schema@.parked p
-    WHERE p.id = p_id AND p.state @UNINDEXED@ = 'waiting';
-  END IF;
-END $$;
-
--- Returns a consumer of a queue that was registered before p_consumer, and so has the keys of its earlier messages.  A stream
--- may have several consumers.
-CREATE OR REPLACE FUNCTION @schema@.former_name(p_vhost text, p_queue text, p_consumer integer) RETURNS text
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT min(c.name) FROM @schema@.consumer c
-  WHERE (c.vhost, c.queue) = (p_vhost, p_queue) AND c.queue <> '' AND (c.id < p_consumer) IS NOT FALSE AND
-    NOT EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = c.id)
-$$;
-
--- If a gap has lost the row of a consumer, its keys could not be marked then.  This calls doubt_key for them at its registration.
-CREATE OR REPLACE FUNCTION @schema@.restore_doubts(p_consumer integer) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  PERFORM @schema@.doubt_key(c.id, k.key, k.outside, k.at, k.at, true)
-  FROM @schema@.consumer c JOIN @schema@.gap_key k ON k.consumer = c.name WHERE c.id = p_consumer AND k.outside IS NOT NULL;
-END $$;
-
--- Returns whether a call or a program has run for a key in a gap.
-CREATE OR REPLACE FUNCTION @schema@.ran_in_gap(p_name text, p_key bytea) RETURNS boolean
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-  SELECT EXISTS (
-    SELECT FROM @schema@.gap_key k
-    WHERE k.gap = ANY (ARRAY(SELECT g.id FROM @schema@.gap g)) AND k.consumer = p_name AND k.key = p_key AND
-      k.outside IS NOT NULL)
-$$;
-
 -- Discards the debounced messages that were superseded in a gap, and commits their keys.  They have not run, although a newer
 -- message of their entity and route has.  Only complete notes can tell that.
 CREATE OR REPLACE FUNCTION @schema@.supersede_by_lost_runs(p_name text) RETURNS void
@@ -396,6 +256,19 @@ BEGIN
   PERFORM @schema@.hold_outgoing('infinity') WHERE v_has_erase;
 END $$;
 
+-- Another daemon has seen p_daemon at work at p_at.  If the database has lost its arrival, it must report all the same.
+CREATE OR REPLACE FUNCTION @schema@.expect_report(p_daemon bigint, p_at timestamptz) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  INSERT INTO @schema@.daemon AS d (id, host, incarnation, tick, pruned, seen_at)
+  VALUES (p_daemon, '', 0, 1, 0, coalesce(@schema@.whole_until(), p_at))
+  ON CONFLICT (id) DO UPDATE SET left_at = NULL, asked_at = NULL
+  WHERE d.left_at < p_at - interval '1 second' AND d.incarnation <> @schema@.incarnation(); -- A sign-off takes time to commit.
+  IF FOUND THEN
+    PERFORM @schema@.begin_roll_call();
+  END IF;
+END $$;
+
 -- Checks the notes that prove no loss by themselves, after all others.  The attempt of a program with real commits is opened
 -- without waiting for the disk, and the owner may delete actions.  The kinds are:
 --
@@ -511,7 +384,8 @@ BEGIN
     EXCEPT
     SELECT a.parked FROM @schema@.action a WHERE a.action = 'doubt' AND a.at >= g.found_at))
   WHERE NOT g.has_all_keys;
-  PERFORM @schema@.doubt_key(r.consumer, @schema@.replay_key(r.id, h.id), @schema@.outside_of(r.consumer, h.route), now(), now(), true)
+  PERFORM @schema@.doubt_key(r.consumer, @schema@.replay_key(r.id, h.id), @schema@.outside_of(r.consumer, h.route),
+    now(), now(), true)
   FROM @schema@.replay r JOIN @schema@.replay_item i ON i.replay = r.id JOIN @schema@.history h ON h.id = i.history
   WHERE NOT g.has_all_calls AND r.effects <> '{}' AND r.started_at < g.found_at;
   PERFORM @schema@.hold_unknown(g) WHERE NOT (g.has_all_keys AND g.has_all_calls OR g.is_recovered) AND g.part_of IS NULL;
@@ -552,6 +426,5 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   UPDATE @schema@.consumer c SET journal_s = p_journal_s WHERE c.id = p_consumer AND coalesce(c.journal_s, 0) < p_journal_s
 $$;
 
-REVOKE ALL ON FUNCTION
-  @schema@.awaits_reports, @schema@.note_journal, @schema@.last_action, @schema@.leave_trace, @schema@.restore_doubts,
-  @schema@.ran_in_gap, @schema@.check_notes, @schema@.check_programs, @schema@.recent_actions, @schema@.end_report FROM PUBLIC;
+REVOKE ALL ON FUNCTION @schema@.note_journal, @schema@.last_action, @schema@.check_notes, @schema@.check_programs,
+  @schema@.recent_actions, @schema@.end_report FROM PUBLIC;

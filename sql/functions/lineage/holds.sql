@@ -75,7 +75,8 @@ $$;
 CREATE OR REPLACE FUNCTION @schema@.hold_timeouts() RETURNS bigint
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   WITH held AS (
-    UPDATE @schema@.outbox_delayed d SET held_due_at = coalesce(d.held_due_at, d.due_at), due_at = 'infinity', awaits_recovery = false
+    UPDATE @schema@.outbox_delayed d
+    SET held_due_at = coalesce(d.held_due_at, d.due_at), due_at = 'infinity', awaits_recovery = false
     WHERE d.name IS NOT NULL AND (d.held_due_at IS NULL OR d.awaits_recovery) AND
       (d.id > (SELECT l.last_delayed FROM @schema@.lineage l)) IS NOT TRUE RETURNING 1)
   SELECT count(*) FROM held
@@ -114,62 +115,6 @@ BEGIN
       (p.id > (SELECT l.last_parked FROM @schema@.lineage l)) IS NOT TRUE));
   PERFORM @schema@.hold_outgoing('infinity');
   PERFORM @schema@.hold_replay(c.id, g.id) FROM @schema@.consumer c;
-END $$;
-
--- Returns whether a daemon may have made calls that nobody knows of.  The broker redelivers the messages of a dead host only when
--- it misses that host, which may be after the gap is resolved.
-CREATE OR REPLACE FUNCTION @schema@.may_lack_calls() RETURNS boolean
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT EXISTS (
-    SELECT FROM @schema@.gap g
-    WHERE NOT g.has_all_calls AND (g.resolved_at IS NULL OR NOT g.is_presumed AND g.found_at > now() - interval '15 minutes'))
-$$;
-
--- A worker calls this before it leases the keys of redeliveries, and of follow-ups with the consumers and keys of their causes.  A
--- redelivery may have had its call or program in such a gap, and so may a follow-up whose cause has run there.  That does not hold
--- if the database has seen the message before the gap, or has seen an attempt since.
-CREATE OR REPLACE FUNCTION @schema@.doubt_repeated(p_consumer integer, p_keys bytea[], p_outside text, p_are_redelivered bigint[],
-  p_senders bytea[], p_causes bytea[]) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-BEGIN
-  IF @schema@.may_lack_calls() THEN
-    PERFORM @schema@.doubt_key(p_consumer, t.key, p_outside, now(), now(), false)
-    FROM unnest(p_keys, p_are_redelivered, p_senders, p_causes) t (key, is_redelivered, sender, cause), @schema@.lineage l
-    WHERE (t.is_redelivered = 1 OR (
-      @LOOKUP@ FROM @schema@.gap g, @schema@.consumer c, LATERAL (
-        SELECT x.ran_at FROM @schema@.gap_key x
-        WHERE x.gap = g.id AND x.consumer = c.name AND x.key = @schema@.key_in_form(convert_from(t.cause, 'UTF8'), c.key_form) @FENCE@) k
-      WHERE NOT g.has_all_calls AND convert_to(c.name, 'UTF8') = t.sender AND k.ran_at IS NOT NULL LIMIT 1)) AND
-      pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, t.key)) AND (
-      @LOOKUP@ FROM @schema@.in_progress i WHERE i.consumer = p_consumer AND i.key = t.key AND i.until > l.entered_at) IS NULL AND (
-      @LOOKUP@ FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key AND (p.id @UNINDEXED_NUMBER@ <= l.last_parked OR
-        p.was_unknown OR p.last_outcome <> 'none' OR p.not_before > l.entered_at) LIMIT 1) IS NULL;
-  END IF;
-END $$;
-
--- Returns whether work that has just been committed may have been committed in a gap, too.  Then after_commit does not run.
--- Without p_by_inbox, the notes do not tell handled messages from parked ones.
-CREATE OR REPLACE FUNCTION @schema@.was_done_in_gap(p_consumer integer, p_key bytea, p_by_inbox boolean, p_is_redelivered boolean)
-RETURNS boolean LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-  SELECT p_is_redelivered AND @schema@.may_lack_calls() OR EXISTS (
-    SELECT FROM @schema@.gap g, @schema@.consumer c, LATERAL (
-      SELECT * FROM @schema@.gap_key x WHERE x.gap = g.id AND x.consumer = c.name AND x.key = p_key @FENCE@) k
-    WHERE c.id = p_consumer AND (k.ran_at IS NOT NULL OR k.is_stored AND NOT p_by_inbox) AND
-      (g.resolved_at IS NULL OR NOT g.is_presumed) AND (
-      @LOOKUP@ FROM @schema@.action a
-      WHERE a.key = p_key AND a.action = 'forget' AND a.consumer = p_consumer AND a.at > g.found_at LIMIT 1) IS NULL)
-$$;
-
--- Returns when the message of a cause (src/message/cause.h) had run in an unresolved gap, or NULL if it runs for the first time.
-CREATE OR REPLACE FUNCTION @schema@.first_run_at(p_cause jsonb) RETURNS timestamptz
-LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
-BEGIN
-  RETURN (
-    SELECT min(k.ran_at) FROM @schema@.gap g, LATERAL (
-      SELECT x.ran_at FROM @schema@.consumer c JOIN @schema@.gap_key x ON x.consumer = c.name
-      WHERE c.name = p_cause #>> '{headers, inboxd-consumer}' AND x.gap = g.id AND
-        x.key = @schema@.key_in_form(p_cause #>> '{headers, inboxd-key}', c.key_form) @FENCE@) k
-    WHERE g.resolved_at IS NULL AND NOT p_cause ? 'replay');
 END $$;
 
 -- Returns which work of a consumer depends on messages that are lost, or may be.
@@ -230,4 +175,4 @@ BEGIN
   PERFORM @schema@.release_outgoing(true);
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.doubt_repeated, @schema@.was_done_in_gap, @schema@.held_by_gap, @schema@.count_held FROM PUBLIC;
+REVOKE ALL ON FUNCTION @schema@.held_by_gap, @schema@.count_held FROM PUBLIC;

@@ -207,7 +207,8 @@ END $$;
 -- has truncated or emptied the schema's tables wants to begin without keys.
 CREATE OR REPLACE FUNCTION @schema@.may_lack_keys() RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT pg_relation_filenode('@schema@.lineage') = '@schema@.lineage'::regclass AND pg_relation_size('@schema@.lineage') = 0 AND EXISTS (
+  SELECT pg_relation_filenode('@schema@.lineage') = '@schema@.lineage'::regclass AND
+    pg_relation_size('@schema@.lineage') = 0 AND EXISTS (
     SELECT FROM pg_class c
     WHERE c.relkind = 'r' AND c.relpersistence <> 't' AND pg_relation_size(c.oid) > 0 AND c.relnamespace NOT IN (
       'pg_catalog'::regnamespace, 'information_schema'::regnamespace, '@schema@'::regnamespace))

@@ -21,19 +21,6 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     (l.since > d.seen_at OR s.system IS NULL OR s.timeline IS NULL OR @schema@.current_gap() IS NOT NULL)
 $$;
 
--- Another daemon has seen p_daemon at work at p_at.  If the database has lost its arrival, it must report all the same.
-CREATE OR REPLACE FUNCTION @schema@.expect_report(p_daemon bigint, p_at timestamptz) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  INSERT INTO @schema@.daemon AS d (id, host, incarnation, tick, pruned, seen_at)
-  VALUES (p_daemon, '', 0, 1, 0, coalesce(@schema@.whole_until(), p_at))
-  ON CONFLICT (id) DO UPDATE SET left_at = NULL, asked_at = NULL
-  WHERE d.left_at < p_at - interval '1 second' AND d.incarnation <> @schema@.incarnation(); -- A sign-off takes time to commit.
-  IF FOUND THEN
-    PERFORM @schema@.begin_roll_call();
-  END IF;
-END $$;
-
 -- Finds the daemons that were killed long ago, so that a later failover does not wait for them.  Only a daemon that writes anyway
 -- asks the others, so idle ones write nothing.
 CREATE OR REPLACE FUNCTION @schema@.call_roll(p_daemon bigint) RETURNS void

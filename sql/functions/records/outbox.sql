@@ -210,8 +210,8 @@ BEGIN
     END IF;
     v_is_held := order_key IS NULL AND NOT v_answer AND ( -- A follow-up waits for its turn in a recovery.
       @LOOKUP@ FROM @schema@.recovery_step s
-      WHERE s.message_id = properties ->> 'message_id' AND s.begun_at IS NULL AND s.exchange = convert_to(publish.exchange, 'UTF8') AND
-        s.routing_key = convert_to(publish.routing_key, 'UTF8') LIMIT 1) IS TRUE;
+      WHERE s.message_id = properties ->> 'message_id' AND s.begun_at IS NULL AND
+        s.exchange = convert_to(publish.exchange, 'UTF8') AND s.routing_key = convert_to(publish.routing_key, 'UTF8') LIMIT 1) IS TRUE;
   END IF;
   IF v_delay > '0' OR v_is_held THEN
     INSERT INTO @schema@.outbox_delayed (broker, due_at, held_due_at, awaits_recovery, order_key, exchange, routing_key, properties,

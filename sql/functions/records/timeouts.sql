@@ -121,8 +121,8 @@ END $$;
 -- Publishes a message after `delay`, in place of the timeout with this name.  Returns whether one was waiting.  The other
 -- parameters are those of publish.
 --
--- A message that runs again after a gap sets the deadline that it had set.  Its timeout is held until the recovery is over, which may
--- cancel or send it.  If a newer call has cancelled it, it is held for an operator.
+-- A message that runs again after a gap sets the deadline that it had set.  Its timeout is held until the recovery is over,
+-- which may cancel or send it.  If a newer call has cancelled it, it is held for an operator.
 --
 -- The message id is random, or comes from timeout_seed.  An id from the caller, or from the cause alone, could be that of an
 -- earlier timeout that was sent, and the receiver would then drop this one.

@@ -114,7 +114,7 @@ CREATE OR REPLACE FUNCTION @schema@.parked_floor(p_consumer integer, p_rules int
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   visited := @schema@.visited('parked_due');
-  SELECT @schema@.floor_at(least(now(), (SELECT w.gap_since FROM @schema@.watch_lineage() w), min(l.next_at), CASE WHEN count(l.next_at) > 0 THEN
-    @schema@.next_turn(p_consumer, p_rules) END)) INTO at FROM @schema@.parked_lanes(p_consumer) l;
+  SELECT @schema@.floor_at(least(now(), (SELECT w.gap_since FROM @schema@.watch_lineage() w), min(l.next_at),
+    CASE WHEN count(l.next_at) > 0 THEN @schema@.next_turn(p_consumer, p_rules) END)) INTO at FROM @schema@.parked_lanes(p_consumer) l;
   visited := @schema@.visited('parked_due') - visited;
 END $$;

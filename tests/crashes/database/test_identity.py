@@ -111,6 +111,18 @@ class Identity(unittest.TestCase):
             staging.ctl("database", "adopt", "--moved")
             shop.settle(staging, "c")
 
+    def test_a_copy_is_not_entered_by_a_new_entry_of_a_consumer(self):
+        shop = Shop(self, ["c"])
+        shop.start().wait_until_ready().stop()
+        shop.sql("UPDATE messaging.consumer SET vhost = 'production'; DELETE FROM messaging.outbox_broker")
+        shop.server.stop()
+        shop.server.start()
+        shop.consumers = {"new": shop.consumers["c"] | {"identity": "c"}}
+        daemon = shop.start(config=shop.write_configuration())
+        daemon.wait_for(lambda: shop.says("has used vhost 'production'", daemon), "the refusal")
+        shop.ctl("database", "adopt", "--moved")
+        daemon.wait_until_ready()
+
     def test_another_spelling_of_the_address_needs_no_command_beside_a_working_daemon(self):
         shop = Shop(self, ["c"])
         shop.start().wait_until_ready()
