@@ -175,6 +175,8 @@ class Site(harness.Site):
                     (SELECT * FROM {schema}.server_identity());
                 UPDATE {schema}.daemon SET incarnation = {schema}.incarnation();
                 UPDATE {schema}.gap SET incarnation = {schema}.incarnation()""")
+        if self.value("SELECT to_regproc(%s)", f"{schema}.note_old_rows"):
+            self.sql(f"SELECT {schema}.note_old_rows()")
 
     def placeholders(self):
         """Returns the placeholders that a dump has for the site's names, and for the broker's address and node."""

@@ -306,6 +306,9 @@ END_TEST
 
 START_TEST(a_worker_without_memory_is_replaced_and_only_its_own_message_is_tried_again)
 {
+#ifdef __SANITIZE_ADDRESS__
+	SKIP_UNLESS(false, "a limit of the address space, which AddressSanitizer reports");
+#endif
 	enum { SIZE = 12 << 20 };
 	struct world w;
 	struct daemon d;
