@@ -117,6 +117,12 @@ class Site(contextlib.ExitStack):
     def count(self, table):
         return self.value(f"SELECT count(*) FROM {table}")
 
+    def drop_inbox(self, schema="messaging"):
+        """Drops a schema of inboxd, and what the site's daemons remember.  They would refuse a new inbox otherwise."""
+        self.sql(f"DROP SCHEMA IF EXISTS {schema} CASCADE")
+        for witness in self.directory.glob("*.run/witness.*"):
+            witness.unlink()
+
     def hold_snapshot(self):
         """Holds a snapshot as pg_dump does, in the session that it returns.  Then it leaves so many deleted rows in
         the schema `messaging` that running daemons use floors."""

@@ -255,7 +255,7 @@ class Names(Case):
         self.site.declare("other")
         ids = []
         for queue, seed in ("q", "id_seed"), ("other", "id_seed"), ("q", "id_seed"), ("q", "NULL"), ("other", "NULL"):
-            self.site.sql("DROP SCHEMA IF EXISTS messaging CASCADE")
+            self.site.drop_inbox()
             self.start(queue=queue, options={"statement": "SELECT 1", "publish": [{"routing_key": "out"}]})
             self.site.sql(f"UPDATE messaging.consumer SET id_seed = {seed}")
             self.send("a", queue, "")

@@ -236,7 +236,7 @@ class SentAgain(Case):
 
     def test_the_same_version_is_not_stale(self):
         for entity, options in zip("abcd", [{}, self.KEYLESS, {"dedup": "none"}, {"kind": "other"}]):
-            self.site.sql("DROP SCHEMA messaging CASCADE")
+            self.site.drop_inbox()
             self.site.ctl("migrate", "--grant-run", self.role, "--conninfo", self.site.conninfo())
             self.start_sending(order={"entity": "json:/tenant", "version": "json:/n"}, **options)
             self.send(entity, [1], next=entity, kind="first")

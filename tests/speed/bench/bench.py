@@ -247,7 +247,7 @@ class Inboxd(Contestant):
 
     def prepare(self, stage):
         path = self.config(stage)
-        stage.sql(f"SET client_min_messages = warning; DROP SCHEMA IF EXISTS {self.schema} CASCADE")
+        stage.drop_inbox(self.schema)
         stage.ctl("migrate", config=path)
 
     def start(self, stage, count):
@@ -758,7 +758,7 @@ def large(stage, rows, is_sized):
     print(f"{rows} random keys / empty: rate {statistics.median(ratios):.2f}  ({min(ratios):.2f} to {max(ratios):.2f}, "
           f"{len(ratios)} pairs){'  >= 0.85' if is_sized else ''}"
           f"{'  MISSED' if is_sized and statistics.median(ratios) < 0.85 else ''}")
-    stage.sql("DROP SCHEMA bench_large CASCADE")
+    stage.drop_inbox("bench_large")
     if not is_sized:
         print("\nclaims alone:")
         inbox_rows(stage, ["inboxd", "by-time", "narrow", "two"], 20, rows)
