@@ -131,12 +131,6 @@ static void check_consumer(struct findings *f, const struct config *config,
 	check_marks(f, c);
 	if (!is_loaded)
 		findings_fail_here(f, "handler", err.rc == RC_RETRY, err.text);
-	if (handlers.foreign.size != 0)
-		findings_add(f, FINDING_WARNING, "symbols",
-			"a handler uses symbols of inboxd's libraries in place of its own: "
-			"%s" FINDING_NEXT
-			"build it again, with today's header or with -fvisibility=hidden",
-			buf_str(&handlers.foreign));
 	for (size_t i = 0; is_loaded && i < c->n_routes; i++)
 		if (c->routes[i]->owns_plugin)
 			is_good = check_route(f, c->routes[i],

@@ -213,8 +213,7 @@ static const struct yaml_node *find(struct inboxd_call *call, const char *path)
 	/* Of the routes that share a plugin, only the first has types and defaults in its options.
 	 */
 	const struct yaml_node *node = yaml_at(p->route->options, path, '/', NULL);
-	if (node == NULL && *path != '\0' && !p->first.has_free_options &&
-		find_declared(p->handler->options, path) == NULL)
+	if (node == NULL && *path != '\0' && find_declared(p->handler->options, path) == NULL)
 		(void)call_misuse(call, "option: the handler's table has no \"%.60s\"", path);
 	return node;
 }

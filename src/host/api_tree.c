@@ -175,7 +175,7 @@ const struct inboxd_tree *trees_of_rows(
 	return remember(call->host, all, TREE_OF_ROWS);
 }
 
-/* Handlers of ABI 1.11 get a string for each column that is not a number, a bool or bytes. */
+/* Each column that is not a number, a bool or bytes is a string. */
 const struct inboxd_tree *lend_rows_tree(struct inboxd_call *call, const struct inboxd_rows *rows)
 {
 	static const struct db_type string = {DB_FORM_TEXT};

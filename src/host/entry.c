@@ -277,7 +277,7 @@ enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 		h->entry.until_ms = h->entry.lease_until_ms;
 	buf_clear(&h->sql.savepoints);
 	h->plugin->has_run = kind == ENTRY_HANDLE || kind == ENTRY_BATCH;
-	call->returned = function(h->plugin->table, call);
+	call->returned = function(h->table, call);
 	if (h->hooks.after_entry != NULL)
 		h->hooks.after_entry(h->hooks.after_entry_arg);
 	/* Looking for output takes a system call.  Within a batch it is skipped until the handler
@@ -293,8 +293,6 @@ enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 	h->entry.roots.size = h->entry.raw.size = h->entry.n_nodes = 0;
 	arena_clear(&h->entry.arena);
 	arena_clear(&h->entry.bytes);
-	if (h->hex.last != NULL)
-		arena_clear(&h->hex);
 	h->entry.kind = ENTRY_NONE;
 	crash_forget_failure();
 	return rc;

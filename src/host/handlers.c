@@ -105,8 +105,7 @@ enum rc handlers_load(const struct config_consumer *c, struct handler_copies *co
 	ret->hosts = xcalloc(c->n_routes, sizeof(struct host *));
 	ret->places = xcalloc(c->n_routes, sizeof *ret->places);
 	for (size_t i = 0; i < copies->n; i++)
-		if (handler_load_and_check(&copies->each[i], &ret->loaded[i], &ret->foreign, err) !=
-			RC_OK)
+		if (handler_load(&copies->each[i], &ret->loaded[i], err) != RC_OK)
 			return err->rc;
 	symbols_share_interpreters(mark);
 	for (size_t i = 0; i < c->n_routes; i++) {
@@ -175,7 +174,6 @@ void handlers_done(struct handlers *h)
 	free(h->hosts);
 	free(h->places);
 	free(h->loaded);
-	buf_done(&h->foreign);
 	*h = (struct handlers){0};
 }
 

@@ -35,7 +35,6 @@ struct handlers {
 	struct inboxd_handler *loaded; /* config_route.file is the index into `loaded`. */
 	struct host **hosts;           /* Each host needs a session of its own. */
 	size_t n_hosts;
-	struct buf foreign; /* Lists the symbols of older handlers that resolve elsewhere. */
 	struct handler_place {
 		size_t host;
 		const struct handler_traits *traits;

@@ -8,16 +8,27 @@
 #include <assert.h>
 #include <stdlib.h>
 
+/* The result is also INBOXD_DONE, but the callback has failed. */
+static const void *refuse_unused(struct inboxd_call *call)
+{
+	(void)call_misuse(call,
+		"the handler calls a function that was removed: describe its options in a table, "
+		"and build it again");
+	return NULL;
+}
+
 #define FIELD(name) .name = lend_##name,
 static const struct inboxd_host host_table = {.abi_major = INBOXD_ABI_MAJOR,
 	.abi_minor = INBOXD_ABI_MINOR,
 	.size = sizeof(struct inboxd_host),
+	.unused_ = {refuse_unused, refuse_unused, refuse_unused},
 	LENT_FUNCTIONS(FIELD)};
 
 #define NUMBER(name) NUMBER_OF_##name,
 enum { LENT_FUNCTIONS(NUMBER) N_FUNCTIONS };
 _Static_assert(sizeof host_table ==
-		offsetof(struct inboxd_host, get) + N_FUNCTIONS * sizeof host_table.get,
+		offsetof(struct inboxd_host, get) + N_FUNCTIONS * sizeof host_table.get +
+			sizeof host_table.unused_,
 	"LENT_FUNCTIONS lacks a function");
 
 /* ---- the host -------------------------------------------------------------------------------- */
@@ -46,8 +57,7 @@ static struct handler_traits traits_of(
 
 bool host_can_share(const struct inboxd_handler *handler)
 {
-	return first_abi_is_binary(handler) ||
-		((handler->flags & INBOXD_HOLDS_TRANSACTION) == 0 && handler->idle == NULL);
+	return (handler->flags & INBOXD_HOLDS_TRANSACTION) == 0 && handler->idle == NULL;
 }
 
 void host_add(
@@ -59,9 +69,8 @@ void host_add(
 	while (h->n_plugins < n)
 		h->plugins[h->n_plugins++] = NULL;
 	struct plugin *p = h->plugins[n - 1] = xcalloc(1, sizeof *p);
-	*p = (struct plugin){.handler = handler, .table = &host_table, .route = route};
+	*p = (struct plugin){.handler = handler, .route = route};
 	choose_route(h, route);
-	first_abi_adapt(h);
 	p->traits = traits_of(p->handler, route->consumer);
 }
 
@@ -78,6 +87,7 @@ const struct config_route *host_route(const struct host *h)
 struct host *host_new(const struct inboxd_handler *handler, const struct config_route *route)
 {
 	struct host *h = xcalloc(1, sizeof *h);
+	h->table = &host_table;
 	h->consumer = route->consumer;
 	h->entry.arena.is_checked = h->entry.bytes.is_checked = tools_check_memory();
 	host_add(h, handler, route);
@@ -97,7 +107,6 @@ void host_free(struct host *h)
 	cache_done(&h->cache);
 	arena_done(&h->entry.arena);
 	arena_done(&h->entry.bytes);
-	arena_done(&h->hex);
 	arena_done(&h->calls.results);
 	arena_done(&h->calls.attached);
 	buf_done(&h->queue.texts);
@@ -194,9 +203,7 @@ static enum rc check_concurrency(const struct host *h, struct buf *errors)
 enum rc host_check(struct host *h, struct buf *errors)
 {
 	struct err err;
-	if (!h->plugin->first.has_free_options && !host_read_options(h, errors))
-		return RC_FATAL;
-	if (!counters_check(h, errors))
+	if (!host_read_options(h, errors) || !counters_check(h, errors))
 		return RC_FATAL;
 	if ((h->plugin->handler->flags & INBOXD_PUBLISHES) != 0 && !h->consumer->outbox) {
 		config_option_error(h->route, "",

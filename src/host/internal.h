@@ -45,7 +45,6 @@ struct inboxd_call {
 };
 
 struct inboxd_rows {
-	struct host *no_host;     /* NULL, where a call has its host: see first_abi.c */
 	struct db_result *result; /* owned */
 	struct inboxd_rows *next;
 	struct inboxd_call *call;
@@ -251,13 +250,6 @@ struct sharing {
 	size_t used_below, checked_below; /* indexes of calls */
 };
 
-/* For a handler that is, or may be, written for the first layout: see first_abi.c. */
-struct first_abi {
-	struct inboxd_handler handler; /* in the present layout */
-	struct inboxd_host table;
-	bool has_free_options; /* no table describes them, and none is refused */
-};
-
 /* See time_use.c. */
 struct time_use {
 	struct string_list declared, shapes, found;
@@ -268,10 +260,8 @@ struct time_use {
 /* A handler with its options.  Several routes may have the same. */
 struct plugin {
 	const struct inboxd_handler *handler;
-	const struct inboxd_host *table;  /* what its entries get */
 	const struct config_route *route; /* the first that has it */
 	struct handler_traits traits;
-	struct first_abi first;
 	struct handler_data data;
 	struct time_use time_use;
 	struct inboxd_tree option_tree; /* in `memory`, after the first use */
@@ -295,6 +285,7 @@ struct real_attempt {
 };
 
 struct host {
+	const struct inboxd_host *table; /* Each entry gets it. */
 	struct real_attempt real;
 	const struct config_consumer *consumer;
 	struct plugin **plugins; /* owned; by their number, NULL for those of other hosts */
@@ -308,7 +299,6 @@ struct host {
 
 	struct calls calls;
 	struct entry entry;
-	struct arena hex; /* of first_abi.c: values of bytea, until the entry returns */
 	struct transactions transactions;
 	struct pending_hold hold;
 	struct open_sql sql;
@@ -417,13 +407,6 @@ enum rc entry_fail_queued(struct host *h, struct err *err);
 enum rc entry_fail_call(struct inboxd_call *call, enum host_outcome outcome, const char *otherwise,
 	struct err *err);
 
-/* ---- first_abi.c ----------------------------------------------------------------------------- */
-
-bool first_abi_is_binary(const struct inboxd_handler *handler);
-/* In host_add: changes handler, table and first of the plugin, if the handler was built with the
- * first layout of inboxd/handler.h or may have been written for it. */
-void first_abi_adapt(struct host *h);
-
 /* ---- api_*.c --------------------------------------------------------------------------------- */
 
 /* The functions of struct inboxd_host: lend_NAME does what inboxd/handler.h says of NAME. */
@@ -438,7 +421,7 @@ void first_abi_adapt(struct host *h);
 	X(set_result) X(result) X(publish) X(log) X(trace) \
 	X(option) X(option_number) X(option_count) X(option_name) X(bad_option) X(prepare) \
 	X(check_source) X(time_left) X(watch) X(consumer_option) X(omit_entry) \
-	X(set_state) X(state) X(only_options) X(source_error) X(statement_error) \
+	X(set_state) X(state) \
 	X(isolation) X(repeat) X(previous) X(unprotected) X(warn) \
 	X(hold_back) X(retry_after) X(key_value) X(body_label) \
 	X(consumer_text) X(suspend) X(attach) \

@@ -20,7 +20,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 
-enum { FILE_MAX_BYTES = 256 << 20 };
+enum { FILE_MAX_BYTES = 256 << 20, LEAST_ABI_MINOR = 14 };
 
 #define SUFFIX ".so"
 
@@ -374,11 +374,13 @@ static enum rc copy_entries(
 	struct inboxd_handler h = {0};
 
 	memcpy(&h, symbol, symbol_size < head ? symbol_size : head);
-	if (symbol_size >= sizeof h.abi_major && h.abi_major != INBOXD_ABI_MAJOR)
+	if (h.abi_major != INBOXD_ABI_MAJOR || h.abi_minor < LEAST_ABI_MINOR)
 		return err_set(err, RC_FATAL,
-			"it is built for ABI %u of inboxd/handler.h, this inboxd has ABI %u: build "
-			"it again with the header of this inboxd",
-			h.abi_major, INBOXD_ABI_MAJOR);
+			"it is built for ABI %u.%u of inboxd/handler.h, but this inboxd needs "
+			"%u.%u or "
+			"a later minor number: build it again with the header or binding of this "
+			"inboxd",
+			h.abi_major, h.abi_minor, INBOXD_ABI_MAJOR, LEAST_ABI_MINOR);
 	if (h.size > symbol_size || h.size < least)
 		return err_set(err, RC_FATAL,
 			"its inboxd_handler says that it has %zu bytes, has %zu, and needs at "
@@ -414,7 +416,7 @@ static char *path_to_load(int fd)
 
 static enum rc read_handler(void *dl, struct inboxd_handler *ret, struct err *err)
 {
-	void (*describe)(struct inboxd_handler * handler);
+	void (*describe)(struct inboxd_handler *handler);
 	size_t size = 0;
 	const void *symbol = find_symbol(dl, &size);
 	if (symbol == NULL)
@@ -427,8 +429,7 @@ static enum rc read_handler(void *dl, struct inboxd_handler *ret, struct err *er
 	return copy_entries(symbol, size, ret, err);
 }
 
-enum rc handler_load_and_check(struct handler_copy *copy, struct inboxd_handler *ret,
-	struct buf *ret_foreign, struct err *err)
+enum rc handler_load(struct handler_copy *copy, struct inboxd_handler *ret, struct err *err)
 {
 	/* The descriptor is never closed.  dlopen knows the object by this path, and would return
 	 * it again for another file with the same number. */
@@ -444,21 +445,12 @@ enum rc handler_load_and_check(struct handler_copy *copy, struct inboxd_handler 
 		return dl_failed(&copy->file, path, err);
 	if (read_handler(dl, ret, err) != RC_OK || build_check_loaded(path, err) != RC_OK)
 		return err_ctx(err, "%s", copy->file.path);
-	const bool is_strict = ret->abi_minor >= ABI_MINOR_STRICT;
-	symbols_bind(mark, dl, is_strict, &foreign);
-	if (foreign.size != 0 && is_strict)
+	symbols_bind(mark, dl, &foreign);
+	if (foreign.size != 0)
 		return err_set(err, RC_FATAL,
 			"%s: its constructors may have used symbols of inboxd's libraries in place "
 			"of its own: %s; compile it with -fvisibility=hidden, link its libraries "
 			"statically with -Wl,-Bsymbolic, or rename these",
 			copy->file.path, buf_str(&foreign));
-	if (foreign.size != 0 && ret_foreign != NULL)
-		buf_addf(ret_foreign, "%s%s: %s", ret_foreign->size != 0 ? "; " : "",
-			copy->file.path, buf_str(&foreign));
 	return RC_OK;
-}
-
-enum rc handler_load(struct handler_copy *copy, struct inboxd_handler *ret, struct err *err)
-{
-	return handler_load_and_check(copy, ret, NULL, err);
 }

@@ -10,9 +10,6 @@
 
 #include <sys/stat.h>
 
-/* From this minor version on, a handler's own symbols win, and a wrong index or type fails. */
-enum { ABI_MINOR_STRICT = 11 };
-
 /* The file that a handler was loaded from, as it was then. */
 struct handler_file {
 	char path[4096];
@@ -69,13 +66,10 @@ enum rc handler_copy_build(const struct handler_file *file, struct build *take,
 	const struct handler_source *source, struct handler_copy *ret, struct err *err) MUST_CHECK;
 void handler_copy_done(struct handler_copy *copy); /* {.fd = -1} is fine */
 
-/* Loads the copy, which it takes over, and gives the handler's entries; those that an older handler
+/* Loads the copy, which it takes over, and gives the handler's entries; those that its struct
  * does not have are zero.  The code stays until the process ends, because threads of the handler
  * may still run.  RC_FATAL. */
 enum rc handler_load(
 	struct handler_copy *copy, struct inboxd_handler *ret, struct err *err) MUST_CHECK;
-/* Does the same, and appends the symbols of an older handler that resolve elsewhere. */
-enum rc handler_load_and_check(struct handler_copy *copy, struct inboxd_handler *ret,
-	struct buf *ret_foreign, struct err *err) MUST_CHECK;
 
 #endif

@@ -26,7 +26,6 @@ struct object {
 struct binding {
 	const struct link_map *mark;
 	void *handle;
-	bool corrects;
 	struct buf *wrong;
 };
 
@@ -196,16 +195,15 @@ static void bind_table(
 			continue;
 		const uintptr_t own = find_own(b, o, index, taken);
 		if (own != 0 && !is_allocator(name) && !is_unwinder(name) &&
-			(!b->corrects || o->has_constructors ||
-				!overwrite(slot, own + (uintptr_t)all[i].r_addend)))
+			(o->has_constructors || !overwrite(slot, own + (uintptr_t)all[i].r_addend)))
 			report(b->wrong, name, taken);
 	}
 }
 
 /* Only machines of 64 bits have this kind of relocations throughout. */
-void symbols_bind(const struct link_map *mark, void *handle, bool corrects, struct buf *ret_wrong)
+void symbols_bind(const struct link_map *mark, void *handle, struct buf *ret_wrong)
 {
-	const struct binding b = {mark, handle, corrects, ret_wrong};
+	const struct binding b = {mark, handle, ret_wrong};
 	if (mark == NULL || sizeof(void *) != sizeof(uint64_t))
 		return;
 	for (const struct link_map *map = mark->l_next; map != NULL; map = map->l_next) {

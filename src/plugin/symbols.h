@@ -11,10 +11,10 @@
 struct link_map;
 const struct link_map *symbols_mark(void);
 
-/* Looks at the objects that dlopen has loaded behind the mark.  With `corrects`, it binds their
+/* Looks at the objects that dlopen has loaded behind the mark.  It binds their
  * references to their own definitions, unless a constructor may have used the wrong one already.
  * It appends each one that stays wrong, as in "crc32 (libz.so.1)", with commas between them. */
-void symbols_bind(const struct link_map *mark, void *handle, bool corrects, struct buf *ret_wrong);
+void symbols_bind(const struct link_map *mark, void *handle, struct buf *ret_wrong);
 
 /* The extension modules of an interpreter, such as Python's _ssl, do not name its library, and
  * expect its symbols in the global scope.  This puts them there for each language of which the

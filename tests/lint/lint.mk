@@ -7,7 +7,7 @@ CPPCHECK ?= cppcheck
 SHELLCHECK ?= shellcheck
 NM ?= nm
 
-HEADERS := $(filter-out %/testkit.h,$(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h)))
+HEADERS := $(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h))
 SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(HTTP_SRC) $(UNIT_SRC) \
   $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) $(INSTRUCTIONS_SRC) \
   $(wildcard tests/harness/handlers/*.c tests/generated/fuzz/*.c))
@@ -59,7 +59,7 @@ lint-kernel:
 lint-scripts:
 	$(Q)$(SHELLCHECK) $(SCRIPTS)
 
-# Each header compiles alone; the public ones also as C99 and as C++.  testkit.h is only an #error.
+# Each header compiles alone; the public ones also as C99 and as C++.
 lint-headers: | $(B)/.libraries
 	@for h in $(HEADERS); do \
 	  echo "#include \"$$h\"" | $(CC) $(PLAIN_FLAGS) $(WARNINGS) -Wno-unused-function -Werror -I. -fsyntax-only -x c - || exit 1; done

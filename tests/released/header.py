@@ -12,6 +12,8 @@ from release import last
 
 LANGUAGES = {"c": [*shlex.split(os.environ.get("CC", "cc")), "-std=gnu11", "-x", "c"],
              "cxx": [*shlex.split(os.environ.get("CXX", "g++")), "-std=c++20", "-x", "c++"]}
+# The changelog of the next release has the upgrade step for these names of the last one.
+REMOVED = {"only_options", "source_error", "statement_error", "INBOXD_HANDLER_NAME", "INBOXD_QUIETLY", "INBOXD_ALOUD"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,7 +42,8 @@ class Header:
     @property
     def functions(self):
         """Returns the functions of struct inboxd_host."""
-        return re.findall(r"(?:\(|_fn )\*(\w+)(?:\)\(|;)", self.structs["inboxd_host"])
+        names = re.findall(r"(?:\(|_fn )\*(\w+)(?:\)\(|;)", self.structs["inboxd_host"])
+        return [name for name in names if name not in REMOVED]
 
     @property
     def inline_functions(self):
@@ -48,7 +51,7 @@ class Header:
 
     @property
     def macros(self):
-        return sorted(set(re.findall(r"^#define (\w+)", self.text, re.M)))
+        return sorted(set(re.findall(r"^#define (\w+)", self.text, re.M)) - REMOVED)
 
     @property
     def constants(self):

@@ -12,7 +12,7 @@ import struct
 import unittest
 
 import breaks
-from header import LANGUAGES, PRESENT, RELEASED
+from header import LANGUAGES, PRESENT, RELEASED, REMOVED
 from harness import Site, present, run
 from release import HERE, built
 
@@ -121,10 +121,10 @@ class Declarations(Handlers):
     """Each name of the released header has the same meaning today.  All of this is generated from the header."""
 
     def test_structs_have_their_fields_with_the_same_types_and_offsets(self):
-        lines = ["#include <inboxd/handler.h>"]
+        lines = ["#include <inboxd/handler.h>", *(f"typedef void inboxd_{field}_fn(void);" for field in REMOVED)]
         for name, body in RELEASED.structs.items():
             lines.append(f"extern struct {name} new_{name}; extern struct old_{name} {{{body}}} old_{name};")
-            for field in RELEASED.fields(name):
+            for field in set(RELEASED.fields(name)) - REMOVED:
                 lines.append(f"_Static_assert(__builtin_types_compatible_p(__typeof__(old_{name}.{field}), "
                              f'__typeof__(new_{name}.{field})), "{name}.{field} has another type");')
                 lines.append(f"_Static_assert(offsetof(struct old_{name}, {field}) == "
@@ -150,7 +150,7 @@ class Declarations(Handlers):
         symbols = collections.defaultdict(set)
         for line in run(["nm", "--defined-only", self.build.inboxd]).stdout.splitlines():
             address, _, name = line.split()
-            symbols[int(address, 16)].add(re.sub(r"^(lend|first|either)_", "", name))
+            symbols[int(address, 16)].add(re.sub(r"^lend_", "", name))
         for header in RELEASED, PRESENT:
             source = """
                 #define _GNU_SOURCE
@@ -277,14 +277,30 @@ class Functions(Handlers):
                 self.add(f"joins_{header.name}", header, SOURCES / "joins.c")
         self.assert_one_effect_each()
 
-    def test_a_handler_may_check_its_own_options(self):
-        for header in headers_for(SOURCES / "own_checks.c"):
-            self.add("checks", header, SOURCES / "own_checks.c", options={"source": "json:/n", "statement": "SELECT 1"})
+    def test_a_handler_for_an_older_abi_is_refused(self):
+        self.add("old", RELEASED, SOURCES / "short.c", "-DMINOR=13")
+        self.configure()
+        self.assertRegex(self.inboxd("--check", status=78), r"built for ABI 1\.13 .* build it again")
+
+    def test_a_handler_without_a_table_has_no_options(self):
+        self.add("plain", RELEASED, SOURCES / "plain.c", options={"limit": 1})
+        self.configure()
+        self.assertIn('"limit"', self.inboxd("--check", status=78))
+
+    def test_a_call_of_a_removed_function_is_refused(self):
+        for name in sorted(REMOVED & set(RELEASED.fields("inboxd_host"))):
+            arguments = '"", 0, NULL' if name == "only_options" else '""'
+            RELEASED.compile_handler(self.handlers / "old.so", "-", input=f"""
+                #include <inboxd/handler.h>
+                static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
+                {{
+                        return host->{name}(call, {arguments}) ? INBOXD_RETRY : INBOXD_DONE;
+                }}
+                INBOXD_HANDLER(.check = check, .handle = check)
+                """)
+            self.consumers = {"old": {"handler": "old"}}
             self.configure()
-            self.inboxd("--check")
-            self.consumers["checks"]["options"] = {"source": "jsn:/n", "statement": "COMMIT"}
-            self.configure()
-            self.assertRegex(self.inboxd("--check", status=78), '(?s)"jsn:/n" is no source.*belongs to inboxd')
+            self.assertIn("a function that was removed", self.inboxd("--check", status=78))
 
     def test_a_source_keeps_its_kind(self):
         for header in headers_for(SOURCES / "nodes.c"):

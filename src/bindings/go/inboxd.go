@@ -64,11 +64,10 @@ extern unsigned inboxdDescribe(struct inboxd_handler *h);
 #define RUN(which) static int32_t run_##which(host *h, call *c) { return inboxdRun((void *)h, c, which); }
 RUN(CHECK) RUN(OPEN) RUN(HANDLE) RUN(PERFORM) RUN(RECONCILE) RUN(AFTER_COMMIT) RUN(COLLECT)
 static void run_CLOSE(host *h, call *c) { inboxdRun((void *)h, c, CLOSE); }
-static int32_t too_old(host *h, call *c) { return h->bad_option(c, "", "this plugin needs inboxd 0.5 or later"); }
 
 // cgo compiles this text twice, so both definitions are weak.
 __attribute__((weak)) INBOXD_EXPORT struct inboxd_handler inboxd_handler = {
-	INBOXD_ABI_MAJOR, INBOXD_ABI_MINOR, sizeof(struct inboxd_handler), .check = too_old, .handle = too_old};
+	INBOXD_ABI_MAJOR, INBOXD_ABI_MINOR, sizeof(struct inboxd_handler)};
 
 #define OFFER(field, which) h->field = offered >> which & 1 ? run_##which : NULL
 __attribute__((weak)) INBOXD_EXPORT void inboxd_describe(struct inboxd_handler *h)
@@ -865,7 +864,7 @@ func inboxdDescribe(h *C.struct_inboxd_handler) (offered C.unsigned) {
 		counters = append(counters, C.struct_inboxd_counter{name: C.CString(name), help: C.CString(help)})
 	}
 	h.version, h.flags = textOrNil(p.Version), C.uint64_t(flag(p.Publishes, C.INBOXD_PUBLISHES)|
-		flag(p.JoinInserts, C.INBOXD_JOIN_INSERTS)|C.INBOXD_NEEDS_VALUES)
+		flag(p.JoinInserts, C.INBOXD_JOIN_INSERTS))
 	h.options, h.statements, h.counters = &options[0], &statements[0], &counters[:1][0]
 	for i, callback := range callbacks() {
 		offered |= C.unsigned(flag(callback != nil, 1<<i))

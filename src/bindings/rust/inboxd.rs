@@ -116,7 +116,7 @@ pub mod abi {
         pub omit_entry: unsafe extern "C" fn(Call, Text),
         pub set_state: unsafe extern "C" fn(Call, Any),
         pub state: unsafe extern "C" fn(Call) -> Any,
-        _from_only_options: [usize; 8],
+        _from_unused: [usize; 8],
         pub hold_back: unsafe extern "C" fn(Call, Text, u64) -> i32,
         _from_retry_after: [usize; 5],
         pub attach: unsafe extern "C" fn(Call, Text, Value),
@@ -968,11 +968,6 @@ unsafe extern "C" fn close(host: &'static abi::Host, call: abi::Call) {
     drop((!state.is_null()).then(|| Box::from_raw(state)));
 }
 
-unsafe extern "C" fn too_old(host: &'static abi::Host, call: abi::Call) -> i32 {
-    let (path, text) = (c(""), c("this plugin needs inboxd 0.5 or later"));
-    (host.bad_option)(call, path.as_ptr(), text.as_ptr())
-}
-
 fn offer<const WHICH: usize>(plugin: &Plugin) -> abi::Callback {
     plugin.callbacks[WHICH].map(|_| run::<WHICH> as _)
 }
@@ -985,9 +980,9 @@ static mut inboxd_handler: abi::Handler = abi::Handler {
     size: std::mem::size_of::<abi::Handler>(),
     version: null(),
     flags: 0,
-    check: Some(too_old),
+    check: None,
     open: None,
-    handle: Some(too_old),
+    handle: None,
     handle_batch: None,
     idle: None,
     close: None,
@@ -1008,7 +1003,7 @@ unsafe extern "C" fn inboxd_describe(h: &mut abi::Handler) {
     plugin.statements.push(null());
     plugin.counters.push(std::mem::zeroed());
     h.version = plugin.version.as_ref().map_or(null(), |version| version.as_ptr());
-    h.flags = plugin.flags | 64;
+    h.flags = plugin.flags;
     h.options = plugin.options.as_ptr();
     h.statements = plugin.statements.as_ptr();
     h.counters = plugin.counters.as_ptr();

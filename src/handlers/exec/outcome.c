@@ -15,9 +15,7 @@ static int32_t say_sql_failed(struct exec *x, const char *reason)
 		return x->host->retry(x->call, reason, 0);
 	if (report->is_error_raised)
 		return x->host->raised(x->call, report->last_error, reason);
-	return INBOXD_HAS(x->host, failed_in)
-		? x->host->failed_in(x->call, report->last_error, report->routine, reason)
-		: x->host->failed(x->call, report->last_error, reason);
+	return x->host->failed_in(x->call, report->last_error, report->routine, reason);
 }
 
 /* The program says that the message is done, but a statement has failed. */

@@ -47,27 +47,11 @@
  * order of its fields).
  *
  * Versions.  Both tables begin with the ABI's major and minor number and their own size.  A handler
- * with another major number is not loaded.  A new minor number only appends fields, so that
- * handlers built with an older header go on working.  A handler that also works with an older
- * inboxd asks INBOXD_HAS(host, field) before it calls a newer function.
+ * with another major number, or with a minor number below 14, is not loaded.  A new minor number
+ * only appends fields.  A handler that also works with an older inboxd asks INBOXD_HAS(host, field)
+ * before it calls a newer function.
  *
- * 1.0  Two layouts, which inboxd tells apart by the size of struct inboxd_handler.  In the first
- *      one that struct ends with handle_batch and close.  This header has the second one.  See
- *      inboxd-handler(7), Older handlers.
- * 1.1  A handler without a table may have options.
- * 1.2  INBOXD_USER_FORMS.
- * 1.5  The callback resume.
- * 1.6  The callback collect.
- * 1.11 Trees, INBOXD_SECRET, INBOXD_PUBLISHES, statements, counters, and inboxd_describe.  The
- *      handler's own symbols win over those of inboxd's libraries.  An index or type that cannot
- *      be right fails the message.
- * 1.12 INBOXD_BATCH_IF_ASKED and blame_handler.  Values that are converted by their types: read,
- *      execute and the functions beside them.
- * 1.13 INBOXD_JOIN_INSERTS and waited.
- * 1.14 get_node, exec_values, and the source headers.
  * 1.15 bypassed and acknowledge.
- *
- * struct inboxd_host shows which version has added each function.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -171,7 +155,7 @@ struct inboxd_tree {
 
 /* Kinds of the values that a handler makes for execute and the functions beside it.  Such a value
  * may also be a copy of a node, or have no items and one of the kinds NULL, BOOL, NUMBER, STRING
- * and BYTES.  Its texts need no NUL.  Since 1.12. */
+ * and BYTES.  Its texts need no NUL. */
 enum {
 	/* A string.  As a parameter it is what the type's input function reads, such as JSON. */
 	INBOXD_OWN_TEXT = 16,
@@ -334,7 +318,7 @@ typedef struct inboxd_call *inboxd_batch_item_fn(struct inboxd_call *call, uint3
 
 /* These return a tree, and never NULL: of a JSON text, or of the decoded body if text.data is NULL;
  * of a result, as an array of records; and of the options, as a record.  If the text is not JSON,
- * the message fails as by unexpected, and the tree is a null.  Since 1.11. */
+ * the message fails as by unexpected, and the tree is a null. */
 typedef const struct inboxd_tree *inboxd_json_tree_fn(
 	struct inboxd_call *call, struct inboxd_value text);
 typedef const struct inboxd_tree *inboxd_rows_tree_fn(
@@ -343,21 +327,20 @@ typedef const struct inboxd_tree *inboxd_option_tree_fn(struct inboxd_call *call
 
 /* Fails the message as misuse does, unless it has failed already.  The reason says where the node
  * is, and that it lacks the member or index `name`; or, if name is NULL, that it is not what
- * `wanted` says, such as "a string".  `function` is the one that the author has called.  Since
- * 1.11. */
+ * `wanted` says, such as "a string".  `function` is the one that the author has called. */
 typedef void inboxd_unexpected_fn(struct inboxd_call *call, const char *function,
 	const struct inboxd_tree *node, const char *name, const char *wanted);
 
 /* ---- values that are converted by their types: see docs/values.md ---------------------------- */
 
-/* All of these exist since 1.12.  If a value cannot be converted exactly, the message fails as by
+/* If a value cannot be converted exactly, the message fails as by
  * unexpected. */
 
 /* Returns the message's headers as an object.  A string that is not UTF-8 has the kind BYTES. */
 typedef const struct inboxd_tree *inboxd_header_tree_fn(struct inboxd_call *call);
 
 /* Returns what get returns, with the kind that it has in the message.  A missing value is a null,
- * and a whole body is bytes.  Both also know the source `headers`, an object.  Since 1.14. */
+ * and a whole body is bytes.  Both also know the source `headers`, an object. */
 typedef const struct inboxd_tree *inboxd_get_node_fn(struct inboxd_call *call, const char *source);
 
 /* Reads the member `name` of a node, or the node itself if name.data is NULL.  `as` is one of
@@ -372,7 +355,7 @@ typedef int32_t inboxd_read_fn(struct inboxd_call *call, struct inboxd_value fun
 typedef int32_t inboxd_execute_fn(struct inboxd_call *call, const char *sql, uint32_t n,
 	const struct inboxd_tree *values, int32_t how, struct inboxd_reading *ret);
 
-/* Writes the values as execute does, and gives the rows as exec does.  Since 1.14. */
+/* Writes the values as execute does, and gives the rows as exec does. */
 typedef int32_t inboxd_exec_values_fn(struct inboxd_call *call, const char *sql, uint32_t n,
 	const struct inboxd_tree *values, struct inboxd_rows **rows);
 
@@ -408,7 +391,7 @@ typedef int32_t inboxd_queue_fn(
 	struct inboxd_call *call, const char *sql, uint32_t n, const struct inboxd_value *args);
 
 /* Returns the SQLSTATE of the statement that has failed this message, or "".  ROLLBACK TO clears
- * it.  Since 1.11. */
+ * it. */
 typedef const char *inboxd_sqlstate_fn(struct inboxd_call *call);
 
 /* Of a result: its rows, its columns, the rows that were touched (3 for "INSERT 0 3" and for
@@ -456,7 +439,7 @@ typedef int32_t inboxd_retry_after_fn(
 
 /* Reports a call that cannot be right, and returns INBOXD_REJECT.  The message is parked with this
  * reason and a backtrace, whatever the callback does or returns afterwards.  No further statement
- * is sent.  After a failed statement, this takes effect only with its ROLLBACK TO.  Since 1.11. */
+ * is sent.  After a failed statement, this takes effect only with its ROLLBACK TO. */
 typedef int32_t inboxd_misuse_fn(struct inboxd_call *call, const char *reason);
 
 /* 1 if the message has failed already, by get, retry, reject or a statement; else 0.  In
@@ -527,11 +510,10 @@ typedef struct inboxd_value inboxd_option_name_fn(
 typedef int32_t inboxd_bad_option_fn(struct inboxd_call *call, const char *path, const char *text);
 
 /* Returns an option of the consumer itself as a number, as option_number does: "dedup", "outbox",
- * "max_result_bytes" or "unprotected" (0 warn, 1 fail, 2 allow, 3 pause).  Since 1.5 also "reply",
- * "checking" and "trial", which are 1 in the sessions of `inboxd --check` and of `inboxctl try`.
- * Since 1.6 "concurrency" and "worker.memory_max".  Since 1.9 "worker" (from 0), "workers",
- * "handler_timeout", "ordered", and for a message "last_attempt", "replay" and "withheld".  -1 for
- * other names. */
+ * "max_result_bytes" or "unprotected" (0 warn, 1 fail, 2 allow, 3 pause), "reply",
+ * "concurrency", "worker.memory_max", "worker" (from 0), "workers", "handler_timeout" or "ordered".
+ * "checking" and "trial" are 1 in the sessions of `inboxd --check` and of `inboxctl try`.  For a
+ * message there are also "last_attempt", "replay" and "withheld".  -1 for other names. */
 typedef int64_t inboxd_consumer_option_fn(struct inboxd_call *call, const char *name);
 
 /* An option of the consumer itself as a text: "name", "queue", "key" or "not_before".  data == NULL
@@ -542,7 +524,7 @@ typedef struct inboxd_value inboxd_consumer_text_fn(struct inboxd_call *call, co
 typedef void inboxd_set_state_fn(struct inboxd_call *call, void *state);
 typedef void *inboxd_state_fn(struct inboxd_call *call);
 
-/* Returns zeroed memory that lasts until the callback returns; never NULL.  Since 1.11. */
+/* Returns zeroed memory that lasts until the callback returns; never NULL. */
 typedef void *inboxd_alloc_fn(struct inboxd_call *call, size_t size);
 
 /* Milliseconds until the end of `handler_timeout` for this callback, or 0.  After that the worker
@@ -562,17 +544,17 @@ typedef void inboxd_log_fn(struct inboxd_call *call, int32_t level, const char *
 typedef void inboxd_warn_fn(struct inboxd_call *call, const char *reason);
 
 /* Adds n to one of the handler's `counters`.  This counts once for each attempt: not if the
- * transaction is rolled back only to run the message again.  Since 1.11. */
+ * transaction is rolled back only to run the message again. */
 typedef void inboxd_count_fn(struct inboxd_call *call, const char *name, uint64_t n);
 
 /* Keeps a text with this attempt, in case that it fails.  Operators see it with the parked message.
  * It is not logged, so it may quote the message.  name is "output" (such as a stack trace; the end
- * of a long one is kept), "backtrace" (since 1.11), "statement" (the last one that failed) or
+ * of a long one is kept), "backtrace", "statement" (the last one that failed) or
  * "error" (of that statement); other names are ignored.  A later text replaces an earlier one.
  * inboxd attaches the statements of exec, queue and copy_begin itself. */
 typedef void inboxd_attach_fn(struct inboxd_call *call, const char *name, struct inboxd_value text);
 
-/* Attaches the present stack as "backtrace", with functions and lines.  Since 1.11. */
+/* Attaches the present stack as "backtrace", with functions and lines. */
 typedef void inboxd_backtrace_fn(struct inboxd_call *call);
 
 /* ---- effects outside the database ------------------------------------------------------------ */
@@ -671,7 +653,8 @@ typedef uint32_t inboxd_short_wait_fn(struct inboxd_call *call);
  * message will run again: return what failed returns for "55P03".
  *
  * Call it once before conn.  Otherwise a thread of inboxd watches the waits inside libpq. */
-typedef uint32_t inboxd_waited_fn(struct inboxd_call *call, uint32_t waited_ms, int32_t is_answered);
+typedef uint32_t inboxd_waited_fn(
+	struct inboxd_call *call, uint32_t waited_ms, int32_t is_answered);
 
 /* The level of the open transaction (INBOXD_READ_COMMITTED and following).  In open and idle: that
  * of the next one. */
@@ -780,20 +763,8 @@ typedef int32_t inboxd_bypassed_fn(struct inboxd_call *call, const char *reason)
 typedef void inboxd_spare_breaker_fn(struct inboxd_call *call);
 
 /* Says that a rejection of this message counts for the circuit breaker, because the next messages
- * may fail for the same reason, such as an expired token.  Since 1.12. */
+ * may fail for the same reason, such as an expired token. */
 typedef void inboxd_blame_handler_fn(struct inboxd_call *call);
-
-/* ---- deprecated ------------------------------------------------------------------------------ */
-
-/* Old; a table of options does this.  In check and open: reports each name in the map at path that
- * is none of the n names, as by bad_option.  INBOXD_DONE or INBOXD_REJECT. */
-typedef int32_t inboxd_only_options_fn(
-	struct inboxd_call *call, const char *path, uint32_t n, const char *const *names);
-
-/* Old; the types INBOXD_SOURCE and INBOXD_STATEMENT do this.  Why get would refuse a source, or why
- * exec would refuse a statement before it sends it; NULL if it would not. */
-typedef const char *inboxd_source_error_fn(struct inboxd_call *call, const char *source);
-typedef const char *inboxd_statement_error_fn(struct inboxd_call *call, const char *sql);
 
 /* ---- the table of functions ------------------------------------------------------------------ */
 
@@ -860,43 +831,30 @@ struct inboxd_host {
 	inboxd_omit_entry_fn *omit_entry;
 	inboxd_set_state_fn *set_state;
 	inboxd_state_fn *state;
-	/* 1.1 */
-	inboxd_only_options_fn *only_options;
-	inboxd_source_error_fn *source_error;
-	inboxd_statement_error_fn *statement_error;
-	/* 1.2 */
+	const void *(*unused_[3])(struct inboxd_call *call); /* They fail the callback. */
 	inboxd_isolation_fn *isolation;
 	inboxd_repeat_fn *repeat;
 	inboxd_previous_fn *previous;
 	inboxd_unprotected_fn *unprotected;
 	inboxd_warn_fn *warn;
-	/* 1.3 */
 	inboxd_hold_back_fn *hold_back;
 	inboxd_retry_after_fn *retry_after;
 	inboxd_key_value_fn *key_value;
-	/* 1.4 */
 	inboxd_body_label_fn *body_label;
-	/* 1.5 */
 	inboxd_consumer_text_fn *consumer_text;
 	inboxd_suspend_fn *suspend;
 	inboxd_attach_fn *attach;
-	/* 1.6 */
 	inboxd_defer_fn *defer;
 	inboxd_complete_fn *complete;
 	inboxd_deferred_fn *deferred;
-	/* 1.7 */
 	inboxd_is_batched_fn *is_batched;
 	inboxd_short_wait_fn *short_wait;
 	inboxd_raised_fn *raised;
-	/* 1.8 */
 	inboxd_failed_in_fn *failed_in;
-	/* 1.9 */
 	inboxd_open_session_fn *open_session;
 	inboxd_spare_breaker_fn *spare_breaker;
-	/* 1.10 */
 	inboxd_set_timeout_fn *set_timeout;
 	inboxd_cancel_timeout_fn *cancel_timeout;
-	/* 1.11 */
 	inboxd_alloc_fn *alloc;
 	inboxd_json_tree_fn *json_tree;
 	inboxd_rows_tree_fn *rows_tree;
@@ -906,7 +864,6 @@ struct inboxd_host {
 	inboxd_sqlstate_fn *sqlstate;
 	inboxd_count_fn *count;
 	inboxd_backtrace_fn *backtrace;
-	/* 1.12 */
 	inboxd_blame_handler_fn *blame_handler;
 	inboxd_header_tree_fn *header_tree;
 	inboxd_read_fn *read;
@@ -914,9 +871,7 @@ struct inboxd_host {
 	inboxd_json_text_fn *json_text;
 	inboxd_publish_value_fn *publish_value;
 	inboxd_set_result_value_fn *set_result_value;
-	/* 1.13 */
 	inboxd_waited_fn *waited;
-	/* 1.14 */
 	inboxd_get_node_fn *get_node;
 	inboxd_exec_values_fn *exec_values;
 	/* 1.15 */
@@ -963,8 +918,7 @@ enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
  * callback itself asks for batches, whose messages share now() and their locks. */
 #define INBOXD_BATCH_IF_ASKED UINT64_C(32)
 
-/* flags: the handler calls the functions of 1.12 without INBOXD_HAS, so an older inboxd must refuse
- * it. */
+/* flags: has no effect. */
 #define INBOXD_NEEDS_VALUES UINT64_C(64)
 
 /* flags: messages that only queue plain INSERTs share a transaction, and their INSERTs become one
@@ -999,7 +953,7 @@ struct inboxd_handler {
 	 * them with one statement or one COPY.  INBOXD_DONE commits all except those marked by
 	 * retry or reject.  After any other result, and after any failure, all are rolled back and
 	 * run again through handle; those that fail then are run once more, each by itself.
-	 * From 1.11 on, that also follows a mark that comes after a statement of the batch.
+	 * That also follows a mark that comes after a statement of the batch.
 	 * handle is also used for a second after the row of a joined INSERT has failed.
 	 * Messages of a batch share now() and their locks, also without the option batch.max. */
 	int32_t (*handle_batch)(const struct inboxd_host *host, struct inboxd_call *call);
@@ -1015,9 +969,7 @@ struct inboxd_handler {
 	 * first. */
 	void (*close)(const struct inboxd_host *host, struct inboxd_call *call);
 
-	/* Of the consumer.  NULL is the old way: the handler gets any options, unchecked.  But it
-	 * has none if it has idle, after_commit, perform, reconcile or resume, or another flag than
-	 * INBOXD_USES_CONN. */
+	/* Of the consumer.  With NULL, the handler has none. */
 	const struct inboxd_option *options;
 
 	/* For each message whose work was committed, for caches and the like.  It can read the
@@ -1081,32 +1033,27 @@ struct inboxd_handler {
 #define INBOXD_EXTERN extern
 #endif
 
-/* Old.  Between these two, C++ does not warn of fields that an initialiser leaves out. */
+/* Private.  Between these two, C++ does not warn of fields that an initialiser leaves out. */
 #if defined(__cplusplus) && defined(__GNUC__)
-#define INBOXD_QUIETLY                 \
+#define INBOXD_QUIETLY_                \
 	_Pragma("GCC diagnostic push") \
 		_Pragma("GCC diagnostic ignored \"-Wmissing-field-initializers\"")
-#define INBOXD_ALOUD _Pragma("GCC diagnostic pop")
+#define INBOXD_ALOUD_ _Pragma("GCC diagnostic pop")
 #else
-#define INBOXD_QUIETLY
-#define INBOXD_ALOUD
-#endif
-
-/* Old.  Another name for the constant, for a program that has several handlers linked in. */
-#ifndef INBOXD_HANDLER_NAME
-#define INBOXD_HANDLER_NAME inboxd_handler
+#define INBOXD_QUIETLY_
+#define INBOXD_ALOUD_
 #endif
 
 /* Defines the exported constant; the arguments are designated initialisers, in the order of the
  * fields. */
-#define INBOXD_HANDLER(...)                                                               \
-	INBOXD_QUIETLY                                                                    \
-	INBOXD_EXTERN INBOXD_EXPORT const struct inboxd_handler INBOXD_HANDLER_NAME;      \
-	const struct inboxd_handler INBOXD_HANDLER_NAME = {.abi_major = INBOXD_ABI_MAJOR, \
-		.abi_minor = INBOXD_ABI_MINOR,                                            \
-		.size = sizeof(struct inboxd_handler),                                    \
-		__VA_ARGS__};                                                             \
-	INBOXD_ALOUD
+#define INBOXD_HANDLER(...)                                                          \
+	INBOXD_QUIETLY_                                                              \
+	INBOXD_EXTERN INBOXD_EXPORT const struct inboxd_handler inboxd_handler;      \
+	const struct inboxd_handler inboxd_handler = {.abi_major = INBOXD_ABI_MAJOR, \
+		.abi_minor = INBOXD_ABI_MINOR,                                       \
+		.size = sizeof(struct inboxd_handler),                               \
+		__VA_ARGS__};                                                        \
+	INBOXD_ALOUD_
 
 /* A C string as a value; NULL stays absent. */
 static inline struct inboxd_value inboxd_text(const char *text)

@@ -814,11 +814,6 @@ inline int32_t run(
 	}
 }
 
-inline int32_t too_old(const inboxd_host *host, inboxd_call *call)
-{
-	return host->bad_option(call, "", "this plugin needs inboxd 0.5 or later");
-}
-
 } // namespace detail
 
 /* INBOXD_PLUGIN takes one of these.  inboxd/plugin.h describes the callbacks.  All texts must be
@@ -897,7 +892,7 @@ class Plugin
 		p.statements_.push_back(nullptr);
 		p.counters_.push_back({});
 		h->version = p.version_;
-		h->flags = p.flags_ | INBOXD_NEEDS_VALUES;
+		h->flags = p.flags_;
 		h->options = p.options_.data();
 		h->statements = p.statements_.data();
 		h->counters = p.counters_.data();
@@ -942,18 +937,17 @@ class Plugin
 
 #pragma GCC visibility pop
 
-#define INBOXD_PLUGIN(...)                                                                        \
-	INBOXD_QUIETLY                                                                            \
-	extern "C" {                                                                              \
-	INBOXD_EXPORT struct inboxd_handler inboxd_handler = {INBOXD_ABI_MAJOR, INBOXD_ABI_MINOR, \
-		sizeof(struct inboxd_handler), nullptr, 0, inboxd::detail::too_old, nullptr,      \
-		inboxd::detail::too_old};                                                         \
-	INBOXD_EXPORT void inboxd_describe(struct inboxd_handler *h);                             \
-	void inboxd_describe(struct inboxd_handler *h)                                            \
-	{                                                                                         \
-		(__VA_ARGS__).describe(h);                                                        \
-	}                                                                                         \
-	}                                                                                         \
-	INBOXD_ALOUD
+#define INBOXD_PLUGIN(...)                                                          \
+	INBOXD_QUIETLY_                                                             \
+	extern "C" {                                                                \
+	INBOXD_EXPORT struct inboxd_handler inboxd_handler = {                      \
+		INBOXD_ABI_MAJOR, INBOXD_ABI_MINOR, sizeof(struct inboxd_handler)}; \
+	INBOXD_EXPORT void inboxd_describe(struct inboxd_handler *h);               \
+	void inboxd_describe(struct inboxd_handler *h)                              \
+	{                                                                           \
+		(__VA_ARGS__).describe(h);                                          \
+	}                                                                           \
+	}                                                                           \
+	INBOXD_ALOUD_
 
 #endif

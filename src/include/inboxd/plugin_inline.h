@@ -608,12 +608,6 @@ INBOXD_API int32_t inboxd_run_(
 	return inboxd_is_misled_(&in) ? in.failure_ : result;
 }
 
-/* An inboxd that does not call inboxd_describe finds only this. */
-INBOXD_API int32_t inboxd_too_old_(const struct inboxd_host *host, struct inboxd_call *call)
-{
-	return host->bad_option(call, "", "this plugin needs inboxd 0.5 or later");
-}
-
 #define INBOXD_CALLBACK_(name)                                                                    \
 	static int32_t inboxd_##name##_(const struct inboxd_host *host, struct inboxd_call *call) \
 	{                                                                                         \
@@ -634,15 +628,13 @@ INBOXD_API int32_t inboxd_too_old_(const struct inboxd_host *host, struct inboxd
 	} \
 	extern INBOXD_EXPORT struct inboxd_handler inboxd_handler; \
 	struct inboxd_handler inboxd_handler = {.abi_major = INBOXD_ABI_MAJOR, \
-		.abi_minor = INBOXD_ABI_MINOR, .size = sizeof(struct inboxd_handler), \
-		.check = inboxd_too_old_, .handle = inboxd_too_old_}; \
+		.abi_minor = INBOXD_ABI_MINOR, .size = sizeof(struct inboxd_handler)}; \
 	INBOXD_EXPORT void inboxd_describe(struct inboxd_handler *h); \
 	void inboxd_describe(struct inboxd_handler *h) \
 	{ \
-		static const struct inboxd_option none[] = {{.name = NULL}}; \
 		h->version = inboxd_plugin_.version; \
-		h->flags = inboxd_plugin_.flags | INBOXD_NEEDS_VALUES; \
-		h->options = inboxd_plugin_.options != NULL ? inboxd_plugin_.options : none; \
+		h->flags = inboxd_plugin_.flags; \
+		h->options = inboxd_plugin_.options; \
 		h->statements = inboxd_plugin_.statements; \
 		h->counters = inboxd_plugin_.counters; \
 		INBOXD_OFFER_(check); INBOXD_OFFER_(open); INBOXD_OFFER_(handle); \

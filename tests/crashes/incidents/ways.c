@@ -40,8 +40,10 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	return host->exec(call, "ROLLBACK TO s", 0, NULL, NULL);
 }
 
+static const struct inboxd_option options[] = {{.name = "way"}, {.name = NULL}};
+
 #ifdef RAW
-INBOXD_HANDLER(.flags = INBOXD_USES_CONN, .handle = handle)
+INBOXD_HANDLER(.flags = INBOXD_USES_CONN, .handle = handle, .options = options)
 #else
-INBOXD_HANDLER(.handle = handle)
+INBOXD_HANDLER(.handle = handle, .options = options)
 #endif

@@ -58,12 +58,6 @@ class Symbols(Linking):
         self.ship(self.file("own.c", OWN), early, "-fvisibility=hidden")
         self.assert_own()
 
-    def test_of_an_older_build_are_named(self):
-        self.compile("#include <inboxd/handler.h>\nlong crc32(void) { return 1; }\n"
-                     "static int32_t handle(const struct inboxd_host *h, struct inboxd_call *c) { return crc32(); }\n"
-                     "const struct inboxd_handler inboxd_handler = {1, 10, sizeof inboxd_handler, .handle = handle};")
-        self.assertRegex(self.check(0), r"in place of its own.*crc32 \(libz")
-
 
 class Libraries(Linking):
     def tariff(self, rate):

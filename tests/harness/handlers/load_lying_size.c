@@ -12,5 +12,6 @@ struct short_handler {
 INBOXD_EXPORT extern const struct short_handler inboxd_handler;
 const struct short_handler inboxd_handler = {
 	.abi_major = INBOXD_ABI_MAJOR,
+	.abi_minor = INBOXD_ABI_MINOR,
 	.size = sizeof(struct inboxd_handler),
 };

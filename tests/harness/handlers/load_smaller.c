@@ -23,6 +23,7 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 INBOXD_EXPORT extern const struct older_handler inboxd_handler;
 const struct older_handler inboxd_handler = {
 	.abi_major = INBOXD_ABI_MAJOR,
+	.abi_minor = INBOXD_ABI_MINOR,
 	.size = sizeof(struct older_handler),
 	.version = "old",
 	.handle = handle,

@@ -45,7 +45,7 @@ static int32_t handle(const struct host *host, void *call)
 __attribute__((visibility("default"))) extern const struct handler inboxd_handler;
 const struct handler inboxd_handler = {
 	.abi_major = 1,
-	.abi_minor = 0,
+	.abi_minor = 14,
 	.size = sizeof(struct handler),
 	.version = "plain 1",
 	.handle = handle,

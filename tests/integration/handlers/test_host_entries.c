@@ -90,9 +90,6 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(omit_entry,      "0111111", FAILS(h->omit_entry(c, "perform"))) \
 	X(set_state,       "1111111", (h->set_state(c, &real), h->state(c) == &real)) \
 	X(state,           "0000000", h->state(c) != NULL) \
-	X(only_options,    "2222222", h->only_options(c, "", 0, NULL)) \
-	X(source_error,    "1111111", h->source_error(c, "nonsense") != NULL) \
-	X(statement_error, "1111111", h->statement_error(c, "COMMIT") != NULL) \
 	X(isolation,       "0000000", h->isolation(c)) \
 	X(repeat,          "2222222", h->repeat(c, INBOXD_SERIALIZABLE, NULL)) \
 	X(previous,        "0000000", h->previous(c)) \

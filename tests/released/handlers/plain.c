@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* This handler for the second header has no table of options, and passes bytea to a text. */
+/* This handler has no table of options, and passes bytea to a text. */
 #include <inboxd/handler.h>
 
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)

@@ -6,6 +6,9 @@
 #ifndef END
 #define END handle_batch
 #endif
+#ifndef MINOR
+#define MINOR INBOXD_ABI_MINOR
+#endif
 
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 {
@@ -17,6 +20,6 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 
 INBOXD_EXPORT extern const struct inboxd_handler inboxd_handler;
 const struct inboxd_handler inboxd_handler = {.abi_major = INBOXD_ABI_MAJOR,
-	.abi_minor = INBOXD_ABI_MINOR,
+	.abi_minor = MINOR,
 	.size = offsetof(struct inboxd_handler, END),
 	.handle = handle};

@@ -310,7 +310,7 @@ START_TEST(another_major_is_refused_and_both_are_named)
 	AUTO(buf) struct buf b = {0};
 	copy("load_other_abi", "orders", &b);
 	refused_with("orders", "ABI 7");
-	ck_assert_ptr_nonnull(strstr(err.text, "this inboxd has ABI 1"));
+	ck_assert_ptr_nonnull(strstr(err.text, "this inboxd needs 1.14"));
 	end();
 }
 END_TEST
