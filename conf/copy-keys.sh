@@ -36,7 +36,7 @@ cd "$files"
 cat >sql <<'END'
 exec psql -XqAt -v ON_ERROR_STOP=1 -v VERBOSITY=terse -v is_check="$is_check" -v old_name="$old_name" \
     -v new_name="$new_name" -v new_queue="$new_queue" -d "$1" \
-    -c 'BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL search_path = messaging' -f -
+    -c 'BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL search_path = messaging; SET LOCAL synchronous_commit = on' -f -
 END
 
 # ---- Register the new consumer.

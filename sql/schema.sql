@@ -168,40 +168,44 @@ CREATE TABLE entity (
 
 -- times whose commits the database has lost, by a failover or a restore
 CREATE TABLE gap (
-  id            integer NOT NULL,
-  incarnation   bigint NOT NULL,
+  id             integer NOT NULL,
+  incarnation    bigint NOT NULL,
   -- the database has all commits up to this time
-  since         timestamptz NOT NULL,
+  since          timestamptz NOT NULL,
   -- the last commit that is known to be lost
-  until         timestamptz NOT NULL,
-  found_at      timestamptz NOT NULL DEFAULT clock_timestamp(),
+  until          timestamptz NOT NULL,
+  found_at       timestamptz NOT NULL DEFAULT clock_timestamp(),
   -- the acknowledged messages that are known to be lost
-  messages      bigint NOT NULL DEFAULT 0,
+  messages       bigint NOT NULL DEFAULT 0,
   -- the timeouts that were held
-  timeouts      bigint NOT NULL DEFAULT 0,
+  timeouts       bigint NOT NULL DEFAULT 0,
   -- gap_key names every lost message
-  has_all_keys  boolean NOT NULL DEFAULT true,
+  has_all_keys   boolean NOT NULL DEFAULT true,
   -- it names every key whose outside call or program has run in the gap
-  has_all_calls boolean NOT NULL DEFAULT true,
+  has_all_calls  boolean NOT NULL DEFAULT true,
   -- a parked message may have run before its time in the gap
-  has_early_run boolean NOT NULL DEFAULT false,
+  has_early_run  boolean NOT NULL DEFAULT false,
   -- settle_gap has seen the reports of the daemons
-  is_settled    boolean NOT NULL DEFAULT false,
+  is_settled     boolean NOT NULL DEFAULT false,
   -- from here on, values of parked.place are reserved for recovered messages
-  first_place   bigint NOT NULL,
+  first_place    bigint NOT NULL,
   -- how many of them are used
-  places        bigint NOT NULL DEFAULT 0,
-  resolved_at   timestamptz,
+  places         bigint NOT NULL DEFAULT 0,
+  resolved_at    timestamptz,
   -- a daemon has vanished, and nobody has found a lost commit
-  is_presumed   boolean NOT NULL DEFAULT false,
+  is_presumed    boolean NOT NULL DEFAULT false,
   -- the consumers whose lost messages inboxctl recover has parked, all of them
-  recovered     text[] NOT NULL DEFAULT '{}'::text[],
+  recovered      text[] NOT NULL DEFAULT '{}'::text[],
   -- the resolved gap in which all its commits were lost; a daemon has reported them late
-  part_of       integer,
+  part_of        integer,
   -- the lost messages of all consumers have had their turns
-  is_recovered  boolean NOT NULL DEFAULT false,
+  is_recovered   boolean NOT NULL DEFAULT false,
   -- the last sign of life from inboxctl recover
-  advanced_at   timestamptz,
+  advanced_at    timestamptz,
+  -- an application or an operator may have cancelled timeouts in it
+  has_lost_trace boolean NOT NULL DEFAULT false,
+  -- the consumers whose run of copy-keys.sh is lost; 0 stands for any
+  resharded      integer[] NOT NULL DEFAULT '{}'::integer[],
   PRIMARY KEY (id)
 );
 

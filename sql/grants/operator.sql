@@ -45,6 +45,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.find_lost_causes, @schema@.begin_recovery, @schema@.end_recovery, @schema@.unrecovered_consumers,
   @schema@.count_stopped_by_gaps, @schema@.recover_actions, @schema@.advance_recovery, @schema@.missing_follow_ups,
   @schema@.finish_recovery, @schema@.count_held, @schema@.send_lost_again, @schema@.enter_broker,
+  @schema@.given_up_gaps, @schema@.is_originals_vhost,
   @schema@.admission_of, @schema@.damaged_copies, @schema@.is_unsearchable_with, @schema@.unsearchable_with,
   @schema@.read_properties, @schema@.parked_pass,
   @schema@.retry_message, @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),

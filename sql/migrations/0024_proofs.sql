@@ -41,9 +41,13 @@ FROM @schema@.gap g, @schema@.consumer c
 WHERE g.resolved_at IS NULL AND c.name <> ALL (g.recovered) AND p.consumer = c.id AND p.state = 'waiting' AND
   p.parked_at < g.found_at AND (c.name = ANY (g.corrected) OR c.journal_s IS NOT NULL AND NOT g.has_all_keys);
 ALTER TABLE @schema@.gap DROP COLUMN corrected, ADD COLUMN is_recovered boolean NOT NULL DEFAULT false,
-  ADD COLUMN advanced_at timestamptz;
+  ADD COLUMN advanced_at timestamptz, ADD COLUMN has_lost_trace boolean NOT NULL DEFAULT true,
+  ADD COLUMN resharded integer[] NOT NULL DEFAULT '{}';
+ALTER TABLE @schema@.gap ALTER COLUMN has_lost_trace SET DEFAULT false;
 COMMENT ON COLUMN @schema@.gap.is_recovered IS 'the lost messages of all consumers have had their turns';
 COMMENT ON COLUMN @schema@.gap.advanced_at IS 'the last sign of life from inboxctl recover';
+COMMENT ON COLUMN @schema@.gap.has_lost_trace IS 'an application or an operator may have cancelled timeouts in it';
+COMMENT ON COLUMN @schema@.gap.resharded IS 'the consumers whose run of copy-keys.sh is lost; 0 stands for any';
 
 ALTER TABLE @schema@.gap_key ADD COLUMN ran_at timestamptz;
 COMMENT ON COLUMN @schema@.gap_key.ran_at IS 'when its work was committed in the gap, or may have been';

@@ -247,6 +247,8 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	uint64_t hold_ms =
 		c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->tasks.dispatch.prefetch);
 	if (c->journal != NULL) {
+		if (workers_count(&c->workers).ready != 0)
+			journal_allow(c->journal);
 		journal_step(c->journal, &c->journal_state);
 		c->window.confirmed = c->journal_state.confirmed;
 	}

@@ -68,14 +68,21 @@ static void advise(const struct db_result *res)
 		(void)fputs(
 			"\nA daemon that has worked in the original takes this database over,\n"
 			"unless inboxctl status says why not.  Any other waits for one of these:\n"
-			"  inboxctl database adopt --moved     it replaces the original\n"
+			"  inboxctl database adopt --moved     it replaces the original, also if "
+			"it\n"
+			"                                      was restored from an older backup\n"
 			"  inboxctl database adopt --restored  the same, but it is older, and\n"
 			"                                      the original's daemons are gone\n"
 			"  inboxctl database adopt --copy      the original goes on\n",
 			stderr);
+	if (has_state(res, "unused"))
+		(void)fputs(
+			"\nNo daemon has worked here yet.  If one refuses the new inbox, and its\n"
+			"old keys are not needed, run inboxctl database adopt --moved.\n",
+			stderr);
 	if (has_state(res, "adopted copy"))
 		(void)fputs("\nThe copy needs a virtual host and endpoints of its own, and once\n"
-			    "inboxctl consumers accept NAME for each consumer.\n",
+			    "inboxctl consumers accept NAME for each consumer, before a reload.\n",
 			stderr);
 	if (ctl_text(res, 0, GAP) == NULL)
 		return;

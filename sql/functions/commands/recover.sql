@@ -24,13 +24,19 @@ BEGIN
       a.at < c.registered_at AND (a.detail = 'it was ' || p_name OR (a.at > to_timestamp(gap_s)) IS NOT TRUE))))));
   rekeyed_s := ceil(extract(epoch FROM greatest(c.rekeyed_at,
     CASE WHEN @schema@.former_name(c.vhost, c.queue, c.id) IS NOT NULL THEN c.registered_at END)));
-  is_ready := @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL AND
-    NOT EXISTS (SELECT FROM @schema@.original_queue);
+  is_ready := @schema@.kinship() = 'same' AND @schema@.why_read_only() IS NULL;
 END $$;
 
+-- Returns the gaps that were resolved without a recovery of a consumer, as long as its journal should reach them.
+CREATE OR REPLACE FUNCTION @schema@.given_up_gaps(p_name text) RETURNS SETOF @schema@.gap
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+  SELECT g.* FROM @schema@.gap g, @schema@.consumer c
+  WHERE c.name = p_name AND g.resolved_at > now() - c.journal_s * interval '1 second' AND NOT g.is_presumed AND
+    g.part_of IS NULL AND p_name <> ALL (g.recovered)
+$$;
+
 -- Says where to look for a loss that no unresolved gap describes.  None is from before first_s, and commits can only be lost after
--- whole_s.  A gap that was resolved without a recovery counts as long as the journal should reach it.
--- has_reports: the daemons have checked this database, or have had the time to.
+-- whole_s.  has_reports: the daemons have checked this database, or have had the time to.
 CREATE OR REPLACE FUNCTION @schema@.recovery_range(p_name text, OUT first_s bigint, OUT whole_s bigint, OUT has_reports boolean)
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   SELECT floor(extract(epoch FROM CASE WHEN u.since IS NULL
@@ -39,10 +45,7 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
       @schema@.whole_until(), (SELECT c.registered_at FROM @schema@.consumer c WHERE c.name = p_name))))),
     (SELECT bool_or(d.incarnation = (SELECT @schema@.incarnation())) FROM @schema@.daemon d) IS NOT FALSE AND
       NOT @schema@.awaits_reports() AND NOT EXISTS (SELECT FROM @schema@.gap g WHERE NOT g.is_settled)
-  FROM (
-    SELECT min(g.since) FROM @schema@.gap g, @schema@.consumer c
-    WHERE c.name = p_name AND g.resolved_at > now() - c.journal_s * interval '1 second' AND NOT g.is_presumed AND
-      g.part_of IS NULL AND p_name <> ALL (g.recovered)) u (since)
+  FROM (SELECT min(g.since) FROM @schema@.given_up_gaps(p_name) g) u (since)
 $$;
 
 -- Does report_actions for the commands that a journal has.  p_ats is in microseconds since 2000.
@@ -174,13 +177,15 @@ BEGIN
     SELECT FROM @schema@.rules r, jsonb_each(r.traits) e WHERE r.consumer = c.id AND e.value ->> 'outside' IN ('call', 'program'));
 END $$;
 
--- Opens a gap of unknown size for a loss that only the journal shows, whose first message is from p_first_us.
+-- Opens a gap of unknown size for a loss that only the journal shows, whose first message is from p_first_us.  It includes
+-- the gaps that were given up, because the command may have read only a part of them.
 CREATE OR REPLACE FUNCTION @schema@.begin_recovery(p_first_us bigint) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   PERFORM @schema@.lock_lineage();
   IF NOT EXISTS (SELECT FROM @schema@.gap g WHERE g.resolved_at IS NULL) THEN
-    PERFORM @schema@.open_gap('epoch'::timestamptz + p_first_us * interval '1 us', now());
+    PERFORM @schema@.open_gap(least('epoch'::timestamptz + p_first_us * interval '1 us',
+      (SELECT min(g.since) FROM @schema@.consumer c, @schema@.given_up_gaps(c.name) g)), now());
     PERFORM @schema@.end_report(false, false, false);
     PERFORM @schema@.settle_gap(@schema@.current_gap());
   END IF;
@@ -214,7 +219,10 @@ BEGIN
     WHERE c.name = p_name AND p.held_next_at IS NOT NULL AND
       (@LOOKUP@ FROM @schema@.recovery_step s WHERE s.consumer = p.consumer AND s.key = p.key) IS NULL
     ORDER BY p.held_next_at, p.id));
-  UPDATE @schema@.gap g SET recovered = g.recovered || p_name WHERE g.id = ANY (c_gaps) AND p_name <> ALL (g.recovered);
+  UPDATE @schema@.gap g SET recovered = g.recovered || p_name
+  WHERE p_name <> ALL (g.recovered) AND (g.id = ANY (c_gaps) OR p_is_covered AND g.id IN (
+    SELECT u.id FROM @schema@.given_up_gaps(p_name) u
+    WHERE u.since >= ALL (SELECT x.since FROM @schema@.gap x WHERE x.id = ANY (c_gaps))));
   RETURN true;
 END $$;
 
@@ -406,4 +414,4 @@ END $$;
 REVOKE ALL ON FUNCTION
   @schema@.recovery_facts, @schema@.recovery_range, @schema@.find_lacking, @schema@.find_lost_causes, @schema@.begin_recovery,
   @schema@.recover_messages, @schema@.end_recovery, @schema@.unrecovered_consumers, @schema@.count_stopped_by_gaps,
-  @schema@.recover_actions FROM PUBLIC;
+  @schema@.recover_actions, @schema@.given_up_gaps FROM PUBLIC;

@@ -111,7 +111,8 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_J
 $$;
 
 -- Records that all lost messages have had their turns, and lets go what has waited for that.  Only an operator can tell what may
--- be sent after a lost `erase`, and whether a timeout is obsolete while the work of a recovered message is still missing.
+-- be sent after a lost `erase`, and whether a timeout is obsolete.  It may be so while the work of a recovered message is still
+-- missing, or in doubt, or if an application may have cancelled it.
 CREATE OR REPLACE FUNCTION @schema@.finish_recovery() RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 DECLARE
@@ -134,7 +135,9 @@ BEGIN
       SELECT x.consumer, x.key FROM undone x WHERE x.state = 'waiting' EXCEPT
       SELECT a.consumer, a.key FROM @schema@.action a WHERE a.action = 'doubt' AND a.at >= c_found_at) u)
   UPDATE @schema@.outbox_delayed d SET awaits_recovery = false
-  WHERE d.awaits_recovery AND d.name IS NOT NULL AND EXISTS (TABLE undone);
+  WHERE d.awaits_recovery AND d.name IS NOT NULL AND (EXISTS (TABLE undone) OR EXISTS (
+    SELECT FROM @schema@.gap g WHERE g.resolved_at IS NULL AND (g.has_lost_trace OR NOT g.has_all_calls)) OR
+    EXISTS (SELECT FROM @schema@.action a WHERE a.action = 'doubt' AND a.at >= c_found_at));
   PERFORM @schema@.release_outgoing(false);
   PERFORM @schema@.hold_outgoing('infinity') WHERE EXISTS (
     SELECT FROM @schema@.action a WHERE a.action = 'lost' AND a.at >= c_found_at AND a.detail LIKE 'erase %');

@@ -82,6 +82,10 @@ BEGIN
     refused := 'waiting for the broker, to see whether this database is a copy';
     is_final := false;
     RETURN;
+  ELSIF c_places IS NULL AND EXISTS (SELECT FROM @schema@.original_queue o WHERE o.vhost = p_vhost) THEN
+    refused := 'waiting for the broker, to see whether it is that of this copy''s original';
+    is_final := false;
+    RETURN;
   END IF;
   UPDATE @schema@.lineage x SET proven = c_incarnation WHERE NOT v_is_replaced AND x.proven IS DISTINCT FROM c_incarnation;
   IF p_name IS NULL AND (v_is_replaced OR v_old.places @> c_places IS NOT TRUE OR v_old.cluster IS NULL AND c_cluster IS NOT NULL)

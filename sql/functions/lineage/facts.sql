@@ -10,14 +10,16 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- Leaves a proof of the caller's transaction, which daemons see and note.  It is for changes that no daemon makes, and whose
--- loss lets something happen: a cancelled timeout is sent, or a discarded message runs.
+-- loss lets something happen: a cancelled timeout is sent, or a discarded message runs.  A new shard gets its keys before its
+-- first daemon comes.
 CREATE OR REPLACE FUNCTION @schema@.leave_trace() RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   IF current_setting('inboxd.traced', true) IS DISTINCT FROM 'on' THEN
     INSERT INTO @schema@.witness (daemon, tick)
     SELECT 0, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint * 1024 + pg_backend_pid() % 1024
-    WHERE EXISTS (SELECT FROM @schema@.daemon) ON CONFLICT (daemon, tick) DO NOTHING;
+    WHERE EXISTS (SELECT FROM @schema@.daemon) OR EXISTS (SELECT FROM @schema@.consumer c WHERE c.copied_from <> '{}')
+    ON CONFLICT (daemon, tick) DO NOTHING;
     PERFORM set_config('inboxd.traced', 'on', true);
   END IF;
 END $$;

@@ -68,7 +68,7 @@ DECLARE
 BEGIN
   IF c_whole IS NULL AND (SELECT g.part_of IS NOT NULL FROM @schema@.gap g WHERE g.id = v_gap) IS NOT FALSE THEN
     v_held := @schema@.hold_timeouts();
-    -- A delayed message that has run in the gap must wait for its turn in the recovery.
+    -- A message that was sent and has run in the gap must wait for its turn in the recovery.
     PERFORM @schema@.hold_outgoing(p_last) WHERE EXISTS (SELECT FROM @schema@.consumer c WHERE c.journal_s IS NOT NULL);
   END IF;
   IF v_gap IS NOT NULL THEN
@@ -175,7 +175,8 @@ BEGIN
       WHERE x.kind IN (c_done, c_stored) AND (
         SELECT k.is_acknowledged FROM @schema@.gap_key k
         WHERE k.gap = v_gap AND k.consumer = x.name AND k.key = x.key) IS NOT TRUE),
-    has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind IN (c_done, c_stored) AND x.key = '')
+    has_all_keys = g.has_all_keys AND NOT EXISTS (SELECT FROM lost x WHERE x.kind IN (c_done, c_stored) AND x.key = ''),
+    has_lost_trace = g.has_lost_trace OR EXISTS (SELECT FROM lost x WHERE x.kind = c_trace)
   WHERE g.id = v_gap;
   -- A later copy of a waiting message may have corrected it.  One that was done gets its turn in the recovery.
   PERFORM @schema@.hold_parked(ARRAY(
@@ -217,7 +218,7 @@ LANGUAGE sql IMMUTABLE RETURN p_action IN ('discard', 'edit', 'erase', 'mark');
 
 -- Records the noted actions that the database lacks as actions "lost", whose detail begins with the former one.  What they
 -- have kept from running does not run now: the message fails, the consumer is paused again, and its replay stops.  An
--- erased message may have been in the outbox.
+-- erased message may have been in the outbox.  A shard may lack keys, or have messages that another one has, too.
 CREATE OR REPLACE FUNCTION @schema@.report_actions(p_consumers integer[], p_whats bytea[], p_ids bigint[], p_ats timestamptz[])
 RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' @NO_JIT@ AS $$
 DECLARE
@@ -247,6 +248,7 @@ BEGIN
     PERFORM @schema@.hold_replay(r.consumer, g.id) FROM @schema@.gap g WHERE r.action = 'stop' AND g.resolved_at IS NULL;
     PERFORM @schema@.doubt_key(r.consumer, r.key, @schema@.outside_of(r.consumer, NULL), now(), now(), true)
     WHERE r.action = 'mark' OR r.action = 'retry' AND @schema@.may_lack_calls(); -- A retry lets a message run before its time.
+    UPDATE @schema@.gap g SET resharded = g.resharded || r.consumer WHERE r.action = 'shard' AND g.resolved_at IS NULL;
     v_has_erase := v_has_erase OR r.action = 'erase';
     CONTINUE WHEN r.key IS NULL OR NOT @schema@.is_preventive(r.action);
     PERFORM @schema@.stop_parked(array_agg(p.id), 'failed', 'unknown',

@@ -82,13 +82,13 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   SELECT count(*) FROM held
 $$;
 
--- Holds the other delayed messages from before the gap that are due by p_until.  With 'infinity', the outbox is held, too.
+-- Holds the other delayed messages from before the gap that are due by p_until, and the outbox of that time.
 CREATE OR REPLACE FUNCTION @schema@.hold_outgoing(p_until timestamptz) RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   UPDATE @schema@.outbox_delayed d SET held_due_at = d.due_at, due_at = 'infinity', awaits_recovery = true
   WHERE d.held_due_at IS NULL AND d.due_at <= p_until AND (d.id > (SELECT l.last_delayed FROM @schema@.lineage l)) IS NOT TRUE;
   UPDATE @schema@.outbox o SET next_at = 'infinity'
-  WHERE p_until = 'infinity' AND o.next_at < 'infinity' AND (o.id > (SELECT l.last_outbox FROM @schema@.lineage l)) IS NOT TRUE
+  WHERE o.next_at < 'infinity' AND (o.id > (SELECT l.last_outbox FROM @schema@.lineage l)) IS NOT TRUE
 $$;
 
 -- Stops a consumer's unfinished replay, and tells the operator once.
@@ -121,7 +121,7 @@ END $$;
 --
 -- 0  none
 -- 1  its parked messages, until the daemons have reported
--- 2  all, because the lost messages come first in its order
+-- 2  all, because the lost messages come first in its order, or because it has lost a change of the shards
 -- 3  some parked messages, which are held
 CREATE OR REPLACE FUNCTION @schema@.held_by_gap(p_name text, p_has_journal boolean, p_has_order boolean) RETURNS integer
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
@@ -133,7 +133,8 @@ BEGIN
     NOT x.has_all_keys OR (@LOOKUP@ FROM @schema@.gap_key k WHERE k.gap = x.id AND k.consumer = p_name ORDER BY k.key LIMIT 1))
     AS may_have_lost
   INTO g FROM @schema@.gap x WHERE x.resolved_at IS NULL AND p_name <> ALL (x.recovered);
-  IF p_has_journal AND p_has_order AND (g.is_unsettled OR g.may_have_lost) THEN
+  IF p_has_journal AND p_has_order AND (g.is_unsettled OR g.may_have_lost) OR EXISTS (
+    SELECT FROM @schema@.gap x WHERE x.resolved_at IS NULL AND x.resharded && ARRAY[0, c_consumer]) THEN
     RETURN 2;
   ELSIF g.is_unsettled AND EXISTS (
     SELECT FROM @schema@.parked p

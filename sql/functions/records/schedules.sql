@@ -44,11 +44,12 @@ BEGIN
   UPDATE @schema@.schedule s SET done_until = to_timestamp(p_tick) WHERE s.name = p_name AND s.destination = p_destination;
   IF p_body IS NOT NULL THEN
     PERFORM @schema@.publish(p_destination[2], p_destination[3], p_body, p_properties, p_destination[1]);
-    -- The tick may have had its effect in a gap whose calls nobody knows.
+    -- The tick may have had its effect in a gap whose calls nobody knows, or it must wait for its turn in the recovery.
     UPDATE @schema@.outbox o SET next_at = 'infinity'
     WHERE o.id = (SELECT currval(pg_get_serial_sequence('@schema@.outbox', 'id'))) AND EXISTS (
       SELECT FROM @schema@.gap g, @schema@.lineage l
-      WHERE g.resolved_at IS NULL AND NOT g.has_all_calls AND NOT g.is_recovered AND to_timestamp(p_tick) < l.entered_at);
+      WHERE g.resolved_at IS NULL AND NOT g.is_recovered AND to_timestamp(p_tick) < l.entered_at AND
+        (NOT g.has_all_calls OR EXISTS (SELECT FROM @schema@.consumer c WHERE c.journal_s IS NOT NULL)));
   END IF;
   RETURN true;
 END $$;

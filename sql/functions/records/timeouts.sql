@@ -15,19 +15,21 @@ RETURN coalesce(nullif(current_setting('inboxd.cause', true), ''),
 CREATE OR REPLACE FUNCTION @schema@.delete_timeout(name text) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
+  c_cause   CONSTANT jsonb := @schema@.current_cause();
   v_row     tid;
   v_history bigint;
 BEGIN
   IF (octet_length(name) <= 255 AND name <> '') IS NOT TRUE THEN
     RAISE EXCEPTION 'the name of a timeout must have 1 to 255 bytes' USING ERRCODE = 'invalid_parameter_value';
-  ELSIF @schema@.current_cause() ? 'withholds' THEN -- A replay without follow-ups leaves timeouts as they are.
+  ELSIF c_cause ? 'withholds' THEN -- A replay without follow-ups leaves timeouts as they are.
     RETURN EXISTS (SELECT FROM @schema@.outbox_delayed d WHERE d.name = delete_timeout.name COLLATE "C");
   END IF;
   LOOP
     DELETE FROM @schema@.outbox_delayed d WHERE d.name = delete_timeout.name COLLATE "C" RETURNING d.history INTO v_history;
     IF FOUND THEN
       PERFORM @schema@.end_sending(ARRAY[v_history], 'cancelled') WHERE v_history IS NOT NULL;
-      PERFORM @schema@.leave_trace();
+      -- The key of a message proves its handler's transaction, unless the commits are real.
+      PERFORM @schema@.leave_trace() WHERE (c_cause -> 'resend' ? 'inboxd-resend' AND NOT c_cause ? 'token') IS NOT TRUE;
       RETURN true;
     END IF;
     -- The delete misses a row that is newer than its snapshot, but an insert conflicts with that row.  Above READ

@@ -34,6 +34,7 @@ struct journal {
 	pthread_t thread;
 
 	/* Only the loop uses these. */
+	bool has_thread;
 	struct watch watch;
 	uint64_t n_entries, n_announced;
 	struct witness *witness;
@@ -294,13 +295,18 @@ struct journal *journal_begin(
 		.which_uri = random_u32()};
 	j->hole = witness_find_hole(witness, j->name);
 	j->has_dropped = j->hole != NULL;
-	const int error = j->work_fd < 0 || j->stop_fd < 0 || j->done_fd < 0
-		? errno
-		: pthread_create(&j->thread, NULL, run, j);
-	if (error != 0)
-		log_lack_and_exit("writing the journal", error);
+	if (j->work_fd < 0 || j->stop_fd < 0 || j->done_fd < 0)
+		log_lack_and_exit("writing the journal", errno);
 	watch_begin(&j->watch, event, j->done_fd);
 	return j;
+}
+
+void journal_allow(struct journal *j)
+{
+	const int error = j->has_thread ? 0 : pthread_create(&j->thread, NULL, run, j);
+	if (error != 0)
+		log_lack_and_exit("writing the journal", error);
+	j->has_thread = true;
 }
 
 bool journal_end(struct journal *j)
@@ -315,7 +321,7 @@ bool journal_end(struct journal *j)
 	(void)eventfd_write(j->work_fd, 1);
 	(void)clock_gettime(CLOCK_REALTIME, &until);
 	until.tv_sec++;
-	if (pthread_timedjoin_np(j->thread, NULL, &until) != 0)
+	if (j->has_thread && pthread_timedjoin_np(j->thread, NULL, &until) != 0)
 		return false;
 	watch_end(&j->watch);
 	(void)free_pages(&j->filled);

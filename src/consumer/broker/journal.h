@@ -22,6 +22,9 @@ struct journal;
 /* Returns NULL if the consumer has no journal.  The other functions need one. */
 struct journal *journal_begin(
 	const struct config_consumer *config, struct witness *witness, sd_event *event);
+/* Lets the writing begin.  The database must have accepted the broker, or a copy would write to the
+ * journal of its original. */
+void journal_allow(struct journal *j);
 /* Returns false if the thread still waits for the broker, so that the process must end by _exit. */
 bool journal_end(struct journal *j);
 

@@ -57,8 +57,8 @@ struct limit limit_of_gap(const struct pause *p, const struct limit_facts *f)
 	if ((p->flags & SUMMARY_GAP_HOLDS_ALL) != 0) {
 		l.deliveries = ALLOW_LARGE;
 		l.reason = (struct limit_reason){CONSUMER_NO_WORKER,
-			"the database may have lost messages that come first in the order: see "
-			"inboxctl database, and run inboxctl recover"};
+			"the database may have lost messages that come first in the order, or a "
+			"change of the shards: see inboxctl database, and run inboxctl recover"};
 	} else if ((p->flags & (SUMMARY_GAP_HOLDS_PARKED | SUMMARY_GAP_HOLDS_SOME)) != 0) {
 		l.reason = (struct limit_reason){CONSUMER_HELD_BACK, STATS_HELD_BY_GAP};
 	}

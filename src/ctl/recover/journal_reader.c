@@ -39,6 +39,20 @@ static void check(const struct journal_reader *r, enum rc rc, struct err *err)
 	ctl_fail_err(r->ctl, err);
 }
 
+static void refuse_original(struct ctl *ctl, const struct mq_place *place)
+{
+	AUTO(result) struct db_result *res =
+		ctl_query(ctl, "SELECT WHERE @.is_originals_vhost($1, $2, $3)",
+			VALUES(value_text(place->cluster), value_text(place->places),
+				value_text(place->vhost)),
+			false);
+	if (db_result_rows(res) != 0)
+		ctl_fail(ctl, CTL_NO,
+			"the database is a copy, and this journal belongs to the original: give "
+			"the "
+			"copy another virtual host");
+}
+
 static struct journal_reader *open_with_mark(struct ctl *ctl, const struct config_consumer *c)
 {
 	AUTO(buf) struct buf page = {0};
@@ -50,6 +64,7 @@ static struct journal_reader *open_with_mark(struct ctl *ctl, const struct confi
 	journal_add(&page, &(struct journal_entry){JOURNAL_MARK, r->mark, clock_unix_us()},
 		bytes_of(NULL, 0));
 	check(r, ctl_open_broker(c->broker, "inboxctl recover", &r->mq, &place, &err), &err);
+	refuse_original(ctl, &place);
 	check(r, mq_confirm_select(r->mq, &err), &err);
 	check(r,
 		mq_publish(r->mq, bytes_str(""), bytes_str(r->name), journal_properties(),

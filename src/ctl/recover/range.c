@@ -29,10 +29,6 @@ static void check_rules(
 	AUTO(result) struct db_result *routes =
 		ctl_query(ctl, STORED_ROUTES_SQL, VALUES(value_text(c->identity)), true);
 	AUTO(buf) struct buf stored = {0}, present = {0}, was = {0}, is = {0};
-	if (ctl_text(facts, 0, IS_READY)[0] != 't')
-		ctl_fail(ctl, CTL_NO,
-			"the database is a copy, is not adopted, or is read-only: see inboxctl "
-			"database");
 	if (ctl_text(facts, 0, KEY_RULE) == NULL)
 		ctl_fail(ctl, CTL_NO,
 			"the database does not know consumer \"%s\": start a daemon with it first",
@@ -89,12 +85,13 @@ void range_check_keys(struct recover *r, struct part *p, uint64_t oldest_us)
 		range_refuse(&r->ctl, p);
 }
 
-enum { FIRST, WHOLE, HAS_REPORTS };
+enum { FIRST, WHOLE, HAS_REPORTS, WAS_GIVEN_UP };
 
 static struct db_result *read_range(struct ctl *ctl, const struct config_consumer *c)
 {
-	return ctl_query(
-		ctl, "SELECT * FROM @.recovery_range($1)", VALUES(value_text(c->identity)), false);
+	return ctl_query(ctl,
+		"SELECT *, EXISTS (SELECT FROM @.given_up_gaps($1)) FROM @.recovery_range($1)",
+		VALUES(value_text(c->identity)), false);
 }
 
 /* Only the notes of the daemons can tell which calls were made.  Without them, more is unresolved.
@@ -165,7 +162,8 @@ void range_find(struct recover *r, struct part *p)
 			range_refuse(ctl, p);
 	}
 	if (!p->has_gap)
-		p->needed_s = MAX(p->since_s, ctl_integer(range, 0, WHOLE));
+		p->needed_s = MAX(ctl_text(range, 0, WAS_GIVEN_UP)[0] == 't' ? 0 : p->since_s,
+			ctl_integer(range, 0, WHOLE));
 }
 
 void range_choose_parts(struct recover *r)
@@ -194,6 +192,10 @@ void range_choose_parts(struct recover *r)
 			"bring messages back: see inboxctl database lost",
 			named != NULL ? "no such consumer" : "no consumer", database->name);
 	await_reports(ctl, r->parts[0].consumer);
+	AUTO(result) struct db_result *facts = read_facts(ctl, r->parts[0].consumer);
+	if (ctl_text(facts, 0, IS_READY)[0] != 't')
+		ctl_fail(ctl, CTL_NO,
+			"the database is unused, not adopted, or read-only: see inboxctl database");
 	compare_clocks(r);
 }
 

@@ -146,7 +146,9 @@ static void expect_others(struct recover *r)
 {
 	static const char sql[] =
 		"SELECT FROM @.lost_view WHERE consumer = $1 UNION SELECT WHERE $1 = ANY "
-		"(pg_catalog.string_to_array(@.unrecovered_consumers(), ', '))";
+		"(pg_catalog.string_to_array(@.unrecovered_consumers(), ', ')) "
+		"UNION SELECT FROM @.given_up_gaps($1) WHERE NOT EXISTS "
+		"(SELECT FROM @.gap WHERE resolved_at IS NULL)";
 	for (const struct part *p = r->parts; p < r->parts + r->n_parts; p++) {
 		if (p->is_chosen)
 			continue;

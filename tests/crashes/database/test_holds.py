@@ -1,13 +1,19 @@
 # SPDX-License-Identifier: MIT
 """Tests what a gap holds, and what it lets go on, where the generated histories have no step for it."""
+import os
 import signal
+import struct
 import time
 import unittest
+from unittest import mock
+
+import pika
 
 from harness import run
 from shop import Shop, booking, send
 
 SET = "SELECT messaging.set_timeout('remind ' || $1::integer, '{}', '', 'reminders', $1::text)"
+COUNT_ORDERS = "INSERT INTO effects (work, number) SELECT 'closing', count(*) FROM effects WHERE work = 'orders'"
 
 
 class Holds(unittest.TestCase):
@@ -32,6 +38,11 @@ class Holds(unittest.TestCase):
 
     def await_gap(self, shop):
         shop.daemon.wait_for(lambda: shop.count("messaging.gap WHERE is_settled"), "the gap")
+
+    def await_trace(self, shop):
+        """Waits until the daemon has noted the last transaction of an application or an operator."""
+        tick = struct.pack("=q", shop.value("SELECT max(tick) FROM messaging.witness WHERE daemon = 0") or -2)
+        shop.daemon.wait_for(lambda: tick in (shop.directory / "inboxd.run/witness.default").read_bytes(), "the note")
 
     def timeouts(self, shop):
         return shop.sql("SELECT name, is_held FROM messaging.timeout_view ORDER BY 1")
@@ -176,6 +187,132 @@ class Holds(unittest.TestCase):
         self.await_gap(shop)
         self.assertIn("all lost messages are back", shop.ctl("recover", "--yes").stderr)
         self.assertEqual(1, shop.count("effect"))
+
+    def test_a_timeout_that_the_application_has_cancelled_in_the_gap_is_held(self):
+        for canceller in "application", "handler":
+            shop = Shop(self, ["c"], journal="1d", topology={})
+            shop.consumers = {"orders": booking("orders", SET.format("1 hour"), queue="orders"), "receipts": booking(
+                "receipts", "SELECT messaging.cancel_timeout('remind ' || $1::integer)", queue="receipts")}
+            self.begin(shop).server.cut_replication()
+            self.order(shop, 1)
+            self.order(shop, 2)
+            if canceller == "handler":
+                send(shop.channel, 1, "", "receipts")
+            else:
+                shop.sql("SELECT messaging.cancel_timeout('remind 1')")
+                self.await_trace(shop)
+            shop.settle(shop.daemon, "orders", "receipts")
+            shop.fail_over()
+            self.await_gap(shop)
+            shop.ctl("recover", "--yes")
+            self.assertEqual([("remind 2", False)] if canceller == "handler" else
+                             [("remind 1", True), ("remind 2", True)], self.timeouts(shop))
+            shop.daemon.kill()
+
+    def test_what_was_sent_in_the_gap_does_not_overtake_the_lost_messages(self):
+        """Each message for `closing` books the number of orders."""
+        for sender in "schedule", "outbox":
+            shop = Shop(self, ["c"], journal="1d", topology={})
+            shop.consumers = {"orders": booking("orders", queue="orders"), "closing": {
+                "queue": "closing", "handler": "sql", "options": {"statement": COUNT_ORDERS}}}
+            shop.others = [shop.server.add_standby()]
+            shop.declare("closing")
+            ticks = {"closing": {"cron": "* * * * * *", "routing_key": "closing", "missed": "all"}}
+            config = shop.write_configuration(schedules=ticks if sender == "schedule" else None)
+            shop.daemon = shop.start(config=config).wait_until_ready()
+            [publisher] = shop.daemon.pids("publisher")
+            os.kill(publisher, signal.SIGSTOP)
+            if sender == "outbox":
+                shop.sql("SELECT messaging.publish('', 'closing', '{}')")
+            shop.server.cut_replication()
+            self.order(shop, 1)
+            tick_in_gap = int(time.time()) + 1  # Earlier ticks may be older than the gap.
+            shop.daemon.wait_for(lambda: time.time() > tick_in_gap, "the time of a tick")
+            os.kill(publisher, signal.SIGCONT)
+            shop.daemon.wait_for(lambda: 1 in shop.effects("closing"), "a closing")
+            shop.settle(shop.daemon, "orders", "closing")
+            shop.fail_over()
+            self.await_gap(shop)
+            held = "messaging.outbox WHERE next_at = 'infinity'"
+            shop.daemon.wait_for(lambda: shop.count(held), f"a held message of the {sender}")
+            if sender == "outbox":
+                self.assertEqual([], shop.effects("closing"))
+            shop.ctl("recover", "--yes")
+            shop.daemon.wait_for(lambda: 1 in shop.effects("closing") and not shop.count(held), "the held messages")
+            shop.daemon.kill()
+
+    def test_a_part_of_a_gap_that_was_given_up_is_no_success(self):
+        shop = Shop(self, ["c"], journal="1d", topology={})
+        shop.consumers = {name: booking(name, queue=name) for name in ("orders", "receipts")}
+        self.begin(shop).server.cut_replication()
+        self.order(shop, 1)
+        first = int(time.time())
+        shop.daemon.wait_for(lambda: time.time() > first + 3, "a later second")
+        self.order(shop, 2)
+        shop.settle(shop.daemon, "orders")
+        shop.fail_over()
+        self.await_gap(shop)
+        shop.ctl("database", "resolve", "--yes")
+        self.assertIn("inboxctl recover orders", shop.ctl("recover", "receipts", "--yes", status=1).stderr)
+        since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(first + 2))
+        self.assertIn("--since reaches back only", shop.ctl("recover", "--since", since, "--yes", status=1).stderr)
+        shop.ctl("recover", "--yes")
+        self.assertEqual([1, 2], sorted(shop.effects("orders")))
+        self.assertIn("has all messages", shop.ctl("recover", "receipts", "--yes").stderr)
+
+    def test_a_shard_that_has_lost_its_change_runs_nothing(self):
+        """These statements do what copy-keys.sh does, in a new shard before its first daemon comes."""
+        for is_new in True, False:
+            shop = Shop(self, ["c"], journal="1d", topology={})
+            shop.consumers = {"orders": booking("orders", queue="orders")}
+            shop.others = [shop.server.add_standby()]
+            config = shop.write_configuration()
+            if not is_new:
+                shop.daemon = shop.start(config=config).wait_until_ready()
+                self.order(shop, 1)
+            shop.server.cut_replication()
+            if is_new:
+                shop.sql("INSERT INTO messaging.consumer (name, queue, vhost, key_rule, fingerprint_rule, keep_s, "
+                         "copied_from) VALUES ('orders', 'orders', %s, 'message_id', 'body', 1, '{\"old\": {}}')",
+                         shop.name)
+            shop.sql("SELECT messaging.record_action('shard', id) FROM messaging.consumer")
+            if is_new:
+                shop.daemon = shop.start(config=config).wait_until_ready()
+            self.await_trace(shop)
+            shop.fail_over()
+            self.await_gap(shop)
+            shop.daemon.wait_for(lambda: shop.says("a change of the shards"), "the reason")
+            send(shop.channel, 2, "", "orders")
+            self.assertIn("the gap stays open", shop.ctl("recover", "--yes").stderr)
+            self.assertNotIn(2, shop.effects("orders"))
+            shop.ctl("database", "resolve", "--yes")
+            shop.daemon.wait_for(lambda: 2 in shop.effects("orders"), "the order")
+            shop.daemon.kill()
+
+    def test_a_copy_uses_only_a_journal_of_its_own(self):
+        shop = self.with_consumer("SELECT", journal="1d")
+        shop.daemon.stop()
+        shop.ctl("database", "adopt", "--copy", "--force", "--yes")
+        shop.channel.queue_delete("orders.journal")
+        shop.daemon = shop.start()
+        shop.daemon.wait_for(lambda: shop.says("the virtual host of the original"), "the refusal")
+        self.assertIn("belongs to the original", shop.ctl("recover", "--yes", status=1).stderr)
+        shop.daemon.stop()
+        with shop.broker() as broker, self.assertRaisesRegex(pika.exceptions.ChannelClosedByBroker, "404"):
+            broker.channel().queue_declare("orders.journal", passive=True)
+        with mock.patch.object(shop, "name", shop.name + "_own"):
+            shop.uri = shop.create_virtual_host()
+        del shop.channel
+        shop.write_configuration(schedules=None)
+        shop.ctl("consumers", "accept", "orders")
+        shop.daemon = shop.start().wait_until_ready()
+        shop.server.cut_replication()
+        self.order(shop, 1)
+        shop.settle(shop.daemon, "orders")
+        shop.fail_over()
+        self.await_gap(shop)
+        shop.ctl("recover", "--yes")
+        self.assertEqual([1], shop.effects("orders"))
 
     def test_thousands_of_messages_keep_their_order(self):
         shop = self.with_consumer("SELECT", journal="1d", workers=1)

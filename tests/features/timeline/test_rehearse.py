@@ -204,8 +204,10 @@ class Effects(Rehearsal):
                 ("cancel_timeout(left('?' || BODY, 1))", "outbox_delayed (removed)", "timeout")):
             self.configure(**calling(call, "1"))
             self.rehearse(0, **calling(call, "1"))
+            # The id of a timeout's message is made from its name.
+            ids = ("properties/headers/inboxd-sent-as", "properties/message_id") if "set_timeout" in call else ()
             self.assertEqual(list(differences(self.rehearse(1, **calling(call, "2")))),
-                             [("messaging." + subject, name)])
+                             [("messaging." + subject, each) for each in (*ids, name)])
 
     def test_no_endpoint_is_called(self):
         self.given()

@@ -335,6 +335,7 @@ INSERT INTO cases (name, statement) VALUES
   ('enter_database', $$SELECT enter_database(now(), now(), 'a:1', '{a:1}')$$),
   ('find_lacking', $$SELECT find_lacking('c', '{new}', '{""}', '{""}', '{""}', '{0}', '{0}', '{0}', '{""}', '{""}', '{""}')$$),
   ('find_lost_causes', $$SELECT find_lost_causes('c', '{new}', '{0}', '{c}', '{cause}')$$),
+  ('given_up_gaps', $$SELECT given_up_gaps('c')$$),
   ('held_by_gap', $$SELECT held_by_gap('c', true, false), held_by_gap('d', true, true)$$),
   ('note_journal', $$SELECT note_journal(1, 60)$$),
   ('note_power_failure', $$SELECT note_power_failure(7)$$),

@@ -106,6 +106,8 @@ void rig_begin(struct consumer *consumer, const char *options)
 		connection_open(&c->connection, rig_now_ms());
 	ck_assert_msg(connection_is_open(&c->connection), "%s", c->connection.error);
 	c->journal = journal_begin(&rig.journal_options, &rig.witness, c->event);
+	if (c->journal != NULL)
+		journal_allow(c->journal);
 }
 
 void rig_end(void)
