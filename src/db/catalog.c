@@ -24,20 +24,8 @@ static const char watched_triggers[] =
 static const char may_leave[] =
 	"SELECT coalesce(pg_catalog.bool_or("
 	"prosrc ~* $$\\mprepare\\M|\\mexecute\\M(?!\\s*(format\\s*\\(\\s*)?'[a-z])$$), false), "
-	"coalesce(pg_catalog.bool_or(prosrc ~* 'advisory_lock'), false), "
-	"coalesce(pg_catalog.bool_or(prosrc ~* 'commit\\s+delete\\s+rows'), false) "
+	"coalesce(pg_catalog.bool_or(prosrc ~* 'advisory_lock'), false) "
 	"FROM pg_catalog.pg_proc p WHERE oid >= 16384 AND NOT (" CATALOG_IS_OWN_FUNCTION ")";
-
-/* A table may stay if exactly one CREATE or ALTER has its name, and takes nothing from elsewhere. */
-static const char tables_to_keep[] =
-	"WITH source (text) AS (SELECT $1::text UNION ALL SELECT prosrc FROM pg_proc p "
-	"WHERE oid >= 16384 AND prosrc ~* 'create|alter' AND NOT (" CATALOG_IS_OWN_FUNCTION ")), "
-	"definition (text) AS MATERIALIZED (SELECT DISTINCT regexp_replace(m[1], '\\s+', ' ', 'g') "
-	"FROM source, regexp_matches(text, '\\m(?:create|alter)\\s+([^;]*)', 'gi') m) "
-	"SELECT array_agg(lower(m[1]))::text FROM definition d, regexp_match(d.text, "
-	"'table (?:if not exists )?(?:pg_temp\\.)?(\\w+) ?\\(.*on commit delete rows', 'i') m "
-	"WHERE m IS NOT NULL AND d.text !~* '\\m(like|inherits|select)\\M|%|\\|\\|' AND NOT EXISTS ("
-	"SELECT FROM definition o WHERE o.text <> d.text AND o.text ~* ('\\m' || m[1] || '\\M'))";
 
 /* The block runs with the role of a message, which may have no right to call inboxd's functions. */
 #define WATCHED_CHECK \
@@ -70,25 +58,6 @@ static enum rc read_triggers(struct db_conn *c, bool reads_functions, struct err
 	return RC_OK;
 }
 
-static enum rc read_tables_to_keep(struct db_conn *c, struct err *err)
-{
-	struct db_kept_tables *k = &c->tables;
-	AUTO(result) struct db_result *res = NULL;
-	buf_clear(&k->names);
-	if (k->are_there && db_exec(c, "DISCARD TEMP", 0, NULL, false, NULL, err) != RC_OK)
-		return err->rc;
-	k->are_there = false;
-	if (k->is_off || (!c->catalog.deletes_rows && !k->deletes_rows))
-		return RC_OK;
-	const struct db_value definitions = {.data = buf_str(&k->definitions)};
-	db_queue_own_limits(c);
-	if (db_exec(c, tables_to_keep, 1, &definitions, true, &res, err) != RC_OK)
-		return err->rc;
-	if (db_result_text(res, 0, 0) != NULL)
-		buf_add_str(&k->names, db_result_text(res, 0, 0));
-	return RC_OK;
-}
-
 static enum rc read_may_leave(struct db_conn *c, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
@@ -97,8 +66,7 @@ static enum rc read_may_leave(struct db_conn *c, struct err *err)
 		return err->rc;
 	c->catalog.may_prepare = db_result_int(res, 0, 0) != 0;
 	c->catalog.may_lock = db_result_int(res, 0, 1) != 0;
-	c->catalog.deletes_rows = db_result_int(res, 0, 2) != 0;
-	return read_tables_to_keep(c, err);
+	return RC_OK;
 }
 
 enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err)

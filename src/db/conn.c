@@ -44,14 +44,14 @@ static enum rc log_in_and_ask(struct db_conn *c, const struct config_database *d
 static enum rc add_options(struct db_conn *c, const struct config_database *database,
 	const char *application_name, struct err *err)
 {
-	const bool is_direct = c->link == LINK_DIRECT;
+	const bool is_direct = c->link.kind == LINK_DIRECT;
 	if (log_in_and_ask(c, database, application_name, true, err) == RC_OK)
 		return RC_OK;
 	if (is_direct || log_in_and_ask(c, database, application_name, false, err) != RC_OK)
 		return err->rc;
-	c->is_pooled = true;
-	if (!link_is_shared(c->link) && database->pool_mode != POOL_SESSION)
-		c->link = LINK_POOLER;
+	c->link.is_pooled = true;
+	if (!link_is_shared(c->link.kind) && database->pool_mode != POOL_SESSION)
+		c->link.kind = LINK_POOLER;
 	return RC_OK;
 }
 
@@ -68,15 +68,15 @@ static enum rc log_in(struct db_conn *c, const struct config_database *database,
 		return err->rc;
 	if (c->limits.is_bare)
 		return RC_OK;
-	if (!c->is_pooled && wants_options && !is_sent &&
+	if (!c->link.is_pooled && wants_options && !is_sent &&
 		add_options(c, database, application_name, err) != RC_OK)
 		return err->rc;
-	c->keeps_statements = database->prepared_statements && c->link != LINK_POOLER;
-	c->is_shared = !database->prepared_statements || link_is_shared(c->link) ||
-		(c->is_pooled && !db_is_for_handlers(c->limits));
-	c->backend = c->is_shared ? 0 : c->backend;
-	c->is_foreign = c->is_shared;
-	c->tables.is_off = c->is_shared || c->limits.is_for_programs;
+	if (database->prepared_statements && c->link.kind != LINK_POOLER)
+		c->statements.state = STATEMENTS_KEPT;
+	c->link.is_shared = !database->prepared_statements || link_is_shared(c->link.kind) ||
+		(c->link.is_pooled && !db_is_for_handlers(c->limits));
+	c->link.backend = c->link.is_shared ? 0 : c->link.backend;
+	c->left.is_foreign = c->link.is_shared;
 	return RC_OK;
 }
 
@@ -85,9 +85,9 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 {
 	struct db_conn *c = xcalloc(1, sizeof *c);
 	c->limits = limits;
-	c->leaves_names = limits.is_for_programs;
-	c->transaction = 1;
-	(void)snprintf(c->mark_key, sizeof c->mark_key, "%" PRIu64, random_u64() >> 1);
+	c->left.has_names = limits.is_for_programs;
+	c->tx.number = 1;
+	(void)snprintf(c->gates.mark_key, sizeof c->gates.mark_key, "%" PRIu64, random_u64() >> 1);
 	db_renew_gate(c);
 	c->given_options = db_given_options(database->conninfo);
 	db_conn_patience(c, database->connect_timeout_ms);
@@ -130,17 +130,15 @@ void db_conn_close(struct db_conn *c)
 	buf_done(&c->schema);
 	buf_done(&c->sql);
 	db_settings_done(c);
-	buf_done(&c->found);
-	buf_done(&c->own_names);
+	buf_done(&c->left.found);
+	buf_done(&c->left.own_names);
 	buf_done(&c->gates.cancelled);
-	buf_done(&c->clean_inside);
-	buf_done(&c->clean_after);
-	buf_done(&c->tables.definitions);
-	buf_done(&c->tables.names);
+	buf_done(&c->left.clean_inside);
+	buf_done(&c->left.clean_after);
 	db_types_done(c);
 	buf_done(&c->catalog.set_immediate);
 	buf_done(&c->catalog.watched_check);
-	free(c->pending);
+	free(c->pipeline.pending);
 	free(c);
 }
 
@@ -151,10 +149,10 @@ int db_conn_fd(const struct db_conn *c)
 
 bool db_conn_is_alive(struct db_conn *c, bool is_readable)
 {
-	if (!c->is_lost && is_readable && PQconsumeInput(c->pg) != 1)
-		c->is_lost = true;
+	if (!db_is_lost(c) && is_readable && PQconsumeInput(c->pg) != 1)
+		db_note_loss(c);
 	/* libpq reports a FATAL that came while no statement ran only when it has read it. */
-	return !c->is_lost && PQstatus(c->pg) == CONNECTION_OK && PQsocket(c->pg) >= 0;
+	return !db_is_lost(c) && PQstatus(c->pg) == CONNECTION_OK && PQsocket(c->pg) >= 0;
 }
 
 const char *db_conn_schema(struct db_conn *c)
@@ -180,27 +178,22 @@ const char *db_sql(struct db_conn *c, const char *text)
 
 int db_conn_backend(const struct db_conn *c)
 {
-	return c->is_pooled ? 0 : c->backend;
+	return c->link.is_pooled ? 0 : c->link.backend;
 }
 
 enum link_kind db_link(const struct db_conn *c)
 {
-	return c->link;
+	return c->link.kind;
 }
 
 bool db_is_shared(const struct db_conn *c)
 {
-	return c->is_shared;
-}
-
-bool db_keeps_statements(const struct db_conn *c)
-{
-	return c->keeps_statements;
+	return c->link.is_shared;
 }
 
 bool db_has_lost_options(const struct db_conn *c)
 {
-	return c->is_pooled && c->given_options[0] != '\0';
+	return c->link.is_pooled && c->given_options[0] != '\0';
 }
 
 bool db_was_dismissed(const struct db_conn *c)

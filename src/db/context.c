@@ -48,10 +48,16 @@ bool db_takes_over(const char *sql)
 	return !has_mark(sql, DB_QUALIFIED) && !is_utility(sql);
 }
 
+void db_context_end(struct db_conn *c)
+{
+	if (c->context == CONTEXT_TAKEN)
+		c->context = CONTEXT_OF_USER;
+}
+
 const char *db_context_leave(struct db_conn *c)
 {
-	const bool was_taken = c->is_taken;
-	c->is_taken = false;
+	const bool was_taken = c->context == CONTEXT_TAKEN;
+	db_context_end(c);
 	return was_taken && db_is_for_handlers(c->limits) ? hand_back_sql : NULL;
 }
 
@@ -61,14 +67,13 @@ const char *db_context_enter(struct db_conn *c, const char **sql, struct buf *me
 		*sql += has_mark(*sql, DB_QUALIFIED) ? strlen(DB_QUALIFIED) : 0;
 		return db_context_leave(c);
 	}
-	const bool is_due = !c->is_taken && !c->has_safe_path;
 	const bool can_take = has_mark(*sql, DB_TAKING_OVER);
 	*sql += can_take ? strlen(DB_TAKING_OVER) : 0;
-	c->is_taken = true;
-	if (!is_due)
+	if (c->context != CONTEXT_OF_USER)
 		return NULL;
+	c->context = CONTEXT_TAKEN;
 	/* Outside a transaction, a shared session has none of our settings. */
-	if (c->is_shared && !db_is_for_handlers(c->limits) &&
+	if (c->link.is_shared && !db_is_for_handlers(c->limits) &&
 		PQtransactionStatus(c->pg) != PQTRANS_INTRANS)
 		return buf_str(&c->settings);
 	if (!can_take)

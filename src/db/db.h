@@ -373,7 +373,6 @@ struct db_catalog {
 	bool catches_errors;       /* one of its functions may catch any error */
 	bool may_prepare;          /* one of them may leave a prepared statement behind */
 	bool may_lock;             /* or an advisory lock of the session */
-	bool deletes_rows;         /* One of them has ON COMMIT DELETE ROWS. */
 	char functions[64];        /* stands for the versions of those that were read */
 	uint64_t asked_us, took_us;
 	bool catches_violations; /* A function names the error of a deferrable constraint. */

@@ -21,18 +21,18 @@ enum rc db_fail_with_text(struct err *err, enum rc rc, const char *text)
 
 static bool may_quote_message(const struct db_conn *c)
 {
-	return c->is_used || c->has_content;
+	return c->left.is_used || c->left.has_content;
 }
 
 enum rc db_lost(struct db_conn *c, struct err *err)
 {
 	const char *text =
 		*PQerrorMessage(c->pg) != '\0' ? PQerrorMessage(c->pg) : "connection lost";
-	c->is_lost = true;
-	if (c->is_given_up && c->interruption == DB_INTERRUPTED_LOCK)
+	db_note_loss(c);
+	if (c->health == HEALTH_GIVEN_UP && c->tx.interruption == DB_INTERRUPTED_LOCK)
 		return err_set(err, RC_UNAVAILABLE,
 			"inboxd has ended the session, because its COMMIT waited for a lock");
-	if (c->is_given_up)
+	if (c->health == HEALTH_GIVEN_UP)
 		return err_set(err, RC_UNAVAILABLE, "no answer for %u ms: the session is given up",
 			c->patience_ms);
 	/* The text of libpq repeats the last error of the server, which may quote a message. */
@@ -68,6 +68,15 @@ static void add_names(const PGresult *res, struct buf *out)
 	}
 }
 
+/* Any statement may meet an outdated one, also within a function. */
+static void note_for_statements(struct db_statements *all, const char *state)
+{
+	const bool is_outdated = db_error_cause(state) == DB_CAUSE_STALE_STATEMENT;
+	if (is_outdated && all->state != STATEMENTS_OFF)
+		all->state = STATEMENTS_REFUSED;
+	all->n_errors += is_outdated || db_error_is_duplicate_statement(state);
+}
+
 enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err)
 {
 	const char *state = PQresultErrorField(res, PG_DIAG_SQLSTATE);
@@ -76,13 +85,15 @@ enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err)
 	const char *source = PQresultErrorField(res, PG_DIAG_SOURCE_FUNCTION);
 	if (state == NULL || text == NULL)
 		return db_lost(c, err);
-	if (c->interruption == DB_INTERRUPTED_LOCK && db_error_is_cancel(state)) {
+	if (c->tx.interruption == DB_INTERRUPTED_LOCK && db_error_is_cancel(state)) {
 		state = DB_LOCK_NOT_AVAILABLE;
 		text = "inboxd has cancelled the wait for a lock";
 	}
 	/* The connection status decides, because a lost session may have a misleading SQLSTATE. */
 	bool is_lost = PQstatus(c->pg) != CONNECTION_OK || is_fatal(res);
-	c->is_lost = c->is_lost || is_lost;
+	if (is_lost)
+		db_note_loss(c);
+	note_for_statements(&c->statements, state);
 	enum rc rc = is_lost ? RC_UNAVAILABLE : db_error_class_of_statement(state, source);
 	(void)err_set(err, rc, "%s (SQLSTATE %s)%s%s", text, state, detail != NULL ? ": " : "",
 		detail != NULL ? detail : "");

@@ -91,14 +91,14 @@ enum rc db_look_at(
 	return RC_OK;
 }
 
-/* A COMMIT that is not sent yet needs no gate, because db_queue_commit asks c->interruption. */
+/* A COMMIT that is not sent yet needs no gate, because db_queue_commit asks c->tx.interruption. */
 enum rc db_cancel(struct db_conn *c, const struct db_session_id *id, enum db_interruption why,
 	bool *ret, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	if (id->gate != 0 && c->gates.n >= MOST_GATES)
+	if (id->gate != 0 && c->gates.n_held >= MOST_GATES)
 		return RC_OK;
-	if (id->gate != 0 && c->gates.n++ == 0)
+	if (id->gate != 0 && c->gates.n_held++ == 0)
 		db_queue_begin(c);
 	if (exec_about(c, cancel_sql, id, why == DB_INTERRUPTED_LOCK ? "t" : "f", &res, err) !=
 		RC_OK)
@@ -111,7 +111,7 @@ enum rc db_cancel(struct db_conn *c, const struct db_session_id *id, enum db_int
 
 bool db_holds_gates(const struct db_conn *c)
 {
-	return c->gates.n != 0;
+	return c->gates.n_held != 0;
 }
 
 enum rc db_release_gates(struct db_conn *c, struct err *err)
@@ -119,14 +119,14 @@ enum rc db_release_gates(struct db_conn *c, struct err *err)
 	static const char sql[] = "SELECT FROM pg_locks WHERE virtualtransaction = ANY "
 				  "(string_to_array($1, ' ')) LIMIT 1";
 	AUTO(result) struct db_result *res = NULL;
-	if (c->gates.n == 0)
+	if (c->gates.n_held == 0)
 		return RC_OK;
 	if (db_exec(c, sql, 1, &(struct db_value){.data = buf_str(&c->gates.cancelled)}, false,
 		    &res, err) != RC_OK)
 		return err->rc;
 	if (db_result_rows(res) != 0)
 		return RC_OK;
-	c->gates.n = 0;
+	c->gates.n_held = 0;
 	buf_clear(&c->gates.cancelled);
 	db_queue_rollback(c);
 	return db_run(c, err);
@@ -134,18 +134,18 @@ enum rc db_release_gates(struct db_conn *c, struct err *err)
 
 void db_note_interruption(struct db_conn *c, enum db_interruption why)
 {
-	c->is_gate_taken = true;
-	c->interruption = why != DB_NOT_INTERRUPTED ? why : c->interruption;
+	c->gates.is_taken = true;
+	c->tx.interruption = why != DB_NOT_INTERRUPTED ? why : c->tx.interruption;
 }
 
 enum db_interruption db_interruption(const struct db_conn *c)
 {
-	return c->interruption;
+	return c->tx.interruption;
 }
 
 const char *db_gate_key(const struct db_conn *c)
 {
-	return c->gate_key;
+	return c->gates.key;
 }
 
 struct db_session_id db_session_id(const struct db_conn *c)
@@ -154,9 +154,9 @@ struct db_session_id db_session_id(const struct db_conn *c)
 	uint64_t server = HASH_QUICK_START;
 	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
 		server = hash_quick(server, bytes_str(parts[i]));
-	return (struct db_session_id){server, c->limits.first_host, c->backend,
-		strtoll(c->mark_key, NULL, 10),
-		c->is_committing ? strtoll(c->gate_key, NULL, 10) : 0};
+	return (struct db_session_id){server, c->limits.first_host, c->link.backend,
+		strtoll(c->gates.mark_key, NULL, 10),
+		c->pipeline.has_commit && c->trial == TRIAL_OFF ? strtoll(c->gates.key, NULL, 10) : 0};
 }
 
 /* For NULL, pg_stat_get_activity returns all sessions.  A wait may have ended since the sample. */
@@ -180,7 +180,7 @@ enum rc db_sample_sessions(struct db_conn *c, struct db_value backends, struct d
 
 struct db_orphan db_orphan_of(const struct db_conn *c)
 {
-	return (struct db_orphan){c->is_lost ? c->backend : 0, c->opened_ms};
+	return (struct db_orphan){db_is_lost(c) ? c->link.backend : 0, c->opened_ms};
 }
 
 /* A later session may have got the pid.  Ending the wait for a standby would show a commit that a

@@ -11,16 +11,38 @@
 #include <libpq-fe.h>
 #include <uthash.h>
 
-/* What was sent and not answered yet. */
+/* ---- the pipeline ---------------------------------------------------------------------------- */
+
 enum db_awaited {
-	AWAIT_PREPARE,
-	AWAIT_DEALLOCATE,
-	AWAIT_QUERY,
-	AWAIT_COMMIT,
-	AWAIT_CLEAN,   /* behind a transaction, whose outcome does not depend on it */
-	AWAIT_CONTEXT, /* Callers do not count it, as for those of context.c. */
+	AWAIT_QUERY,   /* db_next returns it. */
+	AWAIT_CONTEXT, /* It only prepares another request, so callers do not count it. */
+	AWAIT_COMMIT,  /* What follows it cannot change the result of the round trip. */
+	AWAIT_CLEAN,   /* It follows a transaction, and its failure is not returned. */
 	AWAIT_SYNC,
 };
+
+/* Gives a result to the file that has sent its request.  Returns rc, or what replaces it. */
+typedef enum rc db_noter(
+	struct db_conn *c, void *subject, const PGresult *res, enum rc rc, struct err *err);
+
+/* A request that is not answered yet. */
+struct db_pending {
+	enum db_awaited kind;
+	struct db_result **ret; /* where the result goes; NULL: it is dropped */
+	db_noter *note;         /* may be NULL */
+	void *subject;
+};
+
+struct db_pipeline {
+	struct db_pending *pending; /* in the order in which they were sent */
+	size_t cap, n, n_taken;
+	size_t n_queries; /* Counts those of the kind AWAIT_QUERY. */
+	size_t unsent;    /* bytes of parameters queued since the last wait */
+	bool has_commit;  /* The present round trip has an AWAIT_COMMIT. */
+	bool is_unsafe;   /* The last result came with the warning that no standby has it. */
+};
+
+/* ---- prepared statements --------------------------------------------------------------------- */
 
 #define DB_NAME_PREFIX "inboxd_"
 
@@ -30,6 +52,7 @@ struct db_statement {
 	char *text;
 	char name[32];      /* DB_NAME_PREFIX and any number of names_used */
 	bool is_there;      /* the server said so */
+	bool is_refused;    /* The server could not parse it the last time. */
 	uint64_t parsed_in; /* the transaction in which it was sent to be parsed; 0: it was not */
 
 	uint64_t uses;    /* Counts how often handlers have used it before it was covered. */
@@ -47,6 +70,22 @@ static inline void db_forget_parse(struct db_statement *s)
 	s->has_types = false;
 }
 
+/* From the last two states, the next statement between two transactions returns to KEPT. */
+enum db_keeping {
+	STATEMENTS_OFF, /* No statement gets a name in this session. */
+	STATEMENTS_KEPT,
+	STATEMENTS_DROPPED, /* None is used, and all must be parsed again. */
+	STATEMENTS_REFUSED, /* The same, because the server has refused one as outdated. */
+};
+
+struct db_statements {
+	enum db_keeping state;
+	struct db_statement *all;
+	struct db_statement *last; /* often the next one too; may be NULL */
+	uint64_t names_used;
+	uint64_t n_errors; /* Counts those about a statement that is outdated, or exists already. */
+};
+
 /* See guard.c. */
 struct db_guard {
 	struct db_statement statement; /* Its text is NULL if there is no guard. */
@@ -58,21 +97,16 @@ struct db_guard {
 	struct db_statement *doubted; /* A value has not fitted its kept types.  May be NULL. */
 	bool must_look; /* A statement is new, and objects may have appeared since the last plan. */
 
-	bool is_on;      /* The handler's next statement may be a kept one. */
-	bool is_needed;  /* It has used one, and the guard has not passed since. */
-	bool has_failed; /* The guard has failed, or the server has refused an outdated statement.
-			  */
+	bool is_on; /* The handler's next statement may be a kept one. */
+	enum {
+		GUARD_NOT_NEEDED,
+		GUARD_NEEDED, /* The handler has used one, and the guard has not passed since. */
+		GUARD_FAILED,
+	} state;
+	uint64_t n_errors; /* Holds that of db_statements from when the guard became needed. */
 };
 
-struct db_pending {
-	enum db_awaited kind;
-	struct db_statement *statement; /* It is parsed or deallocated, or else described. */
-	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
-	struct db_statement *kept;      /* It is a handler's, and runs with its kept types. */
-	bool guards;                    /* The statement is the guard. */
-	bool notes_session;             /* Its result is c->found. */
-	bool checks_tables;             /* It checks the temporary tables that have stayed. */
-};
+/* ---- settings -------------------------------------------------------------------------------- */
 
 /* statement_timeout and lock_timeout; 0: none. */
 struct db_times {
@@ -103,14 +137,80 @@ struct db_type_list {
 	struct arena memory;
 };
 
-/* See kept_tables.c. */
-struct db_kept_tables {
-	struct buf definitions; /* the handler's statements with CREATE or ALTER */
-	struct buf names;       /* of those that may stay, as an array; empty: none */
-	bool deletes_rows;      /* One of the definitions has ON COMMIT DELETE ROWS. */
-	bool are_there;         /* The last cleaning has left some. */
-	bool needs_check;       /* The handler may have used them. */
-	bool is_off;            /* The handler may have definitions that are not known. */
+/* ---- the session ----------------------------------------------------------------------------- */
+
+/* What the login has found between inboxd and the server.  It does not change afterwards. */
+struct db_link {
+	enum link_kind kind;
+	int backend;      /* the server's process; 0 if the session is shared */
+	bool is_pooled;   /* A pooler has answered the login. */
+	bool is_shared;   /* See db_is_shared. */
+	bool has_options; /* Our settings are startup options. */
+	bool may_use_do;
+};
+
+/* It only goes down this list. */
+enum db_health {
+	HEALTH_ALIVE,
+	HEALTH_LOST,
+	HEALTH_GIVEN_UP, /* by us: the server did not answer */
+};
+
+/* Says whose search path and role the next statement gets: see context.c. */
+enum db_context {
+	CONTEXT_OF_USER,
+	CONTEXT_TAKEN,     /* ours, until the transaction ends or the session is handed back */
+	CONTEXT_ALWAYS_OURS, /* No handler or other client uses the session. */
+};
+
+/* Describes what is queued, and so runs ahead of the server's state, which db_tx_state returns. */
+enum db_phase {
+	PHASE_NONE,
+	PHASE_OWN,     /* Only inboxd has used the transaction. */
+	PHASE_LENT,    /* A handler has, too. */
+	PHASE_WRAPPED, /* It is that of db_queue_wrap, for a handler. */
+};
+
+/* See db_conn_try and db_conn_keep_deferred. */
+enum db_trial { TRIAL_OFF, TRIAL_ON, TRIAL_KEEPS_DEFERRED };
+
+struct db_transaction {
+	enum db_phase phase;
+	uint64_t number; /* from 1 */
+	enum db_isolation isolation;
+	enum db_interruption interruption;
+	uint64_t planned_us; /* when the plans were last discarded, plus the idle time since */
+	uint64_t idle_since_us; /* the end of the last round trip; 0 in a transaction */
+};
+
+/* What handlers and other clients may have left in the session: see session_reset.c. */
+struct db_leftovers {
+	/* The cleaning, or the end of a transaction, resets each of these. */
+	bool is_used;     /* by a handler */
+	bool has_content; /* db_queue_plain has sent some, and errors may quote it */
+	bool has_numbers; /* See db_note_numbers. */
+
+	/* Each of these stays, once it is set. */
+	bool has_names;   /* Handlers leave prepared statements behind. */
+	bool may_outlast; /* One of their statements may leave what a rollback does not undo. */
+	bool are_kept;    /* See db_conn_keep_state. */
+	bool has_limits;  /* See db_conn_changed_limits. */
+
+	/* These are about a shared session. */
+	bool expects_handler; /* See db_expect_handler. */
+	bool is_foreign;      /* Other clients may have had it since `found` was noted. */
+	struct buf found;     /* What they have left, as the SQL function note_session says. */
+	struct buf own_names; /* Lists the application's own settings, with commas. */
+
+	struct buf clean_inside, clean_after; /* These statements are made at their first use. */
+};
+
+/* See inspect.c. */
+struct db_gates {
+	char mark_key[24], key[24]; /* of this session's advisory locks */
+	bool is_taken;              /* The observer may hold `key`. */
+	size_t n_held;              /* Counts those that this session holds for others. */
+	struct buf cancelled;       /* Lists their transactions. */
 };
 
 struct db_conn {
@@ -119,83 +219,54 @@ struct db_conn {
 	char *given_options; /* Holds the options of the conninfo, without ours. */
 	char *password;      /* The sessions of programs use it until password_until_ms. */
 	uint64_t password_until_ms;
+	uint64_t opened_ms;
 	struct buf schema; /* quoted */
 	struct buf sql;    /* see db_sql */
 	struct db_limits limits;
+	struct db_link link;
 	struct db_user user;
 	struct db_catalog catalog;
-	struct db_kept_tables tables;
 	struct db_type_list lasting_types, row_types;
 
-	enum link_kind link;
-	bool is_pooled; /* A pooler has answered the login. */
-	bool may_use_do;
-	bool is_shared, keeps_statements; /* See db_is_shared and db_keeps_statements. */
-	bool has_options;                 /* Our settings are startup options. */
 	struct buf settings;  /* gives our settings to a transaction of a shared session */
 	struct buf of_pooler; /* has calls that give back what a pooler has set */
-	struct buf clean_inside, clean_after; /* are made at their first use */
 	struct db_setter own, handlers;
 	struct db_times session; /* between transactions */
 	struct db_times times;   /* that we have set last in this transaction */
 
-	bool has_safe_path; /* The session has DB_SAFE_PATH all the time. */
-	bool is_taken;      /* Our path and role hold for the next statement. */
-	bool is_lent;       /* A handler has used this transaction. */
-
-	bool is_lost;
-	int backend; /* the server's process; 0 if the session is shared */
-	uint64_t opened_ms;
-	char mark_key[24], gate_key[24]; /* of advisory locks: see inspect.c */
-	bool is_gate_taken;              /* by the observer */
-	struct {                         /* that this session holds for others */
-		size_t n;
-		struct buf cancelled; /* Lists their transactions. */
-	} gates;
-	enum db_interruption interruption;
-	bool is_given_up;  /* by us: the server did not answer */
-	bool is_dismissed; /* by the server, with all other sessions */
-	bool is_unsafe;    /* COMMIT did not wait for the standbys */
-
-	bool is_foreign;         /* Other clients may have had it since `found` was noted. */
-	bool expects_handler;    /* See db_expect_handler. */
-	struct buf found;        /* What they have left, as the SQL function note_session says. */
-	struct buf own_names;    /* Lists the application's own settings, with commas. */
-	bool is_used;            /* by a handler, since the session was cleaned */
-	bool keeps_deferred;     /* See db_conn_keep_deferred. */
-	bool has_content;        /* db_queue_plain has sent some, and errors may quote it */
-	bool leaves_names;       /* handlers leave prepared statements behind */
-	bool may_outlast; /* One of their statements may leave what a rollback does not undo. */
-	bool has_numbers;        /* See db_note_numbers. */
-	bool keeps_state;        /* see db_conn_keep_state */
-	bool has_changed_limits; /* see db_conn_changed_limits */
-
-	uint64_t transaction; /* its number, from 1 */
-	bool is_inside;       /* it was begun and has not ended */
-	bool is_wrapped;      /* It is that of db_queue_wrap. */
-	const char *trial;    /* the statement that replaces COMMIT: see db_conn_try; may be NULL */
-	uint64_t planned_us;  /* when the plans were last discarded, plus the idle time since */
-	uint64_t idle_since_us; /* the end of the last round trip; 0 in a transaction */
-	enum db_isolation isolation, trial_isolation;
-
-	struct db_statement *statements;
-	struct db_statement *last_statement; /* often the next one too; may be NULL */
+	enum db_health health;
+	bool is_dismissed; /* The server has said that it ends all sessions. */
+	enum db_context context;
+	enum db_trial trial;
+	enum db_isolation trial_isolation;
+	struct db_transaction tx;
+	struct db_leftovers left;
+	struct db_statements statements;
 	struct db_guard guard;
-	uint64_t names_used;
-	bool is_stale; /* the server must parse all statements again */
-	bool has_failed_statement; /* The server has refused one of them for that reason. */
-
-	struct db_pending *pending; /* in the order in which they were sent */
-	size_t pending_cap, pending_n, pending_taken;
-	size_t queries_pending;
-	size_t unsent; /* bytes of parameters queued since the last wait */
+	struct db_gates gates;
+	struct db_pipeline pipeline;
 
 	uint32_t patience_ms; /* see db_conn_patience */
-	bool is_committing;   /* COMMIT is among what is awaited */
 	db_watcher *watcher;
 	void *watcher_arg;
 	struct db_raw_watch *raw_watch; /* see db_raw_watch; may be NULL */
 };
+
+static inline bool db_is_lost(const struct db_conn *c)
+{
+	return c->health != HEALTH_ALIVE;
+}
+
+static inline void db_note_loss(struct db_conn *c)
+{
+	if (c->health == HEALTH_ALIVE)
+		c->health = HEALTH_LOST;
+}
+
+static inline bool db_is_inside(const struct db_conn *c)
+{
+	return c->tx.phase != PHASE_NONE;
+}
 
 static inline bool db_is_for_handlers(struct db_limits limits)
 {
@@ -206,7 +277,7 @@ static inline bool db_is_for_handlers(struct db_limits limits)
 
 /* ---- link.c ---------------------------------------------------------------------------------- */
 
-/* In a new session: sets link, backend, has_options, is_pooled and may_use_do. */
+/* In a new session: sets c->link, except is_shared. */
 enum rc db_find_link(
 	struct db_conn *c, const struct config_database *database, struct err *err) MUST_CHECK;
 
@@ -226,24 +297,11 @@ void db_forget_password(struct db_conn *c);
 enum rc db_log_in(struct db_conn *c, const struct config_database *database,
 	const char *application_name, bool has_options, struct err *err) MUST_CHECK;
 
-/* ---- kept_tables.c --------------------------------------------------------------------------- */
-
-/* Returns the names of those that may stay, as an array, or NULL. */
-const char *db_tables_to_keep(struct db_conn *c);
-/* Precedes each statement of a handler. */
-void db_note_for_tables(struct db_conn *c, const char *sql);
-/* Takes each result, and returns whether it is an error that those tables may have caused. */
-bool db_blames_tables(struct db_conn *c, struct db_pending p, enum rc rc, const char *state);
-
 /* ---- session_reset.c ------------------------------------------------------------------------- */
 
-enum db_cleaning {
-	CLEAN_ALL,
-	CLEAN_AFTER_COMMIT, /* Empty temporary tables may stay. */
-	CLEAN_IN_SERIES,    /* The same, and the next transaction is queued behind it. */
-};
-/* Outside a transaction: queues what removes all that handlers have left, if one has run. */
-void db_queue_clean_session(struct db_conn *c, enum db_cleaning when);
+/* Outside a transaction: queues what removes all that handlers have left, if one has run.
+ * is_in_series: the next transaction is queued behind it. */
+void db_queue_clean_session(struct db_conn *c, bool is_in_series);
 /* Behind the BEGIN of a handler's transaction: notes what other clients have left in a shared
  * session, and hides their settings. */
 void db_queue_note_session(struct db_conn *c);
@@ -294,7 +352,7 @@ void db_note_time_settings(struct db_conn *c);
 /* db_raw_end after our own use of the raw connection; rc is the result so far. */
 enum rc db_raw_end_after(struct db_conn *c, enum rc rc, struct err *err);
 
-/* ---- pipeline.c ------------------------------------------------------------------------------ */
+/* ---- queue.c --------------------------------------------------------------------------------- */
 
 /* Queues a statement of any kind that has no parameters.  It runs with the present search path and
  * role, so it must be written as for DB_QUALIFIED. */
@@ -306,22 +364,50 @@ void db_queue_with(struct db_conn *c, struct db_pending p, const char *sql, size
 void db_queue_in_context(struct db_conn *c, const char *sql, size_t n, const struct db_value *args);
 /* As db_queue, for a statement that is not worth a name. */
 void db_queue_once(struct db_conn *c, const char *sql, struct db_result **ret);
-void db_queue_guard_statement(struct db_conn *c);
+/* Between two transactions: lets the server drop the prepared statements, if that is due. */
+void db_refresh_statements(struct db_conn *c);
 /* Without a transaction, a shared session is back in the pool, and the next may be another one. */
 void db_note_idle(struct db_conn *c);
 /* Pgpool-II and Odyssey forget all prepared statements when they see a DISCARD. */
-#define DB_DISCARD(c, what) ((c)->may_use_do ? "DO 'BEGIN DISCARD " what "; END'" : "DISCARD " what)
+#define DB_DISCARD(c, what) ((c)->link.may_use_do ? "DO 'BEGIN DISCARD " what "; END'" : "DISCARD " what)
 /* Returns false if DISCARD SEQUENCES would waste the values that a sequence has cached. */
 static inline bool db_discards_sequences(const struct db_conn *c)
 {
 	return !c->catalog.has_cached_sequences || c->limits.is_for_programs;
 }
-/* Empties our table of prepared statements.  The server is not told. */
+/* Empties our table of prepared statements, and ends their guard.  The server is not told. */
 void db_forget_statements(struct db_conn *c);
 /* Gives the session the handler's path and role again, if it was taken over. */
 void db_hand_back(struct db_conn *c);
 /* The same in front of a handler's statement. */
 void db_lend(struct db_conn *c);
+
+/* ---- statements.c ---------------------------------------------------------------------------- */
+
+/* Finds or adds a text.  Returns NULL if the statement cannot be kept now. */
+struct db_statement *db_know_statement(struct db_conn *c, const char *sql);
+/* Sends it to be parsed under its name.  A pooler shares it only with statements of the same
+ * `version`, unless that is 0. */
+void db_send_parse(struct db_conn *c, struct db_statement *s, uint64_t version);
+/* Asks for the types of a statement.  name: NULL parses the text for this time only.  s gets the
+ * answer, unless it is NULL. */
+void db_send_describe(struct db_conn *c, enum db_awaited kind, const char *sql, const char *name,
+	struct db_statement *s);
+/* Returns the name of one of inboxd's own statements, and sends it to be parsed if that is due.
+ * NULL: the server parses the text for this time only. */
+const char *db_name_statement(struct db_conn *c, const char *sql);
+void db_statements_clear(struct db_statements *all);
+
+/* ---- pipeline.c ------------------------------------------------------------------------------ */
+
+/* Notes a request.  sent: what libpq returned when it was given that. */
+void db_await(struct db_conn *c, int sent, struct db_pending p);
+/* Sends the prepared statement `name`, or the text if that is NULL. */
+void db_send(struct db_conn *c, struct db_pending p, const char *name, const char *sql, size_t n,
+	const struct db_value *args, bool binary_result);
+void db_send_sync(struct db_conn *c);
+/* Takes all results up to and including the Sync, as db_sync_end says. */
+enum rc db_take_rest(struct db_conn *c, struct err *err) MUST_CHECK;
 
 /* ---- context.c ------------------------------------------------------------------------------- */
 
@@ -331,6 +417,8 @@ void db_lend(struct db_conn *c);
  * statement of db_queue, by the text to send, which may be in memory. */
 const char *db_context_enter(struct db_conn *c, const char **sql, struct buf *memory);
 const char *db_context_leave(struct db_conn *c);
+/* The server has ended our context with its transaction, or will before the next statement. */
+void db_context_end(struct db_conn *c);
 
 /* ---- wait.c ---------------------------------------------------------------------------------- */
 

@@ -18,12 +18,12 @@ static enum rc find_renaming(struct db_conn *c, bool *ret, struct err *err)
 	static const char sql[] = DB_QUALIFIED "SELECT FROM pg_catalog.pg_prepared_statements "
 					       "WHERE name OPERATOR(pg_catalog.=) $1";
 	AUTO(result) struct db_result *found = NULL;
-	AUTO(free) char *name = xasprintf(DB_NAME_PREFIX "%" PRIu64, c->names_used);
+	AUTO(free) char *name = xasprintf(DB_NAME_PREFIX "%" PRIu64, c->statements.names_used);
 	AUTO(free) char *deallocate = xasprintf("DEALLOCATE %s", name);
 	db_queue_unlimited(c);
-	c->keeps_statements = true;
+	c->statements.state = STATEMENTS_KEPT;
 	db_queue(c, sql, 1, &(struct db_value){.data = name}, false, &found);
-	c->keeps_statements = false;
+	c->statements.state = STATEMENTS_OFF;
 	const enum rc rc = db_run(c, err);
 	db_forget_statements(c);
 	if (rc != RC_OK)
@@ -50,7 +50,7 @@ static enum rc take_session(struct db_conn *c, struct err *err)
 	db_queue_unlimited(c);
 	db_queue_as(
 		c, AWAIT_QUERY, "SELECT pg_catalog.set_config('inboxd.session', 'taken', false)");
-	c->link = LINK_PROXY;
+	c->link.kind = LINK_PROXY;
 	return db_exec(c, "COMMIT", 0, NULL, false, NULL, err) == RC_OK
 		? RC_OK
 		: (err->rc = RC_UNAVAILABLE);
@@ -61,10 +61,10 @@ static enum rc find_pooler(
 {
 	bool is_renaming = false;
 	/* Other clients may have left their names in the server's process. */
-	c->names_used = random_u64() >> 16;
+	c->statements.names_used = random_u64() >> 16;
 	if (database->prepared_statements && find_renaming(c, &is_renaming, err) != RC_OK)
 		return err->rc = RC_UNAVAILABLE;
-	c->link = is_renaming ? LINK_KEEPING_POOLER : LINK_POOLER;
+	c->link.kind = is_renaming ? LINK_KEEPING_POOLER : LINK_POOLER;
 	if (database->pool_mode != POOL_SESSION)
 		return RC_OK;
 	if (is_renaming || (was_taken && db_is_for_handlers(c->limits)))
@@ -87,14 +87,14 @@ enum rc db_find_link(struct db_conn *c, const struct config_database *database, 
 			"the pooler keeps unnamed statements, so values would get outdated types: "
 			"set pool_reserve_prepared_statement to no in Odyssey, or "
 			"prepared_statements_cache_size to 0 in PgCat");
-	c->backend = (int)db_result_int(process, 0, PID);
-	c->has_options = bytes_equal(db_result_value(process, 0, OPTIONS), bytes_str("sent"));
-	c->may_use_do = db_result_int(process, 0, MAY_USE_DO) != 0;
-	c->is_pooled = c->backend != PQbackendPID(c->pg);
+	c->link.backend = (int)db_result_int(process, 0, PID);
+	c->link.has_options = bytes_equal(db_result_value(process, 0, OPTIONS), bytes_str("sent"));
+	c->link.may_use_do = db_result_int(process, 0, MAY_USE_DO) != 0;
+	c->link.is_pooled = c->link.backend != PQbackendPID(c->pg);
 	const bool is_direct = pg_ports_are_direct(PQsocket(c->pg), PQport(c->pg),
 		db_result_int(process, 0, PORT), db_result_int(process, 0, CLIENT_PORT));
-	c->link = is_direct ? LINK_DIRECT : LINK_PROXY;
+	c->link.kind = is_direct ? LINK_DIRECT : LINK_PROXY;
 	const bool was_taken =
 		bytes_equal(db_result_value(process, 0, WAS_TAKEN), bytes_str("taken"));
-	return c->is_pooled ? find_pooler(c, database, was_taken, err) : RC_OK;
+	return c->link.is_pooled ? find_pooler(c, database, was_taken, err) : RC_OK;
 }

@@ -96,7 +96,7 @@ static void receive_notice(void *arg, const PGresult *res)
 	struct db_conn *c = arg;
 	const enum db_notice notice = db_notice_of(PQresultErrorField(res, PG_DIAG_SQLSTATE),
 		PQresultErrorField(res, PG_DIAG_SOURCE_FUNCTION));
-	c->is_unsafe = c->is_unsafe || notice == DB_NOTICE_UNSAFE_COMMIT;
+	c->pipeline.is_unsafe = c->pipeline.is_unsafe || notice == DB_NOTICE_UNSAFE_COMMIT;
 	c->is_dismissed = c->is_dismissed || notice == DB_NOTICE_DISMISSED;
 }
 

@@ -47,22 +47,22 @@ static const char shadows_sql[] =
 enum rc db_meet_others(struct db_conn *c, struct err *err)
 {
 	AUTO(result) struct db_result *names = NULL, *settings = NULL, *shadow = NULL;
-	if (!c->is_pooled || !db_is_for_handlers(c->limits))
+	if (!c->link.is_pooled || !db_is_for_handlers(c->limits))
 		return RC_OK;
 	db_queue_unlimited(c);
 	db_queue(c, names_sql, 0, NULL, false, &names);
 	if (db_exec(c, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
 		return err->rc = RC_UNAVAILABLE;
-	buf_add(&c->own_names, db_result_value(names, 0, 0).data,
+	buf_add(&c->left.own_names, db_result_value(names, 0, 0).data,
 		db_result_value(names, 0, 0).size);
 	db_queue_unlimited(c); /* Only the first statement sees the session's search_path. */
-	db_queue(c, others_sql, 1, &(struct db_value){.data = buf_str(&c->own_names)}, false,
+	db_queue(c, others_sql, 1, &(struct db_value){.data = buf_str(&c->left.own_names)}, false,
 		&settings);
 	db_queue(c, shadows_sql, 0, NULL, false, &shadow);
 	if (db_exec(c, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
 		return err->rc = RC_UNAVAILABLE;
 	/* A program with real commits has sessions of its own, as any client of the pool. */
-	if (c->limits.is_for_programs && c->is_shared)
+	if (c->limits.is_for_programs && c->link.is_shared)
 		return RC_OK;
 	if (db_result_text(shadow, 0, 0) != NULL)
 		return err_set(err, RC_UNAVAILABLE,

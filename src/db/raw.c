@@ -98,13 +98,13 @@ static void drain(struct db_conn *c)
 struct pg_conn *db_raw_begin(struct db_conn *c)
 {
 	struct err ignored; /* The borrower meets a failed transaction, too. */
-	assert(c->pending_n == 0 || c->is_lost);
+	assert(c->pipeline.n == 0 || db_is_lost(c));
 	db_lend(c);
-	if (c->pending_n != 0)
+	if (c->pipeline.n != 0)
 		(void)!db_run(c, &ignored);
-	if (c->is_lost || PQexitPipelineMode(c->pg) != 1)
+	if (db_is_lost(c) || PQexitPipelineMode(c->pg) != 1)
 		return NULL;
-	c->is_used = c->may_outlast = c->tables.is_off = true;
+	c->left.is_used = c->left.may_outlast = true;
 	(void)PQsetnonblocking(c->pg, 0);
 	/* Handles what libpq has read already, so that a program finds the rest in the socket. */
 	(void)PQisBusy(c->pg);
@@ -113,14 +113,14 @@ struct pg_conn *db_raw_begin(struct db_conn *c)
 
 enum rc db_raw_end(struct db_conn *c, struct err *err)
 {
-	if (!c->is_lost) {
+	if (!db_is_lost(c)) {
 		if (PQpipelineStatus(c->pg) != PQ_PIPELINE_OFF)
 			(void)PQpipelineSync(c->pg);
 		(void)PQsetnonblocking(c->pg, 0);
 		drain(c);
 	}
 	end_watch(c);
-	if (c->is_lost || PQstatus(c->pg) != CONNECTION_OK)
+	if (db_is_lost(c) || PQstatus(c->pg) != CONNECTION_OK)
 		return db_lost(c, err);
 	db_note_idle(c);
 	if (PQpipelineStatus(c->pg) == PQ_PIPELINE_OFF &&
@@ -131,7 +131,7 @@ enum rc db_raw_end(struct db_conn *c, struct err *err)
 
 enum rc db_raw_end_after(struct db_conn *c, enum rc rc, struct err *err)
 {
-	return c->is_lost || db_raw_end(c, err) == RC_OK ? rc : err->rc;
+	return db_is_lost(c) || db_raw_end(c, err) == RC_OK ? rc : err->rc;
 }
 
 /* ---- COPY ------------------------------------------------------------------------------------ */
@@ -175,7 +175,7 @@ enum rc db_copy_end(struct db_conn *c, struct err *err)
 
 void db_raw_lost(struct db_conn *c, const char *sqlstate)
 {
-	c->is_lost = true;
+	db_note_loss(c);
 	/* crash_shutdown goes to all sessions at once, never to a single one. */
 	c->is_dismissed = c->is_dismissed || db_error_cause(sqlstate) == DB_CAUSE_SERVER_CRASHED;
 }

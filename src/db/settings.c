@@ -118,12 +118,12 @@ void db_add_restoring(struct buf *out, const struct db_conn *c, bool is_inside)
 	const char *is_local = is_inside ? "true" : "false";
 	const struct db_times times = is_inside ? c->handlers.times : c->session;
 	buf_add(out, c->of_pooler.data, c->of_pooler.size);
-	if (c->is_shared) {
+	if (c->link.is_shared) {
 		if (is_inside)
 			each_setting(c->limits, times, add_call, out);
 		return;
 	}
-	if (!c->has_options) {
+	if (!c->link.has_options) {
 		each_setting(c->limits, c->own.times, add_session_call, out);
 		add_session_call(out, &(struct setting){"inboxd.options", "lost"});
 	}
@@ -144,7 +144,7 @@ static void note_settings_of_pooler(struct db_conn *c)
 {
 	static const char *const names[] = {
 		"application_name", "client_encoding", "TimeZone", "DateStyle"};
-	for (size_t i = 0; c->is_pooled && i < sizeof names / sizeof names[0]; i++) {
+	for (size_t i = 0; c->link.is_pooled && i < sizeof names / sizeof names[0]; i++) {
 		const char *value = PQparameterStatus(c->pg, names[i]);
 		char *literal = value != NULL ? PQescapeLiteral(c->pg, value, strlen(value)) : NULL;
 		if (literal != NULL)
@@ -170,14 +170,14 @@ static enum rc make_settings(struct db_conn *c, struct err *err)
 	each_setting(c->limits, c->own.times, add_call, &c->settings);
 	/* Another client may have left a role. */
 	buf_add_str(&c->settings, ", pg_catalog.set_config('role', NULL, true)");
-	buf_addf(&c->settings, ", pg_catalog.pg_advisory_xact_lock_shared(%s)", c->mark_key);
+	buf_addf(&c->settings, ", pg_catalog.pg_advisory_xact_lock_shared(%s)", c->gates.mark_key);
 	buf_add_str(&c->settings, DB_SET_END);
 	buf_add_str(&for_session, DB_SET_BEGIN);
 	db_add_restoring(&for_session, c, false);
 	buf_add_str(&for_session, DB_SET_END);
 
 	db_queue_unlimited(c);
-	db_queue_as(c, AWAIT_QUERY, buf_str(c->is_shared ? &c->settings : &for_session));
+	db_queue_as(c, AWAIT_QUERY, buf_str(c->link.is_shared ? &c->settings : &for_session));
 	if (db_exec(c, "COMMIT", 0, NULL, false, NULL, err) == RC_OK)
 		return RC_OK;
 	(void)!db_exec(c, "ROLLBACK", 0, NULL, false, NULL, &ignored);
@@ -231,13 +231,13 @@ static enum rc read_user(struct db_conn *c, struct err *err)
 		"SHOW statement_timeout", "SHOW lock_timeout", "SHOW deadlock_timeout",
 		"SHOW datestyle"};
 	struct db_result *shown[N] = {NULL};
-	if (c->is_shared) { /* Another client may have left other values. */
+	if (c->link.is_shared) { /* Another client may have left other values. */
 		db_queue_as(c, AWAIT_QUERY, "BEGIN");
 		db_queue_as(c, AWAIT_QUERY, "RESET ALL");
 	}
 	for (size_t i = 0; i < N; i++)
 		db_queue(c, show[i], 0, NULL, false, &shown[i]);
-	if (c->is_shared)
+	if (c->link.is_shared)
 		db_queue_as(c, AWAIT_QUERY, "ROLLBACK");
 	enum rc rc = db_run(c, err);
 	if (rc == RC_OK)
@@ -307,7 +307,8 @@ enum rc db_settings_begin(struct db_conn *c, struct err *err)
 		c->limits.has_no_client_check = true;
 		rc = make_settings(c, err);
 	}
-	c->has_safe_path = !c->is_shared && !db_is_for_handlers(c->limits);
+	if (!c->link.is_shared && !db_is_for_handlers(c->limits))
+		c->context = CONTEXT_ALWAYS_OURS;
 	return rc == RC_OK && c->limits.has_both_forms ? read_forms(c, err) : rc;
 }
 
@@ -340,11 +341,11 @@ static void queue_times(struct db_conn *c, struct db_setter *to)
 
 void db_queue_own_limits(struct db_conn *c)
 {
-	if (c->is_inside)
+	if (db_is_inside(c))
 		queue_times(c, &c->own);
-	else if (c->is_shared)
+	else if (c->link.is_shared)
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
-	else if (c->has_changed_limits || !times_equal(c->session, c->own.times))
+	else if (c->left.has_limits || !times_equal(c->session, c->own.times))
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->own.set));
 }
 
@@ -357,19 +358,19 @@ void db_queue_own_settings(struct db_conn *c)
 		"'statement_timeout', "
 		"'lock_timeout']) name";
 	c->times = c->own.times;
-	if (c->is_shared) {
+	if (c->link.is_shared) {
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
-		c->is_taken = !db_is_for_handlers(c->limits);
+		c->context = db_is_for_handlers(c->limits) ? CONTEXT_OF_USER : CONTEXT_TAKEN;
 		return;
 	}
 	/* A program that keeps the session's state may have set limits or a role that our own
 	 * statements cannot work with. */
-	if (c->has_changed_limits)
+	if (c->left.has_limits)
 		db_queue_as(c, AWAIT_QUERY, save);
 	/* In `inboxctl try`, the session still has the timeouts of the last message. */
-	if (c->has_changed_limits || c->trial != NULL || !times_equal(c->session, c->own.times))
+	if (c->left.has_limits || c->trial != TRIAL_OFF || !times_equal(c->session, c->own.times))
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->own.set));
-	if (c->has_changed_limits)
+	if (c->left.has_limits)
 		db_queue_as(c, AWAIT_QUERY,
 			DB_SET_BEGIN ", pg_catalog.set_config('session_authorization', NULL, true)"
 				     ", pg_catalog.set_config('role', NULL, true)" DB_SET_END);
@@ -383,7 +384,7 @@ void db_queue_handler_limits(struct db_conn *c)
 		"FROM pg_catalog.unnest(ARRAY['statement_timeout', 'lock_timeout', "
 		"'session_authorization', 'role']) name";
 	db_hand_back(c);
-	if (c->keeps_state && c->has_changed_limits)
+	if (c->left.are_kept && c->left.has_limits)
 		db_queue_as(c, AWAIT_QUERY, restore);
 	else
 		queue_times(c, &c->handlers);
@@ -410,7 +411,7 @@ void db_queue_resume_lock_limit(struct db_conn *c)
 
 bool db_may_read_outside(const struct db_conn *c)
 {
-	return !c->is_shared && !c->has_changed_limits && !c->is_inside && c->trial == NULL &&
+	return !c->link.is_shared && !c->left.has_limits && !db_is_inside(c) && c->trial == TRIAL_OFF &&
 		c->user.isolation == DB_READ_COMMITTED;
 }
 

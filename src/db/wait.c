@@ -39,20 +39,20 @@ uint32_t db_note_wait(struct db_conn *c, uint32_t waited_ms, bool is_answered)
 void db_give_up(struct db_conn *c, uint32_t waited_ms)
 {
 	c->patience_ms = waited_ms;
-	c->is_lost = c->is_given_up = true;
+	c->health = HEALTH_GIVEN_UP;
 	(void)shutdown(PQsocket(c->pg), SHUT_RDWR);
 }
 
 bool db_has_answer(const struct db_conn *c)
 {
-	return !c->is_given_up &&
+	return c->health != HEALTH_GIVEN_UP &&
 		poll(&(struct pollfd){.fd = PQsocket(c->pg), .events = POLLIN}, 1, 0) > 0;
 }
 
 void db_renew_gate(struct db_conn *c)
 {
-	(void)snprintf(c->gate_key, sizeof c->gate_key, "%" PRIu64, random_u64() >> 1 | 1);
-	c->is_gate_taken = false;
+	(void)snprintf(c->gates.key, sizeof c->gates.key, "%" PRIu64, random_u64() >> 1 | 1);
+	c->gates.is_taken = false;
 }
 
 /* Waits until the server says or takes something, but at most for left_ms. */
@@ -96,7 +96,7 @@ static bool wait_until(struct db_conn *c, bool just_send)
 		const uint32_t left_ms = c->watcher != NULL
 			? db_note_wait(c, (uint32_t)(now_ms - noted_ms), false)
 			: patience_left_ms(c, now_ms - since_ms);
-		if (c->is_given_up)
+		if (c->health == HEALTH_GIVEN_UP)
 			break;
 		noted_ms = now_ms;
 		poll_server(c, unsent > 0, left_ms);
@@ -104,19 +104,19 @@ static bool wait_until(struct db_conn *c, bool just_send)
 	}
 	if (since_ms != 0)
 		(void)db_note_wait(c, (uint32_t)(clock_ms() - noted_ms), true);
-	return !c->is_given_up && (is_readable || !just_send);
+	return c->health != HEALTH_GIVEN_UP && (is_readable || !just_send);
 }
 
 bool db_limit_unsent(struct db_conn *c, size_t size)
 {
-	c->unsent += size;
-	if (c->unsent < MOST_UNSENT)
+	c->pipeline.unsent += size;
+	if (c->pipeline.unsent < MOST_UNSENT)
 		return true;
-	c->unsent = 0;
+	c->pipeline.unsent = 0;
 	return wait_until(c, true);
 }
 
 PGresult *db_answer(struct db_conn *c)
 {
-	return !c->is_given_up && wait_until(c, false) ? PQgetResult(c->pg) : NULL;
+	return c->health != HEALTH_GIVEN_UP && wait_until(c, false) ? PQgetResult(c->pg) : NULL;
 }

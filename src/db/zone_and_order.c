@@ -66,7 +66,7 @@ enum rc db_ask_date_order(
 	const char *source = db_result_text(res, 0, SOURCE);
 	const bool is_of_session = strcmp(source, "session") == 0;
 	const bool is_of_handler = is_of_session && !is_clean &&
-		((!c->is_pooled && !c->is_shared) || order != c->user.first_order);
+		((!c->link.is_pooled && !c->link.is_shared) || order != c->user.first_order);
 	const bool is_stated = is_of_handler || strcmp(source, "client") == 0 ||
 		db_result_int(res, 0, IS_SET) != 0 || !c->user.has_iso_dates ||
 		order_in(strcasestr(c->given_options, "datestyle")) == order;

@@ -377,60 +377,6 @@ class FullPool(Case):
         self.assertIn("event=session_not_seen", daemon.log())  # It did not go on without time, and risk a kill.
 
 
-class TemporaryTables(Case):
-    """A table that stays for the next message must be the one that this message would have made."""
-    version = None
-
-    def test_each_message_gets_the_table_that_it_defines(self):
-        def make(columns):
-            return f"CREATE TEMP TABLE IF NOT EXISTS s {columns} ON COMMIT DELETE ROWS"
-
-        def call(name, statement):
-            self.site.sql(f"CREATE OR REPLACE FUNCTION {name}() RETURNS void LANGUAGE plpgsql "
-                          f"AS $$ BEGIN {statement}; END $$")
-            return f"SELECT {name}()"
-
-        def plain(name, statement):
-            return statement
-
-        def run_twice(*statements):
-            for _ in range(2):
-                self.send([[statement] for statement in statements])
-                self.site.settle(daemon, "q")
-
-        right, wrong = make("(n integer DEFAULT 1)"), make("(n integer DEFAULT 2)")
-        cases = {
-            "another definition": lambda by: ([by("f", wrong)], lambda: by("g", right)),
-            "a new definition": lambda by: ([by("f", wrong)], lambda: by("f", right)),
-            "a function and a statement": lambda by: ([by("f", wrong)], lambda: right),
-            "a definition that refuses the row": lambda by: (
-                [by("f", make("(n integer NOT NULL)"))], lambda: by("f", right)),
-            "ALTER TABLE": lambda by: ([by("f", right), "ALTER TABLE s ALTER n SET DEFAULT 2"], lambda: by("f", right)),
-            "a copy of a table that changes": lambda by: (
-                [by("f", make("(LIKE model INCLUDING ALL)"))],
-                lambda: self.site.sql("ALTER TABLE model ALTER n SET DEFAULT 1") or first[0]),
-        }
-        for (name, case), by in itertools.product(cases.items(), (plain, call)):
-            with self.subTest(name, by=by.__name__):
-                self.site.sql("DROP FUNCTION IF EXISTS f, g; DROP TABLE IF EXISTS model; TRUNCATE t; "
-                              "CREATE TABLE model (n integer DEFAULT 2)")
-                first, second = case(by)
-                daemon = self.site.start()
-                run_twice(*first)
-                run_twice(second(), "INSERT INTO s DEFAULT VALUES", "INSERT INTO t (n) TABLE s")
-                daemon.stop()
-                self.assertEqual(self.numbers(), [1, 1])
-                self.assertNotRegex(daemon.log(), "level=(warning|error)|event=retry")
-
-    def test_tables_with_one_definition_stay(self):
-        steps = [[f"CREATE TEMP TABLE IF NOT EXISTS {name} (n integer) ON COMMIT DELETE ROWS"] for name in "ab"]
-        daemon = self.site.start()
-        for _ in range(4):
-            self.send([*steps, ["INSERT INTO t (n) VALUES ('a'::text::regclass::integer)"]])
-            self.site.settle(daemon, "q")
-        self.assertEqual(len(set(self.numbers()[1:])), 1)
-
-
 class Modes(Case):
     def behind(self, **settings):
         pooler = poolers.start_pgbouncer(self.site, poolers.pgbouncer("1.24"), **settings)

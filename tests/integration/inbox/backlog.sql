@@ -217,7 +217,6 @@ INSERT INTO cases (name, statement) VALUES
   ('outbox_floor', $$SELECT outbox_floor('b'), outbox_floor('rare')$$),
   ('parked_floor', $$SELECT parked_floor(1, 1)$$),
   ('publish_all', $$SELECT publish_all('[["{}", "x", "k", "{}", ""]]', 'b')$$),
-  ('are_temporary_tables_new', $$SELECT are_temporary_tables_new('{t}', '{public}')$$),
   ('deallocate_statements', $$SELECT deallocate_statements()$$),
   ('bind_session', $$SELECT WHERE false -- It reads no table, and would change this session.$$),
   ('describe_session', $$SELECT describe_session('', 'none', '') WHERE false -- It refuses the tables of this test.$$),

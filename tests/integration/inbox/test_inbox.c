@@ -391,7 +391,7 @@ static int64_t rows_read(const char *table)
 START_TEST(names_of_statements_differ_however_many_there_were)
 {
 	inbox_world_begin("");
-	world.a.db->names_used = 100000000;
+	world.a.db->statements.names_used = 100000000;
 	ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_NEW);
 	inbox_world_end();
 }
