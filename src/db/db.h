@@ -45,7 +45,7 @@ struct db_limits {
 	/* db_conn_open returns RC_FATAL also when the server refuses until somebody changes
 	 * something (password, role, database, rights).  It connects twice to find that out. */
 	bool is_check;
-	bool is_for_trial;        /* db_conn_try will follow */
+	bool is_for_trial; /* db_conn_try will follow */
 	/* Is that of the last session.  It may save a session for handlers its second login. */
 	enum link_kind last_link;
 	bool has_no_client_check; /* db_conn_open finds that out: the server refuses the setting */

@@ -89,7 +89,8 @@ enum rc db_guard_refresh(struct db_conn *c, struct err *err)
 {
 	struct db_guard *g = &c->guard;
 	AUTO(buf) struct buf texts = {0}, names = {0};
-	if (!g->is_due || db_is_dropping_statements(c) || c->trial != TRIAL_OFF || c->tx.number < g->since + g->delay)
+	if (!g->is_due || db_is_dropping_statements(c) || c->trial != TRIAL_OFF ||
+		c->tx.number < g->since + g->delay)
 		return RC_OK;
 	for (struct db_statement *s = c->statements.all; s != NULL; s = s->hh.next) {
 		if (s->uses < 2)
@@ -139,7 +140,8 @@ static bool has_failed(const struct db_conn *c)
 static void parse(struct db_conn *c, struct db_statement *s)
 {
 	const struct db_guard *g = &c->guard;
-	db_send_parse(c, s, hash_quick(HASH_QUICK_START + g->failures, bytes_str(g->statement.text)) | 1);
+	db_send_parse(
+		c, s, hash_quick(HASH_QUICK_START + g->failures, bytes_str(g->statement.text)) | 1);
 }
 
 /* ---- the statements of handlers -------------------------------------------------------------- */

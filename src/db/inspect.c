@@ -156,7 +156,8 @@ struct db_session_id db_session_id(const struct db_conn *c)
 		server = hash_quick(server, bytes_str(parts[i]));
 	return (struct db_session_id){server, c->limits.first_host, c->link.backend,
 		strtoll(c->gates.mark_key, NULL, 10),
-		c->pipeline.has_commit && c->trial == TRIAL_OFF ? strtoll(c->gates.key, NULL, 10) : 0};
+		c->pipeline.has_commit && c->trial == TRIAL_OFF ? strtoll(c->gates.key, NULL, 10)
+								: 0};
 }
 
 /* For NULL, pg_stat_get_activity returns all sessions.  A wait may have ended since the sample. */

@@ -55,9 +55,9 @@ struct db_statement {
 	bool is_refused;    /* The server could not parse it the last time. */
 	uint64_t parsed_in; /* the transaction in which it was sent to be parsed; 0: it was not */
 
-	uint64_t uses;    /* Counts how often handlers have used it before it was covered. */
-	bool is_covered;  /* The guard was made for it. */
-	bool is_excepted; /* It is parsed each time all the same. */
+	uint64_t uses;         /* Counts how often handlers have used it before it was covered. */
+	bool is_covered;       /* The guard was made for it. */
+	bool is_excepted;      /* It is parsed each time all the same. */
 	uint64_t described_in; /* the transaction in which it was sent to be described; or 0 */
 	bool has_types;        /* The answer has come. */
 	struct buf types;      /* uint32_t for each parameter */
@@ -159,7 +159,7 @@ enum db_health {
 /* Says whose search path and role the next statement gets: see context.c. */
 enum db_context {
 	CONTEXT_OF_USER,
-	CONTEXT_TAKEN,     /* ours, until the transaction ends or the session is handed back */
+	CONTEXT_TAKEN,       /* ours, until the transaction ends or the session is handed back */
 	CONTEXT_ALWAYS_OURS, /* No handler or other client uses the session. */
 };
 
@@ -179,7 +179,7 @@ struct db_transaction {
 	uint64_t number; /* from 1 */
 	enum db_isolation isolation;
 	enum db_interruption interruption;
-	uint64_t planned_us; /* when the plans were last discarded, plus the idle time since */
+	uint64_t planned_us;    /* when the plans were last discarded, plus the idle time since */
 	uint64_t idle_since_us; /* the end of the last round trip; 0 in a transaction */
 };
 
@@ -369,7 +369,8 @@ void db_refresh_statements(struct db_conn *c);
 /* Without a transaction, a shared session is back in the pool, and the next may be another one. */
 void db_note_idle(struct db_conn *c);
 /* Pgpool-II and Odyssey forget all prepared statements when they see a DISCARD. */
-#define DB_DISCARD(c, what) ((c)->link.may_use_do ? "DO 'BEGIN DISCARD " what "; END'" : "DISCARD " what)
+#define DB_DISCARD(c, what) \
+	((c)->link.may_use_do ? "DO 'BEGIN DISCARD " what "; END'" : "DISCARD " what)
 /* Returns false if DISCARD SEQUENCES would waste the values that a sequence has cached. */
 static inline bool db_discards_sequences(const struct db_conn *c)
 {

@@ -124,7 +124,8 @@ static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 		rc = p.note(c, p.subject, res, rc, err);
 	if (p.kind == AWAIT_CLEAN && !db_is_lost(c)) /* The transaction before it ended well. */
 		rc = RC_OK;
-	if ((p.kind == AWAIT_SYNC) != (PQresultStatus(res) == PGRES_PIPELINE_SYNC) && !db_is_lost(c))
+	if ((p.kind == AWAIT_SYNC) != (PQresultStatus(res) == PGRES_PIPELINE_SYNC) &&
+		!db_is_lost(c))
 		rc = db_lost(c, err);
 	if (rc == RC_OK && p.ret != NULL)
 		*p.ret = (struct db_result *)res;

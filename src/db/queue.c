@@ -22,9 +22,9 @@ void db_refresh_statements(struct db_conn *c)
 {
 	static const char only_ours[] =
 		"DO $$ DECLARE n pg_catalog.text; BEGIN FOR n IN SELECT name FROM "
-			     "pg_catalog.pg_prepared_statements WHERE name OPERATOR(pg_catalog.~) "
-			     "'^" DB_NAME_PREFIX "[0-9]+$' LOOP "
-			     "EXECUTE pg_catalog.format('DEALLOCATE %I', n); END LOOP; END $$";
+		"pg_catalog.pg_prepared_statements WHERE name OPERATOR(pg_catalog.~) "
+		"'^" DB_NAME_PREFIX "[0-9]+$' LOOP "
+		"EXECUTE pg_catalog.format('DEALLOCATE %I', n); END LOOP; END $$";
 	struct err ignored; /* what stays does no harm: no name is used again */
 	if (!db_is_dropping_statements(c) || c->pipeline.n != 0 ||
 		PQtransactionStatus(c->pg) != PQTRANS_IDLE)
@@ -32,8 +32,9 @@ void db_refresh_statements(struct db_conn *c)
 	db_forget_statements(c);
 	if (!c->link.is_shared || c->statements.state == STATEMENTS_REFUSED) {
 		db_send(c, (struct db_pending){AWAIT_QUERY}, NULL,
-			c->limits.is_for_programs && !c->link.is_shared ? only_ours : "DEALLOCATE ALL", 0,
-			NULL, false);
+			c->limits.is_for_programs && !c->link.is_shared ? only_ours
+									: "DEALLOCATE ALL",
+			0, NULL, false);
 		(void)!db_run(c, &ignored);
 	}
 	c->statements.state = STATEMENTS_KEPT;
@@ -134,7 +135,8 @@ enum rc db_queue_plain(
 	c->left.has_content = true;
 	db_lend(c);
 	db_refresh_statements(c);
-	db_send(c, (struct db_pending){AWAIT_QUERY}, db_name_statement(c, sql), sql, n, args, false);
+	db_send(c, (struct db_pending){AWAIT_QUERY}, db_name_statement(c, sql), sql, n, args,
+		false);
 	return db_is_lost(c) ? db_lost(c, err) : RC_OK;
 }
 

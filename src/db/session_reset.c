@@ -48,7 +48,8 @@ static struct db_value value_of(bool is_true)
 
 /* The function returns 1 if it has found prepared statements.  After a failure, the session still
  * counts as used. */
-static enum rc note_cleaning(struct db_conn *c, void *, const PGresult *res, enum rc rc, struct err *)
+static enum rc note_cleaning(
+	struct db_conn *c, void *, const PGresult *res, enum rc rc, struct err *)
 {
 	if (rc == RC_OK) {
 		c->left.has_names |= PQgetvalue(res, 0, 0)[0] == '1';
@@ -62,17 +63,18 @@ static void queue_cleaning(struct db_conn *c, enum db_awaited kind, bool seeks_n
 {
 	AUTO(buf) struct buf restoring = {0};
 	const bool is_inside = kind == AWAIT_QUERY, has_found = c->left.found.size != 0;
-	struct buf *sql = has_found ? &restoring : is_inside ? &c->left.clean_inside : &c->left.clean_after;
+	struct buf *sql = has_found ? &restoring
+		: is_inside         ? &c->left.clean_inside
+				    : &c->left.clean_after;
 	const struct db_value args[] = {value_of(db_discards_sequences(c)),
-		value_of(has_found ? is_inside : seeks_names),
-		{.data = buf_str(&c->left.found)}};
+		value_of(has_found ? is_inside : seeks_names), {.data = buf_str(&c->left.found)}};
 	if (sql->size == 0)
 		add_cleaning(sql, c, is_inside);
 	db_queue_as(c, kind,
 		DB_SET_BEGIN DB_RESET_ROLE
 		", pg_catalog.set_config('statement_timeout', '0', true)" DB_SET_END);
-	db_queue_with(c, (struct db_pending){kind, .note = is_inside ? NULL : note_cleaning}, buf_str(sql),
-		has_found ? 3 : 2, args);
+	db_queue_with(c, (struct db_pending){kind, .note = is_inside ? NULL : note_cleaning},
+		buf_str(sql), has_found ? 3 : 2, args);
 }
 
 static enum rc note_found(struct db_conn *c, void *, const PGresult *res, enum rc rc, struct err *)
@@ -97,8 +99,8 @@ void db_queue_note_session(struct db_conn *c)
 			     "pg_catalog.current_setting('role'), true)"
 			     ", pg_catalog.set_config('role', NULL, true)" DB_SET_END);
 	buf_addf(&sql, "SELECT %s.note_session($1)%s", buf_str(&c->schema), buf_str(&c->of_pooler));
-	db_queue_with(c, (struct db_pending){AWAIT_CONTEXT, .note = note_found}, buf_str(&sql),
-		1, &(struct db_value){.data = buf_str(&c->left.own_names)});
+	db_queue_with(c, (struct db_pending){AWAIT_CONTEXT, .note = note_found}, buf_str(&sql), 1,
+		&(struct db_value){.data = buf_str(&c->left.own_names)});
 }
 
 void db_queue_clean(struct db_conn *c)
@@ -123,7 +125,8 @@ void db_queue_forget_numbers(struct db_conn *c)
 {
 	if (c->left.has_numbers && db_discards_sequences(c))
 		db_queue_as(c, AWAIT_QUERY,
-			c->link.kind == LINK_DIRECT ? "DISCARD SEQUENCES" : DB_DISCARD(c, "SEQUENCES"));
+			c->link.kind == LINK_DIRECT ? "DISCARD SEQUENCES"
+						    : DB_DISCARD(c, "SEQUENCES"));
 	c->left.has_numbers = false;
 }
 
@@ -153,7 +156,8 @@ void db_queue_clean_session(struct db_conn *c, bool is_in_series)
  * advisory locks and prepared statements. */
 void db_queue_bind_session(struct db_conn *c)
 {
-	const struct db_value found = {.data = c->left.found.size != 0 ? buf_str(&c->left.found) : NULL};
+	const struct db_value found = {
+		.data = c->left.found.size != 0 ? buf_str(&c->left.found) : NULL};
 	if (c->link.is_shared && !c->left.is_foreign && db_is_used(c) &&
 		(c->left.may_outlast || c->catalog.may_lock || c->catalog.may_prepare) &&
 		(c->catalog.has_deferrable || c->tx.isolation == DB_SERIALIZABLE))

@@ -411,8 +411,8 @@ void db_queue_resume_lock_limit(struct db_conn *c)
 
 bool db_may_read_outside(const struct db_conn *c)
 {
-	return !c->link.is_shared && !c->left.has_limits && !db_is_inside(c) && c->trial == TRIAL_OFF &&
-		c->user.isolation == DB_READ_COMMITTED;
+	return !c->link.is_shared && !c->left.has_limits && !db_is_inside(c) &&
+		c->trial == TRIAL_OFF && c->user.isolation == DB_READ_COMMITTED;
 }
 
 /* ---- what we override ------------------------------------------------------------------------ */

@@ -128,7 +128,8 @@ void db_send_parse(struct db_conn *c, struct db_statement *s, uint64_t version)
 		give_name(&c->statements, s);
 	(void)snprintf(deallocate, sizeof deallocate, "DEALLOCATE %s", s->name);
 	if (s->is_there)
-		db_send(c, (struct db_pending){AWAIT_CONTEXT, .note = note_deallocation, .subject = s},
+		db_send(c,
+			(struct db_pending){AWAIT_CONTEXT, .note = note_deallocation, .subject = s},
 			NULL, deallocate, 0, NULL, false);
 	db_await(c, PQsendPrepare(c->pg, s->name, s->text, 0, NULL),
 		(struct db_pending){AWAIT_CONTEXT, .note = note_parse, .subject = s});

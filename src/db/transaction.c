@@ -43,8 +43,8 @@ static void queue_rollback(struct db_conn *c)
 	/* After an error, the server may have skipped the cleanup with DISCARD SEQUENCES, so the
 	 * session still needs one.  So does a shared one in which the transaction in front of
 	 * db_queue_chain has left a setting. */
-	c->left.is_used =
-		c->left.is_used || c->left.has_content || (c->link.is_shared && c->tx.isolation != DB_READ_COMMITTED);
+	c->left.is_used = c->left.is_used || c->left.has_content ||
+		(c->link.is_shared && c->tx.isolation != DB_READ_COMMITTED);
 	c->left.has_content = false;
 	leave(c);
 	c->guard.routine_in = 0;
@@ -94,7 +94,8 @@ void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
 	c->tx.interruption = DB_NOT_INTERRUPTED;
 	db_hand_back(c);
 	if (!is_held)
-		db_queue_as(c, AWAIT_QUERY, begin[c->trial != TRIAL_OFF ? c->trial_isolation : level]);
+		db_queue_as(
+			c, AWAIT_QUERY, begin[c->trial != TRIAL_OFF ? c->trial_isolation : level]);
 	if (c->left.expects_handler && (!is_held || c->left.is_foreign))
 		db_queue_note_session(c);
 	c->left.expects_handler = false;
@@ -164,7 +165,8 @@ static void queue_commit(struct db_conn *c)
 		db_queue_as(c, AWAIT_QUERY, "SELECT pg_catalog.int4div(1, 0)");
 	/* Deferred triggers get the handler's path and role.  If the session is not used, only
 	 * plain INSERTs have run. */
-	if (c->trial != TRIAL_OFF || (c->tx.phase >= PHASE_LENT && (c->left.is_used || c->catalog.has_deferrable)))
+	if (c->trial != TRIAL_OFF ||
+		(c->tx.phase >= PHASE_LENT && (c->left.is_used || c->catalog.has_deferrable)))
 		db_hand_back(c);
 	leave(c);
 	db_queue_with(

@@ -225,6 +225,12 @@ bool mq_queue_has_policy(struct bytes queue)
 	return policy != NULL;
 }
 
+bool mq_queue_is_single(struct bytes queue)
+{
+	AUTO(free) char *value = mq_text_at(queue, "/arguments/", "x-single-active-consumer");
+	return value != NULL && strcmp(value, "true") == 0;
+}
+
 bool mq_queue_has_type(struct bytes queue, const char *type)
 {
 	AUTO(free) char *own = mq_text_at(queue, "/type", "");

@@ -86,9 +86,7 @@ struct mq_conn {
 	uint64_t n_depth_answers;
 	char rebind_refusal[MQ_TEXT_SIZE];
 	char replaced_tag[MQ_SHORT_MAX + 1]; /* see mq_consume_anew; "" once it has ended */
-	char sentinel_tag[MQ_SHORT_MAX + 1]; /* see mq_sentinel_begin */
-	bool has_sentinel;
-	struct mq_marks marks;
+	uint64_t first_delivery;
 	uint16_t channel_prefetch; /* see mq_limit_channel */
 	/* How the server refused the last mq_call by closing the channel; code 0: it did not. */
 	uint16_t refusal_code;

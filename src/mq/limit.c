@@ -244,6 +244,7 @@ void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 		past.is_unconfirmed = is_policy_unconfirmed(buf_bytes(&json), c->version);
 	*ret = (struct mq_limit){.deliveries = mq_limit_assumed(consumer),
 		.is_lasting = consumer->broker->management == NULL,
+		.may_be_single = true,
 		.past = past};
 	if (rc == RC_UNKNOWN)
 		return;
@@ -255,6 +256,7 @@ void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 		!ask_queue(c, consumer->queue, &json, ret, err))
 		return;
 	const struct bytes queue = buf_bytes(&json);
+	ret->may_be_single = queue.size == 0 || mq_queue_is_single(queue);
 	if (!may_have_limit(type, queue, place->version))
 		return;
 	ret->expires = mq_queue_number(queue, "expires") != MQ_NOT_SET ||

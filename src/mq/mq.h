@@ -185,6 +185,7 @@ char *mq_text_at(struct bytes json, const char *before, const char *name);
 /* Of an argument and a policy the lower one holds.  A negative number is no limit. */
 #define MQ_NOT_SET INT64_MIN
 int64_t mq_queue_number(struct bytes queue, const char *name);
+bool mq_queue_is_single(struct bytes queue); /* It has a single active consumer. */
 bool mq_queue_has_type(struct bytes queue, const char *type);
 /* Returns whether the description names the effective policy, which may be empty. */
 bool mq_queue_has_policy(struct bytes queue);
@@ -225,19 +226,8 @@ enum rc mq_consume_anew(
 /* Returns true until the broker has confirmed the cancel of mq_consume_anew. */
 bool mq_is_replacing(const struct mq_conn *c);
 
-/* Adds a second consumer with a prefetch of 1; MQ_CONSUMING follows.  A delivery to this sentinel
- * proves that the queue has no single active consumer.  Without takes_turns its priority is lower.
- */
-enum rc mq_sentinel_begin(
-	struct mq_conn *c, const char *queue, bool takes_turns, struct err *err) MUST_CHECK;
-enum rc mq_sentinel_end(struct mq_conn *c, struct err *err) MUST_CHECK;
-
-/* Holds delivery tags, or 0 where nothing was delivered. */
-struct mq_marks {
-	uint64_t first;   /* The present consumer got this delivery first. */
-	uint64_t sentinel; /* The sentinel got this delivery last. */
-};
-struct mq_marks mq_marks(const struct mq_conn *c);
+/* Returns the tag of the first delivery to the present consumer, or 0 before that. */
+uint64_t mq_first_delivery(const struct mq_conn *c);
 
 /* Sets the global prefetch, which also limits a running consumer; 0 removes it.  Use it only with
  * mq_consume_classic. */

@@ -37,7 +37,7 @@ static bool is_tag(amqp_bytes_t tag, const char *ours)
 /* Whether the end of the consumer with this tag is no event. */
 static bool is_passing(const struct mq_conn *c, amqp_bytes_t tag)
 {
-	return is_probe(c, tag) || is_tag(tag, c->replaced_tag) || is_tag(tag, c->sentinel_tag);
+	return is_probe(c, tag) || is_tag(tag, c->replaced_tag);
 }
 
 static enum rc on_basic_method(
@@ -49,10 +49,8 @@ static enum rc on_basic_method(
 		struct mq_event *e = begin_content(c, MQ_DELIVERY, m->exchange, m->routing_key);
 		e->tag = m->delivery_tag;
 		e->redelivered = m->redelivered != 0;
-		if (c->marks.first == 0 && is_tag(m->consumer_tag, c->consumer_tag))
-			c->marks.first = m->delivery_tag;
-		if (c->has_sentinel && is_tag(m->consumer_tag, c->sentinel_tag))
-			c->marks.sentinel = m->delivery_tag;
+		if (c->first_delivery == 0 && is_tag(m->consumer_tag, c->consumer_tag))
+			c->first_delivery = m->delivery_tag;
 		return RC_OK;
 	}
 	case AMQP_BASIC_RETURN_METHOD: {

@@ -49,7 +49,6 @@ static void drop(struct connection *c, bool is_polite)
 	c->mq = NULL;
 	c->state = CONNECTION_DOWN;
 	c->asked_at_ms = 0;
-	c->has_sentinel = false;
 	c->n_ended++;
 }
 
@@ -381,10 +380,6 @@ static void start_consuming(
 static void stop_consuming(struct connection *c, uint64_t now_ms)
 {
 	struct err err;
-	if (c->has_sentinel)
-		connection_end_sentinel(c);
-	if (c->mq == NULL)
-		return;
 	if (mq_cancel(c->mq, &err) != RC_OK) {
 		write_failed(c, &err);
 		return;
@@ -462,23 +457,6 @@ void connection_rest(struct connection *c, uint64_t now_ms)
 	connection_set_cap(c, 1, now_ms);
 	if (c->mq != NULL)
 		mq_set_priority(c->mq, priority);
-}
-
-void connection_begin_sentinel(struct connection *c, bool takes_turns, uint64_t now_ms)
-{
-	struct err err;
-	c->has_sentinel = c->is_widened = true;
-	c->asked_at_ms = now_ms;
-	if (mq_sentinel_begin(c->mq, c->config->queue, takes_turns, &err) != RC_OK)
-		write_failed(c, &err);
-}
-
-void connection_end_sentinel(struct connection *c)
-{
-	struct err err;
-	c->has_sentinel = false;
-	if (mq_sentinel_end(c->mq, &err) != RC_OK)
-		write_failed(c, &err);
 }
 
 void connection_log_consuming(const struct connection *c)

@@ -43,7 +43,6 @@ struct connection {
 	uint16_t prefetch;           /* of our consumer at the broker */
 	uint16_t usable_prefetch;    /* prefetch less the messages that will be held for long */
 	uint16_t cap;                /* lowers prefetch, unless 0; see resize.h */
-	bool has_sentinel;           /* see mq_sentinel_begin */
 	bool is_tentative;           /* it asks for one message, to see whether work is possible */
 	bool is_widened;             /* it has replaced one with a smaller prefetch */
 	bool is_not_classic;         /* the queue, as the broker has said */
@@ -116,9 +115,6 @@ void connection_set_cap(struct connection *c, uint16_t cap, uint64_t now_ms);
  * published meanwhile fills the new one, so further ones keep their order if they are taken back.
  */
 void connection_rest(struct connection *c, uint64_t now_ms);
-/* Unless the sentinel takes turns, it gets a message only when all other consumers are full. */
-void connection_begin_sentinel(struct connection *c, bool takes_turns, uint64_t now_ms);
-void connection_end_sentinel(struct connection *c);
 /* Whether the queue is a classic one of RabbitMQ 3; before the first answer to a consume, whether
  * it may be.  Such a queue counts no deliveries.  And it can crash when its single active consumer
  * is cancelled while another one waits. */

@@ -55,13 +55,11 @@ static enum rc ask_for_single(struct opening *o)
 		mq_ask_management_for_queue(config->broker, config->queue, &queue, &o->err) !=
 			RC_OK)
 		(void)!mq_describe_queue(o->mq, config->queue, &queue, &o->err);
-	AUTO(free) char *value =
-		mq_text_at(buf_bytes(&queue), "/arguments/", "x-single-active-consumer");
 	if (mq_channel_ensure(o->mq, &o->err) != RC_OK) {
 		o->single = mq_lacks_channels(o->mq) ? SINGLE_LACKS_CHANNELS : SINGLE_NOT_SEEN;
 		return err_ctx(&o->err, "asking for a single active consumer");
 	}
-	o->single = value != NULL && strcmp(value, "true") == 0 ? SINGLE_SEEN : SINGLE_NOT_SEEN;
+	o->single = mq_queue_is_single(buf_bytes(&queue)) ? SINGLE_SEEN : SINGLE_NOT_SEEN;
 	return RC_OK;
 }
 

@@ -13,10 +13,9 @@ struct resize {
 	uint64_t busy_ms; /* Says when the consumer last had an unacknowledged delivery. */
 
 	/* Only a consumer that keeps an order uses the members below. */
-	bool is_fixed;    /* The consumer returns to its whole prefetch, and keeps it. */
-	bool is_untried;  /* The consumer has begun with a cap, and has no delivery yet. */
-	uint64_t fresh;   /* Numbers the answer about the queue that is awaited, or is 0. */
-	uint64_t starved; /* Numbers the answer since which a backlog passes us by, or is 0. */
+	bool is_fixed;   /* The consumer returns to its whole prefetch, and keeps it. */
+	bool is_untried; /* The consumer has begun with a cap, and has no delivery yet. */
+	uint64_t fresh;  /* Numbers the answer about the queue that is awaited, or is 0. */
 };
 
 struct resize_facts {

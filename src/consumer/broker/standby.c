@@ -51,7 +51,7 @@ static void stand_by(struct standby *s, const struct connection *c)
 /* The broker may count a replaced consumer of ours until its deliveries are acknowledged. */
 static bool shows_other(const struct connection *c, const struct window *w)
 {
-	const uint64_t first = mq_marks(c->mq).first;
+	const uint64_t first = mq_first_delivery(c->mq);
 	if (mq_depth(c->mq) < 0)
 		return false;
 	if (c->state == CONNECTION_IDLE)

@@ -22,7 +22,7 @@ struct visit {
 	const struct config_broker *broker;
 	struct mq_conn *mq;
 	bool waits_for_lost_nodes; /* The broker is RabbitMQ 4.3 or later. */
-	bool has_management; /* it is configured, and has not failed */
+	bool has_management;       /* it is configured, and has not failed */
 	const struct config_consumer *consumer;
 	const char *way[HOPS_MAX]; /* the queues that a dead letter has left so far */
 	size_t n_way, n_visits;
@@ -267,7 +267,7 @@ static void check_losses(struct visit *v, struct bytes queue)
 static void check_lost_node(const struct visit *v, struct bytes queue, bool keeps_order)
 {
 	const int64_t timeout_ms = mq_queue_number(queue, "consumer-disconnected-timeout");
-	const bool is_single = is_at(queue, "/arguments/x-single-active-consumer", "true");
+	const bool is_single = mq_queue_is_single(queue);
 	if (!v->waits_for_lost_nodes || !mq_queue_has_type(queue, "quorum"))
 		return;
 	if (is_single && timeout_ms == MQ_NOT_SET)

@@ -169,7 +169,7 @@ class Classic(unittest.TestCase):
 
     def test_a_single_active_consumer_keeps_its_order_and_speed_beside_a_standby(self):
         self.declare(**SINGLE)
-        daemons = self.start_idle(batch={"max": 100}), self.start("second", batch={"max": 100})
+        daemons = self.start(batch={"max": 100}), self.start("second", batch={"max": 100})
         self.publish(15, SLOW_S)
         self.wait_for_done(1)
         largest_batch = "SELECT count(*) FROM done GROUP BY xmin::text ORDER BY 1 DESC LIMIT 1"
@@ -179,7 +179,7 @@ class Classic(unittest.TestCase):
 
     def test_a_standby_that_has_joined_a_backlog_takes_over_in_order(self):
         self.declare(**SINGLE)
-        first = self.start_idle()
+        first = self.start()
         self.site.sql("SELECT pg_advisory_lock(1)")
         self.publish(100, 0)
         second = self.start("second")

@@ -497,24 +497,12 @@ START_TEST(no_cap_is_chosen_while_no_delivery_is_wanted)
 }
 END_TEST
 
-/* Otherwise the next acks would bring it messages that a quorum queue returns in front of c. */
-START_TEST(a_consumer_is_replaced_once_its_sentinel_has_a_message_even_if_the_cap_stays)
+START_TEST(a_single_worker_keeps_its_whole_prefetch_if_the_queue_may_have_a_single_active_consumer)
 {
 	rig_begin(&c, "workers: 1");
-	c.connection.cap = 2;
-	connection_consume(&c.connection, (uint16_t)c.config->prefetch, false, rig_now_ms());
-	connection_begin_sentinel(&c.connection, false, rig_now_ms());
-	rig_deliver("abc");
-	(void)rig_sent();
-	c.connection.asked_at_ms = 0;
-	c.connection.mq->marks = (struct mq_marks){.first = 1, .sentinel = 3};
-	resize_step(&c.resize, &c.connection,
-		&(struct resize_facts){.now_ms = rig_now_ms(),
-			.window = &c.window,
-			.cap = 2,
-			.keeps_order = true});
-	ck_assert(c.resize.holds_acks && mq_is_replacing(c.connection.mq));
-	ck_assert_uint_eq(c.connection.cap, 2);
+	c.connection.limit.may_be_single = true;
+	ck_assert_ptr_nonnull(strstr(request(), "consume"));
+	ck_assert(c.resize.is_fixed && c.connection.cap == c.config->prefetch);
 	rig_end();
 }
 END_TEST
@@ -605,7 +593,7 @@ UNIT_SUITE("consumer/deliveries", a_delivery_with_an_unexpected_tag_ends_the_con
 	the_facts_say_how_the_free_worker_runs_messages,
 	a_single_worker_first_awaits_the_depth_of_the_queue_unless_it_is_limited_or_has_a_retry,
 	no_cap_is_chosen_while_no_delivery_is_wanted,
-	a_consumer_is_replaced_once_its_sentinel_has_a_message_even_if_the_cap_stays,
+	a_single_worker_keeps_its_whole_prefetch_if_the_queue_may_have_a_single_active_consumer,
 	acks_wait_for_the_replacement_of_a_consumer_only_if_that_holds_up_nothing,
 	returned_messages_lift_the_cap_when_the_slow_start_ends,
 	the_cap_makes_room_beside_deliveries_that_cannot_run)
