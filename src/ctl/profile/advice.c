@@ -39,71 +39,6 @@ void profile_add_shape(struct buf *out, const char *sql)
 	}
 }
 
-static bool is_one_of(const char *name, const char *names)
-{
-	AUTO(free) char *word = xasprintf(" %s ", name);
-	return strstr(names, word) != NULL;
-}
-
-static void next_name(struct sql_cursor *c, char ret[SQL_NAME_MAX])
-{
-	const struct bytes word = sql_next_word(c);
-	ret[0] = '\0';
-	if (word.size != 0)
-		sql_name(word, ret);
-}
-
-/* Returns whether "= $1", "IN (?, ?)" or the like follows. */
-static bool is_compared(struct sql_cursor c)
-{
-	char name[SQL_NAME_MAX];
-	size_t n = 0;
-	for (next_name(&c, name); is_one_of(name, " = < > in between any ( "); next_name(&c, name))
-		n += strcmp(name, "(") != 0;
-	return n != 0 && (name[0] == '$' || name[0] == '?');
-}
-
-/* Reads from behind the name of the table to the end of its query, without the subqueries. */
-static void add_of_query(struct buf *out, struct sql_cursor c, const char *table)
-{
-	char alias[SQL_NAME_MAX], name[SQL_NAME_MAX], last[SQL_NAME_MAX] = "";
-	bool is_condition = false, is_foreign = false;
-	struct sql_cursor ahead = c;
-	do
-		next_name(&ahead, alias);
-	while (strcmp(alias, "as") == 0);
-	int depth = 0, subquery = 0;
-	for (next_name(&c, name); name[0] != '\0' && depth >= 0; next_name(&c, name)) {
-		depth += (name[0] == '(') - (name[0] == ')');
-		if (subquery > depth)
-			subquery = 0;
-		if (subquery == 0 && strcmp(name, "select") == 0)
-			subquery = depth;
-		if (depth == 0 && strcmp(name, "select") == 0) /* as after UNION */
-			return;
-		is_condition |= subquery == 0 && is_one_of(name, " where on ");
-		if (subquery == 0 && is_condition && !is_foreign &&
-			!is_one_of(name, " = < > ! ( in any ") && is_compared(c))
-			buf_addf(out, "%s\n", name);
-		is_foreign = name[0] == '.' && strcmp(last, table) != 0 && strcmp(last, alias) != 0;
-		memcpy(last, name, sizeof last);
-	}
-}
-
-void profile_add_compared(struct buf *out, const char *shape, const char *table)
-{
-	struct sql_cursor c = {.text = bytes_str(shape), .is_standard = true};
-	char name[SQL_NAME_MAX];
-	bool is_source = false;
-	for (next_name(&c, name); name[0] != '\0'; next_name(&c, name)) {
-		if (is_source && strcmp(name, table) == 0)
-			add_of_query(out, c, table);
-		if (is_one_of(name, " from update select where into "))
-			is_source = is_one_of(name, " from update ");
-		is_source |= strcmp(name, "join") == 0;
-	}
-}
-
 const struct usage *profile_heaviest(const struct usages *list, enum part part)
 {
 	const struct usage *most = NULL;
@@ -211,31 +146,13 @@ static const char *avoid_locks(const struct profile *p, const struct usage *s, s
 	return "locks";
 }
 
-static const char *speed_up_statement(const struct scan *scan, const char *sql, struct buf *out)
+static const char *speed_up_statement(const char *sql, struct buf *out)
 {
-	if (scan->table == NULL) {
-		buf_addf(out,
-			"Examine this statement with EXPLAIN ANALYZE, also its triggers and "
-			"foreign keys: %s",
-			sql);
-		return "statement";
-	}
-	buf_addf(out, "Each message reads about %" PRId64 " rows of %s", scan->rows_each,
-		scan->table);
-	if (scan->has_index) {
-		buf_addf(out,
-			", although an index has %s.  If the best plan depends on the values, "
-			"set plan_cache_mode = force_custom_plan for inboxd's role.  The statement "
-			"is: %s",
-			scan->columns, sql);
-		return "plan_cache_mode";
-	}
-	if (scan->columns != NULL)
-		buf_addf(out, ".  Create an index on %s (%s) for: %s", scan->table, scan->columns,
-			sql);
-	else
-		buf_addf(out, ".  Create an index for: %s", sql);
-	return "index";
+	buf_addf(out,
+		"Examine this statement with EXPLAIN ANALYZE, also its generic plan, triggers and "
+		"foreign keys: %s",
+		sql);
+	return "statement";
 }
 
 const char *profile_advise(const struct profile *p, struct buf *out)
@@ -266,7 +183,7 @@ const char *profile_advise(const struct profile *p, struct buf *out)
 	if (part == PART_DISK && (s == NULL || s->name == NULL || strcmp(s->name, "COMMIT") == 0))
 		return add_workers(p, "commits, which several workers can flush together", out);
 	if (s != NULL && s->name != NULL)
-		return speed_up_statement(&p->scan, s->name, out);
+		return speed_up_statement(s->name, out);
 	return add_workers(
 		p, part == PART_HANDLER ? "the handler's own code" : "inboxd's own work", out);
 }

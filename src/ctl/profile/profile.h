@@ -31,14 +31,6 @@ struct usages {
 	size_t n;
 };
 
-/* A table of which each message reads many rows. */
-struct scan {
-	char *table; /* Is NULL if there is none. */
-	int64_t rows_each;
-	char *columns;  /* that the statement compares with parameters; may be NULL */
-	bool has_index; /* Each is in an index, one begins it, and plans may be generic. */
-};
-
 #define IDLE 0.05 /* Workers are so busy without any message. */
 
 struct profile {
@@ -50,7 +42,6 @@ struct profile {
 	enum consumer_state state;
 	struct usage total;
 	struct usages routes, statements;
-	struct scan scan;
 };
 
 static inline double usage_seconds(const struct usage *u)
@@ -72,9 +63,6 @@ void profile_done(struct profile *p);
 
 /* Appends a statement without its comments and literals, which may quote a message. */
 void profile_add_shape(struct buf *out, const char *sql);
-/* Appends a line for each column that such a statement compares with a value, in the queries that
- * read this table.  A name without its table may still be that of another table in the query. */
-void profile_add_compared(struct buf *out, const char *shape, const char *table);
 /* Returns the usage with the most time in this part, or NULL if none has any. */
 const struct usage *profile_heaviest(const struct usages *list, enum part part);
 /* Appends the step that would help most, and returns its name. */

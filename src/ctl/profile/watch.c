@@ -164,58 +164,6 @@ static void ask_server(struct watching *w)
 	w->n_questions++;
 }
 
-/* ---- tables that are scanned ----------------------------------------------------------------- */
-
-#define ROWS_READ "seq_tup_read + coalesce(idx_tup_fetch, 0)"
-
-static const char reads_sql[] = "SELECT array_agg(relid), array_agg(" ROWS_READ
-				") FROM pg_stat_user_tables WHERE " ROWS_READ " > 0";
-
-/* Finds a table of which $4 messages have read a thousand rows each since reads_sql.  The statement
- * $3 must name it, since other sessions count, too. */
-static const char scan_sql[] =
-	"SELECT relid::regclass, n / $4::bigint, relname FROM pg_stat_user_tables "
-	"LEFT JOIN unnest($1::oid[], $2::bigint[]) earlier (relid, was) USING (relid), "
-	"LATERAL (SELECT " ROWS_READ " - coalesce(was, 0) AS n) later "
-	"WHERE n >= 1000 * $4::bigint AND "
-	"lower(relname) = ANY (regexp_split_to_array(lower($3), '\\W+')) ORDER BY n DESC LIMIT 1";
-
-/* Finds the columns of the table $1 among the names $2, and whether an index could serve them. */
-static const char columns_sql[] =
-	"SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum), "
-	"bool_and(indexed.is_in_any) AND bool_or(indexed.is_first) AND "
-	"current_setting('plan_cache_mode') <> 'force_custom_plan' FROM pg_attribute, "
-	"LATERAL (SELECT count(*) > 0 AS is_in_any, bool_or(attnum = indkey[0]) AS is_first "
-	"FROM pg_index WHERE indrelid = attrelid AND indisvalid AND attnum = ANY (indkey)) indexed "
-	"WHERE attrelid = (SELECT relid FROM pg_stat_user_tables WHERE relid::regclass::text = $1) "
-	"AND attname = ANY (string_to_array($2, E'\\n'))";
-
-static void find_scan(struct watching *w, const struct db_result *reads)
-{
-	struct profile *p = w->profile;
-	const bool is_disk = p->total.seconds[PART_DISK] > p->total.seconds[PART_SERVER];
-	const struct usage *statement =
-		profile_heaviest(&p->statements, is_disk ? PART_DISK : PART_SERVER);
-	const struct usage *route = profile_heaviest(&p->routes, is_disk ? PART_DISK : PART_SERVER);
-	if (statement == NULL || statement->name == NULL || route == NULL)
-		return;
-	AUTO(result) struct db_result *res = ctl_query(w->ctl, scan_sql,
-		VALUES(value_text(ctl_text(reads, 0, 0)), value_text(ctl_text(reads, 0, 1)),
-			value_text(statement->name), VALUE_INT(MAX(route->messages, 1))),
-		false);
-	if (db_result_rows(res) == 0)
-		return;
-	AUTO(buf) struct buf names = {0};
-	profile_add_compared(&names, statement->name, ctl_text(res, 0, 2));
-	AUTO(result) struct db_result *found = ctl_query(w->ctl, columns_sql,
-		VALUES(value_text(ctl_text(res, 0, 0)), value_text(buf_str(&names))), false);
-	p->scan = (struct scan){.table = xstrdup(ctl_text(res, 0, 0)),
-		.rows_each = ctl_integer(res, 0, 1),
-		.columns = ctl_text(found, 0, 0) != NULL ? xstrdup(ctl_text(found, 0, 0)) : NULL,
-		.has_index = bytes_equal(db_result_value(found, 0, 1), bytes_str("t")) &&
-			p->consumer->database->prepared_statements};
-}
-
 /* ---- from samples to seconds ----------------------------------------------------------------- */
 
 /* Returns false if the number is not that of a route of the consumer.  With routes, the number 0
@@ -328,7 +276,7 @@ static bool has_backlog(const struct watching *w)
 void profile_watch(struct ctl *ctl, const struct stats *stats, const struct stats_slot *place,
 	uint64_t seconds, struct profile *p)
 {
-	AUTO(result) struct db_result *reads = ctl_query(ctl, reads_sql, 0, NULL, false);
+	(void)ctl_db(ctl); /* The login must not count as time of the profile. */
 	AUTO(free) struct watching *w = xmalloc(sizeof *w);
 	*w = (struct watching){.ctl = ctl, .stats = stats, .place = place, .profile = p};
 	for (size_t number = 0; number <= STATS_ROUTES; number++)
@@ -350,7 +298,6 @@ void profile_watch(struct ctl *ctl, const struct stats *stats, const struct stat
 	p->state = stats_state(place);
 	sum_up_routes(w);
 	sum_up_statements(p);
-	find_scan(w, reads);
 }
 
 static void usages_done(struct usages *list)
@@ -366,6 +313,4 @@ void profile_done(struct profile *p)
 {
 	usages_done(&p->routes);
 	usages_done(&p->statements);
-	free(p->scan.table);
-	free(p->scan.columns);
 }

@@ -14,9 +14,7 @@ from harness import ROOT, HttpServer, Site, query, run, shared
 
 SCHEMA = """
 CREATE TABLE counter (n bigint); INSERT INTO counter VALUES (0);
-CREATE TABLE event (id bigint PRIMARY KEY, tenant integer, reference integer);
-INSERT INTO event SELECT i, CASE WHEN i <= 10 THEN i ELSE 0 END, i FROM generate_series(1, 200000) i;
-CREATE INDEX ON event (tenant); ANALYZE event"""
+CREATE TABLE event (reference) AS SELECT generate_series(1, 200000); ANALYZE event"""
 COUNT_UP = "UPDATE counter SET n = n + $1::integer"
 
 
@@ -115,18 +113,7 @@ class Profile(Case):
 
     def test_no_index(self):
         self.start(plugin(statement="SELECT * FROM event WHERE reference = $1"), 3000)
-        self.expect("index", r"rows of public.event.*index on public.event \(reference\)", "server")
-
-    def test_columns_of_other_tables_and_a_useless_index_do_not_mislead(self):
-        self.site.sql("CREATE TABLE owner (id) AS VALUES (1); CREATE INDEX ON event ((id + 0), reference)")
-        statement = "SELECT (SELECT count(*) FROM event WHERE reference = $1) FROM owner WHERE id = $1"
-        self.start(plugin(statement=statement), 3000)
-        self.expect("index", r"index on public.event \(reference\)", "server")
-
-    def test_a_generic_plan(self):
-        self.site.sql(f"ALTER DATABASE {self.site.name} SET plan_cache_mode = force_generic_plan")
-        self.start(plugin(statement="SELECT * FROM event WHERE tenant = $1 ORDER BY id DESC LIMIT 1"), 3000)
-        self.expect("plan_cache_mode", "an index has tenant.*force_custom_plan", "server")
+        self.expect("statement", "EXPLAIN.*FROM event WHERE reference", "server")
 
     def test_a_slow_statement_behind_a_pooler_shows_no_content(self):
         statement = "SELECT $1::integer, 'secret', $$secret$$, 4.711e3 FROM pg_sleep(0.05) /* secret */"
