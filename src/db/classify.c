@@ -215,11 +215,6 @@ bool db_error_is_bad_value(const char *state)
 	return starts_with_any(state, "22");
 }
 
-bool db_error_is_about_row(const char *state)
-{
-	return starts_with_any(state, "22 23") && !db_error_is_division_by_zero(state);
-}
-
 bool db_error_is_duplicate_statement(const char *state)
 {
 	return starts_with_any(state, "42P05");

@@ -475,8 +475,6 @@ bool db_error_is_handlers_loss(const char *sqlstate);
 /* The server may have been unable to read or use a parameter. */
 bool db_error_may_be_about_types(const char *sqlstate);
 bool db_error_is_bad_value(const char *sqlstate);
-/* A bad value or a violated constraint.  A joined INSERT divides by zero for another reason. */
-bool db_error_is_about_row(const char *sqlstate);
 bool db_error_is_duplicate_statement(const char *sqlstate); /* a prepared one */
 bool db_error_is_time_limit(const char *sqlstate); /* of a statement, or of a wait for a lock */
 bool db_error_is_division_by_zero(const char *sqlstate);

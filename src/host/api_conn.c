@@ -69,7 +69,6 @@ bool conn_take_back(struct inboxd_call *call)
 uint64_t lend_transaction(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	h->transactions.is_watched = true;
 	return h->entry.kind == ENTRY_HANDLE ? db_transaction(h->db) : 0;
 }
 

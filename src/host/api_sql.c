@@ -142,13 +142,10 @@ static int32_t send_statement(struct inboxd_call *call, struct sending *s)
 	struct cached_text *cached = s->cached;
 	struct err err;
 	join_buffer_send(h, call->index);
-	const bool is_only_insert = join_buffer_is_only_insert(call, cached);
 	session_switch_to(call);
 	const int32_t result = s->needs_types ? convert_values(call, s) : INBOXD_DONE;
 	if (result != INBOXD_DONE)
 		return result;
-	h->use.only_insert = is_only_insert ? cached : NULL;
-	h->use.has_used_sequences = cached->joined.uses_sequences;
 	h->use.is_dirty = h->use.is_dirty || cached->statement.leaves_state;
 	if (h->entry.kind == ENTRY_OPEN)
 		leftovers_note(h, cached->text, s->arguments->n, s->values);

@@ -122,6 +122,5 @@ void host_note_end(struct host *h, bool is_committed)
 
 int32_t lend_previous(struct inboxd_call *call)
 {
-	call->host->transactions.is_watched = true;
 	return call->host->plugin->previous;
 }

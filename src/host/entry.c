@@ -209,7 +209,7 @@ static void clear_outcome(struct host_item *item)
 	item->is_duplicate = item->is_mismatch = item->is_again = item->is_repeated = false;
 	item->is_held_back = item->is_least_delay = item->is_too_large = item->is_suspended = false;
 	item->is_lock_wait = item->has_bypassed = false;
-	item->spares_breaker = item->blames_handler = item->is_singled_out = false;
+	item->spares_breaker = item->blames_handler = false;
 	item->delay_ms = 0;
 	item->result = bytes_of(NULL, 0);
 	item->content_type = "";

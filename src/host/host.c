@@ -260,7 +260,7 @@ static enum rc open_plugin(struct host *h, struct buf *errors, struct err *err)
 	enum rc rc = run_setup(h, ENTRY_OPEN, p->handler->open, errors, err);
 	if (end_outside(h, rc == RC_OK ? leftovers_check(h, err) : rc, err) != RC_OK)
 		return err->rc;
-	return joinable_examine(h, host_sharing_allowed(h, p->route, true) == SHARING_JOINS, err);
+	return together_examine(h, err);
 }
 
 enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct err *err)
@@ -327,14 +327,6 @@ void host_close(struct host *h)
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
-/* A batch ends early if a message leaves session state that db_queue_clean cannot undo, or does
- * more than SHARING_JOINS lets others follow. */
-static bool is_batch_over(const struct host *h)
-{
-	return h->use.is_dirty || h->calls.has_ended_batch ||
-		(h->calls.how.only_joins && h->use.last_user != SIZE_MAX);
-}
-
 static enum rc handle_each(struct host *h, struct err *err)
 {
 	enum rc rc;
@@ -342,12 +334,8 @@ static enum rc handle_each(struct host *h, struct err *err)
 	do {
 		choose_route(h, route_of(h, i));
 		rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->handle, &h->calls.each[i], err);
-	} while (++i < h->calls.n && rc == RC_OK && !is_batch_over(h) && entry_announce(h));
-	if (rc != RC_OK)
-		return rc;
-	joinable_note_run(h, i, is_batch_over(h));
-	join_buffer_sift(h);
-	return RC_OK;
+	} while (++i < h->calls.n && rc == RC_OK && !together_is_over(h) && entry_announce(h));
+	return rc;
 }
 
 /* Copies the results of outside calls to the items, as if this transaction had made the calls. */
@@ -376,8 +364,7 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 		db_guard_begin(h->db);
 	join_buffer_enable(h);
 	(void)entry_announce(h);
-	if (n > 1 && h->plugin->traits.has_batch && !how->is_one_by_one && !how->is_mixed &&
-		sharing_allows_batch(h) && !join_buffer_will_sift(h))
+	if (together_is_one_call(h))
 		rc = entry_run(
 			h, ENTRY_BATCH, h->plugin->handler->handle_batch, &h->calls.whole, err);
 	else
@@ -385,7 +372,7 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 	if (n > 1 && h->hooks.output != NULL && !h->hooks.output->is_used)
 		call_take_output(&h->calls.whole);
 	if (rc == RC_OK) {
-		join_buffer_finish(h);
+		join_buffer_send(h, SIZE_MAX);
 		session_switch_end(h);
 		db_queue_guard(h->db);
 		queue_note_owner(h, n);

@@ -19,7 +19,7 @@ enum host_outcome {
 	HOST_RETRY = INBOXD_RETRY,
 	HOST_REJECT = INBOXD_REJECT,
 	HOST_BROKEN,  /* unknown result, or the handler ended the transaction: never run again */
-	HOST_NOT_RUN, /* see before_entry, only_joins and may_single_out */
+	HOST_NOT_RUN, /* see before_entry and only_joins */
 };
 
 /* One message for the handler, and its outcome, which host_handle and host_collect_results set. */
@@ -46,7 +46,6 @@ struct host_item {
 	bool is_least_delay; /* the configured delay holds if it is longer than delay_ms */
 	bool is_too_large;   /* it has asked for a body that unpacks beyond the limit */
 	bool is_suspended;   /* host_resume is due after its commit */
-	bool is_singled_out; /* With HOST_NOT_RUN: its row has failed, so it must run alone. */
 	struct err err;      /* why it is not HOST_DONE; err_words goes with the message */
 	uint64_t delay_ms;   /* wanted by the handler; 0: as configured */
 	struct bytes result; /* borrowed until the next host_handle; NULL: none */
@@ -72,7 +71,7 @@ static inline struct host_item host_item_of_failure(const struct err *failure)
 struct host_call {
 	struct host_item item;
 	struct inboxd_ticket ticket;
-	char *texts[6]; /* owned; those of item */
+	char *texts[6];                 /* owned; those of item */
 	bool (*acknowledge)(void *arg); /* Only host_run_real needs these two. */
 	void *arg;
 };
@@ -95,9 +94,6 @@ struct host_try {
 	bool is_mixed;      /* The messages may have different handlers. */
 	bool follows_calls; /* The calls of a handler with perform are over; only handle is due. */
 	bool only_joins;    /* The messages share the transaction by SHARING_JOINS. */
-
-	/* A message whose joined row fails may be left out, while later ones are committed. */
-	bool may_single_out;
 };
 
 /* Functions of the caller.  All may be 0 and may change between two calls. */
@@ -253,31 +249,6 @@ enum rc host_run_real(struct host *h, struct host_call *c, const char *attempt, 
  * the rest (db_sync_end). */
 enum rc host_collect_results(struct host *h, struct host_report *ret, struct err *err) MUST_CHECK;
 
-/* Says which messages may share a transaction. */
-enum sharing_rule {
-	SHARING_NONE,
-	/* Those that only queue joined INSERTs which use neither its time nor its id.  A message
-	 * that does more runs as usual, and is the last one: the rest get HOST_NOT_RUN.  So at most
-	 * one message uses the time or the id, and no row shows that others have shared them. */
-	SHARING_JOINS,
-	SHARING_ALL,
-};
-
-/* Returns the most that a route's handler, options and isolation level allow. */
-enum sharing_rule host_sharing_allowed(
-	const struct host *h, const struct config_route *route, bool follows_calls);
-/* Returns the rule for its next messages, by what is known of the catalog. */
-enum sharing_rule host_sharing(
-	const struct host *h, const struct config_route *route, bool follows_calls);
-/* Why no messages can share a transaction, by what is known of the catalog; NULL: they can. */
-const char *host_why_alone(const struct host *h);
-/* Returns why the next messages of an open handler are not joined, or NULL if they may be. */
-const char *host_why_not_joined(const struct host *h, const struct config_route *route);
-/* Returns whether an open handler has declared any statement. */
-bool host_has_declared(const struct host *h, const struct config_route *route);
-/* Returns what would let the messages of a route share transactions.  Only people act on that. */
-enum sharing_hint { HINT_NONE, HINT_BATCH_MAX, HINT_JOIN_INSERTS };
-enum sharing_hint host_hint(const struct host *h, const struct config_route *route);
 /* Whether the last transaction had several messages and has failed with this error because it does
  * not wait long for a lock.  No message is to blame. */
 bool host_has_given_up(const struct host *h, const struct err *err);

@@ -108,7 +108,6 @@ struct handler_data {
 struct transactions {
 	bool has_isolation; /* repeat has asked for one */
 	enum db_isolation isolation;
-	bool is_watched; /* A handler has called previous or transaction. */
 };
 
 /* See api_outcome.c. */
@@ -146,18 +145,13 @@ struct raw_conn {
 	bool is_reported;          /* The handler reports its waits by lend_waited. */
 };
 
-enum { JOIN_BUCKETS = 32 };
-
 /* Queued INSERTs that wait for those of the next messages: see join_buffer.c. */
 struct join_buffer {
 	bool is_on;      /* in this transaction */
 	size_t n_joined; /* its rows that shared a statement */
 	uint64_t now_ms; /* when it began */
 	struct join_rows rows;
-	uint64_t singled_out_ms; /* Holds now_ms of the last batch that has left out a message. */
-	/* The statements of the rows, by their member `bucket`; valid only while there are rows. */
-	struct cached_text *buckets[JOIN_BUCKETS];
-	size_t n_buckets;
+	struct cached_text *statement; /* of the rows; valid only while there are some */
 };
 
 /* Published messages that wait for those of the next calls: see publications.c. */
@@ -190,7 +184,6 @@ struct cached_text {
 	uint64_t described_in;
 	struct recent_types recent;
 	struct joined joined;
-	uint64_t credit_until_ms; /* see is_frequent */
 };
 
 struct text_cache {
@@ -204,10 +197,6 @@ struct session_use {
 	size_t last_user; /* index of the call that used it last; SIZE_MAX: none yet */
 	bool is_shared;   /* several messages have used it in this transaction */
 	bool is_dirty; /* A message has left state that only the end of the transaction undoes. */
-	/* If messages have executed nothing but this plain INSERT, they have left only the values
-	 * of sequences in the session. */
-	const struct cached_text *only_insert;
-	bool has_used_sequences; /* That INSERT may call nextval; the cache may have freed it. */
 };
 
 /* The first statement that failed, since later errors follow from it.  Only an error that is
@@ -235,7 +224,7 @@ struct statement_queue {
 	uint64_t join_failed_ms; /* joined_ms of the last transaction in which one has failed */
 };
 
-/* See sharing.c. */
+/* See constraints.c. */
 struct sharing {
 	/* What was learnt of the handler. */
 	bool interleaves;        /* handle_batch does not finish one message before the next */
@@ -243,8 +232,7 @@ struct sharing {
 
 	/* Of the transaction. */
 	bool is_on, checks_constraints;
-	bool is_one_user; /* its messages count as one, with no cleaning between them */
-	bool is_over;     /* the last entry has returned */
+	bool is_over; /* the last entry has returned */
 	bool has_unchecked;
 	size_t unchecked;                 /* index of the call whose work that is */
 	size_t used_below, checked_below; /* indexes of calls */
@@ -271,10 +259,7 @@ struct plugin {
 	bool has_run;      /* in this transaction */
 	int32_t previous;  /* INBOXD_COMMITTED and following */
 
-	const char *why_not_joined; /* See joinable.c. */
-	uint64_t n_joinable;        /* Counts its messages in a row that only had joined INSERTs. */
-	uint32_t join_pause;        /* So many messages ran alone after the last short batch. */
-	uint32_t join_pause_left;   /* So many have yet to run alone. */
+	const char *why_not_joined; /* See together.c. */
 };
 
 /* Describes the attempt while handle runs with real commits; each text may be NULL. */
@@ -485,9 +470,6 @@ void counters_end_transaction(struct host *h, bool is_committed);
 void join_buffer_reset(struct join_buffer *buffer);
 /* Before handle or handle_batch: turns it on, if INSERTs may be joined in this transaction. */
 void join_buffer_enable(struct host *h);
-/* Returns whether a statement that the call is about to execute is a plain INSERT, and the only
- * statement of its batch so far.  No rows may be buffered. */
-bool join_buffer_is_only_insert(struct inboxd_call *call, struct cached_text *statement);
 /* Returns the types for which the values of a row are converted, if the row may be joined.
  * Otherwise NULL. */
 const struct buf *join_buffer_types(struct inboxd_call *call, struct cached_text *statement);
@@ -498,13 +480,6 @@ bool join_buffer_has_all(const struct inboxd_call *call);
 /* Queues the statements for all rows and publications.  next: the index of the call that needs the
  * session; SIZE_MAX: none does. */
 void join_buffer_send(struct host *h, size_t next);
-/* After the last entry: sends the rest. */
-void join_buffer_finish(struct host *h);
-/* Returns whether join_buffer_sift is due in this transaction.  Then handle must be called, because
- * a row of handle_batch may hold the work of several messages. */
-bool join_buffer_will_sift(const struct host *h);
-/* After the last call of handle: inserts the rows if that is due, and singles out bad ones. */
-void join_buffer_sift(struct host *h);
 
 /* ---- publications.c -------------------------------------------------------------------------- */
 
@@ -612,7 +587,7 @@ void time_use_note(struct host *h, const char *sql);
 void time_use_declare(struct host *h, const char *sql);
 void time_use_done(struct time_use *t);
 
-/* ---- sharing.c ------------------------------------------------------------------------------- */
+/* ---- constraints.c --------------------------------------------------------------------------- */
 
 /* Before each transaction's first entry. */
 void sharing_begin(struct host *h);
@@ -624,8 +599,6 @@ bool sharing_note_use(struct host *h, size_t index, size_t owner);
 /* Before the session passes on.  True: a check was queued, and belongs to s->unchecked. */
 bool sharing_queue_check(struct host *h);
 
-/* Whether handle_batch may be called. */
-bool sharing_allows_batch(const struct host *h);
 /* Prevents batches for a while if chained deferred triggers have caused this error. */
 void sharing_note_error(struct sharing *s, const struct err *err);
 
@@ -636,16 +609,14 @@ void leftovers_note(struct host *h, const char *sql, size_t n, const struct db_v
 /* After open: refuses the plugin if it has left state in the session. */
 enum rc leftovers_check(struct host *h, struct err *err) MUST_CHECK;
 
-/* ---- joinable.c ------------------------------------------------------------------------------ */
+/* ---- together.c ------------------------------------------------------------------------------ */
 
-/* After open: asks the server which of the handler's declared statements can be joined.
- * wants_joins: an obstacle is logged. */
-enum rc joinable_examine(struct host *h, bool wants_joins, struct err *err) MUST_CHECK;
-/* After the first n_run messages of a transaction have succeeded.  is_over: the last of them allows
- * no other behind it. */
-void joinable_note_run(struct host *h, size_t n_run, bool is_over);
-
-enum { JOINS_PAY_FROM = 32 }; /* So many joined messages make up for a batch that ends early. */
+/* After open: asks the server which of the handler's declared statements can be joined. */
+enum rc together_examine(struct host *h, struct err *err) MUST_CHECK;
+/* Returns whether handle_batch gets the messages of this try. */
+bool together_is_one_call(const struct host *h);
+/* Returns whether the message that has just run is the last one of its transaction. */
+bool together_is_over(const struct host *h);
 
 /* ---- api_common.c ---------------------------------------------------------------------------- */
 

@@ -28,9 +28,7 @@
  * another table of that name - makes a condition in the statement fail.
  *
  * Such rows are also the same in one transaction as in several, unless they use its time or id: in
- * a default that applies, in a constraint, or by a value such as 'now'.
- *
- * One row gains from this, too.  The session need not be cleaned after it. */
+ * a default that applies, in a constraint, or by a value such as 'now'. */
 #include "host/join.h"
 
 #include "base/clock.h"
@@ -58,31 +56,13 @@ static const char plain_insert[] =
 /* The statements for $1, whose parameters have the types $2; $3 is plain_insert.  The name of the
  * table is looked up here, in the handler's search path. */
 static const char joined_sql[] = DB_QUALIFIED
-	"SELECT m[1], r.many, r.one, m[5], f.changes, f.reads, "
+	"SELECT m[1], r.many, m[5], "
 	"@.table_uses_sequences(pg_catalog.to_regclass(m[2])), "
 	"@.insert_uses_transaction(pg_catalog.to_regclass(m[2]), m[3], pg_catalog.cardinality($2)) "
 	"FROM pg_catalog.regexp_match($1, $3, 'i') AS m, "
-	"@.joined_rows(pg_catalog.to_regclass(m[2]), m[2], m[4], $2) AS r, "
-	"@.join_footprint(pg_catalog.to_regclass(m[2])) AS f";
+	"@.joined_rows(pg_catalog.to_regclass(m[2]), m[2], m[4], $2) AS r";
 
-static void read_oids(const char *array, struct buf *ret)
-{
-	for (const char *p = array; p != NULL && *p != '}' && p[1] != '}';) {
-		char *end;
-		const uint32_t oid = (uint32_t)strtoul(p + 1, &end, 10);
-		buf_add(ret, &oid, sizeof oid);
-		p = end;
-	}
-}
-
-/* NULL: there is none. */
-static char *statement_of(const struct db_result *res, size_t column)
-{
-	const char *rows = db_result_text(res, 0, column);
-	if (rows == NULL)
-		return NULL;
-	return xasprintf("%s%s%s", db_result_text(res, 0, 0), rows, db_result_text(res, 0, 3));
-}
+enum { HEAD, ROWS, TAIL, USES_SEQUENCES, USES_TRANSACTION }; /* These are its columns. */
 
 void joined_log_obstacle(const char *reason)
 {
@@ -113,13 +93,13 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 	db_queue_own_limits(db);
 	if (db_exec(db, db_sql(db, joined_sql), 3, args, false, &res, err) != RC_OK)
 		return err->rc;
-	j->is_plain = db_result_text(res, 0, 0) != NULL;
-	j->many = statement_of(res, 1);
-	j->one = statement_of(res, 2);
-	read_oids(db_result_text(res, 0, 4), &j->changes);
-	read_oids(db_result_text(res, 0, 5), &j->reads);
-	j->uses_sequences = !bytes_equal(db_result_value(res, 0, 6), bytes_str("f"));
-	j->is_timeless = j->many != NULL && bytes_equal(db_result_value(res, 0, 7), bytes_str("f"));
+	j->is_plain = db_result_text(res, 0, HEAD) != NULL;
+	if (db_result_text(res, 0, ROWS) != NULL)
+		j->many = xasprintf("%s%s%s", db_result_text(res, 0, HEAD),
+			db_result_text(res, 0, ROWS), db_result_text(res, 0, TAIL));
+	j->uses_sequences = !bytes_equal(db_result_value(res, 0, USES_SEQUENCES), bytes_str("f"));
+	j->is_timeless = j->many != NULL &&
+		bytes_equal(db_result_value(res, 0, USES_TRANSACTION), bytes_str("f"));
 	if (j->many == NULL)
 		joined_log_obstacle(j->is_plain ? "the table or the parameters do not allow it"
 						: "the INSERT is not plain");
@@ -132,27 +112,15 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 
 void joined_done(struct joined *j)
 {
-	free(j->one);
 	free(j->many);
 	buf_done(&j->types);
-	buf_done(&j->changes);
-	buf_done(&j->reads);
 	*j = (struct joined){0};
 }
 
-static bool have_common(const struct buf *a, const struct buf *b)
+bool joined_is_due(const struct joined *j, uint64_t now_ms)
 {
-	for (size_t i = 0; i < a->size; i += sizeof(uint32_t))
-		for (size_t k = 0; k < b->size; k += sizeof(uint32_t))
-			if (memcmp(a->data + i, b->data + k, sizeof(uint32_t)) == 0)
-				return true;
-	return false;
-}
-
-bool joined_commute(const struct joined *a, const struct joined *b)
-{
-	return a->many != NULL && b->many != NULL && !have_common(&a->changes, &b->changes) &&
-		!have_common(&a->changes, &b->reads) && !have_common(&a->reads, &b->changes);
+	enum { ASK_EVERY_MS = 60000 };
+	return j->asked_ms == 0 || (!j->is_timeless && now_ms >= j->asked_ms + ASK_EVERY_MS);
 }
 
 /* ---- rows ------------------------------------------------------------------------------------ */
@@ -208,9 +176,9 @@ static bool has_text(struct db_value v, uint32_t type)
 		memchr(v.data, '\0', v.size) == NULL;
 }
 
-bool joined_takes(const struct joined *j, const struct join_row *rows, size_t n, size_t each)
+bool joined_takes(const struct joined *j, const struct join_row *rows, size_t n)
 {
-	bool takes = (each == 1 ? j->one : j->many) != NULL;
+	bool takes = j->many != NULL;
 	for (const struct join_row *row = rows; takes && row < rows + n; row++) {
 		takes = row->n == j->types.size / sizeof(uint32_t);
 		for (uint32_t i = 0; takes && i < row->n; i++)
@@ -226,7 +194,7 @@ static bool may_have_time(uint32_t type)
 
 bool joined_is_timeless(const struct joined *j, const struct join_row *row)
 {
-	bool is_timeless = j->is_timeless && joined_takes(j, row, 1, 2);
+	bool is_timeless = j->is_timeless && joined_takes(j, row, 1);
 	for (uint32_t i = 0; is_timeless && i < row->n; i++)
 		is_timeless = !may_have_time(types_of(j)[i]) ||
 			!sql_names_present(bytes_of(row->values[i].data, row->values[i].size));
@@ -266,14 +234,12 @@ enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct jo
 	AUTO(buf) struct buf texts = {0}; /* of the arrays, each with a NUL */
 	struct db_value arrays[DB_PARAMETERS_MAX];
 	const size_t n_arrays = j->types.size / sizeof(uint32_t);
-	if (n == 1 && j->one != NULL)
-		return db_queue_plain(db, j->one, n_arrays, rows->values, err);
 	for (size_t i = 0; i < n_arrays; i++) {
 		const size_t begin = texts.size;
 		buf_add_byte(&texts, '{');
 		for (size_t k = 0; k < n; k++)
 			add_element(&texts, rows[k].values[i], types_of(j)[i]);
-		texts.size -= n != 0; /* the last comma */
+		texts.size--; /* the last comma */
 		buf_add_byte(&texts, '}');
 		arrays[i] = (struct db_value){.size = texts.size - begin};
 		buf_add_byte(&texts, '\0');

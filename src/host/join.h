@@ -9,14 +9,12 @@
 
 /* What the server has said about one statement.  Begins as {0}. */
 struct joined {
-	char *many;       /* owned; it takes an array for each parameter.  NULL: there is none */
-	char *one;        /* owned; the same for one row.  NULL: there is none */
-	struct buf types; /* uint32_t for each parameter */
-	struct buf changes, reads; /* uint32_t each: see join_footprint in sql/ */
-	bool is_plain;             /* The text allows a join, whatever its table is. */
-	bool uses_sequences;       /* The INSERT may leave a value for lastval(). */
-	bool is_timeless;  /* It is joined, and uses neither time nor id of the transaction. */
-	uint64_t asked_ms; /* 0: never */
+	char *many;          /* owned; it takes an array for each parameter.  NULL: there is none */
+	struct buf types;    /* uint32_t for each parameter */
+	bool is_plain;       /* The text allows a join, whatever its table is. */
+	bool uses_sequences; /* The INSERT may leave a value for lastval(). */
+	bool is_timeless;    /* It is joined, and uses neither time nor id of the transaction. */
+	uint64_t asked_ms;   /* 0: never */
 };
 
 /* Asks anew.  It takes two round trips, and nothing may be queued. */
@@ -27,16 +25,14 @@ void joined_done(struct joined *j);
 void joined_log_obstacle(const char *reason);
 #define JOIN_USES_TIME "the table may use now() or the transaction's id"
 
-/* Whether both can be joined, and the order between a row of one and a row of the other changes
- * nothing. */
-bool joined_commute(const struct joined *a, const struct joined *b);
+/* Returns whether the server must be asked: it never was, or an obstacle may be gone by now. */
+bool joined_is_due(const struct joined *j, uint64_t now_ms);
 
 /* The parameters of one execution. */
 struct join_row {
 	size_t owner; /* the caller's */
 	uint32_t n;
 	const struct db_value *values;
-	uint32_t bucket;   /* the caller's */
 	bool is_converted; /* The values are right only for the types of the joined statement. */
 };
 
@@ -55,8 +51,8 @@ bool join_rows_add(struct join_rows *rows, struct join_row row);
 void join_rows_clear(struct join_rows *rows);
 void join_rows_done(struct join_rows *rows);
 
-/* Whether a statement for `each` rows would read these n rows as the handler's statement does. */
-bool joined_takes(const struct joined *j, const struct join_row *rows, size_t n, size_t each);
+/* Whether the joined statement would read these n rows as the handler's statement does. */
+bool joined_takes(const struct joined *j, const struct join_row *rows, size_t n);
 /* Returns whether the row can be joined, and is the same in every transaction. */
 bool joined_is_timeless(const struct joined *j, const struct join_row *row);
 /* Queues one statement for n rows. */

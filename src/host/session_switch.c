@@ -12,7 +12,6 @@ void session_switch_begin(struct session_use *use)
 {
 	use->last_user = SIZE_MAX;
 	use->is_shared = use->is_dirty = false;
-	use->only_insert = NULL;
 }
 
 /* Without `dedup: inbox`, messages with one key and different bodies are all handled.  The ids that
@@ -94,12 +93,9 @@ static void pass_session(struct host *h, size_t user)
 	bool is_checked = s->checks_constraints && sharing_queue_check(h);
 	if (is_checked)
 		queue_note_owner(h, s->unchecked);
-	if (h->use.last_user != SIZE_MAX && !h->sharing.is_one_user) {
+	if (h->use.last_user != SIZE_MAX) {
 		h->use.is_shared = true;
-		if (h->use.only_insert == NULL)
-			db_queue_clean(h->db);
-		else if (h->use.has_used_sequences)
-			db_note_numbers(h->db);
+		db_queue_clean(h->db);
 	}
 	if (user != SIZE_MAX)
 		db_queue_forget_numbers(h->db);
@@ -126,7 +122,6 @@ void session_switch_to(struct inboxd_call *call)
 	const bool has_it = h->use.last_user == call->index;
 	if (!has_it)
 		pass_session(h, call->index);
-	h->use.only_insert = NULL;
 	/* Outside a transaction, the format settings last for one statement only. */
 	if (needs_plain_forms(call) && (!has_it || is_outside_transaction(h))) {
 		db_queue_plain_forms(h->db);

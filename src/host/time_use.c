@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/sql.h"
+#include "host/together.h"
 
 #include <ctype.h>
 

@@ -65,8 +65,6 @@ struct outcome_traits {
 	X(OUTCOME_FOLLOWS, NULL, .is_no_attempt = 1, .skips_handler = 1) \
 	/* The batch has failed, so the message runs again alone. */ \
 	X(OUTCOME_ALONE, NULL, .fails_batch = 1) \
-	/* The row of the message has failed, and its batch went on.  The message runs alone. */ \
-	X(OUTCOME_SINGLED_OUT, NULL) \
 	/* The batch could not be serialised with other transactions. */ \
 	X(OUTCOME_CONFLICT, NULL, .is_conflict = 1) \
 	/* The batch has given up its wait for a lock, so the message runs again alone. */ \

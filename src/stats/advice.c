@@ -9,7 +9,7 @@
 #include <sys/param.h>
 #include <time.h>
 
-enum { SLOW_MS = 2000, FRESH_S = 15, HINT_S = 900 };
+enum { SLOW_MS = 2000, FRESH_S = 15 };
 
 #define LOCK_NEXT "let that session finish, or end it by pg_terminate_backend"
 
@@ -45,18 +45,6 @@ static void advise_stalled(struct advice *c)
 }
 
 /* The hint follows any other advice, because one parked message would otherwise hide it. */
-static void advise_joins(struct advice *c)
-{
-	AUTO(buf) struct buf next = {0};
-	if (c->next[0] != '\0')
-		buf_addf(&next, "%s; also, ", c->next);
-	buf_add_str(&next, "the plugin");
-	if (c->join_route[0] != '\0')
-		buf_addf(&next, " of route \"%.100s\"", c->join_route);
-	SAY(c->next, "%s only inserts, so it is faster with the flag INBOXD_JOIN_INSERTS",
-		buf_str(&next));
-}
-
 static void advise_consuming(struct advice *c)
 {
 	uint64_t batch_ms = stats_get(c->slot, STATS_batch_ms);
@@ -118,11 +106,9 @@ static void advise_consuming(struct advice *c)
 	} else if (c->could_batch && stats_get(c->slot, STATS_backlog_grows) != 0) {
 		SAY(c->reason,
 			"backlog: the queue grows, and each message has its own transaction");
-		if (c->join_route == NULL)
-			SAY(c->next,
-				"raise workers, or set batch.max; the messages of a batch share "
-				"now(), "
-				"the transaction's id and their locks");
+		SAY(c->next,
+			"raise workers, or set batch.max; the messages of a batch share now(), "
+			"the transaction's id and their locks");
 	} else if (stats_get(c->slot, STATS_parked) != 0) {
 		SAY(c->next,
 			"see why messages are parked: inboxctl parked list --consumer %s --group%s",
@@ -131,8 +117,6 @@ static void advise_consuming(struct advice *c)
 				? "; inboxctl parked pass ID lets one that is behind go first"
 				: "");
 	}
-	if (c->join_route != NULL)
-		advise_joins(c);
 }
 
 static void advise(struct advice *c)
@@ -206,8 +190,6 @@ struct advice advice_for(const struct stats *s, const struct stats_slot *slot)
 		if (stats_is_alive(other))
 			c.link = MAX(c.link, (enum link_kind)stats_get(other, STATS_link));
 		c.could_batch |= stats_get(other, STATS_could_batch) != 0;
-		if (stats_get(other, STATS_could_join_at_s) + HINT_S >= (uint64_t)time(NULL))
-			c.join_route = other->join_route;
 		if (stats_get(other, STATS_error_at_s) > c.error_at_s) {
 			c.error_at_s = stats_get(other, STATS_error_at_s);
 			c.failed = other;

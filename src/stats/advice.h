@@ -18,7 +18,6 @@ struct advice {
 	const struct stats_slot *failed; /* the slot with the last error */
 	enum consumer_state state;
 	unsigned workers, workers_alive, sessions;
-	const char *join_route; /* whose plugin lacks INBOXD_JOIN_INSERTS; NULL: none */
 	enum link_kind link;
 	bool could_batch;
 	bool has_crashed; /* and the last error is fresh */

@@ -181,15 +181,6 @@ static void set_text(char to[STATS_TEXT_MAX], const char *text)
 	to[n] = '\0';
 }
 
-void stats_note_could_join(struct stats_slot *slot, const char *route)
-{
-	const uint64_t now_s = (uint64_t)time(NULL);
-	if (stats_get(slot, STATS_could_join_at_s) == now_s)
-		return;
-	set_text(slot->join_route, route != NULL ? route : "");
-	stats_set(slot, STATS_could_join_at_s, now_s);
-}
-
 void stats_set_trouble(struct stats_slot *slot, const char *text)
 {
 	set_text(slot->trouble, text);

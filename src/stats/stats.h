@@ -128,9 +128,7 @@ enum stats_counter {
 	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
 	STATS_link,          /* enum link_kind of a worker's last login */
 	STATS_could_batch,   /* 1: batch.max would let messages share a commit */
-	STATS_could_join_at_s, /* Unix time at which a busy plugin lacked INBOXD_JOIN_INSERTS; or 0
-				*/
-	STATS_backlog_grows,   /* 1: the queue grows, although nothing holds the consumer back */
+	STATS_backlog_grows, /* 1: the queue grows, although nothing holds the consumer back */
 	STATS_stalled_s,    /* for how long messages have waited while none was done; 0: not long */
 	STATS_caught_up_ms, /* monotonic time up to which the queue is settled; 0: not known */
 	STATS_expiry_held_s, /* for how long waiting messages have kept keys; 0: not long */
@@ -258,9 +256,9 @@ struct stats_distribution {
 /* The circuit breaker of a route: see worker/features/breaker.c.  Times are monotonic. */
 struct stats_breaker {
 	_Atomic uint64_t in_row; /* Counts the messages that have failed since the last success. */
-	_Atomic uint64_t since_ms; /* of the first failure or refusal since then; or 0 */
-	_Atomic uint64_t try_at_ms;            /* No outside call is made before. */
-	_Atomic uint64_t shown_until_ms;       /* If no message fails until then, none waits. */
+	_Atomic uint64_t since_ms;       /* of the first failure or refusal since then; or 0 */
+	_Atomic uint64_t try_at_ms;      /* No outside call is made before. */
+	_Atomic uint64_t shown_until_ms; /* If no message fails until then, none waits. */
 	_Atomic uint64_t missing_since_ms, missing_at_ms; /* See worker/features/conflict.c. */
 };
 enum { STATS_BREAKER_FAILURES = 10 };
@@ -299,10 +297,8 @@ struct stats_slot {
 	char trouble[STATS_TEXT_MAX]; /* why the process cannot do its work now; "": it can */
 	char error[STATS_TEXT_MAX];   /* the last one, also when it is over */
 	union {
-		char groups[STATS_TEXT_MAX];     /* a consumer's groups that wait longest, by the
-						    janitor */
-		char join_route[STATS_TEXT_MAX]; /* a worker's route for STATS_could_join_at_s, or
-						    "" */
+		char groups[STATS_TEXT_MAX]; /* a consumer's groups that wait longest, by the
+						janitor */
 	};
 };
 
@@ -361,7 +357,7 @@ static inline void stats_warning_release(struct stats_warning *w)
 
 struct stats {
 	uint32_t magic, version;
-	uint64_t life; /* random: a daemon that is started again has another one */
+	uint64_t life;            /* random: a daemon that is started again has another one */
 	_Atomic uint64_t tickets; /* that workers have taken: see stats/alone.h */
 	_Atomic uint32_t
 		alone;     /* number of the slot, from 1, whose worker is to run alone; 0: none */
@@ -459,8 +455,6 @@ struct stats_buckets stats_sum_buckets(
 
 /* Texts are stored as one line. */
 void stats_set_trouble(struct stats_slot *slot, const char *text);
-/* Notes that the plugin of a route lacks INBOXD_JOIN_INSERTS.  route is NULL without routes. */
-void stats_note_could_join(struct stats_slot *slot, const char *route);
 void stats_set_groups(struct stats_slot *slot, const char *text);
 /* Describes an old snapshot in the `trouble` of a janitor. */
 void stats_set_snapshot(struct stats_slot *slot, const char *text);

@@ -563,7 +563,6 @@ static enum rc start_process(struct process *p, int channel_fd, struct err *err)
 	if (p->life == 0 && spec->role->counters == STATS_CONSUMER)
 		builds_announce(&p->unit->builds, p->unit->host->stats);
 	stats_set(p->slot, STATS_opening, OPENING_UNKNOWN);
-	stats_set(p->slot, STATS_could_join_at_s, 0); /* The plugin may be another build. */
 	if (is_worker(p))
 		capacity_begin(p->slot, p->unit->database);
 	else

@@ -57,26 +57,9 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
       WHERE y.oid = ANY (p_domains) AND (b.typtype NOT IN ('b', 'e') OR b.typarray = 0))
 $$;
 
--- What an INSERT into a plain table changes, and what it reads, as OIDs.  It changes the table and its sequences.  A clock
--- counts as one more sequence, 0, because users may order rows by it.  Foreign keys read their tables.
--- A sequence whose name is found at run time could be any, so then all count.
+-- Running daemons of the last release call this.  The answer keeps the order between the rows of any two tables.
 CREATE OR REPLACE FUNCTION @schema@.join_footprint(p_table oid, OUT changes oid[], OUT reads oid[])
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
-  WITH defaults (oid, text) AS (
-    SELECT d.oid, pg_get_expr(d.adbin, d.adrelid) FROM pg_attrdef d WHERE d.adrelid = p_table
-    UNION ALL SELECT y.oid, y.typdefault FROM pg_attribute a JOIN pg_type y ON y.oid = a.atttypid
-    WHERE a.attrelid = p_table AND y.typdefault IS NOT NULL)
-  SELECT
-    ARRAY(
-      SELECT p_table
-      UNION SELECT d.refobjid FROM defaults JOIN pg_depend d ON d.objid = defaults.oid
-      WHERE d.classid IN ('pg_attrdef'::regclass, 'pg_type'::regclass) AND d.refclassid = 'pg_class'::regclass
-      UNION SELECT d.objid FROM pg_depend d
-      WHERE d.refclassid = 'pg_class'::regclass AND d.refobjid = p_table AND d.classid = 'pg_class'::regclass AND d.deptype = 'i'
-      UNION SELECT 0 FROM defaults WHERE defaults.text ~ 'clock_timestamp|timeofday|uuidv7'
-      UNION SELECT s.seqrelid FROM defaults, pg_sequence s WHERE defaults.text ~ 'nextval\((?!'')'),
-    ARRAY(SELECT k.confrelid FROM pg_constraint k WHERE k.conrelid = p_table AND k.contype = 'f')
-$$;
+LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$ SELECT '{0}'::oid[], '{}'::oid[] $$;
 
 -- Returns whether an INSERT into a plain table may call nextval, which leaves a value for lastval in the session.  A type
 -- that users have made may be a domain that calls it.
@@ -121,10 +104,9 @@ LANGUAGE sql VOLATILE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
         'to_(char|jsonb?)|jsonb?_build_\w+|date(_part|_trunc)?|extract|timestamp(tz)?)$'))
 $$;
 
--- What replaces the clause VALUES (p_values) of an INSERT whose parameters have the types p_types: for one row, and for
--- arrays.  p_name is the table as that statement names it.  Both fail with a division by zero when the table is no longer
--- what it is now.  They are NULL unless the table is plain, and each parameter is there once and has a usable array type.
--- The first is also NULL if each execution would check the table, which costs more than one row gains.
+-- Returns in `many` what replaces the clause VALUES (p_values) of an INSERT whose parameters have the types p_types, for arrays of
+-- them.  p_name is the table as that statement names it.  It fails with a division by zero when the table is no longer what it is
+-- now.  It is NULL unless the table is plain, and each parameter is there once and has a usable array type.  `one` is always NULL.
 CREATE OR REPLACE FUNCTION @schema@.joined_rows(
   p_table oid, p_name text, p_values text, p_types oid[], OUT one text, OUT many text)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
@@ -142,18 +124,14 @@ BEGIN
     RETURN;
   END IF;
   SELECT
-    ' SELECT ' || string_agg(format('$%s::%s.%I', p.number, y.typnamespace::regnamespace, y.typname), ', ' ORDER BY p.i) || v_condition,
     ' SELECT * FROM ROWS FROM (' ||
       string_agg(format('pg_catalog.unnest($%s::%s.%I[])', p.number, y.typnamespace::regnamespace, y.typname), ', '
         ORDER BY p.i) ||
       ') AS u' || v_condition
-  INTO one, many
+  INTO many
   FROM unnest(string_to_array(regexp_replace(p_values, '[^0-9,]', '', 'g'), ',')::integer[]) WITH ORDINALITY AS p (number, i)
   JOIN pg_type y ON y.oid = p_types[p.number]
   WHERE y.typarray <> 0 AND y.typdelim = ',' AND has_schema_privilege(y.typnamespace, 'USAGE') AND
     (y.typtype IN ('b', 'e', 'd') OR (y.typtype = 'r' AND y.typnamespace = 'pg_catalog'::regnamespace))
   HAVING count(*) = cardinality(p_types) AND count(DISTINCT p.number) = cardinality(p_types);
-  IF v_domains <> '{}' OR current_setting('plan_cache_mode') = 'force_custom_plan' THEN
-    one := NULL;
-  END IF;
 END $$;

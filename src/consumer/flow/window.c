@@ -425,7 +425,7 @@ static void offer_again(
 {
 	if (d->may_run_again && v != OUTCOME_AGAIN)
 		d->must_park = d->may_run_again = false;
-	if (outcome_traits[v].fails_batch || v == OUTCOME_SINGLED_OUT || v == OUTCOME_LOCKED) {
+	if (outcome_traits[v].fails_batch || v == OUTCOME_LOCKED) {
 		d->flags |= ITEM_ALONE;
 	} else if (outcome_traits[v].is_conflict) {
 		if (d->had_conflict) /* the second time the message itself may be the cause */

@@ -80,8 +80,6 @@ static void conclude_claim(struct worker *w, struct job *job)
 			break;
 		else if (job->run->outcome != HOST_NOT_RUN)
 			conclude_failed(w, job);
-		else if (job->run->is_singled_out)
-			job->outcome = OUTCOME_SINGLED_OUT;
 		break;
 	case CLAIM_BUSY:
 		job->outcome = OUTCOME_BUSY;

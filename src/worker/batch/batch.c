@@ -209,17 +209,6 @@ const struct runner transaction_runner = {
 
 /* ---- the series of a frame ------------------------------------------------------------------- */
 
-static bool go_together(
-	const struct worker *w, const struct config_route *a, const struct config_route *b)
-{
-	const struct handler_place *x = &w->handlers.places[a->plugin];
-	const struct handler_place *y = &w->handlers.places[b->plugin];
-	return x->host == y->host && a->batch_max == b->batch_max && a->commit == b->commit &&
-		a->interrupted == b->interrupted &&
-		a->handler_timeout_ms == b->handler_timeout_ms &&
-		x->traits->uses_conn == y->traits->uses_conn;
-}
-
 static struct series series_of(
 	const struct worker *w, struct job **jobs, size_t n, const struct config_route *route)
 {
@@ -244,7 +233,7 @@ static struct series first_series(const struct worker *w, struct job **jobs, siz
 			return s.n != 0 ? s : series_of(w, jobs, 1, job->route);
 		if (s.has_no_handler)
 			s = series_of(w, jobs, s.n, job->route);
-		else if (!go_together(w, s.route, job->route))
+		else if (!series_takes_both(&w->handlers, s.route, job->route))
 			break;
 		s.is_mixed |= job->route->plugin != s.route->plugin;
 	}

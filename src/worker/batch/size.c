@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Decides how many messages share a transaction, and how many a worker takes at once.  No other
- * file adapts these sizes. */
+/* Decides how many messages share a transaction, and how many a worker takes at once, within the
+ * rules of host/together.c. */
 #include "worker/batch/batch.h"
 
 #include "base/catalog.h"
@@ -53,8 +53,7 @@ void batch_refresh(struct worker *w, bool may_share)
 {
 	struct db_conn *db = w->session.db;
 	struct err err;
-	stats_set(w->slot, STATS_could_batch,
-		db != NULL && host_hint(w->host, w->route) != HINT_NONE);
+	stats_set(w->slot, STATS_could_batch, db != NULL && host_could_batch(w->host, w->route));
 	if (db == NULL || w->traits->holds_transaction)
 		return;
 	if (db_catalog_refresh(db, may_share ? CATALOG_FRESH_MS : SINGLE_FRESH_MS, &err) != RC_OK ||
@@ -115,13 +114,10 @@ void batch_size_note(
 	struct worker *w, const struct host_item *items, size_t n, const struct host_report *report)
 {
 	size_t n_run = 0;
-	while (n_run < n && (items[n_run].outcome != HOST_NOT_RUN || items[n_run].is_singled_out))
+	while (n_run < n && items[n_run].outcome != HOST_NOT_RUN)
 		n_run++;
 	const size_t fit = n_run < n ? n_run : report->has_ended_batch ? w->size.most : UINT16_MAX;
 	w->size.most = next_size(w->size.most, fit);
-	const struct config_route *route = items[0].route != NULL ? items[0].route : w->route;
-	if (host_hint(w->host, route) == HINT_JOIN_INSERTS)
-		stats_note_could_join(w->slot, route->name);
 }
 
 /* Returns the size after n messages have taken took_us.  It stays near what has been tried. */

@@ -141,13 +141,6 @@ static void restore_process(struct running *r)
 		process_check_restore(r->w);
 }
 
-/* Later messages overtake one that is singled out, so no order may be promised. */
-static bool may_single_out(const struct batch *b)
-{
-	const struct config_consumer *c = b->w->consumer;
-	return c->workers > 1 && !config_is_ordered(c) && !b->tx.retry.is_on;
-}
-
 enum rc transact_call_handle(struct batch *b, struct host_try *how, struct tx_result *t)
 {
 	const uint64_t begun_us = job_enter_handler(&b->w->jobs, b->first, DOING_HANDLER);
@@ -167,7 +160,6 @@ static enum rc call_handler(struct running *r)
 		.cause = b->tx.cause,
 		.is_one_by_one = b->tries.is_one_by_one,
 		.has_passed = b->tries.is_cut,
-		.may_single_out = may_single_out(b),
 		.is_mixed = b->is_mixed,
 		.only_joins = b->rule != SHARING_ALL};
 	r->until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;

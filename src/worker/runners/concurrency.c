@@ -280,7 +280,6 @@ static enum rc handle_effects(struct batch *b, struct host_try *how, struct tx_r
 		if (job->run != NULL)
 			lease_fill_item(job);
 	how->follows_calls = true;
-	how->may_single_out = false;
 	return host_handle(b->w->host, b->items, t->n_runnable, how, &t->report, &t->err);
 }
 

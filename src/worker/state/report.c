@@ -8,7 +8,7 @@
 #include "base/fd.h"
 #include "base/proc.h"
 #include "base/threads.h"
-#include "host/series.h"
+#include "host/together.h"
 
 enum { MEMORY_EVERY_MS = 10 };
 
@@ -62,29 +62,10 @@ void leaving_consider(struct worker *w)
 	REPORT(w, FROM_LEAVING);
 }
 
-static enum batching batching_of(const struct worker *w)
-{
-	const struct config_consumer *c = w->consumer;
-	bool has_series = false;
-	for (size_t i = 0; i < c->n_routes; i++) {
-		const struct config_route *route = c->routes[i];
-		if (route->is_ignored)
-			continue;
-		const struct handler_place *place = &w->handlers.places[route->plugin];
-		const struct series_facts facts = {.consumer = c,
-			.has_real_commits = has_real_commits(w, route),
-			.traits = place->traits};
-		if (!facts.has_real_commits &&
-			host_sharing(w->handlers.hosts[place->host], route, false) != SHARING_NONE)
-			return BATCHING_TOGETHER;
-		has_series |= series_end_of(&facts) == SERIES_GOES_ON;
-	}
-	return has_series ? BATCHING_SERIES : BATCHING_NONE;
-}
-
 struct batch_wish report_wish_of(const struct worker *w)
 {
-	return (struct batch_wish){batching_of(w), (uint32_t)w->size.of_deliveries};
+	return (struct batch_wish){frame_batching(&w->handlers, w->consumer, w->trial.is_on),
+		(uint32_t)w->size.of_deliveries};
 }
 
 void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n)

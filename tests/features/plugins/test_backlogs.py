@@ -48,30 +48,12 @@ class Backlogs(Author):
         self.assertEqual(self.site.value("SELECT count(*) FROM reading WHERE value = n * (2 + n / 150)"), 600)
         return self.site.value("SELECT count(DISTINCT xmin::text) FROM reading")
 
-    def test_a_cached_lookup_is_right_and_status_names_the_flag(self):
+    def test_a_cached_lookup_is_right(self):
         self.assertEqual(self.check_cached_lookup(0), 600)
-        status, = self.json("status")["consumers"]
-        self.assertIn("INBOXD_JOIN_INSERTS", status["next"])
-        self.assertFalse(status["reason"])
 
     def test_a_cached_lookup_is_right_among_joined_inserts(self):
         self.assertLess(self.check_cached_lookup("INBOXD_JOIN_INSERTS"), 300)
         self.assertFalse(self.json("status")["consumers"][0]["next"])
-
-    def test_status_names_the_route_that_lacks_the_flag(self):
-        """Neither a parked message nor the later messages of another route hide the hint."""
-        insert = plugin('inboxd_queue(in, "INSERT INTO booked VALUES ($1, $2)", "a", 1);', more=".flags = FLAGS")
-        self.compile(insert, "-DFLAGS=0", name="inserts")
-        self.compile(plugin('inboxd_exec(in, "SELECT 1 / $1", inboxd_int(inboxd_body(in), "n") - 1);'))
-        self.configure(route="json:/account", routes={"0": {"handler": "inserts"}, "1": {}, "2": {}}, workers=1)
-        self.fill(450)
-        self.start()
-        self.send('{"account": 1}', 3)
-        self.assertRegex(self.json("status", status=None)["consumers"][0]["next"],
-                         'parked.*; also, the plugin of route "0" .* INBOXD_JOIN_INSERTS')
-        self.compile(insert, "-DFLAGS=INBOXD_JOIN_INSERTS", name="inserts")
-        self.daemon.reload()
-        self.daemon.wait_for(lambda: "INBOXD_JOIN_INSERTS" not in str(self.json("status", status=None)), "no hint")
 
     def test_the_debug_log_says_that_a_table_uses_the_time(self):
         self.site.sql("CREATE TABLE timed (n int, at timestamptz DEFAULT now())")

@@ -20,20 +20,10 @@ class BadRows(Case):
         self.assertEqual(self.site.sql("SELECT state, attempts FROM messaging.parked"), [("failed", 1)] * len(bad))
         self.assertEqual(self.site.count("messaging.inbox"), COUNT - len(bad))
 
-    def spans_a_bad_row(self):
-        """Returns whether a transaction has committed both neighbours of a bad row."""
-        return self.site.value("SELECT EXISTS (SELECT FROM t a JOIN t b ON b.n = a.n + 2 AND b.tx = a.tx "
-                               "WHERE NOT EXISTS (SELECT FROM t c WHERE c.n = a.n + 1))")
-
-    def test_several_workers_commit_the_rest_of_the_batch(self):
-        self.run_backlog(40, workers=2)
-        self.assertTrue(self.spans_a_bad_row())
-
     def test_many_bad_rows_do_not_open_the_circuit_breaker(self):
         self.run_backlog(4, workers=3)
         self.assertNotIn("breaker_open", self.daemon.log())
 
     def test_one_worker_keeps_the_order_of_the_queue(self):
         self.run_backlog(40, workers=1)
-        self.assertFalse(self.spans_a_bad_row())
         self.assert_in_order()

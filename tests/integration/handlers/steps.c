@@ -40,7 +40,7 @@ void steps_note_rc(enum rc rc)
 /* clang-format off */
 #define FLAGS(X) \
 	X(is_duplicate) X(is_mismatch) X(is_again) X(is_repeated) X(is_held_back) X(delay_ms) \
-	X(spares_breaker) X(is_least_delay) X(is_too_large) X(is_suspended) X(is_singled_out) \
+	X(spares_breaker) X(is_least_delay) X(is_too_large) X(is_suspended) \
 	X(blames_handler)
 /* clang-format on */
 #define SET_FLAG(name) .name = 1,

@@ -13,7 +13,7 @@
 #include "harness.h"
 #include "inbox_world.h"
 
-#include "host/host.h"
+#include "host/together.h"
 
 enum { STEPS_MESSAGES = 3 };
 

@@ -222,29 +222,6 @@ static void handle_replaces_handle_batch(void)
 	EXPECT(HANDLE("write | write"), "ok done done +ab");
 }
 
-/* For a second after a joined INSERT has failed, a bad row leaves out only its own message. */
-static void a_bad_row_is_singled_out(void)
-{
-	uint64_t begun_ms;
-	do {
-		START("", .handle_batch = take_steps);
-		begun_ms = clock_ms();
-		EXPECT(HANDLE("insert | insert bad"),
-			"retry(23514/*) done done suspects_join joined=2");
-		buf_clear(&steps.protocol);
-		HANDLE("insert | insert bad | insert", .may_single_out = true);
-		HANDLE("insert | insert bad | reject no", .may_single_out = true);
-		(void)admin(
-			"ALTER TABLE letters RENAME TO gone; CREATE VIEW letters AS TABLE gone");
-		HANDLE("insert | insert", .may_single_out = true);
-		(void)admin("DROP VIEW letters; ALTER TABLE gone RENAME TO letters");
-	} while (clock_ms() - begun_ms >= 1000);
-	steps_expect(
-		"ok done not_run,is_singled_out done joined=2 +ac retry@2 done done reject(no) "
-		"retry(*) done done suspects_join*",
-		__FILE__, __LINE__);
-}
-
 static void an_error_behind_a_joined_insert_may_be_its_fault(void)
 {
 	START("", .handle_batch = take_steps);
@@ -266,7 +243,6 @@ static void an_error_behind_a_joined_insert_may_be_its_fault(void)
 START_TEST(a_batch_commits_no_work_of_a_failed_message)
 {
 	steps_begin();
-	a_bad_row_is_singled_out();
 	an_error_behind_a_joined_insert_may_be_its_fault();
 	a_batch_may_end_early();
 	handle_batch_leaves_out_only_messages_without_work();
@@ -291,8 +267,8 @@ static void run_check(const char *whole)
 static void check_refuses_what_cannot_work(void)
 {
 	static const struct inboxd_counter bad[] = {{"Bad", "help"}, {NULL}};
-	EXPECT(CHECK("options: {any: 1}, database: pooler"), "ok");
-	EXPECT(CHECK("options: {any: 1}", .idle = take_steps), "fatal (*unknown option*)");
+	EXPECT(CHECK("database: pooler"), "ok");
+	EXPECT(CHECK("options: {any: 1}"), "fatal (*unknown option*)");
 	EXPECT(CHECK("", .counters = bad), "fatal (*counter \"Bad\" is refused)");
 	EXPECT(CHECK("", .flags = INBOXD_PUBLISHES), "fatal (*outbox: true*)");
 	EXPECT(CHECK("outbox: true", .flags = INBOXD_PUBLISHES), "ok");
@@ -349,9 +325,6 @@ static void traits_follow_from_callbacks_and_flags(void)
 	HANDLE("serializable");
 	EXPECT(note_traits(), "apart conn holds");
 	EXPECT(TRAITS("", .idle = take_steps), "apart");
-	/* The first layout ends with close, in the place of idle. */
-	ck_assert(host_can_share(&(struct inboxd_handler){
-		.size = offsetof(struct inboxd_handler, close), .idle = take_steps}));
 }
 
 static void run_idle(const char *whole)

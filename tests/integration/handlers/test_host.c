@@ -802,16 +802,11 @@ static const char *run_letters_of(const char *const *bodies)
 		     "GROUP BY cmin::text) s");
 }
 
-/* Afterwards a single i is joined, too.  The server keeps a plan from the sixth execution on. */
+/* The server keeps a plan from the sixth execution on. */
 static void make_frequent(void)
 {
-	char many[200] = "";
-	memset(many, 'i', sizeof many - 1);
-	add_letters((const char *const[]){many, NULL});
-	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
-	rollback();
-	for (int i = 0; i < 16; i++) {
-		add_letters((const char *const[]){i % 2 == 0 ? "ii" : "i", NULL});
+	add_letters((const char *const[]){"i", "i", NULL});
+	for (int i = 0; i < 8; i++) {
 		ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
 		rollback();
 	}
@@ -882,42 +877,22 @@ START_TEST(sequences_are_discarded_exactly_if_the_table_may_use_one)
 		"integer CHECK (nextval('s') > 0)", "numbered", "counted DEFAULT 1"};
 	static const char discards[] = "SELECT FROM pg_prepared_statements WHERE statement ~ "
 				       "'SEQUENCES$|clean_session[(]'";
-	for (size_t i = 0; i < 2 * sizeof columns / sizeof columns[0]; i++) {
+	for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++) {
 		AUTO(result) struct db_result *res = NULL;
-		const char *step = i % 2 == 0 ? "i" : "w";
 		begin_letters();
 		(void)admin("SET ROLE inboxd; CREATE SEQUENCE s; DROP TABLE t; "
 			    "CREATE DOMAIN numbered bigint DEFAULT nextval('s'); "
 			    "CREATE DOMAIN counted integer CHECK (nextval('s') > 0); "
 			    "CREATE TABLE t (n %s, id text); RESET ROLE",
-			columns[i / 2]);
-		add_letters((const char *const[]){step, step, NULL});
+			columns[i]);
+		add_letters((const char *const[]){"i", "i", NULL});
 		ck_assert(handle() == RC_OK && settle_and_commit() == RC_OK);
 		db_queue_forget_numbers(t.db);
 		ck_assert_int_eq(
 			db_exec(t.db, as_handler(discards), 0, NULL, false, &res, &t.err), RC_OK);
-		ck_assert_msg(db_result_rows(res) == (i > 1), "%s, %s", step, columns[i / 2]);
+		ck_assert_msg(db_result_rows(res) == (i != 0), "%s", columns[i]);
 		end();
 	}
-}
-END_TEST
-
-START_TEST(awaited_inserts_need_no_reset_until_their_table_gets_a_trigger)
-{
-	static const char resets[] = "SELECT FROM pg_prepared_statements WHERE statement ~ 'RESET "
-				     "ALL$|clean_session[(]'";
-	AUTO(result) struct db_result *res = NULL;
-	begin_letters();
-	ck_assert_str_eq(run_letters("w", "w", "ww"), "a b c c");
-	ck_assert_int_eq(db_exec(t.db, as_handler(resets), 0, NULL, false, &res, &t.err), RC_OK);
-	ck_assert_uint_eq(db_result_rows(res), 0);
-	(void)admin("CREATE FUNCTION mark() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
-		    "PERFORM set_config('t.mark', NEW.id, true); RETURN NEW; END $$; "
-		    "CREATE TRIGGER mark AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION mark()");
-	ck_assert(handle() == RC_RETRY && t.report.suspects_join && t.report.failed == 3);
-	rollback();
-	ck_assert_str_eq(run_letters("w", "w", "ww"), "a b c c=c");
-	end();
 }
 END_TEST
 
@@ -926,9 +901,8 @@ START_TEST(a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing)
 	begin_letters();
 	ck_assert_str_eq(run_letters("i"), "a");
 	ck_assert(db_is_used(t.db));
-	make_frequent();
 	ck_assert_int_eq(db_conn_reset(t.db, &t.err), RC_OK);
-	ck_assert_str_eq(run_letters("i"), "a");
+	ck_assert_str_eq(run_letters("i", "i"), "ab");
 	ck_assert(!db_is_used(t.db));
 	db_queue_forget_numbers(t.db);
 	ck_assert_int_ne(db_exec(t.db, "SELECT lastval()", 0, NULL, false, NULL, &t.err), RC_OK);
@@ -943,7 +917,8 @@ START_TEST(a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing)
 	/* An error outside the classes 22 and 23 that quotes a value. */
 	begin_letters();
 	(void)admin("ALTER TABLE t DROP id, ADD id regclass");
-	(void)message("secret", NULL, bytes_str("ii"));
+	(void)message("secret", NULL, bytes_str("i"));
+	(void)message("b", NULL, bytes_str("i"));
 	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY && t.report.suspects_join);
 	says(t.err.said, "secret");
 	ck_assert_ptr_null(strstr(t.err.text, "secret"));
@@ -998,7 +973,7 @@ START_TEST(after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning)
 	prolong_time_after_failure();
 	ck_assert_uint_eq(fail_the_third(), 2);
 	/* A change of the table is no message's fault, and makes the server's answer void. */
-	t.host->join.buckets[0]->joined.asked_ms = UINT64_MAX;
+	t.host->join.statement->joined.asked_ms = UINT64_MAX;
 	(void)admin("ALTER TABLE t ADD more int");
 	ck_assert_uint_eq(fail_the_third(), 3);
 	ck_assert_str_eq(t.err.sqlstate, "22012");
@@ -1007,65 +982,7 @@ START_TEST(after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning)
 }
 END_TEST
 
-/* Handles eight messages with five rows each.  A bit of `bad` makes the rows of a message fail. */
-static enum rc handle_some_bad(unsigned bad)
-{
-	static const char *const ids[MOST_ITEMS] = {"a", "b", "c", "d", "e", "f", "g", "h"};
-	(void)admin("DELETE FROM t");
-	clear_messages();
-	for (size_t i = 0; i < MOST_ITEMS; i++)
-		(void)message((bad >> i & 1) != 0 ? "bad" : ids[i], NULL, bytes_str("iiiii"));
-	t.how.may_single_out = true;
-	t.host->join.singled_out_ms = UINT64_MAX / 2; /* A row has just failed. */
-	return handle();
-}
-
-/* The fourth bad message ends its batch. */
-START_TEST(messages_with_bad_rows_are_singled_out_and_the_others_committed_in_their_order)
-{
-	begin_letters();
-	for (unsigned bad = 0; bad < 1U << MOST_ITEMS; bad++) {
-		AUTO(buf) struct buf rows = {0};
-		ck_assert_msg(handle_some_bad(bad) == RC_OK && settle_and_commit() == RC_OK,
-			"%x: %s", bad, t.err.text);
-		for (size_t i = 0, n_bad = 0; i < MOST_ITEMS; i++) {
-			const bool is_bad = (bad >> i & 1) != 0, is_done = !is_bad && n_bad < 4;
-			ck_assert_int_eq(t.items[i].outcome, is_done ? HOST_DONE : HOST_NOT_RUN);
-			ck_assert_int_eq(t.items[i].is_singled_out, is_bad && n_bad < 4);
-			for (size_t k = 0; is_done && k < 5; k++)
-				buf_add_byte(&rows, (uint8_t)('a' + i));
-			n_bad += is_bad;
-		}
-		ck_assert_str_eq(
-			admin("SELECT string_agg(id, '' ORDER BY n) FROM t"), buf_str(&rows));
-	}
-	end();
-}
-END_TEST
-
-static int32_t handle_and_remember(const struct inboxd_host *host, struct inboxd_call *call)
-{
-	(void)host->previous(call);
-	return handle_letters(host, call);
-}
-
-START_TEST(nobody_is_singled_out_for_a_changed_table_or_by_a_handler_that_remembers)
-{
-	begin_letters();
-	ck_assert(handle_some_bad(0) == RC_OK && settle_and_commit() == RC_OK);
-	(void)admin("ALTER TABLE t ADD more int");
-	ck_assert(handle_some_bad(0) == RC_RETRY && t.report.suspects_join);
-	ck_assert_uint_eq(t.report.failed, MOST_ITEMS);
-	rollback();
-	t.handler.handle = handle_and_remember;
-	ck_assert(handle_some_bad(4) == RC_OK && settle_and_commit() == RC_RETRY);
-	ck_assert(t.report.failed == 2 && !t.items[2].is_singled_out);
-	rollback();
-	end();
-}
-END_TEST
-
-static void check_that_change_is_noticed(const char *change, const char *const *bodies)
+static void check_that_change_is_noticed(const char *change)
 {
 	begin_letters();
 	(void)admin("CREATE FUNCTION own(int) RETURNS int IMMUTABLE RETURN 1; "
@@ -1074,7 +991,6 @@ static void check_that_change_is_noticed(const char *change, const char *const *
 		    "ADD u uuid DEFAULT gen_random_uuid()",
 		strstr(change, "DOMAIN") != NULL ? "amount" : "int");
 	make_frequent();
-	add_letters(bodies);
 	(void)admin("%s", change);
 	ck_assert_msg(handle() == RC_OK && settle_and_commit() == RC_RETRY, "%s", change);
 	ck_assert_str_eq(t.err.sqlstate, "22012");
@@ -1094,11 +1010,8 @@ START_TEST(a_joined_insert_fails_after_any_change_that_could_make_it_unsafe)
 		"ALTER DOMAIN amount ADD CHECK (own(VALUE) = 1)",
 		"ALTER DOMAIN amount SET DEFAULT own(1)",
 	};
-	for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++) {
-		check_that_change_is_noticed(changes[i], (const char *const[]){"i", "i", NULL});
-		if (strstr(changes[i], "DOMAIN") == NULL) /* otherwise one row is not joined */
-			check_that_change_is_noticed(changes[i], (const char *const[]){"i", NULL});
-	}
+	for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++)
+		check_that_change_is_noticed(changes[i]);
 }
 END_TEST
 
@@ -1110,7 +1023,7 @@ START_TEST(changes_of_a_table_leave_no_prepared_statements_behind)
 	begin_letters();
 	ck_assert_str_eq(run_letters("i", "i"), "ab");
 	(void)admin("TRUNCATE t");
-	t.host->join.buckets[0]->joined.asked_ms = 0; /* as after a failure */
+	t.host->join.statement->joined.asked_ms = 0; /* as after a failure */
 	ck_assert_str_eq(run_letters("i", "i"), "ab");
 	ck_assert_int_eq(db_exec(t.db, as_handler(count_sql), 0, NULL, true, &res, &t.err), RC_OK);
 	ck_assert_int_le(db_result_int(res, 0, 0), 1);
@@ -1131,29 +1044,6 @@ START_TEST(a_joined_insert_notices_the_change_whose_lock_it_has_waited_for)
 		"AND NOT granted) LOOP PERFORM pg_sleep(0.01); END LOOP; END $$; COMMIT"));
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	ck_assert_str_eq(t.err.sqlstate, "22012");
-	rollback();
-	end();
-}
-END_TEST
-
-START_TEST(a_single_joined_row_is_tried_again_after_any_error_but_a_time_limit)
-{
-	begin_letters();
-	make_frequent();
-	(void)admin("BEGIN; LOCK t");
-	db_queue(t.db, "SET lock_timeout = 10", 0, NULL, false, NULL);
-	ck_assert_int_eq(db_run(t.db, &t.err), RC_OK);
-	ck_assert(handle() == RC_OK && t.host->queue.joined_ms != 0);
-	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
-	ck_assert_str_eq(t.err.sqlstate, "55P03");
-	ck_assert(!t.report.suspects_join);
-	rollback();
-	(void)admin("ROLLBACK");
-	t.host->queue.join_failed_ms = 0; /* or it would not be joined so soon */
-	clear_messages();
-	(void)message("bad", NULL, bytes_str("i"));
-	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY);
-	ck_assert(t.report.suspects_join);
 	rollback();
 	end();
 }
@@ -1389,16 +1279,12 @@ UNIT_SUITE_TIMEOUT(60, "integration/host", work_commits_with_the_transaction,
 	a_message_finds_in_the_session_what_its_own_insert_has_left,
 	the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_meets_it,
 	after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning,
-	messages_with_bad_rows_are_singled_out_and_the_others_committed_in_their_order,
-	nobody_is_singled_out_for_a_changed_table_or_by_a_handler_that_remembers,
 	a_joined_insert_fails_after_any_change_that_could_make_it_unsafe,
 	a_joined_insert_notices_the_change_whose_lock_it_has_waited_for,
 	changes_of_a_table_leave_no_prepared_statements_behind,
 	awaited_and_queued_inserts_pass_nothing_to_the_next_message,
 	sequences_are_discarded_exactly_if_the_table_may_use_one,
-	awaited_inserts_need_no_reset_until_their_table_gets_a_trigger,
 	a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing,
-	a_single_joined_row_is_tried_again_after_any_error_but_a_time_limit,
 	an_insert_into_a_table_that_is_missing_fails_like_any_other,
 	sql_finds_wrong_statements_when_it_connects, sql_statements_can_share_parameters,
 	sql_decides_by_the_rows_that_a_statement_touched,

@@ -19,10 +19,8 @@ static struct buf oids(uint32_t first, uint32_t second)
 
 static struct joined joined_for(uint32_t first, uint32_t second)
 {
-	return (struct joined){.many = xasprintf("many"),
-		.one = xasprintf("one"),
-		.types = oids(first, second),
-		.is_timeless = true};
+	return (struct joined){
+		.many = xasprintf("many"), .types = oids(first, second), .is_timeless = true};
 }
 
 static void forget(char **statement)
@@ -30,29 +28,6 @@ static void forget(char **statement)
 	free(*statement);
 	*statement = NULL;
 }
-
-START_TEST(statements_commute_unless_one_changes_what_the_other_uses)
-{
-	static const struct {
-		uint32_t changes, reads;
-		bool commute;
-	} cases[] = {{7, 8, true}, {7, 4, true}, {1, 8}, {2, 8}, {4, 8}, {7, 2}};
-	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-		struct joined a = joined_for(TEXT, 0), b = joined_for(TEXT, 0);
-		a.changes = oids(1, 2);
-		a.reads = oids(3, 4);
-		b.changes = oids(5, cases[i].changes);
-		b.reads = oids(6, cases[i].reads);
-		ck_assert_msg(joined_commute(&a, &b) == cases[i].commute, "case %zu", i);
-		ck_assert_msg(joined_commute(&b, &a) == cases[i].commute, "case %zu", i);
-		forget(&a.many);
-		ck_assert(!joined_commute(&a, &b) && !joined_commute(&b, &a));
-		joined_done(&a);
-		joined_done(&b);
-		ck_assert(b.many == NULL && b.one == NULL && !b.is_timeless);
-	}
-}
-END_TEST
 
 START_TEST(a_binary_value_needs_a_type_whose_text_is_known)
 {
@@ -68,9 +43,9 @@ START_TEST(a_binary_value_needs_a_type_whose_text_is_known)
 		const struct join_row rows[] = {{.n = 2, .values = values},
 			{.n = 2, .values = values + 2}, {.n = 2, .values = values},
 			{.n = 2, .values = values + 3}};
-		ck_assert(joined_takes(&j, rows, 1, 2));
-		ck_assert_msg(joined_takes(&j, rows, 3, 3) == cases[i].takes_letters, "%zu", i);
-		ck_assert_msg(joined_takes(&j, rows + 3, 1, 2) == cases[i].takes_nul, "%zu", i);
+		ck_assert(joined_takes(&j, rows, 1));
+		ck_assert_msg(joined_takes(&j, rows, 3) == cases[i].takes_letters, "%zu", i);
+		ck_assert_msg(joined_takes(&j, rows + 3, 1) == cases[i].takes_nul, "%zu", i);
 		joined_done(&j);
 	}
 }
@@ -81,15 +56,22 @@ START_TEST(a_row_needs_its_statement_and_a_value_for_each_parameter)
 	struct joined j = joined_for(TEXT, TEXT);
 	const struct db_value values[] = {{"a", 1}, {"b", 1}};
 	const struct join_row row = {.n = 2, .values = values}, part = {.n = 1, .values = values};
-	ck_assert(joined_takes(&j, &row, 1, 1) && !joined_takes(&j, &part, 1, 1));
+	ck_assert(joined_takes(&j, &row, 1) && !joined_takes(&j, &part, 1));
 	ck_assert(joined_is_timeless(&j, &row) && !joined_is_timeless(&j, &part));
 	j.is_timeless = false;
 	ck_assert(!joined_is_timeless(&j, &row));
-	forget(&j.one);
-	ck_assert(!joined_takes(&j, &row, 1, 1) && joined_takes(&j, &row, 1, 2));
 	forget(&j.many);
-	ck_assert(!joined_takes(&j, &row, 1, 2));
+	ck_assert(!joined_takes(&j, &row, 1));
 	joined_done(&j);
+}
+END_TEST
+
+START_TEST(only_an_obstacle_is_asked_about_again_and_only_after_a_minute)
+{
+	ck_assert(joined_is_due(&(struct joined){0}, 1));
+	ck_assert(!joined_is_due(&(struct joined){.asked_ms = 1}, 60000));
+	ck_assert(joined_is_due(&(struct joined){.asked_ms = 1}, 60001));
+	ck_assert(!joined_is_due(&(struct joined){.asked_ms = 1, .is_timeless = true}, 60001));
 }
 END_TEST
 
@@ -138,8 +120,8 @@ START_TEST(rows_are_copied_until_the_statement_is_full)
 }
 END_TEST
 
-UNIT_SUITE("host/join", statements_commute_unless_one_changes_what_the_other_uses,
-	a_binary_value_needs_a_type_whose_text_is_known,
+UNIT_SUITE("host/join", a_binary_value_needs_a_type_whose_text_is_known,
 	a_row_needs_its_statement_and_a_value_for_each_parameter,
+	only_an_obstacle_is_asked_about_again_and_only_after_a_minute,
 	the_word_now_counts_in_types_that_may_hold_a_time,
 	rows_are_copied_until_the_statement_is_full)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Tests when a series ends. */
-#include "host/series.h"
+#include "host/together.h"
 
 #include "unit.h"
 
@@ -80,5 +80,5 @@ START_TEST(each_event_ends_the_frame_whatever_the_handler_is)
 }
 END_TEST
 
-UNIT_SUITE("host/series", a_series_ends_behind_a_message_that_must_not_come_again,
+UNIT_SUITE("host/together", a_series_ends_behind_a_message_that_must_not_come_again,
 	each_event_ends_the_frame_whatever_the_handler_is)
