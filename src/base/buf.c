@@ -94,13 +94,20 @@ void buf_put_number(struct buf *b, size_t at, uint64_t v, size_t size)
 
 void buf_add_hex(struct buf *b, struct bytes bytes)
 {
-	static const char digits[] = "0123456789abcdef";
-	uint8_t *to = buf_reserve(b, 2 * bytes.size);
-	for (size_t i = 0; i < bytes.size; i++) {
-		*to++ = (uint8_t)digits[bytes.data[i] >> 4];
-		*to++ = (uint8_t)digits[bytes.data[i] & 15];
-	}
+	(void)hex_write((char *)buf_reserve(b, 2 * bytes.size + 1), bytes);
 	b->size += 2 * bytes.size;
+}
+
+void buf_add_percent_encoded(struct buf *b, struct bytes bytes)
+{
+	for (size_t i = 0; i < bytes.size; i++) {
+		const uint8_t c = bytes.data[i];
+		const bool is_letter = (c | 0x20) >= 'a' && (c | 0x20) <= 'z';
+		if (is_letter || (c != '\0' && strchr("0123456789-._~", c) != NULL))
+			buf_add_byte(b, c);
+		else
+			buf_addf(b, "%%%02X", c);
+	}
 }
 
 void buf_addf(struct buf *b, const char *fmt, ...)

@@ -57,6 +57,8 @@ void buf_put_number(struct buf *b, size_t at, uint64_t v, size_t size); /* overw
 
 void buf_add_str(struct buf *b, const char *s);
 void buf_add_hex(struct buf *b, struct bytes bytes); /* two lower-case digits for each byte */
+/* Appends a part of a URL.  Each byte but the unreserved characters of RFC 3986 becomes %XX. */
+void buf_add_percent_encoded(struct buf *b, struct bytes bytes);
 void buf_addf(struct buf *b, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 void buf_consume(struct buf *b, size_t n); /* drops the first n bytes */
 const char *buf_str(struct buf *b); /* NUL-terminates behind size; valid until the next change */

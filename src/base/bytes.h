@@ -60,4 +60,25 @@ static inline int hex_value(uint8_t c)
 	return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
 }
 
+/* The value of the two hexadecimal digits at p; -1: there are not two.  It reads nothing behind a
+ * NUL. */
+static inline int hex_byte(const char *p)
+{
+	const int high = hex_value((uint8_t)p[0]);
+	const int low = high >= 0 ? hex_value((uint8_t)p[1]) : -1;
+	return low >= 0 ? high << 4 | low : -1;
+}
+
+/* Writes two lower-case digits for each byte, and a NUL.  Returns the address of the NUL. */
+static inline char *hex_write(char *to, struct bytes bytes)
+{
+	static const char digits[] = "0123456789abcdef";
+	for (size_t i = 0; i < bytes.size; i++) {
+		*to++ = digits[bytes.data[i] >> 4];
+		*to++ = digits[bytes.data[i] & 15];
+	}
+	*to = '\0';
+	return to;
+}
+
 #endif

@@ -400,8 +400,7 @@ static bool check_uri(struct reading *r, const struct option *o, struct yaml_nod
 			error = "contains a space or control character" ESCAPES;
 		else if (strncmp(p, "%00", 3) == 0)
 			error = "contains a NUL (%00)" ESCAPES;
-		else if (*p == '%' &&
-			(isxdigit((unsigned char)p[1]) == 0 || isxdigit((unsigned char)p[2]) == 0))
+		else if (*p == '%' && hex_byte(p + 1) < 0)
 			error = "contains a \"%\" without two hexadecimal digits" ESCAPES;
 	return error == NULL ||
 		read_error(r,

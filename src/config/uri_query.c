@@ -88,15 +88,10 @@ static const char *option_text(struct conversion *v, const struct parameter *p, 
 			? arena_printf(&v->pool->memory, "%s%s", value, p->unit)
 			: NULL;
 	for (; *value != '\0'; value++) {
-		int c = (uint8_t)*value;
-		if (c == '%') {
-			if (hex_value((uint8_t)value[1]) < 0 || hex_value((uint8_t)value[2]) < 0)
-				return NULL;
-			c = hex_value((uint8_t)value[1]) << 4 | hex_value((uint8_t)value[2]);
-			value += 2;
-		}
+		const int c = *value == '%' ? hex_byte(value + 1) : (uint8_t)*value;
 		if (c < ' ')
 			return NULL;
+		value += *value == '%' ? 2 : 0;
 		buf_add_byte(&text, (uint8_t)c);
 	}
 	return text.size != 0 && utf8_is_valid(buf_bytes(&text))

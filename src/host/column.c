@@ -22,8 +22,7 @@ static void fill_bytea(struct arena *memory, struct inboxd_tree *node, struct by
 	const size_t n = text.size / 2 - 1;
 	char *bytes = arena_zalloc(memory, n + 1);
 	for (size_t i = 0; i < n; i++)
-		bytes[i] = (char)(hex_value(text.data[2 * i + 2]) * 16 +
-			hex_value(text.data[2 * i + 3]));
+		bytes[i] = (char)hex_byte((const char *)text.data + 2 * i + 2);
 	node->text = (struct inboxd_value){bytes, n};
 }
 

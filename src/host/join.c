@@ -204,7 +204,6 @@ bool joined_is_timeless(const struct joined *j, const struct join_row *row)
 /* Adds a value and a comma. */
 static void add_element(struct buf *out, struct db_value v, uint32_t type)
 {
-	static const char digits[] = "0123456789abcdef";
 	const uint8_t *from = v.data;
 	if (from == NULL) {
 		buf_add_str(out, "NULL,");
@@ -213,11 +212,7 @@ static void add_element(struct buf *out, struct db_value v, uint32_t type)
 	char *begin = (char *)buf_reserve(out, 2 * v.size + sizeof "\"\\\\x\","), *to = begin;
 	*to++ = '"';
 	if (v.binary && type == OID_BYTEA) {
-		to = stpcpy(to, "\\\\x");
-		for (size_t i = 0; i < v.size; i++) {
-			*to++ = digits[from[i] >> 4];
-			*to++ = digits[from[i] & 15];
-		}
+		to = hex_write(stpcpy(to, "\\\\x"), bytes_of(from, v.size));
 	} else {
 		for (size_t i = 0; i < v.size; i++) {
 			if (from[i] == '"' || from[i] == '\\')

@@ -327,13 +327,10 @@ enum key_result key_extract(const struct key_rule *rule, const struct source_mes
 
 /* ---- forms for people and servers ------------------------------------------------ */
 
-static void add_hex(struct buf *out, const char *before_each, struct bytes b)
+static void add_escapes(struct buf *out, struct bytes b)
 {
-	static const char digits[] = "0123456789abcdef";
-	for (size_t i = 0; i < b.size; i++) {
-		buf_add_str(out, before_each);
-		buf_add(out, (char[]){digits[b.data[i] >> 4], digits[b.data[i] & 15]}, 2);
-	}
+	for (size_t i = 0; i < b.size; i++)
+		buf_addf(out, "\\x%02x", b.data[i]);
 }
 
 /* Appends value from position `from` on. */
@@ -345,7 +342,7 @@ static void add_visible(struct buf *out, struct bytes value, size_t from)
 		bool is_outer_space = c == ' ' && (i == 0 || i + 1 == value.size);
 		if (n == 0 || is_outer_space || !utf8_is_visible(c)) {
 			n = n != 0 ? n : 1;
-			add_hex(out, "\\x", bytes_of(value.data + i, n));
+			add_escapes(out, bytes_of(value.data + i, n));
 		} else {
 			if (c == '\\' || c == ',')
 				buf_add_byte(out, '\\');
@@ -363,7 +360,7 @@ static void add_given(struct buf *out, struct bytes value)
 	bool is_like_another = bytes_match(value, "?*") || bytes_match(value, "sha256:*") ||
 		bytes_match(value, "list-sha256:*") || bytes_match(value, "body-sha256:*");
 	if (is_like_another)
-		add_hex(out, "\\x", bytes_of(value.data, 1));
+		add_escapes(out, bytes_of(value.data, 1));
 	add_visible(out, value, is_like_another);
 }
 
@@ -394,7 +391,7 @@ static bool add_key(struct buf *out, uint8_t kind, struct bytes rest)
 	case KEY_UUID:
 		for (size_t i = 0, at = 0; rest.size == 16 && i < 5; at += groups[i++]) {
 			buf_add_str(out, i != 0 ? "-" : "");
-			add_hex(out, "", bytes_of(rest.data + at, groups[i]));
+			buf_add_hex(out, bytes_of(rest.data + at, groups[i]));
 		}
 		return rest.size == 16;
 	case KEY_LIST:
@@ -403,7 +400,7 @@ static bool add_key(struct buf *out, uint8_t kind, struct bytes rest)
 	case KEY_LONG_LIST:
 	case KEY_BODY:
 		buf_add_str(out, hash_names[kind]);
-		add_hex(out, "", rest);
+		buf_add_hex(out, rest);
 		return rest.size == HASH_SIZE;
 	default:
 		return false;
@@ -417,7 +414,7 @@ void key_text(struct bytes key, struct buf *out)
 		return;
 	out->size = at;
 	buf_add_byte(out, '?');
-	add_hex(out, "\\x", key);
+	add_escapes(out, key);
 }
 
 bool key_value(const struct key_rule *rule, const struct source_message *sm, struct bytes key,

@@ -125,13 +125,6 @@ enum rc mq_describe_queue(struct mq_conn *c, const char *queue, struct buf *out,
 		err, RC_FATAL, "the broker does not name its arguments: %s", c->refusal.text);
 }
 
-static void add_escaped(struct buf *url, const char *name)
-{
-	buf_add_byte(url, '/');
-	for (; *name != '\0'; name++)
-		buf_addf(url, "%%%02X", (unsigned char)*name);
-}
-
 enum rc mq_ask_management(const struct config_broker *broker, const char *kind, const char *name,
 	const char *rest, struct buf *out, struct err *err)
 {
@@ -142,9 +135,10 @@ enum rc mq_ask_management(const struct config_broker *broker, const char *kind, 
 	if (mq_choose_target(broker, 0, &t, &place, err) != RC_OK)
 		return err->rc;
 	buf_add_str(&url, broker->management);
-	buf_addf(&url, "%sapi/%s", url.data[url.size - 1] == '/' ? "" : "/", kind);
-	add_escaped(&url, t.vhost);
-	add_escaped(&url, name);
+	buf_addf(&url, "%sapi/%s/", url.data[url.size - 1] == '/' ? "" : "/", kind);
+	buf_add_percent_encoded(&url, bytes_str(t.vhost));
+	buf_add_byte(&url, '/');
+	buf_add_percent_encoded(&url, bytes_str(name));
 	buf_add_str(&url, rest);
 	http_init(&h, broker->tls.ca, broker->connect_timeout_ms);
 	(void)curl_easy_setopt(h.curl, CURLOPT_USERNAME, t.user);

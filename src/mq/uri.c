@@ -41,13 +41,12 @@ static enum rc decode(const struct place *place, const char *what, const char *b
 		if (c <= ' ' || c == 0x7f)
 			return bad(place, p, "spaces and control characters are written as %XX");
 		if (c == '%') {
-			int high = end - p > 2 ? hex_value((uint8_t)p[1]) : -1;
-			int low = high >= 0 ? hex_value((uint8_t)p[2]) : -1;
-			if (low < 0)
+			const int value = end - p > 2 ? hex_byte(p + 1) : -1;
+			if (value < 0)
 				return bad(place, p,
 					"% is followed by two hexadecimal digits; a % itself is "
 					"%25");
-			c = (uint8_t)(high << 4 | low);
+			c = (uint8_t)value;
 			if (c == '\0')
 				return bad(place, p, "a NUL is not allowed");
 			p += 2;

@@ -140,8 +140,7 @@ enum rc build_read(struct build *b, const char *name, const char *path, struct b
 		memcpy(hash, r.hashes.data, sizeof b->id.s / 4);
 		add_list(b);
 	}
-	for (size_t i = 0; i < sizeof b->id.s / 2; i++)
-		(void)snprintf(b->id.s + 2 * i, 3, "%02x", hash[i]);
+	(void)hex_write(b->id.s, bytes_of(hash, sizeof b->id.s / 2));
 	buf_done(&r.hashes);
 	return r.has_failed ? err_ctx(err, "a library of %s", path) : RC_OK;
 }

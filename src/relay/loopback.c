@@ -109,8 +109,7 @@ void loopback_change_password(struct loopback *l)
 	uint8_t random[PASSWORD_BYTES];
 	if (getrandom(random, sizeof random, 0) != sizeof random)
 		abort(); /* getrandom does not fail for up to 256 bytes. */
-	for (size_t i = 0; i < sizeof random; i++)
-		(void)snprintf(l->password + 2 * i, 3, "%02x", random[i]);
+	(void)hex_write(l->password, bytes_of(random, sizeof random));
 }
 
 void loopback_add_password(struct loopback *l, const char *password)

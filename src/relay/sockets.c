@@ -8,7 +8,6 @@
 #include "relay/wire/socket.h"
 #include "relay/wire/wire.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
@@ -117,15 +116,6 @@ void sockets_listen_on_port(const struct sockets *s, const char *port)
 	(void)!linkat(s->lock_fd, socket_name, s->lock_fd, name, 0);
 }
 
-static void add_escaped(struct buf *out, const char *text)
-{
-	for (const char *p = text; *p != '\0'; p++)
-		buf_addf(out,
-			isalnum((unsigned char)*p) || strchr("-._~", *p) != NULL ? "%c" : "%%%02X",
-			(unsigned char)*p);
-	(void)buf_str(out);
-}
-
 /* Only the first form is read by all frameworks.  Of those for a Unix socket, the second one works
  * with all drivers. */
 char *sockets_url_variable(const struct sockets *s)
@@ -193,8 +183,10 @@ char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd)
 			"no private socket below %s: %s", base_directory(), strerror(errno));
 	sockets_listen_on_port(s, pg_port_of(PQport(conn)));
 	s->relay = relay_new(PQuser(conn), PQdb(conn), isolation);
-	add_escaped(&s->user, PQuser(conn));
-	add_escaped(&s->database, PQdb(conn));
+	buf_add_percent_encoded(&s->user, bytes_str(PQuser(conn)));
+	buf_add_percent_encoded(&s->database, bytes_str(PQdb(conn)));
+	(void)buf_str(&s->user);
+	(void)buf_str(&s->database);
 	tell_parameters(s, conn);
 	sockets_watch(s, s->listener);
 	if (is_lent)

@@ -97,11 +97,7 @@ static const char *add_value(struct inboxd_value value, enum template_kind kind,
 	}
 	if (value.size == 0 || inboxd_is(value, ".") || inboxd_is(value, ".."))
 		return "is empty or only dots; put it into a header";
-	char *escaped = curl_easy_escape(NULL, value.data, (int)value.size);
-	if (escaped == NULL)
-		abort(); /* out of memory */
-	buf_add_str(out, escaped);
-	curl_free(escaped);
+	buf_add_percent_encoded(out, bytes_of(value.data, value.size));
 	return NULL;
 }
 

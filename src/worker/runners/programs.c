@@ -124,11 +124,7 @@ static enum rc run_program(struct worker *w, struct job *job, struct real_run *r
 	if (is_recorded(w, job)) {
 		buf_addf(
 			&name, "%" PRId32 ":%" PRId64 ":", w->session.inbox->id, job->lease->token);
-		for (size_t i = 0; i < 2 * job->item.key.size; i++)
-			buf_add_byte(&name,
-				(uint8_t)"0123456789abcdef"[job->item.key.data[i / 2] >>
-						(i % 2 == 0 ? 4 : 0) &
-					0xf]);
+		buf_add_hex(&name, job->item.key);
 	}
 	job->run = &r->call.item;
 	job_fill_item(job);

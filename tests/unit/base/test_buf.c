@@ -3,6 +3,7 @@
 
 #include "unit.h"
 
+#include <curl/curl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/wait.h>
@@ -167,9 +168,39 @@ START_TEST(copies_texts)
 }
 END_TEST
 
+START_TEST(each_byte_is_written_in_hexadecimal_and_read_back)
+{
+	for (int i = 0; i < 256; i++) {
+		char ours[3], expected[3];
+		(void)snprintf(expected, sizeof expected, "%02x", i);
+		ck_assert_ptr_eq(hex_write(ours, bytes_of(&(uint8_t){(uint8_t)i}, 1)), ours + 2);
+		ck_assert_str_eq(ours, expected);
+		ck_assert_int_eq(hex_byte(ours), i);
+	}
+	ck_assert_int_eq(hex_byte("Fe"), 0xfe);
+	ck_assert(
+		hex_byte("") < 0 && hex_byte("a") < 0 && hex_byte("g0") < 0 && hex_byte("0g") < 0);
+}
+END_TEST
+
+START_TEST(each_byte_is_percent_encoded_as_by_libcurl)
+{
+	struct buf ours = {0};
+	char all[256];
+	for (size_t i = 0; i < sizeof all; i++)
+		all[i] = (char)i;
+	char *expected = curl_easy_escape(NULL, all, sizeof all);
+	buf_add_percent_encoded(&ours, bytes_of(all, sizeof all));
+	ck_assert_str_eq(buf_str(&ours), expected);
+	curl_free(expected);
+	buf_done(&ours);
+}
+END_TEST
+
 UNIT_SUITE("base/buf", grows_and_keeps_what_it_holds, reads_integers_as_they_were_written,
 	a_read_past_the_end_is_bad_for_ever, an_absent_run_of_bytes_reads_as_nothing,
 	an_empty_run_inside_a_message_is_not_absent, formats_behind_what_is_there,
 	drops_from_the_front, has_a_place_to_write_even_for_nothing,
 	ends_the_process_rather_than_run_out_of_memory, absent_equals_empty_in_content_only,
-	copies_texts)
+	copies_texts, each_byte_is_written_in_hexadecimal_and_read_back,
+	each_byte_is_percent_encoded_as_by_libcurl)
