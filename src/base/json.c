@@ -480,10 +480,8 @@ const char *json_pointer_error(const char *pointer)
 
 static void add_escaped(struct buf *out, uint32_t c)
 {
-	static const char from[] = "\"\\\b\f\n\r\t", to[] = "\"\\bfnrt";
-	const char *simple = c != '\0' && c < 0x80 ? strchr(from, (int)c) : NULL;
-	if (simple != NULL)
-		buf_addf(out, "\\%c", to[simple - from]);
+	if (c == '"' || c == '\\')
+		buf_add(out, (const uint8_t[]){'\\', (uint8_t)c}, 2);
 	else if (c < 0x10000)
 		buf_addf(out, "\\u%04x", c);
 	else
@@ -491,14 +489,35 @@ static void add_escaped(struct buf *out, uint32_t c)
 			0xdc00 + (c & 0x3ff));
 }
 
+void json_add_utf8(struct buf *out, struct bytes text)
+{
+	size_t plain = 0;
+	buf_add_byte(out, '"');
+	for (size_t i = 0; i < text.size; i++) {
+		const uint8_t byte = text.data[i];
+		if (byte >= ' ' && byte != '"' && byte != '\\')
+			continue;
+		buf_add(out, text.data + plain, i - plain);
+		add_escaped(out, byte);
+		plain = i + 1;
+	}
+	if (plain < text.size)
+		buf_add(out, text.data + plain, text.size - plain);
+	buf_add_byte(out, '"');
+}
+
 void json_add_string(struct buf *out, struct bytes text)
 {
+	static const char letters[' '] = {
+		['\b'] = 'b', ['\f'] = 'f', ['\n'] = 'n', ['\r'] = 'r', ['\t'] = 't'};
 	buf_add_byte(out, '"');
 	for (size_t i = 0; i < text.size;) {
 		uint32_t c = 0;
 		size_t n = utf8_decode(text.data + i, text.size - i, &c);
 		if (n == 0)
 			buf_addf(out, "\\\\x%02x", text.data[i]);
+		else if (c < sizeof letters && letters[c] != '\0')
+			buf_addf(out, "\\%c", letters[c]);
 		else if (c == '"' || c == '\\' || !utf8_is_visible(c))
 			add_escaped(out, c);
 		else

@@ -94,8 +94,10 @@ char *json_new_text(const struct json *value);
 /* Says what is wrong with a JSON pointer such as "/a/0/b~1c"; NULL: nothing. */
 const char *json_pointer_error(const char *pointer);
 
-/* Appends text as a JSON string with quotes.  Bytes that are not UTF-8 become the text \xNN, and
- * characters that are not visible become escapes. */
+/* Appends valid UTF-8 as a JSON string with quotes, and escapes only what JSON requires. */
+void json_add_utf8(struct buf *out, struct bytes text);
+/* Does the same for any bytes, and for people to read.  Bytes that are not UTF-8 become the text
+ * \xNN, and characters that are not visible become escapes. */
 void json_add_string(struct buf *out, struct bytes text);
 /* Appends JSON that another program has written, and escapes what a terminal would not show. */
 void json_add_visible(struct buf *out, struct bytes json);

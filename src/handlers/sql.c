@@ -206,19 +206,17 @@ static const char *publication_option(
 	return host->option(call, path).data;
 }
 
-static void add_json_member(struct text *t, const char *name, const char *value)
+static void add_json_member(const struct inboxd_host *host, struct inboxd_call *call,
+	struct text *t, const char *name, const char *value)
 {
-	char piece[32];
-	if (value == NULL)
+	const struct inboxd_tree string = {.text = inboxd_text(value), .kind = INBOXD_IS_STRING};
+	const char *json = value != NULL ? host->json_text(call, &string).data : NULL;
+	char head[32];
+	if (json == NULL)
 		return;
-	(void)snprintf(piece, sizeof piece, "%s\"%s\": \"", t->size > 1 ? ", " : "", name);
-	add_text(t, piece);
-	for (const unsigned char *p = (const unsigned char *)value; *p != '\0'; p++) {
-		(void)snprintf(piece, sizeof piece,
-			*p < ' ' || *p == '"' || *p == '\\' ? "\\u%04x" : "%c", *p);
-		add_text(t, piece);
-	}
-	add_text(t, "\"");
+	(void)snprintf(head, sizeof head, "%s\"%s\": ", t->size > 1 ? ", " : "", name);
+	add_text(t, head);
+	add_text(t, json);
 }
 
 static void add_delay(const struct inboxd_host *host, struct inboxd_call *call, uint32_t i,
@@ -228,7 +226,7 @@ static void add_delay(const struct inboxd_host *host, struct inboxd_call *call, 
 	(void)snprintf(text, sizeof text, "publish/%u/delay", (unsigned)i);
 	const long long ms = host->option_number(call, text);
 	(void)snprintf(text, sizeof text, "%lld.%03lld seconds", ms / 1000, ms % 1000);
-	add_json_member(properties, "delay", ms > 0 ? text : NULL);
+	add_json_member(host, call, properties, "delay", ms > 0 ? text : NULL);
 }
 
 static void add_mandatory(const struct inboxd_host *host, struct inboxd_call *call, uint32_t i,
@@ -254,9 +252,10 @@ static void read_publications(
 		p->routing_key = publication_option(host, call, i, "routing_key");
 		p->body = publication_option(host, call, i, "body");
 		add_text(&p->properties, "{");
-		add_json_member(&p->properties, "content_type",
+		add_json_member(host, call, &p->properties, "content_type",
 			publication_option(host, call, i, "content_type"));
-		add_json_member(&p->properties, "type", publication_option(host, call, i, "type"));
+		add_json_member(host, call, &p->properties, "type",
+			publication_option(host, call, i, "type"));
 		add_delay(host, call, i, &p->properties);
 		add_mandatory(host, call, i, &p->properties);
 		add_text(&p->properties, "}");
@@ -448,7 +447,8 @@ static int32_t publish_labelled(const struct inboxd_host *host, struct inboxd_ca
 		compression != NULL && charset != NULL ? ", " : "", charset != NULL ? charset : "");
 	add_text(&properties, p->properties.data);
 	properties.size--; /* its closing brace */
-	add_json_member(&properties, "content_encoding", label[0] != '\0' ? label : NULL);
+	add_json_member(
+		host, call, &properties, "content_encoding", label[0] != '\0' ? label : NULL);
 	add_text(&properties, "}");
 	int32_t result =
 		host->publish(call, p->exchange, p->routing_key, body, properties.data, NULL);

@@ -182,25 +182,9 @@ static bool unpack(struct conversion *c, const struct inboxd_tree *v, struct inb
 
 static bool add_string(struct conversion *c, struct buf *out, struct bytes text)
 {
-	size_t plain = 0;
 	if (!utf8_is_valid(text))
 		return refuse(c, "a string is not UTF-8");
-	buf_add_byte(out, '"');
-	for (size_t i = 0; i < text.size; i++) {
-		/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a null text has no size. */
-		const uint8_t byte = text.data[i];
-		if (byte >= ' ' && byte != '"' && byte != '\\')
-			continue;
-		buf_add(out, text.data + plain, i - plain);
-		plain = i + 1;
-		if (byte < ' ')
-			buf_addf(out, "\\u%04x", byte);
-		else
-			buf_add(out, (const uint8_t[]){'\\', byte}, 2);
-	}
-	if (plain < text.size)
-		buf_add(out, text.data + plain, text.size - plain);
-	buf_add_byte(out, '"');
+	json_add_utf8(out, text);
 	return true;
 }
 
