@@ -13,6 +13,19 @@ size_t utf8_decode(const uint8_t *p, size_t left, uint32_t *ret);
 
 bool utf8_is_valid(struct bytes text);
 
+/* Returns the text without the byte order mark of UTF-8 at its beginning. */
+static inline struct bytes utf8_without_mark(struct bytes text)
+{
+	const bool has_mark = text.size >= 3 && memcmp(text.data, "\xef\xbb\xbf", 3) == 0;
+	return has_mark ? bytes_of(text.data + 3, text.size - 3) : text;
+}
+
+static inline bool utf16_has_mark(struct bytes text)
+{
+	return text.size >= 2 &&
+		(memcmp(text.data, "\xff\xfe", 2) == 0 || memcmp(text.data, "\xfe\xff", 2) == 0);
+}
+
 /* Appends a code point, which must not be a surrogate. */
 void utf8_add(struct buf *out, uint32_t code_point);
 

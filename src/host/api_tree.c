@@ -39,7 +39,8 @@ static const struct inboxd_tree *parse(
 		return remember(h, tree, origin);
 	if (room != 0 && !json_find_by(&(struct json_index){0}, text, "", &wrong))
 		(void)err_set(&why, RC_REJECT, "%s is not JSON: %s at byte %zu%s", what, wrong.why,
-			wrong.at, origin == TREE_OF_BODY ? source_json_hint(text) : "");
+			wrong.at,
+			origin == TREE_OF_BODY ? source_json_hint(call->item->message, text) : "");
 	else
 		(void)err_set(&why, RC_REJECT,
 			"%s has more than %zu JSON values: raise worker.memory_max", what, most);

@@ -16,7 +16,12 @@ enum { NAME_BYTES = 63, MOST_DIMENSIONS = 6, MOST_DEPTH = 2 * JSON_MAX_DEPTH };
 const struct db_type convert_json = {DB_FORM_JSON}, convert_json_of_msgpack = {DB_FORM_JSON};
 static const struct db_type any_text = {DB_FORM_TEXT};
 static const char same_name[] = "two columns have the same name: rename one with AS";
-static const char has_nul[] = "a value has a NUL inside, which only a bytea can hold";
+#define HAS_NUL "a value has a NUL inside, which only a bytea can hold"
+#define NAME_CHARSET \
+	"; if it is the body, name its character set in content_type, or in body.encoding"
+static const char has_nul[] = HAS_NUL, bytes_have_nul[] = HAS_NUL NAME_CHARSET;
+static const char bytes_are_no_text[] =
+	"a value is not UTF-8, so only a bytea can hold it" NAME_CHARSET;
 static const char too_many[] = "a value has too many parts: raise worker.memory_max";
 
 static bool refuse(struct conversion *c, const char *why)
@@ -723,10 +728,14 @@ bool convert_to_parameter(struct conversion *c, const struct inboxd_tree *value,
 {
 	AUTO(buf) struct buf out = {0};
 	enum written written;
+	const bool is_bytes =
+		(value->kind == INBOXD_OWN_LINK ? value->items : value)->kind == INBOXD_IS_BYTES;
 	if (!add_for_type(c, &out, value, type != NULL ? type : &any_text, &written))
 		return false;
 	if (written == WRITTEN_TEXT && out.size != 0 && memchr(out.data, '\0', out.size) != NULL)
-		return refuse(c, has_nul);
+		return refuse(c, is_bytes ? bytes_have_nul : has_nul);
+	if (written == WRITTEN_TEXT && is_bytes && !utf8_is_valid(buf_bytes(&out)))
+		return refuse(c, bytes_are_no_text);
 	const struct bytes text = written != WRITTEN_NULL ? keep(c, &out) : bytes_of(NULL, 0);
 	*ret = (struct db_value){text.data, text.size, written == WRITTEN_BYTES};
 	return true;

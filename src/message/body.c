@@ -7,7 +7,6 @@
 #include "base/utf8.h"
 #include "message/amqp1.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <iconv.h>
 #include <strings.h>
@@ -20,17 +19,9 @@ enum {
 	CHARSET_MAX = 40, /* IANA limits the name of a character set to 40 characters. */
 };
 
-#define UTF8_MARK "\xef\xbb\xbf"
-
 static bool begins(struct bytes b, const char *with, size_t n)
 {
 	return b.size >= n && memcmp(b.data, with, n) == 0;
-}
-
-/* UTF-16 text may also be valid UTF-8, but its zero bytes tell it apart. */
-static bool is_plain_text(struct bytes b)
-{
-	return b.size == 0 || (memchr(b.data, '\0', b.size) == NULL && utf8_is_valid(b));
 }
 
 static void take_content(struct body *b, struct buf *take)
@@ -77,9 +68,8 @@ static struct bytes next_word(struct bytes *text, const char *separators)
 
 static void note_charset(struct body_label *l, struct bytes word)
 {
-	static const char *const plain[] = {"utf-8", "utf8", "identity", "binary", "7bit", "8bit",
-		"us-ascii", "ascii", "utf-8-sig", "", NULL};
-	if (!is_any(word, plain))
+	static const char *const no_charsets[] = {"identity", "7bit", "8bit", "", NULL};
+	if (!is_any(word, no_charsets))
 		l->charset = word;
 }
 
@@ -109,11 +99,6 @@ static bool note_compression(struct body_label *l, struct bytes word)
 	return false;
 }
 
-static bool contains(struct bytes text, const char *part)
-{
-	return memmem(text.data, text.size, part, strlen(part)) != NULL;
-}
-
 /* Removes the parameters from a content type, and returns the value of the parameter charset. */
 static struct bytes take_charset(struct bytes *type)
 {
@@ -130,23 +115,32 @@ static struct bytes take_charset(struct bytes *type)
 
 /* AMQP has one content_encoding, and publishers use it for compressions, for character sets, and
  * for both: "gzip", "UTF-8", "gzip:UTF-8", "gzip, UTF-8". */
-struct body_label body_label_read(const struct props *props, const char *encoding)
+static struct body_label read_encoding(struct bytes words)
 {
 	struct body_label l = {0};
-	struct bytes words = props->value[PROP_CONTENT_ENCODING];
-	struct bytes type = props->value[PROP_CONTENT_TYPE];
-	struct field header;
-	if (words.size == 0)
-		words = bytes_str(encoding);
 	for (struct bytes word; (word = next_word(&words, ",:; \t")).size != 0;)
 		if (!note_compression(&l, word))
 			note_charset(&l, word);
+	return l;
+}
+
+struct body_label body_label_read(const struct props *props, const char *encoding)
+{
+	static const char *const unconverted[] = {
+		"utf-8", "utf8", "utf-8-sig", "us-ascii", "ascii", "binary", NULL};
+	const struct bytes words = props->value[PROP_CONTENT_ENCODING];
+	const struct body_label configured = read_encoding(bytes_str(encoding));
+	struct body_label l = words.size != 0 ? read_encoding(words) : configured;
+	struct bytes type = props->value[PROP_CONTENT_TYPE];
+	struct field header;
 	note_charset(&l, take_charset(&type));
+	if (l.charset.size == 0)
+		l.charset = configured.charset;
+	if (is_any(l.charset, unconverted))
+		l.charset = bytes_of(NULL, 0);
 	(void)props_header(props, bytes_str(CELERY_HEADER), &header);
 	if (header.kind == FIELD_STRING && l.layers == 0)
 		(void)note_compression(&l, header.content);
-	l.is_binary = type.size != 0 && !contains(type, "json") && !contains(type, "text") &&
-		!contains(type, "xml");
 	return l;
 }
 
@@ -234,106 +228,49 @@ static enum body_state unpack(struct body *b, const struct body_label *label, ui
 	enum body_state state = label->other != NULL || label->layers > MOST_LAYERS
 		? BODY_UNKNOWN_COMPRESSION
 		: BODY_DECODED;
-	unsigned done = 0;
 	b->compression = label->other;
-	while (done < label->layers && state == BODY_DECODED) {
-		b->compression = names[is_outer_gzip][done == 0 ? 0 : 1 + is_gzip(b->content)];
+	for (unsigned i = 0; i < label->layers && state == BODY_DECODED; i++) {
+		b->compression = names[is_outer_gzip][i == 0 ? 0 : 1 + is_gzip(b->content)];
 		state = unpack_once(b, max_bytes);
-		done += state == BODY_DECODED;
 	}
-	if (state == BODY_DECODED || state == BODY_TOO_LARGE || !is_plain_text(b->content))
-		return state;
-	/* The content is plain text, so the label named a compression that was not applied. */
-	b->compression = done != 0 ? names[is_outer_gzip][0] : NULL;
-	return done != 0 ? BODY_DECODED : BODY_AS_SENT;
+	return state;
 }
 
 /* ---- character sets -------------------------------------------------------------------------- */
 
-/* Returns the character set of a byte order mark, or NULL for UTF-8 and for text without a mark. */
-static const char *marked_charset(struct bytes b)
+/* Returns false if iconv does not know the character set.  It would skip other characters than
+ * these, or read them as options. */
+static bool open_converter(struct bytes charset, iconv_t *ret)
 {
-	if (begins(b, "\xff\xfe\0\0", 4) || begins(b, "\0\0\xfe\xff", 4))
-		return "UTF-32";
-	return begins(b, "\xff\xfe", 2) || begins(b, "\xfe\xff", 2) ? "UTF-16" : NULL;
+	static const char allowed[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.";
+	char name[CHARSET_MAX + 1] = "";
+	memcpy(name, charset.data, charset.size < CHARSET_MAX ? charset.size : CHARSET_MAX);
+	return strspn(name, allowed) == charset.size &&
+		(intptr_t)(*ret = iconv_open("UTF-8", name)) != -1;
 }
 
-/* Returns false if iconv does not know the character set.  The name is also tried without its
- * punctuation, because Python writes "latin-1" and "utf-16-le". */
-static bool open_converter(struct bytes charset, struct bytes text, iconv_t *ret)
+/* An XML parser would read the converted text in the encoding that its declaration names.  Without
+ * that name, it reads UTF-8. */
+static void remove_xml_encoding(struct buf *text)
 {
-	char name[CHARSET_MAX + 1] = "", bare[CHARSET_MAX + sizeof "be"] = "";
-	size_t n = 0;
-	if (charset.size > CHARSET_MAX)
-		return false;
-	for (size_t i = 0; i < charset.size; i++) {
-		const char c = (char)tolower(charset.data[i]);
-		if (isalnum((uint8_t)c) != 0)
-			bare[n++] = c;
-		/* iconv would read the text after a slash as options. */
-		else if (c != '-' && c != '_' && c != '.')
-			return false;
-		name[i] = c;
-	}
-	/* Without a mark, the first character shows the byte order: it is nearly always ASCII. */
-	if ((strcmp(bare, "utf16") == 0 || strcmp(bare, "utf32") == 0) &&
-		marked_charset(text) == NULL) {
-		(void)stpcpy(bare + n, text.data[0] == 0 ? "be" : "le");
-		name[0] = '\0';
-	}
-	const char *const names[] = {name, bare};
-	for (size_t i = 0; i < 2; i++)
-		if (names[i][0] != '\0' && (intptr_t)(*ret = iconv_open("UTF-8", names[i])) != -1)
-			return true;
-	return false;
-}
-
-/* Lists the ASCII bytes that iconv reads as other characters in some national character sets.
- * Programs mean ASCII, and a body with nothing but ASCII is not converted at all.  In each of these
- * sets, no other bytes give the same character. */
-static const struct variant {
-	char ascii;
-	const char *read_as;
-} variants[] = {
-	{'\\', "\xc2\xa5"},     /* Shift_JIS has the yen sign in place of the backslash. */
-	{'~', "\xe2\x80\xbe"},  /* Shift_JIS has the overline in place of the tilde. */
-	{'\\', "\xe2\x82\xa9"}, /* Johab has the won sign in place of the backslash. */
-	{'%', "\xd9\xaa"},      /* IBM864 has the Arabic percent sign in place of "%". */
-	{'\x1a', "\x1c"},       /* IBM943 and others exchange three control characters. */
-	{'\x1c', "\x7f"},
-	{'\x7f', "\x1a"},
-};
-enum { N_VARIANTS = sizeof variants / sizeof variants[0] };
-
-/* The probe begins with a letter, which shows whether the character set is based on ASCII. */
-static bool has_variant(iconv_t converter, const struct variant *v)
-{
-	char probe[] = {'A', v->ascii}, result[16] = "";
-	char *from = probe, *to = result;
-	size_t left = sizeof probe, room = sizeof result - 1;
-	(void)iconv(converter, &from, &left, &to, &room);
-	(void)iconv(converter, NULL, NULL, &to, &room);
-	return result[0] == 'A' && strcmp(result + 1, v->read_as) == 0;
-}
-
-static void restore_ascii(iconv_t converter, struct buf *text)
-{
-	struct variant found[N_VARIANTS];
-	size_t n = 0, size = 0;
-	for (size_t i = 0; i < N_VARIANTS; i++)
-		if (has_variant(converter, &variants[i]))
-			found[n++] = variants[i];
-	if (n == 0)
+	static const char spaces[] = " \t\r\n";
+	const size_t mark = text->size - utf8_without_mark(buf_bytes(text)).size;
+	const char *all = buf_str(text) + mark;
+	if (strncmp(all, "<?xml", 5) != 0 || strspn(all + 5, spaces) == 0)
 		return;
-	for (size_t at = 0; at < text->size;) {
-		const struct bytes rest = bytes_of(text->data + at, text->size - at);
-		size_t i = 0;
-		while (i < n && !begins(rest, found[i].read_as, strlen(found[i].read_as)))
-			i++;
-		text->data[size++] = i < n ? (uint8_t)found[i].ascii : rest.data[0];
-		at += i < n ? strlen(found[i].read_as) : 1;
-	}
-	text->size = size;
+	const char *end = strstr(all, "?>");
+	char *name = end != NULL ? UNCONST(memmem(all, (size_t)(end - all), "encoding", 8)) : NULL;
+	if (name == NULL)
+		return;
+	const char *quote = name + strcspn(name, "\"'");
+	const char *last = quote < end ? memchr(quote + 1, *quote, (size_t)(end - quote)) : NULL;
+	if (last == NULL)
+		return;
+	while (strchr(spaces, name[-1]) != NULL)
+		name--;
+	text->size -= (size_t)(last + 1 - name);
+	memmove(name, last + 1, text->size - (size_t)(name - (char *)text->data));
 }
 
 static enum body_state convert(struct body *b, struct bytes charset, uint64_t max_bytes)
@@ -343,9 +280,7 @@ static enum body_state convert(struct body *b, struct bytes charset, uint64_t ma
 	size_t left = b->content.size;
 	enum body_state state = BODY_DECODED;
 	iconv_t converter;
-	if (left == 0)
-		return BODY_AS_SENT;
-	if (!open_converter(charset, b->content, &converter))
+	if (!open_converter(charset, &converter))
 		return BODY_UNKNOWN_CHARSET;
 	for (bool is_over = false; !is_over && state == BODY_DECODED;) {
 		char *to = (char *)buf_reserve(&out, PIECE);
@@ -358,44 +293,23 @@ static enum body_state convert(struct body *b, struct bytes charset, uint64_t ma
 		if (out.size > max_bytes)
 			state = BODY_TOO_LARGE;
 	}
-	if (state == BODY_DECODED)
-		restore_ascii(converter, &out);
 	(void)iconv_close(converter);
 	if (state == BODY_DECODED) {
+		remove_xml_encoding(&out);
 		take_content(b, &out);
 		b->charset = charset;
 	}
 	return state;
 }
 
-/* Such a text is UTF-8 even if its label says ISO 2022, which needs escape sequences. */
-static bool is_plain_without_escape(struct bytes text)
+/* Binary data may begin like the mark, and stays as it is. */
+static enum body_state drop_mark(struct body *b)
 {
-	return is_plain_text(text) && memchr(text.data, '\x1b', text.size) == NULL;
-}
-
-/* Binary data may begin like a byte order mark, so a failed conversion is an error only if the
- * label names a character set. */
-static enum body_state make_utf8(struct body *b, const struct body_label *label, uint64_t max_bytes)
-{
-	const char *marked = marked_charset(b->content);
-	const bool is_labelled = label->charset.size != 0;
-	enum body_state state = BODY_AS_SENT;
-	if (marked != NULL && (is_labelled || !label->is_binary))
-		state = convert(b, bytes_str(marked), max_bytes);
-	/* Text in ISO 2022 looks like ASCII, but must be converted. */
-	if (state != BODY_DECODED && state != BODY_TOO_LARGE && is_labelled &&
-		(!is_plain_text(b->content) ||
-			memmem(label->charset.data, label->charset.size, "2022", 4) != NULL))
-		state = convert(b, label->charset, max_bytes);
-	if (state == BODY_WRONG_CHARSET && (!is_labelled || is_plain_without_escape(b->content)))
-		state = BODY_AS_SENT;
-	if (state <= BODY_DECODED && begins(b->content, UTF8_MARK, 3) &&
-		utf8_is_valid(b->content)) {
-		b->content = bytes_of(b->content.data + 3, b->content.size - 3);
-		state = BODY_DECODED;
-	}
-	return state;
+	const struct bytes rest = utf8_without_mark(b->content);
+	if (rest.size == b->content.size || !utf8_is_valid(rest))
+		return BODY_AS_SENT;
+	b->content = rest;
+	return BODY_DECODED;
 }
 
 /* ---- all steps ------------------------------------------------------------------------------- */
@@ -454,8 +368,10 @@ void body_decode(
 		return;
 	const struct body_label label = body_label_read(props, rule->encoding);
 	unwrap(b, props, &label, sent, rule->max_bytes);
+	if (b->state <= BODY_DECODED && label.charset.size != 0 && b->content.size != 0)
+		b->state = convert(b, label.charset, rule->max_bytes);
 	if (b->state <= BODY_DECODED)
-		b->state = later_of(b->state, make_utf8(b, &label, rule->max_bytes));
+		b->state = later_of(b->state, drop_mark(b));
 	if (b->state > BODY_DECODED)
 		body_done(b);
 }
@@ -467,9 +383,13 @@ enum rc body_check(const struct body *b, struct err *err)
 		[BODY_UNKNOWN_COMPRESSION] = "the body has a compression other than gzip or "
 					     "deflate; let the publisher use one of these",
 		[BODY_DAMAGED] = "the body is labelled as compressed, but cannot be unpacked",
-		[BODY_UNKNOWN_CHARSET] = "the body is not UTF-8, and its content_encoding or "
-					 "content_type names no known compression or character set",
-		[BODY_WRONG_CHARSET] = "the body is not in its declared character set",
+		[BODY_UNKNOWN_CHARSET] =
+			"content_type, content_encoding or body.encoding names no known "
+			"compression "
+			"or character set; use gzip, deflate, or a name that `iconv -l` lists",
+		[BODY_WRONG_CHARSET] =
+			"the body is not in its declared character set; correct the name in "
+			"content_type or content_encoding, or else in body.encoding",
 		[BODY_NO_CONTENT] = "the body is an AMQP 1.0 value that is neither text nor "
 				    "binary; let the publisher send JSON as a string or as data",
 	};

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Decodes a body: takes it out of its AMQP 1.0 sections, decompresses it, converts it to UTF-8, and
- * drops a byte order mark.  Plain UTF-8 text stays unchanged, whatever its label says. */
+ * drops a byte order mark.  Only the label and the rule say which compression and which character
+ * set a body has. */
 #ifndef INBOXD_MESSAGE_BODY_H
 #define INBOXD_MESSAGE_BODY_H
 
@@ -9,7 +10,7 @@
 
 struct body_rule {
 	uint64_t max_bytes;   /* Limits the size of the body after each step of decoding. */
-	const char *encoding; /* Replaces a missing content_encoding, and may be NULL. */
+	const char *encoding; /* See body_label_read. */
 };
 
 enum body_state {
@@ -57,10 +58,10 @@ struct body_label {
 	unsigned layers;      /* Counts how often the body was compressed by gzip or deflate. */
 	const char *other;    /* Holds HTTP's name of an unsupported compression, or NULL. */
 	struct bytes charset; /* charset is borrowed, and is empty for UTF-8 or if none is named. */
-	bool is_binary;       /* The message has a content type, which is not JSON, text or XML. */
 };
 
-/* Reads the label.  `encoding` replaces a missing content_encoding, and may be NULL. */
+/* Reads the label.  `encoding` replaces a missing content_encoding, and may be NULL.  Its character
+ * set applies whenever the message names none. */
 struct body_label body_label_read(const struct props *props, const char *encoding);
 
 /* Appends the properties in wire form, changed to describe the decoded body. */

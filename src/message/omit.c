@@ -3,6 +3,7 @@
 #include "message/omit.h"
 
 #include "base/fd.h"
+#include "base/utf8.h"
 
 bool omit_is_possible(const struct source *s)
 {
@@ -115,6 +116,10 @@ bool omit_parts(const struct source *parts, size_t n, const struct source_messag
 		else if (source_has(s, SOURCE_IS_BODY))
 			buf_clear(ret_body);
 	}
+	/* Without a label, a replay would apply body.encoding to the decoded body. */
+	if (decoded != NULL && sm->original->rule.encoding != NULL)
+		props.value[PROP_CONTENT_ENCODING] =
+			bytes_str(utf8_is_valid(sm->message->body) ? "utf-8" : "binary");
 	add_other_headers(&headers, props.value[PROP_HEADERS], parts, n);
 	if (props.value[PROP_HEADERS].size != 0)
 		props.value[PROP_HEADERS] = buf_bytes(&headers);

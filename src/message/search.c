@@ -4,6 +4,7 @@
 #include "message/search.h"
 
 #include "base/fd.h"
+#include "base/utf8.h"
 #include "message/terms.h"
 
 enum { MOST_NESTED_STRINGS = 8 };
@@ -66,7 +67,7 @@ static enum search_result find_text(
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
-/* Returns whether the body could be decoded, and is no archive that lacks its label. */
+/* Returns whether the body could be decoded, and is no archive or UTF-16 without a label. */
 static bool is_readable(const struct source_message *sm)
 {
 	static const char *const archives[] = {"\x1f\x8b\x08", "\x28\xb5\x2f\xfd", "\xfd\x37zXZ",
@@ -76,7 +77,7 @@ static bool is_readable(const struct source_message *sm)
 		if (content.size >= strlen(archives[i]) &&
 			memcmp(content.data, archives[i], strlen(archives[i])) == 0)
 			return false;
-	return sm->body.state <= BODY_DECODED;
+	return sm->body.state <= BODY_DECODED && !utf16_has_mark(content);
 }
 
 static enum search_result try_source(const struct searched *m, const struct source_message *sm,
@@ -152,7 +153,8 @@ static void read_as(struct search *s, const char *encoding)
 	source_message_decode(&sm, &(struct body_rule){s->m->max_bytes, encoding});
 	const bool counts = encoding == NULL || sm.body.state == BODY_TOO_LARGE ||
 		sm.body.state == BODY_UNKNOWN_COMPRESSION ||
-		(sm.body.state == BODY_DECODED && sm.body.compression != NULL);
+		(sm.body.state == BODY_DECODED &&
+			(sm.body.compression != NULL || utf16_has_mark(s->m->message.body)));
 	const enum search_result result =
 		counts || sm.body.state == BODY_DECODED ? s->find(s->m, &sm, s->wanted) : s->result;
 	if (counts || result == SEARCH_MATCH) {

@@ -192,8 +192,8 @@ bool source_json_is_nested(const char *pointer);
 /* Puts the first token of a pointer into *ret, and returns the rest of the pointer.  That begins
  * with "~" if the pointer leads into a string. */
 const char *source_pointer_token(const char *pointer, struct buf *ret);
-/* Returns a hint for invalid JSON that may be in an encoding which the message does not name. */
-const char *source_json_hint(struct bytes text);
+/* Returns a hint for invalid JSON that may be in another encoding than the message names. */
+const char *source_json_hint(const struct source_message *sm, struct bytes text);
 /* Reads a `json:` source from the decoded body.  err also explains SOURCE_MISSHAPEN. */
 enum source_result source_json_get(const struct source *s, const struct source_message *sm,
 	struct bytes text, enum source_use use, struct buf *out, struct err *err);

@@ -33,6 +33,7 @@ const char *source_json_error(const char *pointer)
 /* Holds the arguments of one call of source_json_get. */
 struct lookup {
 	const struct source *source;
+	const struct source_message *message;
 	enum source_use use;
 	struct buf *out;
 	struct err *err;
@@ -71,14 +72,18 @@ static enum source_result explain_obstacle(
 	return SOURCE_MISSHAPEN;
 }
 
-const char *source_json_hint(struct bytes text)
+const char *source_json_hint(const struct source_message *sm, struct bytes text)
 {
+	if ((sm->original != NULL ? sm->original : sm)->body.charset.size != 0)
+		return "; check the character set that content_type, content_encoding or "
+		       "body.encoding names";
 	if (text.size >= 2 && text.data[0] == 0x1f && text.data[1] == 0x8b)
 		return "; it looks like gzip: set its content_encoding, or body.encoding";
-	return utf8_is_valid(text)
-		? ""
-		: "; name its encoding in content_encoding, or in body.encoding, or read it with a "
-		  "source msgpack: or protobuf:";
+	if (text.size == 0 || (utf8_is_valid(text) && memchr(text.data, '\0', text.size) == NULL))
+		return "";
+	return "; it is not UTF-8 text: name its character set in content_type, or in "
+	       "body.encoding, "
+	       "or read it with a source msgpack: or protobuf:";
 }
 
 static enum source_result add_found(const struct lookup *l, const struct json *v, bool has_flaws)
@@ -97,7 +102,7 @@ static enum source_result add_found(const struct lookup *l, const struct json *v
 	}
 	if (has_flaws && l->use != SOURCE_AS_FINGERPRINT && !json_find(v->raw, "", &strict)) {
 		(void)err_set(l->err, RC_REJECT, "json:%s is not JSON: %s%s", pointer, strict.why,
-			source_json_hint(v->raw));
+			source_json_hint(l->message, v->raw));
 		return SOURCE_UNUSABLE;
 	}
 	json_text(v, l->out);
@@ -127,7 +132,7 @@ static enum source_result follow(
 	if (!json_find_by(index, text, pointer, &v)) {
 		(void)err_set(l->err, RC_REJECT, "%s%.*s is not JSON: %s at byte %zu%s",
 			done == 0 ? "the body" : "the string at json:", (int)done, whole, v.why,
-			v.at, source_json_hint(text));
+			v.at, source_json_hint(l->message, text));
 		return SOURCE_UNUSABLE;
 	}
 	if (v.obstacle.kind != JSON_ABSENT)
@@ -214,7 +219,7 @@ static enum source_result follow_items(
 enum source_result source_json_get(const struct source *s, const struct source_message *sm,
 	struct bytes text, enum source_use use, struct buf *out, struct err *err)
 {
-	const struct lookup l = {s, use, out, err};
+	const struct lookup l = {s, sm, use, out, err};
 	struct source_index *index = sm->index;
 	struct json whole;
 	if (index != NULL && index->json.value.data == NULL &&

@@ -42,8 +42,8 @@ PACKINGS = {
     "amqp1": lambda body: (b"\x00\x53\x75\xb0" + struct.pack(">I", len(body)) + body, {"type": "amqp-1.0"}),
 }
 CHARSETS = {
-    "utf-16": lambda body: (body.decode().encode("utf-16"), {}),
-    "latin-1": lambda body: (body.decode().encode("latin-1"), {"content_encoding": "latin-1"}),
+    "utf-16": lambda body: (body.decode().encode("utf-16"), {"content_encoding": "utf-16"}),
+    "latin-1": lambda body: (body.decode().encode("latin-1"), {"content_encoding": "latin1"}),
     "ebcdic": lambda body: (body.decode().encode("cp037"), {"content_type": "text/json; charset=IBM037"}),
 }
 PLACES = "history", "parked", "outbox", "delayed", "timeout"
@@ -121,6 +121,20 @@ class Reading(Shop):
         self.drained()
         self.ctl("erase", "--text", "zoe@example.org", *SINCE, "--outbox", "--yes")
         self.assertEqual(self.n_left(), 0)
+
+    def test_utf_16_without_a_label_is_named_as_unreadable(self):
+        self.start()
+        self.store("history", as_json("zoe", "utf-16"))
+        self.drained()
+        self.assertIn("1 that could not be read", self.ctl("erase", "--text", "zoe", *SINCE, "--yes", status=1).stdout)
+
+    def test_utf_16_is_read_with_body_encoding(self):
+        self.start(body={"encoding": "utf-16"})
+        for name in "zoe", "ann":
+            self.store("history", as_json(name, "utf-16"))
+        self.drained()
+        self.ctl("erase", "--text", "zoe", *SINCE, "--yes")
+        self.assertEqual(self.n_left(), 1)
 
     def test_what_cannot_be_read_is_named_and_erase_fails(self):
         self.start()

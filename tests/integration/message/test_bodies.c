@@ -25,7 +25,7 @@ static const struct way {
 	{"LATIN1", "", PACK_GZIP, "text/x", "gzip, latin1", NULL, "gzip text/x; charset=latin1"},
 	{"CP1252", "", PACK_NOT, "text/x;charset=cp1252", NULL, NULL,
 		"(absent) text/x;charset=cp1252"},
-	{"UTF-16LE", "\xff\xfe", PACK_NOT, NULL, NULL, NULL,
+	{"UTF-16LE", "\xff\xfe", PACK_NOT, NULL, "UTF-16", NULL,
 		"(absent) application/json; charset=UTF-16"},
 };
 
@@ -103,6 +103,38 @@ START_TEST(a_copy_in_another_encoding_is_a_duplicate_and_other_content_is_not)
 	ck_assert_int_eq(rows(), 1);
 	ck_assert_str_eq(sql_text(&w, "SELECT substr(body, 1, 2) FROM parked"), "\\x1f8b");
 	world_end(&w);
+}
+END_TEST
+
+START_TEST(text_without_a_character_set_is_parked_and_runs_once_the_option_names_it)
+{
+	static const char *const statements[] = {
+		"    options: {statement: 'INSERT INTO t VALUES ($1::jsonb ->> 0)'}\n",
+		"    options: {statement: 'INSERT INTO t VALUES ($1)', parameters: [json:/0]}\n"};
+	for (size_t i = 0; i < COUNT(statements); i++) {
+		AUTO(free) char *named =
+			xasprintf("%s    body: {encoding: windows-1252}\n", statements[i]);
+		world_begin(&w, "bodies");
+		sql(&w, "CREATE TABLE t (name text); GRANT ALL ON t TO inboxd");
+		config_handler(&w, "sql", statements[i]);
+		send_as(&(struct way){"CP1252", ""}, "unnamed", "[\"Grüße\"]");
+		send_as(&(struct way){"CP1252", "", .encoding = "cp1252"}, "named", "[\"CAFÉ”\"]");
+		daemon_start_main(&w, &d);
+		wait_for_parked_states(&w, "unnamed failed");
+		WAIT_FOR(rows() == 1, 30);
+		ck_assert_int_eq(sql_int(&w,
+					 "SELECT count(*) FROM parked WHERE detail ~ 'not "
+					 "UTF-8.*body.encoding'"),
+			1);
+		ck_assert_int_eq(daemon_stop(&d), 0);
+		config_handler(&w, "sql", named);
+		sql(&w, "SELECT parked_retry(id) FROM parked");
+		daemon_start_main(&w, &d);
+		WAIT_FOR(rows() == 2, 30);
+		ck_assert_str_eq(sql_text(&w, "SELECT string_agg(name, ' ' ORDER BY name) FROM t"),
+			"CAFÉ” Grüße");
+		world_end(&w);
+	}
 }
 END_TEST
 
@@ -235,6 +267,7 @@ END_TEST
 UNIT_SUITE_TIMEOUT(180, "integration/bodies",
 	statements_get_the_text_and_a_bytea_gets_what_was_sent,
 	a_copy_in_another_encoding_is_a_duplicate_and_other_content_is_not,
+	text_without_a_character_set_is_parked_and_runs_once_the_option_names_it,
 	a_body_that_unpacks_beyond_the_limit_is_parked_at_once,
 	SLOW(a_batch_of_small_bodies_that_unpack_to_large_ones_fits_the_memory),
 	a_wrong_shape_writes_no_row, a_program_gets_what_was_sent_unless_it_is_to_be_decoded,

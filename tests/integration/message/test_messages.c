@@ -108,8 +108,8 @@ START_TEST(a_body_that_cannot_be_unpacked_has_no_json_key_and_is_parked_as_it_is
 	publish_body(&w, GOOD("2"), 0, "utf-8");
 	publish_confirm(&w);
 	WAIT_FOR(is_settled(w.queue), 30);
-	ck_assert_int_eq(effects(&w), 4); /* plain text is read, whatever its label */
-	ck_assert_int_eq(parked(&w, NULL), 1);
+	ck_assert_int_eq(effects(&w), 2);
+	ck_assert_int_eq(parked(&w, NULL), 3); /* A wrong label is not overruled. */
 	ck_assert_int_eq(
 		sql_int(&w,
 			"SELECT count(*) FROM parked WHERE body = '\\x1f8b0800000000000003010500"

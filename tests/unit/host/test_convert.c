@@ -70,7 +70,7 @@ static const struct {
 	{J("true"), NULL, "true"},
 	{J("\"\""), &text, ""},
 	{TEXT("a"), &text, "a"},
-	{BYTES("\xff"), &text, "\xff"},
+	{BYTES("\xff"), &text, "!is not UTF-8"},
 	{NUMBER("NaN"), &numeric, "NaN"},
 	{{INBOXD_IS_ARRAY, ""}, &text, "[]"},
 	{{INBOXD_IS_INVALID, "x"}, &text, "!unknown kind"},
@@ -162,6 +162,8 @@ static const struct {
 	{OF(bytea, "\\x6162"), &bytea, "bytes ab"},
 	{OF(bytea, "a\\001"), &bytea, "a\\001"},
 	{OF(bytea, "\\x6100"), &text, "!has a NUL inside"},
+	{BYTES("\"Gr\xfc\""), &json, "!body.encoding"},
+	{{INBOXD_IS_BYTES, "a\0", .size = 2}, &text, "!body.encoding"},
 
 	{J("[]"), &texts, "{}"},
 	{J("[ \"a\\\"\\\\\", null, \"NULL\" ]"), &texts, "{\"a\\\"\\\\\",NULL,\"NULL\"}"},

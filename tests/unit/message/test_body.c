@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 #include "maker.h"
+#include "message/omit.h"
 #include "packing.h"
 #include "unit.h"
 
@@ -94,18 +95,15 @@ static const struct {
 	{"", "UTF-8", "\xef\xbb\xbf"},
 	{"utf-8", "UTF-8", "\xef\xbb\xbf"},
 	{"ISO-8859-1", "ISO-8859-1", ""},
-	{"latin-1", "ISO-8859-1", ""},
+	{"latin1", "ISO-8859-1", ""},
 	{"windows-1252", "CP1252", ""},
-	{"utf-16", "UTF-16LE", ""},
-	{"UTF-16", "UTF-16BE", ""},
-	{"utf-16-le", "UTF-16LE", ""},
+	{"IBM037", "IBM037", ""},
+	{"utf-16le", "UTF-16LE", ""},
+	{"utf-16le", "UTF-16LE", "\xff\xfe"},
+	{"UTF-16BE", "UTF-16BE", ""},
 	{"UTF-16", "UTF-16BE", "\xfe\xff"},
-	{"", "UTF-16LE", "\xff\xfe"},
-	{"utf-8", "UTF-16LE", "\xff\xfe"},
-	{"utf-32", "UTF-32LE", ""},
-	{"ISO-8859-1", "UTF-8", ""}, /* The label names the wrong character set. */
-	{"utf-16", "UTF-8", ""},
-	{"application/json", "UTF-8", ""},
+	{"utf-16", "UTF-16LE", "\xff\xfe"},
+	{"utf-32le", "UTF-32LE", ""},
 };
 
 static const struct {
@@ -113,7 +111,6 @@ static const struct {
 	const char *label, *header, *sent_as;
 } packings[] = {
 	{PACK_NOT, ""},
-	{PACK_NOT, "gzip"}, /* The label names a compression that was not applied. */
 	{PACK_GZIP, "gzip", NULL, "gzip"},
 	{PACK_GZIP, "x-gzip", NULL, "gzip"},
 	{PACK_GZIP, "GZIP", NULL, "gzip"},
@@ -151,9 +148,6 @@ START_TEST(each_encoding_gives_the_text_and_is_a_copy_of_it)
 	for (size_t c = 0; c < COUNT(charsets); c++) {
 		for (size_t p = 0; p < COUNT(packings); p++) {
 			AUTO(buf) struct buf text = {0}, body = {0};
-			if (packings[p].packing == PACK_NOT && packings[p].label[0] != '\0' &&
-				strcmp(charsets[c].name, "UTF-8") != 0)
-				continue;
 			buf_add_str(&text, charsets[c].mark);
 			encode_text(&text, TEXT, charsets[c].name);
 			encode_packed(&body, buf_bytes(&text), packings[p].packing);
@@ -190,7 +184,11 @@ START_TEST(what_cannot_be_decoded_says_why_and_keeps_its_bytes)
 		const char *body, *encoding, *why;
 	} cases[] = {
 		{"\x1f\x8b\x08 cut", "gzip", "cannot be unpacked"},
+		{"plain", "gzip", "cannot be unpacked"},
 		{"\x28\xb5\x2f\xfd", "zstd", "a compression other than"},
+		{"plain", "zstd", "a compression other than"},
+		{"plain", "latin-1", "no known compression or character set"},
+		{"plain", "latin1+", "no known compression or character set"},
 		{"gr\xfc\xdf", "klingon", "no known compression or character set"},
 		{"gr\xfc\xdf", "latin1//TRANSLIT", "no known compression or character set"},
 		{"gr\x81", "windows-1252", "not in its declared character set"},
@@ -234,16 +232,116 @@ START_TEST(the_limit_holds_to_the_byte_and_bounds_the_memory)
 }
 END_TEST
 
-START_TEST(the_limit_does_not_choose_between_mark_and_label)
+static void decode_by(const char *encoding)
 {
-	/* The body of 12 bytes decodes to 15 bytes as UTF-16, and to 14 as Latin-1. */
-	(void)sent(bytes_str("\xfe\xff"
-			     "abcdefghij"),
-		NULL, "latin1");
 	body_done(&mk.view.body);
 	source_message_init(&mk.view, &mk.message);
-	source_message_decode(&mk.view, &(struct body_rule){.max_bytes = 14});
-	ck_assert_int_eq(mk.view.body.state, BODY_TOO_LARGE);
+	source_message_decode(&mk.view, &(struct body_rule){1000, encoding});
+}
+
+/* In Windows-1252 these bytes are a letter and a quotation mark, and in UTF-8 one other letter. */
+#define AMBIGUOUS "CAF\xc9\x94"
+
+START_TEST(the_label_names_the_character_set_or_else_the_option)
+{
+	static const struct {
+		const char *type, *encoding, *option, *text;
+	} cases[] = {
+		{NULL, NULL, NULL, "CAFɔ"},
+		{NULL, "windows-1252", NULL, "CAFÉ”"},
+		{"text/plain; charset=windows-1252", NULL, NULL, "CAFÉ”"},
+		{"text/plain; charset=windows-1252", "utf-8", NULL, "CAFÉ”"},
+		{"text/plain; charset=utf-8", "windows-1252", NULL, "CAFɔ"},
+		{NULL, NULL, "windows-1252", "CAFÉ”"},
+		{"text/plain", "identity", "windows-1252", "CAFÉ”"},
+		{"text/plain; charset=utf-8", NULL, "windows-1252", "CAFɔ"},
+		{NULL, "UTF-8", "windows-1252", "CAFɔ"},
+		{NULL, "binary", "windows-1252", AMBIGUOUS},
+		{NULL, "windows-1251", "windows-1252", "CAFЙ”"},
+		{NULL, "windows-1252", "gzip", "CAFÉ”"},
+	};
+	AUTO(buf) struct buf packed = {0};
+	maker_begin(&mk);
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		(void)sent(bytes_str(AMBIGUOUS), cases[i].type, cases[i].encoding);
+		decode_by(cases[i].option);
+		ck_assert_msg(strcmp(get("decoded_body", &mk.view), cases[i].text) == 0,
+			"case %zu: %s", i, get("decoded_body", &mk.view));
+	}
+	encode_packed(&packed, bytes_str(AMBIGUOUS), PACK_GZIP);
+	(void)sent(buf_bytes(&packed), NULL, "gzip");
+	decode_by("windows-1252");
+	ck_assert_str_eq(get("decoded_body", &mk.view), "CAFÉ”");
+}
+END_TEST
+
+START_TEST(without_a_name_nothing_is_converted_and_json_names_the_option)
+{
+	static const char *const others[][2] = {
+		{"CP1252", ""}, {"UTF-16LE", ""}, {"UTF-16LE", "\xff\xfe"}};
+	for (size_t i = 0; i < COUNT(others); i++) {
+		AUTO(buf) struct buf body = {0};
+		buf_add_str(&body, others[i][1]);
+		encode_text(&body, i == 0 ? TEXT : "{\"id\": 1}", others[i][0]);
+		maker_begin(&mk);
+		const struct source_message *sm = sent(buf_bytes(&body), "application/json", NULL);
+		ck_assert_int_eq(sm->body.state, BODY_AS_SENT);
+		ck_assert_ptr_nonnull(strstr(get("json:/id", sm), "not UTF-8 text"));
+		ck_assert_ptr_nonnull(strstr(err.text, "body.encoding"));
+	}
+	const char *why = get("json:/id", sent(bytes_str(TEXT), NULL, "IBM037"));
+	ck_assert_ptr_nonnull(strstr(why, "check the character set"));
+}
+END_TEST
+
+START_TEST(converted_xml_loses_the_encoding_of_its_declaration)
+{
+	static const char *const cases[][3] = {
+		{"latin1", "<?xml version=\"1.0\" encoding=\"ISO-8859-1\"?><a>ü</a>",
+			"<?xml version=\"1.0\"?><a>ü</a>"},
+		{"UTF-16LE",
+			"\ufeff<?xml version='1.0'\r\n encoding = 'utf-16' standalone='yes'?><a/>",
+			"<?xml version='1.0' standalone='yes'?><a/>"},
+		/* The others stay as they are. */
+		{"latin1", "<?xml version='1.0'?><a encoding='b'>ü</a>"},
+		{"latin1", "<?xml-model encoding='b'?>"},
+		{"latin1", "<?xml encoding='b?><a b='c'/>"},
+		{"latin1", "<?xml encoding?><a b='c'/>"},
+		{"latin1", "<?xml encoding='b'"},
+		{"utf-8", "<?xml version='1.0' encoding='utf-8'?><a>ü</a>"},
+	};
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		AUTO(buf) struct buf body = {0};
+		encode_text(&body, cases[i][1], cases[i][0]);
+		maker_begin(&mk);
+		ck_assert_str_eq(get("decoded_body", sent(buf_bytes(&body), NULL, cases[i][0])),
+			cases[i][cases[i][2] != NULL ? 2 : 1]);
+	}
+}
+END_TEST
+
+START_TEST(a_decoded_copy_for_the_history_is_not_decoded_again)
+{
+	static const char option[] = "gzip, latin1";
+	static const char text[] = "{\"id\": \"Grüße\", \"n\": null}";
+	AUTO(buf) struct buf converted = {0}, packed = {0}, properties = {0}, body = {0};
+	struct source part;
+	struct source_message copy;
+	encode_text(&converted, TEXT, "latin1");
+	encode_packed(&packed, buf_bytes(&converted), PACK_GZIP);
+	maker_begin(&mk);
+	(void)sent(buf_bytes(&packed), NULL, NULL);
+	decode_by(option);
+	ck_assert_int_eq(source_parse("json:/n", &part, &err), RC_OK);
+	ck_assert(omit_parts(&part, 1, &mk.view, &properties, &body));
+	const struct message stored = {.properties = buf_bytes(&properties),
+		.body = buf_bytes(&body),
+		.body_size = body.size};
+	source_message_init(&copy, &stored);
+	source_message_decode(&copy, &(struct body_rule){1000, option});
+	ck_assert_str_eq(get("decoded_body", &copy), text);
+	body_done(&copy.body);
+	source_done(&part);
 }
 END_TEST
 
@@ -254,8 +352,7 @@ START_TEST(the_consumer_may_say_the_label)
 	maker_begin(&mk);
 	(void)sent(buf_bytes(&body), NULL, NULL);
 	ck_assert_ptr_nonnull(strstr(get("json:/id", &mk.view), "not JSON"));
-	source_message_init(&mk.view, &mk.message);
-	source_message_decode(&mk.view, &(struct body_rule){1000, "gzip"});
+	decode_by("gzip");
 	expect_text(&mk.view, "by the rule");
 }
 END_TEST
@@ -329,6 +426,9 @@ UNIT_SUITE("message/body", each_encoding_gives_the_text_and_is_a_copy_of_it,
 	members_layers_and_sections_are_joined, what_cannot_be_decoded_says_why_and_keeps_its_bytes,
 	binary_data_that_begins_like_a_mark_stays,
 	the_limit_holds_to_the_byte_and_bounds_the_memory,
-	the_limit_does_not_choose_between_mark_and_label, the_consumer_may_say_the_label,
+	the_label_names_the_character_set_or_else_the_option,
+	without_a_name_nothing_is_converted_and_json_names_the_option,
+	converted_xml_loses_the_encoding_of_its_declaration,
+	a_decoded_copy_for_the_history_is_not_decoded_again, the_consumer_may_say_the_label,
 	each_section_beside_the_body_is_skipped_unless_it_is_cut_off,
 	an_event_has_headers_without_a_prefix_only_if_nothing_else_names_it)

@@ -181,11 +181,10 @@ START_TEST(header_kinds_other_than_string_have_texts)
 }
 END_TEST
 
-START_TEST(plain_json_is_read_whatever_its_label_says)
+START_TEST(plain_json_is_read_under_each_label_that_fits_it)
 {
 	static const char *const labels[] = {"", "identity", "Binary", "7bit", "8BIT", "UTF-8",
-		"utf8", "gzip", "deflate", "br", "base64", "utf-16", "latin-1", "gzip, identity",
-		"utf-"};
+		"utf8", "us-ascii", "latin1", "utf-8, identity"};
 	for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
 		maker_begin(&mk);
 		maker_text(&mk, PROP_CONTENT_ENCODING, labels[i]);
@@ -453,7 +452,7 @@ UNIT_SUITE("message/source", reads_every_kind_of_source, missing_is_neither_empt
 	json_strings_may_hold_a_nul_and_numbers_stay_tokens,
 	the_text_or_binary_value_of_an_amqp_1_body_is_its_content,
 	containers_are_texts_for_handlers_and_unusable_for_keys,
-	header_kinds_other_than_string_have_texts, plain_json_is_read_whatever_its_label_says,
+	header_kinds_other_than_string_have_texts, plain_json_is_read_under_each_label_that_fits_it,
 	a_body_that_is_no_json_is_unusable_and_says_where, a_streamed_body_is_unusable,
 	malformed_properties_make_their_sources_unusable_only,
 	headers_that_break_off_are_not_just_missing, binary_events_come_with_any_known_prefix,
