@@ -196,7 +196,7 @@ struct config_consumer {
 	bool shares_flush;
 	uint64_t max_message_bytes;
 	uint64_t max_result_bytes;
-	char *body_encoding;         /* for messages without content_encoding; NULL: none */
+	char *body_encoding;         /* see body_label_read; NULL: none */
 	bool identifies_by_body;     /* key, entity or route need the decoded body */
 	bool reads_routing_key;      /* for key, fingerprint, entity or route */
 	bool reply;                  /* messages with a reply_to are answered */
@@ -399,7 +399,7 @@ const struct config_consumer *config_find_consumer(const struct config *c, const
 bool config_is_for_page_only(const struct config *c, const struct config_database *database);
 
 /* Reads a secret from a file into *ret (replaced): one trailing newline (LF or CR LF) is dropped.
- * So is a byte order mark, and UTF-16 after one becomes UTF-8.
+ * So is the byte order mark of UTF-8.
  * RC_UNAVAILABLE, as the file may be about to be written, if it cannot be read, is empty, contains
  * a NUL or another newline, or is longer than CONFIG_SECRET_MAX. */
 #define CONFIG_SECRET_MAX 65536

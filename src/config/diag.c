@@ -215,7 +215,7 @@ void diag_print_harmless(struct place at, const char *text, struct buf *out)
 	if (at.line != 0)
 		buf_addf(out, "%u:%u:", at.line, at.column);
 	buf_addf(out, " %.*s\n", (int)(hint - text), text);
-	if (at.line != 0) {
+	if (at.line != 0 && at.file->utf16.size == 0) {
 		struct diag_file masked = *at.file;
 		masked.text = hide_secrets(at.file);
 		hide_anchored(&masked, at.line);

@@ -23,7 +23,9 @@ struct diag_file {
 	char *directory; /* absolute; relative paths in the file start here */
 	char *text;      /* NUL-terminated, without byte order mark */
 	size_t size;
-	bool is_damaged_utf16; /* text ends at the damage, with a byte that is not UTF-8 */
+	/* A file in UTF-16 is here as it was read, and only libyaml decodes it.  Its text is empty.
+	 */
+	struct bytes utf16;
 	uint32_t order; /* files are shown in this order */
 	struct diag_file *next;
 	struct diag_value *values;

@@ -2,27 +2,12 @@
 /* Secrets from files and commands. */
 #include "base/command.h"
 #include "base/fd.h"
+#include "base/utf8.h"
 #include "config/config.h"
 #include "config/read.h"
-#include "config/text.h"
 
 #include <errno.h>
 #include <fcntl.h>
-
-/* Bytes that only begin like UTF-16 stay as they are: a password need not be text. */
-static void decode(struct buf *secret)
-{
-	AUTO(buf) struct buf text = {0};
-	const bool may_be_utf16 = memchr(secret->data, '\0', secret->size) != NULL;
-	(void)buf_reserve(&text, 2 * secret->size + 1); /* once, as in begin_secret */
-	if (secret->size != 0 && (may_be_utf16 || secret->data[0] < 0xfe) &&
-		text_decode(buf_bytes(secret), &text)) {
-		explicit_bzero(secret->data, secret->size);
-		buf_clear(secret);
-		buf_add(secret, text.data, text.size);
-	}
-	explicit_bzero(text.data, text.cap);
-}
 
 /* The end of the line does not count for the limit. */
 enum { LINE_MAX_BYTES = CONFIG_SECRET_MAX + 2 };
@@ -30,7 +15,9 @@ enum { LINE_MAX_BYTES = CONFIG_SECRET_MAX + 2 };
 static enum rc check_text(const char *path, bool is_line, struct buf *ret, struct err *err)
 {
 	const bool is_cut = ret->size > LINE_MAX_BYTES;
-	decode(ret);
+	const size_t mark = ret->size - utf8_without_mark(buf_bytes(ret)).size;
+	buf_consume(ret, mark);
+	explicit_bzero(ret->data + ret->size, mark); /* Callers erase only up to the size. */
 	if (ret->size > 0 && ret->data[ret->size - 1] == '\n')
 		ret->size -= ret->size > 1 && ret->data[ret->size - 2] == '\r' ? 2 : 1;
 	if (is_cut || ret->size > CONFIG_SECRET_MAX)
@@ -39,7 +26,8 @@ static enum rc check_text(const char *path, bool is_line, struct buf *ret, struc
 	if (ret->size == 0)
 		return err_set(err, RC_UNAVAILABLE, "%s is empty", path);
 	if (memchr(ret->data, '\0', ret->size) != NULL)
-		return err_set(err, RC_UNAVAILABLE, "%s contains a NUL", path);
+		return err_set(err, RC_UNAVAILABLE, "%s contains a NUL%s", path,
+			utf16_has_mark(buf_bytes(ret)) ? ": it is UTF-16; save it as UTF-8" : "");
 	if (is_line && memchr(ret->data, '\n', ret->size) != NULL)
 		return err_set(err, RC_UNAVAILABLE, "%s has more than one line", path);
 	return RC_OK;

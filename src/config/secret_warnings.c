@@ -128,5 +128,10 @@ void config_warn_of_secrets(const struct config *c, struct buf *warnings)
 				"move it into a file of its own, such as a password_file, or chmod "
 				"o= %s\n",
 				f->name, line, f->name);
+		if (f->utf16.size != 0 && may_all_read(f->name))
+			buf_addf(warnings,
+				"%s: every user of this host may read this file, and UTF-16 is not "
+				"searched for secrets: save it as UTF-8, or chmod o= %s\n",
+				f->name, f->name);
 	}
 }

@@ -1,33 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-/* Decodes and checks a file's bytes, and translates libyaml's errors.  libyaml says what its
+/* Checks a file's bytes, and translates libyaml's errors.  libyaml says what its
  * scanner expected; an operator needs to know which quote, bracket or indentation is wrong. */
 #include "config/text.h"
 
-#include "base/fd.h"
 #include "base/utf8.h"
-
-#include <iconv.h>
 
 bool text_decode(struct bytes text, struct buf *out)
 {
-	const bool is_utf16 = text.size >= 2 &&
-		(memcmp(text.data, "\xff\xfe", 2) == 0 || memcmp(text.data, "\xfe\xff", 2) == 0);
-	if (!is_utf16) {
-		const size_t mark =
-			text.size >= 3 && memcmp(text.data, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-		if (text.size > mark)
-			buf_add(out, text.data + mark, text.size - mark);
-		return true;
-	}
-	iconv_t converter = iconv_open("UTF-8", "UTF-16");
-	if ((intptr_t)converter == -1)
+	if (utf16_has_mark(text))
 		return false;
-	size_t left = text.size, room = 2 * text.size; /* two bytes become at most three */
-	char *from = UNCONST(text.data), *to = (char *)buf_reserve(out, room);
-	(void)iconv(converter, &from, &left, &to, &room);
-	(void)iconv_close(converter);
-	out->size += 2 * text.size - room;
-	return left == 0;
+	text = utf8_without_mark(text);
+	buf_add(out, text.data, text.size);
+	return true;
 }
 
 void text_unify_line_ends(struct buf *text)
@@ -49,10 +33,6 @@ bool text_check(const struct diag_file *file, struct diags *d)
 	for (size_t n; p < end; p += n, at.column++) {
 		uint32_t code;
 		n = utf8_decode(p, (size_t)(end - p), &code);
-		if (n == 0 && file->is_damaged_utf16)
-			return diag_add(d, at,
-				"a byte that is not UTF-16\n"
-				"the file begins as UTF-16; save it again, best as UTF-8");
 		if (n == 0)
 			return diag_add(d, at,
 				"a byte that is not UTF-8 (0x%02X)\n"

@@ -5,8 +5,7 @@
 
 #include "config/diag.h"
 
-/* Appends text without its byte order mark, and as UTF-8 if the mark is that of UTF-16.  False if
- * it is not UTF-16 after such a mark; the part before the damage is appended. */
+/* Appends text without the byte order mark of UTF-8.  Returns false if it is UTF-16. */
 bool text_decode(struct bytes text, struct buf *out);
 
 /* Replaces each CR LF, and each other CR, with a line feed. */

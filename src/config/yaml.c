@@ -29,16 +29,15 @@ struct diag_file *yaml_add_file(
 {
 	struct diag_file *file = arena_zalloc(&pool->memory, sizeof *file);
 	AUTO(buf) struct buf decoded = {0};
-	const bool is_damaged = !text_decode(text, &decoded);
-	if (is_damaged)
-		buf_add_byte(&decoded, 0xff);
+	const struct bytes utf16 =
+		text_decode(text, &decoded) ? bytes_of(NULL, 0) : arena_copy(&pool->memory, text);
 	text_unify_line_ends(&decoded);
 	text = buf_bytes(&decoded);
 	*file = (struct diag_file){.name = arena_printf(&pool->memory, "%s", name),
 		.directory = arena_printf(&pool->memory, "%s", directory),
 		.text = arena_zalloc(&pool->memory, text.size + 1),
 		.size = text.size,
-		.is_damaged_utf16 = is_damaged,
+		.utf16 = utf16,
 		.order = pool->files != NULL ? pool->files->order + 1 : 0,
 		.next = pool->files};
 	if (text.size != 0)
@@ -139,6 +138,10 @@ static bool next_event(struct parsing *p)
 	yaml_event_delete(&p->event);
 	if (yaml_parser_parse(&p->parser, &p->event) != 0)
 		return true;
+	if (p->parser.error == YAML_READER_ERROR)
+		return diag_add(p->diags, (struct place){.file = p->file},
+			"%s at byte %zu\nthe file begins as UTF-16; save it again, best as UTF-8",
+			p->parser.problem, p->parser.problem_offset);
 	text_syntax_error(p->diags, place_of(p, p->parser.problem_mark), p->parser.problem,
 		place_of(p, p->parser.context_mark), p->parser.context);
 	return false;
@@ -311,8 +314,9 @@ struct yaml_node *yaml_parse(struct yaml_pool *pool, const struct diag_file *fil
 		return NULL;
 	if (yaml_parser_initialize(&p.parser) == 0)
 		abort(); /* out of memory, as in xmalloc */
-	yaml_parser_set_encoding(&p.parser, YAML_UTF8_ENCODING);
-	yaml_parser_set_input_string(&p.parser, (const unsigned char *)file->text, file->size);
+	const struct bytes input =
+		file->utf16.size != 0 ? file->utf16 : bytes_of(file->text, file->size);
+	yaml_parser_set_input_string(&p.parser, input.data, input.size);
 	struct yaml_node *root = take_document(&p);
 	yaml_event_delete(&p.event);
 	yaml_parser_delete(&p.parser);

@@ -45,7 +45,7 @@ struct yaml_pool {
 
 void yaml_pool_done(struct yaml_pool *pool);
 
-/* A new file of the pool; text is copied as by text_decode, with line feeds as line ends. */
+/* A new file of the pool; text is copied, and UTF-8 gets line feeds as line ends. */
 struct diag_file *yaml_add_file(
 	struct yaml_pool *pool, const char *name, const char *directory, struct bytes text);
 

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/utf8.h"
 #include "base/version.h"
 #include "handlers/common/unfit_values.h"
 
@@ -113,7 +114,7 @@ static void add_type(
 			"put {property:content_type} into the URL");
 	if (type.size == 0 || !template_fits_header(type))
 		type = inboxd_text("application/json");
-	/* The character set may be in content_encoding, or in a byte order mark. */
+	/* The character set may be in content_encoding, or in body.encoding. */
 	const char *charset = host->body_label(call, "charset").data;
 	AUTO(free) char *labelled = charset != NULL && strcasestr(type.data, charset) == NULL
 		? xasprintf("%.*s; charset=%s", (int)strcspn(type.data, ";"), type.data, charset)
@@ -151,10 +152,10 @@ static const char *add_file(struct curl_slist **list, const char *name, const ch
 	while (value.size != 0 && (text[value.size - 1] == '\n' || text[value.size - 1] == '\r'))
 		value.size--;
 	text[value.size] = '\0';
-	if (strncmp(text, "\xff\xfe", 2) == 0 || strncmp(text, "\xfe\xff", 2) == 0)
+	if (utf16_has_mark(bytes_of(text, value.size)))
 		return "the file is UTF-16; save it as UTF-8";
-	if (strncmp(text, "\xef\xbb\xbf", 3) == 0) /* a byte order mark */
-		value = (struct inboxd_value){text + 3, value.size - 3};
+	const struct bytes line = utf8_without_mark(bytes_of(text, value.size));
+	value = (struct inboxd_value){(const char *)line.data, line.size};
 	if (value.size == 0 || !template_fits_header(value))
 		return "the file must have one line of at most 8 KiB";
 	add_header(list, name, value);

@@ -57,18 +57,14 @@ START_TEST(drops_one_newline_at_the_end_and_nothing_else)
 }
 END_TEST
 
-START_TEST(drops_a_byte_order_mark_and_converts_utf16)
+START_TEST(drops_a_byte_order_mark_and_refuses_utf16)
 {
-	AUTO(buf) struct buf out = {0};
-	struct err err;
 	expect("\xef\xbb\xbfsesame", "sesame");
 	expect("\xef\xbb\xbfsesame\r\n", "sesame");
 	expect("\xef\xbbsesame\r", "\xef\xbbsesame\r");
 	expect("\xff\xfesesame", "\xff\xfesesame");
 	expect_refusal("\xef\xbb\xbf\r\n", 5, "is empty");
-	expect_refusal("\xff\xfes\0x", 5, "contains a NUL");
-	ck_assert_int_eq(read_from("\xff\xfes\0\xfc\0\r\0\n\0", 10, &out, &err), RC_OK);
-	ck_assert_str_eq(buf_str(&out), "s\xc3\xbc");
+	expect_refusal("\xff\xfes\0\xfc\0\r\0\n\0", 10, "it is UTF-16; save it as UTF-8");
 }
 END_TEST
 
@@ -133,6 +129,7 @@ START_TEST(warns_of_secrets_that_everybody_may_read)
 				     "consumers: {c: {queue: q, handler: sql}}\n";
 	static const char variable[] = "broker: {password: \"${PATH}\"}\n"
 				       "consumers: {c: {queue: q, handler: sql}}\n";
+	static const uint16_t utf16[] = u"\ufeffconsumers: {c: {queue: q, handler: sql}}\n";
 	struct fixture f;
 	struct buf out = {0};
 	fixture_init(&f);
@@ -151,11 +148,13 @@ START_TEST(warns_of_secrets_that_everybody_may_read)
 	ck_assert_ptr_null(strstr(warnings(&f, &out), "sesame"));
 	fixture_write(&f, "inboxd.yaml", variable, strlen(variable));
 	ck_assert_str_eq(warnings(&f, &out), "");
+	fixture_write(&f, "inboxd.yaml", (const char *)utf16, sizeof utf16 - sizeof utf16[0]);
+	ck_assert_ptr_nonnull(strstr(warnings(&f, &out), "UTF-16 is not searched for secrets"));
 	buf_done(&out);
 	fixture_done(&f);
 }
 END_TEST
 
 UNIT_SUITE("config/secret", warns_of_secrets_that_everybody_may_read,
-	drops_a_byte_order_mark_and_converts_utf16, drops_one_newline_at_the_end_and_nothing_else,
+	drops_a_byte_order_mark_and_refuses_utf16, drops_one_newline_at_the_end_and_nothing_else,
 	refuses_files_that_cannot_hold_a_secret, does_not_wait_for_a_fifo_and_tells_a_missing_file)
