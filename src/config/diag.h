@@ -23,8 +23,7 @@ struct diag_file {
 	char *directory; /* absolute; relative paths in the file start here */
 	char *text;      /* NUL-terminated, without byte order mark */
 	size_t size;
-	/* A file in UTF-16 is here as it was read, and only libyaml decodes it.  Its text is empty.
-	 */
+	/* A file in UTF-16, as it was read.  Only libyaml decodes it, and text is empty. */
 	struct bytes utf16;
 	uint32_t order; /* files are shown in this order */
 	struct diag_file *next;

@@ -80,8 +80,7 @@ void sql_sha256(const char *text, char ret[SQL_SHA256_SIZE])
 	for (size_t i = 0; text == NULL && i < N_MACROS; i++)
 		texts[n++] = bytes_str(macros[i].text);
 	hash_sha256_parts(texts, n, hash);
-	for (size_t i = 0; i < HASH_SIZE; i++)
-		(void)snprintf(ret + 2 * i, 3, "%02x", hash[i]);
+	(void)hex_write(ret, bytes_of(hash, HASH_SIZE));
 }
 
 const char *migrations_template(const char *name)

@@ -8,9 +8,28 @@ import release
 import stored
 from stored_case import Base, cases, in_each_turn, needs, only_for_older_releases
 
+# Releases up to 0.6.0 have guessed how these bodies of record_extremes.py are encoded.  The changelog has their step.
+UNREADABLE = {"utf-16", "utf-32", "latin-1", "labelled-celery", "labelled-binary", "encoding-gzip", "encoding-br",
+              "encoding-base64", "charset-utf-16", "charset-utf-7", "charset-iso-2022-jp", "charset-IBM037",
+              "charset-no//such"}
+READ_BY_LABEL = {"charset-latin1", "shift-jis"}
+
 
 def name_of(line):
     return line.rpartition(" ")[0]
+
+
+def is_one_of(name, documents):
+    consumer, _, rest = name.partition(".")
+    return consumer in ("json", "decoded") and rest.rpartition(".")[0] in documents
+
+
+def unreadable(site):
+    """Returns the properties and the body of the parked messages of UNREADABLE, by their ids."""
+    rows = site.sql("SELECT id, properties, body FROM @.parked WHERE queue IN ('json', 'decoded')")
+    return {id: (bytes(properties), bytes(body)) for id, properties, body in rows
+            if any(f"{consumer}.{case}.".encode() in bytes(properties)
+                   for consumer in ("json", "decoded") for case in UNREADABLE)}
 
 
 class Extremes(Base):
@@ -29,11 +48,19 @@ class Extremes(Base):
         return site.run(options["queue"] for options in site.consumers.values())
 
     def assert_all_run(self, site, daemon):
+        stored_unreadable = unreadable(site)
         got = extremes.run_all(site, daemon, site.facts, site.operate)
         # What the release has refused may run now, and that also decides about the message after it.
         effects, expected = ([line for line in each["effects"]
-                              if name_of(line).removeprefix("after-") not in self.expected["refused"]]
+                              if name_of(line).removeprefix("after-") not in self.expected["refused"] and
+                              not is_one_of(name_of(line), UNREADABLE)]
                              for each in (got, self.expected))
+        effects, expected = ([name_of(line) + " -" if is_one_of(name_of(line), READ_BY_LABEL) else line
+                              for line in each] for each in (effects, expected))
+        self.assertEqual(unreadable(site), stored_unreadable)
+        self.assertEqual(site.sql("SELECT id, state, detail FROM @.parked_view WHERE id = ANY (%s) AND "
+                                  "(state <> 'failed' OR detail !~ 'body.encoding|compress')", list(stored_unreadable)),
+                         [])
         missing = list(set(map(name_of, expected)) - set(map(name_of, effects)))
         self.assertEqual(site.sql("SELECT key, reason, detail FROM @.parked_view WHERE key = ANY (%s)", missing), [])
         self.assertCountEqual(effects, expected)
@@ -50,8 +77,8 @@ class Extremes(Base):
         daemon = self.start(site)
         extremes.await_due(site, daemon, site.schema)
         self.assertEqual(site.sql("SELECT key, reason, detail FROM @.parked_view WHERE state = 'failed' AND id <> ALL "
-                                  "(%s)", [id for id, in before]), [])
-        self.assertEqual(set(site.sql(not_due)), before)
+                                  "(%s)", [id for id, in before] + list(unreadable(site))), [])
+        self.assertEqual(set(site.sql(not_due)), before | {(id,) for id in unreadable(site)})
         daemon.wait_for(lambda: site.queued("letters") >= site.facts["letters"], "the dead letters")
         self.assert_all_run(site, daemon)
 

@@ -249,7 +249,7 @@ void try_database_run(const struct ctl *ctl, const struct config_database *datab
 	struct db_conn *db = log_in(ctl, database, true);
 	struct err err;
 	if (!text_decode(content, &script) || memchr(script.data, '\0', script.size) != NULL)
-		ctl_fail(ctl, EX_DATAERR, "%s is not a text file", path);
+		ctl_fail(ctl, EX_DATAERR, "%s is not a text file in UTF-8", path);
 	drop_psql_lines(&script);
 	drop_dumped_schema(&script, schema);
 	if (script_run(db, "SET default_transaction_read_only = off", "", &quiet, &err) != RC_OK ||
