@@ -6,7 +6,7 @@
 #include "base/json.h"
 #include "config/schema.h"
 #include "plugin/tools.h"
-#include "host/loader.h"
+#include "host/load/loader.h"
 
 #include <ctype.h>
 #include <glob.h>

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Explains what src/host/together.c will decide for each route, as far as a check can know it. */
+/* Explains what src/host/batch/together.c will decide for each route, as far as a check can know
+ * it. */
 #include "check/transactions.h"
 
 #include "base/catalog.h"
 #include "base/fd.h"
 #include "db/grants.h"
-#include "host/together.h"
+#include "host/batch/together.h"
 
 #include <stdio.h>
 

@@ -308,7 +308,7 @@ struct yaml_node *read_default(struct reading *r, const struct option *o, struct
 }
 
 /* Merges a handler's `options` with those in `defaults:`, map by map.  Only the handler knows their
- * meaning, so host/api_options.c checks them later. */
+ * meaning, so host/api/options.c checks them later. */
 static struct yaml_node *merge_options(
 	struct reading *r, const struct option *o, const struct level *at)
 {

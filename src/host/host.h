@@ -9,8 +9,8 @@
 #include "message/cause.h"
 #include "host/attached.h"
 #include "host/effect.h"
-#include "host/loader.h"
-#include "host/tickets.h"
+#include "host/load/loader.h"
+#include "host/api/tickets.h"
 #include "message/source.h"
 #include "plugin/capture.h"
 

@@ -9,8 +9,8 @@
 #include "base/arena.h"
 #include "db/types.h"
 #include "host/host.h"
-#include "host/join.h"
-#include "host/statement.h"
+#include "host/batch/join.h"
+#include "host/session/statement.h"
 #include "plugin/backtrace.h"
 
 #include <uthash.h>
@@ -98,25 +98,25 @@ struct entry {
 	size_t wrong_options;
 };
 
-/* What the handler keeps from open to close: see api_handler.c. */
+/* What the handler keeps from open to close: see api/handler.c. */
 struct handler_data {
 	void *state;
 	struct buf watched; /* int for each descriptor */
 };
 
-/* What carries over from one transaction to the next: see api_transaction.c. */
+/* What carries over from one transaction to the next: see api/transaction.c. */
 struct transactions {
 	bool has_isolation; /* repeat has asked for one */
 	enum db_isolation isolation;
 };
 
-/* See api_outcome.c. */
+/* See api/outcome.c. */
 struct pending_hold {
 	bool is_set;
 	struct host_hold request;
 };
 
-/* What the statements of the running entry have opened: see api_sql.c. */
+/* What the statements of the running entry have opened: see api/sql.c. */
 struct open_sql {
 	struct inboxd_rows *rows;
 	struct inboxd_call *copying; /* whose COPY is open; or NULL */
@@ -131,21 +131,21 @@ struct arguments {
 	bool is_ours; /* The statement is inboxd's own, and needs its role. */
 };
 
-/* Says how long the types of a statement hold: see parameters.c. */
+/* Says how long the types of a statement hold: see session/parameters.c. */
 struct described {
 	uint64_t epoch;
 	bool may_have_settings; /* A statement of the session's present user may have made some. */
 	uint64_t failures;      /* Counts the transactions that were not committed. */
 };
 
-/* See api_conn.c. */
+/* See api/conn.c. */
 struct raw_conn {
 	struct pg_conn *lent;      /* while the handler has it; or NULL */
 	bool has_left_transaction; /* or, outside one, has left one open */
 	bool is_reported;          /* The handler reports its waits by lend_waited. */
 };
 
-/* Queued INSERTs that wait for those of the next messages: see join_buffer.c. */
+/* Queued INSERTs that wait for those of the next messages: see batch/join_buffer.c. */
 struct join_buffer {
 	bool is_on;      /* in this transaction */
 	size_t n_joined; /* its rows that shared a statement */
@@ -154,14 +154,14 @@ struct join_buffer {
 	struct cached_text *statement; /* of the rows; valid only while there are some */
 };
 
-/* Published messages that wait for those of the next calls: see publications.c. */
+/* Published messages that wait for those of the next calls: see session/publications.c. */
 struct publications {
 	struct buf json; /* Has a comma and an array for each. */
 	size_t owner;    /* Holds the index of the last call that has added one, or SIZE_MAX. */
 	size_t owner_at; /* Says where those of that call begin. */
 };
 
-/* Holds the types that a statement had lately: see parameters.c. */
+/* Holds the types that a statement had lately: see session/parameters.c. */
 struct recent_types {
 	struct buf oids;
 	uint64_t until_ms, failures;
@@ -192,7 +192,7 @@ struct text_cache {
 	struct cached_text *last_statement; /* most handlers have only one */
 };
 
-/* Who has used the session: see session_switch.c. */
+/* Who has used the session: see session/session_switch.c. */
 struct session_use {
 	size_t last_user; /* index of the call that used it last; SIZE_MAX: none yet */
 	bool is_shared;   /* several messages have used it in this transaction */
@@ -213,7 +213,7 @@ struct queued_text {
 	const char *text;
 };
 
-/* The statements of this transaction: see statement_queue.c. */
+/* The statements of this transaction: see session/statement_queue.c. */
 struct statement_queue {
 	struct buf owners; /* size_t for each statement: index of its item; calls.n: the host */
 	size_t taken;      /* how many of them have their result */
@@ -224,7 +224,7 @@ struct statement_queue {
 	uint64_t join_failed_ms; /* joined_ms of the last transaction in which one has failed */
 };
 
-/* See constraints.c. */
+/* See session/constraints.c. */
 struct sharing {
 	/* What was learnt of the handler. */
 	bool interleaves;        /* handle_batch does not finish one message before the next */
@@ -238,7 +238,7 @@ struct sharing {
 	size_t used_below, checked_below; /* indexes of calls */
 };
 
-/* See time_use.c. */
+/* See batch/time_use.c. */
 struct time_use {
 	struct string_list declared, shapes, found;
 	size_t n_examined; /* Counts the shapes that the server has seen. */
@@ -259,7 +259,7 @@ struct plugin {
 	bool has_run;      /* in this transaction */
 	int32_t previous;  /* INBOXD_COMMITTED and following */
 
-	const char *why_not_joined; /* See together.c. */
+	const char *why_not_joined; /* See batch/together.c. */
 };
 
 /* Describes the attempt while handle runs with real commits; each text may be NULL. */
@@ -296,7 +296,7 @@ struct host {
 	struct statement_queue queue;
 	struct sharing sharing;
 	struct buf opening; /* See leftovers_note. */
-	struct buf counts;  /* of the transaction: see counters.c */
+	struct buf counts;  /* of the transaction: see api/counters.c */
 	struct { /* The last backtrace is kept, because the next one is often the same. */
 		struct stack *stack; /* owned */
 		struct buf text;
@@ -392,7 +392,7 @@ enum rc entry_fail_queued(struct host *h, struct err *err);
 enum rc entry_fail_call(struct inboxd_call *call, enum host_outcome outcome, const char *otherwise,
 	struct err *err);
 
-/* ---- api_*.c --------------------------------------------------------------------------------- */
+/* ---- api/ ------------------------------------------------------------------------------------ */
 
 /* The functions of struct inboxd_host: lend_NAME does what inboxd/handler.h says of NAME. */
 /* clang-format off */
@@ -457,14 +457,14 @@ bool conn_take_back(struct inboxd_call *call);
 /* Logs what the process has written, and attaches it to the message of the call. */
 void call_take_output(struct inboxd_call *call);
 
-/* ---- counters.c ------------------------------------------------------------------------------ */
+/* ---- api/counters.c -------------------------------------------------------------------------- */
 
 /* Adds an error and returns false if the handler's table of counters is wrong. */
 bool counters_check(struct host *h, struct buf *errors);
 void counters_announce(const struct host *h);
 void counters_end_transaction(struct host *h, bool is_committed);
 
-/* ---- join_buffer.c --------------------------------------------------------------------------- */
+/* ---- batch/join_buffer.c --------------------------------------------------------------------- */
 
 /* Empties the buffer and turns it off. */
 void join_buffer_reset(struct join_buffer *buffer);
@@ -481,7 +481,7 @@ bool join_buffer_has_all(const struct inboxd_call *call);
  * session; SIZE_MAX: none does. */
 void join_buffer_send(struct host *h, size_t next);
 
-/* ---- publications.c -------------------------------------------------------------------------- */
+/* ---- session/publications.c ------------------------------------------------------------------ */
 
 void publications_clear(struct publications *p);
 /* Keeps a message to publish.  False: its statement must be queued now. */
@@ -492,7 +492,7 @@ bool publications_add(struct inboxd_call *call, const char *exchange, const char
 void publications_send_others(struct host *h, size_t next);
 void publications_send_own(struct host *h, size_t next);
 
-/* ---- text_cache.c ---------------------------------------------------------------------------- */
+/* ---- api/text_cache.c ------------------------------------------------------------------------ */
 
 /* Each finds or adds a text.  The result is valid until the next call of the same function. */
 const struct cached_text *cache_source(struct text_cache *cache, const char *text);
@@ -501,7 +501,7 @@ struct cached_text *cache_statement(struct host *h, const char *sql);
 bool cache_is_full(const struct text_cache *cache);
 void cache_done(struct text_cache *cache);
 
-/* ---- parameters.c ---------------------------------------------------------------------------- */
+/* ---- session/parameters.c -------------------------------------------------------------------- */
 
 /* Fills `ret` with the parameters that do not depend on their types.  Returns what the handler is
  * told, and whether there are others. */
@@ -526,7 +526,7 @@ void parameters_doubt_types(struct host *h);
 /* Finds out what a type is.  That may take round trips. */
 int32_t parameters_find_type(struct inboxd_call *call, uint32_t oid, const struct db_type **ret);
 
-/* ---- session_switch.c ------------------------------------------------------------------------ */
+/* ---- session/session_switch.c ---------------------------------------------------------------- */
 
 /* Before each transaction's first entry. */
 void session_switch_begin(struct session_use *use);
@@ -546,7 +546,7 @@ void session_switch_add_cause(
 /* After the last entry of a transaction. */
 void session_switch_end(struct host *h);
 
-/* ---- statement_queue.c ----------------------------------------------------------------------- */
+/* ---- session/statement_queue.c --------------------------------------------------------------- */
 
 /* Forgets the last transaction.  What the caller has queued since then belongs to the host. */
 void queue_begin_transaction(struct host *h);
@@ -577,7 +577,7 @@ bool queue_suspects_join(const struct host *h);
 /* Calls the hook trace_result. */
 void queue_trace_result(struct host *h, const struct db_result *result, const struct err *err);
 
-/* ---- time_use.c ------------------------------------------------------------------------------ */
+/* ---- batch/time_use.c ------------------------------------------------------------------------ */
 
 /* Returns whether the running entry handles messages for which batches were asked. */
 bool time_use_matters(const struct host *h);
@@ -587,7 +587,7 @@ void time_use_note(struct host *h, const char *sql);
 void time_use_declare(struct host *h, const char *sql);
 void time_use_done(struct time_use *t);
 
-/* ---- constraints.c --------------------------------------------------------------------------- */
+/* ---- session/constraints.c ------------------------------------------------------------------- */
 
 /* Before each transaction's first entry. */
 void sharing_begin(struct host *h);
@@ -602,14 +602,14 @@ bool sharing_queue_check(struct host *h);
 /* Prevents batches for a while if chained deferred triggers have caused this error. */
 void sharing_note_error(struct sharing *s, const struct err *err);
 
-/* ---- leftovers.c ----------------------------------------------------------------------------- */
+/* ---- session/leftovers.c --------------------------------------------------------------------- */
 
 /* Keeps a statement of open with its n parameters, because they may name a setting. */
 void leftovers_note(struct host *h, const char *sql, size_t n, const struct db_value *values);
 /* After open: refuses the plugin if it has left state in the session. */
 enum rc leftovers_check(struct host *h, struct err *err) MUST_CHECK;
 
-/* ---- together.c ------------------------------------------------------------------------------ */
+/* ---- batch/together.c ------------------------------------------------------------------------ */
 
 /* After open: asks the server which of the handler's declared statements can be joined. */
 enum rc together_examine(struct host *h, struct err *err) MUST_CHECK;
@@ -618,7 +618,7 @@ bool together_is_one_call(const struct host *h);
 /* Returns whether the message that has just run is the last one of its transaction. */
 bool together_is_over(const struct host *h);
 
-/* ---- api_common.c ---------------------------------------------------------------------------- */
+/* ---- call.c ---------------------------------------------------------------------------------- */
 
 /* The beginning of a text, cleaned and valid as long as what is attached to a message. */
 const char *attached_copy(struct host *h, struct bytes text);

@@ -4,7 +4,7 @@
 
 #include "base/fd.h"
 #include "config/scalar.h"
-#include "host/statement.h"
+#include "host/session/statement.h"
 #include "worker/setup.h"
 #include "worker/state/session.h"
 

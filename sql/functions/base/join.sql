@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Functions: whether the plain INSERTs of several messages may be one statement.  src/host/join.c has the reasons.
+-- Functions: whether the plain INSERTs of several messages may be one statement.  src/host/batch/join.c has the reasons.
 
 -- A text that changes with the table's columns, constraints and indexes, and with the types of its columns that users have
 -- made (from OID 16384 on).  NULL: it is no ordinary table, or it has triggers, rules or row security.

@@ -9,7 +9,7 @@
 #include "config/yaml.h"
 #include "ctl/doctor/database.h"
 #include "ctl/doctor/queue.h"
-#include "host/loader.h"
+#include "host/load/loader.h"
 
 #include <errno.h>
 #include <fcntl.h>

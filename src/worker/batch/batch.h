@@ -4,7 +4,7 @@
 #ifndef INBOXD_WORKER_BATCH_H
 #define INBOXD_WORKER_BATCH_H
 
-#include "host/together.h"
+#include "host/batch/together.h"
 #include "worker/features/features.h"
 
 /* Remembers what the earlier tries of a batch have led to. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Decides how many messages share a transaction, and how many a worker takes at once, within the
- * rules of host/together.c. */
+ * rules of host/batch/together.c. */
 #include "worker/batch/batch.h"
 
 #include "base/catalog.h"

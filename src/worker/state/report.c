@@ -8,7 +8,7 @@
 #include "base/fd.h"
 #include "base/proc.h"
 #include "base/threads.h"
-#include "host/together.h"
+#include "host/batch/together.h"
 
 enum { MEMORY_EVERY_MS = 10 };
 

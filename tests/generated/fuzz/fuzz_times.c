@@ -3,7 +3,7 @@
  * no order of day and month, and a duration is written the same way a second time. */
 #include "fuzz.h"
 
-#include "host/times.h"
+#include "host/values/times.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

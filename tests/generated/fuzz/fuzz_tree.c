@@ -4,8 +4,8 @@
 #include "fuzz.h"
 
 #include "base/json.h"
-#include "host/column.h"
-#include "host/convert.h"
+#include "host/values/column.h"
+#include "host/values/convert.h"
 
 static struct bytes bytes_in(struct inboxd_value v)
 {

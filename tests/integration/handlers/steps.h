@@ -13,7 +13,7 @@
 #include "harness.h"
 #include "inbox_world.h"
 
-#include "host/together.h"
+#include "host/batch/together.h"
 
 enum { STEPS_MESSAGES = 3 };
 

@@ -10,7 +10,7 @@
 #include "stats/stats.h"
 #include "ipc/channel.h"
 #include "ipc/frames.h"
-#include "host/loader.h"
+#include "host/load/loader.h"
 #include "ipc/protocol.h"
 #include "message/props.h"
 #include "supervisor/roles.h"

@@ -4,7 +4,7 @@
 
 #include "runner.h"
 
-#include "host/loader.h"
+#include "host/load/loader.h"
 #include "ipc/span.h"
 #include "plugin/crash.h"
 #include "stats/activity.h"

@@ -8,7 +8,7 @@
  * itself, or what runs it. */
 #include "base/fd.h"
 #include "stats/stats.h"
-#include "host/loader.h"
+#include "host/load/loader.h"
 #include "ipc/channel.h"
 #include "ipc/control.h"
 #include "ipc/frames.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* Tests each rule by which values are written and columns are read.  `make check-plugins` compares
  * the results with a server's. */
-#include "host/convert.h"
+#include "host/values/convert.h"
 
 #include "base/fd.h"
-#include "host/column.h"
+#include "host/values/column.h"
 #include "unit.h"
 
 static const struct db_type text = {DB_FORM_TEXT}, boolean = {DB_FORM_BOOL};

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Tests which rows a joined INSERT takes.  tests/kernel/scripts/worker/joins.txt sends them. */
-#include "host/join.h"
+#include "host/batch/join.h"
 
 #include "base/fd.h"
 #include "unit.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include "host/loader.h"
+#include "host/load/loader.h"
 
 #include "base/fd.h"
-#include "host/object.h"
+#include "host/load/object.h"
 #include "unit.h"
 
 #include <elf.h>

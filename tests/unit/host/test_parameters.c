@@ -4,7 +4,7 @@
 #include "host/internal.h"
 
 #include "base/fd.h"
-#include "host/tree.h"
+#include "host/values/tree.h"
 #include "unit.h"
 
 enum { BYTEA = 17, INTEGER = 23, TEXT = 25 };

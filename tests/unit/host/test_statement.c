@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "host/statement.h"
+#include "host/session/statement.h"
 
 #include "unit.h"
 
@@ -190,10 +190,10 @@ START_TEST(a_savepoint_hides_an_older_one_of_its_name)
 }
 END_TEST
 
-UNIT_SUITE("host/statement", whatever_ends_or_begins_a_transaction_is_refused,
-	nothing_hides_a_verb, a_comment_hides_what_is_inside_it,
-	a_word_that_only_begins_like_a_verb_is_none, savepoints_are_the_handlers_own,
-	plain_statements_leave_nothing_behind, what_is_undone_between_any_two_messages_is_plain,
+UNIT_SUITE("host/statement", whatever_ends_or_begins_a_transaction_is_refused, nothing_hides_a_verb,
+	a_comment_hides_what_is_inside_it, a_word_that_only_begins_like_a_verb_is_none,
+	savepoints_are_the_handlers_own, plain_statements_leave_nothing_behind,
+	what_is_undone_between_any_two_messages_is_plain,
 	what_the_transaction_is_cannot_be_set_by_any_spelling, what_is_not_is_noticed,
 	copy_has_a_way_of_its_own, takes_the_names_of_savepoints_as_postgresql_does,
 	goes_back_to_own_savepoints_only, a_savepoint_hides_an_older_one_of_its_name)

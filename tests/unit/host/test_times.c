@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Tests each rule for times and durations.  tests/features/plugins/test_times.py compares the
  * stored values with what writers have meant. */
-#include "host/times.h"
+#include "host/values/times.h"
 
 #include "base/fd.h"
 #include "unit.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Tests when a series ends. */
-#include "host/together.h"
+#include "host/batch/together.h"
 
 #include "unit.h"
 

@@ -6,7 +6,7 @@
 #define INBOXD_HOST_COLUMN_H
 
 #include "db/types.h"
-#include "host/tree.h"
+#include "host/values/tree.h"
 
 /* Returns a node without a value, which column_fill can copy for each value of this type. */
 struct inboxd_tree column_blank(struct arena *memory, const struct db_type *type);

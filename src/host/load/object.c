@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Headers of ELF files, read as far as their sizes go. */
-#include "host/object.h"
+#include "host/load/object.h"
 
 #include <elf.h>
 #include <inttypes.h>

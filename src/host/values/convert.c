@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* Writes values: first as JSON, then as bodies and parameters, which fall back on JSON. */
-#include "host/convert.h"
+#include "host/values/convert.h"
 
 #include "base/decimal.h"
 #include "base/fd.h"
 #include "base/json.h"
 #include "base/utf8.h"
-#include "host/column.h"
-#include "host/times.h"
+#include "host/values/column.h"
+#include "host/values/times.h"
 
 #include <strings.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Reads the parts of a date, a time of day and a zone, and writes them in the form of ISO 8601. */
-#include "host/times.h"
+#include "host/values/times.h"
 
 #include "base/timestamp.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Has all rules on which messages run together: in one transaction, in one series, and in one
  * frame. Other files only choose how many do, within these rules. */
-#include "host/together.h"
+#include "host/batch/together.h"
 
 #include "base/clock.h"
 #include "config/scalar.h"

@@ -29,7 +29,7 @@
  *
  * Such rows are also the same in one transaction as in several, unless they use its time or id: in
  * a default that applies, in a constraint, or by a value such as 'now'. */
-#include "host/join.h"
+#include "host/batch/join.h"
 
 #include "base/clock.h"
 #include "base/fd.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* Finds, checks, copies and loads the shared object of a handler. */
-#include "host/loader.h"
+#include "host/load/loader.h"
 
 #include "base/fd.h"
 #include "base/log.h"
 #include "base/nearest.h"
 #include "config/route.h"
-#include "host/object.h"
+#include "host/load/object.h"
 #include "plugin/symbols.h"
 
 #include <dlfcn.h>

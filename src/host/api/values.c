@@ -5,7 +5,7 @@
 
 #include "base/fd.h"
 #include "base/json.h"
-#include "host/convert.h"
+#include "host/values/convert.h"
 
 /* ---- statements ------------------------------------------------------------------------------ */
 

@@ -5,7 +5,7 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/yaml.h"
-#include "host/column.h"
+#include "host/values/column.h"
 
 #include <inttypes.h>
 

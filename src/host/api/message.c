@@ -4,8 +4,8 @@
 
 #include "base/fd.h"
 #include "config/route.h"
-#include "host/column.h"
-#include "host/convert.h"
+#include "host/values/column.h"
+#include "host/values/convert.h"
 #include "message/draft.h"
 #include "message/resend.h"
 

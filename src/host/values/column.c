@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Parses the output of PostgreSQL's arrays and rows, and gives each value its kind. */
-#include "host/column.h"
+#include "host/values/column.h"
 
 #include "base/fd.h"
 

@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/sql.h"
-#include "host/together.h"
+#include "host/batch/together.h"
 
 #include <ctype.h>
 

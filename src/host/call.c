@@ -3,11 +3,18 @@
 #include "host/internal.h"
 
 #include "base/utf8.h"
-#include "host/convert.h"
+#include "host/values/convert.h"
 #include "plugin/crash.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+
+enum db_isolation host_isolation(const struct host *h)
+{
+	if (h->transactions.has_isolation)
+		return h->transactions.isolation;
+	return h->db != NULL ? db_default_isolation(h->db) : DB_READ_COMMITTED;
+}
 
 void host_note_failure(const struct host *h)
 {

@@ -31,13 +31,6 @@ struct db_limits host_limits(const struct host *h, uint32_t own_ms)
 		.broker = c->broker_name};
 }
 
-enum db_isolation host_isolation(const struct host *h)
-{
-	if (h->transactions.has_isolation)
-		return h->transactions.isolation;
-	return h->db != NULL ? db_default_isolation(h->db) : DB_READ_COMMITTED;
-}
-
 int32_t lend_isolation(struct inboxd_call *call)
 {
 	const struct host *h = call->host;

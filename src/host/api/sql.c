@@ -4,7 +4,7 @@
 
 #include "base/fd.h"
 #include "base/utf8.h"
-#include "host/tree.h"
+#include "host/values/tree.h"
 
 /* ---- statements ------------------------------------------------------------------------------ */
 

@@ -5,8 +5,8 @@
 #include "base/decimal.h"
 #include "base/fd.h"
 #include "base/utf8.h"
-#include "host/column.h"
-#include "host/convert.h"
+#include "host/values/column.h"
+#include "host/values/convert.h"
 
 #include <errno.h>
 #include <inttypes.h>

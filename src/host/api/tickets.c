@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Tracks calls in flight.  One timer has the deadline of the oldest running call.  A completed
  * call has no deadline, so a worker is not killed while it waits for its database. */
-#include "host/tickets.h"
+#include "host/api/tickets.h"
 
 #include "base/buf.h"
 #include "base/log.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "host/statement.h"
+#include "host/session/statement.h"
 
 #include <stdlib.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Writes a duration with a sign in front of each field, which every IntervalStyle reads alike. */
-#include "host/times.h"
+#include "host/values/times.h"
 
 #include "base/fd.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Allocates nodes, parses JSON into them, and finds members by name. */
-#include "host/tree.h"
+#include "host/values/tree.h"
 
 #include "base/fd.h"
 #include "base/json.h"

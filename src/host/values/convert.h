@@ -8,7 +8,7 @@
 
 #include "db/time_settings.h"
 #include "db/types.h"
-#include "host/tree.h"
+#include "host/values/tree.h"
 
 struct conversion {
 	struct arena *memory; /* It gets the results. */

@@ -14,8 +14,8 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
-#include "host/convert.h"
-#include "host/times.h"
+#include "host/values/convert.h"
+#include "host/values/times.h"
 
 enum { RECENT_MS = 1000 };
 
