@@ -251,6 +251,12 @@ release-record:
 	$(call prepare,check)
 	$(PYTHON_RUN) $(B) tests/released/add.py '$(COMMIT)'
 
+FILE ?=
+RECORDED = tests/released/recordings/$(COMMIT)/stored.tar.xz
+release-show:
+	@test -f '$(RECORDED)' || { echo "set COMMIT to one of:" $$(ls tests/released/recordings) >&2; exit 64; }
+	@$(if $(FILE),tar -xf '$(RECORDED)' --to-command='gzip -cdf' '$(FILE)',tar -tvf '$(RECORDED)')
+
 check-completion:
 	$(call prepare,completion,all)
 	$(Q)tests/packaging/completion/run.py $(B)
@@ -599,6 +605,7 @@ Further benchmarks
   bench-search        inboxctl find in a history of 10 000 000 messages; 6 GB of disk
 Tools
   release-record      builds the release COMMIT, and writes tests/released/recordings/COMMIT/ for check-released
+  release-show        lists the files in which the release COMMIT has stored its data, or prints FILE
   schema              renews sql/schema.sql after a change of a table
   screenshot          renews the manual's pictures of the web UI
   coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
@@ -639,7 +646,8 @@ with the variables
   HISTORIES_OPTIONS=  such as --keep-going; --help lists them, and explains the steps
   HISTORY=            a seed, or steps: check-histories runs only this history
   QUICK=              1: bench and bench-all measure only the main ratios
-  COMMIT=             the commit that release-record records
+  COMMIT=             the release of release-record and release-show
+  FILE=               the file that release-show prints, such as dump.sql
   FUZZ_SECONDS=60     for each target
   COVERAGE_OF=check-unit   targets that coverage runs
   RELEASES="bookworm trixie"   where check-deb runs
@@ -648,7 +656,8 @@ endef
 include tests/lint/lint.mk
 -include $(TEST_OBJECTS:.o=.d) $(FAULT_OBJECTS:.o=.d) $(TEST_HANDLERS:.so=.d)
 .PHONY: check check-all check-unit check-integration check-newest check-publishers check-drivers check-install
-.PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
+.PHONY: check-examples check-released release-record release-show check-completion check-systemd check-monitoring
+.PHONY: check-page
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
 .PHONY: check-database check-docs check-cluster check-applications check-contest check-slow check-histories check-suites
 .PHONY: check-frameworks check-features check-crashes check-generated check-clients check-manual check-packaging

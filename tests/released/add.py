@@ -15,7 +15,7 @@ import record
 import record_extremes
 import record_lineage
 import record_plugins
-from release import RECORDINGS, built, git
+from release import RECORDINGS, built, git, pack, unpacked
 
 
 def copy_handlers(source, out):
@@ -35,6 +35,7 @@ PARTS = {
     "plugins": record_plugins.record,
     "handlers": lambda build, out: copy_handlers(build.source, out),
 }
+STORED = "rows", "extremes", "lineage"  # These parts go into the archive.
 
 
 def main(name, *parts):
@@ -44,12 +45,19 @@ def main(name, *parts):
     if parts and not ({*parts} <= PARTS.keys() and (RECORDINGS / commit).is_dir()):
         sys.exit(f"only a recorded release has parts, and they are: {' '.join(PARTS)}")
     build, out = built(commit), Path(os.environ["INBOXD_TEST_DIR"], commit)
+    data = out.with_name("stored")
     out.mkdir()
+    data.mkdir()
     if "configs" in parts:
         shutil.copy(RECORDINGS / commit / "names.txt", out)
     (out / "position").write_text(git("rev-list", "--count", commit).stdout)
     for part in parts or PARTS:
-        PARTS[part](build, out)
+        PARTS[part](build, data if part in STORED else out)
+    whole = out.with_name("whole")
+    if parts:
+        shutil.copytree(unpacked(RECORDINGS / commit), whole, ignore=shutil.ignore_patterns(".whole"))
+    shutil.copytree(data, whole, dirs_exist_ok=True)
+    pack(whole, out)
     # A folder is a release, so it appears only when it is whole.
     shutil.copytree(out, RECORDINGS / commit, dirs_exist_ok=True)
     print(f"wrote tests/released/recordings/{commit}/; run make check-released, and commit the folder")

@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: MIT
 """Provides the recordings and the builds of the releases."""
+import hashlib
+import io
 import os
 import shutil
+import tarfile
 import unittest
 from pathlib import Path
 
@@ -9,6 +12,7 @@ from harness import ROOT, Build, made_once, run
 
 HERE = Path(__file__).resolve().parent
 RECORDINGS = ROOT / "tests/released/recordings"
+ARCHIVE = "stored.tar.xz"
 
 IS_QUICK = os.environ.get("INBOXD_TEST_QUICK") == "1"
 TURN = int(os.environ.get("INBOXD_TEST_TURN") or 0)
@@ -31,6 +35,22 @@ def position(folder):
 def last():
     """Returns the folder of the last release.  Only this one has programs, configurations and names."""
     return releases()[-1]
+
+
+def pack(directory, folder):
+    """Writes the files of a directory as the stored data of a release.  The same files give the same archive."""
+    with tarfile.open(folder / ARCHIVE, "w:xz", preset=9) as archive:
+        for file in sorted(filter(Path.is_file, directory.rglob("*"))):
+            entry = tarfile.TarInfo(str(file.relative_to(directory)))
+            entry.size = file.stat().st_size
+            archive.addfile(entry, io.BytesIO(file.read_bytes()))
+
+
+def unpacked(folder):
+    """Returns a directory with the stored data of a release.  It has the same name as the folder."""
+    digest = hashlib.sha256((folder / ARCHIVE).read_bytes()).hexdigest()[:8]
+    return made_once(ROOT / "build/released" / f"stored-{digest}" / folder.name,
+                     lambda directory: run(["tar", "-xmf", folder / ARCHIVE, "--no-same-owner", "-C", directory]))
 
 
 def has_turn(number):

@@ -42,7 +42,7 @@ def queues(messages):
 
 
 class Base:
-    """cases() gives this class the folder of a release."""
+    """cases() gives this class the directory with the stored data of a release."""
     folder = None
     maxDiff = 4000
 
@@ -92,13 +92,13 @@ def cases(*groups):
     A quick run has all tests of the last release, and the others in turn.
     """
     suite, numbers = unittest.TestSuite(), itertools.count()
-    for folder in release.releases():
+    for folder in map(release.unpacked, release.releases()):
         facts = {*stored.facts_of(folder), *(f"lineage/{state.name}" for state in folder.glob("lineage/*/"))}
         for group in groups:
             tests = {name: test for name, test in vars(group).items()
                      if name.startswith("test_") and getattr(test, "fact", "seen") in facts}
             chosen = [name for name, test in tests.items()
-                      if (not hasattr(test, "is_for_older_releases") if folder == release.last() else
+                      if (not hasattr(test, "is_for_older_releases") if folder.name == release.last().name else
                           hasattr(test, "is_in_each_turn") or release.has_turn(next(numbers)))]
             case = type(f"{group.__name__}_{folder.name}", (group, unittest.TestCase),
                         {"folder": folder, "__module__": group.__module__})

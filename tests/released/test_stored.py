@@ -31,6 +31,8 @@ NOT_RECORDED = """consumer.cluster consumer_entry.cluster outbox_lease.broker ou
     lineage.drop_after lineage.drop_asked_at gap.has_early_run replay.skipped replay.known_failures
     replay_count.duplicates daemon.is_synchronous daemon.former_seen_at daemon.asked_at lineage.awaited_since
     gap.is_presumed gap.corrected gap_key.failed_at gap.part_of consumer.expired_until""".split()
+# A redelivered message is now parked before its attempt, instead of being counted in `started`.
+NO_LONGER_STORED = {".: started"}
 
 # Each statement describes one kind of object in the schema @.
 TABLES = "FROM pg_class c WHERE c.relnamespace = '@'::regnamespace"
@@ -782,10 +784,20 @@ class Progress(Base):
 class Recording(unittest.TestCase):
     maxDiff = None
 
+    def test_the_last_release_is_recorded_whole(self):
+        """A test is left out for a recording that lacks its file or fact, so nothing else would notice."""
+        def contents(folder):
+            files = [file.relative_to(folder) for file in folder.rglob("*")]
+            return {*map(str, files), *(f"{file.parent}: {fact}" for file in files if file.name == "stored.json"
+                                        for fact in stored.facts_of(folder / file.parent))}
+        *older, last = (contents(release.unpacked(folder)) for folder in release.releases())
+        self.assertEqual(set().union(*older) - last, NO_LONGER_STORED)
+
     def test_the_last_release_has_stored_a_value_in_each_column(self):
         """If a column has no value, the modules record*.py lack a kind of row."""
         with_value = set()
-        for folder in release.last(), *release.last().glob("lineage/*/"):
+        last = release.unpacked(release.last())
+        for folder in last, *last.glob("lineage/*/"):
             with stored.Site(folder) as site:
                 site.restore(None)
                 columns = site.sql(f"SELECT relname, attname FROM (SELECT oid, relname {TABLES} AND relkind = 'r' AND "
