@@ -125,7 +125,7 @@ EXEC_SRC := $(call sources_in,handlers/exec relay) \
   $(addprefix src/base/,base64.c buf.c err.c fd.c json.c proc.c sql.c utf8.c)
 HTTP_SRC := $(sort $(wildcard src/handlers/http/*.c)) src/base/buf.c
 # inboxctl migrate creates the functions in this order.  sql/schema.sql is only for reading.
-SQL_FOLDERS := migrations migrate grants $(addprefix functions/,base parked lineage records scheduling commands old)
+SQL_FOLDERS := migrations migrate grants $(addprefix functions/,base parked lineage records scheduling commands)
 SQL := $(foreach folder,$(SQL_FOLDERS),$(sort $(wildcard sql/$(folder)/*.sql))) sql/views.sql sql/public.sql
 sql_file = SQL_FILE($(subst /,_,$(1)),"$(1:migrations/%=%)","sql/$(1).sql")
 

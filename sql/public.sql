@@ -26,22 +26,11 @@ COMMENT ON VIEW @schema@.search_view IS 'the names by which messages can be foun
 
 DO $$
 DECLARE
-  -- These are public only because --grant-client or --grant-read gives them, or a release before 0.3.0 had them.
+  -- These are public only because --grant-client or --grant-read gives them.
   c_kept CONSTANT name[] := '{
-    accept_consumer, accept_entry, accept_old_name, accept_routes, adopt_key, all_places, begin_forgetting, begin_job,
-    begin_stream, catalog_facts, caused_properties, choose_outbox, close_attempt, close_guard, complete_leases,
-    count_crash, count_lock, count_parked, end_attempt, end_lease, end_outbox, end_runs, entity_lease_key, extend_job,
-    fail_outbox, find_job, fingerprint_parts, fingerprints_differ, finish_job, finish_parked, forget_keys,
-    forget_messages, give_back, has_many_locks, has_old_key, identity_of, is_delayed_due, is_key_taken,
-    is_other_broker, is_outbox_due, join_footprint, joined_rows, key_in_form, key_lock, key_texts, labels_differ,
-    lease_entities, lock_attempt, lock_entities, lock_message, lock_order_key, make_due, mark_commit, mark_first_commit,
-    mark_unresolved, message_digest, message_forget, message_mark, newest_outbox, next_due, note_attempt,
-    offset_in_stream, outbox_lane, overtake_outbox, park, parked_absent, parked_body, parked_edit, plain_fingerprint,
-    postpone_outbox, read_outbox, read_properties, record_action, refuse_commit, refused_outbox, register,
-    register_entry, release_delayed, remove_consumer, rename_consumer, renamed_to, review_attempt, revise_lease,
-    revision_of, schema_serves, session_since, share_outbox, some_pages, stop_sessions, stored_fingerprint,
-    stream_position, table_if_unchanged, table_is_plain, table_version, take_back, take_due, take_lease, take_leases,
-    take_outbox, unserved_outbox, value_text, wake_next, why_running, will_be_woken, write_answer, write_dead_letter}';
+    begin_job, close_attempt, end_attempt, extend_job, find_job, fingerprint_parts, fingerprints_differ, finish_job,
+    identity_of, key_in_form, key_texts, labels_differ, lock_attempt, mark_commit, mark_first_commit, review_attempt,
+    schema_serves, session_since, stop_sessions, value_text}';
   f      record;
 BEGIN
   -- This transaction has just created or replaced all our functions.  Those of somebody else are left alone.

@@ -672,7 +672,7 @@ CREATE TABLE parked (
   stands_alone   boolean NOT NULL DEFAULT false,
   -- the end of the last delay that the handler has asked for
   asked_until    timestamptz,
-  -- see admission_of; NULL: the reason tells, because nothing has changed it yet
+  -- see admission_of; NULL: passed
   admission      text,
   -- its place by its arrival; NULL unless it has taken the place of an older row with its key
   own_place      bigint,

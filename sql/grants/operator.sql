@@ -17,11 +17,11 @@ GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;
 GRANT EXECUTE ON FUNCTION
   @schema@.schema_serves, @schema@.is_other_broker, @schema@.all_places,
   @schema@.fingerprints_differ, @schema@.fingerprint_parts, @schema@.key_lock, @schema@.key_text, @schema@.value_text,
-  @schema@.parked_body, @schema@.make_due, @schema@.accept_entry, @schema@.rename_consumer, @schema@.parked_absent,
+  @schema@.parked_body, @schema@.accept_entry, @schema@.rename_consumer, @schema@.parked_absent,
   @schema@.parked_retry, @schema@.parked_discard, @schema@.parked_restore, @schema@.pause_consumer,
   @schema@.resume_consumer, @schema@.keep_keys, @schema@.parked_resolve, @schema@.key_of, @schema@.key_from_text,
   @schema@.record_action, @schema@.parked_edit, @schema@.message_forget, @schema@.message_mark, @schema@.error_pattern,
-  @schema@.key_in_form, @schema@.key_texts, @schema@.identity_of, @schema@.is_key_taken,
+  @schema@.key_in_form, @schema@.key_texts, @schema@.identity_of,
   @schema@.why_running, @schema@.remove_consumer, @schema@.renamed_to, @schema@.accept_old_name,
   @schema@.holder_of_keys, @schema@.labels_differ,
   @schema@.accept_routes, @schema@.transitions, @schema@.phase_of, @schema@.lock_for, @schema@.begin_command,
@@ -35,7 +35,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.read_selection, @schema@.select_history, @schema@.select_parked, @schema@.has_value, @schema@.select_outbox,
   @schema@.follow_ups, @schema@.select_messages, @schema@.timeline, @schema@.escaped_pattern, @schema@.has_text,
   @schema@.hash_term, @schema@.outbox_rows, @schema@.same_content, @schema@.unsent_of, @schema@.select_unrelated,
-  @schema@.erase_unrelated, @schema@.erase, @schema@.erase_outbox, @schema@.erase_steps, @schema@.among,
+  @schema@.erase_unrelated, @schema@.erase, @schema@.erase_steps, @schema@.among,
   @schema@.erase_copied_results, @schema@.salt_term, @schema@.old_snapshot, @schema@.snapshot_holders,
   @schema@.plan_replay, @schema@.start_replay, @schema@.feed_replay, @schema@.stop_replay, @schema@.resume_replay,
   @schema@.select_matches, @schema@.unmatched_sources, @schema@.select_replayable,
@@ -48,6 +48,5 @@ GRANT EXECUTE ON FUNCTION
   @schema@.given_up_gaps, @schema@.is_originals_vhost,
   @schema@.admission_of, @schema@.damaged_copies, @schema@.is_unsearchable_with, @schema@.unsearchable_with,
   @schema@.read_properties, @schema@.parked_pass,
-  @schema@.retry_message, @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),
-  @schema@.accept_consumer(text, text, text, text, text, text)
+  @schema@.retry_message, @schema@.accept_consumer
   TO @role@;

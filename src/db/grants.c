@@ -33,7 +33,8 @@ const char *grants_rights(enum migrate_part part)
 
 /* Grants are not recorded, so this query infers them from the privileges of each role.  A role has
  * a part only if it directly holds the widest privileges of that part, so no role gains more than
- * it had.  The numbers are those of enum migrate_part.  `within` lists the enclosing parts.
+ * it had.  Internal functions do not count, because a release may drop them.
+ * The numbers are those of enum migrate_part.  `within` lists the enclosing parts.
  * MIGRATE_OTHER is for a role without a part, and for a daemon or an operator that was trimmed by
  * hand, which may still have the parts of a reader and a client. */
 static const char find_sql[] =
@@ -44,10 +45,9 @@ static const char find_sql[] =
 	"WHERE n.nspname = $1 AND a.grantee NOT IN (0, o.owner) GROUP BY 1), "
 	"parts (part, within, rights) AS (VALUES "
 	"(0, '{}'::integer[], '{INSERT inbox, DELETE inbox, SELECT parked, UPDATE parked, "
-	"INSERT consumer, EXECUTE register, EXECUTE park}'::text[]), "
+	"INSERT parked, DELETE parked, INSERT consumer}'::text[]), "
 	"(1, '{}', '{SELECT inbox, SELECT parked, SELECT parked_chunk, SELECT result, "
-	"UPDATE consumer, EXECUTE accept_consumer, EXECUTE parked_retry, EXECUTE "
-	"parked_discard}'), "
+	"UPDATE consumer, EXECUTE parked_retry, EXECUTE parked_discard}'), "
 	"(2, '{0,1}', '{SELECT migration, SELECT consumer_view, SELECT inbox_view, "
 	"SELECT parked_view, SELECT parked_group_view, EXECUTE schema_serves}'), "
 	"(3, '{0}', '{EXECUTE publish, EXECUTE claim, EXECUTE set_result, EXECUTE result}'), "

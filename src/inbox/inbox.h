@@ -238,11 +238,8 @@ enum rc inbox_park_end(struct inbox *x, struct err *err) MUST_CHECK;
 
 /* ---- retries --------------------------------------------------------------------------------- */
 
-/* Gives in SQL the admission of the parked row d: see the SQL function admission_of. */
-#define INBOX_ADMISSION_SQL(d)                                                      \
-	"@.admission_of(" d ".admission, " d ".reason, " d ".key IS NOT NULL OR " d \
-	".last_attempts IS NOT NULL)"
-#define INBOX_WAS_ACCEPTED_SQL(d) INBOX_ADMISSION_SQL(d) " = 'passed'"
+/* Gives in SQL whether the parked row d has passed the checks: see admission_of. */
+#define INBOX_WAS_ACCEPTED_SQL(d) "coalesce(" d ".admission, 'passed') = 'passed'"
 
 struct due {
 	int64_t parked, token, uid;
@@ -257,7 +254,7 @@ struct due {
 	enum lane lane;
 	bool is_key_current; /* it is known that the rule has not changed since it made the key */
 	bool was_unanswered; /* the other side was busy in its last attempt, or gave no answer */
-	bool was_accepted;   /* see INBOX_ADMISSION_SQL */
+	bool was_accepted;   /* see INBOX_WAS_ACCEPTED_SQL */
 	bool was_requested;  /* likewise */
 	bool is_unread;      /* an edited copy whose facts are not stored yet */
 	struct message message;

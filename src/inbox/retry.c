@@ -119,7 +119,7 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 	OF_REPLAY("NOT r.sends") ", " \
 	OF_REPLAY("pg_catalog.concat(E'\\n', pg_catalog.array_to_string(r.effects, E'\\n'), E'\\n')") ", " \
 	INBOX_WAS_ACCEPTED_SQL("d") ", d.uid, " OF_REPLAY("r.runs_stale") ", " \
-	INBOX_ADMISSION_SQL("d") " = 'requested', d.is_unread "
+	"(d.admission = 'requested') IS TRUE, d.is_unread "
 
 static const char take_due_sql[] =
 	"SELECT " DUE_COLUMNS("d.state = 'waiting'", "true")

@@ -16,13 +16,13 @@ from calls import Graph, circles, new_graph
 
 # From bottom to top.
 LAYERS = ["functions/base", "views.sql", "functions/parked", "functions/lineage", "functions/records",
-          "functions/scheduling", "functions/commands", "functions/old"]
+          "functions/scheduling", "functions/commands"]
 OWNERS = {"inbox": ("functions/base/keys.sql", "src/inbox/dedup.c"), "parked": ("functions/parked/owner.sql",),
           "history": ("functions/records/history.sql",)}
-# These two store a whole row of parked as their caller has composed it.  Only named transitions may call them, readmit,
-# which may change nearly any column, and the function for release 0.3.0.
+# These two store a whole row of parked as their caller has composed it.  Only named transitions may call them, and
+# readmit, which may change nearly any column.
 STORES_ROW = re.compile(r"@schema@\.(?:settle|amend)_parked\(")
-COMPOSERS = ("functions/parked/owner.sql", "functions/parked/transitions.sql", "readmit", "debounce")
+COMPOSERS = ("functions/parked/owner.sql", "functions/parked/transitions.sql", "readmit")
 FUNCTION = re.compile(r"(?s)CREATE OR REPLACE FUNCTION @schema@\.(\w+)(.*?)(?=\n(?:CREATE|REVOKE|GRANT) |\Z)")
 WRITE = r"\b(?:INSERT\s+INTO|UPDATE|DELETE\s+FROM|MERGE\s+INTO|TRUNCATE)\s+(?:ONLY\s+)?@(?:schema@)?\.%s\b"
 

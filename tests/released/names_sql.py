@@ -11,14 +11,13 @@
 A function has these lines for each number of arguments that it can be called with.  So arguments with a default,
 and columns of a result, may be added at the end.
 
-A function or view is public if a manual names it, if --grant-client or --grant-read gives it, or if the last release
-has recorded it as public.  The lines of any other begin with `internal`.  A release records only those internal ones
-that its programs call, because these must stay while it can run on the schema.
+A function or view is public if a manual names it, or if --grant-client or --grant-read gives it.  The lines of any
+other begin with `internal`.  A release records only those internal ones that its programs call, because these must
+stay while it can run on the schema.
 """
 import re
 
 from harness import Site
-from release import last
 
 PAGES_FOR_CONTRIBUTORS = {"internals.md", "kernel.md", "testing.md", "releases.md"}
 
@@ -40,10 +39,6 @@ def subject(line):
     """Returns the function or view that a line is about, or None."""
     found = re.match(r"(?:internal )?(?:function|column|position|grant \w+) (\w+)", line)
     return found and found[1]
-
-
-def recorded(folder):
-    return [line for line in (folder / "names.txt").read_text().splitlines() if subject(line)]
 
 
 def named_by_manuals(source):
@@ -69,8 +64,7 @@ def called_by_programs(source):
 def collect(build, commands):
     lines = list(describe(build, commands))
     public = {*named_by_manuals(build.source),
-              *(subject(line) for line in lines if line.startswith(("grant client ", "grant read "))),
-              *(subject(line) for line in recorded(last()) if not line.startswith("internal "))}
+              *(subject(line) for line in lines if line.startswith(("grant client ", "grant read ")))}
     return [line if subject(line) in public else f"internal {line}" for line in lines]
 
 

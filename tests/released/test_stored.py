@@ -87,6 +87,9 @@ class Migration(Base):
         # The due work of a release lacks what a replay has yet to park.
         statements = [statement.replace("due::text", "CASE WHEN consumer <> 'replayed' THEN due END")
                       for statement in statements]
+        # 0.2.0 did not notice that the time of a delayed message had come.
+        statements = [statement.replace(" detail::text", " replace(detail, 'time has not come', 'time has come')")
+                      for statement in statements]
         before = {statement: site.sql(statement) for statement in statements}
         site.migrate()
         self.assertEqual(site.schemas(), [site.schema])
@@ -104,7 +107,9 @@ class Migration(Base):
     @for_each_recording
     def test_no_table_is_rewritten_and_no_key_or_delayed_message_is_updated(self):
         site = self.restored()
-        delayed = "parked p WHERE reason = 'not_before' AND to_jsonb(p) ->> 'entity' IS NULL"
+        # Messages from before the column not_before get their time, so they are left out.
+        has_time = site.sql("SELECT FROM pg_attribute WHERE attrelid = '@.parked'::regclass AND attname = 'not_before'")
+        delayed = f"parked p WHERE reason = 'not_before' AND to_jsonb(p) ->> 'entity' IS NULL AND {bool(has_time)}"
         large = "inbox", "result", delayed, "parked_chunk"
         # Leases and marks exist only while work is under way or unresolved, so these tables are small.
         files = (f"SELECT oid, relfilenode {TABLES} AND relkind IN ('r', 'i') "
@@ -136,6 +141,44 @@ class Migration(Base):
                 self.assertEqual(needed - got, set())
                 # A role keeps what only its release has granted.
                 self.assertEqual({right[:2] for right in got - needed} - before, set())
+
+    @in_each_turn
+    @for_each_recording
+    def test_roles_get_their_rights_from_a_later_migration_whatever_internal_functions_it_finds(self):
+        site = self.migrated()
+        text = (harness.ROOT / "sql/functions/base/last_release.sql").read_text()
+        site.sql("DROP FUNCTION " + ", ".join(f"@.{name}" for name in re.findall(r"FUNCTION @schema@\.(\w+)", text)))
+        before = {kind: rights(site, kind) for kind in ("run", "operator")}
+        # This stands for a table that the later migration adds.
+        site.sql(f"REVOKE ALL ON @.entity FROM {site.role_of['run']}, {site.role_of['operator']}")
+        site.migrate()
+        for kind, expected in before.items():
+            self.assertEqual(expected - rights(site, kind), set(), kind)
+
+    @in_each_turn
+    @for_each_recording
+    def test_only_daemons_of_the_last_release_are_served_and_the_functions_of_others_are_gone(self):
+        site = self.restored()
+        version = site.value(f"SELECT max(version) FROM {site.schema}.migration")
+        site.migrate()
+        self.assertEqual(site.ask("run", "SELECT @.schema_serves(%s)", version),
+                         [(self.folder.name == release.last().name,)])
+        source = "".join(file.read_text() for file in harness.ROOT.glob("sql/functions/*/*.sql"))
+        self.assertCountEqual(
+            [name for name, in site.sql("SELECT proname FROM pg_proc WHERE pronamespace = '@'::regnamespace")],
+            re.findall(r"CREATE OR REPLACE FUNCTION @schema@\.(\w+)", source))
+
+    @for_each_recording
+    def test_parked_messages_get_the_facts_that_their_release_has_not_stored(self):
+        site = self.restored()
+        expected = site.sql("SELECT id, to_jsonb(p) ->> 'admission', reason, "
+                            "num_nonnulls(key, to_jsonb(p) ->> 'last_attempts') > 0 FROM @.parked p")
+        site.migrate()
+        self.assertEqual(dict(site.sql("SELECT id, coalesce(admission, 'passed') FROM @.parked")),
+                         {id: site.sql("SELECT @.admission_of(%s, %s, %s)", *facts)[0][0] for id, *facts in expected})
+        self.assertEqual(site.sql("SELECT id FROM @.parked WHERE place = 0 OR "
+                                  "reason = 'not_before' AND attempts = 0 AND next_at IS NOT NULL AND "
+                                  "not_before IS NULL"), [])
 
     def test_a_superuser_leaves_what_is_new_to_the_owner_of_the_tables(self):
         site = self.restored()
@@ -191,8 +234,10 @@ class Migration(Base):
                  "next_at IS NOT NULL")
         tokens = dict(site.sql("SELECT id, token FROM @.parked"))
         for consumer, in site.sql("SELECT id FROM @.consumer"):
-            while site.sql("SELECT FROM @.take_due(%s, 1000, 1000, 60000, 1 << 29, true)", consumer):
-                pass
+            for rules, in site.sql("SELECT DISTINCT rules FROM @.parked WHERE consumer = %s", consumer):
+                while site.sql("SELECT FROM @.take_messages(%s, 1000, 1000, 60000, 1 << 29, true, true, %s, "
+                               "'{urgent, retry, awaited, delayed}', 1, 0, NULL, NULL, NULL)", consumer, rules):
+                    pass
         # The delayed copy is left out, because it has the place of its original.
         copy = site.apart("delayed")[1].parked if "delayed" in site.facts else 0
         taken = [(consumer, place) for parked, consumer, token, place in site.sql(
@@ -235,10 +280,11 @@ class Migration(Base):
         views = [name for name, in site.sql("SELECT viewname FROM pg_views WHERE schemaname = '@'")]
         for view in views:
             site.sql(f"CREATE VIEW public.my_{view} AS SELECT * FROM @.{view}")
-        before = site.sql("SELECT * FROM my_parked_view")
+        parked = "SELECT replace(v::text, 'time has not come', 'time has come') FROM my_parked_view v"
+        before = site.sql(parked)
         counts = [site.value(f"SELECT count(*) FROM my_{view}") for view in views]
         site.migrate()
-        self.assertCountEqual(site.sql("SELECT * FROM my_parked_view"), before)
+        self.assertCountEqual(site.sql(parked), before)
         self.assertEqual([len(site.sql(f"SELECT * FROM my_{view}")) for view in views], counts)
 
     def test_a_failed_migration_leaves_everything_as_it_was(self):

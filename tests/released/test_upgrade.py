@@ -129,6 +129,11 @@ class UnderLoad(unittest.TestCase):
         self.assert_none_lost_or_doubled(new)
         self.assert_none_parked_by_the_upgrade()
 
+    def test_after_a_rollback_the_old_migrate_succeeds_with_its_grants(self):
+        self.begin()
+        self.site.ctl("migrate")
+        self.site.ctl("migrate", *self.site.grant_options(self.old), build=self.old)
+
     def test_a_migration_that_waits_says_so_and_lets_daemons_work(self):
         old = self.begin()
         site = self.site

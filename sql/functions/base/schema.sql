@@ -1,12 +1,10 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: whether programs fit this schema, who calls, and the guard of transactions.
 
--- Whether a daemon that knows schema version p_version may use this schema.  If that began as 0001_inboxd, the daemon
--- must know consumer.key_form.
+-- Whether a daemon that knows schema version p_version may use this schema.  Any other one pauses, and says which release it
+-- needs.  Raise the number when a migration drops what such daemons call.
 CREATE OR REPLACE FUNCTION @schema@.schema_serves(p_version integer) RETURNS boolean
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT p_version >= CASE WHEN EXISTS (SELECT FROM @schema@.migration m WHERE m.name = '0001_inboxd') THEN 2 ELSE 1 END
-$$;
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$ SELECT p_version >= 20 $$;
 
 -- Called by the guard of a transaction (SQL_GUARD) when anybody but the daemon commits it.
 CREATE OR REPLACE FUNCTION @schema@.refuse_commit() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

@@ -207,7 +207,7 @@ $$;
 --
 -- Behind a pooler a daemon has no session of its own, and users choose the names of sessions.  But a daemon asks for a
 -- summary within four seconds and after each long transaction, and shares a lock for that (src/inbox/inbox.c).  So this
--- holds that lock for a while, and looks whether somebody waits.  Daemons of 0.1.0 are known only by their sessions' names.
+-- holds that lock for a while, and looks whether somebody waits.  A session with the usual name ends the wait at once.
 CREATE OR REPLACE FUNCTION @schema@.why_running(p_consumer integer) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -264,8 +264,6 @@ BEGIN
     RETURN 'its time has not come';
   ELSIF v_first.state = 'waiting' AND v_first.lane = 'urgent' THEN -- Several passes would reverse their order.
     RETURN format('message %s was passed or retried, and runs next: try again afterwards', v_first.id);
-  ELSIF v_first.place = 0 THEN
-    RETURN format('message %s has no place in the order yet: retry that first', v_first.id);
   END IF;
   v_refused := @schema@.lock_for('discard', v_first.id);
   IF v_refused IS NOT NULL THEN

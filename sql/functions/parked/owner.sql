@@ -11,7 +11,7 @@
 -- pending    it was refused, was parked unread, or comes from a journal
 -- requested  the same, but an operator has retried or edited it
 --
--- Earlier releases have stored only the reason.  Their admission rejects without a key and without an attempt.
+-- Without p_stored, the reason for parking tells.  The admission rejects without a key and without an attempt.
 CREATE OR REPLACE FUNCTION @schema@.admission_of(p_stored text, p_reason text, p_has_key_or_attempt boolean) RETURNS text
 LANGUAGE sql IMMUTABLE RETURN coalesce(p_stored, CASE
   WHEN p_reason = 'edited' THEN 'requested'
@@ -33,7 +33,8 @@ BEGIN
     r.revision, r.original, r.is_unread IS TRUE, r.stands_alone IS TRUE, r.replay, r.replay_of, r.original_key,
     coalesce(r.state, 'waiting'), r.reason, coalesce(r.detail, ''), coalesce(r.sqlstate, ''), coalesce(r.attempts, 0),
     coalesce(r.crashes, 0), CASE WHEN coalesce(r.state, 'waiting') = 'waiting' THEN r.next_at END, r.lane,
-    coalesce(r.last_outcome, 'none'), coalesce(r.parked_at, clock_timestamp()), r.admission, r.own_place, r.labels
+    coalesce(r.last_outcome, 'none'), coalesce(r.parked_at, clock_timestamp()),
+    @schema@.admission_of(r.admission, r.reason, r.key IS NOT NULL OR r.attempts > 0), r.own_place, r.labels
   FROM unnest(p_rows) r RETURNING x.id, x.state;
 END $$;
 
@@ -50,9 +51,7 @@ BEGIN
       -- The value must depend on x, or the server computes one token for all rows.
       (token, run_token) = (SELECT t, t FROM (SELECT nextval('@schema@.parked_token') + 0 * x.id AS t @FENCE@) n),
       next_at = c_now + p_lease_ms * interval '1 ms', changed_at = c_now, entry = @schema@.own_entry(),
-      is_released = x.is_released OR (x.not_before > c_now) IS TRUE, -- Somebody has changed next_at.
-      -- Messages of the first schema have no place.  Theirs are before all others, in the order of their ids.
-      place = CASE x.place WHEN 0 THEN coalesce(x.original, x.id) - 9223372036854775807 ELSE x.place END
+      is_released = x.is_released OR (x.not_before > c_now) IS TRUE -- Somebody has changed next_at.
   WHERE x.ctid = ANY (p_rows) RETURNING x.*;
 END $$;
 
@@ -66,8 +65,7 @@ BEGIN
   UPDATE @schema@.parked x
   SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, attempts = r.attempts, crashes = r.crashes,
       losses = r.losses, lane = r.lane, last_outcome = r.last_outcome, runs_alone = r.runs_alone, is_released = r.is_released,
-      not_before = r.not_before, entry = r.entry,
-      admission = @schema@.admission_of(coalesce(r.admission, x.admission), x.reason, num_nonnulls(x.key, x.last_attempts) > 0),
+      not_before = r.not_before, entry = r.entry, admission = coalesce(r.admission, x.admission),
       next_at = CASE WHEN r.state = 'waiting' AND x.replaced_by IS NULL THEN r.next_at END,
       replaced_by = CASE WHEN r.state IN ('waiting', 'failed') THEN x.replaced_by END,
       token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
@@ -86,9 +84,6 @@ BEGIN
   SET state = p_state, reason = coalesce(p_reason, x.reason), detail = coalesce(p_detail, x.detail),
       sqlstate = CASE WHEN p_reason IS NULL THEN x.sqlstate ELSE '' END, was_unknown = x.was_unknown OR p_state = 'unresolved',
       is_released = x.is_released AND p_state <> 'discarded', replaced_by = CASE p_state WHEN 'failed' THEN x.replaced_by END,
-      admission = @schema@.admission_of(x.admission, x.reason, num_nonnulls(x.key, x.last_attempts) > 0),
-      -- The first releases have stored the publisher's time only as next_at.
-      not_before = coalesce(x.not_before, CASE WHEN x.rules = 0 AND x.lane IN ('delayed', 'awaited') THEN x.next_at END),
       next_at = NULL, token = nextval('@schema@.parked_token'), changed_at = c_now
   WHERE x.id = ANY (p_ids);
 END $$;

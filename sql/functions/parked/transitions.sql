@@ -178,7 +178,7 @@ BEGIN
     r.attempts := 0;
     r.crashes := 0;
   END IF;
-  IF p_is_urgent AND @schema@.admission_of(r.admission, r.reason, num_nonnulls(r.key, r.last_attempts) > 0) = 'pending' THEN
+  IF p_is_urgent AND r.admission = 'pending' THEN
     r.admission := 'requested';
   END IF;
   r.is_released := r.is_released OR p_is_released;

@@ -26,7 +26,7 @@ BEGIN
         -- take_row fails it.
         p.attempts >= p_attempts_max OR p.body_size > p_body_max OR
         -- take_parked must change its row.
-        p.place = 0 OR p.not_before > clock_timestamp() AND NOT p.is_released OR
+        p.not_before > clock_timestamp() AND NOT p.is_released OR
         -- It replaces other messages, or a later one of its entity does.
         p.replaces > 0 OR p.entity IS NOT NULL AND (
           @LOOKUP@ FROM @schema@.parked w

@@ -56,7 +56,6 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ON
 DECLARE
   r           @schema@.parked;
   v_newer     bigint; -- This row runs in place of r.  A plain message has none, and passes the loop once.
-  v_has_key   boolean;
   v_committed bytea;  -- The inbox has this fingerprint for the key.
 BEGIN
   SELECT * INTO STRICT r FROM @schema@.parked x WHERE x.ctid = p_row;
@@ -73,9 +72,8 @@ BEGIN
       PERFORM @schema@.postpone_parked(ARRAY[r.id], clock_timestamp() + interval '500 ms');
       RETURN;
     END IF;
-    v_has_key := NOT r.is_unread AND (p_rules IS NOT NULL OR NOT @schema@.has_old_key(r.consumer, r.key, r.parked_at));
     SELECT x.fingerprint INTO v_committed FROM @schema@.inbox x
-    WHERE p_by_inbox AND v_has_key AND x.consumer = r.consumer AND x.key = r.key AND
+    WHERE p_by_inbox AND NOT r.is_unread AND x.consumer = r.consumer AND x.key = r.key AND
       @schema@.are_comparable(x.fingerprint, r.fingerprint) AND -- Otherwise park_row decides after the claim.
       (coalesce(x.labels, '') IN ('', r.labels) OR @schema@.fingerprints_differ(x.fingerprint, r.fingerprint));
     v_newer := CASE WHEN v_committed IS NULL AND NOT r.is_unread THEN @schema@.newer_content(r.id) END;
@@ -108,7 +106,7 @@ BEGIN
     RETURN;
   ELSE
     SELECT * INTO r FROM @schema@.take_parked(ARRAY[p_row], p_lease_ms);
-    r.key := CASE WHEN v_has_key THEN r.key END; -- Without a key, the daemon reads the message, and calls readmit.
+    r.key := CASE WHEN NOT r.is_unread THEN r.key END; -- Without a key, the daemon reads the message, and calls readmit.
     r.fingerprint := @schema@.plain_fingerprint(r.fingerprint);
     RETURN NEXT r;
     RETURN;
@@ -120,7 +118,6 @@ END $$;
 
 -- Locks and returns up to p_most due rows of the rules p_rules, in the order in which they came due.  They are of one of
 -- p_lanes: the urgent one, or else the lane whose first message is due longest.  A replay goes first every other time.
--- p_rules NULL is for take_due, and stands for all messages but those of other entries.
 CREATE OR REPLACE FUNCTION @schema@.lock_due(p_consumer integer, p_rules integer, p_lanes text[], p_most integer)
 RETURNS tid[] LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
 DECLARE
@@ -133,7 +130,7 @@ DECLARE
 BEGIN
   FOR l IN
     SELECT * FROM @schema@.due_lanes(p_consumer, p_rules) x
-    WHERE x.rules <> p_rules OR x.next_at <= c_now AND (p_rules IS NULL OR x.lane = ANY (p_lanes))
+    WHERE x.rules <> p_rules OR x.next_at <= c_now AND x.lane = ANY (p_lanes)
     ORDER BY x.rules = p_rules, x.lane <> 'urgent', (x.lane = 'replay') = c_coin, x.next_at
   LOOP
     IF l.rules <> p_rules THEN -- Another daemon may just have moved some messages of an entity to rules with another order.
@@ -143,9 +140,7 @@ BEGIN
     v_rows := ARRAY(
       SELECT x.ctid FROM @schema@.parked x
       WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = l.rules AND x.lane = l.lane AND
-        x.next_at BETWEEN l.next_at AND c_now AND x.token NOT IN (SELECT unnest(c_taken)) AND (p_rules > 0 OR
-          coalesce(x.entry, (SELECT c.name FROM @schema@.consumer c WHERE c.id = p_consumer))
-            <> ALL (@schema@.other_entries())) AND
+        x.next_at BETWEEN l.next_at AND c_now AND x.token NOT IN (SELECT unnest(c_taken)) AND
         ((x.replay = c_limit.replay AND x.last_outcome = 'none') IS NOT TRUE OR x.replay_of <= c_limit.last)
       ORDER BY x.next_at LIMIT p_most FOR UPDATE SKIP LOCKED);
     EXIT WHEN v_rows <> '{}';

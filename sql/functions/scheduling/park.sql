@@ -255,7 +255,8 @@ END $$;
 -- park_row.  It leaves to that function each message whose key is locked or known, and with p_in_order all that follow
 -- such a message.  An empty value stands for NULL, and times are in ms.  p_max_waits is 0 unless a message is debounced.
 --
--- Returns the position of each parked message.  Daemons of 0.3.0 expect the second column.
+-- Returns the position of each parked message.  The second column is NULL.  Daemons of the last release have prepared a
+-- statement that returns it.
 CREATE OR REPLACE FUNCTION @schema@.park_untried(
   p_consumer integer, p_rules integer, p_queue text, p_has_groups boolean, p_in_order boolean,
   p_keys bytea[], p_preliminaries bytea[], p_fingerprints bytea[], p_reasons bytea[], p_details bytea[], p_exchanges bytea[],

@@ -22,7 +22,9 @@ static int64_t own_locks(void)
 
 static void register_main(void)
 {
-	sql(&w, "SELECT register('main', NULL, NULL, '/', 'q', 'id', 'body', 0)");
+	sql(&w,
+		"SELECT register_entry('main', 'main', NULL, NULL, '/', 'q', 'id', 'body', 0, "
+		"NULL, NULL, NULL)");
 }
 
 START_TEST(the_number_of_keys_in_a_transaction_is_not_limited_by_locks)
@@ -179,7 +181,10 @@ START_TEST(a_large_load_does_not_take_a_key_whose_call_began_while_it_ran)
 	register_main();
 	PGconn *load = connect_other(), *worker = connect_other();
 	run(load, "BEGIN; SELECT claim('main', i::text) FROM generate_series(1, 600) i");
-	run(worker, "SELECT take_lease(id, key_of('k'), '', false, 1, 60000) FROM consumer");
+	run(worker,
+		"SELECT open_leases(id, ARRAY[key_of('k')], ARRAY[''::bytea], "
+		"ARRAY[key_lock(id, key_of('k'))], '{}', 1, 60000, NULL, NULL, true, NULL) FROM "
+		"consumer");
 	run(worker, "BEGIN; INSERT INTO inbox SELECT now(), id, key_of('k'), '' FROM consumer");
 	ck_assert_int_eq(PQsendQuery(load, "SELECT claim('main', 'k')"), 1);
 	WAIT_FOR(waits(load), 30);

@@ -825,8 +825,12 @@ START_TEST(the_body_of_a_row_younger_than_the_statement_is_found)
 	inbox_world_begin("");
 	ck_assert_str_eq(
 		admin("SELECT p.outcome || ' ' || encode(parked_body(p.id), 'escape') FROM "
-		      "park(%d, '\\x016b', '', 'waiting', 'retry', '', '', 1, 0, 0, NULL, NULL, "
-		      "'q', '', '', false, '\\x0000', 'the body', 8) p",
+		      "park_row(jsonb_populate_record(NULL::parked, jsonb_build_object("
+		      "'consumer', %d, 'key', 'k', 'fingerprint', '', 'state', 'waiting', "
+		      "'reason', 'retry', 'detail', '', 'sqlstate', '', 'attempts', 1, "
+		      "'crashes', 0, 'rules', 0, 'queue', 'q', 'exchange', '', 'routing_key', '', "
+		      "'redelivered', false, 'properties', '', 'body_size', 8)), "
+		      "'the body', 0, 0, true, NULL, '{}') p",
 			(int)world.a.x.id),
 		"parked the body");
 	inbox_world_end();

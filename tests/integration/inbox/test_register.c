@@ -118,7 +118,7 @@ START_TEST(the_same_names_at_another_broker_are_refused_and_both_are_named)
 	says("inboxctl consumers accept main");
 	ck_assert_int_eq(register_at("", ""), id); /* not reached yet */
 	ck_assert_int_eq(register_at("one", "b:5672"), id);
-	(void)admin("SELECT accept_consumer('main', 'two', '{a:5672}', '/', 'q', "
+	(void)admin("SELECT accept_entry('main', 'main', 'two', '{a:5672}', '/', 'q', "
 		    "'message_id', 'body', 3600)");
 	ck_assert_int_eq(register_at("two", "a:5672"), id);
 	ck_assert_int_eq(register_at("one", "a:5672"), 0);
@@ -148,7 +148,7 @@ START_TEST(a_broker_that_was_not_reached_at_first_is_not_another_one)
 {
 	inbox_world_begin("");
 	int id = register_as("  late: {queue: q, handler: sql, dead_letter: {exchange: x}}\n", "/");
-	(void)admin("SELECT accept_consumer('late', NULL, NULL, '/', 'q', 'message_id', "
+	(void)admin("SELECT accept_entry('late', 'late', NULL, NULL, '/', 'q', 'message_id', "
 		    "'body', 3600)");
 	ck_assert_int_eq(register_from(&(struct inbox_origin){"", "a:5672", "/"},
 				 "  late: {queue: q, handler: sql}\n"),
@@ -166,7 +166,7 @@ START_TEST(what_an_operator_accepts_is_the_same_consumer_from_then_on)
 	inbox_world_begin("");
 	(void)run_one(&world.a, "\001k", 'x');
 	ck_assert_int_eq(register_as(edited, "/v"), 0);
-	(void)admin("SELECT accept_consumer('main', NULL, NULL, '/v', 'q2', 'header:a', "
+	(void)admin("SELECT accept_entry('main', 'main', NULL, NULL, '/v', 'q2', 'header:a', "
 		    "'body', 3600)");
 	ck_assert_int_eq(register_as(edited, "/v"), world.a.x.id);
 	ck_assert_str_eq(admin("SELECT (accepted_at IS NOT NULL)::text FROM consumer"), "true");
@@ -210,8 +210,9 @@ START_TEST(the_longest_time_that_keys_are_to_be_known_holds_until_an_operator_sh
 	says("its keys were known for 2 days and would now be known for 1 day");
 	says("inboxctl consumers accept main");
 	ck_assert_int_eq(forgotten(), 0);
-	(void)admin("SELECT accept_consumer('main', NULL, NULL, '/', 'q', 'message_id', 'body', "
-		    "86400)");
+	(void)admin(
+		"SELECT accept_entry('main', 'main', NULL, NULL, '/', 'q', 'message_id', 'body', "
+		"86400)");
 	ck_assert_int_eq(register_as(day, "/"), world.a.x.id);
 	ck_assert_int_eq(forgotten(), 1);
 	ck_assert_int_eq(register_as(forever, "/"), world.a.x.id);
@@ -265,8 +266,9 @@ START_TEST(of_two_brokers_that_come_at_once_one_is_refused)
 {
 	inbox_world_begin("");
 	(void)admin("BEGIN");
-	(void)admin("SELECT register('main', NULL, '{a:5672}', '/', 'q', 'message_id', "
-		    "'body', 604800)");
+	(void)admin(
+		"SELECT register_entry('main', 'main', NULL, '{a:5672}', '/', 'q', 'message_id', "
+		"'body', 604800, NULL, NULL, NULL)");
 	commit_once_awaited();
 	ck_assert_int_eq(register_at("", "b:5672"), 0);
 	await_commit();
@@ -284,8 +286,9 @@ START_TEST(two_that_come_at_once_become_one)
 		s.consumer->database, "test", (struct db_limits){0}, &s.db, &world.err));
 	inbox_init(&s.x, s.db, s.consumer);
 	(void)admin("BEGIN");
-	int theirs = admin_int("SELECT consumer FROM register('fresh', NULL, NULL, '/', 'q', "
-			       "'message_id', 'body', 3600)");
+	int theirs = admin_int(
+		"SELECT consumer FROM register_entry('fresh', 'fresh', NULL, NULL, '/', 'q', "
+		"'message_id', 'body', 3600, NULL, NULL, NULL)");
 	commit_once_awaited();
 	MUST_OK(inbox_register(&s.x, &(struct inbox_origin){"", "", "/"}, &world.err));
 	await_commit();

@@ -48,7 +48,7 @@ START_TEST(every_function_of_the_schema_has_a_search_path_of_its_own)
 		      "pronamespace = '%s'::regnamespace AND prosqlbody IS NULL AND NOT coalesce("
 		      "'search_path=pg_catalog, pg_temp' = ANY (proconfig), false)",
 			world.schema),
-		"clean_session, note_session, reset_session, restore_session");
+		"clean_session, note_session, restore_session");
 	inbox_world_end();
 }
 END_TEST
@@ -120,8 +120,9 @@ START_TEST(neither_the_daemon_nor_inboxctl_nor_a_reader_of_the_views_steps_into_
 	sql(&w,
 		"INSERT INTO inbox (at, consumer, key, fingerprint) SELECT now() - interval '2 "
 		"hours', "
-		"consumer, 'old', '' FROM register('main', NULL, NULL, '/', '%s', 'message_id', "
-		"'body', 3600)",
+		"consumer, 'old', '' FROM register_entry('main', 'main', NULL, NULL, '/', '%s', "
+		"'message_id', "
+		"'body', 3600, NULL, NULL, NULL)",
 		w.queue);
 	daemon_start_main(&w, &d);
 	publish_many(&w, w.queue, "k", 5);

@@ -273,7 +273,8 @@ START_TEST(the_newest_rules_that_are_in_use_take_over_the_messages_of_others)
 {
 	world_begin(&w, "rollouts");
 	sql(&w,
-		"SELECT register('c', NULL, NULL, '/', 'q', 'id', 'body', 60); "
+		"SELECT register_entry('c', 'c', NULL, NULL, '/', 'q', 'id', 'body', 60, NULL, "
+		"NULL, NULL); "
 		"CREATE FUNCTION named(text) RETURNS jsonb RETURN '{\"a\": {\"routes\": {\"x\": "
 		"1}}, "
 		"\"b\": {\"routes\": {\"x\": 1, \"y\": 1}}, "

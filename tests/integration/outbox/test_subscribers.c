@@ -58,13 +58,14 @@ START_TEST(a_message_that_needs_no_subscriber_leaves_and_the_next_one_follows)
 }
 END_TEST
 
-START_TEST(the_mark_is_a_boolean_that_older_daemons_do_not_see)
+START_TEST(the_mark_is_a_boolean_that_is_not_among_the_properties)
 {
 	begin();
 	put("", "nobody", "{\"mandatory\": false, \"message_id\": \"a\"}");
-	ck_assert_str_eq(sql_text(&w,
-				 "SELECT properties FROM read_outbox(ARRAY(SELECT id FROM outbox), "
-				 "1, 'on')"),
+	ck_assert_str_eq(
+		sql_text(&w,
+			"SELECT properties FROM read_outbox_messages(ARRAY(SELECT id FROM outbox), "
+			"1, 'on')"),
 		"{\"message_id\": \"a\", \"delivery_mode\": 2}");
 	PGresult *res = PQexec(w.db, "SELECT publish('', 'q', 'x', '{\"mandatory\": \"false\"}')");
 	ck_assert_ptr_nonnull(strstr(PQresultErrorMessage(res), "mandatory is true or false"));
@@ -89,4 +90,4 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(60, "integration/subscribers",
 	a_message_that_needs_no_subscriber_leaves_and_the_next_one_follows,
-	the_mark_is_a_boolean_that_older_daemons_do_not_see, inboxctl_follows_the_same_rules)
+	the_mark_is_a_boolean_that_is_not_among_the_properties, inboxctl_follows_the_same_rules)

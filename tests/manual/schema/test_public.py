@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The reference page, the comments in the catalog and the folder old/ agree on who may call a function."""
+"""The reference page, the comments in the catalog and last_release.sql agree on who may call a function."""
 import collections
 import re
 import sys
@@ -59,7 +59,7 @@ class Public(unittest.TestCase):
                 shown = parameters[:n_required] + [f"[{name}]" for name in parameters[n_required:]]
                 self.assertTrue(f"| `{each.name}({', '.join(shown)})` |" in PAGE, (each.name, shown))
 
-    def test_public_is_what_a_manual_names_or_a_grant_gives_or_a_release_has_recorded(self):
+    def test_public_is_what_a_manual_names_or_a_grant_gives(self):
         options = [f"flag inboxctl migrate --grant-{part} ARGUMENT" for part in ("read", "operator", "client")]
         lines = names_sql.collect(present(), options)
         self.assertEqual({names_sql.subject(line) for line in lines if not line.startswith("internal ")}, self.public)
@@ -68,9 +68,9 @@ class Public(unittest.TestCase):
             granted = {names_sql.subject(line) for line in lines if line.startswith(f"grant {part} ")}
             self.assertEqual(set(listed) - granted, set(), heading)
 
-    def test_the_folder_old_has_exactly_what_nothing_of_today_calls(self):
-        old = {name for file in ROOT.glob("sql/functions/old/*.sql")
-               for name in re.findall(r"CREATE OR REPLACE FUNCTION @schema@\.(\w+)", file.read_text())}
+    def test_only_the_functions_for_the_last_release_are_unused(self):
+        text = (ROOT / "sql/functions/base/last_release.sql").read_text()
+        old = set(re.findall(r"CREATE OR REPLACE FUNCTION @schema@\.(\w+)", text))
         self.assertEqual(self.unused_besides(self.in_tables), old)
 
     def test_a_function_of_a_user_gets_no_comment(self):
