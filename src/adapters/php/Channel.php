@@ -40,6 +40,10 @@ final class Channel
                 . ' with handler: exec and options.long_running: true');
         }
         self::write(Json::encode(['inboxd' => 'hello', 'protocol' => self::PROTOCOL]));
+        $consumer = Json::decode((string) getenv('INBOXD_CONSUMER'));
+        if (!isset($consumer['repeatable'])) {
+            self::refuse('this library is newer than the inboxd that has started it: upgrade the daemon first');
+        }
         // All that PHP prints, also its warnings, is redirected to standard error.
         ob_start(static function (string $text): string {
             fwrite(STDERR, $text);
@@ -49,7 +53,7 @@ final class Channel
         if (($url = getenv('DATABASE_URL')) !== false) {
             $_ENV['DATABASE_URL'] = $_SERVER['DATABASE_URL'] = $url;
         }
-        return self::$open = new self(Json::decode((string) getenv('INBOXD_CONSUMER')));
+        return self::$open = new self($consumer);
     }
 
     public static function isOpen(): bool
@@ -97,12 +101,6 @@ final class Channel
         self::write(Json::encode(array_filter($line)));
     }
 
-    /** inboxd 0.2.0 knows neither resends, nor the answer busy, nor the property mandatory. */
-    public function hasOldDaemon(): bool
-    {
-        return !isset($this->consumer['resend']);
-    }
-
     /** Returns whether the program runs in a check or under `inboxctl try`, where it must change nothing. */
     public function isDryRun(): bool
     {
@@ -132,7 +130,7 @@ final class Channel
     /** Returns whether the current message runs under `commit: real`. Between messages, all routes must do so. */
     public function hasRealCommits(): bool
     {
-        return $this->message?->hasRealCommits ?? ($this->consumer['commit'] ?? null) === 'real';
+        return $this->message?->hasRealCommits ?? $this->consumer['commit'] === 'real';
     }
 
     /** @param array<string, mixed> $outgoing */

@@ -91,7 +91,6 @@ function redirectClients({ prototype }, isDryRun) {
   };
 
   prototype.dispatchEvent = async function (/** @type {{pattern: unknown}} */ packet) {
-    if (shared.nest) return dispatchEvent.call(this, packet); // The reason is explained in nest.js.
     const message = currentMessage();
     if (!message) {
       if (context.getStore() || shared.isHandling) {

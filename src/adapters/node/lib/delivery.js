@@ -53,8 +53,8 @@ class Delivery {
     message.delivery = this;
     // inboxd recognises one direct resend.  A second one, or a message that returns to an earlier consumer, would be
     // dropped as a duplicate if it kept the incoming id.
-    const { name, resend } = service.consumer;
-    this.#mayKeepId = resend && message.hasRealCommits && (message.headers['inboxd-consumer'] ?? name) === name;
+    const { name } = service.consumer;
+    this.#mayKeepId = message.hasRealCommits && (message.headers['inboxd-consumer'] ?? name) === name;
   }
 
   get #hasFailed() {
@@ -134,7 +134,7 @@ class Delivery {
       ...options,
       exchange,
       messageId,
-      mandatory: this.service.consumer.resend && Boolean(mandatory), // inboxd 0.2.0 knows neither of the two.
+      mandatory: Boolean(mandatory),
       deliveryMode: undefined, // The message is always persistent.
       headers: CC || BCC ? { ...headers, CC: CC && [CC].flat(), BCC: BCC && [BCC].flat() } : headers,
       answer: exchange === '' && routingKey === message.properties.replyTo,

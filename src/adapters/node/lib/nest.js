@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Loads the application's copy of Nest, and wraps its methods.
 'use strict';
-const { findPackage, shared } = require('./process.js');
+const { findPackage } = require('./process.js');
 
 /** Has the oldest and the newest tested release of @nestjs/microservices in each line. */
 const TESTED = [['10.0.0', '10.4.22'], ['11.0.0', '11.2.16'], ['12.0.1', '12.8.0']];
@@ -25,9 +25,7 @@ function load(name) {
 function around(object, name, replacement) {
   const original = object[name];
   object[name] = function (/** @type {unknown[]} */ ...args) {
-    const proceed = () => original.apply(this, args);
-    // An InboxdServer from the application's own copy of release 0.2.0 sets shared.nest, and works alone.
-    return shared.nest ? proceed() : replacement(proceed, this, args);
+    return replacement(() => original.apply(this, args), this, args);
   };
 }
 

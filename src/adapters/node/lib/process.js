@@ -14,7 +14,7 @@ const EX_CONFIG = 78;
  * The launcher and the application may have a copy of this package each, so all state is kept in one global place.
  * @type {{
  *   answers?: number, serves?: boolean, isHandling?: boolean, lastWords?: string, warning?: string,
- *   nest?: any, runsNest?: boolean, lines?: AsyncGenerator<any>,
+ *   runsNest?: boolean, lines?: AsyncGenerator<any>,
  *   context?: import('node:async_hooks').AsyncLocalStorage<import('./message.js').Message | undefined>,
  * }}
  */
@@ -101,7 +101,7 @@ function greet() {
 
 /**
  * @typedef {{
- *   name: string, queue: string, outbox: boolean, reply: boolean, result: boolean, commit?: string, resend?: boolean,
+ *   name: string, queue: string, outbox: boolean, reply: boolean, result: boolean, commit: string, repeatable: true,
  *   checking?: boolean, trial?: boolean, describe?: boolean,
  * }} Consumer
  */
@@ -113,7 +113,11 @@ function requireInboxd() {
     refuseToStart('this program runs under inboxd only, as the command of a consumer with "handler: exec" and ' +
       '"long_running: true"');
   }
-  return JSON.parse(process.env.INBOXD_CONSUMER ?? '{}');
+  const consumer = JSON.parse(process.env.INBOXD_CONSUMER ?? '{}');
+  if (!consumer.repeatable) {
+    refuseToStart('this library is newer than the inboxd that has started it: upgrade the daemon first');
+  }
+  return consumer;
 }
 
 /** @returns {AsyncGenerator<any>} the lines of standard input.  A line without its end is left out. */

@@ -14,7 +14,7 @@ use Symfony\Component\Messenger\Envelope;
  * Makes message ids. A received message that is sent again gets a suffix, which the application does not see.
  *
  * inboxd recognizes a resend only at the consumer that sent it. The suffix also covers a failure transport that
- * several subscribers share, and a daemon of 0.2.0 on the same queue.
+ * several subscribers share.
  *
  * @internal
  */

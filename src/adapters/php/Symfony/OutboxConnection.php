@@ -67,7 +67,7 @@ final class OutboxConnection extends Connection
         }
         // After a failed auto_setup a binding may be missing, so the outbox must keep what no queue takes.
         $isMandatory = !$this->address->setUp() || (($amqpStamp?->getFlags() ?? 0) & AMQP_MANDATORY) !== 0;
-        if (!$isMandatory && !Channel::open()->hasOldDaemon()) {
+        if (!$isMandatory) {
             $properties['mandatory'] = false;
         }
         $headers += $attributes['headers'] ?? [];

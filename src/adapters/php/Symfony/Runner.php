@@ -52,10 +52,6 @@ final class Runner
         if (!$channel->consumer['outbox']) {
             Channel::refuse('set outbox: true for the consumer: retries and dispatched messages go through the outbox');
         }
-        [$key, $hasId] = [$channel->consumer['key'], '/(^|[\s,[])(required:|first:)?message_id($|[\s,|\]])/'];
-        if ($channel->hasOldDaemon() && $key !== null && preg_match($hasId, $key) !== 1) {
-            Channel::refuse("set key: message_id for the consumer: with $key a retry is dropped as a duplicate");
-        }
     }
 
     private function start(WorkerStartedEvent $event): void

@@ -28,7 +28,7 @@ final class Throttle
 
     public static function takeOver(Worker $worker, string $name, EventDispatcherInterface $dispatcher): ?self
     {
-        $factory = Channel::open()->hasOldDaemon() ? null : Internals::takeRateLimiters($worker)[$name] ?? null;
+        $factory = Internals::takeRateLimiters($worker)[$name] ?? null;
         return $factory === null ? null : new self($factory->create(), $name, $dispatcher);
     }
 

@@ -30,7 +30,7 @@ final class TransportFactory implements TransportFactoryInterface
     /** @var array<string, Address> */
     private array $addresses = [];
 
-    /** A container that was compiled with inboxd 0.2.0 passes no catalog. */
+    /** A script without a container passes no catalog. */
     public function __construct(
         private readonly TransportFactoryInterface $inner,
         private readonly Consumer $consumer,

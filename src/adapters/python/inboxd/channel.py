@@ -51,7 +51,10 @@ def take_over(*others: int) -> None:
 def consumer() -> dict[str, Any]:
     """Returns the consumer's configuration as inboxd describes it."""
     _open_pipes()
-    return dict(json.loads(os.environ["INBOXD_CONSUMER"]))
+    described = dict(json.loads(os.environ["INBOXD_CONSUMER"]))
+    if "repeatable" not in described:
+        sys.exit("this library is newer than the inboxd that has started it: upgrade the daemon first")
+    return described
 
 
 def probe_query() -> str:

@@ -111,6 +111,12 @@ class Conformance:
         self.stage.settle(self.stage.start(), self.stage.queue)
         self.assertEqual(self.stage.sql('SELECT name FROM "order".timeout_view'), [("a",)])
 
+    def test_an_old_daemon_is_refused_with_what_to_do(self):
+        consumer = {"name": "app", "queue": "q", "outbox": True, "reply": False, "result": False, "resend": True}
+        done = self.stage.run(*self.command, check=False, INBOXD_PROTOCOL="2", INBOXD_CONSUMER=json.dumps(consumer))
+        self.assertNotEqual(done.returncode, 0)
+        self.assertRegex(done.stdout, r"upgrade the daemon first\n\Z")
+
     def test_a_wrong_setup_is_named(self):
         stage = self.stage
         self.deploy(outbox=False)

@@ -57,7 +57,7 @@ class Child:
     def say_ready(self) -> None:
         program = self.program
         search_path = self.tasks.orms[0].check() if self.tasks.orms else None
-        if program.consumer.get("describe"):
+        if program.consumer["describe"]:
             channel.send(description.for_check(program.app, program.consumer["queue"], search_path))
         warning = {"warning": "; ".join(program.warnings)} if program.warnings else {}
         channel.send({"inboxd": "ready", "pid": program.pid, "framework": True, **warning})

@@ -67,7 +67,7 @@ class Pool(BasePool):  # type: ignore[misc]
             self.process = billiard.get_context("fork").Process(
                 target=child.main, name=f"ForkPoolWorker-{self.n_started}",
                 args=(self.program, other, self.n_started == 1, unfinished))
-            self.process.index = self.program.consumer.get("worker", 0)
+            self.process.index = self.program.consumer["worker"]
             self.process.start()
         self.hub.add_reader(self.events.fileno(), self.on_readable)
 

@@ -34,7 +34,7 @@ class Program:
         self.store = Store(f"{worker.statedb}.inboxd" if worker.statedb else temporary_directory(
             (app.main, sorted(map(str, self.sending.brokers)), worker.hostname)))
         # One of the programs with the same command line has the worker's name, and runs its beat.
-        index = consumer.get("worker", links.worker_pid)
+        index = consumer["worker"]
         self.is_leader = index == 0 and consumer["queue"] == next(iter(queues.consumed(app)), None)
         name, host = nodesplit(worker.hostname)
         self.node: str = worker.hostname if self.is_leader else f"{name}-{consumer['name']}-{index}@{host}"

@@ -50,14 +50,13 @@ def _as_repeatable(store: Callable[[], Any]) -> Any:
 class Results:
     def __init__(self, app: Any, sending: Sending, consumer: dict[str, Any]) -> None:
         self.app, self.sending, self.is_trial = app, sending, consumer["trial"]
-        self.is_always_real = consumer.get("commit") == "real"
+        self.is_always_real = consumer["commit"] == "real"
         # The calls in after_commit and after_rollback store the task's results after its transaction has ended.
         self.after_commit: list[Callable[[], object]] = []
         self.after_rollback: list[Callable[[], object]] = []
         # A state is written as late as possible, because the rollback of a write restarts the program.
         self.unwritten: dict[tuple[str, str], Callable[[], object]] = {}
         self.has_table = False
-        self.may_repeat: bool = consumer.get("repeatable", False)
         if not self.is_always_real:  # The program may not write before its first message.
             app.conf.database_create_tables_at_setup = False
         for backend in {id(task.backend): task.backend for task in app.tasks.values()}.values():
@@ -89,7 +88,7 @@ class Results:
             # Remote control has no transaction to write in.
             self.send_failure(task_id, backend.prepare_exception(result, "json"), traceback, request, state)
             return result
-        if (state == states.STARTED and self.may_repeat and running.has_real_commits() and
+        if (state == states.STARTED and running.has_real_commits() and
                 not real.has_other_threads() and sys._getframe(1).f_code.co_name == "trace_task"):
             return _as_repeatable(call)
         if state == states.SUCCESS or running.uncommitted() is None:

@@ -65,9 +65,7 @@ class Sending:
     def __init__(self, app: Any, consumer: dict[str, Any]) -> None:
         self.app, self.queue = app, consumer["queue"]
         self.has_own_ids = f"header:{OWN_ID}" in str(consumer["key"])
-        self.knows_resends = bool(consumer.get("resend"))
-        self.can_requeue = self.has_own_ids or self.knows_resends
-        self.is_ordered = bool(consumer.get("ordered"))
+        self.is_ordered: bool = consumer["ordered"]
         broker = app.connection_for_write()
         self.brokers = {_address(broker), *(_address(Connection(url)) for url in broker.alt)}
         # Events and remote control bypass the outbox, because their senders may wait for a reply.
@@ -80,7 +78,7 @@ class Sending:
             return None if self.keep(producer, *arguments[:11]) else publish(producer, *arguments, **options)
 
         def note_and_replace(task: Any, signature: Any) -> Any:
-            if not self.has_own_ids and ("header:id" in str(consumer["key"]) or not self.knows_resends):
+            if not self.has_own_ids and "header:id" in str(consumer["key"]):
                 raise RuntimeError("a replacement task would be dropped as a duplicate: give the consumer the key "
                                    f"['first:header:{OWN_ID}|header:id', header:retries]")
             running.replaced.append(task.request.id)
@@ -112,8 +110,8 @@ class Sending:
         return True
 
     def postpone(self, message: Message, delivery: Any, delay: float) -> bool:
-        """Requeues with a delay.  If the copy might be dropped or lose its place, this waits and returns False."""
-        if not self.can_requeue or self.is_ordered or message.is_replay:
+        """Requeues with a delay.  If the copy would lose its place or its replay, this waits and returns False."""
+        if self.is_ordered or message.is_replay:
             time.sleep(delay)
             return False
         self.requeue(message, delivery, delay)
@@ -142,7 +140,7 @@ class Sending:
             given["reply_to"] = given["reply_to"].name
         if running.is_storing and not exchange and not message.has_real_commits:
             given["answer"] = True  # The caller and its reply queue may be gone.
-        elif self.knows_resends and not mandatory:
+        elif not mandatory:
             given["mandatory"] = False
         headers = {name: value for name, value in headers.items() if name not in NOT_COPIED}
         _add_own_id(message, headers, body)

@@ -30,7 +30,7 @@ class Tasks:
     def __init__(self, program: Program, orms: list[Orm], events: Any) -> None:
         self.program, self.orms = program, orms
         self.app, self.worker, self.results = program.app, program.worker, program.results
-        commit = "at_end" if program.consumer["trial"] else program.consumer.get("commit", "at_end")
+        commit = "at_end" if program.consumer["trial"] else program.consumer["commit"]
         if commit != "at_end":
             real.install()
         if commit != "real":
@@ -218,7 +218,7 @@ class Tasks:
         if message.has_real_commits and delivery.is_dead and self.program.sending.dead_letter(message, delivery):
             return
         if isinstance(error, exceptions.Reject):
-            if message.has_real_commits and delivery.is_requeued and self.program.sending.can_requeue:
+            if message.has_real_commits and delivery.is_requeued:
                 delivery.delivery_info["redelivered"] = True
                 self.program.sending.requeue(message, delivery)
                 return

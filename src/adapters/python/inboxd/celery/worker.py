@@ -25,7 +25,7 @@ KEY = "key: ['first:header:inboxd-id|header:id', header:retries]"
 def check_consumer(consumer: dict[str, Any]) -> None:
     wanted = {
         "outbox: true": consumer["outbox"],
-        KEY: "message_id" != consumer["key"] if consumer.get("resend") else "header:retries" in str(consumer["key"]),
+        KEY: "message_id" != consumer["key"],
         "not_before: header:eta": "header:eta" in str(consumer["not_before"]),
         "reply: false": not consumer["reply"],
     }
