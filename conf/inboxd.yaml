@@ -25,7 +25,7 @@ broker:
 database:
   conninfo: dbname=inboxd
   #password_file: database-password
-  # An inbox that is in the schema inboxd is found there:
+  # The schema of inboxd's tables:
   #schema: messaging
   # on, remote_apply, remote_write or local:
   #synchronous_commit: on

@@ -12,8 +12,7 @@
 
 /* No role is called so: "$user" on the search path would put the tables of users into it. */
 #define CONFIG_SCHEMA "messaging"
-#define CONFIG_OLD_SCHEMA "inboxd" /* see db/default_schema.h */
-#define CONFIG_NAME_MAX 63         /* of consumers, brokers, databases: [A-Za-z0-9_.-]+ */
+#define CONFIG_NAME_MAX 63 /* of consumers, brokers, databases: [A-Za-z0-9_.-]+ */
 
 struct string_list {
 	char **items; /* owned */
@@ -58,7 +57,7 @@ struct config_database {
 	char *password_file; /* absolute path; read at each connect; NULL: none */
 	struct string_list password_command;
 	bool is_of_daemon;        /* see config_read_password */
-	char *schema;             /* NULL: the database decides, see db/default_schema.h */
+	char *schema;             /* NULL: CONFIG_SCHEMA, but see db/other_inbox.h */
 	char *synchronous_commit; /* on, remote_apply, remote_write, local */
 	bool prepared_statements; /* false also says that a pooler may share the session */
 	enum { POOL_TRANSACTION, POOL_SESSION } pool_mode;

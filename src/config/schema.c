@@ -128,7 +128,7 @@ static const struct option database[] = {
 	{"password_command", "command that prints the password or token for each login",
 		OPTION_TEXTS, DATABASE(password_command), .flags = OPTION_SECRET},
 	{"schema", "the schema that holds inboxd's tables", OPTION_IDENTIFIER, DATABASE(schema),
-		.computed = CONFIG_SCHEMA ", or " CONFIG_OLD_SCHEMA " if the inbox is there"},
+		.computed = CONFIG_SCHEMA},
 	{"synchronous_commit", "how durable a commit must be before the message is acknowledged",
 		OPTION_WORD_TEXT, DATABASE(synchronous_commit), "on", .words = COMMITS,
 		.refused = REFUSED_COMMIT,

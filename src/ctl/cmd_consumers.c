@@ -259,7 +259,6 @@ static int rename_consumer(struct ctl *ctl)
 	const char *new = ctl->operands[1];
 	const struct db_value args[] = {value_text(ctl->operands[0]), value_text(new)};
 	struct err err;
-	ctl->subject.consumer = ctl->operands[0];
 	if (!scalar_is_name(new))
 		ctl_fail(ctl, EX_USAGE, "\"%s\" cannot be a name: " SCALAR_NAME_HINT, new);
 	if (ctl_change(ctl, "SELECT @.rename_consumer($1, $2)", 2, args, &res, &err) != RC_OK)
@@ -294,7 +293,6 @@ static int remove_consumer(struct ctl *ctl)
 	AUTO(result) struct db_result *last = NULL;
 	uint64_t keys = 0, report_at_ms = clock_ms() + REPORT_EVERY_MS;
 	struct err err;
-	ctl->subject.consumer = name;
 	refuse_configured(ctl, name);
 	(void)fputs(
 		"This would delete the consumer's keys, results, versions, offsets and discarded "

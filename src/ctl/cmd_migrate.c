@@ -6,7 +6,6 @@
 
 #include "base/fd.h"
 #include "base/json.h"
-#include "db/default_schema.h"
 #include "db/grants.h"
 #include "db/migrate.h"
 
@@ -113,19 +112,12 @@ static int run(struct ctl *ctl)
 	if (m->all && !m->print)
 		ctl_fail(ctl, EX_USAGE, "--all goes with --print");
 	/* With the schema named as well, --all needs neither configuration nor database. */
-	const char *given = ctl->schema;
-	ctl->subject = (struct login_subject){
-		.is_migration = true, .grants = m->grants.items, .n_grants = m->grants.n};
-	if (given == NULL)
-		given = (m->all ? ctl_configured_login : ctl_login)(ctl).schema;
-	struct db_schema_choice schema;
+	const char *given = ctl->schema != NULL ? ctl->schema : ctl_login(ctl).schema;
 	struct err err;
-	if (db_schema_choose(m->all ? NULL : ctl_db(ctl), given, &schema, &err) != RC_OK)
+	if (!m->all && ctl_check_inbox(ctl, true, &err) != RC_OK)
 		fail(ctl, &err);
-	if (schema.note != NULL)
-		(void)fprintf(stderr, "%s\n", schema.note);
-	const struct migrate_order order = {.schema = schema.name,
-		.script = schema.script,
+	const struct migrate_order order = {.schema = given != NULL ? given : CONFIG_SCHEMA,
+		.is_default = given == NULL,
 		.grants = m->grants.items,
 		.n_grants = m->grants.n,
 		.progress = stderr}; /* steps are no data: --print stays clean */

@@ -265,13 +265,13 @@ static void open_session(struct once *o)
 	struct ctl *ctl = &o->ctl;
 	struct err err;
 	o->sockets.listener = o->sockets.lock_fd = o->sockets.all_fd = -1;
-	ctl->subject = (struct login_subject){.consumer = o->consumer, .key = o->key};
 	o->login = ctl_login(ctl);
 	refuse_read_only(o);
 	require(o,
 		db_conn_open(&o->login, "inboxctl once",
 			(struct db_limits){.is_for_programs = true}, &ctl->db, &err),
 		&err);
+	require(o, ctl_check_inbox(ctl, false, &err), &err);
 	if (db_is_shared(ctl->db) && !o->sockets.has_proxy_only)
 		ctl_fail(ctl, EX_CONFIG,
 			"a job needs sessions of its own: connect directly, by --conninfo, or set "

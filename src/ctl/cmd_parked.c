@@ -46,7 +46,6 @@ enum { N_SELECTED = 10 };
 /* states: an array of PostgreSQL, used unless the option --state names one. */
 static void select_parked(struct parked *p, const char *states, struct db_value ret[N_SELECTED])
 {
-	p->ctl.subject.consumer = p->consumer;
 	p->period = ctl_period(&p->ctl, p->since, p->until);
 	ret[0] = value_text(p->consumer);
 	const bool is_by_time =

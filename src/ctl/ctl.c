@@ -15,6 +15,7 @@
 #include "base/nearest.h"
 #include "config/scalar.h"
 #include "db/migrate.h"
+#include "db/other_inbox.h"
 #include "inbox/action.h"
 #include "plugin/crash.h"
 
@@ -256,7 +257,7 @@ static char *configured_schema(const struct ctl *ctl, char *otherwise)
 	return otherwise;
 }
 
-struct config_database ctl_configured_login(struct ctl *ctl)
+struct config_database ctl_login(struct ctl *ctl)
 {
 	static const struct config *defaults;
 	struct buf errors = {0};
@@ -274,53 +275,6 @@ struct config_database ctl_configured_login(struct ctl *ctl)
 	return login;
 }
 
-/* A configuration that cannot be loaded now may have named a schema when the command last ran. */
-static void doubt_default_schema(struct ctl *ctl, const struct config_database *login)
-{
-	AUTO(buf) struct buf other = {0};
-	struct err err;
-	if (ctl->config_path == ctl->default_config_path && access(ctl->config_path, F_OK) != 0 &&
-		errno == ENOENT)
-		return;
-	if (login_schema_find_other(login, ctl->subject.consumer, &other, &err) != RC_OK)
-		ctl_fail_err(ctl, &err);
-	if (other.size != 0 && ctl->subject.consumer != NULL)
-		ctl_fail(ctl, EX_CONFIG,
-			"%s cannot be loaded, and may name the schema %s, which knows this "
-			"consumer; nothing was done: add --schema, or see why by `inboxd --check`",
-			ctl->config_path, buf_str(&other));
-	if (other.size != 0) {
-		print_name(ctl);
-		(void)fprintf(stderr,
-			": using the default schema, because %s cannot be loaded; for another "
-			"inbox of this database, add --schema\n",
-			ctl->config_path);
-	}
-}
-
-struct config_database ctl_login(struct ctl *ctl)
-{
-	struct config_database login = ctl_configured_login(ctl);
-	struct login_schema choice;
-	struct err err;
-	if (ctl->conninfo == NULL || ctl->database != NULL || ctl->schema != NULL)
-		return login;
-	if (optional_config(ctl) == NULL && !ctl->has_doubted_schema)
-		doubt_default_schema(ctl, &login);
-	ctl->has_doubted_schema = true;
-	if (login.schema == NULL)
-		return login;
-	if (login_schema_choose(&login, ctl->subject, &choice, &err) != RC_OK)
-		ctl_fail_err(ctl, &err);
-	if (choice.other != NULL) {
-		print_name(ctl);
-		(void)fprintf(stderr, ": using the schema %s; if you mean %s, add --schema %s\n",
-			choice.name, choice.other, choice.other);
-	}
-	login.schema = ctl->schema = UNCONST(choice.name);
-	return login;
-}
-
 struct db_conn *ctl_db(struct ctl *ctl)
 {
 	struct err err;
@@ -330,6 +284,14 @@ struct db_conn *ctl_db(struct ctl *ctl)
 	if (db_conn_open(&login, "inboxctl", (struct db_limits){0}, &ctl->db, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
 	return ctl->db;
+}
+
+enum rc ctl_check_inbox(struct ctl *ctl, bool only_if_new, struct err *err)
+{
+	struct db_conn *db = ctl_db(ctl);
+	if (ctl->conninfo == NULL || ctl->database != NULL || ctl->schema != NULL)
+		return RC_OK;
+	return db_check_only_inbox(db, only_if_new, err);
 }
 
 /* If a table, column or function is missing, the schema probably needs a migration.  The exit code
@@ -390,7 +352,6 @@ bool ctl_says_yes(const char *text)
 
 const char *ctl_use_database_of(struct ctl *ctl, const char *name)
 {
-	ctl->subject.consumer = name;
 	if (name == NULL || (ctl->conninfo != NULL && ctl->database == NULL))
 		return name;
 	const struct config_consumer *c = config_find_consumer(ctl_config(ctl), name);

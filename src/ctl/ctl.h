@@ -8,7 +8,6 @@
 
 #include "config/config.h"
 #include "base/table.h"
-#include "ctl/common/login_schema.h"
 #include "db/db.h"
 #include "inbox/array.h"
 #include "message/draft.h"
@@ -31,10 +30,9 @@ struct ctl {
 	const char *config_path, *default_config_path;
 	char person[64]; /* who has started us; known before we become the service's user */
 	bool json;       /* data is printed as JSON */
-	bool help, version, has_doubted_schema;
+	bool help, version;
 	uint32_t given;                     /* a bit for each of the command's own options */
 	char *database, *conninfo, *schema; /* of CTL_LOGIN; NULL: as configured */
-	struct login_subject subject;       /* A command sets it before its first login. */
 	struct draft draft;                 /* of CTL_MESSAGE */
 	struct config *config;              /* NULL: not read yet */
 	struct db_conn *db;                 /* NULL: not connected yet */
@@ -194,12 +192,14 @@ struct ctl_period ctl_period(struct ctl *ctl, const char *since, const char *unt
 
 /* The database to log in to.  With --conninfo the configuration is optional: the database's owner
  * need not be able to read the daemon's file. */
-struct config_database ctl_configured_login(struct ctl *ctl);
-/* Returns the same, but may ask the database for the schema: see common/login_schema.h. */
 struct config_database ctl_login(struct ctl *ctl);
 
 /* The session; connects at the first call. */
 struct db_conn *ctl_db(struct ctl *ctl);
+
+/* Connects.  With --conninfo alone, the schema depends on whether the user can read the
+ * configuration.  Then this calls db_check_only_inbox, so that no key is overlooked. */
+enum rc ctl_check_inbox(struct ctl *ctl, bool only_if_new, struct err *err) MUST_CHECK;
 
 /* A time in a SELECT list. */
 #define CTL_UTC(column) \

@@ -5,7 +5,7 @@
 #include "base/backoff.h"
 #include "base/clock.h"
 #include "base/fd.h"
-#include "db/default_schema.h"
+#include "db/other_inbox.h"
 #include "db/migrations.h"
 
 #include <inttypes.h>
@@ -95,19 +95,20 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 		db_conn_close(c);
 		return err_ctx(err, "database \"%s\"", database->name);
 	}
-	const char *schema = database->schema;
+	const char *schema = database->schema != NULL ? database->schema : CONFIG_SCHEMA;
 	if (db_meet_others(c, err) != RC_OK) {
 		db_conn_close(c);
 		return err_ctx(err, "database \"%s\"", database->name);
 	}
 	enum rc rc = db_settings_begin(c, err);
-	if (rc == RC_OK && schema == NULL) {
+	if (rc != RC_OK) {
+		err->rc = RC_UNAVAILABLE;
+	} else if (database->schema == NULL) {
 		db_queue_own_limits(c);
-		rc = db_schema_find(c, &schema, err);
+		rc = db_check_default_schema(c, err);
 	}
 	if (rc != RC_OK) {
 		db_conn_close(c);
-		err->rc = RC_UNAVAILABLE;
 		return err_ctx(err, "database \"%s\"", database->name);
 	}
 	c->opened_ms = clock_ms();

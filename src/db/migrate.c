@@ -11,6 +11,7 @@
 #include "base/fd.h"
 #include "base/version.h"
 #include "db/grants.h"
+#include "db/other_inbox.h"
 #include "db/script.h"
 
 /* The keys of messages use advisory locks of one 64-bit number, which never collide with two of 32
@@ -269,9 +270,7 @@ static enum rc read_state(struct target *to, const struct migrate_order *order, 
 
 static bool is_current(const struct target *to, const struct migrate_order *order)
 {
-	return to->is_newer ||
-		(to->has_definitions && order->script == NULL &&
-			(order->n_grants == 0 || to->has_grants));
+	return to->is_newer || (to->has_definitions && (order->n_grants == 0 || to->has_grants));
 }
 
 /* ---- applying and printing ------------------------------------------------------------------ */
@@ -381,9 +380,6 @@ static enum rc run_parts(const struct target *to, const struct migrate_order *or
 		return err->rc;
 	if (is_current(to, order))
 		return RC_OK;
-	if (order->script != NULL &&
-		run_part(to, "the default schema", order->script, NULL, err) != RC_OK)
-		return err->rc;
 	return run_grants(to, order, done, err) == RC_OK ? record_catalog(to, order, err) : err->rc;
 }
 
@@ -436,6 +432,8 @@ enum rc migrate_print(
 		"-- Migrations of inboxd " INBOXD_VERSION " for psql.\n\\set ON_ERROR_STOP on\n%s",
 		begin_text);
 	buf_addf(out, LOCK_SQL("pg_advisory_xact_lock"), order->schema);
+	if (c == NULL && order->is_default)
+		buf_add_str(out, db_check_default_schema_sql);
 	rc = run_parts(&to, order, &done, err);
 	buf_add_str(out, "\nCOMMIT;\n");
 	return rc;

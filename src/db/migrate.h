@@ -31,7 +31,7 @@ enum migrate_fit migrate_definitions_fit(const struct migrate_row *row);
 
 struct migrate_order {
 	const char *schema; /* not quoted */
-	const char *script; /* see struct db_schema_choice; may be NULL */
+	bool is_default; /* Nobody has named the schema, so a printed script checks for another. */
 	const struct migrate_grant *grants;
 	size_t n_grants;
 	FILE *progress; /* gets what is waited for, and each part that is committed; may be NULL */

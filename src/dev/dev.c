@@ -5,7 +5,6 @@
 #include "base/fd.h"
 #include "check/check.h"
 #include "config/dev.h"
-#include "db/default_schema.h"
 #include "db/migrate.h"
 #include "supervisor/supervisor.h"
 
@@ -14,14 +13,11 @@
 
 static enum rc migrate(struct db_conn *db, const struct config_database *database, struct err *err)
 {
-	struct db_schema_choice schema;
 	struct migrate_result applied;
-	if (db_schema_choose(db, database->schema, &schema, err) != RC_OK)
-		return err->rc;
-	const struct migrate_order order = {.schema = schema.name, .script = schema.script};
+	const struct migrate_order order = {.schema = db_conn_schema_name(db)};
 	if (migrate_run(db, &order, &applied, err) != RC_OK)
 		return err->rc;
-	log_event(L_INFO, "migrated", LS("database", database->name), LS("schema", schema.name));
+	log_event(L_INFO, "migrated", LS("database", database->name), LS("schema", order.schema));
 	return RC_OK;
 }
 

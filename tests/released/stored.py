@@ -63,8 +63,9 @@ class Site(witness.Site):
         """Writes the release's configuration, or its part for these queues, with further defaults."""
         consumers = {name: options for name, options in self.consumers.items()
                      if queues is None or options["queue"] in queues}
-        return self.configure({"defaults": self.facts["defaults"] | defaults, "consumers": consumers, **self.options},
-                              build, name, role)
+        named = {"database": {"schema": self.schema}} if self.schema != "messaging" else {}
+        return self.configure({"defaults": self.facts["defaults"] | defaults, "consumers": consumers, **named,
+                               **self.options}, build, name, role)
 
     def migrate(self, *options, status=0):
         return self.ctl("migrate", *options, config=self.configure_consumers(name="owner"), status=status)

@@ -176,8 +176,6 @@ void range_choose_parts(struct recover *r)
 		: NULL;
 	(void)ctl_use_database_of(ctl, named != NULL ? named->name : NULL);
 	const struct config_database *database = ctl_find_database(ctl, ctl->database);
-	if (ctl->schema == NULL) /* In any other inbox, all messages would look lost. */
-		ctl->schema = database->schema;
 	r->parts = xcalloc(config->n_consumers + 1, sizeof *r->parts);
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		const struct config_consumer *c = config->consumers[i];

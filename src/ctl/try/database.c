@@ -6,7 +6,6 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "config/text.h"
-#include "db/default_schema.h"
 #include "db/migrate.h"
 #include "db/script.h"
 
@@ -229,16 +228,13 @@ static struct db_conn *log_in(
 char *try_database_migrate(const struct ctl *ctl, const struct config_database *database)
 {
 	struct db_conn *db = log_in(ctl, database, false);
-	struct db_schema_choice schema;
+	char *schema = xstrdup(db_conn_schema_name(db));
 	struct err err;
 	struct migrate_result applied;
-	if (db_schema_choose(db, database->schema, &schema, &err) != RC_OK ||
-		migrate_run(db,
-			&(struct migrate_order){.schema = schema.name, .script = schema.script},
-			&applied, &err) != RC_OK)
+	if (migrate_run(db, &(struct migrate_order){.schema = schema}, &applied, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
 	db_conn_close(db);
-	return xstrdup(schema.name);
+	return schema;
 }
 
 void try_database_run(const struct ctl *ctl, const struct config_database *database,
