@@ -32,7 +32,7 @@ static const struct ctl_option shared[] = {
 	{0, "header", "NAME[:TYPE]=V", "a header; may be repeated", TO(draft), take_draft,
 		.shared = CTL_MESSAGE},
 	{0, "property", "NAME=VALUE", "a property by its AMQP name; may be repeated", TO(draft),
-		take_draft, .shared = CTL_MESSAGE, .abbreviation = "p"},
+		take_draft, .shared = CTL_MESSAGE},
 	{0, "content-type", "TYPE", "property content_type", TO(draft), take_draft,
 		.shared = CTL_MESSAGE},
 	{0, "database", "NAME", "the database to use, if several are configured", TO(database),
@@ -72,62 +72,25 @@ static enum rc take(struct ctl *ctl, const struct ctl_option *o, struct err *err
 	return RC_OK;
 }
 
-/* Returns the only earlier option that begins with the first n letters of a late one, or -1. */
-static int find_abbreviated(
-	const struct ctl_option **options, int count, const char *late, size_t n)
-{
-	int found = -1;
-	for (int i = 0; i < count; i++) {
-		if (options[i]->is_late || strncmp(options[i]->name, late, n) != 0)
-			continue;
-		if (found >= 0)
-			return -1;
-		found = i;
-	}
-	return found;
-}
-
-/* Adds the abbreviations that late options would make ambiguous, behind the end of `longs`. */
-static void keep_abbreviations(const struct ctl_option **options, int count, struct option *longs,
-	int n_longs, struct arena *memory)
-{
-	struct option *end = longs + n_longs;
-	for (int i = 0; i < count; i++) {
-		for (size_t n = 1; options[i]->is_late && n < strlen(options[i]->name); n++) {
-			const int k = find_abbreviated(options, count, options[i]->name, n);
-			if (k < 0)
-				continue;
-			*end = longs[k];
-			end++->name = arena_printf(memory, "%.*s", (int)n, options[i]->name);
-		}
-	}
-}
-
 void ctl_take_options(struct ctl *ctl, int argc, char **argv)
 {
 	const struct ctl_option *options[CTL_OPTIONS_MAX];
-	struct option longs[4 * CTL_OPTIONS_MAX + 1] = {0};
-	struct arena memory = {0};
+	struct option longs[CTL_OPTIONS_MAX + 1] = {0};
 	/* "+": options behind the name of a command are the command's. */
 	char shorts[2 * CTL_OPTIONS_MAX + 2] = "+";
 	size_t n_shorts = 1;
 	struct err err;
-	int id, n = (int)ctl_list_options(ctl->command, options), n_longs = n;
+	int id, n = (int)ctl_list_options(ctl->command, options);
 	for (int i = 0; i < n; i++) {
 		const struct ctl_option *o = options[i];
 		longs[i] = (struct option){.name = o->name,
 			.has_arg = o->argument != NULL,
 			.val = o->letter != 0 ? o->letter : FIRST_LONG + i};
-		if (o->abbreviation != NULL) {
-			longs[n_longs] = longs[i];
-			longs[n_longs++].name = o->abbreviation;
-		}
 		if (o->letter != 0)
 			shorts[n_shorts++] = o->letter;
 		if (o->letter != 0 && o->argument != NULL)
 			shorts[n_shorts++] = ':';
 	}
-	keep_abbreviations(options, n, longs, n_longs, &memory);
 	while ((id = getopt_long(argc, argv, shorts + !ctl->command->takes_command, longs, NULL)) !=
 		-1) {
 		int i = 0;
@@ -139,7 +102,6 @@ void ctl_take_options(struct ctl *ctl, int argc, char **argv)
 			ctl_fail(ctl, EX_USAGE, "%s", err.text);
 		ctl->given |= 1u << i;
 	}
-	arena_done(&memory);
 	if (ctl->help)
 		ctl_print_help(stdout, ctl->command);
 	if (ctl->version)

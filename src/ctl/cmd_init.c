@@ -187,7 +187,7 @@ static const struct ctl_option options[] = {
 	{0, "timeout", "TIME", "the time limit of a message, such as 15m", TO(timeout_ms),
 		take_time, FRAMEWORKS},
 	{0, "consumer-timeout", "TIME", "RabbitMQ's consumer_timeout, if that is not 30m",
-		TO(consumer_timeout_ms), take_time, FRAMEWORKS, .is_late = true},
+		TO(consumer_timeout_ms), take_time, FRAMEWORKS},
 };
 
 const struct ctl_command ctl_init = {.name = "init",

@@ -50,7 +50,6 @@ struct trying {
 /* What the messages of one run have in common. */
 struct run {
 	struct trial *trial;
-	struct try_compat old;
 	struct try_outbox seen;
 	struct capture *output;
 	bool is_apart; /* the handler was done without a statement in our session */
@@ -244,7 +243,6 @@ static void run_message(const struct trying *t, struct run *r, struct try_test *
 		transcript_fact(script, "took", bytes_str(took));
 	if (telling->counts.size != 0)
 		transcript_fact(script, "counted", buf_bytes(&telling->counts));
-	try_compat_add_members(&r->old, script, &m, outcome);
 	bool is_unprotected = outcome == TRIAL_UNPROTECTED; /* but done, so it may be expected */
 	if (trial_was_unprotected(r->trial) ||
 		(outcome == TRIAL_DONE && trial_may_have_bypassed(r->trial, script->n != 0))) {
@@ -344,8 +342,6 @@ static int try_all(void *trying, struct stats_slot *slot, struct capture *output
 			"back: add --outside to let it happen; for a plugin, a test may give its "
 			"result as \"performed\" instead");
 	}
-	if (t->parked_id == 0)
-		r.old = try_compat_prepare(&t->ctl, c, t->copies.each[0].file.path);
 	for (*t->running = 0; *t->running < t->n; ++*t->running)
 		n_failed += !try_message(t, &r, &t->tests[*t->running]);
 	trial_end(r.trial);
@@ -520,20 +516,17 @@ static const struct ctl_option options[] = {
 	{0, "value", "TEXT", "expected result of the preceding --query", TO(queries), take_query},
 	{0, "parked", "ID", "run this parked message instead of FILE", TO(parked_id),
 		ctl_take_number},
-	{0, "gdb", NULL, "run the handler in gdb, without a time limit", TO(wants_gdb),
-		.is_late = true},
-	{0, "handler", "FILE", "run this shared object; CONSUMER may then be left out", TO(handler),
-		.is_late = true},
-	{0, "build", "BUILD", "run this build or version that the daemon has kept", TO(build),
-		.is_late = true},
-	{0, "private", NULL, "start an empty PostgreSQL for this run", TO(is_private),
-		.is_late = true},
+	{0, "gdb", NULL, "run the handler in gdb, without a time limit", TO(wants_gdb)},
+	{0, "handler", "FILE", "run this shared object; CONSUMER may then be left out",
+		TO(handler)},
+	{0, "build", "BUILD", "run this build or version that the daemon has kept", TO(build)},
+	{0, "private", NULL, "start an empty PostgreSQL for this run", TO(is_private)},
 	{0, "setup", "FILE", "the same, and run this SQL there first; repeatable", TO(scripts),
-		take_script, .is_late = true},
+		take_script},
 	{0, "options", "YAML", "without CONSUMER: the handler's options, as in '{limit: 5}'",
-		TO(options), .is_late = true},
+		TO(options)},
 	{0, "conninfo", "TEXT", "without CONSUMER: this database instead of a private one",
-		TO(ctl.conninfo), .is_late = true},
+		TO(ctl.conninfo)},
 };
 
 const struct ctl_command ctl_try = {.name = "try",

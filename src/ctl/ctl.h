@@ -54,8 +54,6 @@ struct ctl_option {
 	const char *verbs;         /* that take the option; NULL: all */
 	const char *const *values; /* allowed values, up to a NULL; NULL: any */
 	unsigned shared;           /* enum ctl_shared: by the commands with this bit */
-	bool is_late;             /* It takes no abbreviation away from the options without this. */
-	const char *abbreviation; /* that keeps its meaning, although a later option begins so */
 };
 
 /* Options that several commands take. */

@@ -18,9 +18,7 @@ struct confirm {
 	char *error;            /* owned; why it is not published; NULL: no reason is known */
 	struct open_span *span; /* owned, and set by the caller; NULL: none */
 	bool is_open;           /* the broker has not answered yet */
-	/* Set by the caller for a dead letter: the counters of its consumer; NULL: none. */
-	struct stats_slot *consumer;
-	struct destination to; /* set by the caller */
+	struct destination to;  /* set by the caller */
 };
 
 struct confirms {

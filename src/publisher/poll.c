@@ -90,8 +90,6 @@ static void report_outcomes(struct publisher *p, size_t n)
 		if (f->is_open)
 			continue;
 		stats_add(p->slot, counter, 1);
-		if (f->consumer != NULL)
-			stats_add(f->consumer, counter, 1);
 		if (f->error == NULL)
 			continue;
 		p->failing_polls = FAILING_POLLS;

@@ -51,16 +51,6 @@ static struct open_span *begin_span(
 	return span;
 }
 
-/* Returns the counters of a dead letter's consumer, if that runs in this daemon, or else NULL. */
-static struct stats_slot *find_consumer(const struct publisher *p, const struct outbox_message *m)
-{
-	if (m->properties.data != NULL)
-		return NULL;
-	const struct bytes name = m->dead_letter.consumer;
-	AUTO(free) char *text = xstrndup((const char *)name.data, name.size);
-	return stats_slot_find(p->stats, STATS_CONSUMER, text, 0);
-}
-
 static struct destination destination_of(const struct outbox_message *m)
 {
 	const struct bytes none = bytes_str("");
@@ -74,7 +64,6 @@ static struct confirm *add_confirm(
 {
 	confirms_add(&p->confirms, m->id, hash, error);
 	struct confirm *f = &p->confirms.items[p->confirms.n - 1];
-	f->consumer = find_consumer(p, m);
 	f->to = destination_of(m);
 	return f;
 }

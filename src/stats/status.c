@@ -75,11 +75,11 @@ static void add_consumer(
 	add_time(t, stats_get(c->slot, STATS_processed_at_s), now_s);
 }
 
-#define DETAILS                                                                                    \
-	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "      \
-	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed "   \
-	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed #unprotected #warnings" \
-	" #delayed #ignored #late_s #superseded #work_left waiting_groups #parked_queued"          \
+#define DETAILS                                                                                  \
+	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "    \
+	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed " \
+	"#timed_out #forgotten #unresolved #stale #behind #unprotected #warnings"                \
+	" #delayed #ignored #late_s #superseded #work_left waiting_groups #parked_queued"        \
 	" #stalled_s #small_gaps connection #connections #expiry_held_s"
 
 /* What only JSON has in its rows. */
@@ -91,9 +91,8 @@ static void add_details(
 		STATS_BIT(duplicates_concurrent), STATS_BIT(mismatches), STATS_BIT(rejected),
 		STATS_BIT(failed), STATS_BIT(retried), STATS_BIT(crashed), STATS_BIT(timed_out),
 		STATS_BIT(forgotten), STATS_BIT(unresolved), STATS_BIT(stale), STATS_BIT(behind),
-		STATS_BIT(published), STATS_BIT(publish_failed), STATS_BIT(unprotected),
-		STATS_BIT(warned), STATS_BIT(parked_delayed), STATS_BIT(ignored), STATS_BIT(late_s),
-		STATS_BIT(superseded), STATS_BIT(work_left)};
+		STATS_BIT(unprotected), STATS_BIT(warned), STATS_BIT(parked_delayed),
+		STATS_BIT(ignored), STATS_BIT(late_s), STATS_BIT(superseded), STATS_BIT(work_left)};
 	/* A handler's warning and its reason for holding back may quote a message. */
 	add_text(t, form == STATUS_JSON || c->state != CONSUMER_HELD_BACK ? c->reason : "");
 	add_text(t, c->next);

@@ -4,7 +4,6 @@
     command inboxctl parked show
     flag inboxctl parked --limit ARGUMENT
     flag inboxctl parked list --limit       the verb takes the flag
-    abbreviation inboxctl parked --limit --l    the shortest one
     word inboxctl parked --reason no_key
     word header-type int16
 """
@@ -53,15 +52,6 @@ def neighbours(build, word):
     return {text for table in tables for text in re.findall(r'"([a-z][a-z0-9_-]*)"', table)}
 
 
-def abbreviations(ask, words, flags):
-    for flag in flags:
-        for short in (flag[:size] for size in range(3, len(flag) + 1)):
-            is_other = short != flag and short in flags
-            if not is_other and "ambiguous" not in ask(*words, short, "--help", "--help").stderr:
-                yield f"abbreviation {' '.join(words)} {flag} {short}"
-                break
-
-
 def of_inboxd(build, ask):
     # The manual of the first two releases is in mdoc.
     manual = next(path for path in (build.source / "docs/inboxd.8.md", build.source / "conf/man/inboxd.8")
@@ -71,7 +61,6 @@ def of_inboxd(build, ask):
     flags = [flag for flag in candidates if ask("inboxd", flag, "--help", "--help").returncode == 0]
     yield "command inboxd"
     yield from (f"flag inboxd {flag}" for flag in flags)
-    yield from abbreviations(ask, ["inboxd"], [flag for flag in flags if flag.startswith("--")])
 
 
 def of_command(ask, *command):
@@ -83,7 +72,6 @@ def of_command(ask, *command):
     for letter, flag, argument in re.findall(r"^  (?:(-\w),|   ) (--[\w-]+)( \S)?", usage, re.M):
         flags[flag] = bool(argument)
         yield from (f"flag {name} {form}{' ARGUMENT' if argument else ''}" for form in (letter, flag) if form)
-    yield from abbreviations(ask, words, flags)
 
     operands = usage.splitlines()[0].partition("[OPTION…]")[2]
     if "|" not in operands:

@@ -27,7 +27,7 @@ from record_plugins import Shop
 TOKEN = "a-token-for-the-tests-of-names"
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number",
               type(None): "null"}
-VALUE_MEMBERS = ("outcome", "verdict", "claim", "end", "state", "action", "configuration", "inboxd")
+VALUE_MEMBERS = ("outcome", "verdict", "state", "action", "configuration", "inboxd")
 OPEN_LABELS = ("consumer", "publisher", "database", "version", "build")
 
 # The consumer `orders` inserts the id.  A text is rejected, and 0 is retried in an hour.

@@ -2,6 +2,7 @@
 """The present build has every public name of the last release, and the internal functions that its programs call."""
 import collections
 import functools
+import re
 import unittest
 
 import breaks
@@ -30,8 +31,6 @@ def is_served(name):
         return True
     start, _, word = name.rpartition(" ")
     now = last_words().get(start, set())
-    if name.startswith("abbreviation "):
-        return any(word.startswith(shortest) for shortest in now)
     if name.startswith("json ") and now:  # null does not show a member's type
         return word in now or word == "null" or now == {"null"}
     return word in now
@@ -39,7 +38,7 @@ def is_served(name):
 
 def find_pattern(name, patterns):
     """Returns the most exact pattern for a name if the build has the replacement that it names, or else None."""
-    fitting = [pattern for pattern in patterns if pattern.endswith("*") and name.startswith(pattern[:-1])]
+    fitting = [pattern for pattern in patterns if re.fullmatch(".*".join(map(re.escape, pattern.split("*"))), name)]
     pattern = name if name in patterns else max(fitting, key=len, default=None)
     if pattern is None or not patterns[pattern]:
         return pattern

@@ -37,7 +37,7 @@ enum rc selection_take_timeout(void *to, const char *option, const char *argumen
 	{0, "outcome", "STATE", "only done, stale, waiting, failed, outbox, sent, ...", \
 		SELECTION_TO(outcome), .values = selection_outcomes}, \
 	{0, "build", "BUILD", "only messages that this build or version of a plugin has run", \
-		SELECTION_TO(build), .is_late = true}, \
+		SELECTION_TO(build)}, \
 	{0, "since", "TIME", "from then on: 2026-01-31T12:00 (UTC), or an age: 2h", \
 		SELECTION_TO(since)}, \
 	{0, "until", "TIME", "before then", SELECTION_TO(until)}, \

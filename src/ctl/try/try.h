@@ -121,24 +121,4 @@ struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name
  * why the message cannot run.  The caller frees ret->result in both cases. */
 const char *try_read_stored(struct ctl *ctl, bool is_parked, uint64_t id, struct try_parked *ret);
 
-/* ---- compat.c -------------------------------------------------------------------------------- */
-
-/* Holds the values that are the same for all messages.  All pointers are borrowed. */
-struct try_compat {
-	/* If consumer is NULL, the JSON members of earlier releases are not printed. */
-	const struct config_consumer *consumer;
-	const char *handler;         /* Holds the path of the handler's file. */
-	struct key_rule fingerprint; /* The rule has the key form that the database stores. */
-	bool is_registered;
-};
-
-/* Asks the consumer's database in a session of its own, if the output is JSON. */
-struct try_compat try_compat_prepare(
-	const struct ctl *ctl, const struct config_consumer *c, const char *handler);
-
-/* Adds the member verdict and, where they apply, detail, fingerprint, handler, identity, claim and
- * end.  `outcome` is what trial_run has returned for the message. */
-void try_compat_add_members(const struct try_compat *old, struct transcript *t,
-	const struct message *m, enum trial_outcome outcome);
-
 #endif

@@ -251,10 +251,8 @@ START_TEST(what_cannot_be_routed_stays_with_one_warning_and_goes_once_there_is_a
 	fetch_each_once(&w, dead, "bad", 3);
 	WAIT_FOR(log_lines(&d, "event=publish_failed") == 2, 10);
 	ck_assert_int_eq(parked(&w, "rejected"), 3);
-	WAIT_FOR(counted(&w, "/consumers/0/sent") == 3, 10);
-	ck_assert_int_ge(counted(&w, "/consumers/0/postponed"), 2);
-	ck_assert_int_eq(
-		counted(&w, "/consumers/0/postponed"), counted(&w, "/publishers/0/failed"));
+	WAIT_FOR(counted(&w, "/publishers/0/published") == 3, 10);
+	ck_assert_int_ge(counted(&w, "/publishers/0/failed"), 2);
 	exchange_delete(&w, dlx);
 	world_end(&w);
 }
