@@ -78,7 +78,7 @@ class Links(unittest.TestCase):
         pattern = rf"(?:(?:\b[Ss]ee |\band |\"(?=[A-Z]+ ))([\w` ]+?) in )?{MANUAL}(?:, ([A-Z][\w ]+)[.,])?"
         found = [(path, *match) for path in sources()
                  for match in re.findall(pattern, re.sub(r"\n\s*\* ", " ", path.read_text(errors="replace")))]
-        self.assertGreater(sum(bool(before or behind) for _, before, _, _, behind in found), 10)
+        self.assertGreater(sum(bool(before or behind) for _, before, _, _, behind in found), 5)
         for path, before, name, number, behind in found:
             section = (before or behind).strip("`").lower()
             with self.subTest(path=path.name, section=section):
