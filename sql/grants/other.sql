@@ -45,7 +45,7 @@ BEGIN
     has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- Each process of a daemon needs these.
     EXECUTE format('GRANT INSERT ON @schema@.witness TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.original_queue TO %s', v_role);
-    EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.find_lineage, @schema@.enter_lineage, @schema@.check_notes, '
+    EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.find_lineage, @schema@.check_notes, '
       '@schema@.check_programs, @schema@.end_report, @schema@.end_entry, @schema@.watch_lineage, @schema@.restore_doubts, '
       '@schema@.note_sweep, @schema@.forget_witnesses, @schema@.note_misdated, @schema@.misdated_within, @schema@.mend_times, '
       '@schema@.ran_in_gap, @schema@.describe_database, @schema@.is_originals_vhost, '

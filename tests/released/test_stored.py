@@ -209,6 +209,14 @@ class Migration(Base):
         self.assertCountEqual(site.ask("read", statement), rows)
         self.assertCountEqual(site.sql(tables, role), readable)
 
+    def test_a_daemon_whose_rights_were_trimmed_gets_what_its_functions_need(self):
+        site = self.restored()
+        role = site.role_of["run"]
+        site.sql(f"REVOKE DELETE ON @.inbox FROM {role}")
+        self.assertRegex(site.migrate().stderr, f"{role}: .*--grant option")
+        self.assertIn(("enter_database", "EXECUTE"),
+                      {(name.partition("(")[0].rpartition(".")[2], right) for name, right, _ in rights(site, "run")})
+
     def test_transactions_that_overlap_on_any_table_do_not_keep_it_out(self):
         for table in "consumer", "parked":
             with self.subTest(table), concurrent.futures.ThreadPoolExecutor(3) as pool:
