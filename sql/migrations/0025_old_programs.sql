@@ -10,6 +10,8 @@ DROP FUNCTION IF EXISTS
   @schema@.lease_keys, @schema@.lock_entities, @schema@.make_due, @schema@.next_due, @schema@.park, @schema@.park_message,
   @schema@.postpone_outbox, @schema@.read_outbox, @schema@.register, @schema@.reset_session, @schema@.take_due,
   @schema@.take_lease, @schema@.take_leases, @schema@.take_next, @schema@.take_outbox;
+-- Only clean_session has called it.
+DROP FUNCTION IF EXISTS @schema@.are_temporary_tables_new;
 
 -- Only the reason has told whether a message was refused.  Rows that have passed may be millions, and are not written.
 UPDATE @schema@.parked SET admission = CASE reason WHEN 'edited' THEN 'requested' ELSE 'pending' END

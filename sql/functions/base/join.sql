@@ -57,10 +57,6 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
       WHERE y.oid = ANY (p_domains) AND (b.typtype NOT IN ('b', 'e') OR b.typarray = 0))
 $$;
 
--- Running daemons of the last release call this.  The answer keeps the order between the rows of any two tables.
-CREATE OR REPLACE FUNCTION @schema@.join_footprint(p_table oid, OUT changes oid[], OUT reads oid[])
-LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$ SELECT '{0}'::oid[], '{}'::oid[] $$;
-
 -- Returns whether an INSERT into a plain table may call nextval, which leaves a value for lastval in the session.  A type
 -- that users have made may be a domain that calls it.
 CREATE OR REPLACE FUNCTION @schema@.table_uses_sequences(p_table oid) RETURNS boolean
