@@ -32,7 +32,7 @@ BEGIN
 END $$;
 
 -- Lets a waiting message sleep behind an older one of its stored entity.  Returns false if there is none.  A debounced message
--- looks again while it may yet replace those before it.  It never replaces one that has committed work or an unanswered call.
+-- looks again while it may yet replace those before it.  It cannot if either has committed work or an unanswered call.
 -- Those that only wait for their time do not count, because a fold passes them.
 CREATE OR REPLACE FUNCTION @schema@.wait_behind(r @schema@.parked) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
@@ -42,8 +42,8 @@ DECLARE
       SELECT p.next_at = p.not_before AS is_delayed,
         r.debounce_until IS NOT NULL AND p.debounce_until IS NOT NULL AND p.state = 'waiting' AND
         p.route IS NOT DISTINCT FROM r.route AND (
-          SELECT i.committed_at IS NOT NULL OR i.was_unknown FROM @schema@.in_progress i
-          WHERE i.consumer = p.consumer AND i.key = p.key) IS NOT TRUE AND
+          SELECT bool_or(i.committed_at IS NOT NULL OR i.was_unknown) FROM @schema@.in_progress i
+          WHERE i.consumer = p.consumer AND i.key IN (p.key, r.key)) IS NOT TRUE AND
         (@LOOKUP@ FROM @schema@.inbox i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL AS may_replace
       FROM @schema@.parked p WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place < r.place
       ORDER BY p.place @FENCE@) o
