@@ -11,7 +11,8 @@ enum { PLAN_US = 1000000 };
 void db_conn_try(struct db_conn *c, enum db_isolation level)
 {
 	c->trial_isolation = level;
-	c->trial = TRIAL_ON;
+	if (c->trial == TRIAL_OFF)
+		c->trial = TRIAL_ON;
 }
 
 void db_conn_keep_deferred(struct db_conn *c)
