@@ -100,7 +100,7 @@ static bool send_joined(struct host *h, size_t n)
 	for (const struct join_row *row = buffer->rows.items;
 		rc == RC_OK && row < buffer->rows.items + n; row += each) {
 		rc = joined_queue(j, h->db, row, each, &err);
-		queue_note_owner(h, each == n ? h->calls.n : row->owner);
+		queue_note_owner(h, is_row_by_row(h) ? row->owner : h->calls.n);
 	}
 	h->queue.joined_ms = buffer->now_ms;
 	if (j->uses_sequences)

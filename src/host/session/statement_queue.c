@@ -184,6 +184,8 @@ static int32_t run(struct inboxd_call *call, struct db_result **ret, bool is_tra
 	struct host *h = call->host;
 	struct err err, ignored;
 	enum rc rc = RC_OK;
+	if (n_queued(h) != 0 && h->hooks.before_sending != NULL)
+		h->hooks.before_sending(h->hooks.after_entry_arg);
 	db_sync(h->db);
 	bool is_good = queue_take_results(h);
 	if (is_good && ret != NULL)

@@ -1057,7 +1057,7 @@ START_TEST(an_insert_into_a_table_that_is_missing_fails_like_any_other)
 	ck_assert_int_eq(handle(), RC_RETRY);
 	ck_assert_uint_eq(t.report.failed, 2);
 	rollback();
-	/* The server is not asked again at once. */
+	t.how.is_one_by_one = true;
 	ck_assert_int_eq(handle(), RC_OK);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	ck_assert_uint_eq(t.report.failed, 0);
@@ -1139,10 +1139,9 @@ START_TEST(what_no_text_can_hold_is_a_fault_of_the_data)
 	begin_open("handlers", "sql", "statement: INSERT INTO plain VALUES ('x', $1)");
 	for (size_t i = 0; i < 2; i++) {
 		(void)message("m", NULL, texts[i]);
-		/* inboxd itself refuses the NUL. */
 		ck_assert_int_eq(handle() == RC_OK ? settle_and_commit() : RC_RETRY, RC_RETRY);
 		ck_assert_int_eq(t.items[0].outcome, HOST_REJECT);
-		says(t.items[0].err.text, i == 0 ? "has a NUL inside" : "22021");
+		says(t.items[0].err.text, i == 0 ? "has a NUL inside" : "is not UTF-8");
 		rollback();
 		clear_messages();
 	}
