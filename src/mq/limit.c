@@ -213,13 +213,8 @@ static bool ask_queue(struct mq_conn *c, const char *queue, struct buf *ret, str
 {
 	const enum rc rc = mq_describe_queue(c, queue, ret, err);
 	(void)!mq_channel_ensure(c, err);
-	if (mq_lacks_channels(c)) {
-		limit->past.lacks_channels = true;
-	} else if (c->is_lost || rc == RC_REJECT) {
-		limit->is_lasting = false;
-		return false;
-	}
-	return true;
+	limit->past.lacks_channels = mq_lacks_channels(c);
+	return limit->past.lacks_channels || !(c->is_lost || rc == RC_REJECT);
 }
 
 /* A broker with relaxed checks accepts the type classic for a quorum queue. */
@@ -242,10 +237,8 @@ void mq_limit_read(struct mq_conn *c, const struct mq_place *place,
 		past.api = is_read ? MQ_API_ANSWERED : MQ_API_FAILED;
 	if (is_read)
 		past.is_unconfirmed = is_policy_unconfirmed(buf_bytes(&json), c->version);
-	*ret = (struct mq_limit){.deliveries = mq_limit_assumed(consumer),
-		.is_lasting = consumer->broker->management == NULL,
-		.may_be_single = true,
-		.past = past};
+	*ret = (struct mq_limit){
+		.deliveries = mq_limit_assumed(consumer), .may_be_single = true, .past = past};
 	if (rc == RC_UNKNOWN)
 		return;
 	/* The policy can be read once the queue exists. */

@@ -20,7 +20,6 @@ struct mq_limit_past {
 
 struct mq_limit {
 	uint32_t deliveries; /* inboxd relies on so many. */
-	bool is_lasting;     /* Asking again would show no more. */
 	bool may_be_single;  /* The queue may have a single active consumer. */
 	bool may_expire;     /* It may be a quorum queue with `expires`. */
 	bool expires;        /* It is known to be one. */

@@ -204,7 +204,6 @@ void connection_open(struct connection *c, uint64_t now_ms)
 	if (c->state == CONNECTION_DOWN && now_ms >= c->open_at_ms) {
 		c->opening = opening_begin(c->config,
 			(struct opening_request){.which = c->which_uri,
-				.reads_limit = !c->limit.is_lasting && !c->config->stream,
 				.limit_past = c->limit.past,
 				.is_not_classic = is_not_classic(c),
 				.has_seen_queue = c->has_seen_queue,
@@ -272,7 +271,7 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 		break;
 	case MQ_CANCELLED:
 		/* The queue may come back with another type. */
-		c->is_not_classic = c->limit.is_lasting = false;
+		c->is_not_classic = false;
 		fail(c, "cancelled_by_broker",
 			"queue deleted or its node gone, or a message was held for longer than the "
 			"consumer timeout");

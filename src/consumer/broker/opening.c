@@ -75,7 +75,8 @@ static void *run(void *arg)
 		o->rc = declare(o);
 		o->is_declaring = o->rc != RC_OK;
 	}
-	o->has_limit = o->rc == RC_OK && o->request.reads_limit &&
+	/* Each connection asks, because the queue may have been replaced. */
+	o->has_limit = o->rc == RC_OK && !config->stream &&
 		(o->place.version != 3 || o->request.is_not_classic);
 	if (o->has_limit)
 		o->rc = read_limit(o);

@@ -10,7 +10,6 @@ struct opening;
 
 struct opening_request {
 	size_t which;        /* index of the URI, modulo their number */
-	bool reads_limit;    /* of deliveries, unless the queue is a classic one of RabbitMQ 3 */
 	bool is_not_classic; /* as the broker or the configuration has said */
 	bool has_seen_queue;
 	bool asks_for_single; /* whether the queue has a single active consumer */

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
 """Tests the prefetch that follows the work, and the option consumer_priority."""
 import json
+import os
 import re
+import signal
 import threading
 import time
 import unittest
@@ -225,3 +227,19 @@ class Classic(unittest.TestCase):
 
 class Quorum(Classic):
     kind = "quorum"
+
+    def test_a_queue_that_is_replaced_between_two_connections_is_asked_again(self):
+        self.declare()
+        daemon = self.start_idle()
+        consumer, = daemon.pids("consumer jobs")
+        os.kill(consumer, signal.SIGSTOP)
+        try:
+            console('[rabbit_networking:close_connection(P, "test") || '
+                    f'C <- rabbit_amqqueue:consumers_all(<<"{self.site.name}">>), '
+                    '{_, P} <- rabbit_channel:info(proplists:get_value(channel_pid, C), [connection])]')
+            self.site.wait_for(lambda: self.prefetch() == 0, "the end of the consumer")
+            self.site.channel.queue_delete("jobs")
+            self.declare(**SINGLE)
+        finally:
+            os.kill(consumer, signal.SIGCONT)
+        daemon.wait_for(lambda: "event=prefetch_fixed" in daemon.log() and self.prefetch() == WHOLE)

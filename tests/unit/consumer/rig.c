@@ -100,11 +100,13 @@ void rig_begin(struct consumer *consumer, const char *options)
 	large_init(&c->large, &c->incoming.receive, config->broker);
 	connect_workers();
 	connection_init(&c->connection, config, c->slot, c->event);
-	c->connection.limit.is_lasting = true; /* The fake broker describes no queue. */
+	const struct mq_limit assumed = c->connection.limit;
+	c->connection.limit.past.lacks_channels = true; /* The fake broker describes no queue. */
 	connection_open(&c->connection, rig_now_ms());
 	while (c->connection.state == CONNECTION_OPENING && sd_event_run(c->event, UINT64_MAX) >= 0)
 		connection_open(&c->connection, rig_now_ms());
 	ck_assert_msg(connection_is_open(&c->connection), "%s", c->connection.error);
+	c->connection.limit = assumed;
 	c->journal = journal_begin(&rig.journal_options, &rig.witness, c->event);
 	if (c->journal != NULL)
 		journal_allow(c->journal);

@@ -92,7 +92,7 @@ START_TEST(a_limit_of_channels_ends_the_questions_and_leaves_the_assumed_limit)
 		ck_assert(mq_is_lost(c) && strstr(err.text, "no more channels") != NULL);
 		ck_assert_int_eq(err.rc, RC_UNAVAILABLE);
 		ck_assert_uint_eq(limit.deliveries, MQ_LIMIT_ASSUMED);
-		ck_assert_int_eq(limit.is_lasting, is_limited);
+		ck_assert_int_eq(limit.past.lacks_channels, is_limited);
 		ck_assert_int_eq(limit.risk[0] != '\0', is_limited);
 		ck_assert_int_eq(strstr(limit.risk, "max-channels") != NULL, is_limited);
 		mq_conn_close(c, false);
@@ -119,9 +119,9 @@ START_TEST(a_limit_of_channels_does_not_end_the_questions_to_the_management_api)
 	place.version = 4;
 	mq_limit_read(c, &place, &consumer, (struct mq_limit_past){0}, -1, &first, &err);
 	mq_conn_close(c, false);
-	ck_assert(first.past.lacks_channels && !first.is_lasting);
+	ck_assert(first.past.lacks_channels);
 	mq_limit_read(NULL, &place, &consumer, first.past, -1, &second, &err);
-	ck_assert(second.past.lacks_channels && !second.is_lasting && second.risk[0] != '\0');
+	ck_assert(second.past.lacks_channels && second.risk[0] != '\0');
 	ck_assert_str_eq(second.risk, first.risk);
 	fake_stop(&f);
 }
