@@ -43,6 +43,7 @@ BEGIN
       ('set_result', 'stores the result of a claimed key'),
       ('result', 'returns the stored result'),
       ('publish', 'publishes a message after the commit'),
+      ('wake', 'lets the messages that wait for a name run again after the commit'),
       ('set_timeout', 'publishes a message later, unless it is cancelled'),
       ('cancel_timeout', 'cancels a timeout; returns whether one was waiting'),
       ('pause_consumer', 'pauses a consumer in all daemons'),

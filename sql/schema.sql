@@ -682,6 +682,14 @@ CREATE TABLE parked (
   labels         bytea,
   -- next_at of a message that a gap holds: see keep_held
   held_next_at   timestamptz,
+  -- its handler has answered "wait", so it holds back no message of its entity until it is roused
+  is_asleep      boolean NOT NULL DEFAULT false,
+  -- when its handler first answered "wait"; wait.limit counts from then
+  waits_since    timestamptz,
+  -- its deadline; infinity: it runs whatever its deadline is
+  not_after      timestamptz,
+  -- it has failed, and the statement on_failure is still to run, from this time on
+  on_failure_at  timestamptz,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id),
   CHECK (CASE WHEN replaced_by IS NOT NULL THEN next_at IS NULL AND (state IN ('waiting', 'failed')) AND replaced_by
@@ -692,11 +700,12 @@ CREATE TABLE parked (
   CHECK (last_outcome IN ('none', 'refused', 'unanswered', 'harmful', 'unreadable', 'failed')),
   CHECK (state IN ('waiting', 'failed', 'mismatch', 'unresolved', 'discarded'))
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
+CREATE INDEX parked_asleep ON parked (consumer, entity, place) WHERE is_asleep AND entity IS NOT NULL;
 CREATE INDEX parked_contents ON parked (consumer, key, id)
   WHERE key IS NOT NULL AND (state NOT IN ('mismatch', 'discarded'));
 CREATE INDEX parked_counted ON parked (consumer, state)
   WHERE state <> 'discarded' AND (state <> 'waiting' OR (lane IN ('urgent', 'retry')));
-CREATE INDEX parked_delayed ON parked (consumer) INCLUDE (not_before, is_released)
+CREATE INDEX parked_delayed ON parked (consumer) INCLUDE (not_before, is_released, is_asleep)
   WHERE state = 'waiting' AND (lane NOT IN ('urgent', 'retry'));
 CREATE INDEX parked_discarded ON parked (consumer, changed_at) WHERE state = 'discarded';
 -- Messages that do not wait are in it, too, behind the others: they are read again when the rules change. The condition
@@ -715,11 +724,15 @@ CREATE UNIQUE INDEX parked_key ON parked (consumer, key, fingerprint) WHERE key 
 -- Messages that were parked before their first attempt: looked for after every attempt, among thousands that are due.
 CREATE INDEX parked_never_run ON parked (consumer, next_at)
   WHERE state = 'waiting' AND reason = 'redelivered' AND attempts = 0;
+CREATE INDEX parked_on_failure ON parked (consumer, on_failure_at) WHERE on_failure_at IS NOT NULL;
 CREATE INDEX parked_replaced ON parked (replaced_by) WHERE replaced_by IS NOT NULL;
 CREATE INDEX parked_replay ON parked (replay, replay_of) WHERE replay IS NOT NULL;
 CREATE INDEX parked_terms ON parked USING gin (terms) WITH (gin_pending_list_limit='64') WHERE terms IS NOT NULL;
 CREATE INDEX parked_unread ON parked (original) WHERE is_unread;
 CREATE INDEX parked_winners ON parked (consumer, entity, place) WHERE replaces > 0;
+CREATE TRIGGER parked_asleep AFTER UPDATE OF is_asleep ON parked
+  FOR EACH ROW WHEN (old.entity IS NOT NULL AND new.is_asleep AND NOT old.is_asleep)
+  EXECUTE FUNCTION wake_next();
 CREATE TRIGGER parked_dependents AFTER DELETE OR UPDATE OF state, entity ON parked
   FOR EACH ROW WHEN (old.replaces > 0)
   EXECUTE FUNCTION release_replaced();
@@ -749,6 +762,9 @@ CREATE TRIGGER parked_state AFTER UPDATE OF state ON parked
 CREATE TRIGGER parked_unresolved BEFORE INSERT OR UPDATE OF state ON parked
   FOR EACH ROW WHEN (new.state = 'failed')
   EXECUTE FUNCTION mark_unresolved();
+CREATE TRIGGER parked_wait_ended AFTER DELETE OR UPDATE OF state, waits_since ON parked
+  FOR EACH ROW WHEN (old.waits_since IS NOT NULL)
+  EXECUTE FUNCTION end_wait();
 
 -- Bodies that are too large for the memory of a process.
 CREATE TABLE parked_chunk (
@@ -759,6 +775,16 @@ CREATE TABLE parked_chunk (
   FOREIGN KEY (parked) REFERENCES parked(id) ON DELETE CASCADE
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 ALTER TABLE parked_chunk ALTER data SET STORAGE EXTERNAL;
+
+-- the names that parked messages wait for; a row stays while its message runs again
+CREATE TABLE parked_wait (
+  consumer integer NOT NULL,
+  parked   bigint NOT NULL,
+  -- see hash_of_name
+  name     bytea NOT NULL,
+  PRIMARY KEY (consumer, parked)
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
+CREATE INDEX parked_wait_name ON parked_wait (name);
 
 -- the daemon that may subscribe to a queue with `order`, if that has no consumer
 CREATE TABLE queue_lease (
@@ -860,6 +886,8 @@ CREATE TABLE result (
   at           timestamptz NOT NULL DEFAULT now(),
   content_type text NOT NULL DEFAULT '',
   data         bytea NOT NULL,
+  -- the key is committed without work: expired, rejected or failed
+  error        text,
   PRIMARY KEY (consumer, key),
   FOREIGN KEY (consumer, key) REFERENCES inbox(consumer, key) ON DELETE CASCADE
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
@@ -940,6 +968,18 @@ CREATE TABLE stream (
   PRIMARY KEY (consumer, queue),
   CHECK (next_offset >= 0)
 );
+
+-- requests to rouse a parked message, or all that wait for a name
+-- It has no key: a sequence would change lastval() for the callers of wake.
+CREATE TABLE wakeup (
+  -- when it takes effect: see pass_wakeups
+  after  integer NOT NULL,
+  name   bytea,
+  parked bigint,
+  CHECK ((name IS NULL) <> (parked IS NULL))
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
+ALTER TABLE wakeup REPLICA IDENTITY FULL;
+CREATE INDEX wakeup_after ON wakeup (after);
 
 -- a row for each recent commit that matters and leaves no key in the inbox
 CREATE TABLE witness (

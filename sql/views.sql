@@ -20,7 +20,7 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
            WHEN p.reason = 'behind' THEN coalesce((
              SELECT 'it waits for parked message ' || f.id FROM @schema@.parked f
              WHERE f.consumer = p.consumer AND f.entity = p.entity AND f.state NOT IN ('mismatch', 'discarded') AND
-               f.replaced_by IS NULL AND f.place < p.place ORDER BY f.place LIMIT 1), '')
+               f.replaced_by IS NULL AND NOT f.is_asleep AND f.place < p.place ORDER BY f.place LIMIT 1), '')
            WHEN p.reason = 'not_before' AND p.not_before < statement_timestamp() THEN 'its time has come'
            WHEN (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT')) THEN p.detail
            WHEN p.sqlstate <> '' THEN 'SQLSTATE ' || p.sqlstate
@@ -63,8 +63,9 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
          p.last_attempts #>> '{0, build}' AS build, p.last_attempts #>> '{0, version}' AS version,
          CASE WHEN p.state <> 'waiting' THEN NULL
            WHEN p.not_before > statement_timestamp() AND NOT p.is_released THEN 'time'
-           WHEN p.replaced_by IS NOT NULL THEN 'newer' WHEN p.next_at IS NULL THEN 'older'
-           WHEN p.lane IN ('urgent', 'retry') THEN 'attempt' ELSE 'turn' END AS waits_for, p.replaced_by
+           WHEN p.replaced_by IS NOT NULL THEN 'newer' WHEN p.next_at IS NULL THEN 'older' WHEN p.is_asleep THEN 'wake'
+           WHEN p.lane IN ('urgent', 'retry') THEN 'attempt' ELSE 'turn' END AS waits_for, p.replaced_by,
+         nullif(p.not_after, 'infinity') AS not_after
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- Parked messages whose details differ only in values, as one row.
@@ -173,12 +174,15 @@ CREATE OR REPLACE VIEW @schema@.replay_view AS
       SELECT x.state, x.next_at, x.last_outcome, x.crashes FROM @schema@.parked x
       WHERE x.replay = r.id AND x.replay_of >= r.scan_from) p) n;
 
--- What the janitor measures for metrics.  `queued` are those of the `delayed` messages that do not wait for a time.
+-- What the janitor measures for metrics.  Of the `delayed` messages, those that are `asleep` wait for a wake, and
+-- the `queued` ones for a turn.
 CREATE OR REPLACE VIEW @schema@.parked_count_view AS
-  SELECT c.name AS consumer, n.*, d.delayed, (SELECT w.due FROM @schema@.work_view w WHERE w.consumer = c.name) AS due, d.queued
+  SELECT c.name AS consumer, n.*, d.delayed, (SELECT w.due FROM @schema@.work_view w WHERE w.consumer = c.name) AS due, d.queued,
+         d.asleep
   FROM @schema@.consumer c, LATERAL (
     SELECT count(*) AS delayed,
-      count(*) FILTER (WHERE p.is_released OR (p.not_before > statement_timestamp()) IS NOT TRUE) AS queued
+      count(*) FILTER (WHERE NOT p.is_asleep AND (p.is_released OR (p.not_before > statement_timestamp()) IS NOT TRUE)) AS queued,
+      count(*) FILTER (WHERE p.is_asleep) AS asleep
     FROM @schema@.parked p WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane NOT IN ('urgent', 'retry')) d, LATERAL (
     SELECT count(*) FILTER (WHERE p.state = 'waiting') AS waiting, count(*) FILTER (WHERE p.state = 'failed') AS failed,
            count(*) FILTER (WHERE p.state = 'mismatch') AS mismatch,

@@ -6,7 +6,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.publish(text, text, text, jsonb, text, text), @schema@.publish(text, text, bytea, jsonb, text, text),
   @schema@.set_timeout(text, interval, text, text, text, jsonb, text, text),
   @schema@.set_timeout(text, interval, text, text, bytea, jsonb, text, text), @schema@.cancel_timeout,
-  @schema@.claim, @schema@.set_result, @schema@.result,
+  @schema@.claim, @schema@.set_result, @schema@.result, @schema@.wake,
   -- inboxctl once --commit real needs these.
   @schema@.find_job, @schema@.begin_job, @schema@.extend_job, @schema@.finish_job, @schema@.mark_commit,
   @schema@.review_attempt, @schema@.lock_attempt, @schema@.stop_sessions, @schema@.close_attempt, @schema@.end_attempt,

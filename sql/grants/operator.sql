@@ -6,7 +6,8 @@ GRANT USAGE ON SCHEMA @schema@ TO @role@;
 GRANT SELECT ON ALL TABLES IN SCHEMA @schema@ TO @role@;
 GRANT UPDATE ON @schema@.consumer, @schema@.consumer_entry TO @role@;
 GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token, changed_at, entry,
-  not_before, is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by, admission)
+  not_before, is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by, admission, is_asleep, waits_since,
+  not_after)
   ON @schema@.parked TO @role@;
 GRANT INSERT, DELETE ON @schema@.outbox, @schema@.outbox_delayed TO @role@;
 GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress, @schema@.entity, @schema@.stream TO @role@;
@@ -30,7 +31,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.root_of, @schema@.folded_into, @schema@.keeps_its_turn, @schema@.discard_message, @schema@.is_by_inbox,
   @schema@.release_group, @schema@.lock_winner_for_retry,
   @schema@.copies_of, @schema@.contents_up_to, @schema@.newer_content, @schema@.newest_of_key, @schema@.plain_fingerprint,
-  @schema@.allow_repetition, @schema@.lock_attempt, @schema@.close_attempt, @schema@.cancel_timeout,
+  @schema@.allow_repetition, @schema@.lock_attempt, @schema@.close_attempt, @schema@.cancel_timeout, @schema@.wake,
   @schema@.term, @schema@.term_value, @schema@.term_values, @schema@.terms_of, @schema@.names_of, @schema@.timeline_row,
   @schema@.read_selection, @schema@.select_history, @schema@.select_parked, @schema@.has_value, @schema@.select_outbox,
   @schema@.follow_ups, @schema@.select_messages, @schema@.timeline, @schema@.escaped_pattern, @schema@.has_text,

@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "check/application.h"
 #include "check/transactions.h"
+#include "host/on_failure.h"
 #include "inbox/inbox.h"
 #include "mq/journal.h"
 #include "mq/limit.h"
@@ -163,6 +164,8 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 		rc = lineage_check_rights(db, &err);
 	if (rc == RC_OK)
 		rc = host_open(host, db, &errors, &err);
+	if (rc == RC_OK)
+		rc = on_failure_check(db, c, &err);
 	if (rc == RC_OK) {
 		application_check_tables(f, buf_bytes(host_hooks(host)->application), db);
 		rc = transactions_check_host(transactions, host, db, &err);

@@ -110,6 +110,9 @@ void check_route_rules(struct reading *r, struct config_consumer *c, struct conf
 	check_sources(r, "fingerprint", &route->fingerprint_sources, route);
 	check_order_source(r, &route->origin->level, "not_before", route->not_before_source,
 		&route->not_before);
+	check_order_source(
+		r, &route->origin->level, "not_after", route->not_after_source, &route->not_after);
+	check_endings(r, c, route);
 	check_history(r, c, route);
 	c->identifies_by_body |= route->key.needs_body;
 	c->reads_routing_key |=
@@ -507,6 +510,8 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"remove it, or write type: classic");
 	refuse_if(r, at, c->order_version != NULL && c->order_entity == NULL, "order.version",
 		"needs order.entity\nname what the versions belong to, as in entity: json:/id");
+	refuse_if(r, at, c->reply_errors && !c->reply, "reply_errors",
+		"needs `reply: true`\nadd that, or remove this option");
 	check_handler(r, c);
 	refuse_if(r, at,
 		c->order_version == NULL &&

@@ -10,6 +10,7 @@ static void free_route_rules(struct config_route *route)
 	key_rule_done(&route->key);
 	key_rule_done(&route->fingerprint);
 	source_done(&route->not_before);
+	source_done(&route->not_after);
 	for (size_t i = 0; route->history.search != NULL && i < route->history.n_search; i++)
 		source_done(&route->history.search[i]);
 	for (size_t i = 0; route->history.omit != NULL && i < route->history.omitted.n; i++)

@@ -61,7 +61,7 @@ struct config_database {
 	char *synchronous_commit; /* on, remote_apply, remote_write, local */
 	bool prepared_statements; /* false also says that a pooler may share the session */
 	enum { POOL_TRANSACTION, POOL_SESSION } pool_mode;
-	bool outbox;              /* is published, whether a consumer needs that or not */
+	bool outbox; /* is published, whether a consumer needs that or not */
 	uint32_t connect_timeout_ms;
 	uint32_t max_connections; /* of the daemon; 0: only the server limits them */
 };
@@ -88,7 +88,7 @@ struct config_topology {
 		enum { ARGUMENT_STRING, ARGUMENT_INTEGER, ARGUMENT_BOOL } kind;
 		char *string;
 		int64_t integer; /* ARGUMENT_BOOL: 0 or 1 */
-	} * arguments;
+	} *arguments;
 	size_t n_arguments;
 	struct config_binding *bindings;
 	size_t n_bindings;
@@ -105,7 +105,7 @@ struct config_history {
 	uint32_t keep_s; /* 0: handled messages are not kept */
 	struct config_named {
 		char *name, *source;
-	} * named;
+	} *named;
 	size_t n_search;
 	struct string_list omitted;
 	struct source *search, *omit; /* These are compiled from `named` and `omitted`. */
@@ -124,6 +124,16 @@ struct config_route {
 	struct string_list caller_headers; /* With `reply`, these are among the labels. */
 	char *not_before_source;
 	struct source not_before; /* its text is NULL if there is none */
+	char *not_after_source;
+	struct source not_after; /* likewise */
+	struct {
+		char *name; /* has sources in braces; NULL: none */
+		uint32_t limit_ms, interval_ms;
+	} wait;
+	struct {
+		char *statement; /* NULL: none */
+		struct string_list parameters;
+	} on_failure;
 	struct {
 		uint32_t quiet_ms;    /* 0: messages are not debounced */
 		uint32_t max_wait_ms; /* see config_max_wait_ms */
@@ -142,7 +152,8 @@ struct config_route {
 	struct config_sqlstate {
 		char state[6]; /* five characters, or a class of two */
 		enum rc rc;    /* RC_RETRY, RC_REJECT; RC_OK: done */
-	} * sqlstates;         /* what differs from db_error_class */
+		bool waits;    /* with RC_RETRY */
+	} *sqlstates;          /* what differs from db_error_class */
 	size_t n_sqlstates;
 	uint32_t index;  /* among the routes */
 	uint32_t plugin; /* the same for routes with the same handler and options */
@@ -163,6 +174,7 @@ struct config_consumer {
 	enum unprotected unprotected;
 	bool has_real_commits;              /* One of its routes has `commit: real`. */
 	bool has_history;                   /* One of its routes keeps handled messages. */
+	bool has_on_failure;                /* It or one of its routes has that statement. */
 	char *order_entity, *order_version; /* what order was made from */
 	struct order_rule order;
 	enum { SAME_VERSION_SKIP, SAME_VERSION_RUN, SAME_VERSION_LATEST } same_version;
@@ -199,6 +211,7 @@ struct config_consumer {
 	bool identifies_by_body;     /* key, entity or route need the decoded body */
 	bool reads_routing_key;      /* for key, fingerprint, entity or route */
 	bool reply;                  /* messages with a reply_to are answered */
+	bool reply_errors;           /* also if they fail or expire */
 	bool outbox;                 /* its handler publishes messages */
 	uint32_t handler_timeout_ms; /* Is the longest of its own and its routes'. */
 	uint32_t crash_limit;
@@ -241,6 +254,14 @@ static inline uint32_t config_shortest_timeout_ms(const struct config_consumer *
 	for (size_t i = 0; i < c->n_routes; i++)
 		ms = c->routes[i]->handler_timeout_ms < ms ? c->routes[i]->handler_timeout_ms : ms;
 	return ms;
+}
+
+static inline bool config_has_deadlines(const struct config_consumer *c)
+{
+	for (size_t i = 0; i < c->n_routes; i++)
+		if (c->routes[i]->not_after.text != NULL)
+			return true;
+	return false;
 }
 
 /* An argument of a queue that is declared, such as x-delivery-limit; NULL: it has none. */

@@ -48,7 +48,7 @@ static const struct type {
 	[OPTION_SOURCES] = {"a source or a list of sources"},
 	[OPTION_DURATIONS] = {"a list of durations, each", .kind = SCALAR_DURATION},
 	[OPTION_NAMED_SOURCES] = {"a map of names to sources"},
-	[OPTION_SQLSTATES] = {"a map of SQLSTATEs or their classes to retry, reject or done"},
+	[OPTION_SQLSTATES] = {"a map of SQLSTATEs or their classes to retry, wait, reject or done"},
 	[OPTION_ARGUMENTS] = {"a map of arguments"},
 	[OPTION_BINDINGS] = {"a list of {exchange, routing_key}"},
 	[OPTION_FREE] = {"a map"},

@@ -120,6 +120,7 @@ void rate_check(struct reading *r, const struct config_consumer *c);
 
 void check_history(struct reading *r, struct config_consumer *c, struct config_route *route);
 void check_group(struct reading *r, const struct config_consumer *c);
+void check_endings(struct reading *r, struct config_consumer *c, struct config_route *route);
 void check_debounce(struct reading *r, const struct config_route *route);
 
 /* A broker's login and TLS. */

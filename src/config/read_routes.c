@@ -130,7 +130,7 @@ static struct config_route *read_route(struct reading *r, struct config_consumer
 	/* Each route compiles and owns its rules, even those that it inherits. */
 	route->key = (struct key_rule){.on_missing = c->defaults.key.on_missing};
 	route->fingerprint = (struct key_rule){0};
-	route->not_before = (struct source){0};
+	route->not_before = route->not_after = (struct source){0};
 	struct level at = {is_ignore(node) ? NULL : node, NULL, name->place};
 	route->is_ignored = is_ignore(node) || is_ignore(yaml_find(node, "handler"));
 	const bool is_wrong = at.own != NULL && node->kind == NODE_SCALAR && !node->is_broken;

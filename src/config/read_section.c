@@ -16,7 +16,7 @@ static bool read_sqlstate(
 	struct reading *r, const struct option *o, struct yaml_node *node, void *item)
 {
 	static const char *const words[] = {
-		[RC_OK] = "done", [RC_RETRY] = "retry", [RC_REJECT] = "reject"};
+		[RC_OK] = "done", [RC_RETRY] = "retry", [RC_REJECT] = "reject", "wait"};
 	enum { N_WORDS = sizeof words / sizeof words[0] };
 	struct config_sqlstate *ret = item;
 	const char *state = r->key->text;
@@ -36,11 +36,13 @@ static bool read_sqlstate(
 		continue;
 	if (n == N_WORDS)
 		return read_error(r, node->place,
-			"must be retry, reject or done\n"
-			"retry: the error may be temporary; reject: this message can never "
+			"must be retry, wait, reject or done\n"
+			"retry: the error may be temporary; wait: something is still to come; "
+			"reject: this message can never "
 			"succeed; done: its work is already done");
 	node->text = arena_printf(&r->pool->memory, "%s", words[n]);
-	ret->rc = (enum rc)n;
+	ret->waits = n == N_WORDS - 1;
+	ret->rc = ret->waits ? RC_RETRY : (enum rc)n;
 	(void)stpcpy(ret->state, state);
 	return true;
 }

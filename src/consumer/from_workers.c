@@ -26,8 +26,10 @@ static void give_back_large(struct consumer *c, struct delivery *d)
 static enum journal_outcome journal_outcome_of(enum outcome v, enum parked_as as)
 {
 	if (outcome_traits[v].is_duplicate)
-		return v == OUTCOME_DUPLICATE ? JOURNAL_WAS_DUPLICATE : JOURNAL_WAS_PRESENT;
-	if (outcome_traits[v].is_key_done)
+		return v == OUTCOME_DUPLICATE && as != PARKED_AS_LATE ? JOURNAL_WAS_DUPLICATE
+								      : JOURNAL_WAS_PRESENT;
+	/* An expired message counts as parked, so that a recovery looks at its deadline again. */
+	if (outcome_traits[v].is_key_done && v != OUTCOME_EXPIRED)
 		return JOURNAL_WAS_DONE;
 	if (as != PARKED_AS_OTHER)
 		return as == PARKED_AS_FAILED ? JOURNAL_WAS_FAILED : JOURNAL_WAS_MISMATCH;

@@ -550,8 +550,8 @@ const struct ctl_command ctl_try = {.name = "try",
 		"FILE may also be a list of messages or tests.  They run in order, and each sees\n"
 		"the effects of earlier ones.  The exit code is 0 if all outcomes and query\n"
 		"results are as expected, and 1 otherwise.  Outcomes: done, retry, reject,\n"
-		"duplicate, mismatch, stale, behind, unresolved, parked, busy, crashed,\n"
-		"timed_out, lost, ignored, no_route.\n"
+		"wait, expired, duplicate, mismatch, stale, behind, unresolved, parked, busy,\n"
+		"crashed, timed_out, lost, ignored, no_route.\n"
 		"Statements and their results are shown as the handler runs them; effects\n"
 		"outside the database are not undone.",
 	.options = options,

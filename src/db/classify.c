@@ -125,7 +125,7 @@ enum rc db_error_class_of_statement(const char *state, const char *source)
 	return rc == RC_UNAVAILABLE && is_elsewhere ? RC_RETRY : rc;
 }
 
-enum rc db_error_class_of(const struct config_route *route, const char *state, enum rc otherwise)
+static const struct config_sqlstate *rule_of(const struct config_route *route, const char *state)
 {
 	const struct config_sqlstate *best = NULL;
 	for (size_t i = 0; i < route->n_sqlstates; i++) {
@@ -134,7 +134,19 @@ enum rc db_error_class_of(const struct config_route *route, const char *state, e
 		if (strncmp(state, s->state, n) == 0 && (best == NULL || n > strlen(best->state)))
 			best = s;
 	}
-	return best != NULL ? best->rc : otherwise;
+	return best;
+}
+
+enum rc db_error_class_of(const struct config_route *route, const char *state, enum rc otherwise)
+{
+	const struct config_sqlstate *rule = rule_of(route, state);
+	return rule != NULL ? rule->rc : otherwise;
+}
+
+bool db_error_means_wait(const struct config_route *route, const char *state)
+{
+	const struct config_sqlstate *rule = rule_of(route, state);
+	return rule != NULL && rule->waits;
 }
 
 bool db_error_is_refusal(const char *state)

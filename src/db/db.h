@@ -454,6 +454,8 @@ bool db_error_is_raised(const char *source); /* see struct err */
  * nothing.  Pure. */
 enum rc db_error_class_of(
 	const struct config_route *route, const char *sqlstate, enum rc otherwise);
+/* Whether it says wait, for which that function returns RC_RETRY. */
+bool db_error_means_wait(const struct config_route *route, const char *sqlstate);
 /* An SQLSTATE in a few words, for places where the server's text might quote a message. */
 const char *db_error_name(const char *sqlstate);
 bool db_error_is_refusal(const char *sqlstate);       /* at login: waiting does not help */

@@ -28,8 +28,9 @@
 enum { CONVERTED_VERSION = 2 };
 
 /* The tables that migrations alter, in the order in which the claims of daemons lock them. */
-#define ALTERED                                                                              \
-	"stream inbox in_progress commit_mark parked entity consumer outbox outbox_delayed " \
+#define ALTERED                                                                      \
+	"stream inbox result in_progress commit_mark parked entity consumer outbox " \
+	"outbox_delayed "                                                            \
 	"action rules replay history group_turn due_batch lineage daemon gap gap_key migration"
 #define CONVERTED "inbox parked consumer consumer_entry outgoing guard"
 

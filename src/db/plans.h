@@ -55,7 +55,9 @@
  * indexes parked_due and group_turn_due, so only statements that have it can use them. */
 #define IN_DUE_INDEX "rules >= 0"
 
-/* The parked row p holds back later messages of its entity.  This is the condition of an index. */
-#define IS_IN_ORDER "p.state NOT IN ('mismatch', 'discarded') AND p.replaced_by IS NULL"
+/* The parked row p holds back later messages of its entity.  This implies the condition of an
+ * index. */
+#define IS_IN_ORDER \
+	"p.state NOT IN ('mismatch', 'discarded') AND p.replaced_by IS NULL AND NOT p.is_asleep"
 
 #endif

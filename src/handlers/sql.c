@@ -15,8 +15,9 @@ enum { MOST_PARAMETERS = 1024 };
 /* PostgreSQL never changes these OIDs. */
 enum { BYTEA = 17, FIRST_USER_TYPE = 16384 };
 
-/* With `dedup: own_key`: the first statement has touched no row.  It is no result of an entry. */
-enum { KEY_TAKEN = INBOXD_REJECT + 1 };
+/* These are no results of an entry.  KEY_TAKEN is for `dedup: own_key`: the first statement has
+ * touched no row. */
+enum { WAIT = INBOXD_REJECT + 1, KEY_TAKEN };
 
 struct statement {
 	const char *text;
@@ -25,7 +26,7 @@ struct statement {
 	uint32_t first; /* Its values begin here among those of all statements. */
 	uint32_t n;     /* sources; once prepared: parameters that it takes */
 	int has_own_sources;
-	int64_t on_no_rows; /* INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT or KEY_TAKEN */
+	int64_t on_no_rows; /* INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT, WAIT or KEY_TAKEN */
 	int has_result;     /* its first value is the result of the message */
 };
 
@@ -80,8 +81,8 @@ static void add_text(struct text *t, const char *text)
 #define SOURCES_HELP "the sources of $1, $2, and so on"
 #define ON_NO_ROWS_HELP "the outcome if a statement affects no row"
 
-/* In the order of INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT. */
-static const char *const outcomes[] = {"done", "retry", "reject", NULL};
+/* In the order of INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT and WAIT. */
+static const char *const outcomes[] = {"done", "retry", "reject", "wait", NULL};
 
 /* What one of several says for itself; the rest is that of the options as a whole. */
 static const struct inboxd_option own[] = {
@@ -149,6 +150,17 @@ static int32_t check_own_key(
 		"no row for a duplicate");
 }
 
+static int has_wait(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	char path[64];
+	int has = host->option_number(call, "on_no_rows") == WAIT;
+	for (uint32_t i = 0; i < host->option_count(call, "statements"); i++) {
+		(void)snprintf(path, sizeof path, "statements/%u/on_no_rows", (unsigned)i);
+		has |= host->option_number(call, path) == WAIT;
+	}
+	return has;
+}
+
 static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	int has_one = host->option_count(call, "statement") != 0;
@@ -170,6 +182,10 @@ static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 	if (host->option_count(call, "publish") != 0 && host->consumer_option(call, "outbox") != 1)
 		return host->bad_option(
 			call, "publish", "the consumer has `outbox: false`: remove one of the two");
+	if (has_wait(host, call) && host->consumer_option(call, "debounce") == 1)
+		return host->bad_option(call, "",
+			"a debounced message cannot wait, because it would run after newer ones: "
+			"write `on_no_rows: retry`");
 	if (has_own_key(host, call))
 		return check_own_key(host, call, has_one ? "statement" : "statements/0/statement");
 	return INBOXD_DONE;
@@ -402,6 +418,8 @@ static int32_t run(const struct inboxd_host *host, struct inboxd_call *call, con
 				      : INBOXD_DONE;
 	if (st->on_no_rows == KEY_TAKEN)
 		return KEY_TAKEN;
+	if (st->on_no_rows == WAIT)
+		return host->wait(call, NULL);
 	(void)snprintf(reason, sizeof reason, "%s touched no row", st->path);
 	return st->on_no_rows == INBOXD_RETRY ? host->retry(call, reason, 0)
 					      : host->reject(call, reason);

@@ -208,12 +208,12 @@ static void clear_outcome(struct host_item *item)
 	item->err.is_raised = false;
 	item->is_duplicate = item->is_mismatch = item->is_again = item->is_repeated = false;
 	item->is_held_back = item->is_least_delay = item->is_too_large = item->is_suspended = false;
-	item->is_lock_wait = item->has_bypassed = false;
+	item->is_lock_wait = item->has_bypassed = item->waits = false;
 	item->spares_breaker = item->blames_handler = false;
 	item->delay_ms = 0;
 	item->result = bytes_of(NULL, 0);
 	item->content_type = "";
-	item->unprotected = item->warning = NULL;
+	item->unprotected = item->warning = item->wait_name = NULL;
 	item->attached = (struct attached){0};
 }
 

@@ -40,6 +40,7 @@ struct host_item {
 	bool is_repeated;    /* with HOST_RETRY: the handler has called repeat */
 	bool is_lock_wait;   /* with HOST_RETRY: the worker has seen that a lock was the cause */
 	bool is_held_back;   /* with HOST_RETRY: the handler has called hold_back */
+	bool waits;          /* with HOST_RETRY: the handler has called wait */
 	bool spares_breaker; /* The handler has called spare_breaker. */
 	bool blames_handler; /* The handler has called blame_handler. */
 	bool has_bypassed;   /* With HOST_REJECT: the consumer is to be paused. */
@@ -52,6 +53,7 @@ struct host_item {
 	const char *content_type; /* of result */
 	/* Borrowed likewise: see unprotected and warn.  NULL: nothing. */
 	const char *unprotected, *warning;
+	const char *wait_name;    /* borrowed likewise; NULL: the handler has given none */
 	struct attached attached; /* borrowed until the host gets other messages */
 
 	/* The caller sets the effect for a handler with perform, and the call with follows_calls.
@@ -71,7 +73,7 @@ static inline struct host_item host_item_of_failure(const struct err *failure)
 struct host_call {
 	struct host_item item;
 	struct inboxd_ticket ticket;
-	char *texts[6];                 /* owned; those of item */
+	char *texts[7];                 /* owned; those of item */
 	bool (*acknowledge)(void *arg); /* Only host_run_real needs these two. */
 	void *arg;
 };

@@ -416,7 +416,7 @@ enum rc entry_fail_call(struct inboxd_call *call, enum host_outcome outcome, con
 	X(alloc) X(json_tree) X(rows_tree) X(option_tree) X(unexpected) X(misuse) X(sqlstate) \
 	X(count) X(backtrace) X(blame_handler) \
 	X(header_tree) X(read) X(execute) X(json_text) X(publish_value) X(set_result_value) \
-	X(waited) X(get_node) X(exec_values) X(bypassed) X(acknowledge)
+	X(waited) X(get_node) X(exec_values) X(bypassed) X(acknowledge) X(wait)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

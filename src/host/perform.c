@@ -117,8 +117,9 @@ static enum rc run_without_session(struct host *h, entry_fn *function, struct ho
 static void keep_texts(struct host_call *c)
 {
 	struct host_item *item = &c->item;
-	const char **texts[] = {&item->unprotected, &item->warning, &item->attached.output,
-		&item->attached.statement, &item->attached.error, &item->attached.backtrace};
+	const char **texts[] = {&item->unprotected, &item->warning, &item->wait_name,
+		&item->attached.output, &item->attached.statement, &item->attached.error,
+		&item->attached.backtrace};
 	_Static_assert(sizeof texts == sizeof c->texts, "each text has a copy");
 	host_call_done(c);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
@@ -185,7 +186,8 @@ static enum host_ending ending_of(const struct inboxd_call *call)
 {
 	if (call->is_unknown)
 		return ENDING_INTERRUPTED;
-	if (call->item->outcome == HOST_REJECT)
+	if (call->item->outcome == HOST_REJECT ||
+		call->item->waits) /* Commits must not be repeated. */
 		return ENDING_REJECTED;
 	return call->item->is_again ? ENDING_AGAIN : ENDING_FAILED;
 }

@@ -50,11 +50,18 @@ static void queue_entities(struct inbox *x, struct tx *tx, struct db_result **re
 
 static void read_entities(struct inbox *x, struct tx *tx, const struct db_result *res)
 {
+	size_t n_entities = 0;
 	(void)x;
+	for (size_t i = 0; i < tx->n; i++)
+		if (tx->claims[i].entity != NULL && tx->claims[i].entity->row >= n_entities)
+			n_entities = tx->claims[i].entity->row + 1;
 	for (size_t i = 0; i < tx->n; i++) {
 		struct entity *e = tx->claims[i].entity;
 		if (e == NULL)
 			continue;
+		e->has_roused = false;
+		for (size_t row = n_entities; row < db_result_rows(res); row++)
+			e->has_roused |= (size_t)db_result_int(res, row, 1) == e->row + 1;
 		bool has_version = db_result_value(res, e->row, 1).data != NULL;
 		e->state = (enum entity_state)db_result_int(res, e->row, 0);
 		e->committed = has_version ? db_result_int(res, e->row, 1) : VERSION_NONE;

@@ -13,9 +13,9 @@ void history_rows_add(struct history_rows *rows, const struct handled *h)
 		h->entity, h->group, m->exchange, m->routing_key, m->properties, m->body};
 	const int64_t numbers[HISTORY_ARRAYS - HISTORY_BYTES] = {
 		h->is_duplicate ? 0 : h->route->history.keep_s,
-		h->has_omitted + 2 * h->is_stale + 4 * h->is_duplicate, h->attempts - 1,
-		(int64_t)h->took_us, (int64_t)h->parked_at_ms, h->replay->id, h->replay->history,
-		h->uid};
+		h->has_omitted + 2 * h->is_stale + 4 * h->is_duplicate + 8 * h->is_expired,
+		(int64_t)h->attempts - 1, (int64_t)h->took_us, (int64_t)h->parked_at_ms,
+		h->replay->id, h->replay->history, h->uid};
 	for (size_t i = 0; i < HISTORY_BYTES; i++) {
 		struct array *a = &rows->arrays[i];
 		a->type = ARRAY_BYTEA;

@@ -11,7 +11,7 @@ struct handled {
 	struct message message;
 	struct bytes key, terms, entity, group;
 	int64_t uid;
-	bool has_omitted, is_stale;
+	bool has_omitted, is_stale, is_expired;
 	bool is_duplicate; /* It gets no record, and only a replay counts it. */
 	uint32_t attempts;
 	uint64_t took_us;      /* Is 0 unless the attempt began before the transaction. */

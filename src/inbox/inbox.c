@@ -215,14 +215,14 @@ enum park_state park_state_of(struct bytes name)
 
 static const char trace_sql[] =
 	"SELECT EXISTS (SELECT FROM @.inbox WHERE consumer = $1::integer AND key = $2::bytea), "
-	"p.state, CASE WHEN p.reason IN ('rejected', 'retry', 'sql_error') THEN p.detail "
+	"p.state, CASE WHEN p.reason IN ('rejected', 'retry', 'sql_error', 'wait') THEN p.detail "
 	"ELSE pg_catalog.concat_ws(': ', p.reason, nullif(p.detail, p.reason)) END, "
 	"nullif(p.sqlstate, ''), nullif(pg_catalog.date_trunc('milliseconds', "
 	"greatest(p.next_at - p.changed_at, '0')), '0'::interval)::text, p.id::text, "
 	"(SELECT r.data FROM @.result r WHERE r.consumer = $1::integer AND r.key = $2::bytea), "
 	"p.last_attempts #>> '{0, backtrace}', "
 	"CASE WHEN p.last_attempts #>> '{0, statement}' IS NULL "
-	"THEN p.last_attempts #>> '{0, error}' END "
+	"THEN p.last_attempts #>> '{0, error}' END, p.reason = 'mismatch' "
 	"FROM (SELECT) one LEFT JOIN LATERAL (SELECT * FROM @.parked x "
 	"WHERE x.consumer = $1::integer AND x.key IS NOT DISTINCT FROM $2::bytea "
 	"ORDER BY x.changed_at DESC LIMIT 1) p ON true";
@@ -246,6 +246,7 @@ enum rc inbox_trace(struct inbox *x, struct bytes key, struct inbox_trace *ret, 
 		.stored = db_result_value(res, 0, 6),
 		.backtrace = db_result_value(res, 0, 7),
 		.error = db_result_value(res, 0, 8),
+		.is_mismatch = db_result_int(res, 0, 9) != 0,
 	};
 	return RC_OK;
 }

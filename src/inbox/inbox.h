@@ -13,7 +13,7 @@
 #include "message/cause.h"
 #include "message/key.h"
 
-enum { TX_PARTS_MAX = 16 };
+enum { TX_PARTS_MAX = 17 };
 
 /* See queue_commit in claim.c. */
 struct inbox;
@@ -21,6 +21,13 @@ struct inbox_gate {
 	void (*queue)(struct inbox *x, bool takes_over); /* NULL: the gate is not due. */
 	const char *began_at, *level;
 	bool has_taken_over;
+};
+
+/* See ending.h.  `run` is NULL if the consumer does nothing about failures. */
+struct failed;
+struct inbox_ending {
+	enum rc (*run)(void *arg, struct inbox *x, const struct failed *f, struct err *err);
+	void *arg;
 };
 
 /* The inbox of a consumer, on one session. */
@@ -33,6 +40,7 @@ struct inbox {
 	int64_t server_since;                   /* start of the server, in microseconds */
 	uint64_t session;                       /* random */
 	struct inbox_gate gate;
+	struct inbox_ending ending;
 	/* Set by the caller, for inbox_begin and inbox_try.  Above READ COMMITTED a transaction has
 	 * one claim. */
 	enum db_isolation isolation;
@@ -114,7 +122,7 @@ enum park_state park_state_of(struct bytes name);
  * there is absent. */
 struct inbox_trace {
 	struct db_result *result; /* to be freed by the caller; the rest is borrowed from it */
-	bool is_committed;
+	bool is_committed, is_mismatch;
 	enum park_state state;
 	struct bytes reason, sqlstate, delay, id;
 	struct bytes stored;
@@ -163,6 +171,9 @@ enum park_outcome {
 	PARK_FAILED, /* of count_crash only */
 };
 
+/* Stands for parked.not_after = infinity. */
+#define DEADLINE_LIFTED UINT64_MAX
+
 struct park {
 	const struct message *message;
 	struct bytes key; /* absent: there is no usable one */
@@ -182,6 +193,8 @@ struct park {
 	bool is_uncounted;        /* It waits like a delayed message, beyond parked.max. */
 	bool is_delay_asked;      /* by the handler, so nothing may shorten it */
 	uint64_t not_before_ms;   /* since 1970; 0: it names no time */
+	uint64_t not_after_ms;    /* likewise, or DEADLINE_LIFTED */
+	const char *wait_name;    /* with PARK_WAIT; NULL: none */
 	struct bytes preliminary; /* the key that it would have without a route */
 	struct array *former;     /* its fingerprints by earlier rules; or NULL */
 	bool has_revision;        /* it has run with a lease, and keeps that idempotency key */
@@ -250,6 +263,8 @@ struct due {
 	struct bytes entity;     /* that it holds back; absent: none */
 	struct bytes called_key; /* absent: the other side knows no other key of it */
 	uint64_t not_before_ms, parked_at_ms;
+	uint64_t not_after_ms; /* as in struct park */
+	uint64_t waited_ms;    /* since its handler first answered "wait" */
 	struct replayed replay;
 	enum lane lane;
 	bool is_key_current; /* it is known that the rule has not changed since it made the key */

@@ -48,23 +48,25 @@ enum rc inbox_was_done_in_gap(struct inbox *x, struct bytes key, bool is_redeliv
 
 /* ---- the part -------------------------------------------------------------------------------- */
 
-/* A stream ignores messages by a claim without a key, and brings them again by itself. */
+/* A stream ignores messages by a claim without a key, and brings them again by itself.  The key of
+ * an expired message must not pass for work that was done. */
 static bool leaves_no_key(const struct inbox *x, const struct tx *tx, const struct claim *c)
 {
 	return c->is_handled &&
-		(!inbox_decides(x) || (c->state == CLAIM_UNKEYED && !tx->stream.is_on));
+		(!inbox_decides(x) || c->is_expired ||
+			(c->state == CLAIM_UNKEYED && !tx->stream.is_on));
 }
 
 static bool leaves_key(const struct inbox *x, const struct tx *tx, const struct claim *c)
 {
 	(void)tx;
-	return c->is_handled && c->state == CLAIM_NEW && inbox_decides(x);
+	return c->is_handled && c->state == CLAIM_NEW && inbox_decides(x) && !c->is_expired;
 }
 
 static bool has_found_key(const struct inbox *x, const struct tx *tx, const struct claim *c)
 {
 	(void)x, (void)tx;
-	return c->state == CLAIM_DUPLICATE;
+	return c->state == CLAIM_DUPLICATE && !c->is_late;
 }
 
 /* Without an inbox row, COMMIT must wait for the disk even if the handler has found its work done,
@@ -73,7 +75,7 @@ static void queue_proof(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
 	(void)ret;
 	bool is_needed = !inbox_decides(x);
-	for (size_t i = 0; !is_needed && i < tx_count_unkeyed(tx); i++)
+	for (size_t i = 0; !is_needed && i < tx->n; i++)
 		is_needed = leaves_no_key(x, tx, &tx->claims[i]);
 	tx->proof = is_needed && x->lineage != NULL ? witness_tick(x->lineage->witness) : 0;
 	if (tx->proof != 0)

@@ -7,6 +7,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "config/route.h"
+#include "inbox/ending.h"
 #include "inbox/part.h"
 
 #include <inttypes.h>
@@ -113,6 +114,10 @@ static void add_row(struct buf *out, const struct inbox *x, const struct park *p
 	add_bytes(out, "entity", value_key(p->entity));
 	add_bytes(out, "group_name", inbox_group(x, p->group));
 	add_time(out, "not_before", p->not_before_ms);
+	if (p->not_after_ms == DEADLINE_LIFTED)
+		add_text(out, "not_after", "infinity");
+	else
+		add_time(out, "not_after", p->not_after_ms);
 	add_number(out, "version", p->debounce.max_wait_ms != 0, p->debounce.version);
 	add_number(out, "revision", p->has_revision, p->revision);
 	add_terms(out, p->terms);
@@ -121,7 +126,11 @@ static void add_row(struct buf *out, const struct inbox *x, const struct park *p
 	add_text(out, "detail", p->detail != NULL ? p->detail : "");
 	add_text(out, "sqlstate", p->sqlstate != NULL ? p->sqlstate : "");
 	add_text(out, "admission", p->is_refused ? "pending" : NULL);
-	add_text(out, "lane", p->is_uncounted ? "delayed" : NULL);
+	add_text(out, "lane",
+		p->reason == PARK_WAIT    ? "awaited"
+			: p->is_uncounted ? "delayed"
+					  : NULL);
+	add_text(out, "is_asleep", p->reason == PARK_WAIT ? "true" : NULL);
 	add_text(out, "asked_until", p->is_delay_asked ? "infinity" : NULL);
 	add_number(out, "attempts", true, p->attempts);
 	add_number(out, "crashes", true, p->crashes);
@@ -153,7 +162,8 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		VALUE_INT(inbox_decides(x)),
 		value_key(p->preliminary),
 		p->former != NULL ? array_value(p->former) : value_text(NULL),
-		[N_PARK_ARGS] = inbox_host_name(),
+		[N_PARK_ARGS] =
+			p->reason == PARK_WAIT ? value_text(p->wait_name) : inbox_host_name(),
 		value_text(a->output),
 		value_text(a->statement),
 		value_text(a->error),
@@ -161,7 +171,10 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		value_text(a->build),
 		value_text(a->version),
 	};
-	if (p->attached != NULL)
+	if (p->reason == PARK_WAIT)
+		inbox_queue(x, "SELECT p.*, @.note_wait(p.id, p.outcome, $8) FROM " PARK_SQL,
+			N_PARK_ARGS + 1, args, ret);
+	else if (p->attached != NULL)
 		inbox_queue(x, attempt_sql, sizeof args / sizeof args[0], args, ret);
 	else
 		inbox_queue(x, "SELECT * FROM " PARK_SQL, N_PARK_ARGS, args, ret);
@@ -172,20 +185,35 @@ static struct park_rows read_rows(const struct db_result *res)
 	return (struct park_rows){db_result_int(res, 0, 1), (size_t)db_result_int(res, 0, 2)};
 }
 
-/* Where the transaction stays open, the body follows. */
+static enum rc run_ending(struct inbox *x, const struct park *p, enum park_outcome outcome,
+	int64_t id, struct err *err)
+{
+	const bool has_ended = outcome == PARK_MISMATCH ||
+		(outcome == PARK_PARKED && p->state == PARK_STATE_FAILED);
+	return has_ended && x->ending.run != NULL ? inbox_run_ending(x, id, err) : RC_OK;
+}
+
+/* Where the transaction stays open, the body follows.  Any message may turn out to be a mismatch.
+ */
 static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end end,
 	enum park_outcome *ret, struct park_rows *ret_rows, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	inbox_queue_begin(x, p->offsets.to != 0 ? END_LATER : end);
+	const bool may_end = x->ending.run != NULL &&
+		(p->state == PARK_STATE_FAILED || x->consumer->reply_errors);
+	const enum inbox_end first_end = p->offsets.to != 0 || may_end ? END_LATER : end;
+	inbox_queue_begin_with_ending(x, first_end);
 	queue_park(x, p, end != END_LATER, &res);
-	inbox_send_end(x, p->offsets.to != 0 ? END_LATER : end);
+	inbox_send_end(x, first_end);
 	FAULT("park-sent");
-	if (inbox_wait_for_outcome(x, "parking", &res, ret, err) != RC_OK)
+	if (inbox_wait_for_outcome(x, "parking", &res, ret, err) != RC_OK ||
+		(may_end && run_ending(x, p, *ret, read_rows(res).id, err) != RC_OK))
 		return err->rc;
 	if (ret_rows != NULL)
 		*ret_rows = read_rows(res);
-	return p->offsets.to != 0 ? inbox_move_offset(x, p, end, ret, err) : RC_OK;
+	if (p->offsets.to != 0 && inbox_move_offset(x, p, end, ret, err) != RC_OK)
+		return err->rc;
+	return may_end ? inbox_commit_ending(x, p->offsets.to != 0 ? END_LATER : end, err) : RC_OK;
 }
 
 enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *ret,
@@ -259,7 +287,8 @@ static enum rc park_untried(struct inbox *x, const struct park *parks, size_t n,
 	bool are_untried = true;
 	for (size_t i = 0; i < n; i++) {
 		ret[i] = PARK_AGAIN;
-		are_untried &= park_is_untried(&parks[i]) && parks[i].crashes == 0;
+		are_untried &= park_is_untried(&parks[i]) && parks[i].crashes == 0 &&
+			parks[i].not_after_ms == 0;
 	}
 	if (!are_untried)
 		return RC_OK;
@@ -299,8 +328,10 @@ enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum
 			continue;
 		if (rc == RC_OK)
 			rc = inbox_read_outcome(res[i], "parking", &ret[i], err);
-		if (rc == RC_OK)
+		if (rc == RC_OK) {
 			ret_rows[i] = read_rows(res[i]);
+			rc = run_ending(x, &parks[i], ret[i], ret_rows[i].id, err);
+		}
 		db_result_free(res[i]);
 	}
 	*ret_is_done = rc == RC_OK && are_stored(ret, n);
@@ -344,7 +375,8 @@ enum rc inbox_park_end(struct inbox *x, struct err *err)
 	FAULT("before-large-commit");
 	inbox_queue_end(x, END_PROVEN);
 	db_sync(x->db);
-	if (inbox_wait(x, "parking a large body", err) != RC_OK)
+	if (inbox_wait(x, "parking a large body", err) != RC_OK ||
+		db_conn_reset(x->db, err) != RC_OK)
 		return err->rc;
 	inbox_note_key(x, NOTE_STORED, bytes_of(NULL, 0));
 	return RC_OK;

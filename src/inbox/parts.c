@@ -15,6 +15,7 @@
 	X(retry_part)        \
 	X(lease_part)        \
 	X(real_commits_part) \
+	X(deadline_part)     \
 	X(cause_part)        \
 	X(result_part)       \
 	X(answer_part)       \

@@ -8,6 +8,7 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/route.h"
+#include "inbox/ending.h"
 #include "inbox/history.h"
 
 /* ---- the part -------------------------------------------------------------------------------- */
@@ -119,7 +120,9 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 	OF_REPLAY("NOT r.sends") ", " \
 	OF_REPLAY("pg_catalog.concat(E'\\n', pg_catalog.array_to_string(r.effects, E'\\n'), E'\\n')") ", " \
 	INBOX_WAS_ACCEPTED_SQL("d") ", d.uid, " OF_REPLAY("r.runs_stale") ", " \
-	"(d.admission = 'requested') IS TRUE, d.is_unread "
+	"(d.admission = 'requested') IS TRUE, d.is_unread, " \
+	"CASE WHEN d.not_after = 'infinity' THEN -1 ELSE " INBOX_MS_SQL("d.not_after") " END, " \
+	"greatest(" INBOX_MS_SQL("pg_catalog.clock_timestamp() - d.waits_since") ", 0) "
 
 static const char take_due_sql[] =
 	"SELECT " DUE_COLUMNS("d.state = 'waiting'", "true")
@@ -180,6 +183,8 @@ struct due due_of_row(struct db_result *res, size_t row)
 		.was_accepted = db_result_int(res, row, 29) != 0,
 		.was_requested = db_result_int(res, row, 32) != 0,
 		.is_unread = db_result_int(res, row, 33) != 0,
+		.not_after_ms = (uint64_t)db_result_int(res, row, 34),
+		.waited_ms = (uint64_t)db_result_int(res, row, 35),
 	};
 }
 
@@ -233,6 +238,16 @@ static enum rc renew_floor(struct inbox *x, struct err *err)
 	return RC_OK;
 }
 
+/* Commits a take that has stayed open for the messages that it has failed. */
+static enum rc end_taken(struct inbox *x, const struct due_list *list, struct err *err)
+{
+	for (const struct due *d = list->ended; d < list->taken; d++)
+		if ((d->state == PARK_STATE_FAILED || d->state == PARK_STATE_MISMATCH) &&
+			inbox_run_ending(x, d->parked, err) != RC_OK)
+			return err->rc;
+	return inbox_commit_ending(x, END_TAKEN, err);
+}
+
 enum rc inbox_take_due(
 	struct inbox *x, const struct due_request *r, struct due_list *ret, struct err *err)
 {
@@ -241,7 +256,8 @@ enum rc inbox_take_due(
 	if (renew_floor(x, err) != RC_OK)
 		return err->rc;
 	FAULT("before-due-taken");
-	inbox_send(x, END_TAKEN, take_due_sql,
+	inbox_queue_begin_with_ending(x, END_TAKEN);
+	inbox_queue(x, take_due_sql,
 		VALUES(VALUE_INT(x->id), VALUE_INT(attempts_of_any_route(c)),
 			VALUE_INT(c->crash_limit), VALUE_INT(r->lease_ms),
 			VALUE_INT(c->max_message_bytes), VALUE_INT(r->is_alone),
@@ -250,11 +266,16 @@ enum rc inbox_take_due(
 			VALUE_INT(config_interval_us(c->group.rate)),
 			config_has_groups(c) ? VALUE_INT(c->group.concurrency) : value_text(NULL)),
 		&ret->result);
-	if (inbox_wait(x, "taking a message that is due", err) != RC_OK) {
+	inbox_send_end(x, x->ending.run != NULL ? END_LATER : END_TAKEN);
+	enum rc rc = inbox_wait(x, "taking a message that is due", err);
+	if (rc == RC_OK)
+		read_list(ret, r->batch != 0);
+	if (rc == RC_OK && x->ending.run != NULL)
+		rc = end_taken(x, ret, err);
+	if (rc != RC_OK) {
 		due_list_done(ret);
-		return err->rc;
+		return rc;
 	}
-	read_list(ret, r->batch != 0);
 	if (x->lineage != NULL)
 		note_early_runs(x->lineage, ret);
 	if (ret->n_taken != 0)
@@ -487,9 +508,19 @@ enum rc inbox_count_crash(struct inbox *x, const struct config_route *route, int
 		inbox_host_name(), value_text(attached->output), value_text(attached->backtrace),
 		value_text(attached->build), value_text(attached->version)};
 	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE,
+	enum park_outcome outcome = PARK_BUSY;
+	inbox_queue_begin_with_ending(x, END_SAFE);
+	inbox_queue(x,
 		"SELECT c.outcome, @.note_attempt($1, c.outcome, $8, $9, NULL, NULL, "
 		"$10, $11, $12) FROM @.count_crash($1, $2, $3, $4, $5, $6, $7) c (outcome)",
 		sizeof args / sizeof args[0], args, &res);
-	return inbox_wait_for_outcome(x, "counting a crash", &res, ret, err);
+	inbox_send_end(x, x->ending.run != NULL ? END_LATER : END_SAFE);
+	if (inbox_wait_for_outcome(x, "counting a crash", &res, &outcome, err) != RC_OK)
+		return err->rc;
+	if (x->ending.run != NULL &&
+		((outcome == PARK_FAILED && inbox_run_ending(x, parked, err) != RC_OK) ||
+			inbox_commit_ending(x, END_SAFE, err) != RC_OK))
+		return err->rc;
+	*ret = outcome;
+	return RC_OK;
 }

@@ -72,6 +72,10 @@ void inbox_send_read(struct inbox *x, const char *sql, size_t n, const struct db
  * END_LATER may be followed by END_SAFE or END_PROVEN. */
 void inbox_queue_begin(struct inbox *x, enum inbox_end end);
 void inbox_send_end(struct inbox *x, enum inbox_end end);
+/* These two enclose a transaction in which inbox_run_ending may be called.  The second also waits,
+ * and cleans the session. */
+void inbox_queue_begin_with_ending(struct inbox *x, enum inbox_end end);
+enum rc inbox_commit_ending(struct inbox *x, enum inbox_end end, struct err *err) MUST_CHECK;
 /* db_sync_end.  After a failure no transaction is open, and `doing` (may be NULL) is in err. */
 enum rc inbox_wait(struct inbox *x, const char *doing, struct err *err) MUST_CHECK;
 /* The answer of a function that decides about a parked message. */

@@ -35,7 +35,8 @@ struct entity {
 	int64_t version;
 	/* These are the same for the place of that message in the order of arrival. */
 	int64_t committed_place, place;
-	bool is_held; /* The caller sets is_held if later messages of the entity must wait. */
+	bool has_roused; /* The commit rouses sleeping messages of the entity. */
+	bool is_held;    /* The caller sets is_held if later messages of the entity must wait. */
 };
 
 /* Says what attempts with real commits mean for a message; see review_attempt in sql/. */
@@ -76,15 +77,18 @@ struct claim {
 	struct entity *entity;     /* `entity` is NULL if the consumer has no `order`. */
 	struct review *review;     /* inbox_begin fills `review`, unless it is NULL. */
 	struct claimed_row *row;   /* `row` is used only if the transaction has retries. */
+	bool is_late, is_redelivered; /* These are needed only with deadlines. */
 	void *owner;
 
-	/* inbox_begin sets state, shadow and is_known. */
+	/* inbox_begin sets state, shadow, is_known and is_spared. */
 	enum claim_state state; /* inbox_commit finds the duplicates among CLAIM_EXISTS. */
 	enum shadow shadow;
-	bool is_known; /* The key is committed with the same content. */
+	bool is_known;  /* The key is committed with the same content. */
+	bool is_spared; /* The message may have had an effect, so it must not expire. */
 
 	/* The caller sets is_handled, result and content_type before inbox_commit. */
 	bool is_handled; /* The message is finished: its work is done, or it is stale or ignored. */
+	bool is_expired; /* It is finished by its deadline. */
 	struct bytes result; /* The handler's result, if any, is stored beside the inbox row. */
 	const char *content_type;
 	uint32_t history_s; /* The history keeps a record of the reply so long. */

@@ -41,6 +41,11 @@ struct outcome_traits {
 	/* Only the key is committed, because the entity has a newer version. */ \
 	X(OUTCOME_STALE, "stale", .settles = 1, .waits_for_flush = 1, .is_key_done = 1, \
 		.skips_handler = 1) \
+	/* Only the key is committed, because the deadline has passed. */ \
+	X(OUTCOME_EXPIRED, "expired", .settles = 1, .waits_for_flush = 1, .is_key_done = 1, \
+		.skips_handler = 1) \
+	/* The message is parked until what its handler waits for is there. */ \
+	X(OUTCOME_WAITS, "parked", .settles = 1) \
 	/* The message is parked behind an older message of its entity. */ \
 	X(OUTCOME_BEHIND, "parked", .settles = 1, .adds_parked = 1, .skips_handler = 1) \
 	/* The message is parked while a service is busy, a row locked, or its route broken. */ \
@@ -88,8 +93,9 @@ enum outcome {
 };
 /* clang-format on */
 
-/* Says whether a delivery is parked in a state from which it does not run by itself. */
-enum parked_as { PARKED_AS_OTHER, PARKED_AS_FAILED, PARKED_AS_MISMATCH };
+/* Tells the journal that a delivery is parked in a state from which it does not run by itself, or
+ * that it is a duplicate after its deadline. */
+enum parked_as { PARKED_AS_OTHER, PARKED_AS_FAILED, PARKED_AS_LATE, PARKED_AS_MISMATCH };
 
 extern const struct outcome_traits outcome_traits[OUTCOME_COUNT];
 

@@ -52,6 +52,7 @@ void item_encode_head(struct buf *out, const struct item *item)
 	buf_add_byte(out, item->flags);
 	buf_add_u16(out, item->crashes);
 	buf_add_u16(out, item->losses);
+	buf_add_u64(out, item->received_at_us);
 	buf_add_u16(out, (uint16_t)item->key.size);
 	if ((item->flags & ITEM_OF_STREAM) != 0) {
 		buf_add_u64(out, item->offsets.from);
@@ -66,6 +67,7 @@ bool item_decode(struct reader *r, struct item *ret)
 	item.flags = reader_u8(r);
 	item.crashes = reader_u16(r);
 	item.losses = reader_u16(r);
+	item.received_at_us = reader_u64(r);
 	size_t key_size = reader_u16(r);
 	bool is_of_stream = (item.flags & ITEM_OF_STREAM) != 0;
 	item.offsets.from = is_of_stream ? reader_u64(r) : 0;

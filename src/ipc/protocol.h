@@ -130,9 +130,10 @@ enum item_flag {
 struct item {
 	struct delivery_ref ref;
 	uint8_t flags;
-	uint16_t crashes; /* runs of this delivery that ended with their worker */
-	uint16_t losses;  /* sessions that were lost while it ran alone, uncharged so far */
-	struct bytes key; /* empty: none */
+	uint16_t crashes;        /* runs of this delivery that ended with their worker */
+	uint16_t losses;         /* sessions that were lost while it ran alone, uncharged so far */
+	uint64_t received_at_us; /* by clock_us; 0: it has just arrived, or is a retry */
+	struct bytes key;        /* empty: none */
 	struct offsets offsets;
 	struct message message;
 };

@@ -33,6 +33,8 @@
 	X(PARK_NOT_BEFORE, "not_before", PARK_NEXT_RETRY) \
 	X(PARK_GROUP, "group", PARK_NEXT_RETRY) \
 	X(PARK_DEBOUNCE, "debounce", PARK_NEXT_RETRY) \
+	X(PARK_WAIT, "wait", PARK_NEXT_RETRY) \
+	X(PARK_WAIT_LIMIT, "wait_limit", "find out why what it waits for has not come, and retry or discard it") \
 	X(PARK_NO_ROUTE, "no_route", \
 		"add a route, reload, and retry it; if its value is unreadable, edit or discard it") \
 	X(PARK_SQL_MISMATCH, "mismatch", \

@@ -422,7 +422,7 @@ static enum rc measure_parked(const struct janitor *j, struct db_conn *db, struc
 {
 	static const enum stats_counter states[] = {STATS_parked_waiting, STATS_parked_failed,
 		STATS_parked_mismatch, STATS_parked_unresolved, STATS_parked_delayed,
-		STATS_parked_due, STATS_parked_queued};
+		STATS_parked_due, STATS_parked_queued, STATS_parked_asleep};
 	AUTO(result) struct db_result *res = NULL;
 	if (query(db, "parked_count_view", &res, err) != RC_OK)
 		return err->rc;

@@ -119,12 +119,12 @@ static const char *read_not_before(
 	return is_new ? why_implausible(*ret, is_date, now_ms) : NULL;
 }
 
-bool order_not_before(const struct source *not_before, const struct source_message *sm, bool is_new,
+bool order_read_time(const struct source *source, const struct source_message *sm, bool is_new,
 	uint64_t now_ms, uint64_t *ret_ms, struct err *err)
 {
 	AUTO(buf) struct buf value = {0};
 	struct timestamp m = {0};
-	enum source_result result = source_get(not_before, sm, SOURCE_AS_VALUE, &value, err);
+	enum source_result result = source_get(source, sm, SOURCE_AS_VALUE, &value, err);
 	const char *wrong = value.size != 0 ? read_not_before(&value, is_new, now_ms, &m) : NULL;
 	if (result != SOURCE_UNUSABLE && wrong == NULL) {
 		const int64_t at_ms = m.seconds * 1000 + (m.nanoseconds + 999999) / 1000000;
@@ -132,7 +132,15 @@ bool order_not_before(const struct source *not_before, const struct source_messa
 		return true;
 	}
 	if (result != SOURCE_UNUSABLE)
-		(void)err_set(err, RC_REJECT, "%s is %s", not_before->text, wrong);
+		(void)err_set(err, RC_REJECT, "%s is %s", source->text, wrong);
+	return false;
+}
+
+bool order_not_before(const struct source *not_before, const struct source_message *sm, bool is_new,
+	uint64_t now_ms, uint64_t *ret_ms, struct err *err)
+{
+	if (order_read_time(not_before, sm, is_new, now_ms, ret_ms, err))
+		return true;
 	(void)err_ctx(err, "not_before");
 	return false;
 }

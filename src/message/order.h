@@ -29,6 +29,9 @@ int order_compare(int64_t a, int64_t b);
  * or the message is_new and its time is implausibly far from now_ms. */
 bool order_not_before(const struct source *not_before, const struct source_message *sm, bool is_new,
 	uint64_t now_ms, uint64_t *ret_ms, struct err *err);
+/* Does the same, but an error does not name the option. */
+bool order_read_time(const struct source *source, const struct source_message *sm, bool is_new,
+	uint64_t now_ms, uint64_t *ret_ms, struct err *err);
 
 /* A message of a stream moves the stream's offset to `to`, which is its own offset + 1.  `from` is
  * `to` of the message before, because offsets may have gaps.  to 0: it is not from a stream. */

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <time.h>
 
-enum { SERIES_MAX = 16 };
+enum { SERIES_MAX = 20 };
 
 /* A metric that is made from counters: one sample for each series and each place of the role. */
 struct family {
@@ -33,7 +33,10 @@ static const struct family families[] = {
 			{"behind", STATS_BIT(behind)}, {"retried", STATS_BIT(retried)},
 			{"crashed", STATS_BIT(crashed)}, {"timed_out", STATS_BIT(timed_out)},
 			{"delayed", STATS_BIT(delayed)}, {"ignored", STATS_BIT(ignored)},
-			{"superseded", STATS_BIT(superseded)}}},
+			{"superseded", STATS_BIT(superseded)}, {"expired", STATS_BIT(expired)},
+			{"waited", STATS_BIT(waited)}}},
+	{"inboxd_on_failure_errors_total", "counter", "Errors of the statement on_failure.",
+		STATS_CONSUMER, NULL, {{"", STATS_BIT(on_failure_errors)}}},
 	{"inboxd_duplicates_total", "counter", "Copies of messages whose work was done already.",
 		STATS_CONSUMER, "cause",
 		{{"redelivered", STATS_BIT(duplicates_redelivered)},
@@ -74,6 +77,8 @@ static const struct family families[] = {
 	{"inboxd_queued", "gauge",
 		"Those of the delayed messages that wait for a turn, and not for a time.",
 		STATS_CONSUMER, NULL, {{"", STATS_BIT(parked_queued)}}},
+	{"inboxd_asleep", "gauge", "Those of the delayed messages that wait for a wake.",
+		STATS_CONSUMER, NULL, {{"", STATS_BIT(parked_asleep)}}},
 	{"inboxd_late_seconds", "gauge",
 		"For how long the oldest delayed or waiting message has been due.", STATS_CONSUMER,
 		NULL, {{"", STATS_BIT(late_s)}}},

@@ -60,17 +60,20 @@ enum stats_counter {
 	STATS_timed_out,    /* attempts that took too long */
 	STATS_ignored,      /* by their route */
 	STATS_superseded,   /* by a newer message of the entity, with debounce */
+	STATS_expired,      /* their deadline had passed */
+	STATS_waited,       /* attempts that were answered with "wait" */
 	STATS_ROUTE_COUNT,  /* the counters above are also kept for each route */
 	STATS_unprotected =
 		STATS_ROUTE_COUNT, /* attempts whose work did not go through the transaction */
-	STATS_warned,              /* done, with a warning of the handler */
-	STATS_interrupted,         /* attempts that were interrupted after a real commit */
-	STATS_joined_rows,         /* committed, of statements that inserted several rows */
-	STATS_batch_failures,      /* batches that were rolled back and run again */
-	STATS_delivered,           /* deliveries received */
-	STATS_acked,               /* deliveries acknowledged */
-	STATS_pauses,              /* times that the consumer paused */
-	STATS_restarts,            /* times that the process was started again after a failure */
+	STATS_on_failure_errors,
+	STATS_warned,         /* done, with a warning of the handler */
+	STATS_interrupted,    /* attempts that were interrupted after a real commit */
+	STATS_joined_rows,    /* committed, of statements that inserted several rows */
+	STATS_batch_failures, /* batches that were rolled back and run again */
+	STATS_delivered,      /* deliveries received */
+	STATS_acked,          /* deliveries acknowledged */
+	STATS_pauses,         /* times that the consumer paused */
+	STATS_restarts,       /* times that the process was started again after a failure */
 	STATS_near_limit,     /* messages parked before they ran, near the queue's delivery limit */
 	STATS_held_back,      /* times that a handler has asked to hold back its consumer */
 	STATS_skipped,        /* offsets of a stream that were gone before they were read */
@@ -101,6 +104,7 @@ enum stats_counter {
 	STATS_parked_unresolved,
 	STATS_parked_delayed,
 	STATS_parked_queued,
+	STATS_parked_asleep,
 	STATS_group_wait_s, /* for how long the oldest message waits for its group */
 
 	/* gauges that are never added up, and so need no STATS_BIT */

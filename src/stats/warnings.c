@@ -19,6 +19,7 @@ static const struct kind {
 	{"binding_failed", "bindings_restored"},
 	{"build_not_kept"},
 	{"control_failed"},
+	{"on_failure_failed", .lasts_s = HOUR_S},
 	{"process_stuck", .lasts_s = HOUR_S},
 	{"queue_recreated", .lasts_s = DAY_S},
 	{"reload_refused", "reloaded"},

@@ -60,6 +60,7 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	/* The options decide which callbacks a handler uses. */
 	runners_choose(w);
 	stages_choose(w);
+	w->ending = failure_ending(w);
 	for (size_t i = 0; i < copies->n; i++)
 		log_event(L_DEBUG, "handler_loaded", LS("file", copies->each[i].file.path),
 			LS("version", w->handlers.loaded[i].version));

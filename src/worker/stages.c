@@ -64,6 +64,16 @@ static bool may_delay(const struct worker *w)
 	return config_has_groups(c);
 }
 
+static bool has_deadlines(const struct worker *w)
+{
+	return config_has_deadlines(w->consumer);
+}
+
+static bool has_unordered_deadlines(const struct worker *w)
+{
+	return has_deadlines(w) && !is_ordered(w);
+}
+
 static bool has_outbox(const struct worker *w)
 {
 	return w->consumer->outbox;
@@ -94,16 +104,19 @@ STAGES(admit_stage, admit) = {
 	{replay_admit, always},
 	{order_admit, has_entities},
 	{delay_admit_time, may_delay},
+	{deadline_admit, has_deadlines},
 	{delay_admit_group, requires_group},
 };
 
 STAGES(frame_stage, before_run) = {
+	{deadline_before_run, has_deadlines},
 	{delay_before_run, may_delay},
 	{breaker_before_run, worker_has_calls},
 };
 
 STAGES(tx_stage, before_claim) = {
 	{order_before_claim, is_stream},
+	{deadline_before_claim, has_deadlines},
 	{earlier_commits_before_claim, is_in_service},
 	{outbox_name_cause, has_outbox},
 	{outbox_address_replies, replies},
@@ -112,6 +125,7 @@ STAGES(tx_stage, before_claim) = {
 /* Earlier commits matter only for a message that has its turn in the order. */
 STAGES(tx_stage, after_claim) = {
 	{order_after_claim, is_ordered},
+	{deadline_after_claim, has_unordered_deadlines},
 	{earlier_commits_after_claim, is_in_service},
 };
 
@@ -126,6 +140,8 @@ STAGES(job_stage, at_outcome) = {
 	{order_at_outcome, is_ordered},
 	{lease_at_outcome, worker_has_calls},
 	{earlier_commits_at_outcome, is_in_service},
+	{deadline_at_outcome, has_deadlines},
+	{wait_at_outcome, has_entities},
 	{outbox_at_outcome, publishes},
 };
 
@@ -137,6 +153,7 @@ STAGES(park_stage, at_failure) = {
 STAGES(park_stage, at_parking) = {
 	{order_at_parking, has_versions},
 	{breaker_at_parking, has_entities},
+	{deadline_at_parking, has_deadlines},
 };
 
 #define CHOOSE(w, point)                                                             \

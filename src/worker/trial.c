@@ -217,7 +217,11 @@ static enum outcome run_job(struct trial *t, struct job *job)
 		job->earlier_result = t->performed;
 	if (t->parked != NULL)
 		unclaim(t, job);
-	if (admit_decide(w, &job, 0, &refusal))
+	if (!admit_decide(w, &job, 0, &refusal))
+		return job->outcome;
+	if (t->parked == NULL) /* An operator's retry would run. */
+		deadline_check(w, job);
+	if (w->session.db != NULL)
 		batch_run_jobs(w, &job, 1);
 	return job->outcome;
 }
@@ -245,7 +249,9 @@ const char *trial_outcome_name(enum trial_outcome outcome)
 		[TRIAL_DONE] = "done",
 		[TRIAL_UNPROTECTED] = "unprotected",
 		[TRIAL_RETRY] = "retry",
+		[TRIAL_WAIT] = "wait",
 		[TRIAL_REJECT] = "reject",
+		[TRIAL_EXPIRED] = "expired",
 		[TRIAL_UNRESOLVED] = "unresolved",
 		[TRIAL_DUPLICATE] = "duplicate",
 		[TRIAL_MISMATCH] = "mismatch",
@@ -267,6 +273,8 @@ static enum trial_outcome outcome_of(enum outcome v, const struct inbox_trace *t
 		[OUTCOME_DUPLICATE] = TRIAL_DUPLICATE,
 		[OUTCOME_PRESENT] = TRIAL_PARKED,
 		[OUTCOME_STALE] = TRIAL_STALE,
+		[OUTCOME_EXPIRED] = TRIAL_EXPIRED,
+		[OUTCOME_WAITS] = TRIAL_WAIT,
 		[OUTCOME_BEHIND] = TRIAL_BEHIND,
 		[OUTCOME_FOLLOWS] = TRIAL_BEHIND,
 		[OUTCOME_LOCKED] = TRIAL_BUSY,
@@ -280,7 +288,8 @@ static enum trial_outcome outcome_of(enum outcome v, const struct inbox_trace *t
 		return unless_lost[v];
 	if (trace->state == PARK_STATE_WAITING)
 		return TRIAL_RETRY;
-	if (trace->state == PARK_STATE_FAILED)
+	if (trace->state == PARK_STATE_FAILED ||
+		(trace->state == PARK_STATE_DISCARDED && !trace->is_mismatch))
 		return TRIAL_REJECT;
 	return trace->state == PARK_STATE_UNRESOLVED ? TRIAL_UNRESOLVED : TRIAL_MISMATCH;
 }
@@ -344,7 +353,7 @@ enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say
 				  "test"));
 	} else if (outcome == TRIAL_PARKED) {
 		say_parked(t, &trace);
-	} else if (v == OUTCOME_PARKED || v == OUTCOME_UNROUTED) {
+	} else if (v == OUTCOME_PARKED || v == OUTCOME_UNROUTED || v == OUTCOME_WAITS) {
 		say(arg, "reason", trace.reason);
 		say(arg, "sqlstate", trace.sqlstate);
 		say(arg, "delay", trace.delay);

@@ -39,7 +39,9 @@ enum trial_outcome {
 	TRIAL_DONE,
 	TRIAL_UNPROTECTED, /* done, but the work of a program went around the transaction */
 	TRIAL_RETRY,
+	TRIAL_WAIT,
 	TRIAL_REJECT,
+	TRIAL_EXPIRED,
 	TRIAL_UNRESOLVED,
 	TRIAL_DUPLICATE,
 	TRIAL_MISMATCH,

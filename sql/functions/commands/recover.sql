@@ -364,6 +364,7 @@ BEGIN
     r.fingerprint := m.fingerprint;
     r.route := m.route;
     r.entity := m.entity;
+    r.not_after := CASE WHEN m.due_us = 0 THEN 'infinity'::timestamptz END; -- It was done in time.
     r.state := CASE
       WHEN m.verdict IN ('failed', 'refused', 'follows') THEN 'failed'
       WHEN m.verdict = 'mismatch' THEN 'mismatch'
@@ -390,6 +391,7 @@ BEGIN
     END IF;
     CONTINUE WHEN (v_parked.outcome IN ('parked', 'revived', 'unresolved', 'mismatch')) IS NOT TRUE;
     SELECT * INTO r FROM @schema@.parked p WHERE p.id = v_parked.id;
+    PERFORM @schema@.defer_on_failure(ARRAY[r.id], now()) WHERE m.verdict = 'refused';
     DELETE FROM @schema@.outbox o WHERE m.verdict = 'follows' AND o.parked = r.id; -- It needs no dead letter.
     PERFORM @schema@.backdate_parked(r, m.at,
       CASE WHEN r.place > g.first_place + g.places THEN g.first_place + g.places + v_done ELSE r.place END);

@@ -206,7 +206,7 @@ BEGIN
           SELECT o.history FROM @schema@.outbox_delayed o WHERE o.history IS NOT NULL))) %s) h
     WHERE ($3 IS NULL OR h.consumer = $3) AND ($4 IS NULL OR h.route = $4) AND
       ($5 IS NULL OR $5 = 'outbox' OR CASE h.outcome WHEN 'outbox' THEN 'cancelled' ELSE h.outcome END = $5 AND
-        $5 IN ('done', 'stale', 'superseded', 'sent', 'unconfirmed', 'cancelled', 'withheld')) AND
+        $5 IN ('done', 'stale', 'superseded', 'expired', 'sent', 'unconfirmed', 'cancelled', 'withheld')) AND
       h.at >= $6 AND h.at < $7 AND ($8 IS NULL OR $19 IS NOT NULL OR @schema@.has_text(h.body, $8, $16)) AND
       (h.at, h.id) < ($10, $11) AND ($12 OR h.erased_at IS NULL) AND
       ($14 IS NULL OR h.rules = ANY (ARRAY(SELECT r.id FROM @schema@.rules r WHERE r.consumer = $3 AND r.entry = $14))) AND

@@ -13,16 +13,16 @@ LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RETURN QUERY SELECT t.state, e.event, string_to_array(e.next, ' ') FROM (VALUES
     ('delayed',    'waiting delayed', 'discarded', NULL, NULL, 'discarded',
-      'late waiting behind calling failed mismatch unresolved gone'),
+      'late waiting behind calling failed mismatch unresolved discarded gone'),
     ('waiting',    'waiting',         'discarded', NULL, NULL, 'discarded',
-      'delayed late behind calling failed mismatch unresolved gone'),
+      'delayed late behind calling failed mismatch unresolved discarded gone'),
     ('late',       'waiting',         'discarded', NULL, NULL, 'discarded',
-      'delayed waiting behind calling failed mismatch unresolved gone'),
+      'delayed waiting behind calling failed mismatch unresolved discarded gone'),
     ('behind',     NULL,              'discarded', NULL, NULL, 'discarded',
-      'delayed waiting failed mismatch unresolved gone'),
+      'delayed waiting failed mismatch unresolved discarded gone'),
     ('calling',    NULL,              NULL,        NULL, NULL, NULL,
-      'delayed waiting behind failed mismatch unresolved gone'),
-    ('failed',     'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'delayed waiting mismatch unresolved gone'),
+      'delayed waiting behind failed mismatch unresolved discarded gone'),
+    ('failed',     'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'delayed waiting mismatch unresolved discarded gone'),
     ('mismatch',   'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'gone'),
     ('unresolved', 'waiting calling delayed', 'discarded', NULL, 'waiting delayed', NULL, 'failed gone'),
     ('discarded',  NULL, NULL, 'delayed failed mismatch unresolved', NULL, NULL, 'delayed waiting calling gone')

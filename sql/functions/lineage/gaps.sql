@@ -317,7 +317,7 @@ CREATE OR REPLACE FUNCTION @schema@.repeat_failures(p_gap integer) RETURNS void
 LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   PERFORM @schema@.stop_parked(array_agg(p.id), 'failed', 'recovered',
-    'it had failed before the database lost that: retry it to see why')
+    'it had failed before the database lost that: retry it to see why'), @schema@.defer_on_failure(array_agg(p.id), now())
   FROM @schema@.gap_key k JOIN @schema@.consumer c ON c.name = k.consumer, LATERAL (
     SELECT x.id FROM @schema@.parked x
     WHERE x.consumer = c.id AND x.key = k.key AND x.state @UNINDEXED@ = 'waiting' AND x.changed_at < k.failed_at @FENCE@) p

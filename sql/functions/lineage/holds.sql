@@ -18,6 +18,7 @@ LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
   VALUES
     ('parked',         'held',     'reset'),   -- Calls and programs among them are doubted, too.
     ('parked_chunk',   'held',     'kept'),
+    ('parked_wait',    'held',     'kept'),
     ('outbox',         'held',     'emptied'),
     ('outbox_delayed', 'held',     'emptied'),
     ('schedule',       'held',     'emptied'), -- pass_tick holds the ticks of the gap.
@@ -49,6 +50,7 @@ LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
     ('room',           'harmless', 'kept'),
     ('rules',          'harmless', 'reset'),
     ('started',        'harmless', 'emptied'),
+    ('wakeup',         'harmless', 'kept'),
     ('daemon',         'own',      'emptied'),
     ('gap',            'own',      'reset'),
     ('gap_key',        'own',      'emptied'),

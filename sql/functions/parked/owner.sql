@@ -26,7 +26,7 @@ BEGIN
   RETURN QUERY INSERT INTO @schema@.parked AS x (uid, consumer, entry, rules, queue, exchange, routing_key, redelivered,
     properties, body, body_size, key, fingerprint, route, entity, place, group_name, not_before, debounce_until, version, terms,
     revision, original, is_unread, stands_alone, replay, replay_of, original_key, state, reason, detail, sqlstate, attempts,
-    crashes, next_at, lane, last_outcome, parked_at, admission, own_place, labels)
+    crashes, next_at, lane, last_outcome, parked_at, admission, own_place, labels, is_asleep, waits_since, not_after)
   SELECT coalesce(r.uid, (1 + random() * 9e18)::bigint), r.consumer, r.entry, r.rules, r.queue, r.exchange, r.routing_key,
     r.redelivered IS TRUE, r.properties, r.body, coalesce(r.body_size, length(r.body)), r.key, r.fingerprint, r.route, r.entity,
     coalesce(r.place, nextval('@schema@.parked_token')), r.group_name, r.not_before, r.debounce_until, r.version, r.terms,
@@ -34,7 +34,8 @@ BEGIN
     coalesce(r.state, 'waiting'), r.reason, coalesce(r.detail, ''), coalesce(r.sqlstate, ''), coalesce(r.attempts, 0),
     coalesce(r.crashes, 0), CASE WHEN coalesce(r.state, 'waiting') = 'waiting' THEN r.next_at END, r.lane,
     coalesce(r.last_outcome, 'none'), coalesce(r.parked_at, clock_timestamp()),
-    @schema@.admission_of(r.admission, r.reason, r.key IS NOT NULL OR r.attempts > 0), r.own_place, r.labels
+    @schema@.admission_of(r.admission, r.reason, r.key IS NOT NULL OR r.attempts > 0), r.own_place, r.labels,
+    r.is_asleep IS TRUE AND r.state = 'waiting', r.waits_since, r.not_after
   FROM unnest(p_rows) r RETURNING x.id, x.state;
 END $$;
 
@@ -66,6 +67,7 @@ BEGIN
   SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, attempts = r.attempts, crashes = r.crashes,
       losses = r.losses, lane = r.lane, last_outcome = r.last_outcome, runs_alone = r.runs_alone, is_released = r.is_released,
       not_before = r.not_before, entry = r.entry, admission = coalesce(r.admission, x.admission),
+      is_asleep = r.is_asleep AND r.state = 'waiting', waits_since = r.waits_since, not_after = r.not_after,
       next_at = CASE WHEN r.state = 'waiting' AND x.replaced_by IS NULL THEN r.next_at END,
       replaced_by = CASE WHEN r.state IN ('waiting', 'failed') THEN x.replaced_by END,
       token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
@@ -84,7 +86,7 @@ BEGIN
   SET state = p_state, reason = coalesce(p_reason, x.reason), detail = coalesce(p_detail, x.detail),
       sqlstate = CASE WHEN p_reason IS NULL THEN x.sqlstate ELSE '' END, was_unknown = x.was_unknown OR p_state = 'unresolved',
       is_released = x.is_released AND p_state <> 'discarded', replaced_by = CASE p_state WHEN 'failed' THEN x.replaced_by END,
-      next_at = NULL, token = nextval('@schema@.parked_token'), changed_at = c_now
+      is_asleep = false, next_at = NULL, token = nextval('@schema@.parked_token'), changed_at = c_now
   WHERE x.id = ANY (p_ids);
 END $$;
 
@@ -94,6 +96,31 @@ LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_O
 BEGIN
   UPDATE @schema@.parked x SET next_at = p_at, changed_at = least(x.changed_at, clock_timestamp())
   WHERE x.id = ANY (p_ids) AND x.state @UNINDEXED@ = 'waiting' AND x.replaced_by IS NULL;
+END $$;
+
+-- Lets sleeping rows of one entity hold back later messages again.  The first one is due, and wake_next wakes the others.
+CREATE OR REPLACE FUNCTION @schema@.rouse_parked(p_ids bigint[]) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  c_first CONSTANT bigint := (SELECT min(x.place) FILTER (WHERE x.replaced_by IS NULL) FROM @schema@.parked x WHERE x.id = ANY (p_ids));
+BEGIN
+  UPDATE @schema@.parked x
+  SET is_asleep = false, next_at = CASE WHEN x.replaced_by IS NULL AND x.place = c_first THEN least(x.next_at, clock_timestamp()) END
+  WHERE x.id = ANY (p_ids);
+END $$;
+
+-- Gives a row the deadline of a copy that is sent again.
+CREATE OR REPLACE FUNCTION @schema@.renew_deadline(p_id bigint, p_not_after timestamptz) RETURNS void
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  UPDATE @schema@.parked x SET not_after = p_not_after WHERE x.id = p_id;
+END $$;
+
+-- Says from when on the statement on_failure is still to run for rows, or with NULL that it has run.
+CREATE OR REPLACE FUNCTION @schema@.defer_on_failure(p_ids bigint[], p_at timestamptz) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  UPDATE @schema@.parked x SET on_failure_at = p_at WHERE x.id = ANY (p_ids) AND x.on_failure_at IS DISTINCT FROM p_at;
 END $$;
 
 -- Notes that the handler has asked for the row's present delay.

@@ -19,7 +19,7 @@ LANGUAGE sql IMMUTABLE RETURN CASE
   WHEN p_reason IN ('held_back', 'unknown') THEN 'unanswered'
   WHEN p_reason IN ('broken', 'daemon_crashed') THEN 'harmful'
   WHEN p_reason = 'undecodable' THEN 'unreadable'
-  WHEN p_reason IN ('retry', 'sql_error', 'crashed', 'timed_out', 'interrupted') THEN 'failed' END;
+  WHEN p_reason IN ('retry', 'sql_error', 'crashed', 'timed_out', 'interrupted', 'wait', 'wait_limit') THEN 'failed' END;
 
 -- Stores how the attempt of the row r has ended.  m is the same message, as park_row has completed it.  Returns the new state.
 CREATE OR REPLACE FUNCTION @schema@.park_again(r @schema@.parked, m @schema@.parked) RETURNS text
@@ -50,6 +50,9 @@ BEGIN
   r.lane := m.lane;
   r.last_outcome := coalesce(m.last_outcome, r.last_outcome);
   r.admission := m.admission;
+  r.is_asleep := m.is_asleep IS TRUE;
+  r.waits_since := coalesce(r.waits_since, m.waits_since);
+  r.not_after := coalesce(m.not_after, r.not_after);
   RETURN @schema@.settle_parked(r);
 END $$;
 
@@ -166,13 +169,16 @@ END $$;
 -- ---- by an operator, or by a copy that is sent again
 
 -- Makes a parked message due now, or delays it if its time has not come.  Unless it was waiting, it gets all its
--- attempts again.  p_is_urgent puts it ahead of all other due messages.  Returns false if it is delayed.
+-- attempts again.  p_is_urgent puts it ahead of all other due messages, and lifts its deadline.  Returns false if it is delayed.
 CREATE OR REPLACE FUNCTION @schema@.revive(p_id bigint, p_is_urgent boolean, p_is_released boolean DEFAULT false) RETURNS boolean
 LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   r @schema@.parked;
 BEGIN
   SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id FOR NO KEY UPDATE;
+  r.is_asleep := false;
+  r.waits_since := NULL;
+  r.not_after := CASE WHEN p_is_urgent THEN 'infinity' ELSE r.not_after END;
   IF r.state <> 'waiting' THEN
     r.state := 'waiting';
     r.attempts := 0;
@@ -202,6 +208,7 @@ DECLARE
   r @schema@.parked;
 BEGIN
   SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  r.not_after := 'infinity';
   r.is_released := r.is_released OR p_is_released;
   r.next_at := least(r.next_at, greatest(clock_timestamp(), CASE WHEN NOT r.is_released THEN r.not_before END));
   PERFORM @schema@.settle_parked(r);
@@ -262,6 +269,7 @@ BEGIN
   m.body := p_body;
   m.reason := 'edited';
   m.lane := 'urgent';
+  m.not_after := 'infinity';
   m.next_at := clock_timestamp();
   SELECT i.id INTO m.id FROM @schema@.insert_parked(ARRAY[m]) i;
 

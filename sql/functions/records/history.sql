@@ -155,6 +155,7 @@ DECLARE
   c_omitted   CONSTANT bigint := 1;
   c_stale     CONSTANT bigint := 2;
   c_duplicate CONSTANT bigint := 4;
+  c_expired   CONSTANT bigint := 8;
 BEGIN
   PERFORM @schema@.write_history(ARRAY(
     SELECT ROW(
@@ -170,7 +171,8 @@ BEGIN
       p_rules,                                                              -- rules
       coalesce(retries, 0) + 1,                                             -- attempts
       (flags & c_omitted <> 0) IS TRUE,                                     -- has_omitted
-      CASE WHEN flags & c_stale <> 0 THEN 'stale' ELSE 'done' END,          -- outcome
+      CASE WHEN flags & c_expired <> 0 THEN 'expired'
+        WHEN flags & c_stale <> 0 THEN 'stale' ELSE 'done' END,             -- outcome
       convert_from(route, 'UTF8'),                                          -- route
       p_host,                                                               -- host
       NULL,                                                                 -- message_id

@@ -25,7 +25,7 @@ BEGIN
   WITH minutes AS (
     SELECT h.consumer, date_bin('1 min', h.at, 'epoch') AS at, max(h.expires_at) AS expires_at,
       count(*) FILTER (WHERE h.outcome = 'done') AS done,
-      count(*) FILTER (WHERE h.outcome IN ('stale', 'superseded')) AS skipped,
+      count(*) FILTER (WHERE h.outcome IN ('stale', 'superseded', 'expired')) AS skipped,
       count(*) FILTER (WHERE h.outcome = 'done' AND h.attempts > 1) AS retried,
       count(*) FILTER (WHERE h.outcome IN ('outbox', 'sent', 'unconfirmed', 'cancelled')) AS sent,
       coalesce(sum(h.finished_at - h.at) FILTER (WHERE h.outcome = 'done'), '0') AS took,

@@ -259,26 +259,31 @@ END $$;
 
 -- Writes the answer to a message.  p_result NULL: the stored result, if the inbox has this key with this content.  Work
 -- without a result is answered with an empty body.  A last parameter content-encoding of the type becomes a property.
+-- A message with p_error, or with a stored error, is answered only with p_sends_errors.
 CREATE OR REPLACE FUNCTION @schema@.write_answer(
   p_consumer integer, p_key bytea, p_fingerprint bytea, p_cause jsonb, p_reply_to bytea, p_correlation_id bytea,
-  p_result bytea, p_content_type text) RETURNS void
+  p_result bytea, p_content_type text, p_error text DEFAULT NULL, p_sends_errors boolean DEFAULT false) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   v_label text[];
 BEGIN
   IF p_result IS NULL THEN
-    SELECT coalesce(r.data, ''), r.content_type INTO p_result, p_content_type
+    SELECT coalesce(r.data, ''), r.content_type, r.error INTO p_result, p_content_type, p_error
     FROM @schema@.inbox i LEFT JOIN @schema@.result r USING (consumer, key)
     WHERE i.consumer = p_consumer AND i.key = p_key AND NOT @schema@.fingerprints_differ(i.fingerprint, p_fingerprint);
     IF NOT FOUND THEN
       RETURN;
     END IF;
   END IF;
+  IF p_error IS NOT NULL AND NOT p_sends_errors THEN
+    RETURN;
+  END IF;
   v_label := regexp_match(p_content_type, '^(.*); content-encoding="([^"]+)"$');
   INSERT INTO @schema@.outbox (broker, exchange, routing_key, properties, body, is_answer, correlation_id, history)
   VALUES (p_cause ->> 'broker', '', encode(p_reply_to, 'escape'),
     @schema@.caused_properties(p_cause, '', jsonb_strip_nulls(jsonb_build_object(
-      'content_type', nullif(coalesce(v_label[1], p_content_type), ''), 'content_encoding', v_label[2]))),
+      'content_type', nullif(coalesce(v_label[1], p_content_type), ''), 'content_encoding', v_label[2],
+      'headers', CASE WHEN p_error IS NOT NULL THEN jsonb_build_object('inboxd-error', p_error) END))),
     p_result, true, p_correlation_id,
     CASE WHEN p_cause ? 'history' THEN @schema@.record_sent(p_cause, '', encode(p_reply_to, 'escape'), '{}') END);
 END $$;

@@ -23,8 +23,8 @@ BEGIN
         p.key IS NULL OR p.is_unread OR p.replay IS NOT NULL AND p.entity = @schema@.replay_key(p.replay, 0) OR
         -- It may end its batch, its session or its worker.
         p.runs_alone OR p.token = p.run_token OR p.crashes + p.losses + p.unanswered > 0 OR p.last_outcome = 'harmful' OR
-        -- take_row fails it.
-        p.attempts >= p_attempts_max OR p.body_size > p_body_max OR
+        -- take_row rouses or fails it.
+        p.is_asleep OR p.attempts >= p_attempts_max OR p.body_size > p_body_max OR
         -- take_parked must change its row.
         p.not_before > clock_timestamp() AND NOT p.is_released OR
         -- It replaces other messages, or a later one of its entity does.

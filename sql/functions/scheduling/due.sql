@@ -42,7 +42,8 @@ END $$;
 -- Rows that need no attempt are finished, and returned with another state.  If the work is committed, the row is deleted,
 -- and has the state "duplicate".  A message with other content than the committed one, with a newer variant that has failed,
 -- without attempts left, or with a body over p_body_max bytes becomes mismatch or failed.
--- A message whose key is busy is due again a little later, so that the messages behind it can run.
+-- A message whose key is busy is due again a little later, so that the messages behind it can run.  A sleeping one is only
+-- roused, because an older one of its entity may be next then.
 --
 -- If nobody has reported how an attempt ended, the whole daemon ended, and each message that ran then may be the
 -- reason.  Such an attempt does not count.  But after the second one, the message must run alone in the daemon:
@@ -59,6 +60,11 @@ DECLARE
   v_committed bytea;  -- The inbox has this fingerprint for the key.
 BEGIN
   SELECT * INTO STRICT r FROM @schema@.parked x WHERE x.ctid = p_row;
+  IF r.is_asleep THEN
+    PERFORM @schema@.postpone_parked(ARRAY[r.id], clock_timestamp() + random() * interval '50 ms' + '10 ms')
+    WHERE NOT @schema@.rouse(r.id, r.consumer, r.entity);
+    RETURN;
+  END IF;
   v_newer := CASE WHEN r.debounce_until IS NOT NULL THEN @schema@.fold_entity(r) END;
   LOOP
     IF v_newer IS NOT NULL THEN
@@ -228,6 +234,7 @@ DECLARE
   v_size   integer;
 BEGIN
   PERFORM @schema@.end_batch(p_consumer, b.id, NULL) FROM @schema@.batches_of(p_consumer) b WHERE b.until <= now();
+  PERFORM @schema@.pass_wakeups();
   IF 'awaited' = ANY (p_lanes) THEN -- New messages of their entities may wait for those of a replay.
     p_lanes := p_lanes || 'replay'::text;
   END IF;

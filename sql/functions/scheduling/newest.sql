@@ -169,7 +169,7 @@ DECLARE
   v_row tid;
 BEGIN
   SELECT x.ctid INTO v_row FROM @schema@.parked x
-  WHERE x.id = p_winner AND x.next_at <= clock_timestamp() AND x.rules @UNINDEXED_NUMBER@ = r.rules AND
+  WHERE x.id = p_winner AND x.next_at <= clock_timestamp() AND NOT x.is_asleep AND x.rules @UNINDEXED_NUMBER@ = r.rules AND
     x.group_name IS NOT DISTINCT FROM r.group_name AND x.token <> ALL (@schema@.tokens_in_batches(r.consumer))
   FOR UPDATE SKIP LOCKED;
   RETURN v_row;

@@ -10,25 +10,41 @@
 --        2 behind   an older message of the entity is parked
 --        3 moving   the same, but that message has just come due or begun.  Deliveries wait for it unparked; otherwise
 --                   the parked ones might never catch up.
+--
+-- The commit rouses the sleeping messages of free entities.  For each that has some, a further row follows, with its position
+-- from 1 in place of the version.
 CREATE OR REPLACE FUNCTION @schema@.claim_entities(
   p_consumer integer, p_entities bytea[], p_locks bigint[], p_rule text, p_parked bigint[], p_last bigint[])
 RETURNS TABLE (state integer, version bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
 DECLARE
   v_locked boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
+  v_free   bytea[] := '{}';
+  e        record;
 BEGIN
-  RETURN QUERY
-  SELECT
-    CASE WHEN NOT t.is_locked THEN 1 ELSE coalesce((
-      SELECT CASE WHEN t.last IS NULL AND clock_timestamp() - CASE p.token WHEN p.run_token THEN p.changed_at ELSE p.next_at END
-        BETWEEN '0' AND '500 ms' THEN 3 ELSE 2 END
-      FROM @schema@.parked p
-      WHERE p.consumer = p_consumer AND p.entity = t.entity AND @IS_IN_ORDER@ AND
-        p.id <> ALL (p_parked) AND p.place < CASE WHEN t.last IS NULL THEN 9223372036854775807
-          ELSE (SELECT x.place FROM @schema@.parked x WHERE x.id = t.last) END
-      ORDER BY p.place LIMIT 1), 0) END,
-    (SELECT e.version FROM @schema@.entity e WHERE e.consumer = p_consumer AND e.entity = t.entity AND e.rule = p_rule)
-  FROM unnest(p_entities, v_locked, p_last) WITH ORDINALITY t (entity, is_locked, last, n) ORDER BY t.n;
+  FOR e IN
+    SELECT t.entity,
+      CASE WHEN NOT t.is_locked THEN 1 ELSE coalesce((
+        SELECT CASE WHEN t.last IS NULL AND clock_timestamp() - CASE p.token WHEN p.run_token THEN p.changed_at ELSE p.next_at END
+          BETWEEN '0' AND '500 ms' THEN 3 ELSE 2 END
+        FROM @schema@.parked p
+        WHERE p.consumer = p_consumer AND p.entity = t.entity AND @IS_IN_ORDER@ AND
+          p.id <> ALL (p_parked) AND p.place < CASE WHEN t.last IS NULL THEN 9223372036854775807
+            ELSE (SELECT x.place FROM @schema@.parked x WHERE x.id = t.last) END
+        ORDER BY p.place LIMIT 1), 0) END AS state,
+      (SELECT v.version FROM @schema@.entity v WHERE v.consumer = p_consumer AND v.entity = t.entity AND v.rule = p_rule), (
+        @LOOKUP@ FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.entity = t.entity AND p.is_asleep
+        ORDER BY p.place LIMIT 1) AS has_sleepers
+    FROM unnest(p_entities, v_locked, p_last) WITH ORDINALITY t (entity, is_locked, last, n) ORDER BY t.n
+  LOOP
+    state := e.state;
+    version := e.version;
+    RETURN NEXT;
+    v_free := v_free || CASE WHEN e.state = 0 AND (e.has_sleepers OR p_parked <> '{}') THEN e.entity END;
+  END LOOP;
+  IF array_remove(v_free, NULL) <> '{}' THEN
+    RETURN QUERY SELECT 0, @schema@.rouse_entities(p_consumer, v_free, p_parked);
+  END IF;
 END $$;
 
 -- Lets a waiting message sleep behind an older one of its stored entity.  Returns false if there is none.  A debounced message

@@ -58,6 +58,7 @@ BEGIN
     IF r.not_before IS NULL AND m.not_before IS NOT NULL THEN
       PERFORM @schema@.adopt_time(r, m.not_before);
     END IF;
+    PERFORM @schema@.renew_deadline(r.id, m.not_after);
     PERFORM @schema@.revive(r.id, false);
     RETURN 'revived'; -- Also if it is delayed: only this outcome lets a recovery start the message again.
   END IF;
@@ -122,6 +123,7 @@ END $$;
 -- m.id, m.token: the row of a retry; NULL for a delivery.
 -- m.admission NULL: it follows from m.reason.
 -- m.asked_until not NULL: the handler has asked for p_delay_ms.
+-- m.is_asleep: the handler has answered "wait"; note_wait follows.
 -- p_body NULL: the body follows in parked_chunk, with the id that is returned.
 -- p_max_wait_ms: 0 unless the message is debounced.
 -- p_by_inbox false: the consumer's `dedup` is another one, so inbox rows decide nothing.
@@ -163,6 +165,7 @@ BEGIN
   m.admission := @schema@.admission_of(m.admission, m.reason, m.key IS NOT NULL OR m.attempts > 0);
   m.last_outcome := @schema@.outcome_of(m.reason);
   m.labels := coalesce(m.labels, '');
+  m.waits_since := CASE WHEN m.is_asleep THEN now() END;
   DELETE FROM @schema@.started x -- A message without a key is counted there under the hash of its body.
   WHERE x.consumer = m.consumer AND x.key = coalesce(m.key, '\x06' || sha256(p_body)) AND x.fingerprint = c_plain;
 
@@ -322,7 +325,7 @@ BEGIN
   PERFORM @schema@.postpone_parked(ARRAY(
     SELECT x.id FROM @schema@.parked x
     WHERE x.@IN_DUE_INDEX@ AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = l.name AND x.next_at > now() AND
-      (x.last_outcome = 'failed' OR x.last_outcome = 'none' AND (l.name = 'retry' OR x.reason = 'breaker')) AND
+      NOT x.is_asleep AND (x.last_outcome = 'failed' OR x.last_outcome = 'none' AND (l.name = 'retry' OR x.reason = 'breaker')) AND
       x.token IS DISTINCT FROM x.run_token AND
       x.changed_at > now() - p_ms * interval '1 ms' AND
       (greatest(x.asked_until, x.not_before) > now()) IS NOT TRUE

@@ -88,6 +88,9 @@ BEGIN
     SELECT min(t.at) INTO next_at FROM @schema@.group_turn t
     WHERE t.@IN_DUE_INDEX@ AND t.rules = p_rules AND t.at >= @schema@.scan_floor() AND t.since < @schema@.scan_floor();
   END IF;
+  IF need < 2 THEN
+    next_at := least(next_at, @schema@.next_wakeup(p_consumer));
+  END IF;
 END $$;
 
 -- Does survey_parked from the floor p_floor on, and counts the rows that it has visited.

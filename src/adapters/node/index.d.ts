@@ -77,6 +77,11 @@ export class Retry extends Error {
   readonly delayMs: number | undefined;
 }
 
+/** Rolls back.  The message runs again when its entity has a success, or when `wake` is called with `name`. */
+export class Wait extends Error {
+  constructor(name?: string);
+}
+
 /** Rolls back.  The message is parked as failed. */
 export class Reject extends Error {
   constructor(reason?: string, options?: { cause?: unknown });
@@ -84,7 +89,7 @@ export class Reject extends Error {
 
 /**
  * Calls the handler for one message after the other, and ends the process when inboxd stops.  With the option
- * `result` of the consumer, what the handler returns is stored.  Any exception but Reject leads to a retry.
+ * `result` of the consumer, what the handler returns is stored.  Any exception but Reject and Wait leads to a retry.
  * Under `commit: real`, only Retry repeats a message that has committed something.
  */
 export function serve(handler: (message: Message) => unknown, options?: ServeOptions): Promise<never>;

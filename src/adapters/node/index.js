@@ -6,7 +6,7 @@ const { greet } = require('./lib/process.js');
 greet();
 
 const { withDroppedPromises } = require('./lib/dropped.js');
-const { Reject, Retry } = require('./lib/message.js');
+const { Reject, Retry, Wait } = require('./lib/message.js');
 const { checkConnection, currentMessage, serveMessages } = require('./lib/serve.js');
 const { Timeouts } = require('./lib/timeouts.js');
 
@@ -17,4 +17,4 @@ async function serve(handler, { probe, close } = {}) {
     : withDroppedPromises(() => handler(message), () => currentMessage() === message), close);
 }
 
-module.exports = { Reject, Retry, Timeouts, currentMessage, serve };
+module.exports = { Reject, Retry, Timeouts, Wait, currentMessage, serve };

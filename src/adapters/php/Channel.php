@@ -186,17 +186,18 @@ final class Channel
         }
     }
 
-    /** Answers reject for a Reject, and retry for any other error. Unexpected errors are logged with their trace. */
+    /** Answers as a Reject or a Wait says, and otherwise retry. Unexpected errors are logged with their trace. */
     public function fail(\Throwable $error, bool $countsForBreaker = true): void
     {
-        $isMeant = $error instanceof Retry || $error instanceof Reject;
+        $isMeant = $error instanceof Retry || $error instanceof Reject || $error instanceof Wait;
         if (($cause = $isMeant ? $error->getPrevious() : $error) !== null) {
             fwrite(STDERR, "$cause\n");
         }
         $delay = $error instanceof Retry ? $error->delay : null;
         $unexpected = !$isMeant && $this->hasRealCommits() ? ['unexpected' => true] : [];
         self::write(json_encode([
-            'outcome' => $error instanceof Reject ? 'reject' : 'retry',
+            'outcome' => $error instanceof Reject ? 'reject' : ($error instanceof Wait ? 'wait' : 'retry'),
+            'name' => $error instanceof Wait ? $error->getMessage() : null,
             'reason' => self::oneLine($isMeant ? $error->getMessage() : self::describe($error)),
             'breaker' => $countsForBreaker,
             // The delay is at least 1 ms, because inboxd reads 0 as the default delay.

@@ -41,6 +41,7 @@ LEND(value, get, (host *h, call *c, char *source), c, source)
 LEND(value, idempotency_key, (host *h, call *c, char *step), c, step)
 LEND(int32_t, retry, (host *h, call *c, char *why, uint64_t ms), c, why, ms)
 LEND(int32_t, hold_back, (host *h, call *c, char *why, uint64_t ms), c, why, ms)
+LEND(int32_t, wait, (host *h, call *c, char *name), c, name)
 LEND(int32_t, reject, (host *h, call *c, char *why), c, why)
 LEND(int32_t, unknown, (host *h, call *c, char *why), c, why)
 LEND(int32_t, misuse, (host *h, call *c, char *why), c, why)
@@ -120,6 +121,10 @@ func RetryIn(delay time.Duration, format string, a ...any) error {
 func HoldBack(least time.Duration, format string, a ...any) error {
 	return &outcome{"hold", fmt.Sprintf(format, a...), least}
 }
+
+// Wait lets the message run again when its entity has a success, or when the SQL function wake is called with
+// this name, which may be empty.  No attempt is used.
+func Wait(format string, a ...any) error { return &outcome{"wait", fmt.Sprintf(format, a...), 0} }
 
 // Unknown says in Perform that the effect may have happened.
 func Unknown(format string, a ...any) error { return &outcome{"unknown", fmt.Sprintf(format, a...), 0} }
@@ -742,6 +747,8 @@ func (in *Context) end(err error, isPerform bool) C.int32_t {
 		return C.call_reject(in.host, in.call, reason)
 	case "retry":
 		return C.call_retry(in.host, in.call, reason, ms)
+	case "wait":
+		return C.call_wait(in.host, in.call, reason)
 	case "hold":
 		return C.call_hold_back(in.host, in.call, reason, ms)
 	}

@@ -140,6 +140,7 @@ pub mod abi {
         pub publish_value: unsafe extern "C" fn(Call, Text, Text, *const Tree, *const Tree) -> i32,
         pub set_result_value: unsafe extern "C" fn(Call, *const Tree) -> i32,
         _from_waited: [usize; 5],
+        pub wait: unsafe extern "C" fn(Call, Text) -> i32,
     }
 
     #[repr(C)]
@@ -209,6 +210,9 @@ pub enum Error {
     RetryIn(Duration, String),
     /// Another system is busy.  The consumer waits at least so long, and no attempt is used.
     HoldBack(Duration, String),
+    /// The message runs again when its entity has a success, or when the SQL function `wake` is called with this
+    /// name, which may be empty.  No attempt is used.
+    Wait(String),
     /// For `dedup: own_key`: the message's row is there already, with other content.
     Mismatch,
     /// In `perform`: the effect may have happened.
@@ -751,7 +755,7 @@ impl Context {
         let (host, call) = (self.host, self.call);
         let reason = c(match &error {
             Error::Reject(reason) | Error::Retry(reason) | Error::Unknown(reason) => reason,
-            Error::RetryIn(_, reason) | Error::HoldBack(_, reason) => reason,
+            Error::RetryIn(_, reason) | Error::HoldBack(_, reason) | Error::Wait(reason) => reason,
             _ => "",
         });
         match error {
@@ -759,6 +763,7 @@ impl Context {
             Error::Retry(_) => unsafe { (host.retry)(call, reason.as_ptr(), 0) },
             Error::RetryIn(delay, _) => unsafe { (host.retry)(call, reason.as_ptr(), delay.as_millis() as u64) },
             Error::HoldBack(least, _) => unsafe { (host.hold_back)(call, reason.as_ptr(), least.as_millis() as u64) },
+            Error::Wait(_) => unsafe { (host.wait)(call, reason.as_ptr()) },
             Error::Mismatch => unsafe { (host.mismatch)(call) },
             Error::Unknown(_) => unsafe { (host.unknown)(call, reason.as_ptr()) },
             Error::Again => unsafe { (host.again)(call) },

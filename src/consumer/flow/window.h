@@ -121,6 +121,7 @@ static inline struct item window_item(const struct window *w, const struct deliv
 		.ref = window_ref(w, d),
 		.flags = d->flags,
 		.crashes = d->crashes,
+		.received_at_us = d->received_at_us,
 		.losses = d->losses,
 		.key = d->key,
 		.offsets = d->offsets,

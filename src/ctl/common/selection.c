@@ -13,8 +13,8 @@
 
 enum { TIMEOUT_MS = 10000, TIMEOUT_MAX_MS = 3600000, BODY_MAX_BYTES = 512 << 20 };
 
-const char *const selection_outcomes[] = {"done", "stale", "superseded", "delayed", "waiting",
-	"failed", "mismatch", "unresolved", "discarded", "outbox", "sent", "unconfirmed",
+const char *const selection_outcomes[] = {"done", "stale", "superseded", "expired", "delayed",
+	"waiting", "failed", "mismatch", "unresolved", "discarded", "outbox", "sent", "unconfirmed",
 	"cancelled", "withheld", NULL};
 
 enum rc selection_take_timeout(void *to, const char *option, const char *argument, struct err *err)
@@ -247,7 +247,8 @@ static const char without_history_sql[] =
 
 static bool selects_handled(const struct selection *s)
 {
-	static const char handled[] = " done stale superseded sent unconfirmed cancelled withheld ";
+	static const char handled[] =
+		" done stale superseded expired sent unconfirmed cancelled withheld ";
 	AUTO(free) char *word = xasprintf(" %s ", s->outcome != NULL ? s->outcome : "done");
 	return s->id == 0 && (s->key == NULL || s->build != NULL) && strstr(handled, word) != NULL;
 }

@@ -245,7 +245,7 @@ static int32_t say_answer(struct exec *x, const struct answer *a)
 		return exec_say_busy(x, a);
 	if (!a->has_outcome)
 		return x->host->unknown(x->call,
-			"the program's answer has an outcome other than done, retry, reject, "
+			"the program's answer has an outcome other than done, retry, wait, reject, "
 			"duplicate, mismatch, busy and unknown");
 	if (a->invalid != NULL)
 		return x->host->unknown(x->call, a->invalid);

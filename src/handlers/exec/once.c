@@ -78,6 +78,8 @@ int32_t once_handle(struct exec *x)
 		return ended;
 	if (result == RESULT_MISMATCH)
 		return x->host->mismatch(x->call);
+	if (result == RESULT_WAIT)
+		return x->host->wait(x->call, NULL);
 	if (result != INBOXD_DONE)
 		return is_in_time ? exec_say_failed(x, status, reason)
 				  : exec_say_late(x, "; raise the limit if it needs more time");

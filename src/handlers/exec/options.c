@@ -14,7 +14,8 @@
 #include <sysexits.h>
 
 /* In the order of INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT and RESULT_.... */
-static const char *const results[] = {"done", "retry", "reject", "duplicate", "mismatch", NULL};
+static const char *const results[] = {
+	"done", "retry", "reject", "duplicate", "mismatch", "wait", NULL};
 
 const struct inboxd_option options_table[] = {
 	{.name = "command",

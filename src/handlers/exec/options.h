@@ -17,6 +17,7 @@ enum {
 	RESULT_OPEN = -1, /* only that it failed, as after an uncaught exception */
 	RESULT_DUPLICATE = INBOXD_REJECT + 1,
 	RESULT_MISMATCH,
+	RESULT_WAIT,
 };
 
 /* What an exit code means. */

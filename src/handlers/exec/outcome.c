@@ -134,6 +134,13 @@ int32_t exec_say_busy(struct exec *x, const struct answer *answer)
 	return x->host->hold_back(x->call, "the program says busy", answer->delay_ms);
 }
 
+static int32_t say_wait(struct exec *x, const struct json *member)
+{
+	AUTO(buf) struct buf name =
+		member->kind != JSON_NULL ? protocol_text(member) : (struct buf){0};
+	return x->host->wait(x->call, buf_str(&name));
+}
+
 int32_t exec_say_answer(struct exec *x, const struct answer *answer)
 {
 	AUTO(buf) struct buf reason = protocol_text(&answer->reason);
@@ -147,6 +154,8 @@ int32_t exec_say_answer(struct exec *x, const struct answer *answer)
 		return x->host->retry(x->call, answer->invalid, 0);
 	if (answer->result == RESULT_MISMATCH)
 		return x->host->mismatch(x->call);
+	if (answer->result == RESULT_WAIT)
+		return say_wait(x, &answer->name);
 	x->asks_for_retry = answer->result == INBOXD_RETRY && !answer->is_unexpected;
 	if (reason.size == 0)
 		buf_add_str(&reason, "the program gave no reason");

@@ -120,10 +120,11 @@ static void find_members(const struct json *object, struct members *m, struct an
 		struct json *place;
 	} known[] = {{"inboxd", &m->inboxd}, {"protocol", &m->protocol}, {"outcome", &m->outcome},
 		{"delay_ms", &m->delay_ms}, {"after_commit", &m->after_commit},
-		{"reason", &a->reason}, {"result", &a->value}, {"publish", &a->publish},
-		{"warning", &a->warning}, {"concurrent", &m->concurrent}, {"call", &m->call},
-		{"unexpected", &m->unexpected}, {"breaker", &m->breaker}, {"alone", &m->alone},
-		{"pid", &m->pid}, {"on", &m->on}, {"wait", &m->wait}, {"framework", &m->framework}};
+		{"reason", &a->reason}, {"name", &a->name}, {"result", &a->value},
+		{"publish", &a->publish}, {"warning", &a->warning}, {"concurrent", &m->concurrent},
+		{"call", &m->call}, {"unexpected", &m->unexpected}, {"breaker", &m->breaker},
+		{"alone", &m->alone}, {"pid", &m->pid}, {"on", &m->on}, {"wait", &m->wait},
+		{"framework", &m->framework}};
 	for (struct json_each e = json_each_of(object); json_each_next(&e);)
 		for (size_t i = 0; i < sizeof known / sizeof known[0]; i++)
 			if (is_string(&(struct json){JSON_STRING, e.name}, known[i].name))
@@ -165,14 +166,16 @@ static bool read_word(struct bytes word, int32_t *ret)
 
 static const char *read_outcome(const struct json *v, int32_t *ret)
 {
-	/* "duplicate" and "mismatch" count only in JSON: the bare words may be log output. */
+	/* These three count only in JSON: the bare words may be log output. */
 	if (is_string(v, "duplicate"))
 		*ret = RESULT_DUPLICATE;
 	else if (is_string(v, "mismatch"))
 		*ret = RESULT_MISMATCH;
+	else if (is_string(v, "wait"))
+		*ret = RESULT_WAIT;
 	else if (v->kind != JSON_STRING ||
 		!read_word(bytes_of(v->raw.data + 1, v->raw.size - 2), ret))
-		return "the program's answer has an outcome other than done, retry, reject, "
+		return "the program's answer has an outcome other than done, retry, wait, reject, "
 		       "duplicate and mismatch";
 	return NULL;
 }

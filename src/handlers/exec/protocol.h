@@ -30,7 +30,7 @@ struct answer {
 
 	int32_t result;      /* Holds a result code of inboxd/handler.h, or a RESULT_… code. */
 	const char *invalid; /* Says why the answer is invalid; `result` is then INBOXD_RETRY. */
-	struct json reason, value;
+	struct json reason, value, name;
 
 	/* An answer can publish, warn, delay or await the commit only after the handshake. */
 	struct json publish, warning;

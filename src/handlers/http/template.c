@@ -4,22 +4,11 @@
 #include "template.h"
 
 #include "base/fd.h"
+#include "base/template.h"
 
 #include <curl/curl.h>
 
 enum { MOST_VALUE = 8192 };
-
-/* Appends the text up to the next placeholder, and returns its name, owned.  NULL: there is none;
- * then *rest is empty, unless a brace is not closed. */
-static char *next_name(const char **rest, struct buf *out)
-{
-	const char *p = *rest;
-	for (; *p != '\0' && (p[0] != '{' || p[1] == '{'); p += *p == '{' ? 2 : 1)
-		buf_add_byte(out, (uint8_t)*p);
-	const char *end = strchr(p, '}');
-	*rest = end != NULL ? end + 1 : p;
-	return end != NULL ? xstrndup(p + 1, (size_t)(end - p - 1)) : NULL;
-}
 
 bool template_fits_header(struct inboxd_value value)
 {
@@ -68,13 +57,13 @@ void template_check(const struct inboxd_host *host, struct inboxd_call *call, co
 	AUTO(buf) struct buf example = {0};
 	const struct inboxd_value text = host->option(call, option);
 	const char *rest = text.data, *error = NULL;
-	for (char *name; (name = next_name(&rest, &example)) != NULL; free(name)) {
+	for (char *name; (name = template_next(&rest, &example)) != NULL; free(name)) {
 		if (strcmp(name, "key") != 0 && strcmp(name, "idempotency_key") != 0)
 			(void)host->check_source(call, name, option);
 		buf_add_str(&example, "x");
 	}
 	if (*rest != '\0')
-		error = "a \"{\" is not closed; write {{ for a plain one";
+		error = TEMPLATE_NOT_CLOSED;
 	else if (kind == TEMPLATE_URL)
 		error = url_error(text.data, buf_str(&example));
 	else if (!template_fits_header(text))
@@ -124,7 +113,7 @@ bool template_fill(const struct inboxd_host *host, struct inboxd_call *call, con
 {
 	size_t from = SIZE_MAX, to = 0; /* the first and last bytes from the message */
 	for (const char *rest = host->option(call, option).data;;) {
-		AUTO(free) char *name = next_name(&rest, out);
+		AUTO(free) char *name = template_next(&rest, out);
 		if (name == NULL)
 			break;
 		struct inboxd_value value = strcmp(name, "key") == 0 ? host->key_value(call)

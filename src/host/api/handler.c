@@ -64,6 +64,7 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 		{"replay", call->item->replay != NULL},
 		{"withheld", call->item->replay != NULL && call->item->replay->withholds},
 		{"ordered", config_is_ordered(c)},
+		{"debounce", h->route->debounce.quiet_ms != 0},
 		{"outbox", c->outbox},
 		{"unprotected", c->unprotected},
 		{"reply", c->reply},

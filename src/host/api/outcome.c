@@ -21,6 +21,7 @@ static int32_t mark_own(struct inboxd_call *call, enum host_outcome outcome, con
 		call->has_own_reason = true;
 	}
 	call->mark = outcome;
+	call->item->waits = false;
 	call->is_marked_late |= !call->is_own_mark && call->host->calls.whole.statements != 0;
 	call->is_own_mark = true;
 	host_note_failure(call->host);
@@ -32,6 +33,16 @@ int32_t lend_retry(struct inboxd_call *call, const char *reason, uint64_t delay_
 	call->item->delay_ms = delay_ms;
 	call->item->is_least_delay = false;
 	return mark_own(call, HOST_RETRY, reason);
+}
+
+int32_t lend_wait(struct inboxd_call *call, const char *name)
+{
+	const int32_t result = lend_retry(call, "the handler has asked to wait", 0);
+	call->item->waits = true;
+	call->item->wait_name = name != NULL && name[0] != '\0'
+		? arena_printf(&call->host->calls.results, "%s", name)
+		: NULL;
+	return result;
 }
 
 int32_t lend_reject(struct inboxd_call *call, const char *reason)

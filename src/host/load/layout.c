@@ -151,7 +151,8 @@ AT(host, get_node, 816);
 AT(host, exec_values, 824);
 AT(host, bypassed, 832);
 AT(host, acknowledge, 840);
-SIZE(host, 848);
+AT(host, wait, 848);
+SIZE(host, 856);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

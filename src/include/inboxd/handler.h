@@ -51,7 +51,7 @@
  * only appends fields.  A handler that also works with an older inboxd asks INBOXD_HAS(host, field)
  * before it calls a newer function.
  *
- * 1.15 bypassed and acknowledge.
+ * 1.15 bypassed, acknowledge and wait.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -587,6 +587,12 @@ typedef int32_t inboxd_again_fn(struct inboxd_call *call);
 typedef int32_t inboxd_hold_back_fn(
 	struct inboxd_call *call, const char *reason, uint64_t least_ms);
 
+/* `return host->wait(call, "order 17");`  Like retry, but the message needs something that is not
+ * there yet.  It uses no attempt, and runs again when its entity has a success, or when the SQL
+ * function wake is called with this name; see docs/early.md.  NULL stands for the option wait.name.
+ */
+typedef int32_t inboxd_wait_fn(struct inboxd_call *call, const char *name);
+
 /* In perform and reconcile: the call goes on after the callback has returned, and what the callback
  * returns is ignored.  Copy what the call needs of the message.  Call complete within time_left;
  * otherwise the worker is killed, with all its calls.
@@ -877,6 +883,7 @@ struct inboxd_host {
 	/* 1.15 */
 	inboxd_bypassed_fn *bypassed;
 	inboxd_acknowledge_fn *acknowledge;
+	inboxd_wait_fn *wait;
 };
 
 enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };

@@ -150,6 +150,10 @@ INBOXD_API int inboxd_retry_in(inboxd_context *in, uint64_t delay_ms, const char
  */
 INBOXD_API int inboxd_hold_back(inboxd_context *in, uint64_t least_ms, const char *format, ...)
 	INBOXD_PRINTF_(3);
+/* The message needs something that is not there yet, and uses no attempt.  It runs again when its
+ * entity has a success, or when the SQL function wake is called with this name. */
+INBOXD_API int inboxd_wait(inboxd_context *in);
+INBOXD_API int inboxd_wait_for(inboxd_context *in, const char *format, ...) INBOXD_PRINTF_(2);
 /* For `dedup: own_key`: the message's row is there already, with the same or with other content. */
 INBOXD_API int inboxd_duplicate(inboxd_context *in);
 INBOXD_API int inboxd_mismatch(inboxd_context *in);

@@ -63,6 +63,11 @@ struct Retry : std::runtime_error { /* The message runs again, after this or the
 struct HoldBack : Retry { /* Another system is busy.  The consumer waits, and uses no attempt. */
 	using Retry::Retry;
 };
+struct Wait : std::runtime_error { /* The message runs again when its entity or this name wakes. */
+	explicit Wait(const std::string &name = "") : std::runtime_error(name)
+	{
+	}
+};
 struct Mismatch : std::exception { /* For `dedup: own_key`: the row has other content. */
 };
 struct Unknown : std::runtime_error { /* In perform: the effect may have happened. */
@@ -801,6 +806,8 @@ inline int32_t run(
 		return host->hold_back(call, e.what(), milliseconds(e));
 	} catch (const Retry &e) {
 		return host->retry(call, e.what(), milliseconds(e));
+	} catch (const Wait &e) {
+		return host->wait(call, e.what());
 	} catch (const Mismatch &) {
 		return host->mismatch(call);
 	} catch (const Unknown &e) {

@@ -80,6 +80,7 @@ INBOXD_API int inboxd_end_(inboxd_context *in, struct inboxd_ending_ e)
 	return e.how == INBOXD_REJECT_       ? in->host->reject(in->call, e.reason)
 		: e.how == INBOXD_RETRY_     ? in->host->retry(in->call, e.reason, e.ms)
 		: e.how == INBOXD_HOLD_BACK_ ? in->host->hold_back(in->call, e.reason, e.ms)
+		: e.how == INBOXD_WAIT_      ? in->host->wait(in->call, e.reason)
 					     : in->host->mismatch(in->call);
 }
 
@@ -105,6 +106,17 @@ INBOXD_API int inboxd_hold_back(inboxd_context *in, uint64_t least_ms, const cha
 {
 	INBOXD_FORMAT_(text, in, format);
 	return inboxd_end_(in, (struct inboxd_ending_){INBOXD_HOLD_BACK_, text, least_ms});
+}
+
+INBOXD_API int inboxd_wait(inboxd_context *in)
+{
+	return inboxd_end_(in, (struct inboxd_ending_){INBOXD_WAIT_, NULL, 0});
+}
+
+INBOXD_API int inboxd_wait_for(inboxd_context *in, const char *format, ...)
+{
+	INBOXD_FORMAT_(text, in, format);
+	return inboxd_end_(in, (struct inboxd_ending_){INBOXD_WAIT_, text, 0});
 }
 
 INBOXD_API int inboxd_mismatch(inboxd_context *in)

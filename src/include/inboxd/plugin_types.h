@@ -29,6 +29,7 @@ struct inboxd_ending_ {
 		INBOXD_REJECT_,
 		INBOXD_RETRY_,
 		INBOXD_HOLD_BACK_,
+		INBOXD_WAIT_,
 		INBOXD_MISMATCH_
 	} how;
 	const char *reason;

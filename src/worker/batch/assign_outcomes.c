@@ -13,7 +13,7 @@ void conclude_failed(struct worker *w, struct job *job)
 {
 	struct park park = job_to_park(job);
 	warning_note(w, job);
-	if (hold_back_conclude(w, job) || conflict_conclude(w, job))
+	if (wait_conclude(w, job) || hold_back_conclude(w, job) || conflict_conclude(w, job))
 		return;
 	outcome_dispose(job->route, job->run, job->attempts, random_u32(), &park);
 	RUN_STAGES(w, at_failure, job, &park);
@@ -107,6 +107,9 @@ static void conclude_turn(struct worker *w, struct job *job)
 	case TURN_STALE:
 	case TURN_SAME:
 		job->outcome = OUTCOME_STALE;
+		break;
+	case TURN_EXPIRED:
+		job->outcome = OUTCOME_EXPIRED;
 		break;
 	case TURN_PASSED:
 		job->outcome = OUTCOME_DUPLICATE;

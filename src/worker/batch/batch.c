@@ -227,7 +227,7 @@ static struct series first_series(const struct worker *w, struct job **jobs, siz
 		.has_no_handler = true};
 	for (; s.n < n; s.n++) {
 		const struct job *job = jobs[s.n];
-		if (job->is_left_out || !job->has_handler)
+		if (!job_needs_handler(job))
 			continue;
 		if (runner_of(w, job->route)->runs_alone)
 			return s.n != 0 ? s : series_of(w, jobs, 1, job->route);

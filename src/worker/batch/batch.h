@@ -101,7 +101,7 @@ static inline const struct host_item *tx_result_culprit(const struct tx_result *
 
 static inline bool job_will_run(const struct job *job)
 {
-	return !job->is_left_out && job->has_handler && !job->seems_done;
+	return job_needs_handler(job) && !job->seems_done;
 }
 
 /* ---- admit.c --------------------------------------------------------------------------------- */

@@ -22,6 +22,8 @@ static struct job job_of(const struct due *due)
 		.lane = due->lane,
 		.stored_entity = due->entity,
 		.parked_at_ms = due->parked_at_ms,
+		.stored_deadline_ms = due->not_after_ms,
+		.waited_ms = due->waited_ms,
 		.replay = due->replay,
 		.key_for_handler = due->replay.id != 0 ? due->replay.key : due->called_key,
 		.is_key_given = due->replay.id != 0,
@@ -107,7 +109,10 @@ bool readmit_taken(struct worker *w, const struct due *due, struct job **jobs, s
 		buf_clear(&ret->fingerprint);
 		buf_add(&ret->fingerprint, due->fingerprint.data, due->fingerprint.size);
 	}
-	return admit_decide(w, &ret, 0, &refusal) && !breaker_holds(w, jobs, i);
+	if (!admit_decide(w, &ret, 0, &refusal))
+		return false;
+	deadline_check(w, ret);
+	return w->session.db != NULL && !breaker_holds(w, jobs, i);
 }
 
 /* A parked message that is too large or unreadable keeps its values under the current rules. */

@@ -15,6 +15,7 @@ static struct parked_summary summarize(struct worker *w, bool must_count)
 	struct parked_summary summary = {.next_due_ms = UINT64_MAX, .parked = PARKED_UNKNOWN};
 	struct err err;
 	earlier_commits_sweep(w);
+	failure_sweep(w);
 	if (w->session.db == NULL)
 		return summary;
 	if (inbox_summarize_parked(w->session.inbox, must_count, &summary, &err) != RC_OK)

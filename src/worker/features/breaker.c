@@ -214,7 +214,7 @@ bool breaker_holds(struct worker *w, struct job **jobs, size_t i)
 	struct stats_breaker *b = breaker_of(w, job->route);
 	const bool is_asked_for =
 		job->row.id != 0 && (job->lane == LANE_URGENT || job->replay.id != 0);
-	if (!is_open(w, job->route) || !traits_of(w, job)->has_perform || job->is_left_out ||
+	if (!is_open(w, job->route) || !traits_of(w, job)->has_perform || !job_needs_handler(job) ||
 		is_asked_for)
 		return false;
 	job->has_turn = take_turn(w, b);

@@ -52,9 +52,8 @@ static uint64_t quiet_ms(const struct job *job)
 
 static bool must_wait(const struct worker *w, const struct job *job)
 {
-	return is_early(w, job) ||
-		(job->has_handler && !job->is_left_out &&
-			(config_has_groups(w->consumer) || quiet_ms(job) != 0));
+	return job_needs_handler(job) &&
+		(is_early(w, job) || config_has_groups(w->consumer) || quiet_ms(job) != 0);
 }
 
 /* A message that is sent again is as old as its cause, and so older than those that still wait. */

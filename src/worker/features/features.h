@@ -19,6 +19,24 @@ bool breaker_excuses_crash(const struct worker *w, const struct config_route *ro
 /* Changes the outcome of a parked failure that counts for one level of the breaker, or for none. */
 void breaker_refine(const struct worker *w, struct job *job, const struct park *park);
 
+/* ---- deadline.c ------------------------------------------------------------------------------ */
+
+/* Finds out whether an admitted job is late, outside a transaction.  May lose the session. */
+void deadline_check(struct worker *w, struct job *job);
+bool deadline_has_passed(const struct job *job);
+
+/* ---- failure.c ------------------------------------------------------------------------------- */
+
+struct inbox_ending failure_ending(struct worker *w);
+/* Runs the statements on_failure that are overdue, at most every few seconds. */
+void failure_sweep(struct worker *w);
+
+/* ---- wait.c ---------------------------------------------------------------------------------- */
+
+/* Parks a job that has failed alone because it has to wait.  Returns false for any other failure.
+ */
+bool wait_conclude(struct worker *w, struct job *job);
+
 /* ---- delay.c --------------------------------------------------------------------------------- */
 
 /* Returns how long a delivery must still wait, by the database's clock.  Without a session the

@@ -26,8 +26,9 @@ static void add_row(struct worker *w, const struct job *job, struct history_rows
 		.group = buf_bytes(&group),
 		.uid = job->uid,
 		.is_stale = job->turn != TURN_NOW,
+		.is_expired = job->turn == TURN_EXPIRED,
 		.is_duplicate = job->is_already_done || job_is_duplicate(job),
-		.attempts = job->attempts,
+		.attempts = job->attempts - (job->turn == TURN_EXPIRED),
 		.took_us = job->begun_us != 0 ? clock_us() - job->begun_us : 0,
 		.parked_at_ms = job->parked_at_ms,
 		.replay = &job->replay};

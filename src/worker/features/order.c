@@ -84,6 +84,9 @@ static enum turn turn_of(
 		return TURN_PASSED;
 	if (job->claim->state == CLAIM_BUSY || job->row.is_refused || job_is_barred(job))
 		return TURN_BUSY;
+	const enum turn by_deadline = deadline_turn(job);
+	if (by_deadline != TURN_NOW)
+		return by_deadline;
 	if (e == NULL || job->claim->state == CLAIM_EXISTS)
 		return TURN_NOW;
 	if (e->state != ENTITY_FREE)
@@ -110,6 +113,7 @@ static bool lets_pass(const struct job *job, bool has_run)
 		return !is_of_stream;
 	case TURN_STALE:
 	case TURN_SAME:
+	case TURN_EXPIRED:
 	case TURN_PASSED:
 		return true;
 	case TURN_BUSY:
@@ -152,6 +156,8 @@ static struct position decide(const struct job_context *context, struct job **jo
 				e->version = job->version;
 				e->place = place_of(job);
 			}
+			if (e != NULL && e->has_roused) /* The roused messages are next. */
+				e->is_held = true;
 		}
 	}
 	return last != NULL ? (struct position){offset, order_mark(last)} : (struct position){0};
@@ -206,6 +212,7 @@ void order_at_outcome(struct worker *w, struct job **jobs, size_t i)
 	switch (job->turn) {
 	case TURN_NOW:
 	case TURN_LATER:
+	case TURN_EXPIRED:
 		break;
 	case TURN_BUSY:
 		if (job->entity != NULL && job->entity->state == ENTITY_MOVING)
@@ -231,7 +238,8 @@ void order_at_outcome(struct worker *w, struct job **jobs, size_t i)
 void order_at_parking(const struct worker *w, const struct job *job, struct park *park)
 {
 	const bool needs_entity = park->reason == PARK_GROUP || park->reason == PARK_BEHIND ||
-		job->replay.runs_stale || (job->route->debounce.quiet_ms != 0 && !job->is_refused);
+		park->reason == PARK_WAIT || job->replay.runs_stale ||
+		(job->route->debounce.quiet_ms != 0 && !job->is_refused);
 	const bool may_have_effect = job->has_lease ||
 		((traits_of(w, job)->has_perform || job->route->commit == COMMIT_REAL) &&
 			!job->is_refused && !park_is_untried(park));

@@ -14,6 +14,24 @@ park_stage breaker_at_failure;
 /* Keeps the messages behind those of a broken route from filling parked.max. */
 park_stage breaker_at_parking;
 
+/* ---- deadline.c ------------------------------------------------------------------------------ */
+
+/* Reads the message's not_after. */
+admit_stage deadline_admit;
+/* Calls deadline_check for each delivery. */
+frame_stage deadline_before_run;
+/* Lets the claims of late messages look for effects that these may have had. */
+tx_stage deadline_before_claim;
+/* Applies deadline_turn where no order has done that. */
+tx_stage deadline_after_claim;
+/* Counts an expired message, and parks one that was spared. */
+job_stage deadline_at_outcome;
+/* Shortens a delay that would end after the deadline. */
+park_stage deadline_at_parking;
+
+/* Returns what its deadline means for a claimed job. */
+enum turn deadline_turn(const struct job *job);
+
 /* ---- delay.c --------------------------------------------------------------------------------- */
 
 /* Reads the message's not_before. */
@@ -76,5 +94,10 @@ tx_stage outbox_name_cause;
 tx_stage outbox_address_replies;
 /* Wakes the outbox publisher at the end of the command. */
 job_stage outbox_at_outcome;
+
+/* ---- wait.c ---------------------------------------------------------------------------------- */
+
+/* Tells the consumer that the commit has roused messages of the job's entity. */
+job_stage wait_at_outcome;
 
 #endif

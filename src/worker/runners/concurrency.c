@@ -107,9 +107,9 @@ static void enqueue(struct worker *w, struct job *job)
 	all->bytes += job->call->bytes;
 	if (job->entity != NULL) /* A shared entity is unsafe, because its owner may end first. */
 		job->entity = &job->own_entity;
-	calls_put(job->is_left_out                       ? &all->to_answer
-			: traits_of(w, job)->has_perform ? &all->to_lease
-							 : &all->to_commit,
+	calls_put(job->is_left_out                                        ? &all->to_answer
+			: traits_of(w, job)->has_perform && !job->is_late ? &all->to_lease
+									  : &all->to_commit,
 		job);
 }
 

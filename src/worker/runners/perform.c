@@ -10,7 +10,7 @@ static enum rc take_lease(struct worker *w, struct job *job, struct tx *tx, stru
 {
 	tx->lease.has_effect =
 		job->claim != NULL && job->item.key.size != 0 && w->consumer->dedup == DEDUP_INBOX;
-	if (!tx->lease.has_effect || job->is_already_done) {
+	if (!tx->lease.has_effect || job->is_already_done || job->is_late) {
 		lease_renew(job);
 		job->lease->effect.state = EFFECT_NONE;
 	} else if (lease_take(w, &job, 1, err) != RC_OK) {

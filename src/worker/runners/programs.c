@@ -87,7 +87,7 @@ static enum rc begin(struct worker *w, struct real_run *r, struct err *err)
 	const size_t n = r->n;
 	const struct lease pattern = lease_pattern(w, w->consumer->batch_time_ms);
 	JOBS_EACH (job, jobs, n) {
-		if (job->is_left_out || !job->has_handler)
+		if (!job_needs_handler(job))
 			continue;
 		job->review = xcalloc(1, sizeof *job->review);
 		lease_prepare(job, &pattern, true);
@@ -209,7 +209,7 @@ static enum rc run_programs(struct worker *w, struct real_run *r, struct err *er
 			continue;
 		if (last != NULL && series_end_after(w, &last, 1, BEFORE_COMMIT) != SERIES_GOES_ON)
 			break;
-		if (!lease_has_time(w, job))
+		if (!lease_has_time(w, job) || deadline_has_passed(job))
 			break;
 		last = job;
 		const enum rc rc = run_program(w, job, r, err);

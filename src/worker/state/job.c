@@ -261,7 +261,8 @@ void job_set_turn(struct job *job, enum turn turn)
 	job->turn = turn;
 	if (turn == TURN_NOW)
 		return;
-	job->claim->is_handled = turn == TURN_STALE || turn == TURN_SAME;
+	job->claim->is_expired = turn == TURN_EXPIRED;
+	job->claim->is_handled = turn == TURN_STALE || turn == TURN_SAME || turn == TURN_EXPIRED;
 	if (job->claim->state == CLAIM_EXISTS)
 		job->claim->state = CLAIM_BUSY;
 }
@@ -323,6 +324,7 @@ struct park job_to_park(const struct job *job)
 		.entity =
 			job->entity != NULL ? buf_bytes(&job->own_entity.name) : job->stored_entity,
 		.not_before_ms = job->not_before_ms,
+		.not_after_ms = job->not_after_ms,
 		.offsets = job->item.offsets,
 		.route = job->route->name,
 		.crashes = job->item.crashes,

@@ -10,6 +10,7 @@
 #include "inbox/tx.h"
 #include "ipc/frames.h"
 #include "ipc/span.h"
+#include "message/deadline.h"
 #include "message/origin.h"
 #include "stats/stats.h"
 
@@ -37,8 +38,9 @@ enum turn {
 	/* The entity already has the message's version, and order.same_version skips such
 	 * messages. */
 	TURN_SAME,
-	TURN_BEHIND, /* An older message of the entity is parked. */
-	TURN_PASSED, /* The stored offset of the stream has passed the message. */
+	TURN_EXPIRED, /* The message's deadline has passed. */
+	TURN_BEHIND,  /* An older message of the entity is parked. */
+	TURN_PASSED,  /* The stored offset of the stream has passed the message. */
 };
 
 /* Describes a retry that could not run to its end, so that its attempt can be given back. */
@@ -64,7 +66,7 @@ struct call {
 struct job {
 	struct item item;
 
-	/* job_read and admit_read derive the members up to not_before_ms from the message. */
+	/* job_read and admit_read derive the members up to `deadline` from the message. */
 	struct source_message message;
 	enum origin origin;
 	const struct config_route *route; /* An unrouted message has the consumer's defaults. */
@@ -76,6 +78,12 @@ struct job {
 	struct entity *entity; /* Points to own_entity of the frame's first job of the entity. */
 	int64_t version;
 	uint64_t not_before_ms; /* the message's not_before as Unix time, or 0 */
+	struct deadline deadline;
+
+	/* deadline_check sets these members if the message can expire. */
+	uint64_t not_after_ms; /* as Unix time */
+	uint64_t late_at_ms;   /* the same by clock_ms, or the time of the check if that is later */
+	bool is_late;          /* It was late at the check, so no handler runs. */
 
 	/* Names the content in parked and in the history.  It is 0 if nothing stores its
 	 * follow-ups. */
@@ -85,6 +93,7 @@ struct job {
 	struct claimed_row row;
 	enum lane lane;
 	uint64_t parked_at_ms;
+	uint64_t stored_deadline_ms, waited_ms; /* See struct due. */
 	struct replayed replay;
 	struct bytes stored_entity;
 	struct bytes key_for_handler; /* Replaces item.key for the handler, unless empty. */
@@ -143,6 +152,12 @@ struct job {
 static inline bool job_holds_lease(const struct job *job)
 {
 	return job->lease != NULL && job->lease->is_taken;
+}
+
+/* Returns whether the job needs its runner, and not only a transaction. */
+static inline bool job_needs_handler(const struct job *job)
+{
+	return job->has_handler && !job->is_left_out && !job->is_late;
 }
 
 /* Returns whether the transaction has taken the job's key, or needs none. */
@@ -217,7 +232,7 @@ void job_offer_again(struct job *job, enum outcome why);
 void job_ignore(const struct job_context *context, struct job *job);
 
 /* Sets the turn of a claimed job.  If that is not TURN_NOW, the commit keeps the key of a message
- * that is skipped for its version, and gives up any other. */
+ * that is skipped for its version or its deadline, and gives up any other. */
 void job_set_turn(struct job *job, enum turn turn);
 /* Lets the commit keep the key of a job whose work a program has committed, with its result. */
 void job_set_finished(struct job *job, const struct effect *effect);

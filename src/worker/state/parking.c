@@ -131,6 +131,17 @@ static enum outcome conclude_delayed(
 	return park->reason == PARK_GROUP ? OUTCOME_QUEUED : OUTCOME_DELAYED;
 }
 
+/* The name may quote the message.  A message that begins to wait runs once more soon. */
+static enum outcome conclude_waiting(
+	struct worker *w, const struct job *job, const struct park *park)
+{
+	job_count(&w->jobs, job->route, STATS_waited);
+	w->report.next_due_ms = 0;
+	log_parked(w, log_is_interactive() ? L_INFO : L_DEBUG, "parked", park,
+		park_reason_name(park->reason), log_is_interactive() ? park->detail : NULL);
+	return OUTCOME_WAITS;
+}
+
 static enum outcome conclude_answer(
 	struct worker *w, const struct job *job, const struct park *park, enum park_outcome outcome)
 {
@@ -142,6 +153,8 @@ static enum outcome conclude_answer(
 		session_note_success(&w->session);
 		if (park->reason == PARK_BEHIND)
 			return conclude_behind(w, job, park);
+		if (park->reason == PARK_WAIT)
+			return conclude_waiting(w, job, park);
 		if (park_is_untried(park))
 			return conclude_delayed(w, job, park);
 		job_count(&w->jobs, job->route, counter_of(park));

@@ -5,6 +5,7 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "host/on_failure.h"
 #include "worker/state/attempts.h"
 #include "worker/state/plugins.h"
 #include "worker/state/process_state.h"
@@ -177,6 +178,7 @@ static enum rc log_in(struct worker *w, struct err *err)
 	process_state_set_session(&w->process.state, db_conn_fd(s->db));
 	w->slot->look.login = db_session_id(s->db);
 	inbox_init(s->inbox, s->db, c);
+	s->inbox->ending = w->ending;
 	waits_watch(w, s->db);
 	return inbox_check_schema(s->inbox, err);
 }
@@ -230,6 +232,8 @@ static enum rc open_all(struct worker *w, struct err *err)
 			return err->rc;
 		w->session.inbox->isolation = host_isolation(w->host);
 	}
+	if (on_failure_check(w->session.db, w->consumer, err) != RC_OK)
+		return err->rc;
 	stats_set(w->slot, STATS_opening, OPENING_DONE);
 	session_choose(w, w->route);
 	return RC_OK;
@@ -296,7 +300,7 @@ static enum rc probe(struct worker *w, struct err *err)
 
 static enum rc load_state(struct worker *w, struct err *err)
 {
-	w->database_ms = 0; /* Another server may have another clock. */
+	w->database_ms = w->clock.until_ms = 0; /* Another server may have another clock. */
 	w->jobs.has_first_form = w->session.inbox->key_form == KEY_FORM_FIRST;
 	if (rules_load_shards(w->session.inbox, &w->jobs.shards, err) != RC_OK)
 		return err->rc;

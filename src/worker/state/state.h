@@ -154,6 +154,7 @@ struct worker {
 	struct handlers handlers;
 	const struct runner **runners; /* owned; config_route.index is the index */
 	struct stages stages;
+	struct inbox_ending ending;
 	struct named_build *builds; /* owned; config_route.file is the index.  It may be NULL. */
 
 	/* session_choose sets route, host and traits for the current route. */
@@ -218,7 +219,12 @@ struct worker {
 	uint64_t origins_at_ms;      /* Says when to look at the keys again. */
 	struct keyless_run *keyless; /* Lists the runs whose rows are still to be ended. */
 	uint64_t sweep_at_ms;        /* the earliest time for earlier_commits_sweep */
-	uint64_t count_at_ms;        /* the earliest time to count the parked messages again */
+	uint64_t failures_at_ms;     /* the earliest time for failure_sweep */
+	struct {
+		uint64_t offset_ms; /* Gives the database's time if it is added to clock_ms. */
+		uint64_t until_ms;  /* It is measured again then. */
+	} clock;
+	uint64_t count_at_ms; /* the earliest time to count the parked messages again */
 };
 
 /* Limits the messages of a batch that are listed as running, so that a batch has a fixed cost. */

@@ -22,6 +22,7 @@ static int32_t ask_host(host_t *host, struct inboxd_call *call, const char *step
 	return (__VA_ARGS__)
 	STEP("reject", host->reject(call, "never"));
 	STEP("retry", host->retry(call, "not yet", (uint64_t)n));
+	STEP("wait", host->wait(call, n != 0 ? (char[]){'n', (char)('0' + n % 10), 0} : NULL));
 	STEP("duplicate", host->duplicate(call));
 	STEP("mismatch", host->mismatch(call));
 	STEP("unknown", host->unknown(call, "no answer"));

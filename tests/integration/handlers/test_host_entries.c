@@ -98,6 +98,7 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(acknowledge,     "0000000", h->acknowledge(c)) \
 	X(warn,            "0000000", FAILS(h->warn(c, "why"))) \
 	X(hold_back,       "1111111", h->hold_back(c, NULL, UINT64_MAX)) \
+	X(wait,            "1111111", h->wait(c, NULL)) \
 	X(retry_after,     "1111111", h->retry_after(c, NULL, 1)) \
 	X(key_value,       "0001010", THERE(h->key_value(c))) \
 	X(body_label,      "0000000", THERE(h->body_label(c, "compression"))) \

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// Defines a message with the requests of its handler, and the exceptions Retry and Reject.
+// Defines a message with the requests of its handler, and the exceptions Retry, Wait and Reject.
 'use strict';
 const { readProperties, readValue, writeProperties } = require('./amqp.js');
 const { shared, writeLine } = require('./process.js');
@@ -19,6 +19,11 @@ class Retry extends Error {
     super(reason, options);
     this.delayMs = options.delayMs;
   }
+}
+
+class Wait extends Error {
+  name = 'Wait';
+  [OUTCOME] = 'wait';
 }
 
 class Reject extends Error {
@@ -176,4 +181,5 @@ class Message {
 exports.Message = Message;
 exports.Reject = Reject;
 exports.Retry = Retry;
+exports.Wait = Wait;
 exports.outcomeOf = outcomeOf;

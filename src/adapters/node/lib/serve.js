@@ -38,6 +38,7 @@ async function checkConnection(name, probe, remedy) {
  */
 function answerFailure(error, message) {
   const outcome = outcomeOf(error);
+  if (outcome === 'wait') return { outcome, name: error.message };
   logTrace(outcome === 'retry' ? error.cause : error);
   const breaker = message.isOwnFailure ? false : undefined;
   if (outcome === undefined) {

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Defines a message, and the exceptions Retry and Reject."""
+"""Defines a message, and the exceptions Retry, Wait and Reject."""
 from __future__ import annotations
 
 import base64
@@ -17,6 +17,13 @@ class Retry(Exception):
     def __init__(self, reason: str = "", delay: float | None = None) -> None:
         super().__init__(reason)
         self.delay = delay
+
+
+class Wait(Exception):
+    """Rolls back.  The message runs again when its entity has a success, or when wake() is called with `name`."""
+
+    def __init__(self, name: str = "") -> None:
+        super().__init__(name)
 
 
 class Reject(Exception):

@@ -11,11 +11,11 @@ from types import AsyncGeneratorType, GeneratorType
 from typing import Any, Callable
 
 from . import channel
-from .message import Message, Reject, Retry
+from .message import Message, Reject, Retry, Wait
 
 
 def serve(callback: Callable[[Message], object], *, connection: Any = None) -> None:
-    """Calls the callback for each message until inboxd stops.  Any exception but Reject leads to a retry.
+    """Calls the callback for each message until inboxd stops.  Any exception but Reject and Wait leads to a retry.
 
     With a `connection` of psycopg or another driver of the DB-API, the program ends at once unless it connects through
     inboxd.  The connection is committed after the callback, or rolled back after an exception.  With the option
@@ -85,6 +85,8 @@ def _attempt(work: Callable[[Message], object], message: Message, connection: An
 
 
 def _failure(error: Exception, message: Message) -> dict[str, Any]:
+    if isinstance(error, Wait):
+        return {"outcome": "wait", "name": str(error)}
     is_said = isinstance(error, (Reject, Retry))
     if not is_said or error.__cause__ is not None:
         traceback.print_exception(type(error), error, error.__traceback__)
