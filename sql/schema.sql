@@ -688,7 +688,7 @@ CREATE TABLE parked (
   waits_since    timestamptz,
   -- its deadline; infinity: it runs whatever its deadline is
   not_after      timestamptz,
-  -- it has failed, and the statement on_failure is still to run, from this time on
+  -- it has failed, and the statement on_failure is still to run, from this time on; infinity: that has run
   on_failure_at  timestamptz,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id),

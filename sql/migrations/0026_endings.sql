@@ -8,7 +8,8 @@ COMMENT ON COLUMN @schema@.parked.is_asleep IS
   'its handler has answered "wait", so it holds back no message of its entity until it is roused';
 COMMENT ON COLUMN @schema@.parked.waits_since IS 'when its handler first answered "wait"; wait.limit counts from then';
 COMMENT ON COLUMN @schema@.parked.not_after IS 'its deadline; infinity: it runs whatever its deadline is';
-COMMENT ON COLUMN @schema@.parked.on_failure_at IS 'it has failed, and the statement on_failure is still to run, from this time on';
+COMMENT ON COLUMN @schema@.parked.on_failure_at IS
+  'it has failed, and the statement on_failure is still to run, from this time on; infinity: that has run';
 -- The count of delayed messages reads only this index.
 DROP INDEX @schema@.parked_delayed;
 CREATE INDEX parked_delayed ON @schema@.parked (consumer) INCLUDE (not_before, is_released, is_asleep)

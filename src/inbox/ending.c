@@ -73,7 +73,7 @@ enum rc inbox_run_ending(struct inbox *x, int64_t parked, struct err *err)
 	if (inbox_wait(x, "reading a failed message", err) != RC_OK)
 		return err->rc;
 	if (db_result_rows(res) == 0) {
-		inbox_queue_on_failure_in(x, parked, 0);
+		inbox_queue_on_failure(x, parked, ON_FAILURE_DROPPED);
 		return RC_OK;
 	}
 	const struct bytes body = bytes_or_empty(db_result_value(res, 0, 4));
@@ -109,12 +109,14 @@ enum rc inbox_run_overdue_ending(struct inbox *x, bool *ret_found, struct err *e
 	return inbox_commit_ending(x, END_SAFE, err);
 }
 
-void inbox_queue_on_failure_in(struct inbox *x, int64_t parked, uint64_t in_ms)
+void inbox_queue_on_failure(struct inbox *x, int64_t parked, enum on_failure_state state)
 {
-	inbox_queue(x,
-		"SELECT @.defer_on_failure(ARRAY[$1::bigint], pg_catalog.clock_timestamp() + "
-		"nullif($2::float8, 0::float8) * '1 ms'::interval)",
-		VALUES(VALUE_INT(parked), VALUE_INT(in_ms)), nullptr);
+	static const char *const times[] = {
+		[ON_FAILURE_DROPPED] = "SELECT @.defer_on_failure(ARRAY[$1::bigint], NULL)",
+		[ON_FAILURE_DONE] = "SELECT @.defer_on_failure(ARRAY[$1::bigint], 'infinity')",
+		[ON_FAILURE_LATER] = "SELECT @.defer_on_failure(ARRAY[$1::bigint], "
+				     "pg_catalog.clock_timestamp() + interval '1 min')"};
+	inbox_queue(x, times[state], VALUES(VALUE_INT(parked)), nullptr);
 }
 
 void inbox_queue_begin_with_ending(struct inbox *x, enum inbox_end end)

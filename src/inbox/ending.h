@@ -21,9 +21,11 @@ enum rc inbox_run_ending(struct inbox *x, int64_t parked, struct err *err) MUST_
  */
 enum rc inbox_run_overdue_ending(struct inbox *x, bool *ret_found, struct err *err) MUST_CHECK;
 
-/* These are for x->ending.  The first stores that on_failure runs again after in_ms, or with 0 that
- * it does not.  For the second, see answer_failure in sql/. */
-void inbox_queue_on_failure_in(struct inbox *x, int64_t parked, uint64_t in_ms);
+/* Says what has become of the statement on_failure.  LATER runs it again in a minute. */
+enum on_failure_state { ON_FAILURE_DROPPED, ON_FAILURE_DONE, ON_FAILURE_LATER };
+
+/* These are for x->ending.  For the second, see answer_failure in sql/. */
+void inbox_queue_on_failure(struct inbox *x, int64_t parked, enum on_failure_state state);
 enum rc inbox_answer_failure(struct inbox *x, const struct failed *f, const struct props *props,
 	uint32_t history_s, bool *ret, struct err *err) MUST_CHECK;
 

@@ -116,7 +116,7 @@ BEGIN
   UPDATE @schema@.parked x SET not_after = p_not_after WHERE x.id = p_id;
 END $$;
 
--- Says from when on the statement on_failure is still to run for rows, or with NULL that it has run.
+-- Says from when on the statement on_failure is still to run for rows.  See the column's comment.
 CREATE OR REPLACE FUNCTION @schema@.defer_on_failure(p_ids bigint[], p_at timestamptz) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
@@ -318,6 +318,11 @@ BEGIN
   WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND @IS_IN_ORDER@ AND p.place >= OLD.place AND
     (p.debounce_until IS NOT NULL AND p.next_at = p.not_before) IS NOT TRUE
   ORDER BY p.place LIMIT 1 FOR NO KEY UPDATE;
+  IF v_place IS NOT NULL AND ( -- An older message that was roused is next.
+    SELECT p.waits_since IS NOT NULL FROM @schema@.parked p
+    WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND @IS_IN_ORDER@ AND p.place < OLD.place ORDER BY p.place LIMIT 1) THEN
+    v_place := CASE WHEN NOT @schema@.will_be_woken(OLD.consumer, OLD.entity, OLD.place) THEN v_place END;
+  END IF;
   FOR v_id IN -- Variants share a place.  BETWEEN keeps the place in ORDER BY, so that the index parked_entity is used.
     SELECT p.id FROM @schema@.parked p
     WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND @IS_IN_ORDER@ AND p.place BETWEEN v_place AND v_place

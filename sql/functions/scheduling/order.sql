@@ -8,7 +8,7 @@
 -- state: 0 free     version is the last one that was committed
 --        1 busy     another transaction has the lock
 --        2 behind   an older message of the entity is parked
---        3 moving   the same, but that message has just come due or begun.  Deliveries wait for it unparked; otherwise
+--        3 moving   the same, but that message is just coming due or has begun.  Deliveries wait for it unparked; otherwise
 --                   the parked ones might never catch up.
 --
 -- The commit rouses the sleeping messages of free entities.  For each that has some, a further row follows, with its position
@@ -26,7 +26,7 @@ BEGIN
     SELECT t.entity,
       CASE WHEN NOT t.is_locked THEN 1 ELSE coalesce((
         SELECT CASE WHEN t.last IS NULL AND clock_timestamp() - CASE p.token WHEN p.run_token THEN p.changed_at ELSE p.next_at END
-          BETWEEN '0' AND '500 ms' THEN 3 ELSE 2 END
+          BETWEEN '-150 ms' AND '500 ms' THEN 3 ELSE 2 END
         FROM @schema@.parked p
         WHERE p.consumer = p_consumer AND p.entity = t.entity AND @IS_IN_ORDER@ AND
           p.id <> ALL (p_parked) AND p.place < CASE WHEN t.last IS NULL THEN 9223372036854775807

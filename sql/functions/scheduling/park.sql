@@ -32,8 +32,13 @@ END $$;
 -- Answers for the delivery m, whose content is parked as r.  The publisher may have sent this copy, so a message that has failed
 -- or was discarded gets all its attempts again.  But a redelivered copy does not revive one that was discarded, that ended its
 -- transaction, or that ended the daemon.  Nor does its own dead letter undo a discard, and no copy repeats real commits.
+-- The statement on_failure is work, too.  Once it has run, only a dead letter that somebody has moved back revives the message.
 CREATE OR REPLACE FUNCTION @schema@.meet_copy(m @schema@.parked, r @schema@.parked) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  c_is_letter CONSTANT boolean := CASE WHEN r.state IN ('failed', 'discarded') THEN
+    EXISTS (SELECT FROM @schema@.read_properties(m.properties) h WHERE h.name = 'inboxd-parked-id') END;
+  c_is_moved  CONSTANT boolean := c_is_letter AND NOT m.redelivered;
 BEGIN
   -- Any message of a stream may have been read before, but not one that lies behind those that the row has seen.
   IF m.redelivered AND m.properties <> r.properties AND @schema@.offset_in_stream(m.properties) >
@@ -49,12 +54,11 @@ BEGIN
     r.state IN ('failed', 'discarded') AND
     NOT (m.redelivered AND (r.state = 'discarded' OR r.last_outcome = 'harmful')) AND
     NOT EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = r.consumer AND i.key = r.key AND i.effect = 'failed') AND
-    NOT (r.state = 'discarded' AND EXISTS (
-      SELECT FROM @schema@.read_properties(m.properties) h WHERE h.name = 'inboxd-parked-id'))
+    NOT (r.state = 'discarded' AND c_is_letter) AND (r.on_failure_at IS DISTINCT FROM 'infinity' OR c_is_moved)
   THEN
     PERFORM @schema@.revive(x.id, false) FROM @schema@.parked x
     WHERE x.id = (SELECT @schema@.newer_content(r.id)) AND x.state @UNINDEXED@ = 'failed' AND
-      NOT (m.redelivered AND x.last_outcome = 'harmful');
+      NOT (m.redelivered AND x.last_outcome = 'harmful') AND (x.on_failure_at IS DISTINCT FROM 'infinity' OR c_is_moved);
     IF r.not_before IS NULL AND m.not_before IS NOT NULL THEN
       PERFORM @schema@.adopt_time(r, m.not_before);
     END IF;

@@ -511,9 +511,10 @@ typedef int32_t inboxd_bad_option_fn(struct inboxd_call *call, const char *path,
 
 /* Returns an option of the consumer itself as a number, as option_number does: "dedup", "outbox",
  * "max_result_bytes" or "unprotected" (0 warn, 1 fail, 2 allow, 3 pause), "reply",
- * "concurrency", "worker.memory_max", "worker" (from 0), "workers", "handler_timeout" or "ordered".
- * "checking" and "trial" are 1 in the sessions of `inboxd --check` and of `inboxctl try`.  For a
- * message there are also "last_attempt", "replay" and "withheld".  -1 for other names. */
+ * "concurrency", "worker.memory_max", "worker" (from 0), "workers", "handler_timeout", "ordered" or
+ * "debounce".  "checking" and "trial" are 1 in the sessions of `inboxd --check` and of `inboxctl
+ * try`.  For a message there are also "last_attempt", "replay" and "withheld".  -1 for other names.
+ */
 typedef int64_t inboxd_consumer_option_fn(struct inboxd_call *call, const char *name);
 
 /* An option of the consumer itself as a text: "name", "queue", "key" or "not_before".  data == NULL

@@ -10,7 +10,6 @@
 #include "worker/state/waits.h"
 
 enum {
-	AGAIN_MS = 60000,     /* A statement that has failed runs again after this. */
 	MARGIN_MS = 5000,     /* The server's own limit ends the statement so much earlier. */
 	LOOK_EVERY_MS = 5000, /* Spaces the looks for statements that are overdue. */
 	WORK_MS = 250,
@@ -33,6 +32,7 @@ static enum rc run_statement(
 {
 	struct host_item item = {};
 	struct err error = {};
+	enum on_failure_state state = ON_FAILURE_DROPPED;
 	if (f->is_failure && job->route->on_failure.statement != nullptr) {
 		job->run = &item;
 		job_fill_item(job);
@@ -43,11 +43,12 @@ static enum rc run_statement(
 		if (rc != RC_OK)
 			return err_ctx(err, "on_failure");
 		FAULT("failure-ended");
+		if (error.rc != RC_REJECT)
+			state = error.rc == RC_OK ? ON_FAILURE_DONE : ON_FAILURE_LATER;
 	}
 	if (error.rc != RC_OK)
 		note_error(w, job, &error);
-	inbox_queue_on_failure_in(
-		x, f->parked, error.rc == RC_OK || error.rc == RC_REJECT ? 0 : AGAIN_MS);
+	inbox_queue_on_failure(x, f->parked, state);
 	return RC_OK;
 }
 

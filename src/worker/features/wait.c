@@ -114,8 +114,10 @@ bool wait_conclude(struct worker *w, struct job *job)
 	return true;
 }
 
+/* In a series, the next claim of the entity may already have found the roused message. */
 void wait_at_outcome(struct worker *w, struct job **jobs, size_t i)
 {
-	if (jobs[i]->entity != nullptr && jobs[i]->entity->has_roused)
+	const struct entity *e = jobs[i]->entity;
+	if (e != nullptr && (e->has_roused || e->state == ENTITY_MOVING))
 		w->report.next_due_ms = 0;
 }

@@ -9,11 +9,16 @@
 #include <sys/param.h>
 
 enum { BUSY_MS = 500, BUSY_SINGLE_CAP_MS = 4000, BUSY_SPACING_MS = 250 };
+enum { ENTITY_FIRST_MS = 4, ENTITY_TIMES = 6 };
 
 /* A retry that was busy, or has not got a lock, is delayed.  Many of them are spaced, so that they
- * leave time for other work. */
-static uint64_t busy_delay_ms(struct worker *w)
+ * leave time for other work.  But an entity is mostly locked by a later delivery, which only finds
+ * that it must wait for this message. */
+static uint64_t busy_delay_ms(struct worker *w, const struct job *job)
 {
+	if (job->entity != NULL && job->entity->state == ENTITY_BUSY &&
+		w->busy_retries < ENTITY_TIMES)
+		return (uint64_t)ENTITY_FIRST_MS << w->busy_retries++;
 	const uint64_t now_ms = clock_ms();
 	const uint64_t own_ms = (uint64_t)BUSY_MS * ++w->busy_retries;
 	const uint64_t at_ms = MAX(
@@ -38,7 +43,7 @@ void retry_end(struct worker *w, const struct job *job, struct pending_retry *re
 			: v == OUTCOME_LOST ? GIVE_BACK_LOST
 					    : GIVE_BACK_PLAIN,
 		.delay_ms = job->wait_ms != 0 ? job->wait_ms
-			: v == OUTCOME_BUSY   ? busy_delay_ms(w)
+			: v == OUTCOME_BUSY   ? busy_delay_ms(w, job)
 			: v == OUTCOME_LOST   ? loss_delay_ms(job->item.losses + 1u)
 					      : 0};
 }

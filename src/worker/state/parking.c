@@ -10,6 +10,10 @@
 #include "worker/state/session.h"
 #include "worker/state/warnings.h"
 
+#include <sys/param.h>
+
+enum { BEHIND_LOOK_MS = 50 };
+
 static enum stats_counter counter_of(const struct park *park)
 {
 	if (park->reason <= PARK_UNDECODABLE || park->reason == PARK_NO_ROUTE)
@@ -102,12 +106,14 @@ void parking_note_duplicate(struct worker *w, const struct job *job)
 	warning_note_origin(w, job, true);
 }
 
-/* It has not failed, so the error of the message before it stays in the status. */
+/* It has not failed, so the error of the message before it stays in the status.  That message may
+ * have left since the claim, and then this one is due. */
 static enum outcome conclude_behind(
 	struct worker *w, const struct job *job, const struct park *park)
 {
 	if (park->parked == 0)
 		job_count(&w->jobs, job->route, STATS_behind);
+	w->report.next_due_ms = MIN(w->report.next_due_ms, BEHIND_LOOK_MS);
 	log_parked(w, L_INFO, "parked", park, park_reason_name(park->reason),
 		"an older message of its entity is parked");
 	return park->is_uncounted ? OUTCOME_UNCOUNTED : OUTCOME_BEHIND;

@@ -148,11 +148,13 @@ class Language:
     def test_the_other_outcomes(self):
         self.configure(outbox=True, dedup="own_key", retry={"immediate": 0, "delays": ["1s"]})
         self.start()
-        for what in "duplicate", "mismatch", "retry_in", "hold_back":
+        for what in "duplicate", "mismatch", "retry_in", "wait", "hold_back":
             self.send({"do": what, "v": 0})
         self.assertEqual(self.site.sql("SELECT state, attempts, detail, next_at > now() + interval '50 min' "
-                                       "FROM messaging.parked WHERE state = 'waiting' ORDER BY id"),
+                                       "FROM messaging.parked WHERE state = 'waiting' AND reason <> 'wait' ORDER BY id"),
                          [("waiting", 1, "in an hour", True), ("waiting", 0, "busy", True)])
+        self.assertEqual(self.site.sql("SELECT detail FROM messaging.parked WHERE reason = 'wait'"),
+                         [('it waits for "order 17"',)])
         self.assertEqual(self.site.sql("SELECT key FROM messaging.parked_view WHERE state = 'mismatch'"), [("m2",)])
         self.assertRegex(self.site.ctl("metrics").stdout, r'(?m)^inboxd_duplicates_total\{.*\} 1$')
 

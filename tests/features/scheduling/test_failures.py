@@ -25,6 +25,14 @@ class Failures(Shop):
                            ("retry", "sql_error"), ("unreadable", "unusable_key"))
         self.assertIn("not now", self.site.value("SELECT detail FROM failures WHERE id = 'retry'"))
 
+    def test_a_copy_does_not_repeat_it_but_an_operator_does(self):
+        self.start()
+        for _ in range(2):
+            self.tell("a", "reject")
+            self.assert_failed(("a", "sql_error"))
+        self.site.ctl("parked", "retry", "--all", "--yes")
+        self.until("count(*) = 2 FROM failures")
+
     def test_crashes_run_it(self):
         for key, limit in ("delivery", 1), ("retry", 3):
             self.start(handler="exec", options=PROGRAM, commit="at_end", crash_limit=limit,
@@ -62,7 +70,7 @@ class Failures(Shop):
         self.assertEqual(self.parked(), [("a", "failed", "sql_error")])
         self.assertIn("runs again each minute", self.daemon.ctl("status", status=None).stdout)
         self.site.sql("DROP TRIGGER refuse ON failures; UPDATE messaging.parked SET on_failure_at = now()")
-        self.until("on_failure_at IS NULL FROM messaging.parked")
+        self.until("on_failure_at = 'infinity' FROM messaging.parked")
         self.assertEqual(self.site.sql("SELECT id, reason FROM failures"), [("a", "sql_error")])
 
     def test_a_lock_delays_the_message_only_for_its_time(self):
@@ -72,7 +80,8 @@ class Failures(Shop):
             self.tell("a", "reject")
             self.tell("b", "note")
             self.await_done("b")
-        self.assertEqual(self.site.sql("SELECT state, on_failure_at > now() FROM messaging.parked"), [("failed", True)])
+        self.assertEqual(self.site.sql("SELECT state, on_failure_at - now() BETWEEN '0' AND '1 min' "
+                                       "FROM messaging.parked"), [("failed", True)])
 
     def test_a_wrong_statement_is_refused(self):
         config = self.configure(on_failure={**ON_FAILURE, "parameters": ["reason"]})

@@ -39,6 +39,22 @@ class Waits(Shop):
     def test_payments_run_in_their_order_after_their_order(self):
         self.pay_early(wait=None, workers=3)
 
+    def test_a_message_that_waits_in_vain_delays_no_other(self):
+        """Each of the others rouses it.  Workers that then meet at the entity must not back off for long."""
+        self.start(order=ORDER, workers=3)
+        self.tell("p", "payment")
+        self.asleep(1)
+        self.site.sql("""CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS
+              'BEGIN INSERT INTO public.failures (id) VALUES (NEW.id); RETURN NULL; END';
+            CREATE TRIGGER note AFTER UPDATE OF next_at ON messaging.parked FOR EACH ROW
+            WHEN (NOT NEW.is_asleep AND NEW.next_at - clock_timestamp() BETWEEN '300 ms' AND '5 s')
+            EXECUTE FUNCTION note()""")
+        keys = [f"n{i}" for i in range(30)]
+        for key in keys:
+            self.tell(key, "note")
+        self.await_done(*keys)
+        self.assertLess(self.site.count("failures"), 5)
+
     def test_they_pass_a_later_message_in_the_batch_of_their_order(self):
         self.pay_early(batch={"max": 100})
 

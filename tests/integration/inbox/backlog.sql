@@ -283,6 +283,23 @@ INSERT INTO cases (name, statement) VALUES
   ('stop_sessions', $$SELECT stop_sessions(l.attempt, l.backends, l.marked_at) FROM lock_attempt(1, 'real') l$$),
   ('unserved_outbox', $$SELECT unserved_outbox()$$),
   ('wait_behind', $$SELECT wait_behind(p) FROM parked p WHERE id = 1000002$$),
+  ('advance_wakeups', $$SELECT advance_wakeups(20)$$),
+  ('answer_failure', $$SELECT answer_failure(1000001, true, '{"broker": "b"}', 'r', NULL)$$),
+  ('callers_of_wake', $$SELECT callers_of_wake()$$),
+  ('defer_on_failure', $$SELECT defer_on_failure('{1000001}', now()), defer_on_failure('{}', NULL)$$),
+  ('end_wait', $$DELETE FROM parked WHERE id = 1000006$$),
+  ('hash_of_name', $$SELECT hash_of_name('a')$$),
+  ('next_wakeup', $$SELECT next_wakeup(1), next_wakeup(2)$$),
+  ('note_wait', $$SELECT note_wait(1000006, 'parked', 'new'), note_wait(1000006, 'parked', NULL)$$),
+  ('pass_wakeups', $$SELECT wake('rare'); SELECT pass_wakeups()$$),
+  ('renew_deadline', $$SELECT renew_deadline(1000001, now())$$),
+  ('rouse', $$SELECT rouse(1000006, 1, 'rare')$$),
+  ('rouse_entities', $$SELECT rouse_entities(1, '{rare, none}', '{1}')$$),
+  ('rouse_parked', $$SELECT rouse_parked('{1000006}')$$),
+  ('spared_by_deadline', $$SELECT spared_by_deadline(1, '{called, new}', '{0, 1}', true)$$),
+  ('store_error', $$SELECT insert_key(1, 'new', ''); SELECT store_error(1, '{new}', 'expired')$$),
+  ('take_overdue_failure', $$SELECT take_overdue_failure(1, 1), take_overdue_failure(2, 1)$$),
+  ('wake', $$SELECT wake('none'), wake('rare'), wake('usual')$$),
   ('wake_next', $$DELETE FROM parked WHERE id IN (1, 1000002)$$),
   ('why_running', $$SELECT why_running(1)$$),
   ('will_be_woken', $$SELECT will_be_woken(1, 'e', 2000000), will_be_woken(1, 'new', 2000000)$$),
@@ -558,6 +575,7 @@ BEGIN
   TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease, outbox_delayed, commit_mark
     RESTART IDENTITY CASCADE;
   TRUNCATE due_batch, group_turn, group_limit, history, history_count, history_cursor, lineage, daemon, witness, gap, gap_key;
+  TRUNCATE parked_wait, wakeup;
   INSERT INTO consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, dead_letter_broker, dead_letter_exchange)
   VALUES ('c', '/', 'q', 'id', 'body', 60, 'b', 'letters'), ('d', '/', 'q', 'id', 'body', 60, 'b', 'letters'),
     ('job', '', '', 'claim()', 'body', 0, NULL, NULL);
@@ -583,14 +601,14 @@ BEGIN
   INSERT INTO gap_key SELECT 1, 'c', int4send(i), now(), true, 'call' FROM generate_series(1, n) i;
 
   INSERT INTO parked (consumer, state, reason, next_at, changed_at, key, fingerprint, entity, place, queue, exchange,
-    routing_key, redelivered, properties, body, body_size, rules, lane, group_name)
+    routing_key, redelivered, properties, body, body_size, rules, lane, group_name, is_asleep)
   SELECT 1, c_state, CASE p_shape WHEN 'ordered' THEN 'behind' WHEN 'delayed' THEN 'not_before' ELSE 'retry' END,
     CASE WHEN p_shape = 'due' OR (p_shape = 'ordered' AND i = 1) THEN now() - interval '1 hour'
       WHEN p_shape = 'delayed' THEN c_at END, c_at,
     CASE p_shape WHEN 'one key' THEN 'same' ELSE int4send(i) END, int4send(i),
-    CASE p_shape WHEN 'ordered' THEN 'e'::bytea END, i, 'q', '', '', false, '', '', 0, 1,
+    CASE p_shape WHEN 'ordered' THEN 'e' WHEN 'delayed' THEN int4send(i) END, i, 'q', '', '', false, '', '', 0, 1,
     CASE p_shape WHEN 'delayed' THEN 'delayed' ELSE 'retry' END,
-    CASE WHEN p_shape = 'due' AND i % 2 = 0 THEN int4send(i) ELSE 'g' END
+    CASE WHEN p_shape = 'due' AND i % 2 = 0 THEN int4send(i) ELSE 'g' END, p_shape = 'delayed' AND i % 2 = 0
   FROM generate_series(1, n) i;
   INSERT INTO group_turn SELECT now() - interval '1 minute', 1, group_name FROM parked GROUP BY 3 ORDER BY min(id);
   INSERT INTO group_limit SELECT 1, name, at FROM group_turn;
@@ -601,6 +619,11 @@ BEGIN
   FROM (VALUES (1, 1, 'failed', 'rejected', NULL, 'failed', NULL), (2, 1, 'waiting', 'behind', now(), 'waits', 'e'),
     (3, 1, 'discarded', 'rejected', NULL, 'discarded', NULL), (4, 1, 'unresolved', 'unknown', NULL, 'called', NULL),
     (5, 2, 'waiting', 'retry', now(), 'waits', NULL)) t (i, consumer, state, reason, next_at, key, entity);
+  INSERT INTO parked (id, token, consumer, state, reason, next_at, key, fingerprint, entity, place, queue, exchange,
+    routing_key, redelivered, properties, body_size, lane, is_asleep, waits_since) OVERRIDING SYSTEM VALUE
+  VALUES (1000006, 6, 1, 'waiting', 'wait', now() + '1 day', 'early', '', 'rare', 1000006, 'q', '', '', false, '', 0, 'delayed', true, now());
+  INSERT INTO parked_wait SELECT p.consumer, p.id, hash_of_name(CASE p.entity WHEN 'rare' THEN 'rare' ELSE 'usual' END)
+  FROM parked p WHERE p.is_asleep;
   INSERT INTO history (id, at, finished_at, expires_at, consumer, rules, attempts, outcome, key, terms, exchange, routing_key,
     properties, body)
   SELECT -i, c_at, c_at, 'infinity', 1, 1, 1, 'done', key_of(i::text), ARRAY[':key=' || i, 'order=' || i], '', '', '', ''

@@ -70,7 +70,10 @@ static const char rich[] =
 	"      \"0123\": a\n      \"no\": b\n      \"\": c\n      \"a: b\": d\n      ${X}: e\n     "
 	" ~: f\n"
 	"      deep: {a: {b: [{c: d, e: [f]}, {g: h}]}}\n"
-	"  slow: {queue: c, handler: http, broker: west, database: two, concurrency: 9}\n"
+	"  slow: {queue: c, handler: http, broker: west, database: two, concurrency: 9,\n"
+	"    not_after: property:expiration, reply: true, reply_errors: true,\n"
+	"    wait: {name: \"a {json:/b}\", limit: 2h, interval: 3s},\n"
+	"    on_failure: {statement: \"SELECT $1, $2\", parameters: [message_id, reason]}}\n"
 	"  plain: {queue: p, handler: sql, broker: west, database: two,\n"
 	"    workers: 1, stream: true, stream_start: 2026-01-31 12:00}\n";
 

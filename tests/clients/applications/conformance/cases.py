@@ -20,7 +20,7 @@ batched STEP...         runs the steps only if the message is in a batch
 unfinished              is the last step, and returns a generator
 return VALUE            is the last step, and returns the value
 reject REASON [TIMES]   raises Reject, and repeats the reason so many times
-retry REASON SECONDS, throw REASON, exit CODE
+retry REASON SECONDS, wait NAME, throw REASON, exit CODE
 """
 import dataclasses
 import re
@@ -107,6 +107,8 @@ CASES = {
     "work that has not run": Case(*WORK, ["unfinished"], parked=("failed", Like("(?i)generator"), None), real=KEPT),
     "a long reason": Case(["reject", "x" * 1000, 2000], parked=("failed", Like("^xxx"), None)),
     "retry": Case(*WORK, ["retry", "later", None], parked=("waiting", Like("later$"), 1), real=KEPT),
+    "wait": Case(*WORK, ["wait", "order 17"], parked=("delayed", 'it waits for "order 17"', 0),
+                 real=KEPT | {"parked": ("failed", Like("commit"), None)}),
     "retry with a delay": Case(["retry", "later", 3 * 3600], parked=("waiting", "later", 3)),
     "retry at once": Case(["tell", "attempt"], ["first", ["retry", "now", 0]], notes=[2], real={"notes": [1, 2]}),
     "an exception": Case(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Runs the steps of cases.py with the library for Node.
 'use strict';
-const { Reject, Retry, Timeouts, serve } = require('inboxd');
+const { Reject, Retry, Timeouts, Wait, serve } = require('inboxd');
 const { writeSync } = require('node:fs');
 const { Client } = require('pg');
 
@@ -48,6 +48,7 @@ async function run(message, steps) {
     first: (...inner) => message.attempt === 1 && run(message, inner),
     batched: (...inner) => message.isBatched && run(message, inner),
     retry: (reason, seconds) => Promise.reject(new Retry(reason, { delayMs: milliseconds(seconds) })),
+    wait: name => Promise.reject(new Wait(name)),
     reject: (reason, times = 1) => Promise.reject(new Reject(reason.repeat(times))),
     throw: reason => Promise.reject(new TypeError(reason)),
     exit: code => process.exit(code),

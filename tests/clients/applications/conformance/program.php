@@ -64,6 +64,7 @@ function run(PDO $db, Message $message, ?Message $previous, array $steps): mixed
         'first' => fn (...$inner) => $message->attempt === 1 && $run($inner),
         'batched' => fn (...$inner) => $message->isBatched && $run($inner),
         'retry' => fn ($reason, $seconds) => throw new Inboxd\Retry($reason, delay: $seconds),
+        'wait' => fn ($name) => throw new Inboxd\Wait($name),
         'reject' => fn ($reason, $times = 1) => throw new Inboxd\Reject(str_repeat($reason, $times)),
         'throw' => fn ($reason) => throw new DomainException($reason),
         'exit' => fn ($code) => exit($code),

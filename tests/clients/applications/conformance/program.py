@@ -47,6 +47,7 @@ def run(message, steps):
         "first": lambda *inner: message.attempt == 1 and run(message, inner),
         "batched": lambda *inner: message.is_batched and run(message, inner),
         "retry": lambda reason, seconds: throw(inboxd.Retry(reason, delay=seconds)),
+        "wait": lambda name: throw(inboxd.Wait(name)),
         "reject": lambda reason, times=1: throw(inboxd.Reject(reason * times)),
         "throw": lambda reason: throw(ValueError(reason)),
     }

@@ -121,6 +121,8 @@ static int handle(inboxd_context *in)
 		return inboxd_retry(in, "not yet %d", 2);
 	if (IS("retry_in"))
 		return inboxd_retry_in(in, 3600000, "in an hour");
+	if (IS("wait"))
+		return inboxd_wait_for(in, "order %d", 17);
 	if (IS("hold_back"))
 		return inboxd_hold_back(in, 3600000, "busy");
 	if (IS("duplicate"))

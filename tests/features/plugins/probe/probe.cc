@@ -138,6 +138,8 @@ static void handle(Context &in)
 		throw inboxd::Retry("not yet 2");
 	if (what == "retry_in")
 		throw inboxd::Retry("in an hour", std::chrono::hours(1));
+	if (what == "wait")
+		throw inboxd::Wait("order 17");
 	if (what == "hold_back")
 		throw inboxd::HoldBack("busy", std::chrono::hours(1));
 	if (what == "duplicate")

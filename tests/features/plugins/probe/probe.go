@@ -145,6 +145,8 @@ func handle(in *inboxd.Context) error {
 		return inboxd.Retry("not yet %d", 2)
 	case "retry_in":
 		return inboxd.RetryIn(time.Hour, "in an hour")
+	case "wait":
+		return inboxd.Wait("order %d", 17)
 	case "hold_back":
 		return inboxd.HoldBack(time.Hour, "busy")
 	case "duplicate":

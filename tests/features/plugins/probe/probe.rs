@@ -95,6 +95,7 @@ fn handle(cx: &Context) -> Result<()> {
         "reject" => return Err(Error::Reject("no 1".into())),
         "retry" => return Err(Error::Retry("not yet 2".into())),
         "retry_in" => return Err(Error::RetryIn(Duration::from_secs(3600), "in an hour".into())),
+        "wait" => return Err(Error::Wait("order 17".into())),
         "hold_back" => return Err(Error::HoldBack(Duration::from_secs(3600), "busy".into())),
         "duplicate" => return cx.duplicate(),
         "mismatch" => return Err(Error::Mismatch),
