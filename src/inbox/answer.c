@@ -80,7 +80,7 @@ enum rc inbox_answer_again(struct inbox *x, const struct park *duplicate, struct
 	return inbox_wait(x, "answering a duplicate", err);
 }
 
-/* Its id is random: a mismatch must not get the id of the reply that its key has had. */
+/* If the key is committed, duplicates get the same id.  A mismatch must not get that of its key. */
 enum rc inbox_answer_failure(struct inbox *x, const struct failed *f, const struct props *props,
 	uint32_t history_s, bool *ret, struct err *err)
 {
@@ -89,7 +89,7 @@ enum rc inbox_answer_failure(struct inbox *x, const struct failed *f, const stru
 	add_cause(&json, x,
 		&(struct claim){
 			.key = f->key, .props = props, .history_s = history_s, .uid = f->uid},
-		false);
+		f->is_failure && !f->is_unread && inbox_decides(x) && f->key.size != 0);
 	inbox_queue(x, "SELECT @.answer_failure($1, $2, $3, $4, $5)",
 		VALUES(VALUE_INT(f->parked), VALUE_INT(inbox_decides(x)),
 			value_text(buf_str(&json)), value_bytea(props->value[PROP_REPLY_TO]),

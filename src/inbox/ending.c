@@ -63,8 +63,8 @@ enum rc inbox_run_ending(struct inbox *x, int64_t parked, struct err *err)
 	static const char sql[] =
 		"SELECT p.uid, p.exchange, p.routing_key, p.properties, "
 		"CASE WHEN p.body_size <= $2::bigint THEN @.parked_body(p.id) END, p.key, "
-		"p.reason, "
-		"p.detail, p.state IN ('failed', 'discarded') FROM @.parked p "
+		"p.reason, p.detail, p.state IN ('failed', 'discarded'), p.is_unread "
+		"FROM @.parked p "
 		"WHERE p.id = $1::bigint AND p.replay IS NULL AND p.reason <> 'superseded'";
 	AUTO(result) struct db_result *res = nullptr;
 	inbox_queue(
@@ -87,7 +87,8 @@ enum rc inbox_run_ending(struct inbox *x, int64_t parked, struct err *err)
 		.key = db_result_value(res, 0, 5),
 		.reason = db_result_text(res, 0, 6),
 		.detail = db_result_text(res, 0, 7),
-		.is_failure = db_result_int(res, 0, 8) != 0};
+		.is_failure = db_result_int(res, 0, 8) != 0,
+		.is_unread = db_result_int(res, 0, 9) != 0};
 	if (x->ending.run(x->ending.arg, x, &f, err) == RC_OK)
 		return RC_OK;
 	inbox_abandon(x);
