@@ -14,7 +14,7 @@
 #          The script refuses while these have unfinished work that the new shard could repeat or overtake.
 # drained: keyless_run started stream queue_lease consumer_entry
 #          These are about the old queue, which is empty.
-# stay:    action history history_count history_cursor history_gap replay_count group_limit schedule
+# stay:    action history history_count history_cursor history_gap replay_count group_limit schedule outside_call
 #          daemon lineage witness original_queue migration order_lock outbox_broker outbox_lease room parked_wait wakeup
 #          Each database has its own.  A moved message tells the new shard what it waits for when it runs next.
 set -eu

@@ -9,6 +9,7 @@ GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token
   not_before, is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by, admission, is_asleep, waits_since,
   not_after)
   ON @schema@.parked TO @role@;
+GRANT UPDATE (earlier_attempts) ON @schema@.parked TO @role@;
 GRANT INSERT, DELETE ON @schema@.outbox, @schema@.outbox_delayed TO @role@;
 GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress, @schema@.entity, @schema@.stream TO @role@;
 GRANT INSERT ON @schema@.group_turn TO @role@;
@@ -20,7 +21,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.fingerprints_differ, @schema@.fingerprint_parts, @schema@.key_lock, @schema@.key_text, @schema@.value_text,
   @schema@.parked_body, @schema@.accept_entry, @schema@.rename_consumer, @schema@.parked_absent,
   @schema@.parked_retry, @schema@.parked_discard, @schema@.parked_restore, @schema@.pause_consumer,
-  @schema@.resume_consumer, @schema@.keep_keys, @schema@.parked_resolve, @schema@.key_of, @schema@.key_from_text,
+  @schema@.resume_consumer, @schema@.keep_keys, @schema@.key_of, @schema@.key_from_text,
   @schema@.record_action, @schema@.parked_edit, @schema@.message_forget, @schema@.message_mark, @schema@.error_pattern,
   @schema@.key_in_form, @schema@.key_texts, @schema@.identity_of,
   @schema@.why_running, @schema@.remove_consumer, @schema@.renamed_to, @schema@.accept_old_name,
@@ -48,6 +49,10 @@ GRANT EXECUTE ON FUNCTION
   @schema@.finish_recovery, @schema@.count_held, @schema@.send_lost_again, @schema@.enter_broker,
   @schema@.given_up_gaps, @schema@.is_originals_vhost,
   @schema@.admission_of, @schema@.damaged_copies, @schema@.is_unsearchable_with, @schema@.unsearchable_with,
+  @schema@.parked_resolve(bigint, boolean), @schema@.parked_resolve(bigint, boolean, text), @schema@.takes_other_result,
+  @schema@.parked_story, @schema@.handled_story, @schema@.key_story, @schema@.handled_result, @schema@.handled_as,
+  @schema@.actions_on, @schema@.call_of, @schema@.call_seed, @schema@.describe_call, @schema@.key_of_step,
+  @schema@.readable, @schema@.parked_past, @schema@.stays_mismatch, @schema@.replay_key,
   @schema@.read_properties, @schema@.parked_pass,
   @schema@.retry_message, @schema@.accept_consumer
   TO @role@;

@@ -23,7 +23,8 @@ BEGIN
   IF has_column_privilege(v_role, '@schema@.parked'::regclass, 'next_at', 'UPDATE') THEN -- The role retries or discards.
     EXECUTE format('GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, token, changed_at, entry, not_before, '
       'is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by, admission, is_asleep, waits_since, '
-      'not_after) ON @schema@.parked TO %s', v_role);
+      'not_after, earlier_attempts) ON @schema@.parked TO %s', v_role);
+    EXECUTE format('GRANT SELECT ON @schema@.outside_call, @schema@.action TO %s', v_role);
     EXECUTE format('GRANT INSERT ON @schema@.group_turn TO %s', v_role);
     EXECUTE format('GRANT SELECT, UPDATE (free_at) ON @schema@.group_limit TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.rules, @schema@.parked_view, @schema@.in_progress, @schema@.inbox TO %s',
@@ -35,7 +36,7 @@ BEGIN
     EXECUTE format('GRANT INSERT, UPDATE ON @schema@.rules TO %s', v_role);
     EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON @schema@.commit_mark, @schema@.due_batch, @schema@.group_turn, '
       '@schema@.group_limit, @schema@.queue_lease, @schema@.sent_id, @schema@.keyless_run, @schema@.parked_wait, '
-      '@schema@.wakeup TO %s', v_role);
+      '@schema@.wakeup, @schema@.outside_call TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.group_view, @schema@.replay, @schema@.parked_view TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.create_partitions, @schema@.forget_history, @schema@.record_handled, '
       '@schema@.record_sent, @schema@.record_superseded, @schema@.feed_replay, @schema@.count_history, '

@@ -12,7 +12,7 @@ GRANT INSERT, UPDATE, DELETE ON
   @schema@.outbox, @schema@.outbox_lease, @schema@.in_progress, @schema@.entity, @schema@.stream, @schema@.order_lock,
   @schema@.outbox_delayed, @schema@.rules, @schema@.commit_mark, @schema@.sent_id,
   @schema@.due_batch, @schema@.group_turn, @schema@.group_limit, @schema@.queue_lease, @schema@.keyless_run,
-  @schema@.parked_wait, @schema@.wakeup
+  @schema@.parked_wait, @schema@.wakeup, @schema@.outside_call
   TO @role@;
 GRANT INSERT ON @schema@.witness TO @role@;
 GRANT INSERT (person, action, consumer, key, parked, detail) ON @schema@.action TO @role@;

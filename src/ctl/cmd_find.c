@@ -5,6 +5,7 @@
 
 #include "base/fd.h"
 #include "base/json.h"
+#include "ctl/common/story.h"
 
 #define UTC_US(column) \
 	"pg_catalog.to_char(" column " AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"
@@ -30,10 +31,12 @@ static const char timeline_sql[] =
 	"'caused by ' || cause_consumer || ' ' || cause_key, 'replay ' || replay, 'build ' || build, "
 	"CASE WHEN attempts > 1 THEN attempts || ' attempts' END, "
 	"CASE WHEN next_at > now() THEN 'due ' || " CTL_UTC("next_at") " END, detail, "
+	"'result ' || r.result, "
 	"CASE WHEN erased_at IS NOT NULL THEN 'erased' END), ''), "
 	"to_jsonb(t) || jsonb_build_object('at', " UTC_US("at") ", 'finished_at', " UTC_US("finished_at")
-	", 'next_at', " UTC_US("next_at") ", 'erased_at', " UTC_US("erased_at") "), is_match "
-	"FROM @.timeline($1, $2) t";
+	", 'next_at', " UTC_US("next_at") ", 'erased_at', " UTC_US("erased_at") ", 'result', r.result), is_match "
+	"FROM @.timeline($1, $2) t, "
+	"LATERAL (SELECT CASE kind WHEN 'history' THEN @.handled_result(id, 80) END OFFSET 0) r (result)";
 /* clang-format on */
 
 /* Holds the timeline of one database. */
@@ -144,7 +147,8 @@ enum {
 	COLUMN_EXCHANGE = 18,
 	COLUMN_ROUTING_KEY,
 	COLUMN_PROPERTIES = COLUMN_ROUTING_KEY + 3,
-	COLUMN_BODY
+	COLUMN_BODY,
+	COLUMN_STORY
 };
 
 /* clang-format off */
@@ -155,7 +159,7 @@ static const char facts_sql[] =
 	"CASE WHEN h.erased_at IS NOT NULL THEN 'erased' WHEN h.body IS NULL THEN 'not kept' "
 	"WHEN h.has_omitted THEN 'incomplete' ELSE 'complete' END, " CTL_UTC("h.expires_at") ", "
 	"pg_catalog.length(h.body)::text, h.message_id, h.exchange, h.routing_key, v.build, v.version, "
-	"h.properties, h.body "
+	"h.properties, h.body, @.handled_story(h.id)::text "
 	"FROM @.history h, @.timeline_row('history', h.id) v WHERE h.id = $1::bigint";
 /* clang-format on */
 
@@ -208,6 +212,14 @@ static int show(struct ctl *ctl)
 		table_add(&t, db_result_value(res, 0, k));
 	buf_add_str(&out, ctl->json ? "{\n" : "");
 	table_print_row(&t, &out);
+	const struct bytes story = db_result_value(res, 0, COLUMN_STORY);
+	if (ctl->json) {
+		story_print(&out, story);
+		buf_add_str(&out, ",\n");
+	} else {
+		story_describe_errors(&out, story);
+		story_describe(&out, story);
+	}
 	add_message(&out, &m, ctl->json);
 	ctl_write(buf_bytes(&out));
 	return EX_OK;

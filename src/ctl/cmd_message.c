@@ -3,6 +3,7 @@
 #include "ctl/ctl.h"
 
 #include "base/fd.h"
+#include "ctl/common/story.h"
 
 struct message_options {
 	struct ctl ctl;
@@ -11,7 +12,7 @@ struct message_options {
 };
 
 static const char columns[] = "consumer key state done_at #result_bytes parked";
-enum { COLUMN_DONE_AT = 3, COLUMN_IS_KNOWN = 6 /* not printed */ };
+enum { COLUMN_DONE_AT = 3, COLUMN_IS_KNOWN = 6 /* not printed */, COLUMN_STORY };
 
 /* clang-format off */
 static const char facts_sql[] =
@@ -21,7 +22,7 @@ static const char facts_sql[] =
 	"THEN CASE l.effect WHEN 'unknown' THEN 'unresolved' ELSE 'failed' END "
 	"WHEN l.key IS NOT NULL THEN 'in_progress' "
 	"ELSE 'unknown' END, " CTL_UTC("i.at") ", pg_catalog.length(r.data), p.ids, "
-	"i.at IS NOT NULL OR p.ids IS NOT NULL OR l.key IS NOT NULL "
+	"i.at IS NOT NULL OR p.ids IS NOT NULL OR l.key IS NOT NULL, @.key_story(c.id, k.key) "
 	"FROM @.consumer c CROSS JOIN @.key_in_form($2, c.key_form) k (key) "
 	"LEFT JOIN @.inbox i ON i.consumer = c.id AND i.key = k.key "
 	"LEFT JOIN @.in_progress l ON l.consumer = c.id AND l.key = k.key "
@@ -53,10 +54,31 @@ static void hint_at_parts(const struct ctl *ctl)
 			c->defaults.key.n, c->defaults.key.text);
 }
 
+static void write_facts(const struct ctl *ctl, const struct db_result *res)
+{
+	AUTO(buf) struct buf out = {0};
+	AUTO(table) struct table t = {0};
+	const struct bytes story = db_result_value(res, 0, COLUMN_STORY);
+	table_init(&t, ctl->json, columns);
+	for (size_t k = 0; k < t.n_columns; k++)
+		table_add(&t, db_result_value(res, 0, k));
+	if (ctl->json) {
+		buf_add_str(&out, "[{\n");
+		table_print_row(&t, &out);
+		story_print(&out, story);
+		buf_add_str(&out, "\n}]\n");
+	} else {
+		table_print(&t, &out);
+		story_describe_errors(&out, story);
+		story_describe(&out, story);
+	}
+	ctl_write(buf_bytes(&out));
+}
+
 static int show(struct ctl *ctl)
 {
 	AUTO(result) struct db_result *res = read_facts(ctl);
-	ctl_write_rows(ctl, columns, res, 1);
+	write_facts(ctl, res);
 	if (ctl_text(res, 0, COLUMN_IS_KNOWN)[0] == 't')
 		return EX_OK;
 	hint_at_parts(ctl);

@@ -7,6 +7,8 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "ctl/common/attempts.h"
+#include "ctl/common/story.h"
+#include "inbox/next_step.h"
 #include "ipc/reasons.h"
 
 enum { LIST_LIMIT = 100, SHOWN_BODY = 400, FILE_MAX = 1024 * 1024 * 1024 };
@@ -14,15 +16,14 @@ enum { LIST_LIMIT = 100, SHOWN_BODY = 400, FILE_MAX = 1024 * 1024 * 1024 };
 struct parked {
 	struct ctl ctl;
 	const char *consumer, *state, *reason, *key, *route, *since, *until, *build; /* NULL: any */
+	const char *step, *result;
 	struct ctl_period period;
 	uint64_t limit; /* 0: not given */
 	bool body, group, all, yes, dry_run;
 };
 
 #define NAME_OF(reason, name, next) name,
-#define NEXT_OF(reason, name, next) next,
 static const char *const reasons[] = {PARK_REASONS(NAME_OF) NULL};
-static const char *const next_steps[] = {PARK_REASONS(NEXT_OF)};
 
 /* Condition on parked_view for the parameters that select_parked fills. */
 #define SELECTED                                                                                   \
@@ -53,8 +54,9 @@ static void select_parked(struct parked *p, const char *states, struct db_value 
 	ret[1] = value_text(is_by_time ? "delayed" : p->state);
 	ret[2] = value_text(p->reason);
 	ret[3] = value_text(p->reason == NULL || strstr(states, "waiting") == NULL ? states
-			: strstr(states, "mismatch") != NULL                       ? WITH_DELAYED
-							     : "{waiting,failed,delayed}");
+			: strstr(states, "unresolved") != NULL
+			? WITH_DELAYED
+			: "{waiting,failed,mismatch,delayed}");
 	ret[4] = value_text(p->key);
 	ret[5] = value_text(p->period.since);
 	ret[6] = value_text(p->period.until);
@@ -183,7 +185,7 @@ static int list(struct ctl *ctl)
 enum { COLUMN_CONSUMER = 1, COLUMN_STATE, COLUMN_REASON, COLUMN_BODY_SIZE = 14, COLUMN_ENTRY };
 enum { COLUMN_PHASE = 17, COLUMN_EFFECT = 19 };
 enum { COLUMN_EXCHANGE = 24, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
-enum { COLUMN_ATTEMPTS = COLUMN_PROPERTIES + 1 };
+enum { COLUMN_ATTEMPTS = COLUMN_PROPERTIES + 1, COLUMN_STORY };
 
 /* clang-format off */
 static const char facts_sql[] =
@@ -193,13 +195,14 @@ static const char facts_sql[] =
 	"p.body_size::text, v.entry, p.route, v.phase, " CTL_UTC("p.not_before") ", v.effect, "
 	CTL_UTC("v.committed_at") ", v.group_name, " CTL_UTC("v.held_until") ", v.waits_for, "
 	"p.exchange, p.routing_key, "
-	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties, p.last_attempts::text "
+	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties, p.last_attempts::text, "
+	"@.parked_story(p.id, $2::text)::text "
 	"FROM @.parked p JOIN @.parked_view v ON v.id = p.id WHERE p.id = $1::bigint";
 /* clang-format on */
 
 const char *ctl_parked_members(void)
 {
-	return FACTS " last_attempts";
+	return FACTS " last_attempts " STORY_MEMBERS;
 }
 
 /* The next piece of a body, which may be larger than memory. */
@@ -245,21 +248,11 @@ static void describe_facts(const struct db_result *res, struct buf *out)
 	}
 }
 
-static void advise(const struct db_result *res, struct buf *out)
+static void describe_story(const struct db_result *res, struct buf *out)
 {
-	const char *state = ctl_text(res, 0, COLUMN_STATE);
-	const char *reason = ctl_text(res, 0, COLUMN_REASON), *next = NULL;
-	const bool is_unresolved = strcmp(state, "unresolved") == 0;
-	const bool has_run = is_unresolved || strcmp(state, "failed") == 0;
-	if (!has_run && strcmp(state, "mismatch") != 0)
-		return;
-	for (size_t i = 0; reasons[i] != NULL; i++)
-		if (strcmp(reasons[i], is_unresolved ? "unknown" : reason) == 0)
-			next = next_steps[i];
-	if (has_run && strcmp(ctl_text(res, 0, COLUMN_EFFECT), "committed") == 0)
-		next = "check what its program has committed, and use `inboxctl parked resolve "
-		       "done`; "
-		       "`resolve again` and `retry` repeat that work";
+	const struct bytes story = db_result_value(res, 0, COLUMN_STORY);
+	const char *next = parked_next_step(story);
+	story_describe(out, story);
 	if (next != NULL)
 		buf_addf(out, "%-12s %s\n", "next", next);
 }
@@ -281,9 +274,9 @@ static int show(struct ctl *ctl)
 	AUTO(buf) struct buf out = {0}, body = {0};
 	AUTO(table) struct table t = {0};
 	const char *id = ctl->operands[0];
-	const struct db_value arg = value_text(id);
 	check_ids(ctl);
-	AUTO(result) struct db_result *res = ctl_query(ctl, facts_sql, 1, &arg, true);
+	AUTO(result) struct db_result *res = ctl_query(ctl, facts_sql,
+		VALUES(value_text(id), value_text(((struct parked *)ctl)->step)), true);
 	if (db_result_rows(res) == 0)
 		ctl_fail(ctl, CTL_NO, "no message %s is parked", id);
 	if (((struct parked *)ctl)->body) {
@@ -303,14 +296,15 @@ static int show(struct ctl *ctl)
 			table_add(&t, db_result_value(res, 0, k));
 		buf_add_str(&out, "{\n");
 		table_print_row(&t, &out);
-		buf_add_str(&out, "  \"last_attempts\": ");
+		story_print(&out, db_result_value(res, 0, COLUMN_STORY));
+		buf_add_str(&out, ",\n  \"last_attempts\": ");
 		attempts_print(&out, db_result_value(res, 0, COLUMN_ATTEMPTS));
 		buf_add_str(&out, ",\n  \"message\": ");
 		draft_print(&out, &m, "  ");
 		buf_add_str(&out, "\n}\n");
 	} else {
 		describe_facts(res, &out);
-		advise(res, &out);
+		describe_story(res, &out);
 		draft_describe(&out, &m);
 		describe_body(ctl, id, ctl_integer(res, 0, COLUMN_BODY_SIZE), &out);
 		attempts_describe(&out, db_result_value(res, 0, COLUMN_ATTEMPTS));
@@ -327,7 +321,7 @@ static const struct action {
 	const char *word;   /* the first operand; NULL: it has none */
 	const char *call;
 } actions[] = {
-	{"retry", "retried", "{failed,waiting}", NULL, "parked_retry(id)"},
+	{"retry", "retried", "{failed,waiting,mismatch}", NULL, "parked_retry(id)"},
 	{"discard", "discarded", "{waiting,failed,mismatch,unresolved}", NULL,
 		"parked_discard(id)"},
 	{"restore", "restored", "{discarded}", NULL, "parked_restore(id)"},
@@ -338,6 +332,9 @@ static const struct action {
 
 /* For a selection without delayed messages. */
 static const struct action retry_in_time = {"retry", "retried", .call = "retry_message(id, false)"};
+
+static const struct action resolve_with_result = {
+	"resolve", "resolved", .call = "parked_resolve(id, true, $2::text)"};
 
 /* Removes the action's word from the operands. */
 static const struct action *take_action(struct ctl *ctl)
@@ -358,13 +355,19 @@ static const struct action *take_action(struct ctl *ctl)
 		"it has not");
 }
 
+/* A retry, for which $9 is false, takes only mismatches whose key may be free, unless --state asks.
+ */
+#define TO_CHANGE                                                                                \
+	SELECTED "AND CASE WHEN $9 OR $2 IS NOT NULL OR state <> 'mismatch' THEN true ELSE NOT " \
+		 "@.stays_mismatch(id) END "
+
 /* clang-format off */
 static const char count_sql[] =
 	"SELECT pg_catalog.count(*)::text, coalesce(pg_catalog.max(id), 0)::text, $1::text IS NULL OR "
 	"EXISTS (" KNOWN "), (pg_catalog.count(*) FILTER (WHERE CASE state WHEN 'failed' THEN "
-	"effect = 'committed' END))::text FROM @.parked_view" SELECTED;
+	"effect = 'committed' END))::text FROM @.parked_view" TO_CHANGE;
 /* Messages that were parked after the count are left alone. */
-static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $11::bigint";
+static const char selected_sql[] = "SELECT id FROM @.parked_view" TO_CHANGE "AND id <= $11::bigint";
 static const char given_sql[] = "SELECT id FROM pg_catalog.unnest($1::bigint[]) id";
 /* clang-format on */
 
@@ -484,6 +487,8 @@ static int change(struct ctl *ctl)
 			"or --all",
 			ctl->verb);
 	check_ids(ctl);
+	if (p->result != NULL && (ctl->n_operands != 1 || strcmp(action->word, "done") != 0))
+		ctl_fail(ctl, EX_USAGE, "--result belongs to one call: write \"resolve done ID\"");
 	const bool is_retry = strcmp(action->verb, "retry") == 0;
 	if (is_selection) {
 		const bool is_cancel = p->key != NULL && strcmp(action->verb, "discard") == 0;
@@ -524,6 +529,9 @@ static int change(struct ctl *ctl)
 			(strcmp(args[1].data, "delayed") != 0 &&
 				strcmp(args[1].data, "scheduled") != 0)))
 		action = &retry_in_time;
+	if (p->result != NULL)
+		return change_all(ctl, &resolve_with_result, "SELECT $1::bigint AS id", 3,
+			(struct db_value[3]){value_text(ctl->operands[0]), value_text(p->result)});
 	if (is_selection)
 		return change_all(ctl, action, selected_sql, N_SELECTED + 2, args);
 	for (int i = 0; i < ctl->n_operands; i++)
@@ -610,6 +618,10 @@ static const struct ctl_option options[] = {
 		.verbs = "list"},
 	{0, "body", NULL, "show, edit: only the body, byte for byte", TO(body),
 		.verbs = "show edit"},
+	{0, "step", "NAME", "show: also the idempotency key for this step of a plugin", TO(step),
+		.verbs = "show"},
+	{0, "result", "TEXT", "resolve done: the result of the call, for the handler", TO(result),
+		.verbs = "resolve"},
 	{0, "all", NULL, "with a VERB: select all but delayed messages", TO(all),
 		.verbs = CHANGING},
 	{0, "yes", NULL, "with a VERB: do not ask", TO(yes), .verbs = CHANGING},

@@ -10,6 +10,7 @@ struct attached {
 	const char *output;
 	const char *statement, *error;
 	const char *backtrace;
+	const char *steps;           /* The worker adds these lines of struct effect. */
 	const char *build, *version; /* The worker adds these for a plugin. */
 };
 

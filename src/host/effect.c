@@ -18,6 +18,7 @@ void effect_set_done(struct effect *e, struct bytes result, const char *content_
 
 void effect_clear(struct effect *e)
 {
+	free(e->steps);
 	buf_done(&e->result);
 	free(e->content_type);
 	*e = (struct effect){.state = EFFECT_UNKNOWN};

@@ -12,6 +12,9 @@ struct effect {
 	struct buf result;  /* of EFFECT_DONE; data NULL: none */
 	char *content_type; /* owned; of result */
 	int64_t revision;   /* of the idempotency key; see revise_lease in sql/ */
+	/* Has a line for each idempotency key that a plugin has got, or is NULL.  It is owned.
+	 * sql/functions/records/calls.sql reads these lines. */
+	char *steps;
 
 	bool is_called;  /* perform has begun in this attempt */
 	bool may_repeat; /* it has no outcome, but the next call need not wait for its lease */

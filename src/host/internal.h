@@ -272,6 +272,7 @@ struct real_attempt {
 struct host {
 	const struct inboxd_host *table; /* Each entry gets it. */
 	struct real_attempt real;
+	struct effect *effect; /* Is NULL unless perform, reconcile or collect runs. */
 	const struct config_consumer *consumer;
 	struct plugin **plugins; /* owned; by their number, NULL for those of other hosts */
 	size_t n_plugins;

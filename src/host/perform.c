@@ -73,6 +73,7 @@ enum rc host_perform(struct host *h, struct host_item *item, const struct host_t
 	entry_begin_calls(h, item, 1);
 	h->calls.how = *how;
 	(void)entry_announce(h);
+	h->effect = effect;
 	if (effect->state == EFFECT_NONE) {
 		rc = run_perform(h, effect, err);
 	} else if (effect->state == EFFECT_UNKNOWN) {
@@ -81,6 +82,7 @@ enum rc host_perform(struct host *h, struct host_item *item, const struct host_t
 		item->result = buf_bytes(&effect->result);
 		item->content_type = effect->content_type;
 	}
+	h->effect = NULL;
 	/* Once the effect is noted as done, a later attempt runs only handle.  So it is not noted
 	 * if perform or reconcile has run statements, which that attempt would lack. */
 	if (rc == RC_OK && effect->state != EFFECT_DONE && h->calls.each[0].statements == 0)
@@ -97,18 +99,21 @@ enum rc host_perform(struct host *h, struct host_item *item, const struct host_t
 /* ---- without a transaction ------------------------------------------------------------------- */
 
 /* Hides the session, so that the entry cannot use it, and its state cannot affect the outcome. */
-static enum rc run_without_session(struct host *h, entry_fn *function, struct host_call *c)
+static enum rc run_without_session(
+	struct host *h, entry_fn *function, struct host_call *c, struct effect *effect)
 {
 	struct db_conn *db = h->db;
 	struct err ignored; /* The reason of a failure is also in c->item. */
 	h->db = NULL;
 	h->queue.failure.is_set = false;
 	h->entry.ticket = &c->ticket;
+	h->effect = effect;
 	entry_begin_calls(h, &c->item, 1);
 	enum rc rc = function != NULL
 		? entry_run(h, ENTRY_CALL, function, &h->calls.each[0], &ignored)
 		: fail_unasked(&h->calls.each[0], &ignored);
 	h->entry.ticket = NULL;
+	h->effect = NULL;
 	h->db = db;
 	return rc;
 }
@@ -151,7 +156,7 @@ bool host_call_begin(struct host *h, struct tickets *all, struct host_call *c,
 						  : NULL;
 	ticket_begin(all, &c->ticket, owner, effect->kill_at_ms);
 	h->entry.lease_until_ms = effect->until_ms;
-	enum rc rc = run_without_session(h, function, c);
+	enum rc rc = run_without_session(h, function, c, effect);
 	h->entry.lease_until_ms = 0;
 	if (c->ticket.is_deferred) {
 		h->plugin->n_deferred++;
@@ -165,7 +170,7 @@ bool host_call_begin(struct host *h, struct tickets *all, struct host_call *c,
 void host_call_collect(struct host *h, struct host_call *c, struct effect *effect)
 {
 	h->plugin->n_deferred--;
-	note_end(h, c, effect, run_without_session(h, h->plugin->handler->collect, c));
+	note_end(h, c, effect, run_without_session(h, h->plugin->handler->collect, c, effect));
 }
 
 void host_call_done(struct host_call *c)

@@ -12,7 +12,7 @@ struct failed {
 	struct bytes key;
 	const char *reason, *detail;
 	bool is_failure; /* It is no mismatch, and no operator has retried it since. */
-	bool is_unread;  /* Its key is that of earlier rules, or it has none. */
+	bool is_unread;  /* It is an edited copy, whose key is still that of its original. */
 };
 
 /* Calls x->ending for a row, unless that is a replay or an older variant.  After a failure no

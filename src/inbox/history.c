@@ -28,6 +28,10 @@ void history_rows_add(struct history_rows *rows, const struct handled *h)
 		while (numbers[i] != 0 && a->n <= rows->n)
 			array_add_int8(a, a->n == rows->n ? numbers[i] : 0);
 	}
+	rows->pasts.type = ARRAY_BYTEA;
+	while (h->past.size != 0 && rows->pasts.n <= rows->n)
+		array_add_bytea(
+			&rows->pasts, rows->pasts.n == rows->n ? h->past : bytes_of(NULL, 0));
 	rows->n++;
 }
 
@@ -35,21 +39,24 @@ static void rows_free(struct history_rows *rows)
 {
 	for (size_t i = 0; i < HISTORY_ARRAYS; i++)
 		buf_done(&rows->arrays[i].data);
+	buf_done(&rows->pasts.data);
 	free(rows);
 }
 
 static void queue_record(struct inbox *x, struct history_rows *rows)
 {
 	enum { N_SCALARS = 3 };
-	struct db_value args[N_SCALARS + HISTORY_ARRAYS] = {
+	struct db_value args[N_SCALARS + HISTORY_ARRAYS + 1] = {
 		VALUE_INT(x->id), VALUE_INT(x->rules), inbox_host_name()};
 	for (size_t i = 0; i < HISTORY_ARRAYS; i++)
 		if (rows->arrays[i].n != 0)
 			args[N_SCALARS + i] = array_value(&rows->arrays[i]);
+	if (rows->pasts.n != 0)
+		args[N_SCALARS + HISTORY_ARRAYS] = array_value(&rows->pasts);
 	inbox_queue(x,
 		"SELECT @.record_handled($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, "
-		"$14, $15, $16, $17, $18, $19, $20)",
-		N_SCALARS + HISTORY_ARRAYS, args, NULL);
+		"$14, $15, $16, $17, $18, $19, $20, $21)",
+		sizeof args / sizeof args[0], args, NULL);
 }
 
 static void queue_rows(struct inbox *x, struct tx *tx, struct db_result **ret)

@@ -10,6 +10,7 @@ struct handled {
 	const struct config_route *route;
 	struct message message;
 	struct bytes key, terms, entity, group;
+	struct bytes past; /* Is absent for a plain message; see handled_past in sql/. */
 	int64_t uid;
 	bool has_omitted, is_stale, is_expired;
 	bool is_duplicate; /* It gets no record, and only a replay counts it. */
@@ -23,7 +24,7 @@ struct handled {
 enum { HISTORY_BYTES = 9, HISTORY_ARRAYS = 17 };
 struct history_rows {
 	size_t n;
-	struct array arrays[HISTORY_ARRAYS];
+	struct array arrays[HISTORY_ARRAYS], pasts;
 };
 
 /* Copies a message. */

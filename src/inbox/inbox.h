@@ -262,6 +262,7 @@ struct due {
 	struct bytes fingerprint;
 	struct bytes entity;     /* that it holds back; absent: none */
 	struct bytes called_key; /* absent: the other side knows no other key of it */
+	struct bytes past;       /* the answer of parked_past in sql/; absent: it has none */
 	uint64_t not_before_ms, parked_at_ms;
 	uint64_t not_after_ms; /* as in struct park */
 	uint64_t waited_ms;    /* since its handler first answered "wait" */

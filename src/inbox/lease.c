@@ -4,6 +4,7 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "inbox/calls.h"
 
 /* ---- the part -------------------------------------------------------------------------------- */
 
@@ -195,6 +196,8 @@ enum rc inbox_take_leases(
 	inbox_queue_begin(x, end);
 	queue_doubts(x, leases, n);
 	queue_take_keys(x, leases, n, lease_ms, &others);
+	if (!are_programs)
+		calls_queue_begin(x, leases, n);
 	if (leases[0]->entity.size != 0)
 		queue_take_entities(x, leases, n, &entities);
 	inbox_send_end(x, end);
@@ -219,6 +222,7 @@ static void queue_end(struct inbox *x, const struct lease *l)
 {
 	static const char *const words[] = {[EFFECT_NONE] = "none", [EFFECT_DONE] = "done"};
 	const struct effect *effect = &l->effect;
+	calls_queue_end(x, l);
 	inbox_queue(x, "SELECT @.end_lease($1, $2, $3, $4, $5, $6)",
 		VALUES(VALUE_INT(x->id), value_bytea(buf_bytes(&l->key)), VALUE_INT(l->token),
 			value_text(effect->may_repeat ? "unknown" : words[effect->state]),

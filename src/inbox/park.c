@@ -7,6 +7,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "config/route.h"
+#include "inbox/calls.h"
 #include "inbox/ending.h"
 #include "inbox/part.h"
 
@@ -171,6 +172,7 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		value_text(a->build),
 		value_text(a->version),
 	};
+	calls_queue_steps(x, p->key, a->steps);
 	if (p->reason == PARK_WAIT)
 		inbox_queue(x, "SELECT p.*, @.note_wait(p.id, p.outcome, $8) FROM " PARK_SQL,
 			N_PARK_ARGS + 1, args, ret);

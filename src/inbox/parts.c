@@ -4,7 +4,8 @@
 
 /* The statements of the parts are sent in this order, in the claim and in front of COMMIT.
  * Entities follow the keys, to see what was parked until the keys were locked.  Results refer to
- * the inbox rows, and answers send the results. */
+ * the inbox rows, and answers send the results.  The history reads the description of a call,
+ * which is deleted with its lease. */
 #define PARTS(X)             \
 	X(stream_part)       \
 	X(lock_part)         \
@@ -13,13 +14,13 @@
 	X(entity_part)       \
 	X(place_part)        \
 	X(retry_part)        \
-	X(lease_part)        \
 	X(real_commits_part) \
 	X(deadline_part)     \
 	X(cause_part)        \
 	X(result_part)       \
 	X(answer_part)       \
 	X(history_part)      \
+	X(lease_part)        \
 	X(started_part)      \
 	X(proof_part)        \
 	X(guard_part)

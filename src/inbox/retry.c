@@ -8,6 +8,7 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/route.h"
+#include "inbox/calls.h"
 #include "inbox/ending.h"
 #include "inbox/history.h"
 
@@ -122,7 +123,9 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 	INBOX_WAS_ACCEPTED_SQL("d") ", d.uid, " OF_REPLAY("r.runs_stale") ", " \
 	"(d.admission = 'requested') IS TRUE, d.is_unread, " \
 	"CASE WHEN d.not_after = 'infinity' THEN -1 ELSE " INBOX_MS_SQL("d.not_after") " END, " \
-	"greatest(" INBOX_MS_SQL("pg_catalog.clock_timestamp() - d.waits_since") ", 0) "
+	"greatest(" INBOX_MS_SQL("pg_catalog.clock_timestamp() - d.waits_since") ", 0), " \
+	"CASE WHEN d.last_attempts IS NOT NULL OR d.earlier_attempts > 0 OR d.original IS NOT NULL " \
+	"THEN @.parked_past(d.earlier_attempts, d.last_attempts, d.original)::text END "
 
 static const char take_due_sql[] =
 	"SELECT " DUE_COLUMNS("d.state = 'waiting'", "true")
@@ -185,6 +188,7 @@ struct due due_of_row(struct db_result *res, size_t row)
 		.is_unread = db_result_int(res, row, 33) != 0,
 		.not_after_ms = (uint64_t)db_result_int(res, row, 34),
 		.waited_ms = (uint64_t)db_result_int(res, row, 35),
+		.past = db_result_value(res, row, 36),
 	};
 }
 
@@ -294,7 +298,8 @@ void due_detach(struct due *d, struct buf *ret)
 {
 	struct bytes *const parts[] = {&d->key, &d->fingerprint, &d->entity, &d->called_key,
 		&d->reason, &d->detail, &d->route, &d->message.exchange, &d->message.routing_key,
-		&d->message.properties, &d->message.body, &d->replay.key, &d->replay.effects};
+		&d->message.properties, &d->message.body, &d->replay.key, &d->replay.effects,
+		&d->past};
 	const size_t n = sizeof parts / sizeof parts[0];
 	for (size_t i = 0; i < n; i++)
 		buf_add(ret, parts[i]->data, parts[i]->size);
@@ -510,6 +515,7 @@ enum rc inbox_count_crash(struct inbox *x, const struct config_route *route, int
 	AUTO(result) struct db_result *res = NULL;
 	enum park_outcome outcome = PARK_BUSY;
 	inbox_queue_begin_with_ending(x, END_SAFE);
+	calls_queue_steps_of_row(x, parked, attached->steps);
 	inbox_queue(x,
 		"SELECT c.outcome, @.note_attempt($1, c.outcome, $8, $9, NULL, NULL, "
 		"$10, $11, $12) FROM @.count_crash($1, $2, $3, $4, $5, $6, $7) c (outcome)",

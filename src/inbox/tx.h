@@ -188,7 +188,8 @@ struct lease {
 	struct bytes fingerprint; /* The fingerprint is borrowed while the lease is taken. */
 	struct bytes labels;      /* So are the labels. */
 	int64_t token;
-	int64_t parked; /* Names the row of a retry, or is 0. */
+	int64_t parked;                   /* Names the row of a retry, or is 0. */
+	const struct config_route *route; /* Only taking the lease of a call needs it. */
 	struct effect effect;
 	struct review *review; /* Gets what earlier programs have left.  It is NULL for a call. */
 	bool asks;             /* A program has `interrupted: ask`. */

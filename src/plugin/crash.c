@@ -132,6 +132,19 @@ void crash_note_failure(const struct err *why, enum rc rc)
 	watched.report->has_failure = true;
 }
 
+void crash_note_step(const char *line)
+{
+	if (watched.report == NULL)
+		return;
+	char *all = watched.report->steps;
+	size_t size = strnlen(all, CRASH_STEPS_MAX);
+	if (size + strlen(line) >= CRASH_STEPS_MAX) { /* Readers skip the line that this cuts. */
+		memmove(all, all + size - CRASH_STEPS_MAX / 2, CRASH_STEPS_MAX / 2);
+		size = CRASH_STEPS_MAX / 2;
+	}
+	(void)snprintf(all + size, CRASH_STEPS_MAX - size, "%s", line);
+}
+
 void crash_forget_failure(void)
 {
 	if (watched.report != NULL)
@@ -179,6 +192,11 @@ struct bytes crash_backtrace(const struct crash_report *r)
 struct bytes crash_top(const struct crash_report *r)
 {
 	return text_of(r->top, sizeof r->top);
+}
+
+struct bytes crash_steps(const struct crash_report *r)
+{
+	return text_of(r->steps, sizeof r->steps);
 }
 
 struct bytes crash_failure(const struct crash_report *r)

@@ -12,13 +12,15 @@
 
 /* After crash_interrupt, the parent waits this long before it kills the process. */
 enum { CRASH_INTERRUPT_MS = 500 };
+enum { CRASH_STEPS_MAX = 16384 };
 
 struct crash_report {
 	struct stack stack;
 	struct capture_memory output;
 	char backtrace[BACKTRACE_MAX], top[400]; /* crash_describe writes these texts. */
 	volatile bool has_failure;
-	struct err failure; /* See crash_note_failure. */
+	struct err failure;          /* See crash_note_failure. */
+	char steps[CRASH_STEPS_MAX]; /* See crash_note_step. */
 };
 
 /* Makes an empty report.  ret_fd may be NULL if only forks need it.  Returns NULL on error. */
@@ -38,6 +40,8 @@ void crash_expect_exit(void);
  * RC_UNAVAILABLE. */
 void crash_note_failure(const struct err *why, enum rc rc);
 void crash_forget_failure(void);
+/* Keeps a line of effect.steps, which is short.  The report has the newest ones. */
+void crash_note_step(const char *line);
 
 /* Tells a process to record its stack, and to kill itself and its process group.  Returns false if
  * the process would not do that at once, because a handler has blocked or reset the signal. */
@@ -47,6 +51,7 @@ void crash_describe(struct crash_report *r);
 /* These return what is valid of a text that the process may have damaged. */
 struct bytes crash_backtrace(const struct crash_report *r);
 struct bytes crash_top(const struct crash_report *r);
+struct bytes crash_steps(const struct crash_report *r);
 /* Returns the failure that came before the end, for crash_read_failure; absent if there was none.
  */
 struct bytes crash_failure(const struct crash_report *r);

@@ -72,6 +72,7 @@ int report_fd(const struct report *r)
 	return r->shared != NULL &&
 			(crash_backtrace(r->shared).size != 0 ||
 				crash_failure(r->shared).size != 0 ||
+				crash_steps(r->shared).size != 0 ||
 				capture_tail(&r->shared->output).size != 0)
 		? r->fd
 		: -1;

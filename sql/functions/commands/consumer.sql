@@ -353,6 +353,7 @@ BEGIN
   PERFORM @schema@.delete_keys(ARRAY[c.id], ARRAY(SELECT x.ctid FROM @schema@.inbox x WHERE x.consumer = c.id));
   DELETE FROM @schema@.started x WHERE x.consumer = c.id;
   DELETE FROM @schema@.in_progress x WHERE x.consumer = c.id;
+  DELETE FROM @schema@.outside_call x WHERE x.consumer = c.id;
   DELETE FROM @schema@.stream x WHERE x.consumer = c.id;
   DELETE FROM @schema@.due_batch x WHERE x.consumer = c.id;
   DELETE FROM @schema@.recovery_step x WHERE x.consumer = c.id;

@@ -43,6 +43,7 @@ BEGIN
     PERFORM @schema@.insert_key(r.consumer, r.key, @schema@.plain_fingerprint(r.fingerprint))
     WHERE r.rules = 0 OR @schema@.is_by_inbox(r.rules);
   END IF;
+  DELETE FROM @schema@.outside_call c WHERE c.consumer = r.consumer AND c.key = r.key AND r.state <> 'mismatch';
   PERFORM @schema@.record_action('erase', r.consumer, r.key, p_id, 'it was ' || r.state);
   RETURN NULL;
 END $$;

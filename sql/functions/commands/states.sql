@@ -175,6 +175,19 @@ BEGIN
   RETURN @schema@.lock_for('retry', p_id) IS NULL;
 END $$;
 
+-- Returns whether a retry of a mismatch would be in vain, because its key is still taken under the same rules.
+CREATE OR REPLACE FUNCTION @schema@.stays_mismatch(p_id bigint) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  r record;
+BEGIN
+  SELECT x.consumer, x.key, x.rules, x.changed_at INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  RETURN NOT EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = r.consumer AND c.accepted_at > r.changed_at) AND (
+    NOT @schema@.is_by_inbox(r.rules) OR
+    EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = r.key) OR
+    EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'denied'));
+END $$;
+
 -- Makes a message due, so that a daemon takes it within seconds.  A failed message gets all its attempts again.  For an
 -- unresolved message, the handler is asked again whether the effect has happened.
 --
@@ -197,12 +210,7 @@ BEGIN
     RETURN v_refused;
   ELSIF r.last_outcome = 'unreadable' THEN
     RETURN 'the message was never readable, so it cannot run';
-  ELSIF r.state = 'mismatch' AND
-    NOT EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = r.consumer AND c.accepted_at > r.changed_at) AND (
-      NOT @schema@.is_by_inbox(r.rules) OR
-      EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = r.key) OR
-      EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'denied'))
-  THEN
+  ELSIF r.state = 'mismatch' AND @schema@.stays_mismatch(p_id) THEN
     RETURN 'its key is taken by other content: discard it, or edit it to give it a new key';
   ELSIF r.state = 'unresolved' AND EXISTS (
     SELECT FROM @schema@.in_progress x

@@ -45,6 +45,7 @@ LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
     ('group_turn',     'harmless', 'emptied'),
     ('keyless_run',    'harmless', 'emptied'),
     ('order_lock',     'harmless', 'kept'),
+    ('outside_call',   'harmless', 'emptied'),
     ('outbox_lease',   'harmless', 'emptied'),
     ('queue_lease',    'harmless', 'emptied'),
     ('room',           'harmless', 'kept'),

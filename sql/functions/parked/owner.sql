@@ -66,6 +66,7 @@ BEGIN
   UPDATE @schema@.parked x
   SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, attempts = r.attempts, crashes = r.crashes,
       losses = r.losses, lane = r.lane, last_outcome = r.last_outcome, runs_alone = r.runs_alone, is_released = r.is_released,
+      earlier_attempts = x.earlier_attempts + CASE WHEN x.state = 'waiting' THEN 0 ELSE x.attempts - r.attempts END,
       not_before = r.not_before, entry = r.entry, admission = coalesce(r.admission, x.admission),
       is_asleep = r.is_asleep AND r.state = 'waiting', waits_since = r.waits_since, not_after = r.not_after,
       next_at = CASE WHEN r.state = 'waiting' AND x.replaced_by IS NULL THEN r.next_at END,
@@ -234,7 +235,8 @@ DECLARE
 BEGIN
   UPDATE @schema@.parked x
   SET last_attempts = jsonb_build_array(jsonb_build_object(
-      'attempt', x.attempts, 'at', to_char(x.changed_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'),
+      'attempt', x.earlier_attempts + x.attempts,
+      'at', to_char(x.changed_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'),
       'host', p_host, 'reason', x.reason, 'detail', x.detail,
       'output', p_output, 'statement', p_statement, 'error', p_error,
       'backtrace', p_backtrace, 'build', p_build, 'version', p_version)) ||

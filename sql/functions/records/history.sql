@@ -147,7 +147,7 @@ CREATE OR REPLACE FUNCTION @schema@.record_handled(
   p_consumer integer, p_rules integer, p_host text, p_keys bytea[], p_terms bytea[], p_routes bytea[], p_entities bytea[],
   p_groups bytea[], p_exchanges bytea[], p_routing_keys bytea[], p_properties bytea[], p_bodies bytea[], p_keeps bigint[],
   p_flags bigint[], p_retries bigint[], p_took_us bigint[], p_parked_ms bigint[], p_replays bigint[], p_replays_of bigint[],
-  p_uids bigint[] DEFAULT NULL)
+  p_uids bigint[] DEFAULT NULL, p_pasts bytea[] DEFAULT NULL)
 RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @PLAN_ONCE@ AS $$
 DECLARE
   c_now       CONSTANT timestamptz := clock_timestamp();
@@ -169,7 +169,8 @@ BEGIN
       nullif(replay, 0),                                                    -- replay
       p_consumer,                                                           -- consumer
       p_rules,                                                              -- rules
-      coalesce(retries, 0) + 1,                                             -- attempts
+      coalesce(retries, 0) + 1 +                                            -- attempts
+        coalesce((past #>> '{row, earlier_attempts}')::integer, 0),
       (flags & c_omitted <> 0) IS TRUE,                                     -- has_omitted
       CASE WHEN flags & c_expired <> 0 THEN 'expired'
         WHEN flags & c_stale <> 0 THEN 'stale' ELSE 'done' END,             -- outcome
@@ -185,14 +186,17 @@ BEGIN
       properties,                                                           -- properties
       coalesce(body, ''),                                                   -- body
       nullif(uid, 0),                                                       -- uid
-      NULL                                                                  -- is_withdrawn
+      NULL,                                                                 -- is_withdrawn
+      @schema@.handled_past(p_consumer, past,                               -- past
+        (flags & c_omitted <> 0) IS TRUE)
     )::@schema@.history
     FROM (
       SELECT unnest(p_keys) AS key, unnest(p_terms) terms, unnest(p_routes) route, unnest(p_entities) entity,
         unnest(p_groups) AS name, unnest(p_exchanges) exchange, unnest(p_routing_keys) routing_key,
         unnest(p_properties) properties, unnest(p_bodies) body, unnest(p_keeps) keep, unnest(p_flags) flags,
         unnest(p_retries) retries, unnest(p_took_us) took, unnest(p_parked_ms) parked, unnest(p_replays) replay,
-        unnest(p_replays_of) replay_of, unnest(p_uids) uid) t
+        unnest(p_replays_of) replay_of, unnest(p_uids) uid,
+        convert_from(nullif(unnest(p_pasts), ''), 'UTF8')::jsonb past) t
     WHERE keep > 0));
   IF p_replays IS NOT NULL THEN
     -- Under an old snapshot each update passes all versions of its row, so every thousand messages get other rows.
@@ -262,10 +266,10 @@ BEGIN
     h.parked_at := r.parked_at;
     h.consumer := r.consumer;
     h.rules := r.rules;
-    h.attempts := r.attempts;
+    h.attempts := r.attempts + r.earlier_attempts;
     h.route := r.route;
     h.key := r.key;
-    h.terms := coalesce(r.terms, '{}');
+    h.terms := r.terms || (':parked=' || r.id);
     h.exchange := r.exchange;
     h.routing_key := r.routing_key;
     h.has_omitted := r.omits;
@@ -284,7 +288,7 @@ CREATE OR REPLACE FUNCTION @schema@.erase_records(p_ids bigint[]) RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
   UPDATE @schema@.history h
   SET erased_at = clock_timestamp(), message_id = NULL, entity = NULL, group_name = NULL, routing_key = NULL,
-    properties = NULL, body = NULL, terms = ARRAY(SELECT t FROM unnest(h.terms) t WHERE starts_with(t, ':'))
+    properties = NULL, body = NULL, past = NULL, terms = ARRAY(SELECT t FROM unnest(h.terms) t WHERE starts_with(t, ':'))
   WHERE h.id = ANY (p_ids) AND h.erased_at IS NULL
 $$;
 

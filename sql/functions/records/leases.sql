@@ -231,7 +231,7 @@ BEGIN
   SELECT w.o FROM wanted w WHERE w.name IN (SELECT k.key FROM taken k);
 END $$;
 
--- With the commit of their work: deletes the leases of these keys, their marks, and the leases that they have on entities.
+-- With the commit of their work: deletes the leases of these keys, their marks and calls, and their leases on entities.
 -- Calls name those in p_entities, which is empty without order.
 CREATE OR REPLACE FUNCTION @schema@.complete_leases(p_consumer integer, p_keys bytea[], p_entities bytea[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
@@ -245,6 +245,7 @@ BEGIN
   FOREACH v_key IN ARRAY p_keys LOOP
     DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = v_key
     RETURNING x.kind, x.token, x.entity_key INTO v_gone;
+    DELETE FROM @schema@.outside_call x WHERE x.consumer = p_consumer AND x.key = v_key;
     IF v_gone.kind <> 'call' THEN
       v_tokens := v_tokens || v_gone.token;
       v_entities := v_entities || v_gone.entity_key;

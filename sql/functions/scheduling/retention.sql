@@ -13,7 +13,7 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- Deletes what is left of a consumer's messages after the retention: discarded ones, and rows of `started`,
--- `in_progress`, `commit_mark` and `sent_id`.  It waits for no lock.  has_more: call it again.
+-- `in_progress`, `outside_call`, `commit_mark` and `sent_id`.  It waits for no lock.  has_more: call it again.
 CREATE OR REPLACE FUNCTION @schema@.forget_messages(
   p_consumer bigint, p_lag_ms bigint DEFAULT 0, OUT discarded bigint, OUT has_more boolean)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
@@ -48,6 +48,12 @@ BEGIN
     FOR UPDATE OF i SKIP LOCKED));
   GET DIAGNOSTICS v_deleted = ROW_COUNT;
   v_has_more := v_has_more OR v_deleted >= 500;
+  v_pages := @schema@.some_pages('@schema@.outside_call');
+  DELETE FROM @schema@.outside_call x WHERE x.ctid = ANY (ARRAY(
+    SELECT c.ctid FROM @schema@.outside_call c
+    WHERE c.ctid >= v_pages.first AND c.ctid < v_pages.next AND c.consumer::bigint = p_consumer AND c.at < v_before AND
+      (@LOOKUP@ FROM @schema@.parked p WHERE p.consumer = c.consumer AND p.key = c.key LIMIT 1) IS NULL
+    FOR UPDATE OF c SKIP LOCKED));
   v_pages := @schema@.some_pages('@schema@.commit_mark');
   DELETE FROM @schema@.commit_mark x WHERE x.ctid = ANY (ARRAY(
     SELECT m.ctid FROM @schema@.commit_mark m

@@ -207,6 +207,8 @@ BEGIN
     SELECT l.consumer, p_key, p_fingerprint, l.token, l.until, l.effect, l.result, l.content_type, l.revision, l.was_unknown,
       l.called_key, l.began_at, l.backend, l.entity_key, l.committed_at, l.is_undecided
     FROM (SELECT v_lease.*) l ON CONFLICT (consumer, key) DO NOTHING;
+    UPDATE @schema@.outside_call c SET key = p_key WHERE c.consumer = r.consumer AND c.key = v_lease.key AND
+      NOT EXISTS (SELECT FROM @schema@.outside_call o WHERE o.consumer = r.consumer AND o.key = p_key);
     DELETE FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = v_own AND
       NOT EXISTS (SELECT FROM @schema@.copies_of(r.id) c WHERE c.id <> r.id);
   END IF;

@@ -175,6 +175,7 @@ void workers_read_report(struct worker_process *p, int fd)
 	short_encode(&p->report, crash_backtrace(r));
 	short_encode(&p->report, capture_tail(&r->output));
 	short_encode(&p->report, crash_failure(r));
+	short_encode(&p->report, crash_steps(r));
 	crash_report_free(r);
 }
 

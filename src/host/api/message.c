@@ -8,6 +8,7 @@
 #include "host/values/convert.h"
 #include "message/draft.h"
 #include "message/resend.h"
+#include "plugin/crash.h"
 
 static struct buf *scratch(struct inboxd_call *call)
 {
@@ -265,6 +266,23 @@ int32_t lend_redelivered(struct inboxd_call *call)
 	return call->item->message->message->redelivered;
 }
 
+/* Notes that a plugin has got this idempotency key, also in the worker's crash report. */
+static void note_step(struct effect *e, const char *key, const char *step)
+{
+	enum { STEP_MAX = 1024, LINES_MAX = 16384 }; /* Both count bytes. */
+	AUTO(buf) struct buf line = {0};
+	const char *known = e->steps != nullptr ? e->steps : "";
+	if (strstr(known, key) != nullptr || strlen(known) > LINES_MAX || strlen(step) > STEP_MAX)
+		return;
+	buf_addf(&line, "%s ", key);
+	buf_add_hex(&line, bytes_str(step));
+	buf_add_byte(&line, '\n');
+	crash_note_step(buf_str(&line));
+	char *all = xasprintf("%s%s", known, buf_str(&line));
+	free(e->steps);
+	e->steps = all;
+}
+
 struct inboxd_value lend_idempotency_key(struct inboxd_call *call, const char *step)
 {
 	AUTO(buf) struct buf revised = {0};
@@ -276,7 +294,10 @@ struct inboxd_value lend_idempotency_key(struct inboxd_call *call, const char *s
 		key = buf_bytes(&revised);
 	}
 	key_idempotency(call->host->consumer->identity, key, step, scratch(call));
-	return copy_scratch(call);
+	const struct inboxd_value value = copy_scratch(call);
+	if (call->host->effect != NULL && !config_is_shipped(call->host->plugin->route->handler))
+		note_step(call->host->effect, value.data, step != NULL ? step : "");
+	return value;
 }
 
 uint32_t lend_batch_size(struct inboxd_call *call)

@@ -192,7 +192,7 @@ INBOXD_API int inboxd_unknown(inboxd_context *in, const char *format, ...) INBOX
 /* In reconcile, this says that the effect has not happened. */
 INBOXD_API int inboxd_again(inboxd_context *in);
 /* Returns what perform or reconcile has given to inboxd_set_result, also in an earlier attempt.
- * Its member data is NULL without one, as after `inboxctl parked resolve done`. */
+ * Its member data is NULL without one.  `inboxctl parked resolve done` gives its --result. */
 INBOXD_API struct inboxd_value inboxd_result(inboxd_context *in);
 
 /* With `concurrency`, perform and reconcile can return before their call has ended.  Take a ticket,

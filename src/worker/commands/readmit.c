@@ -24,6 +24,7 @@ static struct job job_of(const struct due *due)
 		.parked_at_ms = due->parked_at_ms,
 		.stored_deadline_ms = due->not_after_ms,
 		.waited_ms = due->waited_ms,
+		.past = due->past,
 		.replay = due->replay,
 		.key_for_handler = due->replay.id != 0 ? due->replay.key : due->called_key,
 		.is_key_given = due->replay.id != 0,

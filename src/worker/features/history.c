@@ -3,13 +3,34 @@
 #include "worker/features/stages.h"
 
 #include "base/fd.h"
+#include "base/json.h"
 #include "message/omit.h"
 #include "message/terms.h"
 #include "worker/state/plugins.h"
 
+#include <inttypes.h>
+
+/* Appends the argument of handled_past in sql/, unless this was a first attempt without a call. */
+static void add_past(const struct job *job, struct buf *out)
+{
+	const bool has_call = job_holds_lease(job) && job->lease->review == NULL;
+	if (job->past.size == 0 && !has_call)
+		return;
+	const struct bytes row = job->past.size != 0 ? job->past : bytes_str("{}");
+	buf_add_str(out, "{\"row\": ");
+	buf_add(out, row.data, row.size);
+	if (has_call) {
+		buf_addf(out, ", \"revision\": %" PRId64 ", \"key\": \"", job->revision);
+		buf_add_hex(out, job->item.key);
+		buf_add_str(out, "\", \"steps\": ");
+		json_add_string(out, bytes_or_empty(bytes_str(job->lease->effect.steps)));
+	}
+	buf_add_byte(out, '}');
+}
+
 static void add_row(struct worker *w, const struct job *job, struct history_rows *rows)
 {
-	AUTO(buf) struct buf terms = {0}, group = {0}, properties = {0}, body = {0};
+	AUTO(buf) struct buf terms = {0}, group = {0}, properties = {0}, body = {0}, past = {0};
 	const struct config_history *options = &job->route->history;
 	job_add_terms(job, &terms);
 	const struct named_build *build = plugins_build_of(w, job->route);
@@ -17,6 +38,9 @@ static void add_row(struct worker *w, const struct job *job, struct history_rows
 		terms_add(&terms, ":build", bytes_str(build->id));
 		terms_add(&terms, ":version", bytes_str(build->version));
 	}
+	if (job->row.id != 0)
+		terms_add(&terms, ":parked", bytes_str(VALUE_INT(job->row.id).data));
+	add_past(job, &past);
 	job_add_group(&w->jobs, job, &group);
 	struct handled h = {.route = job->route,
 		.message = job->item.message,
@@ -24,6 +48,7 @@ static void add_row(struct worker *w, const struct job *job, struct history_rows
 		.terms = buf_bytes(&terms),
 		.entity = buf_bytes(&job->own_entity.name),
 		.group = buf_bytes(&group),
+		.past = buf_bytes(&past),
 		.uid = job->uid,
 		.is_stale = job->turn != TURN_NOW,
 		.is_expired = job->turn == TURN_EXPIRED,

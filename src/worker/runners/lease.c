@@ -48,6 +48,7 @@ void lease_prepare(struct job *job, const struct lease *pattern, bool leases_ent
 	struct lease *l = job->lease;
 	*l = *pattern;
 	l->parked = job->row.id;
+	l->route = job->route;
 	l->asks = job->route->interrupted == INTERRUPTED_ASK;
 	l->fingerprint = buf_bytes(&job->fingerprint);
 	l->labels = buf_bytes(&job->labels);

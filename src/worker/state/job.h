@@ -96,6 +96,7 @@ struct job {
 	uint64_t stored_deadline_ms, waited_ms; /* See struct due. */
 	struct replayed replay;
 	struct bytes stored_entity;
+	struct bytes past;            /* See struct due. */
 	struct bytes key_for_handler; /* Replaces item.key for the handler, unless empty. */
 	bool is_key_given;            /* The row has a key that no rule gives, as in a replay. */
 	bool was_refused;             /* The service was busy or silent in the last attempt. */

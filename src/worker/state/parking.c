@@ -239,6 +239,8 @@ static struct park complete(
 	clean.detail = m->detail;
 	if (park->attached != NULL) {
 		m->attached = plugins_complete(w, job->route, park->attached);
+		if (job->lease != NULL)
+			m->attached.steps = job->lease->effect.steps;
 		clean.attached = &m->attached;
 	}
 	RUN_STAGES(w, at_parking, job, &clean);

@@ -75,6 +75,8 @@ void plugins_read_report(struct bytes report, const char *end, struct crash_text
 		(struct attached){.backtrace = ret->backtrace[0] != '\0' ? ret->backtrace : NULL,
 			.output = clean(short_decode(&r), ret->output, sizeof ret->output)};
 	ret->has_failure = crash_read_failure(short_decode(&r), end, &ret->failure);
+	utf8_clean(short_decode(&r), ret->steps, sizeof ret->steps);
+	ret->attached.steps = ret->steps[0] != '\0' ? ret->steps : NULL;
 }
 
 struct attached plugins_complete(

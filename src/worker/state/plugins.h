@@ -3,6 +3,7 @@
 #ifndef INBOXD_WORKER_PLUGINS_H
 #define INBOXD_WORKER_PLUGINS_H
 
+#include "plugin/crash.h"
 #include "worker/state/state.h"
 
 /* Connects the loaded plugins with the daemon's counters and with the captured output. */
@@ -17,7 +18,7 @@ void plugins_note_refusal(
 /* Holds the texts of a crash report, as the consumer has passed it on. */
 struct crash_texts {
 	struct attached attached;
-	char backtrace[ATTACHED_TEXT_MAX], output[ATTACHED_OUTPUT_MAX];
+	char backtrace[ATTACHED_TEXT_MAX], output[ATTACHED_OUTPUT_MAX], steps[CRASH_STEPS_MAX];
 	bool has_failure;
 	struct err failure; /* It came before the crash, and decides the outcome. */
 };

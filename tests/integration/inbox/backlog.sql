@@ -111,6 +111,26 @@ INSERT INTO cases (name, statement) VALUES
   ('parked_lanes', $$SELECT parked_lanes(1), parked_lanes(2)$$),
   ('parked_pass', $$SELECT parked_pass(1000001)$$),
   ('parked_resolve', $$SELECT parked_resolve(1000004, true)$$),
+  ('parked_resolve', $$SELECT parked_resolve(1000004, true, 'paid')$$),
+  ('takes_other_result', $$SELECT takes_other_result(1000001)$$),
+  ('stays_mismatch', $$SELECT stays_mismatch(1000001)$$),
+  ('actions_on', $$SELECT actions_on('{-1, -2}')$$),
+  ('call_of', $$SELECT call_of(1, 'called', 0, 1000004, 'step')$$),
+  ('parked_story', $$SELECT parked_story(1000004, NULL), parked_story(1000001, NULL)$$),
+  ('handled_result', $$SELECT handled_result(-1, 80)$$),
+  ('handled_story', $$SELECT handled_story(-1)$$),
+  ('handled_as', $$SELECT handled_as(1000001)$$),
+  ('key_story', $$SELECT key_story(1, 'called'), key_story(1, 'same')$$),
+  ('call_seed', $$SELECT call_seed(i, 1000004) FROM in_progress i WHERE consumer = 1 AND key = 'called'$$),
+  ('key_of_step', $$SELECT key_of_step('seed', 'step')$$),
+  ('add_steps', $$SELECT add_steps('{}', 'seed', key_of_step('seed', 'a') || ' 61')$$),
+  ('begin_calls', $$SELECT begin_calls(1, '{called}', '{0}', 1, '{url}', '{0}')$$),
+  ('cancel_call', $$SELECT cancel_call(1, 'called', 1)$$),
+  ('note_steps', $$SELECT note_steps(1, 'called', '')$$),
+  ('readable', $$SELECT readable('\xff', 80)$$),
+  ('describe_call', $$SELECT describe_call(NULL, false)$$),
+  ('parked_past', $$SELECT parked_past(1, '[{}]', NULL)$$),
+  ('handled_past', $$SELECT handled_past(1, '{"key": "61", "revision": 0}', false)$$),
   ('parked_restore', $$SELECT parked_restore(1000003)$$),
   ('parked_retry', $$SELECT parked_retry(1000001)$$),
   ('winner_with_effect', $$SELECT winner_with_effect(1)$$),
@@ -220,6 +240,8 @@ INSERT INTO cases (name, statement) VALUES
   ('create_partitions', $$SELECT create_partitions()$$),
   ('forget_history', $$SELECT forget_history()$$),
   ('record_handled', $$SELECT record_handled(1, 1, 'h', k, k, k, k, k, k, k, k, k, n, n, n, n, n, n, n)
+    FROM (VALUES ('{a, b}'::bytea[], '{1, 1}'::bigint[])) t (k, n)$$),
+  ('record_handled', $$SELECT record_handled(1, 1, 'h', k, k, k, k, k, k, k, k, k, n, n, n, n, n, n, n, n, '{"{}"}')
     FROM (VALUES ('{a, b}'::bytea[], '{1, 1}'::bigint[])) t (k, n)$$),
   ('record_sent', $$SELECT record_sent('{"history": 60}', '', '', '{}')$$),
   ('record_superseded', $$SELECT record_superseded('{1}', '{"": {"keep": 60, "omits": false}}')$$),
@@ -572,7 +594,7 @@ DECLARE
     WHEN 'old' THEN 'discarded' ELSE 'waiting' END;
   c_at    CONSTANT timestamptz := now() - CASE p_shape WHEN 'old' THEN interval '1 day' ELSE '-1 day' END;
 BEGIN
-  TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease, outbox_delayed, commit_mark
+  TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease, outbox_delayed, commit_mark, outside_call
     RESTART IDENTITY CASCADE;
   TRUNCATE due_batch, group_turn, group_limit, history, history_count, history_cursor, lineage, daemon, witness, gap, gap_key;
   TRUNCATE parked_wait, wakeup;
@@ -589,6 +611,7 @@ BEGIN
   UNION ALL VALUES (1, 'running'::bytea, ''::bytea, 1, 2, now());
   INSERT INTO in_progress SELECT 1, int4send(i), '', 1, c_at, 'unknown' FROM generate_series(1, n) i
   UNION ALL VALUES (1, 'called'::bytea, ''::bytea, 1, now(), 'unknown');
+  INSERT INTO outside_call SELECT consumer, key, 0, '', '{}', NULL, 1, c_at FROM in_progress;
   INSERT INTO in_progress (consumer, key, fingerprint, token, until, effect, began_at, backend)
   VALUES (1, 'real', '', -1, now(), 'none', now(), 1);
   INSERT INTO history_cursor (id) VALUES (-n / 2);

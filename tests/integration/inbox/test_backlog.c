@@ -53,7 +53,7 @@ static void compare(int small, int large, bool may_grow)
 	static const char analyze[] =
 		"ANALYZE consumer, inbox, result, entity, action, started, witness, gap_key, "
 		"in_progress, parked, parked_chunk, parked_wait, wakeup, "
-		"outbox, outbox_lease, outbox_delayed";
+		"outside_call, outbox, outbox_lease, outbox_delayed";
 	const int sizes[] = {small, large};
 	for (size_t i = 0; i < 2; i++) {
 		sql(&w, "SELECT pg_temp.forget_statistics()");

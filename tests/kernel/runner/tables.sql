@@ -34,7 +34,7 @@ INSERT INTO script.watched VALUES
 
 DO $$ BEGIN
   EXECUTE (SELECT 'CREATE VIEW script.present (name, place, id, columns) AS ' || string_agg(format(
-    'SELECT %L, r.ctid::text || r.xmin, (%s)::text, to_jsonb(r) FROM %1$I r', name, id), ' UNION ALL ') FROM script.watched);
+    'SELECT %L, r.ctid::text || r.xmin, (%s)::text, to_jsonb(r) - ''earlier_attempts'' FROM %1$I r', name, id), ' UNION ALL ') FROM script.watched);
 END $$;
 
 -- Writes a value so that it is the same in each run.  Times are rounded, and relative to now.

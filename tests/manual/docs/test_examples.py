@@ -36,6 +36,7 @@ ELSEWHERE = [
     ("recipes.md", "", "test_recipes.py"),
     ("switching.md", "", "test_recipes.py"),
     ("install.md", "apiVersion", "test_recipes.py"),
+    ("payments.md", "", "make check-timeline"),
     ("shards.md", "", "make check-cluster"),
     ("inboxd-claim.7.md", "echo|for file|import", "tests/integration/inbox/test_claim.c"),
     ("testing.md", "import unittest", "make check-runners"),
