@@ -5,7 +5,7 @@
 
 #include "base/buf.h"
 
-enum { TABLE_COLUMNS_MAX = 48 };
+enum { TABLE_COLUMNS_MAX = 64 };
 
 struct table {
 	bool is_json;

@@ -433,6 +433,8 @@ enum rc config_read_password(const char *path, const struct string_list *command
 /* The same for a file of several lines, of at most CONFIG_SECRETS_MAX bytes. */
 #define CONFIG_SECRETS_MAX 16384
 enum rc config_read_secrets(const char *path, struct buf *ret, struct err *err) MUST_CHECK;
+/* The same for a file that may be empty. */
+enum rc config_read_secret_list(const char *path, struct buf *ret, struct err *err) MUST_CHECK;
 
 /* Sums up the sizes and times of the files that this process has read for the secret options of
  * handlers; 0: there were none.  The number says nothing about their content. */

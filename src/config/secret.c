@@ -12,8 +12,12 @@
 /* The end of the line does not count for the limit. */
 enum { LINE_MAX_BYTES = CONFIG_SECRET_MAX + 2 };
 
-static enum rc check_text(const char *path, bool is_line, struct buf *ret, struct err *err)
+/* Only a list may be empty. */
+enum form { FORM_LINE, FORM_TEXT, FORM_LIST };
+
+static enum rc check_text(const char *path, enum form form, struct buf *ret, struct err *err)
 {
+	const bool is_line = form == FORM_LINE;
 	const bool is_cut = ret->size > LINE_MAX_BYTES;
 	const size_t mark = ret->size - utf8_without_mark(buf_bytes(ret)).size;
 	buf_consume(ret, mark);
@@ -23,7 +27,7 @@ static enum rc check_text(const char *path, bool is_line, struct buf *ret, struc
 	if (is_cut || ret->size > CONFIG_SECRET_MAX)
 		return err_set(
 			err, RC_UNAVAILABLE, "%s: longer than %d bytes", path, CONFIG_SECRET_MAX);
-	if (ret->size == 0)
+	if (ret->size == 0 && form != FORM_LIST)
 		return err_set(err, RC_UNAVAILABLE, "%s is empty", path);
 	if (memchr(ret->data, '\0', ret->size) != NULL)
 		return err_set(err, RC_UNAVAILABLE, "%s contains a NUL%s", path,
@@ -50,8 +54,9 @@ static enum rc end_secret(enum rc rc, struct buf *secret)
 	return rc;
 }
 
-static enum rc read_file(const char *path, bool is_line, struct buf *ret, struct err *err)
+static enum rc read_file(const char *path, enum form form, struct buf *ret, struct err *err)
 {
+	const bool is_line = form == FORM_LINE;
 	/* Without O_NONBLOCK, opening a pipe waits for a program that writes to it. */
 	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	begin_secret(ret);
@@ -63,7 +68,7 @@ static enum rc read_file(const char *path, bool is_line, struct buf *ret, struct
 	if (fd_read_all(fd, is_line ? LINE_MAX_BYTES : CONFIG_SECRETS_MAX, ret, err) != RC_OK &&
 		(!is_line || ret->size <= LINE_MAX_BYTES))
 		return end_secret(err_set(err, RC_UNAVAILABLE, "%s: %s", path, err->text), ret);
-	return end_secret(check_text(path, is_line, ret, err), ret);
+	return end_secret(check_text(path, form, ret, err), ret);
 }
 
 /* A single string is a command line of the shell. */
@@ -77,7 +82,7 @@ static enum rc run_command(const struct string_list *command, bool is_shared, ui
 	if ((is_shared ? command_output_shared : command_output)(
 		    command->n == 1 ? shell : argv, timeout_ms, LINE_MAX_BYTES, ret, err) != RC_OK)
 		return err_ctx(err, "password_command");
-	return end_secret(check_text("the output of password_command", true, ret, err), ret);
+	return end_secret(check_text("the output of password_command", FORM_LINE, ret, err), ret);
 }
 
 enum rc config_read_password(const char *path, const struct string_list *command, bool is_of_daemon,
@@ -85,17 +90,22 @@ enum rc config_read_password(const char *path, const struct string_list *command
 {
 	if (command->n != 0)
 		return run_command(command, is_of_daemon, timeout_ms, ret, err);
-	return path != NULL ? read_file(path, true, ret, err) : RC_OK;
+	return path != NULL ? read_file(path, FORM_LINE, ret, err) : RC_OK;
 }
 
 enum rc config_read_secret(const char *path, struct buf *ret, struct err *err)
 {
-	return read_file(path, true, ret, err);
+	return read_file(path, FORM_LINE, ret, err);
 }
 
 enum rc config_read_secrets(const char *path, struct buf *ret, struct err *err)
 {
-	return read_file(path, false, ret, err);
+	return read_file(path, FORM_TEXT, ret, err);
+}
+
+enum rc config_read_secret_list(const char *path, struct buf *ret, struct err *err)
+{
+	return read_file(path, FORM_LIST, ret, err);
 }
 
 uint64_t config_secrets_stamp(const struct config_consumer *c)

@@ -82,7 +82,7 @@ static enum rc keep_file(struct arena *memory, char **path, struct err *err)
 {
 	AUTO(buf) struct buf secret = {0};
 	int fd;
-	enum rc rc = config_read_secrets(*path, &secret, err);
+	enum rc rc = config_read_secret_list(*path, &secret, err);
 	if (rc != RC_OK)
 		return rc;
 	rc = fd_memfd("inboxd-secret", buf_bytes(&secret), &fd, err);

@@ -3,6 +3,7 @@
 #include "stats/advice.h"
 
 #include "base/fd.h"
+#include "stats/capacity.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -177,12 +178,34 @@ static void advise(struct advice *c)
 	}
 }
 
+static enum severity severity_of(const struct advice *c)
+{
+	if (!stats_state_is_well(c->state) || stats_get(c->slot, STATS_stalled_s) != 0)
+		return SEVERITY_ERROR;
+	if (c->state == CONSUMER_PAUSING || c->state == CONSUMER_PAUSED_BY_OPERATOR)
+		return SEVERITY_PAUSED;
+	if (stats_is_failing(c->slot) || stats_get(c->slot, STATS_other_rules) != 0)
+		return SEVERITY_ERROR;
+	return c->next[0] != '\0' ? SEVERITY_WARNING : SEVERITY_NONE;
+}
+
+/* Each database has a janitor with its name.  Returns NULL if the slot is no worker's. */
+static const char *database_of(const struct stats *s, const struct stats_slot *worker)
+{
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + s->n_slots; slot++)
+		if (atomic_load(&slot->role) == STATS_JANITOR && capacity_is_of(worker, slot->name))
+			return slot->name;
+	return NULL;
+}
+
 struct advice advice_for(const struct stats *s, const struct stats_slot *slot)
 {
 	struct advice c = {.slot = slot, .failed = slot, .state = stats_state(slot)};
 	for (const struct stats_slot *other = s->slot; other < s->slot + s->n_slots; other++) {
 		if (!stats_belongs_to(other, slot))
 			continue;
+		if (c.database == NULL)
+			c.database = database_of(s, other);
 		c.sessions += (unsigned)stats_get(other, STATS_sessions);
 		c.workers_alive += other != slot && stats_is_alive(other);
 		if (other != slot && other->trouble[0] != '\0')
@@ -202,5 +225,6 @@ struct advice advice_for(const struct stats *s, const struct stats_slot *slot)
 	c.has_crashed = stats_sum(s, slot, STATS_BIT(crashed)) != 0 &&
 		c.error_at_s + FRESH_S >= (uint64_t)time(NULL);
 	advise(&c);
+	c.severity = severity_of(&c);
 	return c;
 }

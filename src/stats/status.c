@@ -76,6 +76,7 @@ static void add_consumer(
 }
 
 #define DETAILS                                                                                  \
+	" #severity database"                                                                    \
 	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "    \
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed " \
 	"#timed_out #forgotten #unresolved #stale #behind #unprotected #warnings"                \
@@ -93,6 +94,8 @@ static void add_details(
 		STATS_BIT(forgotten), STATS_BIT(unresolved), STATS_BIT(stale), STATS_BIT(behind),
 		STATS_BIT(unprotected), STATS_BIT(warned), STATS_BIT(parked_delayed),
 		STATS_BIT(ignored), STATS_BIT(late_s), STATS_BIT(superseded), STATS_BIT(work_left)};
+	table_add_number(t, c->severity);
+	table_add(t, bytes_str(c->database));
 	/* A handler's warning and its reason for holding back may quote a message. */
 	add_text(t, form == STATUS_JSON || c->state != CONSUMER_HELD_BACK ? c->reason : "");
 	add_text(t, c->next);
@@ -219,6 +222,10 @@ static void add_publisher(struct table *t, struct buf *notes, const struct stats
 	if (t->is_json) {
 		table_add_number(t, refused);
 		add_text(t, next);
+		table_add_number(t,
+			state != PUBLISHER_WELL   ? SEVERITY_ERROR
+				: next[0] != '\0' ? SEVERITY_WARNING
+						  : SEVERITY_NONE);
 	} else if (next[0] != '\0') {
 		buf_addf(notes, "\npublisher %s: %s", slot->name, name);
 		if (state == PUBLISHER_WELL)
@@ -252,19 +259,23 @@ static void describe_gap(const struct stats_slot *slot, struct buf *out)
 			stats_get(slot, STATS_gap_timeouts));
 }
 
-static void add_database_note(
-	struct buf *notes, const char *name, const char *what, const char *next)
+static void add_database_note(struct table *problems, struct buf *notes, const char *name,
+	const char *what, const char *next)
 {
 	if (what[0] == '\0')
 		return;
+	add_text(problems, name);
+	add_text(problems, what);
+	add_text(problems, next);
 	buf_addf(notes, "\ndatabase %s: ", name);
 	table_add_visible(notes, bytes_str(what));
 	buf_add_byte(notes, '\n');
 	add_line(notes, "next", next);
 }
 
-/* The table is for JSON only.  slot: the janitor's. */
-static void add_database(struct table *t, struct buf *notes, const struct stats_slot *slot)
+/* The tables are for JSON only.  slot: the janitor's. */
+static void add_database(
+	struct table *t, struct table *problems, struct buf *notes, const struct stats_slot *slot)
 {
 	static const char serve[] = "see their broker in the view outbox_view; set `outbox: true`, "
 				    "and configure a broker of that name";
@@ -293,16 +304,16 @@ static void add_database(struct table *t, struct buf *notes, const struct stats_
 	add_text(t, buf_str(&clock));
 	table_add_number(t, stats_get(slot, STATS_abandoned));
 	add_text(t, slot->trouble);
-	add_database_note(notes, slot->name,
+	add_database_note(problems, notes, slot->name,
 		stats_get(slot, STATS_abandoned) != 0
 			? "parked messages wait for a consumer that no daemon runs"
 			: "",
 		"see inboxctl doctor");
-	add_database_note(notes, slot->name, buf_str(&gap), gap_next);
-	add_database_note(notes, slot->name,
+	add_database_note(problems, notes, slot->name, buf_str(&gap), gap_next);
+	add_database_note(problems, notes, slot->name,
 		unserved != 0 ? "messages of the outbox have no publisher" : "", serve);
-	add_database_note(notes, slot->name, buf_str(&clock), synchronize);
-	add_database_note(notes, slot->name, slot->trouble, STATS_SNAPSHOT_NEXT);
+	add_database_note(problems, notes, slot->name, buf_str(&clock), synchronize);
+	add_database_note(problems, notes, slot->name, slot->trouble, STATS_SNAPSHOT_NEXT);
 }
 
 #define BUILD_COLUMNS "consumer handler build version state"
@@ -425,15 +436,10 @@ static int by_name(const void *a, const void *b)
 		(*(const struct stats_slot *const *)b)->name);
 }
 
-static int trouble_of(const struct advice *c)
-{
-	return !stats_state_is_well(c->state) ? 2 : c->next[0] != '\0';
-}
-
 static int trouble_first(const void *a, const void *b)
 {
 	const struct advice *x = a, *y = b;
-	const int order = trouble_of(y) - trouble_of(x);
+	const int order = (int)y->severity - (int)x->severity;
 	return order != 0 ? order : strcmp(x->slot->name, y->slot->name);
 }
 
@@ -483,13 +489,15 @@ void status_add(struct buf *out, const struct stats *s, enum status_form form, u
 		}
 	}
 	table_init(&publishers, is_json,
-		is_json ? PUBLISHER_COLUMNS " #refused next" : PUBLISHER_COLUMNS);
+		is_json ? PUBLISHER_COLUMNS " #refused next #severity" : PUBLISHER_COLUMNS);
 	size_t n_publishers = find(s, STATS_PUBLISHER, found);
 	for (size_t i = 0; i < n_publishers; i++)
 		add_publisher(&publishers, &notes, found[i]);
+	AUTO(table) struct table problems = {0};
 	table_init(&databases, true, DATABASE_COLUMNS);
+	table_init(&problems, true, "database reason next");
 	for (size_t i = 0, n = find(s, STATS_JANITOR, found); i < n; i++)
-		add_database(&databases, &notes, found[i]);
+		add_database(&databases, &problems, &notes, found[i]);
 
 	buf_add_str(out, is_json ? "{\"consumers\": " : "");
 	table_print(&consumers, out);
@@ -503,6 +511,8 @@ void status_add(struct buf *out, const struct stats *s, enum status_form form, u
 	if (is_json) {
 		buf_add_str(out, ", \"databases\": ");
 		table_print(&databases, out);
+		buf_add_str(out, ", \"database_problems\": ");
+		table_print(&problems, out);
 	}
 	if (is_json || n_builds != 0) {
 		buf_add_str(out, is_json ? ", \"builds\": " : "\n");

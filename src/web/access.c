@@ -21,15 +21,17 @@ static bool is_token(const char *text)
 	return text[n] == '\0' && n >= TOKEN_MIN;
 }
 
-/* ret_person stays as it is if nobody has the token. */
+/* ret_person stays as it is if nobody has the token.  A wrong line is an error, but the others
+ * count. */
 static enum rc find_person(
 	const char *path, const char *given, char ret_person[ACCESS_NAME_SIZE], struct err *err)
 {
 	AUTO(buf) struct buf file = {0};
 	size_t size = strlen(given);
-	if (config_read_secrets(path, &file, err) != RC_OK)
+	if (config_read_secret_list(path, &file, err) != RC_OK)
 		return err_ctx(err, "web.token_file");
 	buf_add_byte(&file, '\0');
+	enum rc rc = RC_OK;
 	char *rest = (char *)file.data;
 	for (unsigned line = 1; rest != NULL; line++) {
 		char *token = strsep(&rest, "\n");
@@ -39,14 +41,14 @@ static enum rc find_person(
 		const struct bytes name = bytes_str(strsep(&token, ":"));
 		if (token == NULL || !is_token(token) || name.size == 0 ||
 			name.size >= ACCESS_NAME_SIZE || !utf8_is_valid(name))
-			return err_set(err, RC_FATAL,
+			rc = err_set(err, RC_FATAL,
 				"web.token_file, line %u: write NAME:TOKEN, with a token of at "
 				"least %d ASCII characters and no space",
 				line, TOKEN_MIN);
-		if (strlen(token) == size && CRYPTO_memcmp(token, given, size) == 0)
+		else if (strlen(token) == size && CRYPTO_memcmp(token, given, size) == 0)
 			memcpy(ret_person, name.data, name.size + 1);
 	}
-	return RC_OK;
+	return rc;
 }
 
 enum rc access_check_file(const char *path, struct err *err)
@@ -75,9 +77,10 @@ enum access access_decide(const struct config_web *config, const struct access_r
 		return ACCESS_GRANTED;
 	if (strncasecmp(request->authorization, BEARER, strlen(BEARER)) != 0)
 		return deny(err, ACCESS_NO_TOKEN, "a token is needed");
-	if (find_person(config->token_file, request->authorization + strlen(BEARER), ret_person,
-		    err) != RC_OK)
-		return ACCESS_FORBIDDEN;
-	return ret_person[0] != '\0' ? ACCESS_GRANTED
-				     : deny(err, ACCESS_WRONG_TOKEN, "the token is wrong");
+	const enum rc rc = find_person(
+		config->token_file, request->authorization + strlen(BEARER), ret_person, err);
+	if (ret_person[0] != '\0')
+		return ACCESS_GRANTED;
+	return rc != RC_OK ? ACCESS_WRONG_TOKEN
+			   : deny(err, ACCESS_WRONG_TOKEN, "the token is wrong");
 }

@@ -6,12 +6,13 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "inbox/action.h"
+#include "inbox/next_step.h"
 #include "inbox/search.h"
 #include "message/draft.h"
 
 #include <inttypes.h>
 
-enum { PARAMETERS_MAX = 5, IDS_MAX = 10000 };
+enum { PARAMETERS_MAX = 10, IDS_MAX = 10000 };
 
 /* All visitors share one session, so a search must end before their waiting calls expire. */
 enum { SEARCH_LIMIT_S = 5, SEARCH_MATCHES = 100, SEARCH_BODY_MAX = 16 << 20 };
@@ -79,6 +80,9 @@ static void answer_message(const struct db_result *res, struct buf *out)
 		buf_add_str(out, ", \"head\": ");
 		json_add_string(out, buf_bytes(&head));
 	}
+	const char *next = parked_next_step(db_result_value(res, 0, 5));
+	buf_addf(out, ", \"story\": %s, \"next\": ", db_result_text(res, 0, 5));
+	json_add_string(out, bytes_str(next != NULL ? next : ""));
 	buf_add_str(out, ", \"body_base64\": ");
 	json_add_string(out, db_result_value(res, 0, 4));
 	buf_add_byte(out, '}');
@@ -137,46 +141,65 @@ static enum rc prepare_search(struct running *r, struct err *err)
 /* clang-format off */
 #define ROWS(select) "SELECT coalesce(json_agg(r), '[]') FROM (" select ") r"
 
-/* Parked messages by consumer, state and key.  A kind stands for all that a group has in common; it
- * is a hash, so that no error text comes into a browser's history. */
+/* Selects parked messages by the filters of inboxctl parked.  A kind stands for all that a group has
+ * in common; it is a hash, so that no error text comes into a browser's history. */
+#define FILTERS "/consumer", "/state", "/key", "/reason", "/route", "/build", "/since", "/until"
 #define SELECTED \
 	"(SELECT p.*, left(encode(sha256(convert_to((consumer, state, reason, sqlstate, " \
 	"pattern)::text || coalesce(route, ''), 'UTF8')), 'hex'), 16) AS kind FROM (SELECT *, @.error_pattern(detail) AS " \
 	"pattern FROM @.parked_view WHERE ($1::text IS NULL OR " \
 	"consumer = (SELECT @.identity_of($1))) AND " \
-	"CASE WHEN $2::text IS NULL THEN state <> 'discarded' AND (state <> 'delayed' OR $3::text IS NOT NULL) " \
-	"ELSE state = $2 END AND " \
-	"($3::text IS NULL OR key = ANY (@.key_texts($3))) OFFSET 0) p) s"
+	"CASE WHEN $2::text IS NULL THEN state <> 'discarded' AND " \
+	"(state <> 'delayed' OR waits_for = 'older' OR coalesce($3::text, $4::text) IS NOT NULL) " \
+	"WHEN $2 IN ('late', 'behind') THEN phase = $2 WHEN $2 IN ('queued', 'scheduled') THEN " \
+	"state = 'delayed' AND (waits_for = 'time') = ($2 = 'scheduled') ELSE state = $2 END AND " \
+	"($3 IS NULL OR key = ANY (@.key_texts($3))) AND ($4 IS NULL OR reason = $4) AND " \
+	"($5::text IS NULL OR route = $5) AND ($6::text IS NULL OR $6 IN (build, version)) AND " \
+	"parked_at >= coalesce($7::timestamptz, '-infinity') AND " \
+	"parked_at < coalesce($8::timestamptz, 'infinity') OFFSET 0) p) s"
 
+/* A view that offers actions gets the id of the last recorded one, and sends it back as $2.  A message
+ * on which anybody has acted since then is refused.  So an action that is sent twice acts once. */
+#define SEEN "(SELECT coalesce(max(id), 0) FROM @.action)"
 #define FOR_EACH_ID(call) \
-	ROWS("SELECT id, @." call " AS refused, nullif(current_setting('inboxd.remark'), '') AS remark " \
-	"FROM (SELECT DISTINCT value::bigint AS id " \
-	"FROM json_array_elements_text($1) ORDER BY 1) i")
+	ROWS("SELECT id, coalesce(earlier, @." call ") AS refused, CASE WHEN earlier IS NULL THEN " \
+	"nullif(current_setting('inboxd.remark'), '') END AS remark FROM (SELECT id, (" \
+	"SELECT format('%s has acted on it meanwhile: %s', coalesce(a.person, a.role), " \
+	"concat_ws(' ', a.action, a.detail)) FROM (SELECT * FROM @.action x WHERE x.parked = n.id " \
+	"OFFSET 0) a WHERE a.id > $2::bigint ORDER BY a.id DESC LIMIT 1) AS earlier FROM (" \
+	"SELECT DISTINCT value::bigint AS id FROM json_array_elements_text($1)) n ORDER BY 1 OFFSET 0) i")
 
 static const struct api_call calls[] = {
 	{"consumers", false, {NULL},
 		ROWS("SELECT c.entry AS consumer, n.waiting, n.failed, n.mismatch, n.unresolved, "
 		"c.pause FROM @.consumer_view c JOIN @.parked_count_view n USING (consumer) "
 		"WHERE c.queue <> '' ORDER BY 1")},
-	{"groups", false, {"/consumer", "/state", "/key"},
+	{"groups", false, {FILTERS},
 		ROWS("SELECT kind, consumer, state, reason, pattern, count(*) AS messages, "
 		"min(parked_at) AS oldest, max(changed_at) AS newest, count(*) OVER () AS groups, route "
 		"FROM " SELECTED " GROUP BY 1, 2, 3, 4, 5, route ORDER BY 6 DESC, 7 LIMIT 200")},
-	{"group", false, {"/consumer", "/state", "/key", "/kind", "/after"},
-		"WITH g AS (SELECT * FROM " SELECTED " WHERE kind = $4) "
+	{"group", false, {FILTERS, "/kind", "/after"},
+		"WITH g AS (SELECT * FROM " SELECTED " WHERE kind = coalesce($9, kind)) "
 		"SELECT json_build_object('count', count(*), 'last', max(id), 'pattern', "
-		"min(pattern), 'reason', min(reason), 'ids', (array_agg(id ORDER BY id))[:10000], "
-		"'messages', (" ROWS("SELECT id, key, attempts, parked_at, detail FROM g "
-		"WHERE id > coalesce($5::bigint, 0) ORDER BY id LIMIT 50") ")) FROM g"},
-	{"message", false, {"/id"},
+		"min(pattern), 'reason', min(reason), 'seen', " SEEN ", "
+		"'all', (" ROWS("SELECT id, state, phase FROM g ORDER BY id LIMIT 10000") "), "
+		"'messages', (" ROWS("SELECT id, consumer, state, key, attempts, parked_at, detail FROM g "
+		"WHERE id > coalesce($10::bigint, 0) ORDER BY id LIMIT 50") ")) FROM g"},
+	{"message", false, {"/id", "/step"},
 		"SELECT to_jsonb(v) || jsonb_build_object('original', p.original, "
-		"'last_attempts', p.last_attempts), "
+		"'last_attempts', p.last_attempts, 'seen', " SEEN "), "
 		"encode(p.exchange, 'base64'), encode(p.routing_key, 'base64'), "
 		"encode(p.properties, 'base64'), encode(substr(coalesce(p.body, (SELECT "
 		"string_agg(data, '' ORDER BY seq) FROM (SELECT seq, data, sum(length(data)) OVER "
 		"(ORDER BY seq) - length(data) AS at FROM @.parked_chunk WHERE parked = p.id) c "
-		"WHERE at < $2::integer), ''), 1, $2), 'base64') "
-		"FROM @.parked p JOIN @.parked_view v USING (id) WHERE id = $1::bigint",
+		"WHERE at < $3::integer), ''), 1, $3), 'base64'), @.parked_story(p.id, $2) "
+		"FROM @.parked p JOIN @.parked_view v USING (id) WHERE id = $1::bigint "
+		/* A message that is gone has only these facts. */
+		"UNION ALL SELECT jsonb_build_object('is_gone', true, 'handled', h.id, 'outcome', "
+		"(SELECT outcome FROM @.history WHERE id = h.id), 'done_at', (SELECT max(i.at) FROM "
+		"@.action a JOIN @.inbox i USING (consumer, key) WHERE a.parked = $1)), '', '', 'AAA=', '', "
+		"jsonb_build_object('actions', @.actions_on(ARRAY[$1])) FROM @.handled_as($1) h (id) "
+		"WHERE NOT EXISTS (SELECT FROM @.parked WHERE id = $1)",
 		prepare_message, answer_message},
 	{"handled", false, {"/id"},
 		"SELECT to_jsonb(v) || jsonb_build_object('parked_at', h.parked_at, 'expires_at', "
@@ -184,18 +207,22 @@ static const struct api_call calls[] = {
 		"'message_id', h.message_id, 'body_size', length(h.body)), "
 		"encode(h.exchange, 'base64'), encode(h.routing_key, 'base64'), "
 		"coalesce(encode(h.properties, 'base64'), 'AAA='), "
-		"coalesce(encode(substr(h.body, 1, $2::integer), 'base64'), '') "
+		"coalesce(encode(substr(h.body, 1, $2::integer), 'base64'), ''), @.handled_story(h.id) "
 		"FROM @.history h, @.timeline_row('history', h.id) v WHERE h.id = $1::bigint",
 		prepare_message, answer_message},
 	{"chain", false, {"/kind", "/id"}, "SELECT coalesce(@.message_chain($1, $2), 'null')",
 		.if_slow = "the chain of this message is not shown"},
 	{"searchable", false, {NULL},
 		"SELECT json_build_object('names', ARRAY(SELECT DISTINCT name FROM @.search_view "
-		"ORDER BY 1), 'consumers', ARRAY(SELECT name FROM @.consumer ORDER BY 1))"},
+		"ORDER BY 1), 'consumers', ARRAY(SELECT name FROM @.consumer ORDER BY 1), "
+		"'without_history', ARRAY(SELECT DISTINCT c.name FROM @.consumer c JOIN @.rules r ON "
+		"r.consumer = c.id WHERE r.daemons <> '{}' AND EXISTS (SELECT FROM jsonb_each(r.traits) t "
+		"WHERE t.value ->> 'keep' = '0') ORDER BY 1))"},
 	{"search", false, {"/selection", "/most"},
 		/* Rows of the kind "unread" come last, and say what the search has not seen. */
 		"SELECT coalesce(json_agg(r.row), '[]') FROM ("
-		"SELECT to_json(t) FROM @.timeline($1, least($2::bigint, 100)) t UNION ALL "
+		"SELECT (to_jsonb(t) || jsonb_build_object('result', CASE kind WHEN 'history' THEN "
+		"@.handled_result(id, 80) END))::json FROM @.timeline($1, least($2::bigint, 100)) t UNION ALL "
 		"SELECT json_build_object('kind', 'unread', 'detail', $3 || ' could not be read, and may match: ' || $4) "
 		"WHERE $3::text <> '0' UNION ALL "
 		"SELECT json_build_object('kind', 'unread', 'detail', 'Only a part of the outbox was read: use inboxctl find') "
@@ -209,11 +236,14 @@ static const struct api_call calls[] = {
 	{"actions", false, {"/before"},
 		ROWS("SELECT * FROM @.action_view WHERE id < coalesce($1, 9223372036854775807) "
 		"ORDER BY id DESC LIMIT 100")},
-	{"retry", true, {"/ids"}, FOR_EACH_ID("parked_retry(id)"), prepare_ids},
-	{"discard", true, {"/ids"}, FOR_EACH_ID("parked_discard(id)"), prepare_ids},
-	{"restore", true, {"/ids"}, FOR_EACH_ID("parked_restore(id)"), prepare_ids},
-	{"resolve-done", true, {"/ids"}, FOR_EACH_ID("parked_resolve(id, true)"), prepare_ids},
-	{"resolve-again", true, {"/ids"}, FOR_EACH_ID("parked_resolve(id, false)"), prepare_ids},
+	{"retry", true, {"/ids", "/seen"}, FOR_EACH_ID("parked_retry(id)"), prepare_ids},
+	{"discard", true, {"/ids", "/seen"}, FOR_EACH_ID("parked_discard(id)"), prepare_ids},
+	{"restore", true, {"/ids", "/seen"}, FOR_EACH_ID("parked_restore(id)"), prepare_ids},
+	{"pass", true, {"/ids", "/seen"}, FOR_EACH_ID("parked_pass(id)"), prepare_ids},
+	{"resolve-done", true, {"/ids", "/seen", "/result"},
+		FOR_EACH_ID("parked_resolve(id, true, $3::text)"), prepare_ids},
+	{"resolve-again", true, {"/ids", "/seen"},
+		FOR_EACH_ID("parked_resolve(id, false)"), prepare_ids},
 	{"edit", true, {"/id", "/body_base64", "/head"},
 		"SELECT to_json(e) FROM @.parked_edit($1, decode($2, 'base64'), $3, $4, $5) e",
 		prepare_edit},

@@ -48,6 +48,7 @@ EMBED(client_js, "src/web/page/client.js");
 EMBED(consumers_js, "src/web/page/consumers.js");
 EMBED(parked_js, "src/web/page/parked.js");
 EMBED(message_js, "src/web/page/message.js");
+EMBED(story_js, "src/web/page/story.js");
 EMBED(chain_js, "src/web/page/chain.js");
 EMBED(search_js, "src/web/page/search.js");
 EMBED(charts_js, "src/web/page/charts.js");
@@ -120,6 +121,7 @@ static const struct resource {
 	{"/consumers.js", SCRIPT, consumers_js},
 	{"/parked.js", SCRIPT, parked_js},
 	{"/message.js", SCRIPT, message_js},
+	{"/story.js", SCRIPT, story_js},
 	{"/chain.js", SCRIPT, chain_js},
 	{"/search.js", SCRIPT, search_js},
 	{"/charts.js", SCRIPT, charts_js},

@@ -16,8 +16,12 @@ export async function call(name, input = {}, timeoutMs = TIMEOUT_MS) {
     body: JSON.stringify(input),
     signal: AbortSignal.timeout(timeoutMs),
   }).catch(() => { throw new Error('inboxd is not responding'); });
-  if (!response.ok) throw Object.assign(new Error((await response.text()).trim()), { status: response.status });
-  return response.json();
+  if (response.ok) return response.json();
+  const why = (await response.text()).trim();
+  // An answer to an earlier token must not end a new visit.
+  if (response.status === 401 && token === sessionStorage.getItem('token'))
+    dispatchEvent(new CustomEvent('denied', { detail: why }));
+  throw new Error(why);
 }
 
 // Searched values stay in the memory of this tab, so that the browser's history never has them.  An address refers to
@@ -37,10 +41,18 @@ export const heading = (tag, text, beside, ...buttons) => h('div', { class: 'row
   h('div', { class: 'row end' }, daemon?.may_write && buttons));
 export const messages = (n) => `${number(n)} ${n === 1 ? 'message' : 'messages'}`;
 
-const toneOf = (state) => /^(consuming|standby|running|done|finished)$/.test(state) ? 'good'
-  : /^(sent|stale|superseded|cancelled|withheld|unknown)$/.test(state) ? 'quiet'
-    : /^(waiting|delayed|outbox|unconfirmed|starting|draining|pausing|stopped|held back|discarded)$|operator/.test(state) ? 'warn' : 'bad';
+// A state that is not listed has no color.
+const TONES = {
+  good: ['done', 'finished', 'running'],
+  warn: ['waiting', 'delayed', 'outbox', 'unconfirmed', 'stopped', 'discarded', 'expired', 'late', 'behind', 'calling'],
+  bad: ['failed', 'mismatch', 'unresolved'],
+};
+const toneOf = (state) => Object.keys(TONES).find((tone) => TONES[tone].includes(state)) ?? 'quiet';
 export const badge = (state, tone = toneOf(state)) => h('span', { class: `state ${tone}` }, state);
+
+// Shows the commands of an advice as code.
+export const advice = (next) => next && h('p', { class: 'next' }, h('b', {}, 'Next: '),
+  next.split('`').map((part, i) => i % 2 ? h('code', {}, part) : part));
 
 // Links to a row of a timeline.  Rows of the inbox and the outbox have no view, so they get the plain text.
 export function rowLink({ kind, id }, text) {
@@ -57,6 +69,7 @@ export function go(view, query) {
 // Shows the result of an action, and loads the view again.
 export function report(...text) {
   const notice = document.querySelector('#notice');
+  if (!daemon) return; // The token was lost during the action.
   update(notice, text);
   notice.scrollIntoView({ block: 'nearest' });
   dispatchEvent(new Event('refresh'));

@@ -52,6 +52,19 @@ export function duration(ms) {
   return `${number(ms / size)} ${unit}`;
 }
 
+const UNITS_MS = { s: 1000, m: 60000, h: 3600000, d: 86400000 };
+
+// Reads a time or an age from a form.
+export function parseTime(text) {
+  if (!text) return null;
+  const ago = /^(\d{1,5}) *([smhd])$/.exec(text);
+  if (ago) return new Date(Date.now() - ago[1] * UNITS_MS[ago[2]]).toISOString();
+  const [, day, clock = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[ T]([\d:.]+))?(?:Z| UTC)?$/.exec(text) ?? [];
+  const at = new Date(`${day}T${clock}Z`).toJSON();
+  if (!at?.startsWith(day)) throw new Error('Write a time in UTC, such as 2026-01-31 12:00, or an age, such as 30m, 2h or 7d.');
+  return at;
+}
+
 export const choice = (label, name, any, values, chosen) => h('label', {}, label, h('select', { name },
   h('option', { value: '' }, any), values.map((value) => h('option', { selected: value === chosen }, value))));
 
@@ -108,6 +121,7 @@ export function ask(question, content, verb, act) {
       await act(input);
       dialog.close();
     } catch (failure) {
+      if (!error.isConnected) return; // The dialog was removed with the token.
       update(error, failure.message);
       yes.disabled = no.disabled = false;
       dialog.showModal();

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 // Shows one message, parked or handled, with its facts, its chain and its content.
 import { chainSection } from './chain.js';
-import { badge, call, go, heading, link, messageLink, report } from './client.js';
+import { advice, badge, call, go, heading, link, messageLink, report } from './client.js';
 import { ask, button, code, duration, exactTime, facts, h, number, time, visible } from './dom.js';
 import { actionButtons } from './parked.js';
 import { keyButton, valueButtons } from './search.js';
+import { actionsSection, callSection, errorsSection } from './story.js';
 
 const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 
@@ -66,19 +67,60 @@ const contentSections = (message, body, command) => [
     h('pre', { id: 'body' }, body.text ?? escaped(body.bytes))),
 ];
 
+const WAITS_FOR = {
+  time: 'its scheduled time',
+  turn: 'its turn',
+  attempt: 'its next attempt',
+  older: 'an older message of its entity',
+  newer: 'a newer message, which runs in its place',
+  wake: 'a success of its entity, or a call of the function wake',
+};
+const OUTCOMES = {
+  done: 'It has been processed.',
+  stale: 'It was skipped, because its entity has a newer version.',
+  superseded: 'A newer message has run in its place.',
+  expired: 'It has expired: its deadline had passed, so its handler did not run.',
+};
+const outcomeText = (outcome) => OUTCOMES[outcome] ?? `Its outcome is "${outcome}".`;
+
+function whyGone({ outcome, done_at: doneAt }, last) {
+  if (last?.action === 'erase') return 'An operator has erased it.';
+  if (outcome) return outcomeText(outcome);
+  if (['discard', 'edit'].includes(last?.action)) return 'It was discarded, and its retention period has ended.';
+  return doneAt ? ['Its key has been done since ', time(doneAt), '. The history has no record of the message.']
+    : 'A parked message is removed when it has been processed, or some time after it was discarded.';
+}
+
+const goneView = ({ facts: m, story }, id) => [
+  h('section', {}, heading('h1', `Message #${id} is not parked${m.outcome || story.actions ? ' any more' : ''}`,
+    m.outcome && badge(m.outcome)),
+  h('p', {}, whyGone(m, story.actions?.at(-1)), ' ', m.handled && link('handled', { id: m.handled }, 'Show it in the history'))),
+  actionsSection(story),
+];
+
+// The notice of an action says what was requested.  This says that it has not helped.
+function relapse({ state }, { actions }) {
+  const last = actions?.at(-1);
+  return ['retry', 'resolve'].includes(last?.action) && ['failed', 'mismatch', 'unresolved'].includes(state) &&
+    h('p', { id: 'relapse', class: 'bad' }, `It has run after the "${[last.action, last.detail].join(' ').trim()}" of `,
+      time(last.at), `, and is ${state} now.`);
+}
+
 export function messageView({ message, chain }, query) {
-  if (message === null)
-    return h('section', {}, h('h1', {}, `Message #${query.id} is not parked`),
-      h('p', {}, 'A parked message is removed when it has been processed. ' +
-        'A discarded message is removed when its retention period ends.'));
-  const m = message.facts, body = bodyOf(message);
+  if (message.facts.is_gone) return goneView(message, query.id);
+  const { facts: m, story } = message, body = bodyOf(message);
+  const known = { ...m, takes_result: story.facts.takes_result, can_ask: story.facts.can_ask === true,
+    is_freed: m.state !== 'mismatch' || story.facts.is_freed };
   return [
     h('section', {},
-      heading('h1', `Message #${m.id}`, badge(m.state), actionButtons(m.state, [m.id], `message #${m.id}`),
-        !['discarded', 'unresolved'].includes(m.state) && button('Edit', () => edit(message, body))),
-      h('pre', { id: 'error' }, `${m.reason}: ${m.detail}`),
-      m.state === 'mismatch' && h('p', {}, 'An earlier message had the same key but different content. ' +
-        'Discard this message, or edit it to give it a unique key. All messages with this key: ', keyButton(m.key)),
+      heading('h1', `Message #${m.id}`, [badge(m.state), m.phase !== m.state && badge(m.phase)],
+        actionButtons([known], m.seen, () => `message #${m.id}`),
+        !['discarded', 'unresolved', 'calling'].includes(m.phase) && button('Edit', () => edit(message, body))),
+      h('pre', { id: 'error' }, m.detail ? `${m.reason}: ${m.detail}` : m.reason),
+      h('div', {}, relapse(m, story),
+        m.state === 'mismatch' && h('p', {}, 'An earlier message had the same key but different content. ' +
+          'All messages with this key: ', keyButton(m.key)),
+        advice(message.next.replaceAll(' ID', ` ${m.id}`))),
       facts({
         'Consumer': link('parked', { consumer: m.consumer }, m.consumer),
         'Route': code(m.route),
@@ -87,16 +129,26 @@ export function messageView({ message, chain }, query) {
         'Exchange': code(m.exchange),
         'Routing key': code(m.routing_key),
         'SQLSTATE': code(m.sqlstate),
-        'Attempts': m.attempts,
+        'Waits for': WAITS_FOR[m.waits_for] ?? m.waits_for,
+        'Group': code(m.group_name),
+        'Effect': m.effect !== 'none' && m.effect,
+        'Committed': time(m.committed_at),
+        'Attempts': story.all_attempts > m.attempts ? `${story.all_attempts} in all, ${m.attempts} since its retry` : m.attempts,
         'Crashes': m.crashes || null,
         'Parked': time(m.parked_at),
         'Changed': time(m.changed_at),
         'Next attempt': time(m.next_at),
+        'Not before': time(m.not_before),
+        'Deadline': time(m.not_after),
+        'Held back until': time(m.held_until),
+        'Replaced by': messageLink(m.replaced_by),
         'Copy of': messageLink(m.original),
       })),
+    callSection(story, m.id),
+    actionsSection(story),
     chainSection(chain),
     m.last_attempts && h('section', { id: 'attempts' }, h('h2', {}, 'Last attempts'),
-      h('p', {}, 'To run the message and roll back: ', code(`inboxctl try ${m.entry} --parked ${m.id}`)),
+      m.effect === 'none' && h('p', {}, 'To run the message and roll back: ', code(`inboxctl try ${m.entry} --parked ${m.id}`)),
       m.last_attempts.map(attemptView)),
     contentSections(message, body, `inboxctl parked show ${m.id} --body`),
   ];
@@ -117,6 +169,7 @@ export function handledView({ handled, chain }, query) {
     h('section', {},
       heading('h1', `${isSent ? 'Outgoing' : 'Handled'} message #${m.id}`, [badge(m.state), valueButtons(m.search)]),
       m.detail && h('pre', { id: 'error' }, m.detail),
+      !isSent && m.state !== 'done' && h('p', {}, outcomeText(m.state)),
       facts({
         'Consumer': m.consumer,
         'Route': code(m.route),
@@ -139,6 +192,9 @@ export function handledView({ handled, chain }, query) {
       }),
       noContent ? h('p', {}, noContent)
         : m.has_omitted && h('p', { class: 'warn' }, 'The content is incomplete, because history.omit has removed a part.')),
+    callSection(handled.story),
+    errorsSection(handled.story),
+    actionsSection(handled.story),
     chainSection(chain),
     !noContent && contentSections(handled, bodyOf(handled), `inboxctl history ${m.id} --body`),
   ];

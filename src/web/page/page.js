@@ -10,8 +10,8 @@ import { groupView, parkedView } from './parked.js';
 import { searchInput, searchView } from './search.js';
 
 const REFRESH_MS = 2000;
-const [header, main, trouble, gaps, notice] =
-  ['header', 'main', '#trouble', '#gaps', '#notice'].map((s) => document.querySelector(s));
+const [header, main, trouble, gaps, notice, dialog] =
+  ['header', 'main', '#trouble', '#gaps', '#notice', 'dialog'].map((s) => document.querySelector(s));
 
 // A view is drawn when the call `source` has answered.  Its `extra` call follows, and may be slow or fail without hiding
 // the view.  A search runs only once, because it can be expensive.
@@ -19,7 +19,8 @@ const chainOf = (kind) => ({ name: 'chain', inputOf: ({ id }) => ({ kind, id }) 
 const VIEWS = new Map([
   ['consumers', { tab: 'Consumers', source: 'consumers', draw: consumersView, hasCounters: true }],
   ['running', { tab: 'Running', source: 'running', draw: runningView }],
-  ['parked', { tab: 'Parked', source: 'groups', draw: parkedView }],
+  ['parked', { tab: 'Parked', source: 'groups', draw: parkedView,
+    extra: { name: 'consumers', inputOf: () => ({}), isOnce: true } }],
   ['group', { tab: 'Parked', source: 'group', draw: groupView }],
   ['message', { tab: 'Parked', source: 'message', draw: messageView, extra: chainOf('parked') }],
   ['search', { tab: 'Search', source: 'searchable', draw: searchView,
@@ -42,8 +43,7 @@ function drawHeader(tab) {
     daemon && h('span', { class: 'quiet end' },
       [daemon.host, daemon.person, !daemon.may_write && 'read-only'].filter(Boolean).join(' · ')),
     daemon && sessionStorage.getItem('token') && button('Sign out', () => askForToken()));
-  update(gaps, daemon?.status.databases.filter((d) => d.gap || d.clock)
-    .map((d) => `Database ${d.database}: ${d.gap || d.clock}. Next: ${d.next}.`).join('\n'));
+  update(gaps, daemon?.status.database_problems.map((d) => `Database ${d.database}: ${d.reason}. Next: ${d.next}.`).join('\n'));
 }
 
 function askForToken(why) {
@@ -52,6 +52,8 @@ function askForToken(why) {
   setDaemon(null);
   privateQueries.clear();
   shown = {};
+  dialog.close();
+  dialog.replaceChildren();
   drawHeader('Sign in');
   update(notice);
   main.className = '';
@@ -81,7 +83,6 @@ async function follow(name, input, take, { timeoutMs, isOnce } = {}) {
     const begun = performance.now();
     const { answer, error } = await call(name, input, timeoutMs).then((answer) => ({ answer }), (error) => ({ error }));
     if (mine !== shown) return;
-    if (error?.status === 401) return askForToken(error.message);
     mine.errors[name] = error?.message;
     if (!error) take(answer);
     draw();
@@ -124,7 +125,7 @@ function navigate() {
     return;
   }
   shown = { view, query: { ...query, ...privateQueries.get(query.q) }, answers: {}, errors: {} };
-  document.querySelector('dialog').close();
+  dialog.close();
   update(notice);
   update(main);
   if (daemon) main.focus();
@@ -133,4 +134,5 @@ function navigate() {
 
 addEventListener('hashchange', navigate);
 addEventListener('refresh', refresh);
+addEventListener('denied', ({ detail }) => shown.view && askForToken(detail));
 navigate();

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MIT
 // Searches handled, parked and outgoing messages, and shows them as one timeline.
 import { badge, go, heading, keepPrivate, rowLink } from './client.js';
-import { button, choice, code, exactTime, form, h, table, time } from './dom.js';
+import { button, choice, code, exactTime, form, h, parseTime, table, time } from './dom.js';
 import { STATES } from './parked.js';
 
 const PAGE = 50;
 const RELATED_MAX = 10 * PAGE; // The function timeline sets this limit.
-const OUTCOMES = ['done', 'stale', 'superseded', ...STATES, 'outbox', 'sent', 'cancelled', 'withheld'];
-const UNITS_MS = { s: 1000, m: 60000, h: 3600000, d: 86400000 };
+const OUTCOMES = ['done', 'stale', 'superseded', 'expired', ...STATES, 'outbox', 'sent', 'cancelled', 'withheld'];
 
 // ---- from the form to a selection ----
 
@@ -25,16 +24,6 @@ function parseValues(text) {
 
 const formatValue = (name, value) => `${name}=${/[\s"]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value}`;
 
-function parseTime(text) {
-  if (!text) return null;
-  const ago = /^(\d{1,5}) *([smhd])$/.exec(text);
-  if (ago) return new Date(Date.now() - ago[1] * UNITS_MS[ago[2]]).toISOString();
-  const [, day, clock = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[ T]([\d:.]+))?(?:Z| UTC)?$/.exec(text) ?? [];
-  const at = new Date(`${day}T${clock}Z`).toJSON();
-  if (!at?.startsWith(day)) throw new Error('Write a time in UTC, such as 2026-01-31 12:00, or an age, such as 30m, 2h or 7d.');
-  return at;
-}
-
 function selectionOf({ values = '', since = '', until = '', ...others }) {
   // PostgreSQL would refuse these characters with an error that quotes the search in its log.
   if (/[\0\p{Cs}]/u.test([values, ...Object.values(others)].join())) throw new Error('The search contains an invalid character.');
@@ -45,16 +34,20 @@ function selectionOf({ values = '', since = '', until = '', ...others }) {
 
 const show = (request) => go('search', { q: keepPrivate({ request }) });
 
-// A bare value belongs to the only name there is, or else is a key.
+// A bare value belongs to the name in front of it, or to the only name there is, or else is a key.
 function withName(input, names) {
   const value = input.values?.trim();
-  if (!value || value.includes('=') || (input.key && names.length !== 1)) return input;
-  return names.length === 1 ? { ...input, values: formatValue(names[0], value) } : { ...input, values: '', key: value };
+  if (!value || value.includes('=')) return input;
+  const [, name, rest] = /^(\S+)\s+(.+)$/.exec(value) ?? [];
+  if (names.includes(name)) return { ...input, values: formatValue(name, rest) };
+  if (names.length === 1) return { ...input, values: formatValue(names[0], value) };
+  return input.key ? input : { ...input, values: '', key: value };
 }
 
-function find(input) {
+// The form keeps what was typed, so that a search leaves nothing in another field.
+function find(input, names = []) {
   try {
-    show({ input, selection: selectionOf(input) });
+    show({ input, selection: selectionOf(withName(input, names)) });
   } catch (error) {
     show({ input, mistake: error.message });
   }
@@ -82,6 +75,7 @@ export const destinationOf = (m) => m.attempts === null && m.kind !== 'inbox'
 
 export const remarksOn = (m) => [
   m.detail && code(m.detail),
+  m.result && ['result ', code(m.result)],
   m.build && `build ${m.build}${m.version ? ` (${m.version})` : ''}`,
   m.attempts > 1 && `${m.attempts} attempts`,
   m.next_at && ['due ', time(m.next_at)],
@@ -94,7 +88,7 @@ export const remarksOn = (m) => [
 function searchForm({ names, consumers }, input) {
   const field = (label, name, placeholder, kind) =>
     h('label', { class: kind }, label, h('input', { name, placeholder, value: input[name], spellcheck: 'false' }));
-  return form({ id: 'search' }, (typed) => find(withName(typed, names)),
+  return form({ id: 'search' }, (typed) => find(typed, names),
     field('Values (NAME=VALUE)', 'values', names.map((name) => `${name}=…`).join(' ') || 'needs history.search', 'wide'),
     field('Key', 'key'), choice('Consumer', 'consumer', 'all', consumers, input.consumer), field('Route', 'route'),
     choice('Outcome', 'outcome', 'all', OUTCOMES, input.outcome), field('Text in the body', 'text', 'needs a time range', 'wide'),
@@ -103,13 +97,21 @@ function searchForm({ names, consumers }, input) {
     h('button', { class: 'primary' }, 'Find'));
 }
 
-function whyEmpty(selection, names) {
+const describe = ({ values = {}, ...others }) => [
+  ...Object.entries(values).map(([name, value]) => formatValue(name, value)),
+  ...Object.entries(others).filter(([name]) => name !== 'before').map(([name, value]) => `${name} ${value}`),
+].join(', ');
+
+function whyEmpty(selection, { names, without_history: withoutHistory }) {
   const unknown = Object.keys(selection.values ?? {}).find((name) => !names.includes(name));
   if (unknown) return `No consumer has the name "${unknown}" in history.search. Known names: ${names.join(', ') || 'none'}.`;
-  return selection.before ? 'No older message matches.' : 'No message matches. Handled messages are kept only with history.keep.';
+  if (selection.before) return 'No older message matches.';
+  const unkept = withoutHistory.filter((name) => (selection.consumer ?? name) === name);
+  return unkept.length === 0 ? 'No message matches.'
+    : `No message matches. Handled messages are kept only with history.keep, which is not set for all of: ${unkept.join(', ')}.`;
 }
 
-function timeline(answer, request, names) {
+function timeline(answer, request, searchable) {
   const rows = answer.filter((m) => m.kind !== 'unread');
   const { input, selection, newer } = request, matches = rows.filter((m) => m.is_match);
   const older = () => show({ input, selection: { ...selection, before: [matches[0].at, matches[0].id] }, newer: request });
@@ -117,9 +119,10 @@ function timeline(answer, request, names) {
   return h('section', { id: 'timeline' },
     heading('h2', 'Timeline', [h('span', { class: 'quiet' }, 'oldest first'),
       matches.length >= PAGE && button('Older messages', older), newer && button('Newer messages', () => show(newer))]),
+    describe(selection) && h('p', { id: 'searched', class: 'quiet' }, 'Searched for ', code(describe(selection))),
     isCut && h('p', { class: 'warn' }, 'Some follow-ups or outgoing messages may be missing. Narrow the search to see them.'),
     answer.filter((m) => m.kind === 'unread').map((m) => h('p', { class: 'warn' }, `${m.detail}.`)),
-    rows.length === 0 ? h('p', {}, whyEmpty(selection, names)) : table(rows, {
+    rows.length === 0 ? h('p', {}, whyEmpty(selection, searchable)) : table(rows, {
       'Time': (m) => exactTime(m.at),
       'Consumer': (m) => m.consumer,
       'Outcome': (m) => badge(m.state),
@@ -127,14 +130,15 @@ function timeline(answer, request, names) {
       ...(rows.some((m) => m.route) && { 'Route': (m) => code(m.route) }),
       'Details': (m) => h('div', { class: 'quiet remarks' }, valueButtons(m.search),
         remarksOn(m).map((remark) => h('span', {}, remark))),
-    }));
+    }),
+    h('p', { class: 'quiet' }, 'A message is listed once, however often it was sent. Duplicates are only counted: see Consumers.'));
 }
 
 export function searchView({ searchable, search }, { request }, errors) {
   return [
     h('section', {}, h('h1', {}, 'Search messages'), searchForm(searchable, request?.input ?? {}),
       h('div', { role: 'alert' }, request?.mistake && h('p', { class: 'bad' }, request.mistake))),
-    search ? timeline(search, request, searchable.names)
+    search ? timeline(search, request, searchable)
       : request?.selection && !errors.search && h('p', { class: 'quiet' }, 'Searching…'),
   ];
 }

@@ -76,13 +76,13 @@ class Page(Case):
         wait_for(lambda: b.texts(".state.good"), ["consuming"] * 40)
         wait_for(lambda: set(self.column("Failures/s")), {"0"})
         shop.send("a", '{"total": "x"}', "shop-03")
-        wait_for(lambda: b.texts(".state.bad"), ["consuming, messages fail"])
+        wait_for(lambda: b.texts("#consumers .state.warn"), ["consuming"])
         shop.sql("SELECT messaging.pause_consumer('shop-05')")
         b.shows("paused by operator")
         for n in range(7):
             shop.send(str(n), consumer="shop-05")
-        wait_for(lambda: self.column("Backlog")[0], "7")
-        self.assertEqual(self.column("Consumer")[:3], ["shop-05", "shop-03", "shop-00"])
+        wait_for(lambda: self.column("Backlog")[1], "7")
+        self.assertEqual(self.column("Consumer")[:3], ["shop-03", "shop-05", "shop-00"])
         self.assertEqual(set(self.column("Connections")), {"1"})
         b.save_screenshot(f"{DIRECTORY}/forty.png")
         self.assertLessEqual(b.execute_script("return document.querySelector('table').getBoundingClientRect().bottom"), 1080)
@@ -91,10 +91,6 @@ class Page(Case):
         b.click("shop-05")
         wait_for(lambda: b.texts("figcaption")[4:], ["Backlog7 messages"])
         b.click("All consumers")
-        # A message that was parked long ago.
-        shop.sql("UPDATE messaging.parked SET consumer = (SELECT id FROM messaging.consumer WHERE name = 'shop-07')")
-        wait_for(lambda: dict(zip(self.column("Consumer"), self.column("State"))).get("shop-07"),
-                 "consuming, messages parked")
 
     def test_a_consumer_shows_its_routes(self):
         new = {"handler": "sql", "options": {"statement": "INSERT INTO orders (total) VALUES ($1)",
@@ -164,7 +160,7 @@ class Page(Case):
         shop.send(None)
         b.shows("231 messages", "h1")
         shop.sql("SELECT messaging.parked_discard(7)")
-        self.confirm("Discard", "Discarded 229 messages. Refused 1:\n#7: it is discarded already")
+        self.confirm("Discard", f"Discarded 229 messages. Refused 1:\n#7: {shop.name} has acted on it meanwhile: discard")
         shop.wait_for_parked(1)
         b.get(shop.url + "#parked?state=discarded")
         b.click("no_key")
@@ -179,9 +175,9 @@ class Page(Case):
         for key in "ab":
             shop.send(key, key)
         shop.wait_for_parked(2, "'unresolved'")
-        for n, verb in enumerate(("Resolve as done", "Call again"), 1):
+        for n, verb, notice in (1, "Resolve as done", "Resolved 1"), (2, "Call again", "Requested another call for 1"):
             b.get(f"{shop.url}#message?id={n}")
-            self.act(verb, "Resolved 1 message.")
+            self.act(verb, notice)
             b.shows(f"Message #{n} is not parked")
         with open(calls, encoding="ascii") as f:
             self.assertEqual(f.read(), "abb")
