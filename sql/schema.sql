@@ -25,6 +25,7 @@ CREATE TABLE action (
 );
 -- For the function renamed_to.  Nearly all other actions are about single messages.
 CREATE INDEX action_names ON action (id) WHERE action IN ('rename', 'accept');
+CREATE INDEX action_parked ON action (parked) WHERE parked IS NOT NULL;
 -- For the function find_lacking.
 CREATE INDEX action_withdrawn ON action (key) WHERE action IN ('forget', 'erase', 'lost');
 
@@ -297,6 +298,8 @@ CREATE TABLE history (
   uid          bigint,
   -- an operator has forgotten its key, so it is not replayed
   is_withdrawn boolean,
+  -- its outside call and its errors: see handled_past.  It may quote the message
+  past         jsonb,
   PRIMARY KEY (id)
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 CREATE INDEX history_at ON history (at);
@@ -580,116 +583,136 @@ CREATE TABLE outbox_lease (
   PRIMARY KEY (broker)
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 
+-- describes the calls for a key until its work is committed; it decides nothing
+CREATE TABLE outside_call (
+  consumer integer NOT NULL,
+  key      bytea NOT NULL,
+  -- as in parked
+  revision bigint NOT NULL,
+  -- with a step, it gives the idempotency key: see call_seed
+  seed     bytea NOT NULL,
+  -- those for which the handler is known to have got an idempotency key; an empty one stands for no step
+  steps    bytea[] NOT NULL,
+  -- as configured, without credentials
+  endpoint text,
+  calls    integer NOT NULL,
+  -- when the last lease was taken
+  at       timestamptz NOT NULL DEFAULT now(),
+  PRIMARY KEY (consumer, key, revision)
+) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
+
 -- messages that are acknowledged but not done: they wait, have failed, or need an operator
 CREATE TABLE parked (
-  id             bigint GENERATED ALWAYS AS IDENTITY,
-  consumer       integer NOT NULL,
-  state          text NOT NULL,
+  id               bigint GENERATED ALWAYS AS IDENTITY,
+  consumer         integer NOT NULL,
+  state            text NOT NULL,
   -- why it is parked, for people: no_key, unusable_key, no_route, mismatch, too_large, undecodable, rejected,
   -- sql_error, retry, broken, crashed, timed_out, interrupted, daemon_crashed, behind, superseded, unknown, group,
   -- debounce, not_before, held_back, replay, locked, edited, sent_again, redelivered, recovered
-  reason         text NOT NULL,
+  reason           text NOT NULL,
   -- with an sqlstate it is the server's text, which may quote the message: for operators only
-  detail         text NOT NULL DEFAULT '',
-  sqlstate       text NOT NULL DEFAULT '',
-  attempts       integer NOT NULL DEFAULT 0,
-  crashes        integer NOT NULL DEFAULT 0,
+  detail           text NOT NULL DEFAULT '',
+  sqlstate         text NOT NULL DEFAULT '',
+  attempts         integer NOT NULL DEFAULT 0,
+  crashes          integer NOT NULL DEFAULT 0,
   -- sessions that were lost while it ran, since its last attempt counted; too many of them are a crash
-  losses         integer NOT NULL DEFAULT 0,
+  losses           integer NOT NULL DEFAULT 0,
   -- attempts in a row, before the present one, during which the daemon ended
-  unanswered     integer NOT NULL DEFAULT 0,
-  next_at        timestamptz,
+  unanswered       integer NOT NULL DEFAULT 0,
+  next_at          timestamptz,
   -- changes whenever the row is taken or changed, so that work with an older one is void
-  token          bigint NOT NULL DEFAULT nextval('parked_token'),
+  token            bigint NOT NULL DEFAULT nextval('parked_token'),
   -- token of the last attempt; while it equals token, that attempt has not ended
-  run_token      bigint,
-  parked_at      timestamptz NOT NULL DEFAULT clock_timestamp(),
-  changed_at     timestamptz NOT NULL DEFAULT clock_timestamp(),
+  run_token        bigint,
+  parked_at        timestamptz NOT NULL DEFAULT clock_timestamp(),
+  changed_at       timestamptz NOT NULL DEFAULT clock_timestamp(),
   -- as in inbox; NULL: the message has no usable key, so each copy has a row
-  key            bytea,
-  fingerprint    bytea NOT NULL,
-  queue          text NOT NULL,
+  key              bytea,
+  fingerprint      bytea NOT NULL,
+  queue            text NOT NULL,
   -- with routing_key: the first ones, also if the message was moved
-  exchange       bytea NOT NULL,
-  routing_key    bytea NOT NULL,
-  redelivered    boolean NOT NULL,
+  exchange         bytea NOT NULL,
+  routing_key      bytea NOT NULL,
+  redelivered      boolean NOT NULL,
   -- property flags and list in the wire form of AMQP 0-9-1: every type and byte as published
-  properties     bytea NOT NULL,
+  properties       bytea NOT NULL,
   -- NULL: in parked_chunk, piece by piece
-  body           bytea,
-  body_size      bigint NOT NULL,
+  body             bytea,
+  body_size        bigint NOT NULL,
   -- messages of this entity with a later place wait behind it, without next_at
-  entity         bytea,
-  place          bigint NOT NULL DEFAULT nextval('parked_token'),
+  entity           bytea,
+  place            bigint NOT NULL DEFAULT nextval('parked_token'),
   -- an operator made this message by editing that one
-  original       bigint,
+  original         bigint,
   -- the entry that parked it or ran it last; NULL: that with the consumer's name
-  entry          text,
+  entry            text,
   -- part of its idempotency key: 0, or the id of the refused message that it corrects; NULL: not decided yet
-  revision       bigint,
+  revision         bigint,
   -- one of its calls has ended without an outcome
-  was_unknown    boolean NOT NULL DEFAULT false,
+  was_unknown      boolean NOT NULL DEFAULT false,
   -- its route when it was parked last; with the reason no_route, the value for which there is none
-  route          text,
+  route            text,
   -- its last attempts, the newest first: see note_attempt.  They may quote the message: for operators only
-  last_attempts  jsonb,
+  last_attempts    jsonb,
   -- those that made key, fingerprint, entity and not_before; 0: not known, so a daemon reads the message again
-  rules          integer NOT NULL DEFAULT 0,
+  rules            integer NOT NULL DEFAULT 0,
   -- the time that its publisher has named; next_at is that of the next attempt
-  not_before     timestamptz,
+  not_before       timestamptz,
   -- an operator has ended its wait for not_before
-  is_released    boolean NOT NULL DEFAULT false,
+  is_released      boolean NOT NULL DEFAULT false,
   -- another content has taken its place in the order, so it has no entity
-  is_replaced    boolean NOT NULL DEFAULT false,
+  is_replaced      boolean NOT NULL DEFAULT false,
   -- urgent (by an operator) or retry; before the first attempt: delayed, awaited (the same, and others wait for it) or
   -- replay
-  lane           text NOT NULL DEFAULT 'retry',
+  lane             text NOT NULL DEFAULT 'retry',
   -- of its last attempt: see outcome_of
-  last_outcome   text NOT NULL DEFAULT 'none',
+  last_outcome     text NOT NULL DEFAULT 'none',
   -- a batch with this message has failed, so it joins no other batch
-  runs_alone     boolean NOT NULL DEFAULT false,
+  runs_alone       boolean NOT NULL DEFAULT false,
   -- in the form of a key; empty: it names no group; NULL: its rules have none
-  group_name     bytea,
+  group_name       bytea,
   -- the end of its longest wait; NULL: it is not debounced
-  debounce_until timestamptz,
+  debounce_until   timestamptz,
   -- of a debounced message: see compare_versions
-  version        bigint,
-  terms          text[] COLLATE "C",
-  replay         integer,
+  version          bigint,
+  terms            text[] COLLATE "C",
+  replay           integer,
   -- the row of history that this message replays
-  replay_of      bigint,
+  replay_of        bigint,
   -- of a replayed message: the key that its handler sees
-  original_key   bytea,
+  original_key     bytea,
   -- names this content, here and in the history; NULL: stored before schema 14
-  uid            bigint,
+  uid              bigint,
   -- the row that runs in its place: a newer variant, or the winner of a debounce
-  replaced_by    bigint,
+  replaced_by      bigint,
   -- at most so many rows lead here by replaced_by
-  replaces       integer NOT NULL DEFAULT 0,
+  replaces         integer NOT NULL DEFAULT 0,
   -- an edited copy, which has the key and the facts of its original until a daemon reads it
-  is_unread      boolean NOT NULL DEFAULT false,
+  is_unread        boolean NOT NULL DEFAULT false,
   -- the consumer does not deduplicate, so this is no variant of the rows with its key
-  stands_alone   boolean NOT NULL DEFAULT false,
+  stands_alone     boolean NOT NULL DEFAULT false,
   -- the end of the last delay that the handler has asked for
-  asked_until    timestamptz,
+  asked_until      timestamptz,
   -- see admission_of; NULL: passed
-  admission      text,
+  admission        text,
   -- its place by its arrival; NULL unless it has taken the place of an older row with its key
-  own_place      bigint,
+  own_place        bigint,
   -- the uid of the copy that an operator has made of it by an edit
-  copy_uid       bigint,
+  copy_uid         bigint,
   -- as in inbox; NULL: no worker has read them
-  labels         bytea,
+  labels           bytea,
   -- next_at of a message that a gap holds: see keep_held
-  held_next_at   timestamptz,
+  held_next_at     timestamptz,
   -- its handler has answered "wait", so it holds back no message of its entity until it is roused
-  is_asleep      boolean NOT NULL DEFAULT false,
+  is_asleep        boolean NOT NULL DEFAULT false,
   -- when its handler first answered "wait"; wait.limit counts from then
-  waits_since    timestamptz,
+  waits_since      timestamptz,
   -- its deadline; infinity: it runs whatever its deadline is
-  not_after      timestamptz,
+  not_after        timestamptz,
   -- it has failed, and the statement on_failure is still to run, from this time on; infinity: that has run
-  on_failure_at  timestamptz,
+  on_failure_at    timestamptz,
+  -- those before it last got all its attempts again
+  earlier_attempts integer NOT NULL DEFAULT 0,
   PRIMARY KEY (id),
   FOREIGN KEY (consumer) REFERENCES consumer(id),
   CHECK (CASE WHEN replaced_by IS NOT NULL THEN next_at IS NULL AND (state IN ('waiting', 'failed')) AND replaced_by

@@ -26,19 +26,19 @@ struct parked {
 static const char *const reasons[] = {PARK_REASONS(NAME_OF) NULL};
 
 /* Condition on parked_view for the parameters that select_parked fills. */
-#define SELECTED                                                                                   \
-	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "                   \
-	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "                      \
-	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) OR "                             \
-	"(waits_for = 'older' OR waits_for <> 'time' AND $5::text IS NOT NULL) AND 'waiting' = "   \
-	"ANY ($4::text[]) "                                                                        \
-	"WHEN $2 IN ('late', 'behind') THEN phase = $2 "                                           \
-	"WHEN $2 IN ('queued', 'scheduled') THEN "                                                 \
-	"state = 'delayed' AND (waits_for = 'time') = ($2 = 'scheduled') ELSE state = $2 END AND " \
-	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                                   \
-	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND ($8::text IS NULL OR "   \
-	"route = $8) AND ($9::boolean OR waits_for IS DISTINCT FROM 'older' OR "                   \
-	"state = 'delayed' AND $2 = 'behind') AND "                                                \
+#define SELECTED                                                                                 \
+	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "                 \
+	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "                    \
+	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) OR "                           \
+	"(waits_for = 'older' OR waits_for <> 'time' AND $5::text IS NOT NULL) AND 'waiting' = " \
+	"ANY ($4::text[]) "                                                                      \
+	"WHEN $2 IN ('late', 'behind') THEN phase = $2 "                                         \
+	"WHEN $2 IN ('queued', 'scheduled', 'asleep') THEN state = 'delayed' AND "               \
+	"$2 = " PARKED_DELAY_SQL " ELSE state = $2 END AND "                                     \
+	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                                 \
+	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND ($8::text IS NULL OR " \
+	"route = $8) AND ($9::boolean OR waits_for IS DISTINCT FROM 'older' OR "                 \
+	"state = 'delayed' AND $2 = 'behind') AND "                                              \
 	"($10::text IS NULL OR $10 IN (build, version)) "
 #define KNOWN "SELECT consumer FROM @.consumer_view WHERE consumer = @.identity_of($1)"
 #define WITH_DELAYED "{waiting,failed,mismatch,unresolved,delayed}"
@@ -144,6 +144,8 @@ static void mention_delayed(struct ctl *ctl, const struct db_value selected[N_SE
 		(void)fputs("other messages wait for their turn: see --state queued\n", stderr);
 	if (has_any(ctl, "scheduled", selected))
 		(void)fputs("other messages are delayed: see --state scheduled\n", stderr);
+	if (has_any(ctl, "asleep", selected))
+		(void)fputs("other messages wait for a wake: see --state asleep\n", stderr);
 }
 
 static int list(struct ctl *ctl)
@@ -181,10 +183,10 @@ static int list(struct ctl *ctl)
 #define FACTS                                                                                \
 	"#id consumer state reason detail sqlstate #attempts #crashes parked_at changed_at " \
 	"next_at key fingerprint queue #body_size entry route phase not_before effect "      \
-	"committed_at group held_until waits_for"
+	"committed_at group held_until waits_for not_after"
 enum { COLUMN_CONSUMER = 1, COLUMN_STATE, COLUMN_REASON, COLUMN_BODY_SIZE = 14, COLUMN_ENTRY };
 enum { COLUMN_PHASE = 17, COLUMN_EFFECT = 19 };
-enum { COLUMN_EXCHANGE = 24, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
+enum { COLUMN_EXCHANGE = 25, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
 enum { COLUMN_ATTEMPTS = COLUMN_PROPERTIES + 1, COLUMN_STORY };
 
 /* clang-format off */
@@ -194,7 +196,7 @@ static const char facts_sql[] =
 	CTL_UTC("p.next_at") ", @.key_text(p.key), pg_catalog.encode(p.fingerprint, 'hex'), p.queue, "
 	"p.body_size::text, v.entry, p.route, v.phase, " CTL_UTC("p.not_before") ", v.effect, "
 	CTL_UTC("v.committed_at") ", v.group_name, " CTL_UTC("v.held_until") ", v.waits_for, "
-	"p.exchange, p.routing_key, "
+	CTL_UTC("v.not_after") ", p.exchange, p.routing_key, "
 	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties, p.last_attempts::text, "
 	"@.parked_story(p.id, $2::text)::text "
 	"FROM @.parked p JOIN @.parked_view v ON v.id = p.id WHERE p.id = $1::bigint";
@@ -455,7 +457,8 @@ static void spare_scheduled(struct parked *p, struct db_value args[N_SELECTED])
 				  "(r.definition ? 'group' OR "
 				  "pg_catalog.jsonb_path_exists(r.traits, '$.*.debounces'))";
 	if (p->state == NULL || strcmp(p->state, "delayed") != 0 || p->key != NULL ||
-		(p->reason != NULL && strcmp(p->reason, "not_before") == 0))
+		(p->reason != NULL &&
+			(strcmp(p->reason, "not_before") == 0 || strcmp(p->reason, "wait") == 0)))
 		return;
 	AUTO(result) struct db_result *queueing = ctl_query(&p->ctl, sql, 1, args, false);
 	args[1] = value_text("queued");
@@ -592,7 +595,7 @@ static int edit(struct ctl *ctl)
 /* ---- the command line ------------------------------------------------------------------------ */
 
 static const char *const states[] = {"waiting", "failed", "mismatch", "unresolved", "discarded",
-	"delayed", "late", "behind", "queued", "scheduled", NULL};
+	"delayed", "late", "behind", "queued", "scheduled", "asleep", NULL};
 
 #define TO(member) offsetof(struct parked, member)
 #define SELECTING "list retry discard restore resolve"

@@ -5,6 +5,10 @@
 
 #include "base/buf.h"
 
+/* Names the kind of a delayed message of parked_view, as the filters for states do. */
+#define PARKED_DELAY_SQL \
+	"CASE waits_for WHEN 'time' THEN 'scheduled' WHEN 'wake' THEN 'asleep' ELSE 'queued' END"
+
 /* `story` is the answer of the SQL function parked_story.  Returns a static text, or NULL if the
  * message needs nobody. */
 const char *parked_next_step(struct bytes story);

@@ -81,7 +81,7 @@ static void add_consumer(
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed " \
 	"#timed_out #forgotten #unresolved #stale #behind #unprotected #warnings"                \
 	" #delayed #ignored #late_s #superseded #work_left waiting_groups #parked_queued"        \
-	" #stalled_s #small_gaps connection #connections #expiry_held_s"
+	" #stalled_s #small_gaps connection #connections #expiry_held_s #expired #asleep"
 
 /* What only JSON has in its rows. */
 static void add_details(
@@ -112,6 +112,8 @@ static void add_details(
 	add_text(t, link_text(c->link));
 	table_add_number(t, c->sessions);
 	table_add_number(t, stats_get(c->slot, STATS_expiry_held_s));
+	table_add_number(t, stats_sum(s, c->slot, STATS_BIT(expired)));
+	table_add_number(t, stats_get(c->slot, STATS_parked_asleep));
 }
 
 #define TEXT_COLUMNS " #workers #connections"
@@ -142,11 +144,12 @@ static void add_note(struct buf *out, const struct advice *c, uint64_t now_s)
 	char label[64];
 	const uint64_t n_waiting = stats_get(c->slot, STATS_group_waiting);
 	const uint64_t n_queued = stats_get(c->slot, STATS_parked_queued);
+	const uint64_t n_asleep = stats_get(c->slot, STATS_parked_asleep);
 	const uint64_t n_missing = stats_get(c->slot, STATS_small_gaps);
 	const uint64_t held_s = stats_get(c->slot, STATS_expiry_held_s);
 	if (c->next[0] == '\0' && c->state != CONSUMER_STANDBY &&
-		n_waiting + n_queued + n_missing + held_s == 0 && c->slot->groups[0] == '\0' &&
-		c->error_at_s + RECENT_S < now_s)
+		n_waiting + n_queued + n_asleep + n_missing + held_s == 0 &&
+		c->slot->groups[0] == '\0' && c->error_at_s + RECENT_S < now_s)
 		return;
 	buf_addf(out, "\n%s: %s since %s\n", c->slot->name, stats_state_name(c->state),
 		clock_text(stats_get(c->slot, STATS_state_since_s)).s);
@@ -165,6 +168,8 @@ static void add_note(struct buf *out, const struct advice *c, uint64_t now_s)
 	else if (n_queued != 0)
 		buf_addf(out, "  messages that are queued in the database: about %" PRIu64 "\n",
 			n_queued);
+	if (n_asleep != 0)
+		buf_addf(out, "  messages that wait for a wake: about %" PRIu64 "\n", n_asleep);
 	if (n_missing != 0)
 		buf_addf(out,
 			"  gap: %" PRIu64 " offsets of the stream were not delivered; they are the "

@@ -109,6 +109,7 @@ function consumerCard(c, row, rows) {
       'Parked': parkedLink(c, row),
       'Delayed': c.delayed ? link('parked', { consumer: c.consumer, state: 'delayed' }, number(c.delayed)) : null,
       'Waiting for a turn': c.parked_queued ? number(c.parked_queued) : null,
+      'Waiting for a wake': c.asleep ? link('parked', { consumer: c.consumer, state: 'asleep' }, number(c.asleep)) : null,
       'Late': c.late_s >= 60 ? `${number(c.late_s)} s` : null,
       'Queued': number(c.queued),
       'In flight': number(c.in_flight),

@@ -5,7 +5,7 @@ import { elsewhereNote, isElsewhere } from './consumers.js';
 import { ask, button, choice, code, form, h, number, parseTime, table, time } from './dom.js';
 
 export const STATES = ['waiting', 'failed', 'mismatch', 'unresolved', 'delayed', 'discarded'];
-const FINER_STATES = ['late', 'behind', 'queued', 'scheduled'];
+const FINER_STATES = ['late', 'behind', 'queued', 'scheduled', 'asleep'];
 
 // `fits` gets the state and phase of a message.  Only the view of a single message also knows its effect and facts.
 const ACTIONS = [
