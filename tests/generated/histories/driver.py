@@ -26,10 +26,9 @@ NOTICE_S = 2.5  # a daemon looks for the changes of operators every two seconds
 LEASE_S = HANDLER_TIMEOUT_S + 4
 LONGEST_LEASE_S = 3 * HANDLER_TIMEOUT_S + 31  # a retry whose worker was killed stays leased this long
 ROWS = """SELECT id, p.properties, v.state, v.reason, date_part('epoch', v.next_at), date_part('epoch', v.changed_at),
-            to_jsonb(v) ->> 'phase', to_jsonb(v) ->> 'effect',
-            date_part('epoch', (to_jsonb(v) ->> 'committed_at')::timestamptz), to_jsonb(v) ->> 'waits_for'
+            v.phase, v.effect, date_part('epoch', v.committed_at), v.waits_for
           FROM messaging.parked_view v JOIN messaging.parked p USING (id)
-          WHERE to_jsonb(p) ->> 'replay' IS NULL ORDER BY id"""
+          WHERE p.replay IS NULL ORDER BY id"""
 OUTBOX = "messaging.outbox_view WHERE routing_key IS DISTINCT FROM 'ticks'"
 HANDLED = """SELECT btrim(search ->> 'content', '<>')::integer FROM messaging.timeline_view
              WHERE state = 'done' AND replay IS NULL ORDER BY id"""
@@ -172,7 +171,7 @@ class Driver(contextlib.ExitStack):
                     re.search(r"^inboxd_late_seconds\S* \d{4}", self.daemon.ctl("metrics").stdout, re.M) and
                     self.listed_as_late() == {row.id for row in late if row.phase != "calling"}):
                 return
-            if "late_s" not in status or time.time() > deadline:
+            if time.time() > deadline:
                 self.record.hidden_late += late
                 return
             time.sleep(1)
@@ -182,9 +181,7 @@ class Driver(contextlib.ExitStack):
     def do_start(self, **fields) -> None:
         self.written = self.accepted = Settings(**fields)
         self.record.transitions = states.table(self.site)
-        self.has_schedule = self.written.schedule == "yes" and not states.is_released(self.site)
-        # What a release up to 0.3.0 has not done within seconds, it never does.
-        self.patience_s = LEASE_S if states.is_released(self.site) else DEADLINE_S
+        self.has_schedule = self.written.schedule == "yes"
         self.site.sql("SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity "
                       "WHERE usename = current_user AND pid <> pg_backend_pid(); CALL empty_tables()")
         self.site.channel.queue_purge("dead")
@@ -271,8 +268,7 @@ class Driver(contextlib.ExitStack):
         self.daemon.wait_for(lambda: not old & {*self.daemon.pids("worker")}, "the end of the workers")
         if waiting := [row for row in self.look().rows if row.state in ("waiting", "delayed")]:
             try:
-                self.site.wait_for(lambda: re.search(f"level=warning.*{self.name}.*wait", self.daemon.log()[known:]),
-                                   seconds=self.patience_s)
+                self.site.wait_for(lambda: re.search(f"level=warning.*{self.name}.*wait", self.daemon.log()[known:]))
                 assert re.search(f"{self.name}.*wait", self.site.ctl("doctor", status=None).stdout)
             except AssertionError:
                 self.record.hidden_backlog += waiting
@@ -406,7 +402,7 @@ class Driver(contextlib.ExitStack):
                     (option, target, row.is_open) == ("--reason", row.reason, True)]
             option = option or ("--all" if target == "all" else "--state")
             selection = [option, "--yes"] if target == "all" else [option, target, "--yes"]
-        if not selection or (target == "late" and not self.record.transitions):
+        if not selection:
             return
         words = ["resolve", verb] if verb in ("done", "again") else [verb]
         result = json.loads(self.ctl("parked", *words, *selection, "--json").stdout or "{}")
@@ -530,7 +526,7 @@ class Driver(contextlib.ExitStack):
         self.settle(LEASE_S)
         if (first := self.site.sql(is_idle)) and first[0][0]:
             try:
-                self.site.wait_for(lambda: self.site.sql(is_idle) != first, seconds=self.patience_s)
+                self.site.wait_for(lambda: self.site.sql(is_idle) != first)
             except AssertionError:
                 self.record.is_replay_stuck = True
 
@@ -592,7 +588,7 @@ class Driver(contextlib.ExitStack):
             self.do(step("accept"))
             self.do(step("reload"))
         # Unless the standby seems silent for long, the first daemon waits a minute before it takes over its rows.
-        if self.standby and self.site.value("SELECT to_regclass('messaging.rules')"):
+        if self.standby:
             self.site.sql("UPDATE messaging.rules SET asked_at = now() - interval '1 hour'")
         if any(row.is_open for row in self.look().rows) or self.record.snapshots[-1].queued:
             self.do(step("wait"))
@@ -653,10 +649,8 @@ class Driver(contextlib.ExitStack):
                                    for *row, numbers in self.site.sql(REPLAYS)]
         # The counters of a daemon end with it.
         if (wanted := len(model.skipped_contents(self.record))) and len(self.logs) == 1 and not self.record.kills:
-            # A count follows its commit.  Releases without the table of states often never count, so do not wait long.
-            with contextlib.suppress(AssertionError):
-                self.site.wait_for(lambda: self.skipped() >= wanted, every_s=1,
-                                   seconds=DEADLINE_S if self.record.transitions else NOTICE_S)
+            with contextlib.suppress(AssertionError):  # a count follows its commit
+                self.site.wait_for(lambda: self.skipped() >= wanted, every_s=1)
             self.record.skipped = self.skipped()
         self.read_work()
         if (wanted := len(model.interruptions(self.record))) and len(self.logs) == 1:

@@ -726,7 +726,7 @@ def key_selects_all_contents(record: Record) -> Iterator[Violation]:
 
 
 def commands_follow_the_table(record: Record) -> Iterator[Violation]:
-    for command in (each for each in record.commands if record.transitions and each.verb not in ("erase", "pass")):
+    for command in (each for each in record.commands if each.verb not in ("erase", "pass")):
         before, after = command.before, command.after
         event = "resolve" if command.verb in ("done", "again") else command.verb
         # The state in which the command has found the row is certain only if no daemon has had work.
@@ -750,7 +750,7 @@ def commands_follow_the_table(record: Record) -> Iterator[Violation]:
 
 
 def daemons_follow_the_table(record: Record) -> Iterator[Violation]:
-    for before, after in itertools.pairwise(record.snapshots if record.transitions else ()):
+    for before, after in itertools.pairwise(record.snapshots):
         if not any(command.after is after for command in record.commands):
             for row in before.rows:
                 phase = next((each.phase for each in after.rows if each.id == row.id), "gone")

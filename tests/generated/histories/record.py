@@ -16,10 +16,10 @@ class Row:
     reason: str
     next_at: float | None
     changed_at: float
-    phase: str | None  # docs/states.md lists the phases; the first releases lack this column
-    effect: str | None
+    phase: str  # docs/states.md lists the phases
+    effect: str
     committed_at: float | None
-    waits_for: str | None  # the releases up to 0.3.0 lack this column
+    waits_for: str | None
 
     @property
     def is_open(self) -> bool:
@@ -27,9 +27,7 @@ class Row:
 
     @property
     def awaits_its_time(self) -> bool:
-        if self.waits_for:
-            return self.waits_for == "time"
-        return self.state == "delayed" and self.reason not in ("group", "debounce", "held_back", "behind")
+        return self.waits_for == "time"
 
     @property
     def is_behind(self) -> bool:

@@ -14,22 +14,12 @@ def of_manual() -> Table:
     return {(row[0][0], event[0]): set(cell) for row in rows for event, cell in zip(header[1:], row[1:]) if cell}
 
 
-def is_released(site: Site) -> bool:
-    """Returns whether the schema is that of a release up to 0.3.0, which the manual does not describe."""
-    return site.value("SELECT max(version) FROM messaging.migration") <= 12
-
-
 def table(site: Site) -> Table:
-    """Returns the table of transitions, which is empty for a release without one.
-
-    Fails if manual and schema differ.
-    """
-    if not site.value("SELECT to_regproc('messaging.transitions')"):
-        return {}
+    """Returns the table of transitions.  Fails if manual and schema differ."""
     manual, rows = of_manual(), site.sql("SELECT state, event, next FROM messaging.transitions()")
     schema = {(state, event): set(states) for state, event, states in rows}
     differing = [cell for cell in manual | schema if manual.get(cell) != schema.get(cell)]
-    assert not differing or is_released(site), f"docs/states.md and transitions() differ in {differing}"
+    assert not differing, f"docs/states.md and transitions() differ in {differing}"
     return schema
 
 
