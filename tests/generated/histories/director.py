@@ -9,9 +9,11 @@ fail               it exits with 1, or reports an unexpected failure
 hold               as ok, but only after release()
 kill               it gets SIGKILL
 orphan             as kill, during one more statement that would commit 3 s later, even if it is cancelled
+wait               it answers wait, although it lacks nothing
 busy               it answers busy, which needs the handshake
 
 With the handshake, a further part as in 1-fail-spare adds "breaker": false.  A resend belongs to the first commit.
+So does the thing that a content gives, if the ending is ok or hold.  A content that lacks a thing never gets here.
 """
 import contextlib
 import select

@@ -2,6 +2,7 @@
 """Runs the steps of a history against real daemons, and records what can be seen from outside."""
 import base64
 import contextlib
+import functools
 import json
 import math
 import os
@@ -13,20 +14,21 @@ import time
 from dataclasses import replace
 
 import model
+import stalls
 import states
 from configuration import CONSUMER, HANDLER_TIMEOUT_S, consumer_of, message_of
 from director import Director
 from endpoint import Endpoint
-from harness import DEADLINE_S, ROOT, Daemon, Process, Site
-from record import Arrival, Call, Command, Erasure, Period, Record, Replay, Row, Snapshot
-from steps import BURST, RESENT, WITHOUT_BODY, Content, Settings, Step, content_of, step
+from harness import DEADLINE_S, ROOT, Daemon, Process, Site, connect, query
+from record import Arrival, Booking, Change, Command, Erasure, Notice, Period, Record, Replay, Reply, Row, Snapshot
+from steps import BREAKING_AMOUNT, BURST, RESENT, WAIT_LIMIT_S, WITHOUT_BODY, Content, Settings, Step, content_of, step
 
 SOON_S = 3
 NOTICE_S = 2.5  # a daemon looks for the changes of operators every two seconds
 LEASE_S = HANDLER_TIMEOUT_S + 4
 LONGEST_LEASE_S = 3 * HANDLER_TIMEOUT_S + 31  # a retry whose worker was killed stays leased this long
 ROWS = """SELECT id, p.properties, v.state, v.reason, date_part('epoch', v.next_at), date_part('epoch', v.changed_at),
-            v.phase, v.effect, date_part('epoch', v.committed_at), v.waits_for
+            v.phase, v.effect, date_part('epoch', v.committed_at), v.waits_for, v.attempts
           FROM messaging.parked_view v JOIN messaging.parked p USING (id)
           WHERE p.replay IS NULL ORDER BY id"""
 OUTBOX = "messaging.outbox_view WHERE routing_key IS DISTINCT FROM 'ticks'"
@@ -34,6 +36,10 @@ HANDLED = """SELECT btrim(search ->> 'content', '<>')::integer FROM messaging.ti
              WHERE state = 'done' AND replay IS NULL ORDER BY id"""
 REPLAYS = """SELECT state, done, date_part('epoch', started_at),
                ARRAY(SELECT content FROM replayed WHERE replay = v.id ORDER BY at) FROM messaging.replay_view v"""
+BOOKINGS = "SELECT content, kind, date_part('epoch', at), things, last_waiter, xact FROM booking ORDER BY at"
+CHANGES = """SELECT min(content), (array_agg(old ORDER BY n))[1], (array_agg(new ORDER BY n DESC))[1],
+               (array_agg(reason ORDER BY n DESC))[1], bool_or(has_run), bool_or(is_replay), bool_or(by_daemon), xact
+             FROM change GROUP BY id, xact ORDER BY min(n)"""
 
 
 def new_site() -> Site:
@@ -43,7 +49,7 @@ def new_site() -> Site:
     site.ctl("migrate")
     site.sql((ROOT / "tests/generated/histories/schema.sql").read_text())
     site.sql(f"PREPARE parked_rows AS {ROWS}")
-    site.declare("ticks")
+    site.declare("ticks", "replies")
     site.bind("dead", "dead", kind="fanout")
     site.channel.exchange_declare("shop", "fanout")
     return site
@@ -65,6 +71,9 @@ class Driver(contextlib.ExitStack):
         self.soon, self.rushed = 0.0, 0
         self.retried: list[int] = []
         self.resent_headers: dict[Content, dict] = {}
+        self.last_deadline, self.published = 0, 0
+        self.asleep_since: dict[int, float] = {}  # by the ids of rows
+        self.is_in_transaction = False
 
     def run(self, each: Step) -> None:
         self.record.steps.append(each)
@@ -94,14 +103,22 @@ class Driver(contextlib.ExitStack):
         pending = [arrival for arrival in self.record.arrivals if arrival.ended == math.inf]
         is_resending = any(arrival.is_resent for arrival in pending)
         queued = self.site.count(f"{OUTBOX} AND parked IS NULL") if is_resending else 0
-        queued += self.site.queued(self.queue) if pending else 0
+        queued += self.queued() if pending else 0
         for arrival in pending if queued == 0 else ():
             arrival.ended = time.time()
         rows = [Row(id, self.record.contents[int(re.search(rb"<(\d+)>", properties)[1])], *rest)
                 for id, properties, *rest in self.site.sql("EXECUTE parked_rows")]
         ended = time.time()
         self.record.snapshots.append(Snapshot(begun, ended, log, queued + self.note_resends(), rows))
+        self.asleep_since = {row.id: self.asleep_since.get(row.id, ended) for row in rows if row.is_asleep}
+        for thing, in self.site.sql("SELECT n FROM thing") if self.written.waits != "no" else ():
+            self.record.provided_at.setdefault(thing, time.time())
         return self.record.snapshots[-1]
+
+    def queued(self) -> int:
+        if self.written.stream == "no":
+            return self.site.queued(self.queue)
+        return self.published - self.site.value("SELECT coalesce(max(next_offset), 0) FROM messaging.stream")
 
     def note_resends(self) -> int:
         """Records the resends that were committed since the end of the last snapshot, and returns their number."""
@@ -118,18 +135,37 @@ class Driver(contextlib.ExitStack):
         Between two steps this only makes a history repeatable: no rule of the model relies on it.
         """
         seen, changed_at, deadline = None, 0.0, time.time() + 3 * patience_s
+        stalled_since: dict[tuple[str, Content], float] = {}
         while True:
             now = self.look()
-            is_busy = now.queued or any(
-                row.next_at and (row.next_at < now.ended + (0 if row.awaits_its_time else horizon_s)
-                                 or self.is_taken(row)) for row in now.rows)
-            if not is_busy or self.endpoint.held or self.is_paused:
+            if self.endpoint.held or self.is_paused:
+                return True
+            stalled_since = self.watch_stalls(stalled_since)
+            if not stalled_since and not now.queued and not any(self.is_busy(row, now, horizon_s) for row in now.rows):
                 return True
             if (now.queued, now.rows) != seen:
                 seen, changed_at = (now.queued, now.rows), now.ended
-            if now.ended > min(changed_at + patience_s, deadline):
+            if not stalled_since and now.ended > min(changed_at + patience_s, deadline):
                 return False
             time.sleep(min(0.03 + (now.ended - changed_at) / 2, 0.25))
+
+    def is_busy(self, row: Row, now: Snapshot, horizon_s: float) -> bool:
+        if not row.next_at:
+            return False
+        if row.is_asleep:
+            may_run = row.content.needs in (0, *self.record.provided_at)
+            return row.next_at < now.ended or (may_run and stalls.may_be_leased(self.record, row))
+        return row.next_at < now.ended + (0 if row.awaits_its_time else horizon_s) or self.is_taken(row)
+
+    def watch_stalls(self, known: dict[tuple[str, Content], float]) -> dict[tuple[str, Content], float]:
+        """Records the stalls that have lasted too long.  Returns when each of the others was first seen."""
+        if self.standby or self.loaded != self.accepted:
+            return {}
+        now = self.record.snapshots[-1].ended
+        found = stalls.find(self.site, self.record, self.loaded, self.asleep_since)
+        since = {each: known.get(each, now) for each in found if each not in self.record.stalls}
+        self.record.stalls += [each for each, begun in since.items() if begun < now - stalls.STALL_S]
+        return since
 
     def await_parking(self) -> None:
         """Waits a moment for what was sent to be parked or done."""
@@ -148,10 +184,14 @@ class Driver(contextlib.ExitStack):
 
     def skipped(self) -> int:
         status = self.status(self.daemon)
-        return sum(status.get(name) or 0 for name in ("duplicates", "stale", "ignored", "superseded"))
+        return sum(status.get(name) or 0 for name in ("duplicates", "stale", "ignored", "superseded")) + (
+            self.metric(r'inboxd_\w+\{\S*outcome="expired"') if self.written.not_after != "no" else 0)
+
+    def metric(self, pattern: str) -> int:
+        return sum(map(int, re.findall(rf"^{pattern}\S* (\d+)", self.daemon.ctl("metrics").stdout, re.M)))
 
     def interrupted(self) -> int:
-        return sum(map(int, re.findall(r"^inboxd_interrupted_total\S* (\d+)", self.daemon.ctl("metrics").stdout, re.M)))
+        return self.metric("inboxd_interrupted_total")
 
     def read_work(self) -> None:
         for number, times in self.site.sql("SELECT run, array_agg(date_part('epoch', at)) FROM work GROUP BY run"):
@@ -184,9 +224,10 @@ class Driver(contextlib.ExitStack):
         self.has_schedule = self.written.schedule == "yes"
         self.site.sql("SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity "
                       "WHERE usename = current_user AND pid <> pg_backend_pid(); CALL empty_tables()")
-        self.site.channel.queue_purge("dead")
-        self.site.channel.queue_purge("ticks")
-        self.site.declare(self.queue, **{"x-single-active-consumer": True, "x-dead-letter-exchange": "dead"})
+        for queue in "dead", "ticks", "replies":
+            self.site.channel.queue_purge(queue)
+        self.site.declare(self.queue, **{"x-queue-type": "stream"} if self.written.stream == "yes" else
+                          {"x-single-active-consumer": True, "x-dead-letter-exchange": "dead"})
         self.callback(self.site.channel.queue_delete, self.queue)
         self.site.channel.queue_bind(self.queue, "shop")
         self.endpoint = self.enter_context(Director(self.record) if self.written.has_program else
@@ -300,8 +341,25 @@ class Driver(contextlib.ExitStack):
         if content.at == "soon" and self.soon < time.time() + 1:
             self.soon = round(time.time() + SOON_S, 3)
         self.record.due_at[content] = {"none": 0, "past": 0, "soon": self.soon}.get(content.at, math.inf)
+        self.record.deadlines[content] = self.deadline_of(content)
+        if self.written.waits != "no":
+            self.site.sql("INSERT INTO plan VALUES (%s, %s, %s, %s)", f"<{number}>", content.account, content.needs,
+                          content.gives)
         self.define_resends(content)
         return content
+
+    def deadline_of(self, content: Content) -> float:
+        """The contents of a message share their deadline."""
+        for other, deadline in self.record.deadlines.items():
+            if (other.message, other.until) == (content.message, content.until):
+                return deadline
+        now = math.ceil(time.time())
+        if content.until == "soon" and self.last_deadline < now + 1:
+            self.last_deadline = now + SOON_S - 1
+        return {"none": math.inf, "past": now - 60, "soon": self.last_deadline, "far": now + 3000}[content.until]
+
+    def message_of(self, content: Content) -> tuple[bytes, dict, dict]:
+        return message_of(content, self.record.due_at[content], self.record.deadlines.get(content, math.inf))
 
     def define_resends(self, content: Content) -> None:
         if content.resends:
@@ -314,9 +372,10 @@ class Driver(contextlib.ExitStack):
             self.define_resends(resend)
 
     def publish(self, content: Content, **more) -> None:
-        body, properties, headers = message_of(content, self.record.due_at[content])
+        body, properties, headers = self.message_of(content)
+        self.published += 1
         headers = self.resent_headers.get(content, headers)
-        self.site.publish(content.kind, body, exchange="shop", headers=headers, **properties, **more)
+        self.site.publish(content.kind, body, exchange="shop", headers=headers, **properties | more)
 
     def do_copy(self, number: int) -> None:
         if (content := self.record.contents.get(number)) and (not content.generation or content in self.resent_headers):
@@ -359,6 +418,8 @@ class Driver(contextlib.ExitStack):
     def do_answer(self, *answers) -> None:
         with self.endpoint.lock:
             self.endpoint.answers = list(answers)
+        if "crash" in answers:
+            self.record.kills.append(time.time())
         if self.written.handler == "sql":
             self.site.sql("DELETE FROM script; INSERT INTO script VALUES (%s); SELECT setval('attempt', 1, false)",
                           list(map(str, answers)))
@@ -366,8 +427,13 @@ class Driver(contextlib.ExitStack):
     def do_release(self) -> None:
         self.endpoint.release()
 
+    def last_time(self) -> float:
+        """Returns the time for which the step `wait` waits."""
+        limits = [since + WAIT_LIMIT_S for since in self.asleep_since.values() if self.written.patience == "short"]
+        return max(self.soon, self.last_deadline, *limits)
+
     def do_wait(self) -> None:
-        time.sleep(max(self.soon + 0.1 - time.time(), 0))
+        time.sleep(max(self.last_time() + 0.1 - time.time(), 0))
         if self.is_paused and self.loaded == self.accepted and not model.has_groups(self.record):
             self.check_lateness()
 
@@ -379,6 +445,34 @@ class Driver(contextlib.ExitStack):
                       "WHERE state = 'discarded'")
         self.start_first()  # the janitor of a new daemon begins at once
         self.record.commands.append(Command("age", "all", before, self.look(), list(self.record.contents.values())))
+
+    # ---- the application
+
+    @functools.cached_property
+    def application(self):
+        return self.enter_context(contextlib.closing(connect(self.site.conninfo())))
+
+    def do_provide(self, thing: int) -> None:
+        query(self.application, "INSERT INTO thing VALUES (%s)", thing)
+
+    def do_withdraw(self, thing: int) -> None:
+        query(self.application, "DELETE FROM thing WHERE n = %s", thing)
+
+    def do_wake(self, thing: int) -> None:
+        query(self.application, "SELECT messaging.wake(%s)", f"thing {thing}")
+
+    def do_begin(self, level: str = "") -> None:
+        if not self.is_in_transaction:
+            query(self.application, f"BEGIN {'ISOLATION LEVEL REPEATABLE READ' if level else ''}; SELECT")
+        self.is_in_transaction = True
+
+    def do_commit(self, statement: str = "COMMIT") -> None:
+        if self.is_in_transaction:
+            query(self.application, statement)
+        self.is_in_transaction = False
+
+    def do_rollback(self) -> None:
+        self.do_commit("ROLLBACK")
 
     # ---- operators
 
@@ -406,6 +500,7 @@ class Driver(contextlib.ExitStack):
             return
         words = ["resolve", verb] if verb in ("done", "again") else [verb]
         result = json.loads(self.ctl("parked", *words, *selection, "--json").stdout or "{}")
+        self.asleep_since.clear()  # a retry starts wait.limit again
         refusals = {each["id"]: each["reason"] for each in result.get("refused", ())}
         after = self.look()
         # A discard also changes other contents, and rows may have come and gone since the snapshot `before`.
@@ -450,7 +545,7 @@ class Driver(contextlib.ExitStack):
         before = self.look()
         for row in [row for row in before.rows if row.content.number == old][-1:]:
             content = self.define(number, **fields)
-            body, properties, headers = message_of(content, self.record.due_at[content])
+            body, properties, headers = self.message_of(content)
             file = self.site.directory / "edited.json"
             file.write_text(json.dumps({"message": {
                 "exchange": "shop", "routing_key": content.kind, "properties": properties, "headers": headers,
@@ -578,6 +673,11 @@ class Driver(contextlib.ExitStack):
         self.do(step("answer", 200))
         self.endpoint.may_hold = False  # A program that has its orders may reach its hold only now.
         self.do_release()
+        self.check_broken_statement()
+        self.do_commit()
+        for thing in sorted({each.needs for each in self.record.contents.values()} - {0} -
+                            {thing for thing, in self.site.sql("SELECT n FROM thing")}):
+            self.do(step("provide", thing))
         if self.is_paused:
             self.do(step("resume"))
         if self.standby:
@@ -605,6 +705,17 @@ class Driver(contextlib.ExitStack):
         self.finish_replay()
         self.collect()
 
+    def check_broken_statement(self) -> None:
+        """While a message is failed whose on_failure has had an error, the status of that daemon must say so."""
+        if self.written.on_failure == "yes" and len(self.logs) == 1 and not self.record.kills and any(
+                row.state == "failed" and row.reason != "superseded" and row.content.amount == BREAKING_AMOUNT and
+                row.content.body == "json" and not self.record.commands for row in self.look().rows):
+            try:
+                self.site.wait_for(lambda: "on_failure" in self.daemon.ctl("status", status=None).stdout,
+                                   seconds=LONGEST_LEASE_S, every_s=0.5)
+            except AssertionError:
+                self.record.is_error_hidden = True
+
     def repairs(self) -> list[Step]:
         # The lease of a killed call outlasts its worker, and commands are refused until it is over.
         self.daemon.wait_for(lambda: all(row.phase != "calling" for row in self.look().rows), "the end of leases")
@@ -615,6 +726,8 @@ class Driver(contextlib.ExitStack):
             return [step("resolve", "all")]
         if hopeless := [row for row in rows if not model.is_usable(row.content, self.written)]:
             return [step("discard", hopeless[0].content.number)]
+        if any(row.is_asleep for row in rows):  # nothing but its timer wakes a wait without a name
+            return [step("retry", "wait", by="reason")]
         # An older content may fail again, as long as a newer one is delayed.
         failed = [row.id for row in rows if row.state == "failed" or (row.state == "waiting" and row.next_at)]
         is_delayed = any(row.state == "delayed" and row.next_at for row in rows)
@@ -631,11 +744,27 @@ class Driver(contextlib.ExitStack):
         with contextlib.suppress(AssertionError):
             self.site.wait_for(has_all, every_s=0.3)
 
+    def collect_endings(self) -> None:
+        record, contents = self.record, self.record.contents
+        record.leftovers = [contents[int(name.strip("<>"))] for name, in self.site.sql("TABLE leftover")]
+        record.expired = [key for key, in self.site.sql(
+            "SELECT key FROM messaging.history_view WHERE outcome = 'expired'")]
+        record.changes = [Change(contents[number], *rest) for number, *rest in self.site.sql(CHANGES)]
+        record.notices = [Notice(contents.get(number), *rest) for number, *rest in self.site.sql("TABLE notice")]
+        if self.written.replies == "yes":
+            self.daemon.wait_for(lambda: not self.site.count(OUTBOX), "an empty outbox")
+            record.replies = [Reply(contents[int(properties.correlation_id.strip("<>"))],
+                                    (properties.headers or {}).get("inboxd-error"), body)
+                              for _, properties, body in self.site.take("replies")]
+            record.dead_letters = [contents[int(properties.headers["content"].strip("<>"))]
+                                   for _, properties, _ in self.site.take("dead")]
+
     def collect(self) -> None:
         if self.has_schedule:
             self.collect_ticks()
-        for number, kind, at in self.site.sql("SELECT content, kind, date_part('epoch', at) FROM booking ORDER BY at"):
-            self.record.calls.append(Call(self.record.contents[number], kind, 200, at, at, True))
+        for number, kind, at, *rest in self.site.sql(BOOKINGS):
+            self.record.calls.append(Booking(self.record.contents[number], kind, 200, at, at, True, *rest))
+        self.collect_endings()
         self.record.keys = [key for key, in self.site.sql(
             "SELECT key FROM messaging.inbox_view WHERE key !~ '^.replay'")]
         if self.written.outbox == "yes":

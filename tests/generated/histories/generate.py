@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from configuration import is_valid
 from driver import Driver
-from steps import BURST, RESENT, Content, Settings, Step, content_of, fields_of, step
+from steps import BREAKING_AMOUNT, BURST, RESENT, Content, Settings, Step, content_of, fields_of, step
 
 # Each feature occurs in this share of the histories.  A feature with the name of a setting changes that setting.
 FEATURES = {
@@ -52,6 +52,22 @@ THEMES = ["debounced routes mixed rush discard", "debounced versions counts rush
 # One in seventeen seeds has one of these instead: what is known of a message must outlast its waiting.
 FACT_THEMES = ["delays not_before edit", "delays damage order groups retry discard",
                "history replay order bursts failures retry"]
+# The seeds from this one on are about endings.  Each has one of these themes, and chances of the features below.
+ENDINGS = 1_000_000
+ENDING_THEMES = [
+    "waits order", "on_failure failures damage corrections copies retry discard", "deadlines order failures retry",
+    "waits order versions", "replies failures copies corrections moves", "waits program failures order",
+    "deadlines doubts failures retry", "waits groups bursts", "on_failure replies program failures crashes",
+    "waits impatient on_failure retry order", "deadlines program failures", "waits routes mixed copies corrections",
+    "replies on_failure deadlines doubts failures", "waits order failures retry discard", "waits stream order",
+    "deadlines history replay bursts copies", "waits limits bursts", "waits deadlines order replies copies",
+    "on_failure replies failures bursts stream", "waits order bursts rush kills", "waits debounced program",
+    "deadlines groups bursts pause", "waits history replay order", "on_failure failures bursts order kills"]
+ENDING_FEATURES = {
+    "deadlines": 0.15, "on_failure": 0.3, "replies": 0.15, "failures": 0.15, "delays": 0.1, "order": 0.15,
+    "routes": 0.1, "copies": 0.15, "corrections": 0.1, "damage": 0.1, "retry": 0.15, "discard": 0.15, "edit": 0.1,
+    "pause": 0.05, "kills": 0.05, "history": 0.3}
+THINGS = [1, 1, 2]
 HANDSHAKE_ANSWERS = ["0-busy", "1-busy", "0-reject-spare", "0-retry-spare", "1-fail-spare", "1-retry-spare"]
 
 
@@ -82,6 +98,8 @@ class Generator(random.Random):
             self.features -= {"key"} if self.has("resends") else set()
         if seed % 17 == 16:
             self.features = {"theme", *FACT_THEMES[seed // 17 % len(FACT_THEMES)].split()}
+        if seed >= ENDINGS:
+            self.features = self.ending_features(seed - ENDINGS)
         self.features.update(needed for name, needed in NEEDS.items() if self.has(name))
         if not self.features & {"failures", "delays", "damage", "theme"}:  # something must make messages wait
             self.features.add(self.choice(["failures", "delays", "damage"]))
@@ -94,12 +112,22 @@ class Generator(random.Random):
             self.holds += ["0-hold", "1-hold", "0-retry"] * self.has("crashes")
         if self.has("handshake"):
             self.failures[2:] = self.sample(HANDSHAKE_ANSWERS, 4)
+        if self.has("waits") and settings.has_program:
+            self.failures += ["0-wait", "1-wait", "1-wait"]
         self.times = self.sample(["soon", "soon", "soon", "far", "far", "past"], 2) + ["none"]
         self.times += ["soon"] * 3 * self.has("late")
         self.changing = [name for name in CHANGES if self.has(name)]
         # New messages become rare once this many are parked.
         self.messages = self.choice([1, 2, 4]) + 2 * self.has("order")
+        self.messages += 2 * self.has("waits")
         self.number = 0
+
+    def ending_features(self, index: int) -> set[str]:
+        features = {"theme", *ENDING_THEMES[index % len(ENDING_THEMES)].split()}
+        features |= {name for name, share in ENDING_FEATURES.items() if self.random() < share}
+        if "program" in features:
+            features |= {"commit"} | ({"holds", "kills"} if "crashes" in features else set())
+        return features - ({"replies", "deadlines"} if "debounced" in features else set())
 
     def has(self, feature: str) -> bool:
         return feature in self.features
@@ -114,6 +142,10 @@ class Generator(random.Random):
                           "concurrency": [1]},
                 "holds": {"handler": ["http", "idempotent"]},
                 "history": {"history": ["yes"]}, "replay": {"handler": ["sql"]},
+                "waits": {"handler": ["sql"], "waits": ["named", "named", "nameless"]},
+                "impatient": {"patience": ["short"]}, "on_failure": {"on_failure": ["yes"]},
+                "deadlines": {"not_after": ["header"] + ["expiration"] * (not self.has("moves"))},
+                "replies": {"replies": ["yes"]}, "stream": {"stream": ["yes"], "workers": [1]},
                 "doubts": {"handler": ["idempotent"], "retries": ["quick"]},
                 "database": {"handler": ["sql"], "dedup": ["inbox"] * 12 + ["none", "shadow"]},
                 "program": {"handler": ["script", "service"], "commit": ["real"], "dedup": ["inbox"] * 15 + ["none"],
@@ -164,7 +196,20 @@ class Generator(random.Random):
         if self.has("damage") and self.random() < 0.4:
             fields |= self.choice([{"body": "damaged"}] + [{"kind": "bok"}] * 2 * self.has("routes") +
                                   [{"at": "dotted"}, {"at": "digits"}] * self.has("delays"))
-        return content_of(self.number, **fields)
+        return content_of(self.number, **fields, **self.ending_fields())
+
+    def ending_fields(self) -> dict:
+        fields: dict = {}
+        if self.has("waits"):
+            fields |= self.choice([{"needs": self.choice(THINGS)}] * 4 + [{"needs": 2, "gives": 1}, {}] +
+                                  [{"gives": self.choice(THINGS)}] * min(self.number - 1, 3))
+        if self.has("deadlines"):
+            fields["until"] = self.choice(["none", "past", "soon", "soon", "soon", "far"])
+        if self.has("on_failure") and self.random() < 0.2:
+            fields["amount"] = BREAKING_AMOUNT
+        if self.has("replies") and self.random() < 0.75:
+            fields["asks"] = "yes"
+        return fields
 
     def variant(self, content: Content, is_correction: bool) -> Content:
         """Returns another content of the same message.  A correction repairs the damage, if there is any."""
@@ -187,7 +232,8 @@ class Generator(random.Random):
         now = record.snapshots[-1]
         states = {row.state for row in now.rows}
         is_sent, is_parked, is_held = bool(record.contents), bool(states - {"discarded"}), bool(driver.endpoint.held)
-        is_soon = driver.soon > now.ended
+        is_soon = driver.last_time() > now.ended
+        is_asleep = any(row.is_asleep for row in now.rows)
         is_due = any(row.next_at and 0 < now.ended - row.next_at < 60 for row in now.rows)
         may_fail = has("failures") or (has("holds") and self.settings.handler != "sql")
         has_enough = len({row.content.message for row in now.rows if row.is_open}) >= self.messages
@@ -221,7 +267,9 @@ class Generator(random.Random):
             "accept": 20 * (driver.written != driver.accepted),
             "reload": (driver.written != driver.loaded) * (8 if driver.written == driver.accepted else 3),
             "standby": 10 * has("standby") * (not driver.standby) * (
-                (driver.loaded != self.settings) + 0.5 * (driver.written != driver.loaded))}
+                (driver.loaded != self.settings) + 0.5 * (driver.written != driver.loaded)),
+            "provide": has("waits") * (1.5 * is_asleep + 4 * driver.is_in_transaction), "wake": is_asleep,
+            "begin": 1.5 * has("waits") * (not driver.is_in_transaction), "end": 3 * driver.is_in_transaction}
 
     def next_step(self, verb: str, driver: Driver) -> Step:
         rows = [row for row in driver.record.snapshots[-1].rows if not row.content.lacks_body]
@@ -238,7 +286,7 @@ class Generator(random.Random):
             case "burst":
                 content = self.new_content()
                 self.number += BURST - 1
-                return step(verb, content.number, at=content.at, kind=content.kind,
+                return step(verb, content.number, at=content.at, kind=content.kind, **self.ending_fields(),
                             **{"unit": "count"} if self.has("counts") else {})
             case "twin" | "correct":
                 content = self.variant(target, verb == "correct")
@@ -249,6 +297,12 @@ class Generator(random.Random):
             case "erase" if self.random() < 0.3 and any(row.state == "discarded" for row in rows):
                 row = self.choice([row for row in rows if row.state == "discarded"])
                 return step(verb, row.content.number, by="key")
+            case "provide" | "wake":
+                return step(verb, self.choice(THINGS))
+            case "begin":
+                return step(verb, *self.choice([[], ["repeatable"]]))
+            case "end":
+                return step(self.choice(["commit", "commit", "rollback"]))
             case "rush":
                 return step(verb, self.randint(2, 6))
             case "reason":
@@ -299,5 +353,5 @@ class Generator(random.Random):
             rows = [row for row in driver.record.snapshots[-1].rows if not row.content.lacks_body]
             if self.has("retry") and any(row.is_behind for row in rows) and self.passes.random() < 0.25:
                 yield step("pass", self.passes.choice([row for row in rows if row.is_behind] * 4 + rows).content.number)
-        if driver.soon > driver.record.snapshots[-1].ended:
+        if driver.last_time() > driver.record.snapshots[-1].ended:
             yield step("wait")

@@ -16,17 +16,19 @@ from pathlib import Path
 import yaml
 
 import model
+import model_endings
 import model_history
 import model_waiting
 import steps as language
 from configuration import consumer_of
 from driver import Driver, new_site
-from generate import Generator
+from generate import ENDINGS, Generator
 from shrink import shrink
 from steps import Settings, Step, parse, text_of
 
 PROGRESS_S = 60
-RULES = model.RULES + model_history.RULES + model_waiting.RULES
+ENDINGS_EVERY = 6  # one in so many seeds brings along a seed of the endings
+RULES = model.RULES + model_history.RULES + model_waiting.RULES + model_endings.RULES
 
 
 @dataclasses.dataclass
@@ -41,7 +43,7 @@ class Result:
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, epilog=language.__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--seed", type=int, default=0, help="the first seed (0)")
+    parser.add_argument("--seed", type=int, default=0, help=f"the first seed (0); endings begin at {ENDINGS}")
     parser.add_argument("--count", type=int, default=1, help="the number of seeds (1)")
     parser.add_argument("--every", type=int, default=1, metavar="N", help="only every Nth seed; 3 gives the themes (1)")
     parser.add_argument("--fixed", action="store_true", help="also run the histories of fixed.txt")
@@ -117,8 +119,10 @@ def tasks_of(options: argparse.Namespace) -> list[tuple[str, int | list[Step]]]:
         return [(f"seed {text}", int(text)) if text.isdigit() else (f"history {number}", parse(text))
                 for number, text in enumerate(options.only, 1)]
     paragraphs = Path(__file__).with_name("fixed.txt").read_text().split("\n\n") if options.fixed else []
+    seeds = list(range(options.seed, 2**63, options.every)[:options.count])
+    seeds += [ENDINGS + seed // ENDINGS_EVERY for seed in seeds if seed < ENDINGS and seed % ENDINGS_EVERY == 0]
     return ([(f"fixed {number}", steps) for number, steps in enumerate(filter(None, map(parse, paragraphs)), 1)] +
-            [(f"seed {seed}", seed) for seed in range(options.seed, 2**63, options.every)[:options.count]])
+            [(f"seed {seed}", seed) for seed in seeds])
 
 
 def check_all(pool, options: argparse.Namespace) -> list[Result]:

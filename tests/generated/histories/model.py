@@ -39,7 +39,10 @@ def key_of(content: Content, settings: Settings) -> str | None:
 
 
 def fingerprint_of(content: Content, settings: Settings) -> tuple:
+    # With reply, the header that the handler sql gets as a parameter is a label.
+    has_label = (settings.replies, settings.handler, settings.fingerprint) == ("yes", "sql", "auto")
     return (content.body, content.amount, settings.fingerprint != "amount" and (content.payee, content.size),
+            has_label and content.number,
             (settings.route != "none" or settings.fingerprint == "auto") and content.kind)
 
 
@@ -147,7 +150,8 @@ def may_repeat(record: Record, run: Call, until: float) -> bool:
     settings = record.settings(run.begun, until)
     if run.answer in ("retry", "busy") or (not is_recorded(run.content, settings[0]) and is_partial(run)):
         return True
-    if run.answer in ("fail", "reject") and record.commands_on(run.content, "retry edit again", run.ended, until):
+    has_failed = run.answer in ("fail", "reject", "wait")
+    if has_failed and record.commands_on(run.content, "retry edit again", run.ended, until):
         return True
     return may_be_interrupted(record, run) and (
         any(map(never_asks, settings)) or bool(record.commands_on(run.content, "again", run.begun, until)))
@@ -235,6 +239,41 @@ def is_stale(record: Record, content: Content, until: float) -> bool:
     version = content.version + bool(content.generation)  # a resend also runs if its entity has the same version
     return may_be_debounced(record, content, until) or any(map(has_versions, settings)) and any(
         other.account == content.account and other.version >= version for other in completed(record, until))
+
+
+def deadline_of(record: Record, content: Content) -> float:
+    return record.deadlines.get(content, math.inf) if record.settings()[0].not_after != "no" else math.inf
+
+
+def is_spared_from_expiry(record: Record, content: Content) -> bool:
+    """Returns whether an operator has certainly let the content run, or its effect may have happened."""
+    if record.commands_on(content, "discard erase forget age") or not is_recorded(content, record.settings()[0]):
+        return False
+    deadline = deadline_of(record, content)
+    # A command for many rows skips those that are behind, and one that runs by itself may have expired just before.
+    return (any(content in each.contents and (isinstance(each.target, int) or all(
+                row.state in ("failed", "unresolved") or (not row.is_behind and each.after.ended < deadline)
+                for row in each.before.rows_of(content)))
+                for each in record.commands_on(content, "retry again done pass")) or
+            [bool(each.replaces) for each in record.arrivals_of(content)] == [True] or
+            any(call.content == content and (call.is_booked or call.answer in ("lost", "dropped"))
+                for call in record.calls))
+
+
+def may_expire(record: Record, content: Content, until: float = math.inf) -> bool:
+    return deadline_of(record, content) < min(until, record.snapshots[-1].ended) and not is_spared_from_expiry(
+        record, content)
+
+
+def may_have_waited(record: Record, content: Content, until: float) -> bool:
+    """Returns whether the handler's last answer for the content may be "wait" at this time."""
+    last = record.before(until)
+    if (any(row.state == "failed" for row in last.rows_of(content)) and
+            not any(each.content.message == content.message and each.ended > last.begun for each in record.arrivals) and
+            not record.commands_on(content, "retry edit", last.begun, until)):
+        return False
+    is_lacking = content.needs and record.provided_at.get(content.needs, math.inf) > record.first_sent(content)
+    return bool(is_lacking) or any(run.answer == "wait" and run.begun < until for run in record.runs(content))
 
 
 def has_groups(record: Record) -> bool:
@@ -401,7 +440,8 @@ def older_messages_first(record: Record) -> Iterator[Violation]:
             continue
         is_pending = record.after(time).is_open(older) and not is_replaced or any(
             other.content == older and other.begun > time for other in effects(record))
-        if is_ordered and is_pending and not is_settled and was_always_open(record, older, time):
+        if (is_ordered and is_pending and not is_settled and was_always_open(record, older, time) and
+                not may_have_waited(record, older, time)):
             yield Violation("{} is booked ahead of {}", content, older)
 
 
@@ -417,7 +457,7 @@ def passed_message_first(record: Record) -> Iterator[Violation]:
             was_parked = command.after.is_open(other)
             is_pending = record.after(effect.ended).is_open(passed) or passed in completed(record)
             if (is_kept and was_parked and is_pending and not is_undone and other.account == passed.account and
-                    other.message != passed.message and
+                    other.message != passed.message and not may_have_waited(record, passed, effect.begun) and
                     not any(each.message == passed.message for each in completed(record, effect.begun))):
                 yield Violation("{} is booked ahead of {}, which has passed it", other, passed)
 
@@ -473,7 +513,8 @@ def nothing_is_lost(record: Record) -> Iterator[Violation]:
     for content, last, now in departures(record):
         done, settings = completed(record, now.ended), record.settings(0, now.ended)
         is_duplicate = any(content == other or are_copies(content, other, each) for other in done + [
-            each for each in record.contents.values() if is_stale(record, each, now.ended)] for each in settings)
+            each for each in record.contents.values() if is_stale(record, each, now.ended) or
+            may_expire(record, each, now.ended) or each in record.refused()] for each in settings)
         is_superseded = last.is_open(content) and any(
             share_key(content, other, each) and record.first_sent(other) > record.first_sent(content)
             for other in done for each in settings)
@@ -515,8 +556,9 @@ def records_match_effects(record: Record) -> Iterator[Violation]:
         verbs = "forget age discard" if has_waited or unknown_since(record, content) < math.inf else "forget age"
         if not {key_of(content, each) for each in settings} & {*record.keys} and not record.commands_on(content, verbs):
             yield Violation("{} is booked, but its key is not in the inbox", content)
-    done = completed(record) + [content for content in record.contents.values()
-                                if is_stale(record, content, math.inf) or record.commands_on(content, "mark erase")]
+    done = completed(record) + record.refused() + [
+        content for content in record.contents.values() if is_stale(record, content, math.inf) or
+        may_expire(record, content) or record.commands_on(content, "mark erase")]
     unrouted = {f"(no route) {key_of(content, each)}".replace(",", "\\,")
                 for content in record.contents.values() for each in settings if record.commands_on(content, "erase")}
     for key in {*record.keys} - unrouted - {key_of(content, each) for content in done for each in settings}:
@@ -600,7 +642,8 @@ def each_keyless_copy_runs_once(record: Record) -> Iterator[Violation]:
         sent, done = len(record.arrivals_of(content)), completed(record).count(content)
         may_skip = any(has_versions(each) or each.is_debounced or is_ignored(content, each)
                        for each in record.settings()) or record.commands_on(content, "erase")
-        if (done > sent and is_undisturbed(record)) or (done + len(discarded) < sent and not may_skip):
+        is_missing = done + len(discarded) < sent and not may_skip and not may_expire(record, content)
+        if is_missing or (done > sent and is_undisturbed(record)):
             yield Violation(f"{{}} has no key, is sent {sent} times, and is done {done} times", content)
 
 

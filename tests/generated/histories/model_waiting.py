@@ -51,7 +51,8 @@ def debounce_folds_only_neighbours(record: Record) -> Iterator[Violation]:
                 record.first_sent(call.content) < first_sent(record, winner) and
                 all(call.begun < each.begun for each in record.calls if each.content == winner))
 
-    for content in (each for each in model.skipped_contents(record) if model.is_plain(record, each)):
+    for content in (each for each in model.skipped_contents(record) if model.is_plain(record, each) and
+                    not model.may_expire(record, each)):
         done = [each for each in model.completed(record) if each.account == content.account]
         if model.has_versions(settings):
             if all(each.version < content.version for each in done):
@@ -81,7 +82,7 @@ def turns_are_kept(record: Record) -> Iterator[Violation]:
     failed = failed_messages(record)
 
     def has_a_turn(content: Content) -> bool:
-        return (content.message not in failed and
+        return (content.message not in failed and not content.needs and
                 all(model.is_usable(each, settings) and not record.due_at[each] and not each.generation and
                     model.share_key(each, content, settings) for each in contents_of(record, content)) and
                 not record.commands_on(content, "discard edit mark forget erase") and

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The program of the handler exec: program.py URL COMMIT script|service|handshake
+"""The program of the handler exec: program.py URL COMMIT script|service|handshake WAITS
 
 For each message it asks director.py what to do, and reports its progress there.
 """
@@ -14,9 +14,9 @@ from urllib.parse import urlsplit
 
 import psycopg2
 
-URL, COMMIT, HANDLER = sys.argv[1:]
+URL, COMMIT, HANDLER, WAITS = sys.argv[1:]
 MAY_REPEAT = (HANDLER, COMMIT) == ("handshake", "real") and "repeatable" in json.loads(os.environ["INBOXD_CONSUMER"])
-EXIT_CODES = {"ok": 0, "hold": 0, "fail": 1, "reject": 65, "retry": 75}
+EXIT_CODES = {"ok": 0, "hold": 0, "fail": 1, "reject": 65, "retry": 75, "wait": 76}
 ANSWERS = {"hold": {"outcome": "ok"}, "fail": {"outcome": "retry", "unexpected": True}}
 connections: dict[int, psycopg2.extensions.connection] = {}
 
@@ -35,11 +35,12 @@ def execute(index: int, statement: str, *parameters: object) -> list:
         return [value for value, in cursor]
 
 
-def work(index: int, run: int, resends: list[dict]) -> list[dict]:
+def work(index: int, run: int, resends: list[dict], giver: str | None) -> list[dict]:
     """Commits a row together with the resends.  Returns those that are left for the answer."""
     by_protocol = HANDLER == "handshake" and index == 0
-    execute(index, "INSERT INTO work SELECT %s RETURNING (SELECT count(send(m)) FROM jsonb_array_elements(%s) m)",
-            run, json.dumps([] if by_protocol else resends))
+    execute(index, "INSERT INTO work SELECT %s FROM give(%s) "
+            "RETURNING (SELECT count(send(m)) FROM jsonb_array_elements(%s) m)",
+            run, giver, json.dumps([] if by_protocol else resends))
     if by_protocol and COMMIT == "real" and resends:
         say({"inboxd": "publish", "publish": resends})
     connections[index].commit()
@@ -55,6 +56,11 @@ def note_progress(run: int) -> None:
 
 def handle(content: str, kind: str) -> tuple[str, dict]:
     """Returns the ending, and further members of the answer."""
+    if WAITS != "no":
+        missing, = execute(0, "SELECT missing(%s)", content)
+        connections[0].commit()
+        if missing:
+            return "wait", {"name": f"thing {missing}"} if WAITS == "named" else {}
     with socket.create_connection(("127.0.0.1", urlsplit(URL).port)) as director, director.makefile() as replies:
         def report(line: str) -> str:
             director.sendall(f"{line}\n".encode())
@@ -67,7 +73,8 @@ def handle(content: str, kind: str) -> tuple[str, dict]:
         if MAY_REPEAT and int(number) % 3 != 2:
             note_progress(int(number))
         for index in range(int(commits)):
-            if left := work((int(number) + index) % 2, int(number), [] if index else resends):
+            giver = content if ending in ("ok", "hold") and not index else None
+            if left := work((int(number) + index) % 2, int(number), [] if index else resends, giver):
                 members["publish"] = left
             report("committed")
         if ending == "orphan":

@@ -20,6 +20,7 @@ class Row:
     effect: str
     committed_at: float | None
     waits_for: str | None
+    attempts: int
 
     @property
     def is_open(self) -> bool:
@@ -30,8 +31,13 @@ class Row:
         return self.waits_for == "time"
 
     @property
+    def is_asleep(self) -> bool:
+        """Returns whether its handler has answered "wait"."""
+        return self.waits_for == "wake"
+
+    @property
     def is_behind(self) -> bool:
-        return self.state in ("waiting", "delayed") and self.next_at is None and self.waits_for != "newer"
+        return self.state in ("waiting", "delayed") and self.next_at is None and self.waits_for not in ("newer", "wake")
 
 
 @dataclass
@@ -73,10 +79,18 @@ class Call:
 
 
 @dataclass
+class Booking(Call):
+    """Holds a row of the table booking."""
+    things: list[int] = field(default_factory=list)
+    last_waiter: int | None = None
+    xact: str = ""
+
+
+@dataclass
 class Run(Call):
     """Records an attempt of program.py.  It is booked if any of its commits has lasted.
 
-    The answer is 200, fail, reject, retry or busy once the program is about to report that, and otherwise "killed".
+    The answer is 200, fail, reject, retry, wait or busy once the program is about to report that, and else "killed".
     """
     number: int = 0
     plan: str = ""
@@ -86,6 +100,8 @@ class Run(Call):
 
     @property
     def spares_breaker(self) -> bool:
+        if self.answer == "wait":
+            return not (self.is_real and self.is_booked)
         return self.answer == "busy" or (self.plan.endswith("-spare") and self.answer != "killed")
 
 
@@ -128,11 +144,41 @@ class Replay:
 
 
 @dataclass
+class Change:
+    """Says what one transaction has made of a parked row that was or became failed or discarded."""
+    content: Content
+    old: str | None
+    new: str
+    reason: str
+    has_run: bool
+    is_replay: bool
+    by_daemon: bool
+    xact: str
+
+
+@dataclass
+class Notice:
+    """Holds what the statement of on_failure has committed."""
+    content: Content | None
+    reason: str
+    amount: int | None
+    xact: str
+
+
+@dataclass
+class Reply:
+    content: Content
+    error: str | None
+    body: bytes
+
+
+@dataclass
 class Record:
     transitions: Table = field(default_factory=dict)
     steps: list[Step] = field(default_factory=list)
     contents: dict[int, Content] = field(default_factory=dict)
     due_at: dict[Content, float] = field(default_factory=dict)
+    deadlines: dict[Content, float] = field(default_factory=dict)
     periods: list[Period] = field(default_factory=list)
     arrivals: list[Arrival] = field(default_factory=list)
     calls: list[Call] = field(default_factory=list)
@@ -152,10 +198,26 @@ class Record:
     timeouts: set[str] = field(default_factory=set)           # timeout_view has these names at the end
     ticks: list[int] = field(default_factory=list)            # the schedule has published these Unix times
     ticks_due: range = range(0)                               # it was in force during these
+    stalls: list[tuple[str, Content]] = field(default_factory=list)  # stalls.py has found these for too long
+    provided_at: dict[int, float] = field(default_factory=dict)      # each thing has existed since this time
+    leftovers: list[Content] = field(default_factory=list)           # their work has outlasted the answer "wait"
+    expired: list[str] = field(default_factory=list)                 # the history has these keys as expired
+    changes: list[Change] = field(default_factory=list)
+    notices: list[Notice] = field(default_factory=list)
+    is_error_hidden: bool = False                                    # status has not shown an error of on_failure
+    replies: list[Reply] = field(default_factory=list)
+    dead_letters: list[Content] = field(default_factory=list)        # the queue "dead" has these at the end
     notes: list[tuple[float, str]] = field(default_factory=list)
 
     def has_step(self, verbs: str) -> bool:
         return any(each.verb in verbs.split() for each in self.steps)
+
+    def has_failing_answers(self) -> bool:
+        return any(answer != 200 for each in self.steps if each.verb == "answer" for answer in each.arguments)
+
+    def refused(self) -> list[Content]:
+        """Returns the requests whose callers were told of a final failure."""
+        return [each.content for each in self.replies if each.error in ("rejected", "failed")]
 
     def erasures(self) -> list[Erasure]:
         return [command for command in self.commands if isinstance(command, Erasure)]
@@ -205,4 +267,7 @@ class Record:
             if text != shown:
                 lines.append((snapshot.ended, f"    parked: {(shown := text) or 'nothing'}"))
         lines.sort(key=lambda line: line[0])
+        ends = [f"on_failure: content {each.content and each.content.number} ({each.reason})" for each in self.notices]
+        ends += [f"reply: content {each.content.number} ({each.error or 'done'})" for each in self.replies]
+        lines += [(lines[-1][0], f"    {text}") for text in ends]
         return "".join(f"{time - lines[0][0]:6.2f}  {text}\n" for time, text in lines)

@@ -17,6 +17,8 @@ def is_runnable(steps: list[Step]) -> bool:
     if ("resends=" in text and settings.outbox == "no") or (
             ("-busy" in text or "-spare" in text) and settings.handshake == "no"):
         return False
+    if ("needs=" in text or "-wait" in text) and settings.waits == "no":
+        return False
     return settings.has_program or not any("-" in str(each) for each in steps if each.verb == "answer")
 
 
@@ -26,7 +28,7 @@ def without_field(steps: list[Step], name: str) -> list[Step]:
 
 def is_about_others(each: Step, numbers: set[int]) -> bool:
     named = {argument for argument in each.arguments if isinstance(argument, int)}
-    return each.verb not in ("answer", "burst") and bool(named) and not named & numbers
+    return each.verb not in ("answer", "burst", "provide", "withdraw", "wake") and bool(named) and not named & numbers
 
 
 def shrink(steps: list[Step], numbers: set[int], fails: Callable[[list[Step]], bool], seconds: float) -> None:

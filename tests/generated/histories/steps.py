@@ -8,9 +8,15 @@ strand N FIELD=VALUE...   as send, but it expires into the dead-letter queue whi
 rush K                    the next K steps do not wait for parked messages to run
 copy N                    publish content N again, byte for byte
 move                      move all dead letters back to the queue, as a shovel does
-answer A...               how the next attempts end; the last answer repeats.  endpoint.py and director.py list them
+answer A...               how the next attempts end; the last answer repeats.  endpoint.py and director.py list them,
+                          and schema.sql those of the handler sql
 release                   the endpoint books the calls that it holds, and answers them
-wait                      until the time of each message with at=soon has come; a pause makes due messages late
+wait                      until each time of at=soon, until=soon and patience=short has come; a pause makes due
+                          messages late
+provide | withdraw T      the application inserts thing T, whose trigger calls wake(); it deletes that thing
+wake T                    it calls wake() for thing T, and provides nothing
+begin [repeatable]        it takes those steps in a transaction, which has its snapshot from now on
+commit | rollback         it ends that transaction
 age                       make keys and discarded messages older than retention.keep, and restart the daemon
 retry | discard | restore N | all | delayed | late
                           inboxctl parked: with the id of the row of content N, --all, or --state
@@ -49,6 +55,8 @@ RESENT = 100  # the resend of content N is content N + RESENT, and its message h
 WITHOUT_BODY = 1000  # a dead letter of content N that lacks the body counts as content N + WITHOUT_BODY
 LIMIT = 2  # the option that Settings.limit names has this value
 BREAKER_PAUSE_S = 1
+WAIT_LIMIT_S, WAIT_INTERVAL_S = 2, 1  # under patience=short
+BREAKING_AMOUNT = 13  # the statement of on_failure has an error for this amount
 QUIET_S = {"yes": 0.3, "long": 2}
 
 
@@ -68,6 +76,10 @@ class Content:
     body: str = "json"    # with "damaged", the body has the label gzip, and cannot be decoded
     size: str = "small"   # with "large", spaces make the body longer than 1 KiB
     resends: int = 0      # a handler publishes the message again with its work, for so many generations
+    needs: int = 0        # the handler answers "wait" as long as the thing with this number is missing
+    gives: int = 0        # its work provides this thing
+    until: str = "none"   # the deadline is none, past, soon or far
+    asks: str = "no"      # with "yes", it has reply_to
 
     @property
     def name(self) -> str:
@@ -125,6 +137,12 @@ class Settings:
     clock: str = "right"       # with "ahead", the daemon's clock is an hour ahead
     schedule: str = "no"       # with "yes", each daemon also publishes a tick every second
     batch: str = "auto"        # auto, asked (batch.max, except for programs) or shared (batch.share_flush)
+    stream: str = "no"         # with "yes", the queue is a stream
+    waits: str = "no"          # a message that needs a thing waits "named" for it, or "nameless"; not for http
+    patience: str = "long"     # with "short", wait.limit and wait.interval are a few seconds
+    not_after: str = "no"      # no, header, or expiration: that property
+    on_failure: str = "no"
+    replies: str = "no"        # "yes" sets reply and reply_errors
 
     @property
     def is_debounced(self) -> bool:
