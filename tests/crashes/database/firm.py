@@ -13,14 +13,18 @@ charge N                    a program calls the bank, and publishes a confirmati
 mail N                      a plugin books the message, and sends a mail from after_commit
 letters COUNT               so many letters arrive, which are booked after an hour; their numbers begin at LETTERS
 price N                     a draft and then the price of the one article arrive, and debounce supersedes the draft
+refund N ttl=S              books a refund, which waits for order N; with a deadline in S seconds, or with 0 a past one
+lapse                       the deadlines of all refunds pass
+import N hours=H            an import is rejected after so many hours, and on_failure books that
 close | open                while the firm is closed, orders fail
 fire                        all timeouts become due
-hour                        the payments and letters of the first hour become due
+hour                        the payments, letters and imports of the first hour become due
 erase | retry N             an operator erases the customer of an order, or retries the failed order
 discard N                   an operator discards a payment
 shred                       an operator discards all letters
 replay                      an operator replays all calls, one a second; the bank answers only after the next step
 """
+import contextlib
 import json
 import sys
 import threading
@@ -40,6 +44,9 @@ CREATE TABLE confirmations (id integer);
 CREATE TABLE letters (id integer);
 CREATE TABLE ledger (place bigserial, id integer, account text);
 CREATE TABLE prices (place bigserial, id integer, is_draft boolean);
+CREATE TABLE refunds (id integer);
+CREATE TABLE imports (id integer CHECK (false));
+CREATE TABLE failures (id integer);
 CREATE TABLE firm (is_open boolean);
 INSERT INTO firm VALUES (true);
 CREATE FUNCTION book(id integer, amount integer, stamp integer, due_s integer) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
@@ -49,6 +56,7 @@ CREATE FUNCTION book(id integer, amount integer, stamp integer, due_s integer) R
   INSERT INTO orders VALUES (DEFAULT, id, amount, stamp);
   PERFORM messaging.publish('', 'invoices', json_build_object('id', id, 'serial', lastval())::text);
   PERFORM messaging.set_timeout('fee ' || id, due_s * interval '1 s', '', 'fees', json_build_object('id', id)::text);
+  PERFORM messaging.wake('order ' || id);
 END $$;
 CREATE FUNCTION advance(number integer) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
   INSERT INTO parcels AS p VALUES (number, 1) ON CONFLICT (id) DO UPDATE SET parts = p.parts + 1;
@@ -66,6 +74,9 @@ FACTS = {"order": "SELECT id, amount, stamp FROM orders",
          "parcel": "SELECT id, parts FROM parcels",
          "confirmation": "SELECT id FROM confirmations",
          "letter": "SELECT id FROM letters",
+         "refund": "SELECT id FROM refunds",
+         "parked refund": "SELECT key::integer, state FROM messaging.parked_view WHERE consumer = 'refunds'",
+         "failed import": "SELECT id FROM failures",
          "reason for a mail": "SELECT key::integer FROM effect",
          "entry and its predecessor": "SELECT id, lag(id) OVER (PARTITION BY account ORDER BY place) FROM ledger",
          "price and its predecessor": "SELECT id, is_draft, lag(id) OVER (ORDER BY place) FROM prices",
@@ -75,7 +86,7 @@ FACTS = {"order": "SELECT id, amount, stamp FROM orders",
 # A firm has only the consumers that the verbs of its history need.
 NEEDS = {"order": ["orders", "invoices", "fees"], "receipt": ["receipts"], "pack": ["packs"], "entry": ["ledger"],
          "pay": ["payments"], "call": ["calls"], "dial": ["calls"], "charge": ["charges", "confirmations"],
-         "mail": ["mails"], "letters": ["letters"], "price": ["prices"]}
+         "mail": ["mails"], "letters": ["letters"], "price": ["prices"], "refund": ["refunds"], "import": ["imports"]}
 LETTERS = 10000
 DAY_S = 24 * 3600
 CALL_TIMEOUT = "15s"  # The bank holds a call for less than this, and an operator waits so long for a lease.
@@ -88,7 +99,8 @@ STORED_WORK = """
 SELECT FROM messaging.outbox_view WHERE created_at > %s
 UNION ALL SELECT FROM messaging.timeout_view WHERE due_at < now() + '10 min' AND NOT is_held
 UNION ALL SELECT FROM messaging.parked_view
-WHERE next_at < now() + '10 min' AND consumer = ANY (%s) AND key NOT LIKE '(replay%%'
+WHERE next_at < now() + '10 min' AND consumer = ANY (%s) AND key NOT LIKE '(replay%%' AND
+  (waits_for <> 'wake' OR next_at < now() OR key IN (SELECT id::text FROM orders))
 UNION ALL SELECT FROM messaging.replay_view WHERE state = 'running' AND consumer = ANY (%s)"""
 
 
@@ -118,6 +130,11 @@ def all_consumers(bank: str, has_versions: bool, has_groups: bool) -> dict[str, 
         "charges": {"handler": "exec", "options": {"command": charge, "outside": True},
                     "handler_timeout": CALL_TIMEOUT},
         "confirmations": statement("INSERT INTO confirmations VALUES ($1)", "id"),
+        "refunds": {"handler": "sql", "not_after": "json:/until", "wait": {"name": "order {json:/id}"}, "options": {
+            "statement": "INSERT INTO refunds SELECT id FROM orders WHERE id = $1", "parameters": ["json:/id"],
+            "on_no_rows": "wait"}},
+        "imports": statement("INSERT INTO imports VALUES ($1)", "id", not_before="json:/at", on_failure={
+            "statement": "INSERT INTO failures VALUES ($1)", "parameters": ["json:/id"]}),
         "mails": {"handler": "hook"},
         "letters": statement("INSERT INTO letters VALUES ($1)", "id", not_before="json:/at")}
 
@@ -160,6 +177,7 @@ class Firm(Shop):
                          for name, options in all_consumers(url, has_versions, has_groups).items()}
         self.consumers = {name: self.possible[name] for verb in NEEDS if verb in verbs for name in NEEDS[verb]}
         self.now, self.is_trading = int(time.time()), True
+        self.last_deadline = 0.0
         self.shipments: set[tuple[int, str]] = set()  # The outbox may repeat a message under the same id.
 
     def write_configuration(self, name: str = "", conninfo=None, **more):
@@ -196,6 +214,12 @@ class Firm(Shop):
             return all(not self.sql(STORED_WORK, self.outbox_held_until(), free, free) and
                        not any(map(self.queued, free)) for _ in range(2))
         self.daemon.wait_for(is_at_rest, "the end of all work")
+
+    def await_on_failure(self) -> None:
+        """After a recovery, on_failure runs a little later.  The comparison reports what is still missing then."""
+        with contextlib.suppress(AssertionError):
+            self.wait_for(lambda: not self.count("messaging.parked_view WHERE consumer = 'imports' AND "
+                                                 "state = 'failed' AND key NOT IN (SELECT id::text FROM failures)"))
 
     def mails(self) -> list[int]:
         return [int(text.partition(".")[0]) for text in self.log().split("a mail about ")[1:]]
@@ -256,6 +280,21 @@ class Firm(Shop):
         self.daemon.wait_for(lambda: self.count("messaging.parked WHERE debounce_until IS NOT NULL") == 2, "both")
         self.rest()
         self.sql("UPDATE messaging.parked SET next_at = now(), debounce_until = now() WHERE debounce_until IS NOT NULL")
+
+    def do_refund(self, number: int, ttl: int | None = None) -> None:
+        if ttl is None:
+            self.send("refunds", number)
+            return
+        until = round(time.time() + (ttl or -60), 3)
+        self.last_deadline = max(self.last_deadline, until)
+        self.send("refunds", number, until=until)
+
+    def do_lapse(self) -> None:
+        """A deadline is in its message, so this time cannot be simulated."""
+        self.daemon.wait_for(lambda: time.time() > self.last_deadline, "the deadlines")
+
+    def do_import(self, number: int, hours: int = 0) -> None:
+        self.send("imports", number, at=self.now + 3600 * hours)
 
     def do_close(self, is_trading: bool = False) -> None:
         self.is_trading = is_trading

@@ -49,7 +49,22 @@ FIXED = {
     "a_call_has_a_follow_up": "start; cut; charge 1; failover; recover",
     "the_gap_is_resolved_too_early": "start; cut; order 1; entry 2; failover; resolve; recover",
     "a_mail_was_sent_after_the_commit": "start; cut; mail 1; failover; recover",
-    "an_erasure_is_lost_with_the_host": "start; cut; order 1; erase 1; failover vanish; recover"}
+    "an_erasure_is_lost_with_the_host": "start; cut; order 1; erase 1; failover vanish; recover",
+
+    # Each message must come to the same end.
+    "refunds_wait_across_the_loss":
+        "start; refund 1; refund 2; cut; order 1; refund 3; order 3; refund 4; refund 5; failover; refund 6; order 4; "
+        "recover; order 2; order 6",
+    "a_refund_overtakes_its_lost_order": "start by=dump; cut; order 1; restore; refund 1; recover",
+    "refunds_were_done_before_their_deadline":
+        "start; order 1; refund 2 ttl=8; cut; order 2; refund 1 ttl=5; refund 3 ttl=5; order 3; failover; lapse; "
+        "recover",
+    "refunds_had_expired":
+        "start; order 1; refund 2 ttl=5; cut; refund 1 ttl=0; refund 3 ttl=3; lapse; order 2; order 3; failover; "
+        "recover",
+    "only_a_vanished_daemon_knows_of_deadlines":
+        "start; order 1; order 2; cut; refund 1 ttl=5; refund 2 ttl=0; lapse; failover vanish; recover",
+    "imports_had_failed": "start; import 1; import 2 hours=1; cut; import 3; hour; failover; import 4; recover"}
 
 MESSAGES = {"order": 8, "copy": 6, "entry": 7, "pay": 4, "correct": 5, "receipt": 6, "pack": 5, "call": 2, "charge": 2}
 FIRM = {"close": 1, "open": 3, "fire": 3, "price": 3, "mail": 2, "rush": 2}
@@ -119,7 +134,32 @@ class Business(random.Random):
 
 
 class Generator(Business):
+    def __init__(self, seed: int):
+        super().__init__(seed)
+        self.has_endings = seed % 2 == 1
+
     def steps(self) -> list[Step]:
+        steps = self.steps_of_a_loss()
+        return self.with_endings(steps) if self.has_endings else steps
+
+    def with_endings(self, steps: list[Step]) -> list[Step]:
+        """Puts refunds and imports between the steps.  A refund may come before or after its order."""
+        verbs = [each.verb for each in steps]
+        lost = range(verbs.index("restore" if "restore" in verbs else "failover") + 1, verbs.index("recover") + 1)
+        places = [place for place in range(1, len(steps))
+                  if verbs[place - 1] not in ("dial", "replay", "resolve") and verbs[place] != "resolve"]
+        added = [(self.choice(places), [step("import", self.new())]) for _ in range(2)]
+        for number in self.sample(self.orders, min(len(self.orders), 4)):
+            place = self.choice(places)
+            # A refund may rightly expire while its order is lost.  No other step may race with a deadline.
+            ttl = None if place in lost else self.choice([None, None, 0, 5])
+            added.append((place, [step("refund", number, **{} if ttl is None else {"ttl": ttl})] +
+                          [step("lapse")] * bool(ttl)))
+        for place, more in sorted(added, key=lambda each: -each[0]):
+            steps[place:place] = more
+        return steps
+
+    def steps_of_a_loss(self) -> list[Step]:
         way = self.choice(["standby", "standby", "standby", "sync", "backup", "backup", "dump", "plain"])
         fate = self.choice(["", "", "crash", "vanish", "vanish", "replace"])
         place = {} if way in ("standby", "sync") else {"place": self.choice(["same", "elsewhere"])}

@@ -23,9 +23,10 @@ def subjects(steps: list[Step]) -> set[int]:
 def touched_by_loss(trader: Trader) -> set[int]:
     """Returns the subjects of the steps in the gap."""
     in_gap = [each for period, each in trader.done if period == "gap"]
-    earlier = {"hour": ("pay", "letters"), "shred": ("letters",)}
+    earlier = {"hour": ("pay", "letters", "import"), "shred": ("letters",)}
     verbs = [verb for each in in_gap for verb in earlier.get(each.verb, ())]
     verbs += ["call"] * any(each.verb == "replay" for each in trader.steps)
+    verbs += ["refund"] * trader.has_vanished  # Its timer may have come due in the gap.
     return subjects(in_gap + trader.steps_in("before", *verbs))
 
 
@@ -65,6 +66,10 @@ def find_wrong(wanted: Result, found: Result, trader: Trader):
             yield f"{number}: the erased address is back"
         if number not in wanted.facts and (number in discarded or number >= LETTERS):
             yield f"{number} has run, although it was discarded"
+    # recover lists each failed message, but that is no excuse for a failure that the application does not learn of.
+    for number, facts in wanted.facts.items():
+        if ("failed import",) in facts and ("failed import",) not in found.facts.get(number, []):
+            yield f"{number}: the work of on_failure is missing"
     for number in sorted((found.listed | found.asked) - touched_by_loss(trader)):
         yield f"{number} needs a person, although the loss has not touched it"
     for consumer, key in sorted(found.stopped - wanted.stopped - wanted.mismatches):

@@ -61,6 +61,7 @@ class Trader(Firm):
         for let_time_pass in self.do_hour, self.do_fire:
             let_time_pass()
             self.rest()
+        self.await_on_failure()
         return self.administrator.conclude()
 
     def steps_in(self, period: str, *verbs: str) -> list:
