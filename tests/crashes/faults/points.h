@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Every fault point of the daemon, and how it is come to; test_real_commits.c has those of
- * programs. */
+ * programs, and test_endings.c those of final failures. */
 #ifndef INBOXD_TESTS_FAULTS_POINTS_H
 #define INBOXD_TESTS_FAULTS_POINTS_H
 
