@@ -25,6 +25,7 @@ BEGIN
       'is_released, lane, losses, last_outcome, runs_alone, was_unknown, replaced_by, admission, is_asleep, waits_since, '
       'not_after, earlier_attempts) ON @schema@.parked TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.outside_call, @schema@.action TO %s', v_role);
+    EXECUTE format('GRANT SELECT (consumer, key, error) ON @schema@.result TO %s', v_role);
     EXECUTE format('GRANT INSERT ON @schema@.group_turn TO %s', v_role);
     EXECUTE format('GRANT SELECT, UPDATE (free_at) ON @schema@.group_limit TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.rules, @schema@.parked_view, @schema@.in_progress, @schema@.inbox TO %s',

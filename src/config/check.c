@@ -512,6 +512,10 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"needs order.entity\nname what the versions belong to, as in entity: json:/id");
 	refuse_if(r, at, c->reply_errors && !c->reply, "reply_errors",
 		"needs `reply: true`\nadd that, or remove this option");
+	refuse_if(r, at, c->reply_errors && c->dedup != DEDUP_INBOX, "reply_errors",
+		"needs `dedup: inbox`\nonly the inbox knows which reply a duplicate must get; "
+		"remove "
+		"one of the two");
 	check_handler(r, c);
 	refuse_if(r, at,
 		c->order_version == NULL &&

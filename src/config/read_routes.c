@@ -140,6 +140,8 @@ static struct config_route *read_route(struct reading *r, struct config_consumer
 			"as in {handler: sql, options: {statement: …}}");
 		at.own = NULL;
 	}
+	if (yaml_at(at.own, "on_failure.statement", '.', NULL) != NULL)
+		route->on_failure.parameters = (struct string_list){0};
 	read_origin(r, SECTION_ROUTE, name->text, &at, route);
 	if (!route->is_ignored && !is_wrong)
 		complete_handler(r, c, route);

@@ -38,8 +38,8 @@ static bool read_sqlstate(
 		return read_error(r, node->place,
 			"must be retry, wait, reject or done\n"
 			"retry: the error may be temporary; wait: something is still to come; "
-			"reject: this message can never "
-			"succeed; done: its work is already done");
+			"reject: this message can never succeed; "
+			"done: its work is already done");
 	node->text = arena_printf(&r->pool->memory, "%s", words[n]);
 	ret->waits = n == N_WORDS - 1;
 	ret->rc = ret->waits ? RC_RETRY : (enum rc)n;

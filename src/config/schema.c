@@ -463,6 +463,9 @@ static bool hint_home(const char *name, struct buf *out)
 			bool is_inner = *dot != '\0' && strcmp(dot + 1, name) == 0;
 			bool is_own = (size_t)(dot - o->name) == strlen(name) &&
 				strncmp(o->name, name, strlen(name)) == 0;
+			/* So have these, such as statement and limit. */
+			is_inner &= strncmp(o->name, "wait.", 5) != 0 &&
+				strncmp(o->name, "on_failure.", 11) != 0;
 			if ((!is_inner && !is_own) || (o->flags & OPTION_OF_ROLES) != 0)
 				continue;
 			buf_addf(out, "it belongs to %.*s", is_inner ? (int)(dot - o->name) : 99,

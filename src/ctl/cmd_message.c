@@ -17,7 +17,7 @@ enum { COLUMN_DONE_AT = 3, COLUMN_IS_KNOWN = 6 /* not printed */, COLUMN_STORY }
 /* clang-format off */
 static const char facts_sql[] =
 	"SELECT c.name, @.key_text(k.key), CASE WHEN i.at IS NOT NULL THEN coalesce((SELECT 'erased' "
-	"FROM @.action a WHERE a.action = 'erase' AND a.consumer = c.id AND a.key = k.key AND a.xmin = i.xmin LIMIT 1), 'done') "
+	"FROM @.action a WHERE a.action = 'erase' AND a.consumer = c.id AND a.key = k.key AND a.xmin = i.xmin LIMIT 1), r.error, 'done') "
 	"WHEN p.ids IS NOT NULL THEN 'parked' WHEN l.committed_at IS NOT NULL AND l.backend IS NULL "
 	"THEN CASE l.effect WHEN 'unknown' THEN 'unresolved' ELSE 'failed' END "
 	"WHEN l.key IS NOT NULL THEN 'in_progress' "

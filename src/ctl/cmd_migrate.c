@@ -134,8 +134,8 @@ static const struct ctl_option options[] = {
 	{0, "grant-operator", "ROLE", "let this role read everything and call operator functions",
 		TO(grants), take_grant},
 	{0, "grant-read", "ROLE", "let this role see the views", TO(grants), take_grant},
-	{0, "grant-client", "ROLE", "let this role publish, claim and set timeouts", TO(grants),
-		take_grant},
+	{0, "grant-client", "ROLE", "let this role publish, claim, wake and set timeouts",
+		TO(grants), take_grant},
 };
 
 const struct ctl_command ctl_migrate = {.name = "migrate",

@@ -15,7 +15,7 @@ static const struct {
 		"to read everything and to decide on parked messages"},
 	[MIGRATE_READ] = {"grants/read", "to read the views"},
 	[MIGRATE_CLIENT] = {"grants/client",
-		"to call the functions publish, claim, set_timeout and cancel_timeout"},
+		"to call the functions publish, claim, wake, set_timeout and cancel_timeout"},
 	[MIGRATE_OTHER] = {"grants/other",
 		"to call new functions with its own rights; if it needs more, give it a --grant "
 		"option"},

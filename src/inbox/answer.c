@@ -89,10 +89,10 @@ enum rc inbox_answer_failure(struct inbox *x, const struct failed *f, const stru
 	add_cause(&json, x,
 		&(struct claim){
 			.key = f->key, .props = props, .history_s = history_s, .uid = f->uid},
-		f->is_failure && !f->is_unread && inbox_decides(x) && f->key.size != 0);
-	inbox_queue(x, "SELECT @.answer_failure($1, $2, $3, $4, $5)",
-		VALUES(VALUE_INT(f->parked), VALUE_INT(inbox_decides(x)),
-			value_text(buf_str(&json)), value_bytea(props->value[PROP_REPLY_TO]),
+		f->is_failure && !f->is_unread && f->key.size != 0);
+	inbox_queue(x, "SELECT @.answer_failure($1, $2, $3, $4)",
+		VALUES(VALUE_INT(f->parked), value_text(buf_str(&json)),
+			value_bytea(props->value[PROP_REPLY_TO]),
 			value_bytea(props->value[PROP_CORRELATION_ID])),
 		&res);
 	db_sync(x->db);

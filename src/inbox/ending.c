@@ -63,7 +63,7 @@ enum rc inbox_run_ending(struct inbox *x, int64_t parked, struct err *err)
 	static const char sql[] =
 		"SELECT p.uid, p.exchange, p.routing_key, p.properties, "
 		"CASE WHEN p.body_size <= $2::bigint THEN @.parked_body(p.id) END, p.key, "
-		"p.reason, p.detail, p.state IN ('failed', 'discarded'), p.is_unread "
+		"p.reason, p.detail, @.stands_failed(p), p.is_unread "
 		"FROM @.parked p "
 		"WHERE p.id = $1::bigint AND p.replay IS NULL AND p.reason <> 'superseded'";
 	AUTO(result) struct db_result *res = nullptr;

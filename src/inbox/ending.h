@@ -11,7 +11,7 @@ struct failed {
 	struct message message;
 	struct bytes key;
 	const char *reason, *detail;
-	bool is_failure; /* It is no mismatch, and no operator has retried it since. */
+	bool is_failure; /* See stands_failed in sql/.  A mismatch is none. */
 	bool is_unread;  /* It is an edited copy, whose key is still that of its original. */
 };
 

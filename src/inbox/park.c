@@ -4,6 +4,7 @@
 #include "inbox/sql.h"
 
 #include "base/fault.h"
+#include "base/clock.h"
 #include "base/fd.h"
 #include "base/json.h"
 #include "config/route.h"
@@ -155,6 +156,7 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 	AUTO(buf) struct buf row = {0};
 	const struct attached *a = p->attached != NULL ? p->attached : &(struct attached){0};
 	add_row(&row, x, p, has_body);
+	const bool waits = p->reason == PARK_WAIT;
 	const struct db_value args[] = {
 		value_text(buf_str(&row)),
 		has_body ? value_bytea_or_empty(p->message->body) : value_text(NULL),
@@ -163,9 +165,8 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		VALUE_INT(inbox_decides(x)),
 		value_key(p->preliminary),
 		p->former != NULL ? array_value(p->former) : value_text(NULL),
-		[N_PARK_ARGS] =
-			p->reason == PARK_WAIT ? value_text(p->wait_name) : inbox_host_name(),
-		value_text(a->output),
+		[N_PARK_ARGS] = waits ? value_text(p->wait_name) : inbox_host_name(),
+		waits ? VALUE_INT(clock_ms() - p->claimed_at_ms) : value_text(a->output),
 		value_text(a->statement),
 		value_text(a->error),
 		value_text(a->backtrace),
@@ -173,9 +174,9 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		value_text(a->version),
 	};
 	calls_queue_steps(x, p->key, a->steps);
-	if (p->reason == PARK_WAIT)
-		inbox_queue(x, "SELECT p.*, @.note_wait(p.id, p.outcome, $8) FROM " PARK_SQL,
-			N_PARK_ARGS + 1, args, ret);
+	if (waits)
+		inbox_queue(x, "SELECT p.*, @.note_wait(p.id, p.outcome, $8, $9) FROM " PARK_SQL,
+			N_PARK_ARGS + 2, args, ret);
 	else if (p->attached != NULL)
 		inbox_queue(x, attempt_sql, sizeof args / sizeof args[0], args, ret);
 	else

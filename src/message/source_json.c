@@ -82,7 +82,8 @@ const char *source_json_hint(const struct source_message *sm, struct bytes text)
 	if (text.size == 0 || (utf8_is_valid(text) && memchr(text.data, '\0', text.size) == NULL))
 		return "";
 	return "; it is not UTF-8 text: name its character set in content_type, or in "
-	       "body.encoding, or read it with a source msgpack: or protobuf:";
+	       "body.encoding if all messages without a label have it; or read it with a source "
+	       "msgpack: or protobuf:";
 }
 
 static enum source_result add_found(const struct lookup *l, const struct json *v, bool has_flaws)

@@ -117,6 +117,7 @@ STAGES(frame_stage, before_run) = {
 STAGES(tx_stage, before_claim) = {
 	{order_before_claim, is_stream},
 	{deadline_before_claim, has_deadlines},
+	{wait_before_claim, has_entities},
 	{earlier_commits_before_claim, is_in_service},
 	{outbox_name_cause, has_outbox},
 	{outbox_address_replies, replies},

@@ -506,7 +506,8 @@ DECLARE
 BEGIN
   RETURN QUERY SELECT * FROM unnest(v_rows);
   FOR v_key IN
-    SELECT c.name AS consumer, k AS key, (SELECT x.at FROM @schema@.inbox x WHERE x.consumer = c.id AND x.key = k) AS at
+    SELECT c.name AS consumer, k AS key, (SELECT x.at FROM @schema@.inbox x WHERE x.consumer = c.id AND x.key = k) AS at,
+      (SELECT x.error FROM @schema@.result x WHERE x.consumer = c.id AND x.key = k)
     FROM @schema@.consumer c, @schema@.key_in_form(p_selection ->> 'key', c.key_form) k
     WHERE c_is_wide AND k IS NOT NULL AND s.terms IS NULL AND c.id = coalesce(s.consumer, c.id)
   LOOP
@@ -514,11 +515,11 @@ BEGIN
     r.consumer := v_key.consumer;
     r.key := @schema@.key_text(v_key.key);
     r.kind := 'inbox';
-    r.state := 'done';
+    r.state := coalesce(v_key.error, 'done');
     r.search := '{}';
     r.is_match := false;
     v_causes := v_causes || r;
-    IF c_all AND NOT p_selection ?| '{route, build}' AND coalesce(s.outcome, 'done') = 'done' AND r.at >= s.since AND
+    IF c_all AND NOT p_selection ?| '{route, build}' AND coalesce(s.outcome, r.state) = r.state AND r.at >= s.since AND
       r.at < s.until AND NOT EXISTS (SELECT FROM @schema@.select_history(
         p_selection - '{since, until, outcome}'::text[] || jsonb_build_object('consumer', r.consumer), 1)) THEN
       RETURN NEXT r; -- The inbox knows a key that is done without a history.

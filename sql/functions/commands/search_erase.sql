@@ -139,7 +139,8 @@ BEGIN
         FROM @schema@.history h WHERE h.id = ANY (v_history) UNION ALL
         SELECT c.id, @schema@.key_in_form(m.key, c.key_form)
         FROM unnest(v_rows) m JOIN @schema@.consumer c ON c.name = m.consumer WHERE m.kind = 'inbox') k (consumer, key),
-        LATERAL (SELECT s.ctid AS at FROM @schema@.result s WHERE s.consumer = k.consumer AND s.key = k.key @FENCE@) x);
+        LATERAL (SELECT s.ctid AS at, s.error FROM @schema@.result s WHERE s.consumer = k.consumer AND s.key = k.key @FENCE@) x
+      WHERE x.error IS NULL); -- An error has no content, and a duplicate must not take it for a success.
     results := cardinality(v_results);
   END IF;
   SELECT jsonb_object_agg(o.id, o.history) INTO v_delayed FROM @schema@.outbox_delayed o

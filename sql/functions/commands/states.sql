@@ -74,7 +74,7 @@ BEGIN
         WHERE i.consumer = x.consumer AND i.key = x.key AND (i.committed_at IS NOT NULL OR i.was_unknown) AND
           NOT @schema@.fingerprints_differ(i.fingerprint, x.fingerprint) AND NOT @schema@.labels_differ(i.labels, x.labels)
         @FENCE@) i
-      WHERE x.id = p_id) THEN 'it is failed, not unresolved: retry or discard it' END;
+      WHERE x.id = p_id) THEN 'it is failed, not unresolved: inboxctl parked show says what to do' END;
   END IF;
   RETURN CASE
     WHEN p_command = 'restore' THEN 'it is not discarded'
@@ -367,6 +367,8 @@ BEGIN
   SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
   IF v_refused IS NOT NULL OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
     RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
+  ELSIF EXISTS (SELECT FROM @schema@.result s WHERE s.consumer = r.consumer AND s.key = r.key AND s.error IS NOT NULL) THEN
+    RETURN 'its key stands for an error that is final: to let it run all the same, first use inboxctl message forget';
   END IF;
   v_ids := ARRAY(SELECT c.id FROM @schema@.copies_of(p_id) c WHERE c.state = 'discarded' AND c.changed_at = r.changed_at);
   -- The subquery hides from the planner that the array may be empty, for which it would choose any index.

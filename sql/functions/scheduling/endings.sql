@@ -21,11 +21,21 @@ BEGIN
   INSERT INTO @schema@.result (consumer, key, data, error) SELECT p_consumer, unnest(p_keys), '', p_error;
 END $$;
 
+-- Returns whether a row's failure is still the end of its message.  An operator may have retried it, or another content of its
+-- key may be done or about to run.
+CREATE OR REPLACE FUNCTION @schema@.stands_failed(r @schema@.parked) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  RETURN r.state IN ('failed', 'discarded') AND @schema@.newer_content(r.id) IS NULL AND NOT (@schema@.is_by_inbox(r.rules) AND
+    EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = r.consumer AND i.key = r.key) AND
+    NOT EXISTS (SELECT FROM @schema@.result s WHERE s.consumer = r.consumer AND s.key = r.key AND s.error IS NOT NULL));
+END $$;
+
 -- Answers a request that has just failed or become a mismatch, and discards it.  Its key is committed, so that a duplicate gets
 -- the same reply.  Returns false, and does nothing, if an operator must look at the message, or a newer content will answer.
 -- The caller has locked the row and the key.
 CREATE OR REPLACE FUNCTION @schema@.answer_failure(
-  p_parked bigint, p_by_inbox boolean, p_cause jsonb, p_reply_to bytea, p_correlation_id bytea) RETURNS boolean
+  p_parked bigint, p_cause jsonb, p_reply_to bytea, p_correlation_id bytea) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 DECLARE
   r       @schema@.parked;
@@ -40,7 +50,7 @@ BEGIN
   v_error := CASE WHEN r.state = 'mismatch' THEN 'mismatch'
     WHEN r.admission <> 'passed' OR r.last_outcome = 'refused' OR left(r.sqlstate, 2) IN ('22', '23') THEN 'rejected'
     ELSE 'failed' END;
-  IF r.state = 'failed' AND p_by_inbox AND r.key IS NOT NULL AND NOT r.is_unread THEN
+  IF r.state = 'failed' AND r.key IS NOT NULL AND NOT r.is_unread THEN
     IF NOT (@schema@.insert_key(r.consumer, r.key, @schema@.plain_fingerprint(r.fingerprint), r.labels)).is_new THEN
       RETURN false;
     END IF;

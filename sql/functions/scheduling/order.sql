@@ -12,18 +12,18 @@
 --                   the parked ones might never catch up.
 --
 -- The commit rouses the sleeping messages of free entities.  For each that has some, a further row follows, with its position
--- from 1 in place of the version.
+-- from 1 in place of the version.  If one of them is locked, the entity is busy.
 CREATE OR REPLACE FUNCTION @schema@.claim_entities(
   p_consumer integer, p_entities bytea[], p_locks bigint[], p_rule text, p_parked bigint[], p_last bigint[])
 RETURNS TABLE (state integer, version bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
 DECLARE
   v_locked boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
-  v_free   bytea[] := '{}';
+  v_roused bigint[] := '{}';
   e        record;
 BEGIN
   FOR e IN
-    SELECT t.entity,
+    SELECT t.entity, t.n,
       CASE WHEN NOT t.is_locked THEN 1 ELSE coalesce((
         SELECT CASE WHEN t.last IS NULL AND clock_timestamp() - CASE p.token WHEN p.run_token THEN p.changed_at ELSE p.next_at END
           BETWEEN '-150 ms' AND '500 ms' THEN 3 ELSE 2 END
@@ -33,17 +33,23 @@ BEGIN
             ELSE (SELECT x.place FROM @schema@.parked x WHERE x.id = t.last) END
         ORDER BY p.place LIMIT 1), 0) END AS state,
       (SELECT v.version FROM @schema@.entity v WHERE v.consumer = p_consumer AND v.entity = t.entity AND v.rule = p_rule), (
-        @LOOKUP@ FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.entity = t.entity AND p.is_asleep
-        ORDER BY p.place LIMIT 1) AS has_sleepers
+        SELECT p.id FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.entity = t.entity AND p.is_asleep
+        ORDER BY p.place LIMIT 1) AS sleeper
     FROM unnest(p_entities, v_locked, p_last) WITH ORDINALITY t (entity, is_locked, last, n) ORDER BY t.n
   LOOP
     state := e.state;
     version := e.version;
+    IF state = 0 AND e.sleeper IS NOT NULL THEN
+      state := CASE WHEN @schema@.rouse(e.sleeper, p_consumer, e.entity) THEN 0 ELSE 1 END;
+      v_roused := v_roused || CASE WHEN state = 0 THEN ARRAY[e.n] END;
+    END IF;
     RETURN NEXT;
-    v_free := v_free || CASE WHEN e.state = 0 AND (e.has_sleepers OR p_parked <> '{}') THEN e.entity END;
   END LOOP;
-  IF array_remove(v_free, NULL) <> '{}' THEN
-    RETURN QUERY SELECT 0, @schema@.rouse_entities(p_consumer, v_free, p_parked);
+  IF p_parked <> '{}' THEN
+    PERFORM @schema@.rouse_taken(p_consumer, p_entities, p_parked);
+  END IF;
+  IF v_roused <> '{}' THEN
+    RETURN QUERY SELECT 0, unnest(v_roused);
   END IF;
 END $$;
 

@@ -28,28 +28,46 @@ BEGIN
       RETURN;
     END IF;
   END IF;
-  INSERT INTO @schema@.wakeup (after, name) VALUES (0, c_hash);
+  INSERT INTO @schema@.wakeup (after, name) VALUES (-3, c_hash);
+END $$;
+
+-- Returns whether the message r has missed no wake, because the oldest sleeper of its entity waits for the same, and has slept
+-- since p_since.  That one stays locked, so whatever rouses it will see r, too.  Otherwise each new waiting message would
+-- make all those of its entity run once more.
+CREATE OR REPLACE FUNCTION @schema@.joins_sleeper(r @schema@.parked, p_name bytea, p_since timestamptz) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
+DECLARE
+  c_id CONSTANT bigint := (
+    SELECT x.id FROM @schema@.parked x WHERE x.consumer = r.consumer AND x.entity = r.entity AND x.is_asleep ORDER BY x.place LIMIT 1);
+BEGIN
+  RETURN (c_id <> r.id AND
+    (SELECT x.is_asleep AND x.changed_at < p_since FROM @schema@.parked x WHERE x.id = c_id FOR NO KEY UPDATE SKIP LOCKED) AND
+    (p_name IS NULL OR p_name = (SELECT w.name FROM @schema@.parked_wait w WHERE w.consumer = r.consumer AND w.parked = c_id))) IS TRUE;
 END $$;
 
 -- Notes what a message waits for, behind park_row and in its transaction.  p_outcome is its answer.  p_name may be NULL.
-CREATE OR REPLACE FUNCTION @schema@.note_wait(p_parked bigint, p_outcome text, p_name text) RETURNS void
+-- Its attempt has begun p_took_ms ago, or later.
+CREATE OR REPLACE FUNCTION @schema@.note_wait(p_parked bigint, p_outcome text, p_name text, p_took_ms bigint) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
-  r record;
+  c_name   CONSTANT bytea := @schema@.hash_of_name(p_name);
+  r        @schema@.parked;
+  v_is_new boolean;
 BEGIN
-  SELECT x.consumer, x.entity IS NOT NULL AND x.waits_since = now() AS is_new INTO r FROM @schema@.parked x
-  WHERE x.id = p_parked AND p_outcome = 'parked';
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked AND p_outcome = 'parked';
   IF NOT FOUND THEN
     RETURN;
   ELSIF p_name IS NULL THEN
     DELETE FROM @schema@.parked_wait w WHERE w.consumer = r.consumer AND w.parked = p_parked;
-    INSERT INTO @schema@.wakeup (after, parked) SELECT 0, p_parked WHERE r.is_new; -- Its entity may just have had a success.
+    v_is_new := r.entity IS NOT NULL AND r.waits_since = now(); -- Its entity may just have had a success.
   ELSE
-    INSERT INTO @schema@.parked_wait AS w VALUES (r.consumer, p_parked, @schema@.hash_of_name(p_name))
+    INSERT INTO @schema@.parked_wait AS w VALUES (r.consumer, p_parked, c_name)
     ON CONFLICT (consumer, parked) DO UPDATE SET name = excluded.name WHERE w.name <> excluded.name;
-    IF FOUND THEN
-      INSERT INTO @schema@.wakeup (after, parked) VALUES (-2, p_parked);
-    END IF;
+    v_is_new := FOUND;
+  END IF;
+  IF v_is_new THEN
+    INSERT INTO @schema@.wakeup (after, parked) SELECT CASE WHEN p_name IS NULL THEN 0 ELSE -2 END, p_parked
+    WHERE NOT @schema@.joins_sleeper(r, c_name, now() - p_took_ms * interval '1 ms');
   END IF;
 END $$;
 
@@ -68,10 +86,14 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.rouse(p_id bigint, p_consumer integer, p_entity bytea) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
 DECLARE
-  c_ids CONSTANT bigint[] := CASE WHEN p_entity IS NULL THEN ARRAY[p_id] ELSE ARRAY(
+  c_is_free CONSTANT boolean := p_entity IS NULL OR ( -- This comes first: see joins_sleeper.
+    @LOOKUP@ FROM @schema@.parked x WHERE x.id = (
+      SELECT o.id FROM @schema@.parked o WHERE o.consumer = p_consumer AND o.entity = p_entity AND o.is_asleep ORDER BY o.place LIMIT 1)
+    FOR NO KEY UPDATE SKIP LOCKED);
+  c_ids     CONSTANT bigint[] := CASE WHEN p_entity IS NULL THEN ARRAY[p_id] ELSE ARRAY(
     SELECT x.id FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.entity = p_entity AND x.is_asleep ORDER BY x.place) END;
 BEGIN
-  IF EXISTS (
+  IF c_is_free IS NOT TRUE OR EXISTS (
     SELECT FROM unnest(c_ids) t (id)
     WHERE (@LOOKUP@ FROM @schema@.parked x WHERE x.id = t.id AND x.is_asleep FOR NO KEY UPDATE SKIP LOCKED) IS NULL) THEN
     RETURN false;
@@ -80,30 +102,16 @@ BEGIN
   RETURN true;
 END $$;
 
--- Rouses the sleeping messages of entities that the caller has locked, and returns the positions of those that have some.  That
--- lasts only if the caller commits.  p_own has the caller's own rows.  If another message of the entity is taken, it may have
--- answered "wait" a moment ago, and is roused when it sleeps.
-CREATE OR REPLACE FUNCTION @schema@.rouse_entities(p_consumer integer, p_entities bytea[], p_own bigint[]) RETURNS SETOF bigint
+-- For a claim of the parked rows p_own.  If another message of their entity is taken, it may have answered "wait" a moment
+-- ago.  So it is roused when it sleeps, if the caller commits.
+CREATE OR REPLACE FUNCTION @schema@.rouse_taken(p_consumer integer, p_entities bytea[], p_own bigint[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
-DECLARE
-  e record;
 BEGIN
   INSERT INTO @schema@.wakeup (after, parked)
   SELECT 0, n.id FROM unnest(p_entities) t (entity), LATERAL (
     SELECT p.id, p.token = p.run_token AND p.waits_since IS NOT NULL AS may_wait FROM @schema@.parked p
     WHERE p.consumer = p_consumer AND p.entity = t.entity AND @IS_IN_ORDER@ AND p.id <> ALL (p_own) ORDER BY p.place LIMIT 1) n
-  WHERE p_own <> '{}' AND n.may_wait;
-  FOR e IN
-    SELECT t.n, t.entity, s.id FROM unnest(p_entities) WITH ORDINALITY t (entity, n), LATERAL (
-      SELECT x.id FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.entity = t.entity AND x.is_asleep
-      ORDER BY x.place LIMIT 1) s
-  LOOP
-    IF NOT @schema@.rouse(e.id, p_consumer, e.entity) THEN
-      INSERT INTO @schema@.wakeup (after, parked) SELECT 0, x.id FROM @schema@.parked x
-      WHERE x.consumer = p_consumer AND x.entity = e.entity AND x.is_asleep;
-    END IF;
-    RETURN NEXT e.n;
-  END LOOP;
+  WHERE n.may_wait;
 END $$;
 
 -- Returns the open transactions that have called wake.
@@ -138,35 +146,39 @@ END $$;
 -- after  0         the row takes effect now
 --        -1        it does with the next call, because its message was running or locked
 --        -2        its message has begun to wait: see advance_wakeups
+--        -3        it has a name, and is replaced by rows for the messages that wait for that
 --        positive  it does when the transaction with this lock has ended
 CREATE OR REPLACE FUNCTION @schema@.pass_wakeups() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
-  c_most  CONSTANT integer := 2000;
-  v_names bytea[];
-  v_ids   bigint[];
-  r       record;
+  c_most       CONSTANT integer := 2000;
+  c_most_names CONSTANT integer := 100000; -- Each costs one lookup.
+  v_names      bytea[];
+  v_ids        bigint[];
+  r            record;
 BEGIN
   IF (SELECT min(w.after) FROM @schema@.wakeup w) IS NULL OR
     NOT pg_try_advisory_xact_lock('@schema@.wakeup'::regclass::integer, 0) THEN
     RETURN;
   END IF;
   PERFORM @schema@.advance_wakeups(c_most);
-  FOR pass IN 1 .. 2 LOOP -- The first pass may replace names by messages.
-    WITH gone AS (
-      DELETE FROM @schema@.wakeup w WHERE w.ctid = ANY (ARRAY(SELECT x.ctid FROM @schema@.wakeup x WHERE x.after = 0 LIMIT c_most))
-      RETURNING w.name, w.parked)
-    SELECT array_agg(DISTINCT g.name), array_agg(DISTINCT g.parked) INTO v_names, v_ids FROM gone g;
-    INSERT INTO @schema@.wakeup (after, parked)
-    SELECT 0, s.parked FROM unnest(v_names) t (name), LATERAL (
-      SELECT w.parked FROM @schema@.parked_wait w WHERE w.name = t.name @FENCE@) s;
-    FOR i IN 1 .. coalesce(cardinality(v_ids), 0) LOOP
-      SELECT x.id, x.consumer, x.entity, x.is_asleep, x.token = x.run_token AS is_running INTO r FROM @schema@.parked x
-      WHERE x.id = v_ids[i];
-      IF (CASE WHEN r.is_asleep THEN NOT @schema@.rouse(r.id, r.consumer, r.entity) ELSE r.is_running END) THEN
-        INSERT INTO @schema@.wakeup (after, parked) VALUES (-1, r.id);
-      END IF;
-    END LOOP;
+  WITH gone AS (
+    DELETE FROM @schema@.wakeup w
+    WHERE w.ctid = ANY (ARRAY(SELECT x.ctid FROM @schema@.wakeup x WHERE x.after = -3 LIMIT c_most_names)) RETURNING w.name)
+  SELECT array_agg(DISTINCT g.name) INTO v_names FROM gone g;
+  INSERT INTO @schema@.wakeup (after, parked)
+  SELECT 0, s.parked FROM unnest(v_names) t (name), LATERAL (
+    SELECT w.parked FROM @schema@.parked_wait w WHERE w.name = t.name @FENCE@) s;
+  WITH gone AS (
+    DELETE FROM @schema@.wakeup w
+    WHERE w.ctid = ANY (ARRAY(SELECT x.ctid FROM @schema@.wakeup x WHERE x.after = 0 LIMIT c_most)) RETURNING w.parked)
+  SELECT array_agg(DISTINCT g.parked) INTO v_ids FROM gone g;
+  FOR i IN 1 .. coalesce(cardinality(v_ids), 0) LOOP
+    SELECT x.id, x.consumer, x.entity, x.is_asleep, x.token = x.run_token AS is_running INTO r FROM @schema@.parked x
+    WHERE x.id = v_ids[i];
+    IF (CASE WHEN r.is_asleep THEN NOT @schema@.rouse(r.id, r.consumer, r.entity) ELSE r.is_running END) THEN
+      INSERT INTO @schema@.wakeup (after, parked) VALUES (-1, r.id);
+    END IF;
   END LOOP;
 END $$;
 
@@ -175,9 +187,9 @@ CREATE OR REPLACE FUNCTION @schema@.next_wakeup(p_consumer integer) RETURNS time
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 BEGIN
   RETURN clock_timestamp() + CASE
-    WHEN (@LOOKUP@ FROM @schema@.wakeup w WHERE w.after = 0 LIMIT 1) THEN interval '5 ms'
+    WHEN (@LOOKUP@ FROM @schema@.wakeup w WHERE w.after IN (-3, 0) LIMIT 1) THEN interval '5 ms'
     WHEN (SELECT min(w.after) FROM @schema@.wakeup w) IS NOT NULL OR
       (SELECT min(w.parked) FROM @schema@.parked_wait w WHERE w.consumer = p_consumer) IS NOT NULL THEN interval '400 ms' END;
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.wake FROM PUBLIC;
+REVOKE ALL ON FUNCTION @schema@.wake, @schema@.end_wait FROM PUBLIC;

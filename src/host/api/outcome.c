@@ -21,7 +21,7 @@ static int32_t mark_own(struct inboxd_call *call, enum host_outcome outcome, con
 		call->has_own_reason = true;
 	}
 	call->mark = outcome;
-	call->item->waits = false;
+	call->item->waits &= reason == NULL; /* Without a reason, the earlier one holds. */
 	call->is_marked_late |= !call->is_own_mark && call->host->calls.whole.statements != 0;
 	call->is_own_mark = true;
 	host_note_failure(call->host);

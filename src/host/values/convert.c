@@ -17,8 +17,9 @@ const struct db_type convert_json = {DB_FORM_JSON}, convert_json_of_msgpack = {D
 static const struct db_type any_text = {DB_FORM_TEXT};
 static const char same_name[] = "two columns have the same name: rename one with AS";
 #define HAS_NUL "a value has a NUL inside, which only a bytea can hold"
-#define NAME_CHARSET \
-	"; if it is the body, name its character set in content_type, or in body.encoding"
+#define NAME_CHARSET                                                                               \
+	"; if it is the body, name its character set in content_type, or in body.encoding if all " \
+	"messages without a label have it"
 static const char has_nul[] = HAS_NUL, bytes_have_nul[] = HAS_NUL NAME_CHARSET;
 static const char bytes_are_no_text[] =
 	"a value is not UTF-8, so only a bytea can hold it" NAME_CHARSET;

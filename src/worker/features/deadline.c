@@ -9,7 +9,7 @@
 
 #include <sys/param.h>
 
-enum { CLOCK_EVERY_MS = 10000 };
+enum { CLOCK_EVERY_MS = 10000, CLOCK_LAG_MS = 100 };
 
 void deadline_admit(struct worker *, struct job **jobs, size_t i, struct refusal *refusal)
 {
@@ -137,9 +137,11 @@ void deadline_at_outcome(struct worker *w, struct job **jobs, size_t i)
 		job->parked_as = PARKED_AS_LATE;
 }
 
-/* A message that would wait beyond its deadline is due then, so that its caller hears of it. */
+/* A message that would wait beyond its deadline is due then, so that its caller hears of it.  By
+ * then each worker must know that it is late. */
 void deadline_at_parking(const struct worker *, const struct job *job, struct park *park)
 {
 	if (job->late_at_ms != 0 && job->wait_ms == 0 && park->state == PARK_STATE_WAITING)
-		park->delay_ms = MIN(park->delay_ms, (uint64_t)clock_left_ms(job->late_at_ms));
+		park->delay_ms = MIN(
+			park->delay_ms, (uint64_t)clock_left_ms(job->late_at_ms) + CLOCK_LAG_MS);
 }

@@ -4,26 +4,30 @@
 #include "worker/features/features.h"
 
 #include "base/fault.h"
+#include "base/fd.h"
 #include "host/on_failure.h"
 #include "inbox/ending.h"
 #include "worker/state/session.h"
 #include "worker/state/waits.h"
 
+#include <inttypes.h>
+
 enum {
 	MARGIN_MS = 5000,     /* The server's own limit ends the statement so much earlier. */
 	LOOK_EVERY_MS = 5000, /* Spaces the looks for statements that are overdue. */
 	WORK_MS = 250,
+	LOSSES_MAX = 3, /* After so many lost sessions in a row, the statement is the cause. */
 };
 
-static void note_error(struct worker *w, const struct job *job, const struct err *error)
+static void note_error(
+	struct worker *w, const struct job *job, int64_t parked, const struct err *error)
 {
+	AUTO(free) char *next =
+		xasprintf("parked message %" PRId64 " is failed all the same, and %s", parked,
+			error->rc == RC_REJECT ? "the statement runs again only after a retry"
+					       : "the statement runs again each minute");
 	stats_add(w->slot, STATS_on_failure_errors, 1);
-	log_event(L_WARNING, "on_failure_failed", LS("error", error->text),
-		LS("next",
-			error->rc == RC_REJECT
-				? "the message is failed all the same; see inboxctl parked"
-				: "the message is failed all the same, and the statement runs "
-				  "again each minute"));
+	log_event(L_WARNING, "on_failure_failed", LS("error", error->text), LS("next", next));
 	job_log(L_INFO, "on_failure_undone", job, error->text, nullptr);
 }
 
@@ -33,13 +37,19 @@ static enum rc run_statement(
 	struct host_item item = {};
 	struct err error = {};
 	enum on_failure_state state = ON_FAILURE_DROPPED;
-	if (f->is_failure && job->route->on_failure.statement != nullptr) {
+	const bool has_statement = f->is_failure && job->route->on_failure.statement != nullptr;
+	if (has_statement && w->on_failure_losses == LOSSES_MAX) {
+		(void)err_set(&error, RC_RETRY, "the session has ended each time that it ran");
+		w->on_failure_losses = 0;
+		state = ON_FAILURE_LATER;
+	} else if (has_statement) {
 		job->run = &item;
 		job_fill_item(job);
 		waits_set_limit(w, clock_ms() + job->route->handler_timeout_ms + MARGIN_MS, 0);
 		const enum rc rc = on_failure_run(x->db, &item, f->reason, f->detail, &error, err);
 		waits_end(w);
 		job->run = nullptr;
+		w->on_failure_losses = rc != RC_OK ? w->on_failure_losses + 1 : 0;
 		if (rc != RC_OK)
 			return err_ctx(err, "on_failure");
 		FAULT("failure-ended");
@@ -47,7 +57,7 @@ static enum rc run_statement(
 			state = error.rc == RC_OK ? ON_FAILURE_DONE : ON_FAILURE_LATER;
 	}
 	if (error.rc != RC_OK)
-		note_error(w, job, &error);
+		note_error(w, job, f->parked, &error);
 	inbox_queue_on_failure(x, f->parked, state);
 	return RC_OK;
 }
@@ -57,8 +67,7 @@ static bool is_answered(const struct worker *w, const struct job *job)
 {
 	return w->consumer->reply_errors && job->message.props.value[PROP_REPLY_TO].size != 0 &&
 		(job->route->commit != COMMIT_REAL ||
-			(w->consumer->dedup == DEDUP_INBOX &&
-				job->route->key.on_missing != ON_MISSING_KEY_PROCESS));
+			job->route->key.on_missing != ON_MISSING_KEY_PROCESS);
 }
 
 static enum rc end_failed(void *arg, struct inbox *x, const struct failed *f, struct err *err)

@@ -22,6 +22,7 @@ admit_stage deadline_admit;
 frame_stage deadline_before_run;
 /* Lets the claims of late messages look for effects that these may have had. */
 tx_stage deadline_before_claim;
+tx_stage wait_before_claim;
 /* Applies deadline_turn where no order has done that. */
 tx_stage deadline_after_claim;
 /* Counts an expired message, and parks one that was spared. */

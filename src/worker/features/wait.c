@@ -109,9 +109,16 @@ bool wait_conclude(struct worker *w, struct job *job)
 	park.attempts = job->attempts - 1;
 	park.delay_ms = next_look_ms(job);
 	park.is_delay_asked = true;
+	park.claimed_at_ms = job->claimed_at_ms;
 	park.wait_name = name.size != 0 ? buf_str(&name) : nullptr;
 	parking_store(w, job, &park);
 	return true;
+}
+
+void wait_before_claim(struct worker *, struct job **jobs, size_t n, struct tx *)
+{
+	JOBS_EACH (job, jobs, n)
+		job->claimed_at_ms = clock_ms();
 }
 
 /* In a series, the next claim of the entity may already have found the roused message. */

@@ -94,6 +94,7 @@ struct job {
 	enum lane lane;
 	uint64_t parked_at_ms;
 	uint64_t stored_deadline_ms, waited_ms; /* See struct due. */
+	uint64_t claimed_at_ms;                 /* when its entity was last claimed, or 0 */
 	struct replayed replay;
 	struct bytes stored_entity;
 	struct bytes past;            /* See struct due. */

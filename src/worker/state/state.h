@@ -220,6 +220,7 @@ struct worker {
 	struct keyless_run *keyless; /* Lists the runs whose rows are still to be ended. */
 	uint64_t sweep_at_ms;        /* the earliest time for earlier_commits_sweep */
 	uint64_t failures_at_ms;     /* the earliest time for failure_sweep */
+	uint32_t on_failure_losses;
 	struct {
 		uint64_t offset_ms; /* Gives the database's time if it is added to clock_ms. */
 		uint64_t until_ms;  /* It is measured again then. */

@@ -8,7 +8,9 @@ from harness.consumers import Case
 SCHEMA = """
 CREATE TABLE orders (id integer PRIMARY KEY);
 CREATE TABLE work (id text, serial serial, at timestamptz DEFAULT clock_timestamp());
-CREATE TABLE failures (id text, reason text, detail text, tx xid DEFAULT pg_current_xact_id()::xid);
+CREATE FUNCTION is_failing() RETURNS boolean LANGUAGE sql
+  RETURN EXISTS (SELECT FROM messaging.parked WHERE state = 'failed' AND xmin = pg_current_xact_id()::xid);
+CREATE TABLE failures (id text, reason text, detail text, is_with_failure boolean DEFAULT is_failing());
 CREATE SEQUENCE runs;
 CREATE FUNCTION handle(id text, kind text, n integer) RETURNS SETOF integer LANGUAGE plpgsql AS $$
 BEGIN

@@ -27,6 +27,15 @@ class Deadlines(Shop):
         self.expire_some(order=ORDER, batch={"max": 100})
         self.assertEqual(self.done(), ["a", "c"])
 
+    def test_it_expires_after_its_own_lock_timeout(self):
+        self.site.sql(f"ALTER ROLE {self.role} SET lock_timeout = '200ms'")
+        self.start(history=None)
+        with self.site.connect() as other:
+            other.cursor().execute("BEGIN; LOCK work")
+            self.tell("a", "note", fields={"until": time.time() + 1})
+            self.drained()
+        self.assertIn(" expired ", self.site.ctl("message", "show", "c", "a").stdout)
+
     def test_it_starts_no_program(self):
         self.expire_some(handler="exec", options=PROGRAM, commit="real", batch={"max": 10})
         self.assertEqual(self.done(), ["a", "c"])

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Tests that a final failure runs on_failure in its commit, and answers its caller."""
+from harness import run
 from shop_case import ON_FAILURE, ORDER, PROGRAM, Shop
 
 
@@ -7,11 +8,10 @@ class Failures(Shop):
     options = {**Shop.options, "on_failure": ON_FAILURE}
 
     def assert_failed(self, *expected):
-        """Each row was written once, by the transaction that has last changed its message."""
+        """Each row was written once, by the transaction that has made its message failed."""
         self.drained()
         self.assertEqual(self.site.sql("SELECT id, reason FROM failures ORDER BY id"), list(expected))
-        self.assertEqual(self.site.sql("SELECT FROM failures f WHERE NOT EXISTS ("
-                                       "SELECT FROM messaging.parked p WHERE p.xmin = f.tx)"), [])
+        self.assertEqual(self.site.sql("SELECT id FROM failures WHERE NOT is_with_failure"), [])
 
     def test_each_cause_runs_it(self):
         self.start(retry={"immediate": 1, "delays": []}, wait={"interval": "100ms", "limit": "100ms"},
@@ -54,7 +54,8 @@ class Failures(Shop):
 
     def test_a_route_has_its_own_and_may_publish(self):
         own = {"statement": "SELECT messaging.publish('', 'replies', $1::text)", "parameters": ["json:/n"]}
-        self.start(outbox=True, route="json:/kind", routes={"reject": {"on_failure": own}, "retry": {}})
+        self.start(outbox=True, route="json:/kind", routes={
+            "reject": {"on_failure": own}, "retry": {}, "payment": {"on_failure": {"statement": "SELECT 1"}}})
         for kind in "reject", "retry", "unknown":
             self.tell(kind, kind, 17)
         self.assert_failed(("retry", "sql_error"), ("unknown", "no_route"))
@@ -73,6 +74,16 @@ class Failures(Shop):
         self.until("on_failure_at = 'infinity' FROM messaging.parked")
         self.assertEqual(self.site.sql("SELECT id, reason FROM failures"), [("a", "sql_error")])
 
+    def test_it_does_not_run_late_after_a_success(self):
+        self.site.sql("REVOKE INSERT ON failures FROM PUBLIC")
+        self.start()
+        for kind in "reject", "note":
+            self.tell("a", kind)
+            self.drained()
+        self.site.sql("GRANT INSERT ON failures TO PUBLIC; UPDATE messaging.parked SET on_failure_at = now()")
+        self.until("bool_and(coalesce(on_failure_at, 'infinity') > now()) FROM messaging.parked")
+        self.assertEqual((self.done(), self.site.count("failures")), (["a"], 0))
+
     def test_a_lock_delays_the_message_only_for_its_time(self):
         self.start(handler_timeout="500ms")
         with self.site.connect() as other:
@@ -82,6 +93,13 @@ class Failures(Shop):
             self.await_done("b")
         self.assertEqual(self.site.sql("SELECT state, on_failure_at - now() BETWEEN '0' AND '1 min' "
                                        "FROM messaging.parked"), [("failed", True)])
+
+    def test_a_statement_that_ends_its_session_stops_no_other_message(self):
+        self.start(on_failure={"statement": "SELECT pg_terminate_backend(pg_backend_pid())"})
+        self.tell("a", "reject")
+        self.tell("b", "note")
+        self.await_done("b")
+        self.until("EXISTS (SELECT FROM messaging.parked WHERE state = 'failed' AND on_failure_at < 'infinity')")
 
     def test_a_wrong_statement_is_refused(self):
         config = self.configure(on_failure={**ON_FAILURE, "parameters": ["reason"]})
@@ -111,6 +129,24 @@ class ErrorReplies(Shop):
         self.assertEqual({state for _, state, _ in self.parked()}, {"discarded"})
         self.assertEqual((self.site.value("SELECT last_value FROM runs"), self.site.take("dead")), (3, []))
         self.assertEqual(self.site.count("failures"), 5)
+
+    def test_commands_know_that_an_answered_request_has_not_run(self):
+        self.start()
+        self.assertEqual(self.ask("a", "reject"), "rejected")
+        self.assertIn(" rejected ", self.site.ctl("message", "show", "c", "a").stdout.splitlines()[1])
+        self.assertNotIn("done", self.site.ctl("find", "--key", "a").stdout)
+        self.assertIn("message forget", self.site.ctl("parked", "restore", "1", status=1).stderr)
+        self.site.ctl("message", "forget", "c", "a", "--yes")
+        self.site.ctl("parked", "restore", "1")
+        self.site.ctl("parked", "retry", "1")
+        self.daemon.wait_for(lambda: self.site.take("replies"))
+        self.assertEqual(self.site.value("SELECT last_value FROM runs"), 2)
+        self.site.ctl("erase", "--key", "a", "--consumer", "c", "--yes")
+        self.assertEqual(self.ask("a", "reject"), "rejected")
+
+    def test_it_needs_the_inbox(self):
+        refusal = run([self.site.build.inboxd, "-c", self.configure(dedup="none"), "--check"], status=78)
+        self.assertIn("needs `dedup: inbox`", refusal.stderr)
 
     def test_a_message_without_a_caller_stays(self):
         self.start()

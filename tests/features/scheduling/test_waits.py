@@ -58,6 +58,16 @@ class Waits(Shop):
         self.await_done(*keys)
         self.assertLess(self.site.count("failures"), 5)
 
+    def test_many_that_wait_for_the_same_do_not_rouse_each_other(self):
+        self.start(order=ORDER)
+        keys = [f"p{i}" for i in range(60)]
+        for key in keys:
+            self.tell(key, "payment")
+        self.asleep(60)
+        self.assertLess(self.site.value("SELECT last_value FROM runs"), 4 * 60)
+        self.site.sql("INSERT INTO orders VALUES (1); SELECT messaging.wake('order 1')")
+        self.await_done(*keys)
+
     def test_they_pass_a_later_message_in_the_batch_of_their_order(self):
         self.pay_early(batch={"max": 100})
 
@@ -69,6 +79,27 @@ class Waits(Shop):
 
     def test_a_program_with_real_commits_waits(self):
         self.pay_early(handler="exec", options=PROGRAM, commit="real", wait=None)
+
+    def test_a_program_with_an_outside_effect_waits(self):
+        script = {"command": ["sh", "-c", "exit 76"], "exit_codes": {76: "wait"}}
+        service = {"command": ["sh", "-c", """while read -r _; do echo '{"outcome": "wait"}'; done"""],
+                   "long_running": True}
+        for count, options in enumerate((script, service), 1):
+            self.start(handler="exec", options=options | {"outside": True})
+            self.tell(f"p{count}", "payment")
+            self.asleep(count)
+            self.daemon.stop()
+
+    def test_no_delivery_passes_a_locked_message_that_it_would_rouse(self):
+        self.start(order=ORDER)
+        self.tell("p1", "payment")
+        self.asleep(1)
+        other = self.session("BEGIN; SELECT FROM messaging.parked FOR UPDATE")
+        for key, kind, n in ("order", "order", 1), ("p2", "payment", 1), ("other", "note", 2):
+            self.tell(key, kind, n)
+        self.await_done("other")
+        other.execute("COMMIT")
+        self.await_done("other", "order", "p1", "p2")
 
     def test_a_wait_after_a_real_commit_fails(self):
         self.start(handler="exec", options=PROGRAM, commit="real", retry={"immediate": 2})

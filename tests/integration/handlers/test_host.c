@@ -650,7 +650,7 @@ START_TEST(sql_reports_every_wrong_option_with_its_place)
 		"belongs to inboxd");
 	says(text, "did you mean \"parameters\"?");
 	says(text, "did you mean json:");
-	says(text, "on_no_rows must be done, retry or reject, not \"maybe\"");
+	says(text, "on_no_rows must be done, retry, reject or wait, not \"maybe\"");
 	says(text, "did you mean retry?");
 	end();
 }

@@ -136,16 +136,16 @@ START_TEST(refuses_sqlstates_that_are_none_and_words_that_say_nothing)
 			"retry.sqlstates.00000 is not the SQLSTATE of an error",
 			"classes 00, 01 and 02 are success, warnings and \"no data\""},
 		{"retry: {sqlstates: {23505: ignore}}", 32,
-			"retry.sqlstates.23505 must be retry, reject or done",
-			"retry: the error may be temporary; reject: this message can never "
-			"succeed; done: its work is already done"},
+			"retry.sqlstates.23505 must be retry, wait, reject or done",
+			"retry: the error may be temporary; wait: something is still to come; "
+			"reject: this message can never succeed; done: its work is already done"},
 		{"retry: {sqlstates: {23505: [retry]}}", 32,
-			"retry.sqlstates.23505 must be retry, reject or done",
-			"retry: the error may be temporary; reject: this message can never "
-			"succeed; done: its work is already done"},
+			"retry.sqlstates.23505 must be retry, wait, reject or done",
+			"retry: the error may be temporary; wait: something is still to come; "
+			"reject: this message can never succeed; done: its work is already done"},
 		{"retry: {sqlstates: [23505]}", 24,
 			"retry.sqlstates must be a map of SQLSTATEs or their classes to retry, "
-			"reject or done, not a list",
+			"wait, reject or done, not a list",
 			"as in {P0001: reject, 23: retry, 23505: done}"});
 }
 END_TEST
