@@ -5,9 +5,9 @@
 -- committed.  So a message that has begun to wait runs once more, and again after each transaction that had called wake by then.
 -- Later calls find its row, which stays while the message runs again.
 
--- Names may quote a message, and have any length.
+-- Names may quote a message, and have any length.  This is the hash of hash partitions; a collision only costs a needless run.
 CREATE OR REPLACE FUNCTION @schema@.hash_of_name(p_name text) RETURNS bytea
-LANGUAGE sql STABLE RETURN substr(sha256(convert_to(p_name, 'UTF8')), 1, 16);
+LANGUAGE sql IMMUTABLE RETURN int8send(hashtextextended(p_name COLLATE "C", 0));
 
 -- Lets the messages that wait for a name run again after the commit of the caller's transaction.
 --

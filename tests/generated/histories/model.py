@@ -784,6 +784,8 @@ def commands_follow_the_table(record: Record) -> Iterator[Violation]:
         phase = next((each.phase for each in after.rows if each.id == row.id), "gone")
         if row.id in command.refusals:
             may_refuse = (event, row.phase) == ("retry", "mismatch") or unknown_since(record, row.content) < math.inf
+            # An error reply is final, also for the other contents of its key.
+            may_refuse |= event == "restore" and any(each.replies == "yes" for each in record.settings())
             # The committed work may be that of another content.
             may_refuse |= is_resolvable and len(before.rows) > 1
             if allowed and not may_refuse:

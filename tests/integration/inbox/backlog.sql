@@ -310,7 +310,6 @@ INSERT INTO cases (name, statement) VALUES
   ('callers_of_wake', $$SELECT callers_of_wake()$$),
   ('defer_on_failure', $$SELECT defer_on_failure('{1000001}', now()), defer_on_failure('{}', NULL)$$),
   ('end_wait', $$DELETE FROM parked WHERE id = 1000006$$),
-  ('hash_of_name', $$SELECT hash_of_name('a')$$),
   ('joins_sleeper', $$SELECT joins_sleeper(p, '', now()) FROM parked p WHERE p.id = 1000006$$),
   ('next_wakeup', $$SELECT next_wakeup(1), next_wakeup(2)$$),
   ('note_wait', $$SELECT note_wait(1000006, 'parked', 'new', 1), note_wait(1000006, 'parked', NULL, 1)$$),
