@@ -601,6 +601,8 @@ def parked_rows_tell_of_commits(record: Record) -> Iterator[Violation]:
                 any(each.message == row.content.message for each in completed(record, snapshot.ended)) or
                 record.commands_on(row.content, "retry edit again done mark forget age", last.begun, snapshot.ended)):
             continue
+        if row.reason == "no_route" and any(each.content == row.content and each.id < row.id for each in snapshot.rows):
+            continue  # This copy has arrived after its route was removed, so it has no key.
         if row.effect != "committed":
             yield Violation(f"{{}} is {row.state} after a commit, but its effect is {row.effect}", row.content)
         if not runs[0].begun <= (row.committed_at or 0) <= [*last.commits, snapshot.ended][1]:
