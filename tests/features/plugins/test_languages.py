@@ -151,7 +151,8 @@ class Language:
         for what in "duplicate", "mismatch", "retry_in", "wait", "hold_back":
             self.send({"do": what, "v": 0})
         self.assertEqual(self.site.sql("SELECT state, attempts, detail, next_at > now() + interval '50 min' "
-                                       "FROM messaging.parked WHERE state = 'waiting' AND reason <> 'wait' ORDER BY id"),
+                                       "FROM messaging.parked WHERE state = 'waiting' AND waits_since IS NULL "
+                                       "ORDER BY id"),
                          [("waiting", 1, "in an hour", True), ("waiting", 0, "busy", True)])
         self.assertEqual(self.site.sql("SELECT detail FROM messaging.parked WHERE reason = 'wait'"),
                          [('it waits for "order 17"',)])

@@ -171,7 +171,8 @@ class Waits(Shop):
         self.tell("p", "payment")
         self.asleep(1)
         self.daemon.stop()
-        self.session("BEGIN; LOCK messaging.parked; DELETE FROM messaging.parked_wait; SELECT messaging.wake('order 1')")
+        self.session("BEGIN; LOCK messaging.parked; DELETE FROM messaging.parked_wait; "
+                     "SELECT messaging.wake('order 1')")
         cursor = self.session("BEGIN; SET LOCAL lock_timeout = 1")
         cursor.execute("SELECT count(messaging.wake('order ' || n)) FROM generate_series(1, 30000) n")
         cursor.execute("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()")
