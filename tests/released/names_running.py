@@ -417,11 +417,11 @@ def of_page(scene, daemon):
     groups = json.loads(scene.request("/api/groups", selection)[1])
     body = {**selection, "kind": groups[0]["kind"], "id": failed, "ids": [scene.parked("mismatch")],
             "body_base64": "e30=", "reason": "test"}
-    bodies = {}
+    bodies = {"groups": selection, "group": selection | {"kind": body["kind"]}}
     if scene.has("history"):
         handled = {"id": scene.handled(), "kind": "history"}
-        bodies = {"handled": handled, "chain": handled, "charts": {"range_s": 3600},
-                  "search": {"selection": {"values": {"tenant": "t"}}, "most": 50}}
+        bodies |= {"handled": handled, "chain": handled, "charts": {"range_s": 3600},
+                   "search": {"selection": {"values": {"tenant": "t"}}, "most": 50}}
         daemon.wait_for(lambda: json.loads(scene.request("/api/charts", bodies["charts"])[1])["consumers"], "counts")
     for call in ["status", "running", *re.findall(r'\{"([\w-]+)", (?:true|false), ', sources)]:
         status, text = scene.request(f"/api/{call}", bodies.get(call, body))

@@ -134,11 +134,11 @@ CREATE OR REPLACE FUNCTION @schema@.first_run_at(p_cause jsonb) RETURNS timestam
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
 BEGIN
   RETURN (
-    SELECT min(k.ran_at) FROM @schema@.gap g, LATERAL (
-      SELECT x.ran_at FROM @schema@.consumer c JOIN @schema@.gap_key x ON x.consumer = c.name
-      WHERE c.name = p_cause #>> '{headers, inboxd-consumer}' AND x.gap = g.id AND
+    SELECT min(k.ran_at) FROM @schema@.gap g, @schema@.consumer c, LATERAL (
+      SELECT x.ran_at FROM @schema@.gap_key x
+      WHERE x.gap = g.id AND x.consumer = c.name AND
         x.key = @schema@.key_in_form(p_cause #>> '{headers, inboxd-key}', c.key_form) @FENCE@) k
-    WHERE g.resolved_at IS NULL AND NOT p_cause ? 'replay');
+    WHERE g.resolved_at IS NULL AND c.name = p_cause #>> '{headers, inboxd-consumer}' AND NOT p_cause ? 'replay');
 END $$;
 
 REVOKE ALL ON FUNCTION @schema@.restore_doubts, @schema@.ran_in_gap, @schema@.doubt_repeated, @schema@.was_done_in_gap FROM PUBLIC;

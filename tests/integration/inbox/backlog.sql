@@ -120,7 +120,7 @@ INSERT INTO cases (name, statement) VALUES
   ('handled_result', $$SELECT handled_result(-1, 80)$$),
   ('handled_story', $$SELECT handled_story(-1)$$),
   ('handled_as', $$SELECT handled_as(1000001)$$),
-  ('key_story', $$SELECT key_story(1, 'called'), key_story(1, 'same')$$),
+  ('key_story', $$SELECT key_story(1, 'called')$$),
   ('call_seed', $$SELECT call_seed(i, 1000004) FROM in_progress i WHERE consumer = 1 AND key = 'called'$$),
   ('key_of_step', $$SELECT key_of_step('seed', 'step')$$),
   ('add_steps', $$SELECT add_steps('{}', 'seed', key_of_step('seed', 'a') || ' 61')$$),
@@ -348,7 +348,6 @@ INSERT INTO cases (name, statement) VALUES
   ('park', $$SELECT park(0)$$),
   ('register', $$SELECT register(0)$$),
   ('note_standby', $$SELECT note_standby(7, 'on')$$),
-  ('recovery_facts', $$SELECT recovery_facts('c')$$),
   ('add_step', $$SELECT add_step(pg_temp.step(), g, true) FROM gap g$$),
   ('verdict_of_follow_up', $$SELECT verdict_of_follow_up(1, 'new', now(), false)$$),
   ('begin_step', $$SELECT begin_step(pg_temp.step())$$),
@@ -518,6 +517,8 @@ INSERT INTO cases (name, statement, bound) VALUES
   ('forget_messages', $$SELECT forget_messages(2)$$, 3000),
   ('size_view', $$SELECT * FROM size_view$$, 10000);
 INSERT INTO cases (name, statement, grows) VALUES
+  ('key_story', $$SELECT key_story(1, 'same')$$, 'it looks at all mismatches of the key, which inboxctl also lists'),
+  ('recovery_facts', $$SELECT recovery_facts('c')$$, 'it looks for a removal of the consumer among all actions'),
   ('parked_count_view', $$SELECT * FROM parked_count_view$$, 'it counts all parked messages'),
   ('unsearchable_with', $$SELECT unsearchable_with('{"values": {"order": "7"}}')$$, 'it reads the failed and discarded messages'),
   ('clear_entry', $$SELECT clear_entry(1, 'c')$$, 'it reads the messages of a consumer that is renamed'),
