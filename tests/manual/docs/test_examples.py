@@ -124,7 +124,7 @@ def run_yaml(text):
     configure(options)
     run("inboxd", "-c", CONFIG, "--check")
     if options.get("handler") == "sql":
-        try_handler(options)
+        try_handler(options, *(("--expect", "wait") if "on_no_rows: wait" in text else ()))
 
 
 def run_json(text):
