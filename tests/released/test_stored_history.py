@@ -63,9 +63,9 @@ class History(Base):
             """Returns the totals of the web UI's chart: done, skipped, retried and sent."""
             (chart,), = site.ask("operator", "SELECT @.history_chart(86400)")
             return [sum(point[i] for line in chart["consumers"] for point in line["points"]) for i in range(1, 5)]
-        done, *others = site.facts["counts"]
-        # The janitor counts at its start.
-        site.run(["kept"]).wait_for(lambda: counts() == [done + 1, *others], "the counts")
+        done, skipped, retried, sent = site.facts["counts"]
+        # The janitor counts at its start.  The new record has the attempts from before its retry.
+        site.run(["kept"]).wait_for(lambda: counts() == [done + 1, skipped, retried + 1, sent], "the counts")
 
     @needs("history")
     def test_records_expire_at_their_time_with_and_without_a_partition(self):

@@ -76,23 +76,6 @@ void deadline_before_run(struct worker *w, struct job **jobs, size_t n)
 		deadline_check(w, job);
 }
 
-bool deadline_has_passed(const struct job *job)
-{
-	return job->late_at_ms != 0 && clock_ms() >= job->late_at_ms;
-}
-
-/* A message that has become late since deadline_check comes again, unless its attempt has begun. */
-enum turn deadline_turn(const struct job *job)
-{
-	if (!job_is_new(job))
-		return TURN_NOW;
-	if (job->is_late)
-		return job->claim->is_spared ? TURN_BUSY : TURN_EXPIRED;
-	return deadline_has_passed(job) && job->lease == nullptr && !job->is_already_done
-		? TURN_BUSY
-		: TURN_NOW;
-}
-
 void deadline_before_claim(struct worker *, struct job **jobs, size_t n, struct tx *)
 {
 	JOBS_EACH (job, jobs, n)
@@ -106,7 +89,7 @@ void deadline_after_claim(struct worker *, struct job **jobs, size_t n, struct t
 {
 	JOBS_EACH (job, jobs, n)
 		if (job_is_to_run(job))
-			job_set_turn(job, deadline_turn(job));
+			job_set_turn(job, job_turn_by_deadline(job));
 }
 
 /* As a parked message it can take a lease, and its row says that it has no deadline. */

@@ -23,7 +23,6 @@ void breaker_refine(const struct worker *w, struct job *job, const struct park *
 
 /* Finds out whether an admitted job is late, outside a transaction.  May lose the session. */
 void deadline_check(struct worker *w, struct job *job);
-bool deadline_has_passed(const struct job *job);
 
 /* ---- failure.c ------------------------------------------------------------------------------- */
 

@@ -84,7 +84,7 @@ static enum turn turn_of(
 		return TURN_PASSED;
 	if (job->claim->state == CLAIM_BUSY || job->row.is_refused || job_is_barred(job))
 		return TURN_BUSY;
-	const enum turn by_deadline = deadline_turn(job);
+	const enum turn by_deadline = job_turn_by_deadline(job);
 	if (by_deadline != TURN_NOW)
 		return by_deadline;
 	if (e == NULL || job->claim->state == CLAIM_EXISTS)

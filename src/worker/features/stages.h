@@ -23,15 +23,12 @@ frame_stage deadline_before_run;
 /* Lets the claims of late messages look for effects that these may have had. */
 tx_stage deadline_before_claim;
 tx_stage wait_before_claim;
-/* Applies deadline_turn where no order has done that. */
+/* Applies job_turn_by_deadline where no order has done that. */
 tx_stage deadline_after_claim;
 /* Counts an expired message, and parks one that was spared. */
 job_stage deadline_at_outcome;
 /* Shortens a delay that would end after the deadline. */
 park_stage deadline_at_parking;
-
-/* Returns what its deadline means for a claimed job. */
-enum turn deadline_turn(const struct job *job);
 
 /* ---- delay.c --------------------------------------------------------------------------------- */
 

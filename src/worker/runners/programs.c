@@ -209,7 +209,7 @@ static enum rc run_programs(struct worker *w, struct real_run *r, struct err *er
 			continue;
 		if (last != NULL && series_end_after(w, &last, 1, BEFORE_COMMIT) != SERIES_GOES_ON)
 			break;
-		if (!lease_has_time(w, job) || deadline_has_passed(job))
+		if (!lease_has_time(w, job) || job_is_past_deadline(job))
 			break;
 		last = job;
 		const enum rc rc = run_program(w, job, r, err);

@@ -3,6 +3,7 @@
 #ifndef INBOXD_WORKER_JOB_H
 #define INBOXD_WORKER_JOB_H
 
+#include "base/clock.h"
 #include "base/log.h"
 #include "host/handlers.h"
 #include "inbox/history.h"
@@ -194,6 +195,23 @@ static inline bool job_is_duplicate(const struct job *job)
 static inline bool job_is_barred(const struct job *job)
 {
 	return job->review != NULL && job->review->verdict >= REVIEW_MISMATCH && job_is_new(job);
+}
+
+static inline bool job_is_past_deadline(const struct job *job)
+{
+	return job->late_at_ms != 0 && clock_ms() >= job->late_at_ms;
+}
+
+/* Returns what its deadline means for a claimed job.  One that has become late since
+ * deadline_check comes again, unless its attempt has begun. */
+static inline enum turn job_turn_by_deadline(const struct job *job)
+{
+	if (!job_is_new(job))
+		return TURN_NOW;
+	if (job->is_late)
+		return job->claim->is_spared ? TURN_BUSY : TURN_EXPIRED;
+	const bool has_begun = job->lease != NULL || job->is_already_done;
+	return job_is_past_deadline(job) && !has_begun ? TURN_BUSY : TURN_NOW;
 }
 
 /* Finds the counters of the routes. */
