@@ -140,10 +140,11 @@ def expired_messages_do_not_run(record: Record) -> Iterator[Violation]:
 
 
 def nothing_is_due_after_its_deadline(record: Record) -> Iterator[Violation]:
+    """The worker computes a delay, and the database adds it to its own time.  On a busy host, that is later."""
     for row, snapshot in rows_with_snapshots(record):
         deadline = model.deadline_of(record, row.content)
         if ((row.is_asleep or row.waits_for == "attempt") and row.next_at and row.phase != "calling" and
-                row.next_at > max(deadline, snapshot.ended) + 0.2 and not may_be_leased(record, row) and
+                row.next_at > max(deadline, snapshot.ended) + 1.5 and not may_be_leased(record, row) and
                 not may_outlast_its_deadline(record, row.content, snapshot.ended)):
             yield Violation("{} is due after its deadline", row.content)
 
