@@ -2,6 +2,7 @@
 """Tests that a message does not run after its deadline, unless it may have had an effect."""
 import time
 
+from harness import administer
 from shop_case import ORDER, PROGRAM, Shop
 
 PAST, FUTURE = {"until": "2020-01-01T00:00:00Z"}, {"until": "2090-01-01T00:00:00Z"}
@@ -28,7 +29,7 @@ class Deadlines(Shop):
         self.assertEqual(self.done(), ["a", "c"])
 
     def test_it_expires_after_its_own_lock_timeout(self):
-        self.site.sql(f"ALTER ROLE {self.role} SET lock_timeout = '200ms'")
+        administer(f"ALTER ROLE {self.role} SET lock_timeout = '200ms'")
         self.start(history=None)
         with self.site.connect() as other:
             other.cursor().execute("BEGIN; LOCK work")
