@@ -13,7 +13,7 @@ from pathlib import Path
 import pika
 import psycopg2
 
-from harness import HttpServer, Site, connect, query
+from harness import HttpServer, Site, connect, query, wait_for
 from harness.postgres import Postgres
 
 SCHEMA = """
@@ -238,16 +238,20 @@ class Shop(Site):
         return {int(key) for key, in self.sql(
             "SELECT key FROM messaging.parked_view WHERE consumer = %s AND state = 'unresolved'", kind)}
 
-    def is_at_rest(self):
+    def open_work(self):
         """Looks for messages in the order in which they travel, so that none is missed between two places."""
-        return (all(self.queued(kind) == 0 for kind in self.consumers if kind != "stream") and
-                ("stream" not in self.consumers or self.load.count - 1 in self.effects("stream")) and
-                self.count("messaging.parked WHERE next_at IS NOT NULL") == 0 and
-                self.count("messaging.outbox_delayed WHERE due_at < 'infinity'") == 0 and
-                self.count("messaging.outbox") == 0)
+        yield from (f"the queue {kind}" for kind in self.consumers if kind != "stream" and self.queued(kind) > 0)
+        if "stream" in self.consumers and self.load.count - 1 not in self.effects("stream"):
+            yield "the stream"
+        yield from self.sql("SELECT v.consumer, v.key, v.state, v.reason, v.detail, p.next_at::text "
+                            "FROM messaging.parked p JOIN messaging.parked_view v USING (id) "
+                            "WHERE p.next_at IS NOT NULL ORDER BY id LIMIT 5")
+        yield from (rows for rows in ("outbox_delayed WHERE due_at < 'infinity'", "outbox WHERE next_at < 'infinity'")
+                    if self.count(f"messaging.{rows}") > 0)
 
     def come_to_rest(self):
-        self.daemon.wait_for(self.is_at_rest, "the end of all work")
+        wait_for(lambda: not any(self.open_work()), "the end of all work",
+                 lambda: f"left: {list(self.open_work())}\n{self.daemon.explain()}")
         for queue in ("relayed", "sales", "reminders"):
             self.sent[queue] += [(int(body), properties.message_id) for _, properties, body in self.take(queue)]
 
@@ -323,6 +327,9 @@ class Shop(Site):
         send(self.channel, self.load.count)
         self.load.count += 1
         self.come_to_rest()
+        if repair is not None:  # No recovery is complete without a journal of own_key, so the old outbox still waits.
+            self.ctl("database", "resolve", "--timeouts", "cancel", "--yes")
+            self.come_to_rest()
         findings += [f"{kind}: {len(left)} copies had no effect" for kind in self.consumers
                      if (left := self.missing(kind) - self.unresolved(kind))]
         return sorted({*findings, *self.find_doubled(), *self.find_wrong_messages(), *self.find_harm()})
