@@ -90,8 +90,11 @@ class Side:
             time.sleep(max(begun + hold.seconds - time.time(), 0))
             with contextlib.closing(session), contextlib.suppress(psycopg2.errors.DeadlockDetected):
                 query(session, hold.end)
-        while True:
-            self.overload = max(self.overload, (os.getloadavg()[0] / os.cpu_count() - 1) / 2)
+        runnable = []
+        while True:  # The load average needs minutes to rise, so the processes that want to run now count, too.
+            runnable.append(int(Path("/proc/loadavg").read_text().split()[3].partition("/")[0]))
+            load = max(os.getloadavg()[0], sum(runnable) / max(len(runnable), 10))
+            self.overload = max(self.overload, (load / os.cpu_count() - 1) / 2)
             if self.sql("SELECT count(DISTINCT n) FROM done")[0][0] >= len(self.sent_at):
                 return True
             if time.time() > begun + each.seconds + PATIENCE_S * (1 + self.overload / 4):
