@@ -38,7 +38,7 @@ class Reject extends Error {
 
 /**
  * @param {any} error
- * @returns {'retry' | 'reject' | undefined}
+ * @returns {'retry' | 'reject' | 'wait' | undefined}
  */
 function outcomeOf(error) {
   return error?.[OUTCOME];
