@@ -119,7 +119,7 @@ CREATE OR REPLACE FUNCTION @schema@.why_incomplete(p_is_new boolean) RETURNS tex
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
   SELECT coalesce((
     SELECT format('table %s lacks %s', t.name, f.lacks) FROM (VALUES
-      ('inbox', 1, 1, 0, 0), ('parked', 2, 18, 9, 1), ('action', 1, 3, 0, 0), ('commit_mark', 1, 1, 0, 0),
+      ('inbox', 1, 1, 0, 0), ('parked', 2, 20, 11, 1), ('action', 1, 4, 0, 0), ('commit_mark', 1, 1, 0, 0),
       ('consumer', 2, 2, 1, 0), ('consumer_entry', 1, 1, 0, 1), ('daemon', 1, 1, 0, 0), ('due_batch', 1, 2, 0, 0),
       ('entity', 1, 1, 0, 0), ('gap', 1, 1, 0, 0), ('gap_key', 1, 1, 0, 0), ('group_limit', 1, 1, 0, 0),
       ('group_turn', 0, 2, 0, 0), ('history', 1, 3, 0, 0), ('history_count', 1, 2, 0, 0), ('history_cursor', 1, 1, 0, 0),
@@ -128,7 +128,8 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
       ('outbox_lease', 1, 1, 0, 0), ('parked_chunk', 1, 1, 0, 1), ('replay', 1, 1, 0, 1), ('replay_item', 1, 1, 0, 1),
       ('replay_count', 1, 1, 0, 1), ('result', 1, 1, 0, 1), ('rules', 1, 2, 0, 1), ('started', 1, 1, 0, 0),
       ('schedule', 1, 1, 0, 0), ('stream', 1, 1, 0, 0), ('witness', 1, 1, 0, 0), ('queue_lease', 1, 1, 0, 0),
-      ('sent_id', 1, 2, 0, 0), ('keyless_run', 1, 2, 0, 0), ('outbox_broker', 1, 1, 0, 0), ('recovery_step', 1, 3, 0, 0)
+      ('sent_id', 1, 2, 0, 0), ('keyless_run', 1, 2, 0, 0), ('outbox_broker', 1, 1, 0, 0), ('recovery_step', 1, 3, 0, 0),
+      ('parked_wait', 1, 2, 0, 0), ('wakeup', 0, 1, 0, 0), ('outside_call', 1, 1, 0, 0)
     ) t (name, unique_indexes, indexes, triggers, foreign_keys), to_regclass('@schema@.' || t.name) r (oid), LATERAL (
       SELECT CASE WHEN count(*) FILTER (WHERE i.indisunique) < t.unique_indexes THEN 'a unique index'
         WHEN p_is_new AND count(*) < t.indexes THEN 'an index'
