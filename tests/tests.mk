@@ -462,6 +462,12 @@ bench bench-all bench-retention bench-large bench-sized bench-search:
 	$(PYTHON_RUN) $(addprefix --set ,track_commit_timestamp=on wal_level=logical $(BENCH_SETTINGS)) $(B) \
 	  tests/speed/bench/$(if $(filter bench,$@),targets,bench).py $(B)/bench/$@.json $(BENCH_OPTIONS) $(if $(QUICK),--quick)
 
+.PHONY: bench-width
+bench-width:
+	$(call prepare,harness plugins,all)
+	$(PYTHON_RUN) $(addprefix --set ,shared_preload_libraries=pg_stat_statements log_connections=on max_connections=400) \
+	  $(B) tests/speed/width/width.py $(BENCH_OPTIONS) $(if $(QUICK),--quick)
+
 COVERAGE_OF ?= check-unit
 coverage:
 	$(call prepare,lint)
@@ -598,6 +604,8 @@ Parts of check-speed and check-harness
                       leave no process behind
 Further benchmarks
   bench-all           inboxd beside what people write themselves, in all modes; half an hour
+  bench-width         each feature beside a yardstick, for a usual and a large input; half an hour
+  bench-width         each feature, command and page beside a yardstick, the worst first; half an hour
   bench-retention     latency at 500 messages a second while 2 000 000 old keys are deleted; 30 minutes
   bench-large         an inbox of 30 000 000 random keys against an empty one, and what doctor advises for it;
                       about 15 minutes, 6 GB of disk
@@ -645,7 +653,7 @@ with the variables
   INBOXD_TEST_POOLER=   the PgBouncer behind which those targets run; tests/harness/pgbouncer.sh prints its path
   HISTORIES_OPTIONS=  such as --keep-going; --help lists them, and explains the steps
   HISTORY=            a seed, or steps: check-histories runs only this history
-  QUICK=              1: bench and bench-all measure only the main ratios
+  QUICK=              1: bench, bench-all and bench-width measure only the main ratios
   COMMIT=             the release of release-record and release-show
   FILE=               the file that release-show prints, such as dump.sql
   FUZZ_SECONDS=60     for each target
