@@ -31,7 +31,8 @@ struct publisher {
 	struct backoff db_backoff;
 	uint64_t next_db_ms;
 	uint64_t poll_at_ms;    /* Holds the latest time for the next poll of the outbox. */
-	uint64_t idle_at_ms;    /* From then on, the outbox is probably empty. */
+	uint64_t found_at_ms;   /* Then a poll has last found a message without being woken. */
+	bool is_empty;          /* The last poll has found nothing, so the next one only asks. */
 	bool has_more;          /* The last poll has left due messages in the outbox. */
 	bool has_lease;         /* The last poll has asked for the lease, and may hold it. */
 	uint32_t step;          /* Limits the outbox messages that one transaction handles. */

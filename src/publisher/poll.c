@@ -8,11 +8,13 @@
 #include "base/fd.h"
 #include "db/migrate.h"
 
+#include <sys/param.h>
+
 enum {
 	BATCH_BYTES = 16 << 20, /* Roughly limits the bytes that one poll reads from the outbox. */
 	POLL_EVERY_MS = 900,    /* Other programs write to the outbox without waking us. */
-	/* After this time without a message, a poll first asks whether one is due. */
-	IDLE_AFTER_MS = 5000,
+	POLL_SOON_MS = 25,      /* They have just done so. */
+	POLL_SHARE = 20,        /* Polls slow down to this share of the time since then. */
 	LEASE_MS = 10000,
 	LEASE_STALLED_MS = 15000, /* Says when a lease holder stuck at one message is reported. */
 	STATEMENT_MS = 30000,
@@ -161,8 +163,7 @@ static enum rc take(struct publisher *p, struct outbox_taken *ret, struct err *e
 	if (outbox_take(&p->outbox, &request, ret, err) != RC_OK)
 		return err->rc;
 	p->has_lease = is_taking;
-	if (ret->n != 0 || ret->has_more || ret->waits_for != 0 || held.n != 0)
-		p->idle_at_ms = clock_ms() + IDLE_AFTER_MS;
+	p->is_empty = ret->n == 0 && !ret->has_more && ret->waits_for == 0 && held.n == 0;
 	if (is_taking && p->failing_polls != 0)
 		p->failing_polls--;
 	note_lease(p, ret->waits_for);
@@ -195,13 +196,24 @@ static enum rc connect_if_due(struct publisher *p, struct err *err)
 	return enter_broker(p, err);
 }
 
+/* NOTIFY would make the commits of all who publish wait for each other. */
+static uint64_t next_poll_ms(const struct publisher *p, uint64_t now_ms)
+{
+	const uint64_t most_ms =
+		lineage_is_recovering(&p->outbox.lineage) ? RECOVERY_LOOK_MS : POLL_EVERY_MS;
+	const uint64_t usual_ms = p->found_at_ms != 0 && p->waits_for == 0
+		? MAX((now_ms - p->found_at_ms) / POLL_SHARE, POLL_SOON_MS)
+		: most_ms;
+	return now_ms + MIN(usual_ms, most_ms);
+}
+
 void publisher_poll(struct publisher *p)
 {
 	struct outbox_taken taken = {0};
 	struct err err;
 	uint64_t now = clock_ms();
-	p->poll_at_ms = now +
-		(lineage_is_recovering(&p->outbox.lineage) ? RECOVERY_LOOK_MS : POLL_EVERY_MS);
+	const bool is_in_the_dark = p->is_empty && p->poll_at_ms != 0; /* Nobody has woken us. */
+	p->poll_at_ms = next_poll_ms(p, now);
 	enum rc rc = record(p, &err);
 	if (rc == RC_OK && lineage_takes_watch(&p->outbox.lineage))
 		rc = lineage_watch(&p->outbox.lineage, p->outbox.db, &err);
@@ -215,8 +227,7 @@ void publisher_poll(struct publisher *p)
 		rc = connect_if_due(p, &err);
 	now = clock_ms(); /* The lease starts after connecting, which may take long. */
 	bool is_due = true;
-	if (rc == RC_OK && p->mq != NULL && now >= p->idle_at_ms && p->waits_for == 0 &&
-		p->outbox.floor.at_ms == 0)
+	if (rc == RC_OK && p->mq != NULL && is_in_the_dark && p->outbox.floor.at_ms == 0)
 		rc = outbox_is_due(&p->outbox, &is_due, &err);
 	if (rc == RC_OK && is_due && (p->mq != NULL || p->has_lease))
 		rc = take(p, &taken, &err);
@@ -230,6 +241,8 @@ void publisher_poll(struct publisher *p)
 	p->has_more = taken.has_more;
 	if (taken.n == 0)
 		return;
+	if (is_in_the_dark)
+		p->found_at_ms = now;
 	FAULT("outbox-taken");
 	const size_t n_before = p->confirms.n;
 	send_taken(p, &taken, now + LEASE_MS);
