@@ -30,6 +30,7 @@ static const char usage[] =
 	"       inboxd [-c FILE] --check      check configuration and handlers\n"
 	"                        --connect    ... and log in to brokers and databases\n"
 	"                        --quiet      ... and print errors only\n"
+	"                        --reload     both, for what a reload would change\n"
 	"       inboxd [-c FILE] --print-config\n"
 	"                                     the effective configuration, secrets masked\n"
 	"       inboxd [-c FILE] --print-schema\n"
@@ -42,7 +43,7 @@ struct options {
 	const char *role, *unit, *handler; /* copies, because a role's arguments are erased: ps
 					      shows its title alone */
 	unsigned long index;
-	int dev, check, connect, quiet, starting, first, print_config, print_schema;
+	int dev, check, connect, reload, quiet, starting, first, print_config, print_schema;
 };
 
 /* Mapped, not read: other roles share the file and its offset. */
@@ -157,6 +158,7 @@ static bool parse(int argc, char **argv, struct options *o)
 		{"dev", no_argument, &o->dev, 1},
 		{"check", no_argument, &o->check, 1},
 		{"connect", no_argument, &o->connect, 1},
+		{"reload", no_argument, &o->reload, 1},
 		{"quiet", no_argument, &o->quiet, 1},
 		/* With one value for both, getopt takes `--print` for the first. */
 		{"print-config", no_argument, NULL, 'p'},
@@ -211,8 +213,9 @@ static bool parse(int argc, char **argv, struct options *o)
 		(void)fprintf(stderr,
 			"inboxd: \"%s\" is no option; perhaps `inboxctl %s` is meant\n",
 			argv[optind], argv[optind]);
-	else if (o->connect && !o->check)
-		(void)fputs("inboxd: --connect is only there for --check: give both\n", stderr);
+	else if ((o->connect || o->reload) && !o->check)
+		(void)fprintf(stderr, "inboxd: --%s is only there for --check: give both\n",
+			o->connect ? "connect" : "reload");
 	else if (o->dev && (o->check || o->print_config || o->print_schema))
 		(void)fputs("inboxd: --dev runs the daemon, and takes only -c\n", stderr);
 	else
@@ -242,6 +245,8 @@ int main(int argc, char **argv)
 	}
 	if (o.check && o.starting)
 		return check_for_start(o.config, o.first != 0);
+	if (o.check && o.reload)
+		return check_for_reload(o.config);
 	if (o.check)
 		return check_main(o.config, o.connect != 0, o.quiet != 0);
 	if (o.print_config)

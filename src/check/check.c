@@ -62,18 +62,29 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 	return config;
 }
 
-int check_main(const char *config_path, bool with_connect, bool is_quiet)
+static int check_with(struct findings *f, const char *config_path, bool with_connect)
 {
-	struct findings *f = findings_new(FINDINGS_LOG, is_quiet);
 	f->lacks_secrets = !with_connect && service_hides_credentials();
 	struct config *config = check_config(f, config_path, with_connect);
 	const size_t n = config != NULL ? config->n_consumers : 0;
 	config_free(config);
 	if (f->n[FINDING_ERROR] != 0)
 		return f->needs_person ? EX_CONFIG : EX_UNAVAILABLE;
-	if (!is_quiet)
+	if (!f->is_quiet)
 		(void)printf("%s: ok, %zu consumer%s\n", config_path, n, n == 1 ? "" : "s");
 	return EX_OK;
+}
+
+int check_main(const char *config_path, bool with_connect, bool is_quiet)
+{
+	return check_with(findings_new(FINDINGS_LOG, is_quiet), config_path, with_connect);
+}
+
+int check_for_reload(const char *config_path)
+{
+	struct findings *f = findings_new(FINDINGS_LOG, true);
+	f->is_for_reload = true;
+	return check_with(f, config_path, true);
 }
 
 int check_for_start(const char *config_path, bool is_first)

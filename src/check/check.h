@@ -14,6 +14,9 @@
  * reach. */
 int check_main(const char *config_path, bool with_connect, bool is_quiet);
 
+/* The same, quiet and with the servers, but only for the consumers that a reload would restart. */
+int check_for_reload(const char *config_path);
+
 /* The same for the supervisor: quiet, and without servers.  EX_TEMPFAIL: all errors may pass by
  * themselves.  With is_first, no daemon runs yet.  Then the errors of consumers with plugins are
  * only printed, unless no consumer could run at all. */

@@ -221,7 +221,7 @@ static bool is_checked_beside(const struct findings *f, const struct config_cons
 	return false;
 }
 
-static void check_side_by_side(struct findings *f, const struct config *config)
+static void check_side_by_side(struct findings *f, const struct config *config, const bool *skips)
 {
 	enum { AT_ONCE = 16 };
 	struct {
@@ -230,7 +230,7 @@ static void check_side_by_side(struct findings *f, const struct config *config)
 	} running[AT_ONCE];
 	size_t n = 0;
 	for (size_t i = 0; i < config->n_consumers; i++) {
-		if (is_checked_beside(f, config->consumers[i])) {
+		if (!skips[i] && is_checked_beside(f, config->consumers[i])) {
 			(void)fflush(NULL);
 			running[n].own = findings_branch(f);
 			running[n].pid = fork();
@@ -262,9 +262,12 @@ void check_consumers(struct findings *f, const struct config *config, bool with_
 	const uint64_t until_ms = clock_ms() + PLUGINS_S * UINT64_C(1000);
 	struct findings counted = *f;
 	bool may_run = false;
+	AUTO(free) bool *skips = xcalloc(config->n_consumers + 1, sizeof *skips);
+	if (f->is_for_reload)
+		check_find_unchanged(config, skips);
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		const struct config_consumer *c = config->consumers[i];
-		if ((f->spares_plugins && config_has_plugins(c)) ||
+		if (skips[i] || (f->spares_plugins && config_has_plugins(c)) ||
 			(with_connect && is_checked_beside(f, c)))
 			continue;
 		check_apart(f, config, c, with_connect, 0);
@@ -285,5 +288,5 @@ void check_consumers(struct findings *f, const struct config *config, bool with_
 	if (may_run)
 		*f = counted;
 	if (with_connect)
-		check_side_by_side(f, config);
+		check_side_by_side(f, config, skips);
 }

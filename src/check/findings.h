@@ -31,6 +31,7 @@ struct findings {
 	bool needs_person;   /* not all errors are about servers that are unavailable */
 	bool is_lasting;     /* not all errors may pass by themselves */
 	bool spares_plugins; /* see check_for_start */
+	bool is_for_reload;  /* consumers that it would not restart are skipped */
 	bool lacks_secrets;  /* the unit's next step checks what needs credentials */
 	bool is_done;        /* the check of the last consumer came to its end */
 	/* The last brokers and databases that did not answer: nobody else waits for them. */

@@ -23,7 +23,7 @@ static void check_against_servers(const struct ctl *ctl)
 	(void)fflush(NULL);
 	const pid_t pid = fork();
 	if (pid == 0)
-		_exit(check_main(ctl->config_path, true, true));
+		_exit(check_for_reload(ctl->config_path));
 	if (pid < 0 || waitpid(pid, &status, 0) != pid)
 		ctl_fail(ctl, EX_OSERR, "cannot check the configuration: %s", strerror(errno));
 	if (WIFEXITED(status) && WEXITSTATUS(status) == EX_CONFIG)

@@ -129,6 +129,7 @@ enum stats_counter {
 	STATS_withheld,      /* entries by which a stream has grown without a delivery */
 	STATS_opening,       /* enum handler_opening */
 	STATS_secrets,       /* a worker's result of config_secrets_stamp */
+	STATS_stamp,         /* a consumer's result of consumer_stamp */
 	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
 	STATS_link,          /* enum link_kind of a worker's last login */
 	STATS_could_batch,   /* 1: batch.max would let messages share a commit */

@@ -154,6 +154,9 @@ static void apply(struct supervisor *s, const char *event)
 		struct unit *like = unit_find_like(wanted, u);
 		if (u->state == UNIT_RUNNING && like != NULL && unit_equals(u, like)) {
 			builds_take_stamps(&u->builds, &like->builds);
+			u->stamp = like->stamp;
+			if (unit_consumes(u) && u->lead->slot != NULL)
+				stats_set(u->lead->slot, STATS_stamp, u->stamp);
 			unit_try_now(u);
 			DL_DELETE(wanted, like);
 			unit_free(like);

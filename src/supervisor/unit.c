@@ -8,6 +8,7 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/proc.h"
+#include "host/load/stamp.h"
 #include "config/scalar.h"
 #include "config/yaml.h"
 #include "config/service.h"
@@ -190,6 +191,7 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 		lead->counters == STATS_JANITOR;
 	u->database = database != NULL ? xstrdup(database) : NULL;
 	u->witness_fd = has_witness ? witnesses_fd(host->witnesses, database) : -1;
+	u->stamp = consumer != NULL ? consumer_stamp(config, consumer) : 0;
 	u->stuck_limit_ms = lead->stuck_ms + 2 * longest_connecting_ms(config);
 	if (add_config(u, config, lead, &u->config_fds[0], &err) != RC_OK ||
 		(consumer != NULL &&
@@ -558,6 +560,8 @@ static enum rc start_process(struct process *p, int channel_fd, struct err *err)
 	if (p->slot == NULL)
 		return err_set(err, RC_FATAL, "more processes than there are counters for (%d)",
 			STATS_SLOTS);
+	if (spec->role->counters == STATS_CONSUMER)
+		stats_set(p->slot, STATS_stamp, p->unit->stamp);
 	if (p->life == 0 && spec->role->counters == STATS_CONSUMER)
 		stats_routes_set(p->unit->host->stats, spec->unit, buf_bytes(&p->unit->routes));
 	if (p->life == 0 && spec->role->counters == STATS_CONSUMER)

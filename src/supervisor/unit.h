@@ -59,6 +59,7 @@ struct unit {
 	struct unit *next, *prev;
 	char *name;
 	struct buf config;       /* the configurations of leader and workers, with secrets */
+	uint64_t stamp;          /* of a consumer: see consumer_stamp */
 	int config_fds[2];       /* the same as files: of the leader, of the workers */
 	struct builds builds;    /* workers load these even if the files have changed */
 	struct buf sanitizers;   /* that these need */

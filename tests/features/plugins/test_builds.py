@@ -8,7 +8,7 @@ import signal
 from datetime import datetime
 
 from author import Author, booking, plugin
-from harness import Daemon, query
+from harness import Daemon, query, run
 
 OTHER = {"other": {"queue": "other", "handler": "sql",
                    "options": {"statement": "INSERT INTO booked VALUES ($1, 0)", "parameters": ["message_id"]}}}
@@ -78,6 +78,31 @@ class Reload(Builds):
         self.assertEqual(self.json("builds")[0]["version"], "3")
         self.site.ctl("rollback", "p")
         self.assertEqual(self.json("status")["builds"][0]["version"], "2")
+
+    def test_only_consumers_that_would_change_are_checked(self):
+        """The plugin notes each time that it is checked."""
+        notes, more = self.site.directory / "checked", {"d": {"queue": "d", "handler": "p"}}
+
+        def checks():
+            notes.write_text("")
+            run([self.site.build.inboxd, "-c", self.site.config, "--check", "--reload"])
+            return len(notes.read_text())
+
+        def ship(version):
+            self.ship(booking(1, version, f'static int f(inboxd_context *in) {{ FILE *out = fopen("{notes}", "a"); '
+                                          "fputc('x', out); return fclose(out); }", ".check = f"))
+        ship("1")
+        self.configure(more)
+        of_both = checks()
+        self.start()
+        self.site.ctl("reload")
+        self.assertEqual(2 * checks(), of_both)  # The first consumer stands for its servers.
+        self.configure({"d": more["d"] | {"workers": 2}})
+        self.assertEqual(checks(), of_both)
+        self.site.ctl("reload")
+        self.assertEqual(2 * checks(), of_both)
+        ship("2")
+        self.assertEqual(checks(), of_both)
 
     def test_a_plugin_that_crashes_and_then_cannot_open_does_not_delay_its_replacement(self):
         flag = self.site.directory / "crashed"
