@@ -65,7 +65,7 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
            WHEN p.not_before > statement_timestamp() AND NOT p.is_released THEN 'time'
            WHEN p.replaced_by IS NOT NULL THEN 'newer' WHEN p.next_at IS NULL THEN 'older' WHEN p.is_asleep THEN 'wake'
            WHEN p.lane IN ('urgent', 'retry') THEN 'attempt' ELSE 'turn' END AS waits_for, p.replaced_by,
-         nullif(p.not_after, 'infinity') AS not_after
+         nullif(p.not_after, 'infinity') AS not_after, p.key AS stored_key
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- Parked messages whose details differ only in values, as one row.

@@ -26,20 +26,21 @@ struct parked {
 static const char *const reasons[] = {PARK_REASONS(NAME_OF) NULL};
 
 /* Condition on parked_view for the parameters that select_parked fills. */
-#define SELECTED                                                                                 \
-	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "                 \
-	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "                    \
-	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) OR "                           \
-	"(waits_for = 'older' OR waits_for <> 'time' AND $5::text IS NOT NULL) AND 'waiting' = " \
-	"ANY ($4::text[]) "                                                                      \
-	"WHEN $2 IN ('late', 'behind') THEN phase = $2 "                                         \
-	"WHEN $2 IN ('queued', 'scheduled', 'asleep') THEN state = 'delayed' AND "               \
-	"$2 = " PARKED_DELAY_SQL " ELSE state = $2 END AND "                                     \
-	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                                 \
-	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND ($8::text IS NULL OR " \
-	"route = $8) AND ($9::boolean OR waits_for IS DISTINCT FROM 'older' OR "                 \
-	"state = 'delayed' AND $2 = 'behind') AND "                                              \
+/* clang-format off */
+#define SELECTED \
+	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND " \
+	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND " \
+	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) OR " \
+	"(waits_for = 'older' OR waits_for <> 'time' AND $5::text IS NOT NULL) AND " \
+	"'waiting' = ANY ($4::text[]) WHEN $2 IN ('late', 'behind') THEN phase = $2 " \
+	"WHEN $2 IN ('queued', 'scheduled', 'asleep') THEN state = 'delayed' AND " \
+	"$2 = " PARKED_DELAY_SQL " ELSE state = $2 END AND " \
+	"($5::text IS NULL OR " PARKED_KEY_SQL("$5") ") AND " \
+	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND " \
+	"($8::text IS NULL OR route = $8) AND " \
+	"($9::boolean OR waits_for IS DISTINCT FROM 'older' OR state = 'delayed' AND $2 = 'behind') AND " \
 	"($10::text IS NULL OR $10 IN (build, version)) "
+/* clang-format on */
 #define KNOWN "SELECT consumer FROM @.consumer_view WHERE consumer = @.identity_of($1)"
 #define WITH_DELAYED "{waiting,failed,mismatch,unresolved,delayed}"
 enum { N_SELECTED = 10 };

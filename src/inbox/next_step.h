@@ -9,6 +9,10 @@
 #define PARKED_DELAY_SQL \
 	"CASE waits_for WHEN 'time' THEN 'scheduled' WHEN 'wake' THEN 'asleep' ELSE 'queued' END"
 
+/* Finds the rows of parked_view with a key that a user has typed, by the index. */
+#define PARKED_KEY_SQL(text) \
+	"stored_key = ANY (ARRAY[@.key_in_form(" text ", 1), @.key_in_form(" text ", 2)])"
+
 /* `story` is the answer of the SQL function parked_story.  Returns a static text, or NULL if the
  * message needs nobody. */
 const char *parked_next_step(struct bytes story);
