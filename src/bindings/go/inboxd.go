@@ -53,10 +53,20 @@ LEND(ticket *, defer, (host *h, call *c, uintptr_t data), c, (void *)data)
 LEND(void, complete, (host *h, ticket *t), t)
 LEND(tree *, json_tree, (host *h, call *c, value v), c, v)
 LEND(value, json_text, (host *h, call *c, tree *t), c, t)
-LEND(int32_t, read, (host *h, call *c, value f, tree *t, value name, int32_t as, int64_t n, reading *r), c, f, t, name, as, n, r)
 LEND(int32_t, execute, (host *h, call *c, char *sql, uint32_t n, tree *t, int32_t how, reading *r), c, sql, n, t, how, r)
 LEND(int32_t, publish_value, (host *h, call *c, char *to, char *key, tree *t, tree *more), c, to, key, t, more)
 LEND(int32_t, set_result_value, (host *h, call *c, tree *t), c, t)
+
+// Go would check each pointer among the arguments, which costs more than the call.
+typedef struct { reading r; int32_t result; } found;
+static inline found call_read(uintptr_t h, uintptr_t c, _GoString_ f, uintptr_t t, _GoString_ name, int32_t as, int64_t n)
+{
+	const int is_named = as == INBOXD_AS_NODE || as == INBOXD_AS_OPTIONAL;
+	const value member = {!is_named ? NULL : name.n != 0 ? name.p : "", (size_t)name.n};
+	found all = {0};
+	all.result = ((host *)h)->read((call *)c, (value){f.p, (size_t)f.n}, (tree *)t, member, as, n, &all.r);
+	return all;
+}
 
 enum { CHECK, OPEN, HANDLE, PERFORM, RECONCILE, AFTER_COMMIT, COLLECT, CLOSE };
 extern int32_t inboxdRun(void *h, call *c, int which);
@@ -169,16 +179,6 @@ type Node struct {
 
 func view(v C.value) []byte { return unsafe.Slice((*byte)(unsafe.Pointer(v.data)), v.size) }
 
-var noText = C.CString("")
-
-// lend is for a text that inboxd does not keep.  A string has the layout of a value.
-func lend(text string) C.value {
-	if text == "" {
-		return C.value{data: noText}
-	}
-	return *(*C.value)(unsafe.Pointer(&text))
-}
-
 // Kind returns the kind of the node.
 func (n Node) Kind() Kind {
 	n.in.isMisled = n.in.isMisled || n.tree == n.in.empty
@@ -239,18 +239,19 @@ func (n Node) MarshalJSON() ([]byte, error) {
 	return nil, n.in.Err()
 }
 
-func (n Node) read(function, name string, as C.int32_t, number int) (r C.reading) {
-	in, member := n.in, C.value{}
-	if as == C.INBOXD_AS_NODE || as == C.INBOXD_AS_OPTIONAL {
-		member = lend(name)
-	}
+func address[T any](pointer *T) C.uintptr_t { return C.uintptr_t(uintptr(unsafe.Pointer(pointer))) }
+
+func (n Node) read(function, name string, as C.int32_t, number int) C.reading {
+	in := n.in
 	isFirst := !in.isMisled && n.tree != in.empty
-	if C.call_read(in.host, in.call, lend(function), n.tree, member, as, C.int64_t(number), &r) != C.INBOXD_DONE && isFirst {
+	call := C.uintptr_t(uintptr(unsafe.Pointer(in.call)))
+	found := C.call_read(address(in.host), call, function, address(n.tree), name, as, C.int64_t(number))
+	if found.result != C.INBOXD_DONE && isFirst {
 		in.attach("backtrace", backtrace())
 		in.isMisled = true
 	}
 	in.isMisled = in.isMisled || !isFirst
-	return r
+	return found.r
 }
 
 func (n Node) at(function, name string, as C.int32_t, number int) Node {

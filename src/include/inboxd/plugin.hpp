@@ -352,6 +352,7 @@ class Value
 
 	/* It holds the items of the trees that inboxd gets. */
 	using Room = std::vector<std::vector<inboxd_tree>>;
+	using Items = std::vector<Value>;
 
 	/* A node is copied, because an array or object may outlast its callback. */
 	void add(std::string_view name, Value v)
@@ -362,7 +363,9 @@ class Value
 			v.text_ = detail::view(copy->text);
 		}
 		v.name_ = name;
-		items_.push_back(std::move(v));
+		if (items_.use_count() != 1)
+			items_ = std::make_shared<Items>(items_ ? *items_ : Items());
+		items_->push_back(std::move(v));
 	}
 
 	inboxd_tree tree(Room &room) const
@@ -371,10 +374,10 @@ class Value
 		std::vector<inboxd_tree> items;
 		if (kind_ != INBOXD_IS_NULL)
 			all.text = detail::lend(text_);
-		items.reserve(items_.size());
-		for (const Value &item : items_)
-			items.push_back(item.tree(room));
-		if (!items.empty()) {
+		if (items_) {
+			items.reserve(items_->size());
+			for (const Value &item : *items_)
+				items.push_back(item.tree(room));
 			all.count = static_cast<uint32_t>(items.size());
 			all.items = room.emplace_back(std::move(items)).data();
 		}
@@ -383,7 +386,7 @@ class Value
 
 	uint32_t kind_ = INBOXD_IS_NULL, scale_ = 0;
 	std::string name_, text_;
-	std::vector<Value> items_;
+	std::shared_ptr<Items> items_; /* Copies share them until one is changed. */
 	std::optional<Node> node_;
 };
 

@@ -18,6 +18,17 @@ static int32_t handle(const inboxd_host *host, inboxd_call *call)
 }
 INBOXD_HANDLER(.handle = handle)
 """
+COPIES = """#include <inboxd/plugin.hpp>
+static void handle(inboxd::Context &in)
+{
+    inboxd::Json first = inboxd::Json::array().push(1), second = first;
+    const inboxd::Json outer = inboxd::Json::array().push(first);
+    first.push(2).push(first);
+    second.push(3);
+    throw inboxd::Reject(first.text() + second.text() + outer.text());
+}
+INBOXD_PLUGIN(inboxd::Plugin(handle))
+"""
 HOARDS = """#include <pthread.h>
 static void *rest(void *unused) { for (;;) pause(); }
 static void *volatile kept;
@@ -49,6 +60,10 @@ class Runtimes(Author):
     def test_an_exception_of_llvms_library_is_caught(self):
         self.compile(THROWS, "-std=c++23", "-stdlib=libc++", "-Wno-deprecated", compiler="clang++-22")
         self.assertIn("stoi", self.attempt({}, "--expect", "reject")["reason"])
+
+    def test_copies_of_json_in_cxx_change_independently(self):
+        self.compile(COPIES, compiler="c++")
+        self.assertIn("[1,2,[1,2]][1,3][[1]]", self.attempt({}, "--expect", "reject")["reason"].replace(" ", ""))
 
     def test_untouched_memory_replaces_no_worker(self):
         for threads, mib, more in (96, 1, ""), (300, 1, ""), (300, 1, ".open = hoard"), (0, 700, ""):
