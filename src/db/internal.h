@@ -179,7 +179,8 @@ struct db_transaction {
 	uint64_t number; /* from 1 */
 	enum db_isolation isolation;
 	enum db_interruption interruption;
-	uint64_t planned_us;    /* when the plans were last discarded, plus the idle time since */
+	uint64_t planned_in;    /* the transaction in which the plans were last discarded */
+	uint64_t planned_us;    /* the time of that, plus the idle time since */
 	uint64_t idle_since_us; /* the end of the last round trip; 0 in a transaction */
 };
 

@@ -5,8 +5,9 @@
 #include "base/clock.h"
 #include "base/fd.h"
 
-/* Cached query plans are discarded after this much time in transactions. */
-enum { PLAN_US = 1000000 };
+/* Cached query plans are discarded after PLAN_US in transactions.  To make them again takes many
+ * milliseconds, so fewer than PLAN_USES slow transactions keep them for up to PLAN_MAX_US. */
+enum { PLAN_US = 1000000, PLAN_USES = 100, PLAN_MAX_US = 10000000 };
 
 void db_conn_try(struct db_conn *c, enum db_isolation level)
 {
@@ -63,7 +64,9 @@ static void queue_discard_plans(struct db_conn *c)
 	if (c->tx.idle_since_us != 0)
 		c->tx.planned_us += now_us - c->tx.idle_since_us;
 	c->tx.idle_since_us = 0;
-	if (now_us - c->tx.planned_us >= PLAN_US) {
+	if (now_us - c->tx.planned_us >=
+		(c->tx.number - c->tx.planned_in >= PLAN_USES ? PLAN_US : PLAN_MAX_US)) {
+		c->tx.planned_in = c->tx.number;
 		c->tx.planned_us = now_us;
 		db_queue_as(c, AWAIT_QUERY, DB_DISCARD(c, "PLANS"));
 	}

@@ -519,18 +519,26 @@ static long count_discards(void)
 	return strtol(ask(RUNS("DO ''BEGIN DISCARD PLANS; END''")), NULL, 10);
 }
 
+static long count_discards_after_many(void)
+{
+	for (int i = 0; i < 50; i++)
+		(void)count_discards();
+	return count_discards();
+}
+
 START_TEST(plans_are_discarded_after_a_second_of_work)
 {
 	set_up();
 	const long first = count_discards();
 	sleep_past_time_limit(1010);
+	ck_assert_int_eq(count_discards(), first); /* Few transactions have used them. */
 	const uint64_t begun_ms = clock_ms();
-	const long after_work = count_discards();
+	const long after_work = count_discards_after_many();
 	ck_assert_int_gt(after_work, first);
 	run_rollback();
 	sleep_past_time_limit(1010);
 	/* On a slow machine, these few statements may be a second of work, too. */
-	ck_assert(count_discards() == after_work || clock_ms() - begun_ms >= 2000);
+	ck_assert(count_discards_after_many() == after_work || clock_ms() - begun_ms >= 2000);
 	tear_down();
 }
 END_TEST
