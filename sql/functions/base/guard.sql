@@ -53,13 +53,14 @@ LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
     FROM regexp_matches(p_code, '(?:"([^"]+)"|((?:[\w$]|[^[:ascii:]])+))' || p_after, 'g') AS m)
 $$;
 
--- Returns whether a function is neither in C nor a part of PostgreSQL, of an extension or of inboxd.  Those are trusted.
+-- Returns whether a function is neither in C nor a part of PostgreSQL, of an extension, of a range type or of inboxd.  Those
+-- are trusted.
 CREATE OR REPLACE FUNCTION @schema@.is_user_code(p_function oid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
 BEGIN
   RETURN EXISTS (
     SELECT FROM pg_proc p WHERE p.oid = p_function AND p.oid >= 16384 AND p.probin IS NULL AND
-      NOT EXISTS (SELECT FROM pg_depend d WHERE d.classid = 'pg_proc'::regclass AND d.objid = p.oid AND d.deptype = 'e') AND
+      NOT EXISTS (SELECT FROM pg_depend d WHERE d.classid = 'pg_proc'::regclass AND d.objid = p.oid AND d.deptype IN ('e', 'i')) AND
       (p.proname NOT IN ('are_objects_changed', 'table_if_unchanged') AND
         NOT coalesce('search_path=pg_catalog, pg_temp' = ANY (p.proconfig), false) OR
         NOT EXISTS (SELECT FROM pg_proc o WHERE o.proname = 'refuse_commit' AND o.pronamespace = p.pronamespace)));
@@ -152,6 +153,21 @@ BEGIN
     USING ERRCODE = 'object_not_in_prerequisite_state', HINT = 'No action is needed: the message runs again.';
 END $$;
 
+-- Returns the enums that a literal may become in statements with these objects: by a column, a function, an operator or a cast.
+CREATE OR REPLACE FUNCTION @schema@.enums_of(p_relations oid[], p_functions oid[], p_types oid[]) RETURNS oid[]
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+  WITH RECURSIVE reached (oid) AS (
+    SELECT unnest(p_types) UNION SELECT c.reltype FROM pg_class c WHERE c.oid = ANY (p_relations) UNION
+    SELECT unnest(coalesce(p.proallargtypes, p.proargtypes) || p.prorettype) FROM pg_proc p WHERE p.oid = ANY (p_functions) UNION
+    SELECT unnest(ARRAY[o.oprleft, o.oprright, o.oprresult]) FROM pg_operator o WHERE o.oid >= 16384 UNION
+    SELECT k.casttarget FROM pg_cast k WHERE k.oid >= 16384 AND k.castcontext <> 'e' UNION
+    SELECT unnest(ARRAY[y.typelem, y.typbasetype] ||
+      ARRAY(SELECT a.atttypid FROM pg_attribute a WHERE a.attrelid = y.typrelid) ||
+      ARRAY(SELECT g.rngsubtype FROM pg_range g WHERE y.oid IN (g.rngtypid, g.rngmultitypid)))
+    FROM reached r, LATERAL (SELECT * FROM pg_type x WHERE x.oid = r.oid AND r.oid >= 16384 @FENCE@) y)
+  SELECT ARRAY(SELECT y.oid FROM reached r JOIN pg_type y USING (oid) WHERE y.typtype = 'e')
+$$;
+
 -- Returns an expression that changes with the rows of a catalog that have these values, or NULL if there are none.
 CREATE OR REPLACE FUNCTION @schema@.catalog_lookup(p_catalog name, p_column name, p_values text[]) RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -190,7 +206,8 @@ DECLARE
   v_callees  name[] := ARRAY(SELECT DISTINCT p.proname FROM pg_proc p WHERE p.oid = ANY (v_found.functions));
   v_labels   oid[] := ARRAY(
     SELECT e.oid FROM pg_enum e
-    WHERE p_texts ~ c_literal AND strpos(p_texts, replace(e.enumlabel, '''', '''''')) > 0);
+    WHERE p_texts ~ c_literal AND e.enumtypid = ANY ((SELECT @schema@.enums_of(v_found.relations, v_found.functions, v_found.types))::oid[]) AND
+      strpos(p_texts, replace(e.enumlabel, '''', '''''')) > 0);
 BEGIN
   IF p_texts ~* c_sets OR p_texts ~* '\m(create|alter|drop|prepare)\s|u&"'
     OR (pg_my_temp_schema() <> 0 AND (p_texts ~* c_temporary OR EXISTS (
