@@ -69,7 +69,7 @@ static void read_entities(struct inbox *x, struct tx *tx, const struct db_result
 	}
 }
 
-static void queue_versions(struct inbox *x, struct tx *tx, struct db_result **ret)
+static void queue_versions(struct inbox *x, struct tx *tx)
 {
 	static const char sql[] =
 		"INSERT INTO @.entity (consumer, entity, version, rule, place) SELECT $1::integer, "
@@ -82,7 +82,6 @@ static void queue_versions(struct inbox *x, struct tx *tx, struct db_result **re
 		"version = excluded.version, rule = excluded.rule, place = excluded.place";
 	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array versions = {.type = ARRAY_INT8}, places = {.type = ARRAY_INT8};
-	(void)ret;
 	for (size_t i = 0; i < tx->n; i++) {
 		struct entity *e = tx->claims[i].entity;
 		if (e == NULL || (e->version == e->committed && e->place == e->committed_place))
@@ -100,10 +99,22 @@ static void queue_versions(struct inbox *x, struct tx *tx, struct db_result **re
 			NULL);
 }
 
+static void queue_rousing_and_versions(struct inbox *x, struct tx *tx, struct db_result **)
+{
+	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
+	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++)
+		if (c->entity != nullptr && c->entity->has_roused)
+			array_add_bytea(&entities, buf_bytes(&c->entity->name));
+	if (entities.n != 0)
+		inbox_queue(x, "SELECT @.rouse_entities($1, $2)",
+			VALUES(VALUE_INT(x->id), array_value(&entities)), nullptr);
+	queue_versions(x, tx);
+}
+
 const struct tx_part entity_part = {.is_needed = is_needed,
 	.queue_claim = queue_entities,
 	.read_claim = read_entities,
-	.queue_commit = queue_versions};
+	.queue_commit = queue_rousing_and_versions};
 
 /* ---- the order of arrival -------------------------------------------------------------------- */
 

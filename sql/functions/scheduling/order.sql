@@ -11,8 +11,8 @@
 --        3 moving   the same, but that message is just coming due or has begun.  Deliveries wait for it unparked; otherwise
 --                   the parked ones might never catch up.
 --
--- The commit rouses the sleeping messages of free entities.  For each that has some, a further row follows, with its position
--- from 1 in place of the version.  If one of them is locked, the entity is busy.
+-- For each free entity with sleeping messages, a further row follows, with its position from 1 in place of the version.  The
+-- commit then calls rouse_entities.  The oldest sleeper is locked for joins_sleeper; if that fails, the entity is busy.
 CREATE OR REPLACE FUNCTION @schema@.claim_entities(
   p_consumer integer, p_entities bytea[], p_locks bigint[], p_rule text, p_parked bigint[], p_last bigint[])
 RETURNS TABLE (state integer, version bigint)
@@ -40,7 +40,8 @@ BEGIN
     state := e.state;
     version := e.version;
     IF state = 0 AND e.sleeper IS NOT NULL THEN
-      state := CASE WHEN @schema@.rouse(e.sleeper, p_consumer, e.entity) THEN 0 ELSE 1 END;
+      PERFORM FROM @schema@.parked x WHERE x.id = e.sleeper AND x.is_asleep FOR NO KEY UPDATE SKIP LOCKED;
+      state := CASE WHEN FOUND THEN 0 ELSE 1 END;
       v_roused := v_roused || CASE WHEN state = 0 THEN ARRAY[e.n] END;
     END IF;
     RETURN NEXT;

@@ -102,6 +102,16 @@ BEGIN
   RETURN true;
 END $$;
 
+-- Rouses the sleeping messages of entities, with the commit of their success.  Like wake_next, it waits for their locks.
+CREATE OR REPLACE FUNCTION @schema@.rouse_entities(p_consumer integer, p_entities bytea[]) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
+BEGIN
+  PERFORM @schema@.rouse_parked(ARRAY(
+    SELECT x.id FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.entity = t.entity AND x.is_asleep
+    ORDER BY x.place FOR NO KEY UPDATE))
+  FROM unnest(p_entities) t (entity);
+END $$;
+
 -- For a claim of the parked rows p_own.  If another message of their entity is taken, it may have answered "wait" a moment
 -- ago.  So it is roused when it sleeps, if the caller commits.
 CREATE OR REPLACE FUNCTION @schema@.rouse_taken(p_consumer integer, p_entities bytea[], p_own bigint[]) RETURNS void

@@ -68,6 +68,17 @@ class Waits(Shop):
         self.site.sql("INSERT INTO orders VALUES (1); SELECT messaging.wake('order 1')")
         self.await_done(*keys)
 
+    def test_a_message_that_waits_rewrites_no_other(self):
+        self.site.sql("CREATE SEQUENCE changes; GRANT ALL ON changes TO PUBLIC; "
+                      "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'; "
+                      "CREATE TRIGGER note AFTER UPDATE ON messaging.parked FOR EACH ROW "
+                      "WHEN (nextval('changes') < 0) EXECUTE FUNCTION note()")
+        self.start(order=ORDER)
+        for i in range(100):
+            self.tell(f"p{i}", "payment")
+        self.asleep(100)
+        self.assertLess(self.site.value("SELECT last_value FROM changes"), 20 * 100)
+
     def test_they_pass_a_later_message_in_the_batch_of_their_order(self):
         self.pay_early(batch={"max": 100})
 
