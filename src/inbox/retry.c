@@ -53,6 +53,7 @@ static void queue_take_rows(struct inbox *x, struct tx *tx, struct db_result **r
 	AUTO(array) struct array ids = {.type = ARRAY_INT8}, tokens = {.type = ARRAY_INT8};
 	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
 		c->row->is_refused = false;
+		buf_clear(&c->row->superseded);
 		array_add_int8(&ids, c->row->id);
 		array_add_int8(&tokens, c->row->token);
 	}
@@ -72,19 +73,30 @@ static void read_taken_rows(struct inbox *x, struct tx *tx, const struct db_resu
 
 static void queue_finish(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
-	(void)ret;
 	if (!tx->retry.is_on || tx->n == 1)
 		return;
+	AUTO(buf) struct buf traits = {0};
 	AUTO(array) struct array ids = {.type = ARRAY_INT8};
 	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++)
 		if (c->is_handled)
 			array_add_int8(&ids, c->row->id);
-	inbox_queue(x, "SELECT @.finish_claimed($1::bigint[])", VALUES(array_value(&ids)), NULL);
+	history_add_traits(&traits, x->consumer, NULL);
+	inbox_queue(x, "SELECT * FROM @.finish_claimed($1::bigint[], $2)",
+		VALUES(array_value(&ids), value_text(buf_str(&traits))), ret);
+}
+
+static void read_superseded(struct inbox *, struct tx *tx, const struct db_result *res)
+{
+	for (size_t i = 0; i < db_result_rows(res); i++)
+		for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++)
+			if (c->row->id == db_result_int(res, i, 0))
+				short_encode(&c->row->superseded, db_result_value(res, i, 1));
 }
 
 const struct tx_part retry_part = {.queue_claim = queue_take_rows,
 	.read_claim = read_taken_rows,
-	.queue_commit = queue_finish};
+	.queue_commit = queue_finish,
+	.read_commit = read_superseded};
 
 /* ---- around the transaction ------------------------------------------------------------------ */
 

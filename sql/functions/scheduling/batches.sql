@@ -27,8 +27,8 @@ BEGIN
         p.is_asleep OR p.attempts >= p_attempts_max OR p.body_size > p_body_max OR
         -- take_parked must change its row.
         p.not_before > clock_timestamp() AND NOT p.is_released OR
-        -- It replaces other messages, or a later one of its entity does.
-        p.replaces > 0 OR p.entity IS NOT NULL AND (
+        -- It replaces variants, or a later message of its entity replaces others.
+        p.replaces > 0 AND p.debounce_until IS NULL OR p.entity IS NOT NULL AND (
           @LOOKUP@ FROM @schema@.parked w
           WHERE w.consumer = p.consumer AND w.entity = p.entity AND w.place > p.place AND w.replaces > 0 AND
             (w.debounce_until IS NOT NULL OR w.original IS NOT NULL) ORDER BY w.place LIMIT 1) OR
@@ -54,6 +54,40 @@ BEGIN
     v_count := v_count + 1;
   END LOOP;
   RETURN v_count;
+END $$;
+
+-- Folds the series of the locked due rows p_rows, as take_row would one by one.  Returns the rows that are due then, locked:
+-- each winner stands once, in the place of the first row that it replaces.
+CREATE OR REPLACE FUNCTION @schema@.fold_due(p_rows tid[]) RETURNS tid[]
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  r          @schema@.parked;
+  v_winner   bigint;
+  v_entities bytea[] := '{}';
+  v_rows     tid[] := '{}';
+BEGIN
+  FOR r IN SELECT x.* FROM unnest(p_rows) t (at), LATERAL (SELECT * FROM @schema@.parked p WHERE p.ctid = t.at @FENCE@) x LOOP
+    CONTINUE WHEN r.entity = ANY (v_entities);
+    v_winner := CASE WHEN r.debounce_until IS NOT NULL AND NOT r.is_asleep THEN @schema@.fold_entity(r) END;
+    v_entities := v_entities || CASE WHEN v_winner IS NOT NULL THEN ARRAY[r.entity] END;
+    v_rows := v_rows || @schema@.lock_winner(r, coalesce(v_winner, r.id));
+  END LOOP;
+  RETURN array_remove(v_rows, NULL);
+END $$;
+
+-- Locks and returns up to p_most rows that sleep behind each of the due rows p_rows.  They can join its batch without being
+-- woken, and so stay as they are if it fails.  count_together sees whether one is missing in between.
+CREATE OR REPLACE FUNCTION @schema@.lock_followers(p_rows tid[], p_most integer) RETURNS tid[]
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+BEGIN
+  RETURN ARRAY(
+    SELECT f.ctid FROM unnest(p_rows) t (at), LATERAL (
+      SELECT x.consumer, x.entity, x.place, x.rules, x.lane FROM @schema@.parked x
+      WHERE x.ctid = t.at AND x.entity IS NOT NULL AND x.debounce_until IS NULL AND x.last_outcome = 'none' @FENCE@) r, LATERAL (
+      SELECT p.ctid, p.state, p.next_at, p.rules, p.lane FROM @schema@.parked p
+      WHERE p.consumer = r.consumer AND p.entity = r.entity AND @IS_IN_ORDER@ AND p.place > r.place ORDER BY p.place LIMIT p_most) f
+    WHERE CASE WHEN f.state = 'waiting' AND f.next_at IS NULL AND (f.rules, f.lane) = (r.rules, r.lane) THEN
+      (@LOOKUP@ FROM @schema@.parked l WHERE l.ctid = f.ctid FOR UPDATE SKIP LOCKED) END);
 END $$;
 
 -- Returns count_together for the rows that take_messages has locked, or 0 where that cannot matter.  Only a batch under rules
@@ -112,20 +146,34 @@ BEGIN
   END IF;
 END $$;
 
--- Locks the rows of several messages in their claim.  Returns the positions of those that cannot run: the row is locked or
--- changed, or another content of the key has been parked since it was taken.
+-- Locks the rows of several messages in their claim, and those that they replace.  Returns the positions of those that cannot
+-- run: a row is locked or changed, or another content of the key has been parked since it was taken.
 CREATE OR REPLACE FUNCTION @schema@.claim_parked(p_ids bigint[], p_tokens bigint[]) RETURNS SETOF bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 BEGIN
   RETURN QUERY SELECT t.n FROM unnest(p_ids, p_tokens) WITH ORDINALITY t (id, token, n) WHERE (
-    SELECT (@LOOKUP@ FROM @schema@.parked o WHERE o.consumer = p.consumer AND o.key = p.key AND o.id <> p.id LIMIT 1) IS NULL
-    FROM @schema@.parked p WHERE p.id = t.id AND p.token = t.token AND p.state @UNINDEXED@ = 'waiting' AND p.replaces = 0
+    SELECT (@LOOKUP@ FROM @schema@.parked o WHERE o.consumer = p.consumer AND o.key = p.key AND o.id <> p.id LIMIT 1) IS NULL AND
+      (p.replaces = 0 OR p.debounce_until IS NOT NULL AND (
+        WITH RECURSIVE tree AS (
+          SELECT p.id, p.replaces UNION ALL
+          SELECT x.* FROM tree e, LATERAL (SELECT f.id, f.replaces FROM @schema@.parked f WHERE f.replaced_by = e.id @FENCE@) x
+          WHERE e.replaces > 0)
+        SELECT every((@LOOKUP@ FROM @schema@.parked l WHERE l.id = e.id FOR UPDATE SKIP LOCKED) IS TRUE) FROM tree e))
+    FROM @schema@.parked p WHERE p.id = t.id AND p.token = t.token AND p.state @UNINDEXED@ = 'waiting'
     FOR UPDATE SKIP LOCKED) IS NOT TRUE;
 END $$;
 
--- Deletes rows that claim_parked has locked, with the commit of their work.
-CREATE OR REPLACE FUNCTION @schema@.finish_claimed(p_ids bigint[]) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+-- Deletes rows that claim_parked has locked, with the commit of their work.  Returns the keys that each has superseded.
+-- p_traits is as for finish_row.
+CREATE OR REPLACE FUNCTION @schema@.finish_claimed(p_ids bigint[], p_traits jsonb DEFAULT NULL)
+RETURNS TABLE (id bigint, superseded bytea)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  w record;
 BEGIN
+  SELECT array_agg(x.id) AS ids, min(x.rules) AS rules INTO w FROM @schema@.parked x WHERE x.id = ANY (p_ids) AND x.replaces > 0;
+  IF w.ids IS NOT NULL THEN
+    RETURN QUERY SELECT * FROM @schema@.finish_folded(w.ids, NULL, w.rules, p_traits);
+  END IF;
   PERFORM @schema@.delete_parked(p_ids);
 END $$;

@@ -249,6 +249,14 @@ BEGIN
     IF v_rows = '{}' THEN
       RETURN;
     END IF;
+    IF p_batch IS NOT NULL AND cardinality(v_rows) > 1 AND
+      EXISTS (SELECT FROM @schema@.parked x WHERE x.ctid = ANY (v_rows) AND x.debounce_until IS NOT NULL) THEN
+      v_rows := @schema@.fold_due(v_rows);
+      EXIT WHEN v_rows = '{}';
+    END IF;
+    IF p_batch IS NOT NULL AND cardinality(v_rows) < p_most THEN
+      v_rows := v_rows || @schema@.lock_followers(v_rows, p_most / cardinality(v_rows) - 1);
+    END IF;
     v_size := @schema@.batch_size(p_consumer, p_rules, v_rows, p_most, p_attempts_max, p_body_max, p_bytes, p_batch);
     IF v_size IS NULL THEN
       RETURN;

@@ -186,20 +186,23 @@ BEGIN
     FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_key LIMIT 1) IS TRUE;
 END $$;
 
--- Commits the keys of the debounced messages that the rows p_ids replace, records them, and deletes them.  Returns their keys.
--- A row stays, and becomes a mismatch, if other content of its key is committed.  p_traits has the form of rules.traits.
-CREATE OR REPLACE FUNCTION @schema@.finish_folded(p_ids bigint[], p_key bytea, p_traits jsonb) RETURNS SETOF bytea
+-- Commits the keys of the debounced messages that the rows p_ids replace, records them, and deletes them.  Returns their keys,
+-- each with the row of p_ids that replaces it.  A row stays, and becomes a mismatch, if other content of its key is committed.
+-- p_traits has the form of rules.traits; NULL stands for those of p_rules.
+CREATE OR REPLACE FUNCTION @schema@.finish_folded(p_ids bigint[], p_key bytea, p_rules integer, p_traits jsonb)
+RETURNS TABLE (winner bigint, superseded bytea)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
-  v_ids bigint[];
+  c_traits CONSTANT jsonb := coalesce(p_traits, (SELECT u.traits FROM @schema@.rules u WHERE u.id = p_rules));
+  v        record;
 BEGIN
   -- Each step is materialized, so that insert_key runs exactly once for each key, with its newest content.
   WITH RECURSIVE tree AS (
-    SELECT unnest(p_ids) AS id, 1 AS replaces UNION ALL
-    SELECT p.id, p.replaces FROM tree t, LATERAL (
+    SELECT t.id AS root, t.id, 1 AS replaces FROM unnest(p_ids) t (id) UNION ALL
+    SELECT t.root, p.id, p.replaces FROM tree t, LATERAL (
       SELECT x.id, x.replaces FROM @schema@.parked x WHERE x.replaced_by = t.id FOR UPDATE) p WHERE t.replaces > 0),
   folded AS MATERIALIZED (
-    SELECT p.* FROM tree t, LATERAL (
+    SELECT t.root, p.* FROM tree t, LATERAL (
       SELECT x.id, x.consumer, x.key, x.fingerprint, x.labels FROM @schema@.parked x
       WHERE x.id = t.id AND x.debounce_until IS NOT NULL AND (x.key = p_key) IS NOT TRUE @FENCE@) p WHERE t.id <> ALL (p_ids)),
   newest AS MATERIALIZED (
@@ -207,11 +210,12 @@ BEGIN
     FROM folded f WHERE f.key IS NOT NULL ORDER BY f.key, f.id DESC),
   committed AS MATERIALIZED (
     SELECT n.key, n.fingerprint FROM newest n WHERE (@schema@.insert_key(n.consumer, n.key, n.fingerprint, n.labels)).is_new)
-  SELECT array_agg(f.id ORDER BY f.id) INTO v_ids FROM folded f
-  WHERE f.key IS NULL OR (f.key, @schema@.plain_fingerprint(f.fingerprint)) IN (TABLE committed);
-  PERFORM @schema@.record_superseded(v_ids, p_traits) WHERE p_traits @? '$.*.keep ? (@ > 0)';
-  RETURN QUERY SELECT coalesce((SELECT x.key FROM @schema@.parked x WHERE x.id = t.id), '') FROM unnest(v_ids) t (id);
-  PERFORM @schema@.delete_parked(v_ids);
+  SELECT array_agg(f.id ORDER BY f.id) AS ids, array_agg(f.root ORDER BY f.id) AS roots,
+    array_agg(coalesce(f.key, '') ORDER BY f.id) AS keys
+  INTO v FROM folded f WHERE f.key IS NULL OR (f.key, @schema@.plain_fingerprint(f.fingerprint)) IN (TABLE committed);
+  PERFORM @schema@.record_superseded(v.ids, c_traits) WHERE c_traits @? '$.*.keep ? (@ > 0)';
+  RETURN QUERY SELECT * FROM unnest(v.roots, v.keys);
+  PERFORM @schema@.delete_parked(v.ids);
 END $$;
 
 -- Deletes a parked message whose work is committed, now or earlier, if its row still has this token.  Also deletes its copies,
@@ -244,8 +248,7 @@ BEGIN
     x.state @UNINDEXED@ <> 'discarded' AND NOT (x.is_unread OR x.stands_alone);
   IF r.replaces > 0 OR v.replaces THEN
     PERFORM FROM @schema@.parked x WHERE x.id = p_id AND x.token = p_token FOR UPDATE;
-    RETURN QUERY SELECT NULL::bigint, f FROM @schema@.finish_folded(p_id || v.ids, r.key,
-      coalesce(p_traits, (SELECT u.traits FROM @schema@.rules u WHERE u.id = r.rules))) f WHERE FOUND;
+    RETURN QUERY SELECT NULL::bigint, f.superseded FROM @schema@.finish_folded(p_id || v.ids, r.key, r.rules, p_traits) f WHERE FOUND;
   END IF;
   RETURN QUERY SELECT d, NULL::bytea FROM @schema@.delete_parked(ARRAY[p_id], p_token) d;
   IF FOUND AND v.ids IS NOT NULL THEN

@@ -24,6 +24,16 @@ class Debounce(Case):
         self.assertCountEqual(self.done(), ["a:49", "b:49"])
         self.assertEqual((self.status()["superseded"], self.status()["duplicates"]), (98, 100))
 
+    def test_the_winners_of_many_entities_run_in_batches(self):
+        tenants = [f"t{n}" for n in range(300)]
+        self.start(workers=2, batch={"max": 100, "time": "5s"}, history={"keep": "1d"})
+        self.send(tenants, range(3))
+        self.end_quiet_time()
+        self.assertCountEqual(self.done(), [f"{tenant}:2" for tenant in tenants])
+        self.assertLess(self.site.value("SELECT count(DISTINCT tx) FROM t"), 100)
+        self.assertEqual((self.status()["superseded"], self.site.count("messaging.inbox"),
+                          self.site.count("messaging.history WHERE outcome = 'superseded'")), (600, 900, 600))
+
     def test_a_message_waits_for_the_quiet_time(self):
         self.start(debounce={"quiet": "1s"})
         sent = self.site.value("SELECT now()")

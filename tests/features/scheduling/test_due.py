@@ -42,6 +42,17 @@ class Due(Case):
         self.assert_once(250)
         self.assert_in_order()
 
+    def test_messages_behind_a_failed_one_run_in_batches_up_to_the_next_failure(self):
+        self.run_backlog("", (), workers=3, order={"entity": "json:/tenant"}, batch={"max": 100, "time": "5s"})
+        self.send("a", [-1, *range(300), -2, *range(300, 320)])
+        self.stored()
+        for count in 300, 320:
+            self.site.ctl("parked", "discard", "--state", "failed", "--yes")
+            self.until("NOT EXISTS (SELECT FROM messaging.parked WHERE next_at IS NOT NULL)")
+            self.assert_once(count)
+        self.assert_in_order()
+        self.assertLess(self.site.value("SELECT count(DISTINCT tx) FROM t"), 100)
+
     def test_older_versions_in_a_batch_are_stale(self):
         self.run_backlog("a", [n ^ 1 for n in range(200)], order={"entity": "json:/tenant", "version": "json:/n"})
         self.assertEqual(self.done(), [f"a:{n}" for n in range(1, 200, 2)])
