@@ -97,7 +97,8 @@ class Order(unittest.TestCase):
     def test_the_target_of_a_folder_runs_each_of_its_parts(self):
         joined = joined_targets()
         for folder in self.FOLDERS:
-            parts = {path.name for path in folder.iterdir() if path.is_dir()} - {"__pycache__", "bench", "handlers", "width"}
+            parts = {path.name for path in folder.iterdir() if path.is_dir()}
+            parts -= {"__pycache__", "bench", "handlers", "width"}
             if targets := joined.get(f"check-{folder.name}"):
                 self.assertEqual(parts - {target.removeprefix("check-") for target in targets}, set())
 

@@ -48,7 +48,8 @@ def filled(count):
         multiply(stage, table, where, count // share, key=f"messaging.key_of('{name}' || i)",
                  terms=f"ARRAY[':key={name}' || i, 'order={name}' || i]", **own)
     stage.sql(f"""
-        SELECT count(messaging.set_timeout('t' || i, '1 day', '', 'out', 'late')) FROM generate_series(1, {count // 10}) i;
+        SELECT count(messaging.set_timeout('t' || i, '1 day', '', 'out', 'late'))
+        FROM generate_series(1, {count // 10}) i;
         CREATE TABLE own (key text PRIMARY KEY, body text);
         INSERT INTO own SELECT i FROM generate_series(1, {count}) i""")
     stage.sql("VACUUM ANALYZE")

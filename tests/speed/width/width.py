@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""`make bench-width`: measures each feature beside a yardstick, for a usual input and for one that is ten times as large.
+"""`make bench-width`: measures each feature beside a yardstick, for a usual input and one ten times as large.
 
 It prints the ratios, the worst first.  A feature is too slow if a ratio is above its limit, and it grows if the second
 ratio is more than twice the first.  Single runs of some milliseconds are rough, so this finds factors, and no percents.
@@ -49,7 +49,8 @@ def main() -> None:
         except Exception:  # One broken row must not cost the others of a long run.
             broken.append(row.name)
             traceback.print_exc(-1)
-    print(f"{'':48}  usual  large limit  {'':9}{'unit':10}{'figure':>9}{'stmts':>8}{'buffers':>10}{'beside':>9}  yardstick")
+    print(f"{'':48}  usual  large limit  {'':9}{'unit':10}{'figure':>9}{'stmts':>8}{'buffers':>10}{'beside':>9}"
+          "  yardstick")
     measured.sort(key=lambda each: -max(ratio(each[0], costs) for costs in each[1]) / each[0].limit)
     print(*(line(*each) for each in measured), sep="\n")
     sys.exit("not measured: " + "; ".join(broken) if broken else 0)
