@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- Lets debounced messages run in batches.
 
--- These also return what they have superseded.  Daemons of the last release call only the first, and ignore its result.
+-- It also returns the winner of each key.  Only other functions call it.
 SET LOCAL client_min_messages = warning;
-DROP FUNCTION IF EXISTS @schema@.finish_claimed, @schema@.finish_folded;
+DROP FUNCTION IF EXISTS @schema@.finish_folded;

@@ -81,7 +81,7 @@ static void queue_finish(struct inbox *x, struct tx *tx, struct db_result **ret)
 		if (c->is_handled)
 			array_add_int8(&ids, c->row->id);
 	history_add_traits(&traits, x->consumer, NULL);
-	inbox_queue(x, "SELECT * FROM @.finish_claimed($1::bigint[], $2)",
+	inbox_queue(x, "SELECT * FROM @.finish_batch($1::bigint[], $2)",
 		VALUES(array_value(&ids), value_text(buf_str(&traits))), ret);
 }
 

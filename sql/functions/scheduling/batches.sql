@@ -165,7 +165,7 @@ END $$;
 
 -- Deletes rows that claim_parked has locked, with the commit of their work.  Returns the keys that each has superseded.
 -- p_traits is as for finish_row.
-CREATE OR REPLACE FUNCTION @schema@.finish_claimed(p_ids bigint[], p_traits jsonb DEFAULT NULL)
+CREATE OR REPLACE FUNCTION @schema@.finish_batch(p_ids bigint[], p_traits jsonb)
 RETURNS TABLE (id bigint, superseded bytea)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
@@ -176,4 +176,11 @@ BEGIN
     RETURN QUERY SELECT * FROM @schema@.finish_folded(w.ids, NULL, w.rules, p_traits);
   END IF;
   PERFORM @schema@.delete_parked(p_ids);
+END $$;
+
+-- Daemons of the last release call this instead, so the release after this one drops it.
+CREATE OR REPLACE FUNCTION @schema@.finish_claimed(p_ids bigint[]) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  PERFORM @schema@.finish_batch(p_ids, NULL);
 END $$;

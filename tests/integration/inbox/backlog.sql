@@ -199,6 +199,7 @@ INSERT INTO cases (name, statement) VALUES
   ('end_batch', $$INSERT INTO due_batch VALUES (1, 1, 1, now(), now(), '{1, 1000002}', '{0, 2}', '{g}', '1 s');
     SELECT end_batch(1, 1, '{}')$$),
   ('claim_parked', $$SELECT claim_parked('{1, 1000002}', '{0, 2}')$$),
+  ('finish_batch', $$SELECT finish_batch('{2, 1000002}', NULL)$$),
   ('finish_claimed', $$SELECT finish_claimed('{2, 1000002}')$$),
   ('claim_entities', $$SELECT claim_entities(1, '{e}', '{1}', 'rule', '{1, 2}', '{2}')$$),
   ('among', $$SELECT select_matches('{"among": {"history": "{-1, -2}", "parked": "{1, 2}"}}', 200)$$),
