@@ -178,6 +178,7 @@ class Lane(Site):
         self.obstacle.touch()
         try:
             self.send(case, keys)
+            self.settle(self.daemon, self.consumer)  # A late copy would revive its message, ahead of the others.
             self.outcomes_of(keys)
         finally:
             self.obstacle.unlink()
