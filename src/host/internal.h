@@ -164,7 +164,7 @@ struct publications {
 /* Holds the types that a statement had lately: see session/parameters.c. */
 struct recent_types {
 	struct buf oids;
-	uint64_t until_ms, failures;
+	uint64_t until_ms, failures, guard;
 };
 
 /* What is known of a text that handlers use again and again: a source, or a statement. */

@@ -9,7 +9,7 @@
  *
  * An integer or a plain string is the same for all types but those of convert_is_checked.  Asking
  * for each would double the round trips of a statement that does not stay prepared.  So an answer
- * without such a type also counts for a second, unless a transaction fails. */
+ * without such a type also counts for a second, unless a transaction fails or the guard is new. */
 #include "host/internal.h"
 
 #include "base/clock.h"
@@ -84,7 +84,7 @@ bool parameters_need_check(const struct host *h, const struct cached_text *state
 	if (a->is_ours || !is_any)
 		return false;
 	if (n_types(&recent->oids) != a->n || recent->failures != h->described.failures ||
-		clock_ms() >= recent->until_ms)
+		recent->guard != db_guard_number(h->db) || clock_ms() >= recent->until_ms)
 		return true;
 	for (uint32_t i = 0; i < a->n; i++) {
 		const struct db_type *type = db_type_find(h->db, oid_at(&recent->oids, i));
@@ -105,6 +105,7 @@ void parameters_note_types(
 	buf_clear(&recent->oids);
 	buf_add(&recent->oids, oids->data, oids->size);
 	recent->failures = h->described.failures;
+	recent->guard = db_guard_number(h->db);
 	recent->until_ms = clock_ms() + RECENT_MS;
 }
 

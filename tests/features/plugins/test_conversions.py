@@ -238,16 +238,17 @@ class ChangingTypes(Author):
         self.widen_during_a_backlog(INSERT, "INBOXD_JOIN_INSERTS")
 
     def test_an_integer_is_checked_as_soon_as_its_column_holds_times(self):
-        for flags in "0", "INBOXD_JOIN_INSERTS":
+        """After two messages, the guard is made only after the change."""
+        for flags, count in ("0", 2), ("0", 30), ("INBOXD_JOIN_INSERTS", 30):
             self.site.sql("DROP TABLE IF EXISTS kept; CREATE TABLE kept (v bigint)")
             self.compile(plugin(INSERT, more=f".flags = {flags}"))
             self.configure(workers=1)
             self.start()
-            self.send({"v": 1893461201}, 30)
+            self.send({"v": 1893461201}, count)
             self.site.sql("ALTER TABLE kept ALTER v TYPE timestamptz USING to_timestamp(v)")
             self.send({"v": 1893461201}, 2)
             self.assertEqual(self.site.sql("SELECT extract(epoch FROM v), count(*) FROM kept GROUP BY 1"),
-                             [(1893461201, 32)])
+                             [(1893461201, count + 2)])
             self.daemon.stop()
 
     def test_within_one_message(self):
