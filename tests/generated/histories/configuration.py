@@ -122,6 +122,8 @@ def is_valid(settings: Settings) -> bool:
         return False
     if settings.concurrency > 1 and (settings.handler == "sql" or settings.has_program or settings.dedup != "inbox"):
         return False
+    if settings.replies == "yes" and settings.dedup != "inbox":
+        return False
     if settings.stream == "yes" and settings.workers * settings.concurrency > 1:
         return False
     if settings.is_debounced and (settings.replies == "yes" or settings.not_after != "no" or

@@ -171,6 +171,8 @@ class Generator(random.Random):
             settings = replace(settings, limit="auto")
         if not settings.has_program:
             settings = replace(settings, commit="at_end")
+        if settings.replies == "yes":
+            settings = replace(settings, dedup="inbox")
         if settings.dedup == "own_key":
             settings = replace(settings, handler="sql", key="json", fingerprint="amount", route="none")
         return settings if is_valid(settings) else replace(settings, concurrency=1)

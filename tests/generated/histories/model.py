@@ -560,7 +560,8 @@ def records_match_effects(record: Record) -> Iterator[Violation]:
         content for content in record.contents.values() if is_stale(record, content, math.inf) or
         may_expire(record, content) or record.commands_on(content, "mark erase")]
     unrouted = {f"(no route) {key_of(content, each)}".replace(",", "\\,")
-                for content in record.contents.values() for each in settings if record.commands_on(content, "erase")}
+                for content in record.contents.values() for each in settings
+                if record.commands_on(content, "erase") or content in record.refused()}
     for key in {*record.keys} - unrouted - {key_of(content, each) for content in done for each in settings}:
         yield Violation(f"the key {key} is in the inbox, but has had no effect")
 
