@@ -177,10 +177,3 @@ BEGIN
   END IF;
   PERFORM @schema@.delete_parked(p_ids);
 END $$;
-
--- Daemons of the last release call this instead, so the release after this one drops it.
-CREATE OR REPLACE FUNCTION @schema@.finish_claimed(p_ids bigint[]) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  PERFORM @schema@.finish_batch(p_ids, NULL);
-END $$;

@@ -69,7 +69,7 @@ class Public(unittest.TestCase):
             self.assertEqual(set(listed) - granted, set(), heading)
 
     def test_only_the_functions_for_the_last_release_are_unused(self):
-        text = (ROOT / "sql/functions/base/last_release.sql").read_text()
+        text = "".join(file.read_text() for file in ROOT.glob("sql/functions/*/last_release.sql"))
         old = set(re.findall(r"CREATE OR REPLACE FUNCTION @schema@\.(\w+)", text))
         self.assertEqual(self.unused_besides(self.in_tables), old)
 
