@@ -260,8 +260,8 @@ DECLARE
 BEGIN
   IF NOT s.is_stopped THEN
     PERFORM @schema@.note_run(s.consumer, s.key, s.at) WHERE NOT (p_has_waited AND g.is_settled AND g.has_all_keys);
-    SELECT k.ran_at INTO v_ran_at FROM @schema@.consumer c JOIN @schema@.gap_key k ON k.consumer = c.name
-    WHERE c.id = s.consumer AND k.gap = g.id AND k.key = s.key;
+    SELECT k.ran_at INTO v_ran_at FROM @schema@.gap_key k
+    WHERE k.gap = g.id AND k.consumer = (SELECT c.name FROM @schema@.consumer c WHERE c.id = s.consumer) AND k.key = s.key;
     s.at := coalesce(v_ran_at, greatest(g.found_at, s.at));
   END IF;
   s.attempts := CASE WHEN v_ran_at IS NULL THEN -1 END;

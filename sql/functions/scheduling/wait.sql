@@ -14,7 +14,7 @@ LANGUAGE sql IMMUTABLE RETURN int8send(hashtextextended(p_name COLLATE "C", 0));
 -- Its lock shows the transaction to pass_wakeups, and is the same for all its calls.  Above READ COMMITTED, the snapshot would
 -- not show a message that was parked after it, and the read could make the transaction fail.
 CREATE OR REPLACE FUNCTION @schema@.wake(name text) RETURNS void
-LANGUAGE plpgsql STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+LANGUAGE plpgsql STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
   c_hash    CONSTANT bytea := @schema@.hash_of_name(name);
   v_ignored boolean; -- An assignment costs less than PERFORM.
@@ -139,13 +139,13 @@ CREATE OR REPLACE FUNCTION @schema@.advance_wakeups(p_most integer) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
 DECLARE
   c_new   CONSTANT tid[] := ARRAY(SELECT w.ctid FROM @schema@.wakeup w WHERE w.after = -2 LIMIT p_most);
-  v_after integer := (SELECT min(w.after) FROM @schema@.wakeup w WHERE w.after > 0);
+  v_after integer := (SELECT w.after FROM @schema@.wakeup w WHERE w.after > 0 ORDER BY 1 LIMIT 1);
   c_open  CONSTANT integer[] := CASE WHEN c_new <> '{}' OR v_after IS NOT NULL THEN @schema@.callers_of_wake() END;
 BEGIN
   UPDATE @schema@.wakeup w SET after = 0 WHERE w.after = -1;
   WHILE v_after IS NOT NULL LOOP
     UPDATE @schema@.wakeup w SET after = 0 WHERE w.after = v_after AND v_after <> ALL (c_open);
-    v_after := (SELECT min(w.after) FROM @schema@.wakeup w WHERE w.after > v_after);
+    v_after := (SELECT w.after FROM @schema@.wakeup w WHERE w.after > v_after ORDER BY 1 LIMIT 1);
   END LOOP;
   WITH gone AS (DELETE FROM @schema@.wakeup w WHERE w.ctid = ANY (c_new) RETURNING w.parked)
   INSERT INTO @schema@.wakeup (after, parked) SELECT t.after, g.parked FROM gone g, unnest(0 || c_open) t (after);
@@ -167,7 +167,7 @@ DECLARE
   v_ids        bigint[];
   r            record;
 BEGIN
-  IF (SELECT min(w.after) FROM @schema@.wakeup w) IS NULL OR
+  IF (SELECT w.after FROM @schema@.wakeup w ORDER BY 1 LIMIT 1) IS NULL OR
     NOT pg_try_advisory_xact_lock('@schema@.wakeup'::regclass::integer, 0) THEN
     RETURN;
   END IF;
@@ -198,8 +198,8 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITM
 BEGIN
   RETURN clock_timestamp() + CASE
     WHEN (@LOOKUP@ FROM @schema@.wakeup w WHERE w.after IN (-3, 0) LIMIT 1) THEN interval '5 ms'
-    WHEN (SELECT min(w.after) FROM @schema@.wakeup w) IS NOT NULL OR
-      (SELECT min(w.parked) FROM @schema@.parked_wait w WHERE w.consumer = p_consumer) IS NOT NULL THEN interval '400 ms' END;
+    WHEN (SELECT w.after FROM @schema@.wakeup w ORDER BY 1 LIMIT 1) IS NOT NULL OR
+      (@LOOKUP@ FROM @schema@.parked_wait w WHERE w.consumer = p_consumer LIMIT 1) THEN interval '400 ms' END;
 END $$;
 
 REVOKE ALL ON FUNCTION @schema@.wake, @schema@.end_wait FROM PUBLIC;
