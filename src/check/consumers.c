@@ -5,8 +5,10 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "config/yaml.h"
+#include "host/load/stamp.h"
 #include "plugin/accepted.h"
 #include "plugin/crash.h"
+#include "stats/stats.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -256,6 +258,37 @@ static void check_side_by_side(struct findings *f, const struct config *config, 
 	}
 }
 
+static bool is_running_as(
+	struct stats *running, const struct config *config, const struct config_consumer *c)
+{
+	const struct stats_slot *slot = stats_slot_find(running, STATS_CONSUMER, c->name, 0);
+	return slot != nullptr && stats_is_alive(slot) && stats_state_is_well(stats_state(slot)) &&
+		stats_get(slot, STATS_stamp) == consumer_stamp(config, c);
+}
+
+/* The password files of broker and database may have changed. */
+static bool is_first_of_its_servers(const struct config *config, size_t i)
+{
+	const struct config_consumer *c = config->consumers[i];
+	while (i-- != 0)
+		if (config->consumers[i]->broker == c->broker &&
+			config->consumers[i]->database == c->database)
+			return false;
+	return true;
+}
+
+/* Sets ret[i] if a reload would leave consumer i as it is, and it runs well. */
+static void find_unchanged(const struct config *config, bool *ret)
+{
+	struct stats *running = stats_try_map(config->runtime_directory);
+	if (running == nullptr)
+		return;
+	for (size_t i = 0; i < config->n_consumers; i++)
+		ret[i] = !is_first_of_its_servers(config, i) &&
+			is_running_as(running, config, config->consumers[i]);
+	stats_unmap(running);
+}
+
 /* At a start, the supervisor replaces a refused plugin by its last build, or runs without it. */
 void check_consumers(struct findings *f, const struct config *config, bool with_connect)
 {
@@ -264,7 +297,7 @@ void check_consumers(struct findings *f, const struct config *config, bool with_
 	bool may_run = false;
 	AUTO(free) bool *skips = xcalloc(config->n_consumers + 1, sizeof *skips);
 	if (f->is_for_reload)
-		check_find_unchanged(config, skips);
+		find_unchanged(config, skips);
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		const struct config_consumer *c = config->consumers[i];
 		if (skips[i] || (f->spares_plugins && config_has_plugins(c)) ||

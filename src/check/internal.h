@@ -14,7 +14,4 @@ void check_consumers(struct findings *f, const struct config *config, bool with_
 void check_servers(struct findings *f, const struct config *config, const struct config_consumer *c,
 	const struct handlers *handlers);
 
-/* Sets ret[i] if the daemon runs consumer i well, and as it is configured. */
-void check_find_unchanged(const struct config *config, bool *ret);
-
 #endif

@@ -84,6 +84,15 @@ enum rc stats_map(int fd, bool writable, struct stats **ret, struct err *err)
 	return err_set(err, RC_FATAL, "shared counters are of another version");
 }
 
+struct stats *stats_try_map(const char *directory)
+{
+	AUTO(free) char *path = xasprintf("%s/stats", directory);
+	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+	struct stats *s = nullptr;
+	struct err ignored;
+	return fd >= 0 && stats_map(fd, false, &s, &ignored) == RC_OK ? s : nullptr;
+}
+
 void stats_unmap(struct stats *s)
 {
 	if (s != NULL)

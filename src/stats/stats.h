@@ -383,6 +383,8 @@ struct stats {
 enum rc stats_create(
 	const char *directory, int *ret_fd, struct stats **ret, struct err *err) MUST_CHECK;
 enum rc stats_map(int fd, bool writable, struct stats **ret, struct err *err) MUST_CHECK;
+/* Maps the file in a runtime directory for reading.  Returns NULL if that fails for any reason. */
+struct stats *stats_try_map(const char *directory);
 void stats_unmap(struct stats *s);
 
 /* The slot of a place; NULL: it has none. */

@@ -12,7 +12,6 @@
 #include "host/load/loader.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <libgen.h>
 #include <strings.h>
 #include <systemd/sd-bus.h>
@@ -134,11 +133,8 @@ static void check_builds(struct findings *f, const struct stats *s, const char *
 /* Only the counters of the daemon that runs with this configuration know it. */
 static void check_counters(struct findings *f, const struct config *config)
 {
-	AUTO(free) char *path = xasprintf("%s/stats", config->runtime_directory);
-	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-	struct stats *s = NULL;
-	struct err ignored;
-	if (fd < 0 || stats_map(fd, false, &s, &ignored) != RC_OK)
+	struct stats *s = stats_try_map(config->runtime_directory);
+	if (s == NULL)
 		return;
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		const struct config_consumer *c = config->consumers[i];
