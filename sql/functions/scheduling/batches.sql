@@ -70,7 +70,8 @@ BEGIN
     CONTINUE WHEN r.entity = ANY (v_entities);
     v_winner := CASE WHEN r.debounce_until IS NOT NULL AND NOT r.is_asleep THEN @schema@.fold_entity(r) END;
     v_entities := v_entities || CASE WHEN v_winner IS NOT NULL THEN ARRAY[r.entity] END;
-    v_rows := v_rows || @schema@.lock_winner(r, coalesce(v_winner, r.id));
+    v_rows := v_rows || CASE WHEN v_winner IS NOT NULL THEN @schema@.lock_winner(r, v_winner)
+      ELSE (SELECT x.ctid FROM @schema@.parked x WHERE x.id = r.id) END;
   END LOOP;
   RETURN array_remove(v_rows, NULL);
 END $$;
