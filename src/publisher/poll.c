@@ -212,7 +212,7 @@ void publisher_poll(struct publisher *p)
 	struct outbox_taken taken = {0};
 	struct err err;
 	uint64_t now = clock_ms();
-	const bool is_in_the_dark = p->is_empty && p->poll_at_ms != 0; /* Nobody has woken us. */
+	const bool is_by_timer = p->is_empty && p->poll_at_ms != 0; /* Nobody has woken us. */
 	p->poll_at_ms = next_poll_ms(p, now);
 	enum rc rc = record(p, &err);
 	if (rc == RC_OK && lineage_takes_watch(&p->outbox.lineage))
@@ -227,7 +227,7 @@ void publisher_poll(struct publisher *p)
 		rc = connect_if_due(p, &err);
 	now = clock_ms(); /* The lease starts after connecting, which may take long. */
 	bool is_due = true;
-	if (rc == RC_OK && p->mq != NULL && is_in_the_dark && p->outbox.floor.at_ms == 0)
+	if (rc == RC_OK && p->mq != NULL && is_by_timer && p->outbox.floor.at_ms == 0)
 		rc = outbox_is_due(&p->outbox, &is_due, &err);
 	if (rc == RC_OK && is_due && (p->mq != NULL || p->has_lease))
 		rc = take(p, &taken, &err);
@@ -241,7 +241,7 @@ void publisher_poll(struct publisher *p)
 	p->has_more = taken.has_more;
 	if (taken.n == 0)
 		return;
-	if (is_in_the_dark)
+	if (is_by_timer)
 		p->found_at_ms = now;
 	FAULT("outbox-taken");
 	const size_t n_before = p->confirms.n;
