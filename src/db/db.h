@@ -399,8 +399,6 @@ void db_queue_initial_constraints(struct db_conn *c);
 /* Makes a guard for the statements that handlers repeat, if there are new ones.  Outside a
  * transaction, with nothing queued. */
 enum rc db_guard_refresh(struct db_conn *c, struct err *err) MUST_CHECK;
-/* Counts the guards that were made.  A guard does not notice what has changed before it. */
-uint64_t db_guard_number(const struct db_conn *c);
 /* Lets handlers use them in this transaction.  One of the next two functions must follow. */
 void db_guard_begin(struct db_conn *c);
 /* Returns the OIDs of a statement's parameters as uint32_t, if it stays prepared and has been

@@ -105,17 +105,11 @@ enum rc db_guard_refresh(struct db_conn *c, struct err *err)
 	g->statement.text = NULL;
 	g->statement.parsed_in = 0;
 	g->is_due = false;
-	g->number++;
 	c->left.has_content = true;
 	const enum rc rc = ask(c, buf_str(&texts), buf_str(&names), err);
 	c->left.has_content = false;
 	/* Without a guard, the statements are only slower. */
 	return rc == RC_UNAVAILABLE ? err_ctx(err, "reading the catalog") : RC_OK;
-}
-
-uint64_t db_guard_number(const struct db_conn *c)
-{
-	return c->guard.number;
 }
 
 void db_guard_begin(struct db_conn *c)

@@ -93,7 +93,7 @@ struct db_guard {
 	uint64_t since, delay; /* No guard is made for `delay` transactions after `since`. */
 	uint64_t routine_in;   /* Names the last transaction that had no new statement. */
 	uint64_t began_in;     /* Names the last transaction of db_guard_begin. */
-	uint64_t failures, number;
+	uint64_t failures;
 	struct db_statement *doubted; /* A value has not fitted its kept types.  May be NULL. */
 	bool must_look; /* A statement is new, and objects may have appeared since the last plan. */
 

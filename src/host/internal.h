@@ -135,7 +135,6 @@ struct arguments {
 struct described {
 	uint64_t epoch;
 	bool may_have_settings; /* A statement of the session's present user may have made some. */
-	uint64_t failures;      /* Counts the transactions that were not committed. */
 };
 
 /* See api/conn.c. */
@@ -161,12 +160,6 @@ struct publications {
 	size_t owner_at; /* Says where those of that call begin. */
 };
 
-/* Holds the types that a statement had lately: see session/parameters.c. */
-struct recent_types {
-	struct buf oids;
-	uint64_t until_ms, failures, guard;
-};
-
 /* What is known of a text that handlers use again and again: a source, or a statement. */
 struct cached_text {
 	UT_hash_handle hh; /* by text */
@@ -182,7 +175,6 @@ struct cached_text {
 	struct buf types;     /* uint32_t for each parameter, as `prepare` has found them */
 	struct buf described; /* The same, as parameters_types has found them in this epoch. */
 	uint64_t described_in;
-	struct recent_types recent;
 	struct joined joined;
 };
 
@@ -509,11 +501,7 @@ void cache_done(struct text_cache *cache);
 int32_t parameters_bind(struct inboxd_call *call, const struct arguments *a, struct db_value *ret,
 	bool *ret_needs_types);
 /* If there are no others: returns whether one that is bound may be for a type that is checked. */
-bool parameters_need_check(const struct host *h, const struct cached_text *statement,
-	const struct arguments *a, const struct db_value *bound);
-/* Keeps a statement's present types for that. */
-void parameters_note_types(
-	const struct host *h, struct cached_text *statement, const struct buf *oids);
+bool parameters_need_check(const struct arguments *a, const struct db_value *bound);
 /* After parameters_bind: fills in those others, and checks the bound ones.  `oids` has a uint32_t
  * for each parameter.  If a value does not fit its type, or needs a setting for which the call must
  * have the session, ret_refusal->rc is not RC_OK, and the caller decides. */

@@ -97,7 +97,6 @@ static int32_t try_to_join(struct inboxd_call *call, struct sending *s, bool *re
 		struct err refusal;
 		if (types == NULL)
 			return INBOXD_DONE;
-		parameters_note_types(call->host, s->cached, types);
 		s->was_converted = true;
 		const int32_t result =
 			parameters_convert(call, s->arguments, types, false, s->values, &refusal);
@@ -119,10 +118,8 @@ static int32_t convert_values(struct inboxd_call *call, struct sending *s)
 	const struct buf *types;
 	struct err refusal;
 	int32_t result = parameters_types(call, s->cached, &types);
-	if (result == INBOXD_DONE) {
-		parameters_note_types(h, s->cached, types);
+	if (result == INBOXD_DONE)
 		result = parameters_convert(call, s->arguments, types, true, s->values, &refusal);
-	}
 	if (result == INBOXD_DONE && refusal.rc != RC_OK)
 		db_doubt_statement(h->db, s->cached->text);
 	if (result == INBOXD_DONE)
@@ -180,7 +177,7 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 		result = parameters_bind(call, a, s.values, &s.needs_types);
 	if (result != INBOXD_DONE)
 		return result;
-	s.needs_types = s.needs_types || parameters_need_check(h, s.cached, a, s.values);
+	s.needs_types = s.needs_types || parameters_need_check(a, s.values);
 	*ret = &s.cached->statement;
 	call->statements++;
 	if (!s.cached->is_noted && time_use_matters(h)) {

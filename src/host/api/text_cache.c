@@ -17,7 +17,6 @@ static void clear_table(struct cached_text **table)
 		free(cached->error);
 		buf_done(&cached->types);
 		buf_done(&cached->described);
-		buf_done(&cached->recent.oids);
 		joined_done(&cached->joined);
 		free(cached->text);
 		free(cached);

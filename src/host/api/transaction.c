@@ -109,7 +109,6 @@ void host_note_end(struct host *h, bool is_committed)
 			p->has_run = false;
 		}
 	}
-	h->described.failures += !is_committed;
 	counters_end_transaction(h, is_committed);
 }
 

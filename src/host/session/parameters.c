@@ -7,17 +7,13 @@
  *   - The answer is of the present epoch.  Its locks keep the tables as they are.  An epoch ends
  * with the transaction, and when a statement may have changed what a name means.
  *
- * An integer or a plain string is the same for all types but those of convert_is_checked.  Asking
- * for each would double the round trips of a statement that does not stay prepared.  So an answer
- * without such a type also counts for a second, unless a transaction fails or the guard is new. */
+ * An integer or a plain string is the same for all types but those of convert_is_checked.  So it
+ * needs its type only if one of those could misread it. */
 #include "host/internal.h"
 
-#include "base/clock.h"
 #include "base/fd.h"
 #include "host/values/convert.h"
 #include "host/values/times.h"
-
-enum { RECENT_MS = 1000 };
 
 /* libpq reads a text up to its first NUL, so one that may lack it is copied. */
 static struct db_value terminated(struct host *h, struct bytes text)
@@ -74,39 +70,12 @@ static uint32_t oid_at(const struct buf *oids, size_t i)
 	return ((const uint32_t *)(const void *)oids->data)[i];
 }
 
-bool parameters_need_check(const struct host *h, const struct cached_text *statement,
-	const struct arguments *a, const struct db_value *bound)
+bool parameters_need_check(const struct arguments *a, const struct db_value *bound)
 {
-	const struct recent_types *recent = &statement->recent;
-	bool is_any = false;
-	for (uint32_t i = 0; !is_any && i < a->n; i++)
-		is_any = convert_may_be_misread(bytes_of(bound[i].data, bound[i].size));
-	if (a->is_ours || !is_any)
-		return false;
-	if (n_types(&recent->oids) != a->n || recent->failures != h->described.failures ||
-		recent->guard != db_guard_number(h->db) || clock_ms() >= recent->until_ms)
-		return true;
-	for (uint32_t i = 0; i < a->n; i++) {
-		const struct db_type *type = db_type_find(h->db, oid_at(&recent->oids, i));
-		if (bound[i].data != NULL &&
-			(type == NULL ||
-				(convert_is_checked(type) &&
-					!times_is_plain(bytes_of(bound[i].data, bound[i].size),
-						type->form))))
+	for (uint32_t i = 0; !a->is_ours && i < a->n; i++)
+		if (convert_may_be_misread(bytes_of(bound[i].data, bound[i].size)))
 			return true;
-	}
 	return false;
-}
-
-void parameters_note_types(
-	const struct host *h, struct cached_text *statement, const struct buf *oids)
-{
-	struct recent_types *recent = &statement->recent;
-	buf_clear(&recent->oids);
-	buf_add(&recent->oids, oids->data, oids->size);
-	recent->failures = h->described.failures;
-	recent->guard = db_guard_number(h->db);
-	recent->until_ms = clock_ms() + RECENT_MS;
 }
 
 /* Takes the results of all that is queued, so that the server can be asked. */

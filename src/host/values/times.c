@@ -69,7 +69,8 @@ static size_t plain_size(struct bytes text)
 	return at;
 }
 
-bool times_is_plain(struct bytes text, enum db_form form)
+/* Returns whether the text is in the usual form of ISO 8601, and needs no change for this form. */
+static bool is_plain(struct bytes text, enum db_form form)
 {
 	const bool takes_zone = form == DB_FORM_TIMESTAMPTZ || form == DB_FORM_DATE;
 	const size_t at = takes_zone || form == DB_FORM_TIMESTAMP ? plain_size(text) : 0;
@@ -443,7 +444,7 @@ const char *times_add(
 	struct moment m = {0};
 	if (is_plain_utc && settings.zone == DB_ZONE_UNKNOWN)
 		return times_need_zone;
-	if (times_is_plain(text, form) || (is_plain_utc && settings.zone == DB_ZONE_UTC)) {
+	if (is_plain(text, form) || (is_plain_utc && settings.zone == DB_ZONE_UTC)) {
 		buf_add(out, text.data, text.size);
 		return NULL;
 	}

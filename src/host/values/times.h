@@ -20,7 +20,4 @@ const char *times_add(
 /* Does the same for DB_FORM_INTERVAL. */
 const char *times_add_duration(struct buf *out, struct bytes text);
 
-/* Returns whether the text is in the usual form of ISO 8601, and needs no change for this form. */
-bool times_is_plain(struct bytes text, enum db_form form);
-
 #endif

@@ -238,8 +238,8 @@ class ChangingTypes(Author):
         self.widen_during_a_backlog(INSERT, "INBOXD_JOIN_INSERTS")
 
     def test_an_integer_is_checked_as_soon_as_its_column_holds_times(self):
-        """After two messages, the guard is made only after the change."""
-        for flags, count in ("0", 2), ("0", 30), ("INBOXD_JOIN_INSERTS", 30):
+        """After one message the statement is not prepared, and after two its guard follows the change."""
+        for flags, count in ("0", 1), ("0", 2), ("0", 30), ("INBOXD_JOIN_INSERTS", 30):
             self.site.sql("DROP TABLE IF EXISTS kept; CREATE TABLE kept (v bigint)")
             self.compile(plugin(INSERT, more=f".flags = {flags}"))
             self.configure(workers=1)
