@@ -48,6 +48,10 @@ class Builds(Author):
     def shown(self):
         return [(b["build"], b["version"], b["state"]) for b in self.json("status", status=None)["builds"]]
 
+    def await_kept(self, builds):
+        """The supervisor stores a build when it next sees that a worker has opened it."""
+        self.daemon.wait_for(lambda: [b["build"] for b in self.json("builds")] == builds, f"the builds {builds}")
+
     def restart(self):
         self.daemon.stop()
         self.start()
@@ -329,7 +333,7 @@ class Known(Builds):
         self.ship(booking(0, "0"))
         self.start()
         builds = [self.release(booking(n, n)) for n in range(1, 13)]
-        self.assertEqual([b["build"] for b in self.json("builds")], builds[:1:-1])
+        self.await_kept(builds[:1:-1])
         self.assertEqual(len(list((self.site.directory / "state/builds").glob("p-*"))), 10)
 
     def test_dev_loads_a_rebuilt_file(self):
@@ -361,7 +365,7 @@ class Refused(Builds):
                 self.assertIn('inboxd_handler_refused{consumer="c",handler="p"} 1', self.site.ctl("metrics").stdout)
         fixed = self.release(booking(2, "2"))
         self.assertEqual((self.booked(), self.shown()), (2, [(fixed, "2", "current")]))
-        self.assertEqual([b["build"] for b in self.json("builds")], [fixed, good])
+        self.await_kept([fixed, good])
 
     def test_files_without_an_earlier_build_stop_no_other_consumer(self):
         self.site.publish("c", "{}", message_id="waits")

@@ -55,7 +55,7 @@ class Reports(Author):
 
     def test_of_the_daemon(self):
         self.start()
-        build = self.json("builds")[0]["build"]
+        build = self.daemon.wait_for(lambda: self.json("builds"), "a stored build")[0]["build"]
         for end in ENDS:
             self.send({"do": "nothing"})
             parked = self.parked(self.send({"do": end, "name": "Ann"}))
