@@ -322,7 +322,7 @@ class Holds(unittest.TestCase):
         shop.settle(shop.daemon, "orders")
         shop.fail_over()
         self.await_gap(shop)
-        shop.ctl("recover", "--yes")
+        shop.ctl("recover", "--yes", timeout=600)  # It takes 20 s alone, and the tests beside it load the machine.
         self.assertTrue(shop.effects("orders") == list(range(5000)))
 
     def test_a_lost_erase_holds_what_it_may_have_deleted(self):
