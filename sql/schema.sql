@@ -750,6 +750,8 @@ CREATE INDEX parked_never_run ON parked (consumer, next_at)
 CREATE INDEX parked_on_failure ON parked (consumer, on_failure_at) WHERE on_failure_at IS NOT NULL;
 CREATE INDEX parked_replaced ON parked (replaced_by) WHERE replaced_by IS NOT NULL;
 CREATE INDEX parked_replay ON parked (replay, replay_of) WHERE replay IS NOT NULL;
+CREATE INDEX parked_roused ON parked (consumer, entity, place)
+  WHERE waits_since IS NOT NULL AND NOT is_asleep AND entity IS NOT NULL AND state <> 'discarded';
 CREATE INDEX parked_terms ON parked USING gin (terms) WITH (gin_pending_list_limit='64') WHERE terms IS NOT NULL;
 CREATE INDEX parked_unread ON parked (original) WHERE is_unread;
 CREATE INDEX parked_winners ON parked (consumer, entity, place) WHERE replaces > 0;

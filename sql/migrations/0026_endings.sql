@@ -15,6 +15,8 @@ DROP INDEX @schema@.parked_delayed;
 CREATE INDEX parked_delayed ON @schema@.parked (consumer) INCLUDE (not_before, is_released, is_asleep)
   WHERE state = 'waiting' AND lane NOT IN ('urgent', 'retry');
 CREATE INDEX parked_asleep ON @schema@.parked (consumer, entity, place) WHERE is_asleep AND entity IS NOT NULL;
+CREATE INDEX parked_roused ON @schema@.parked (consumer, entity, place)
+  WHERE waits_since IS NOT NULL AND NOT is_asleep AND entity IS NOT NULL AND state <> 'discarded';
 CREATE INDEX parked_on_failure ON @schema@.parked (consumer, on_failure_at) WHERE on_failure_at IS NOT NULL;
 
 CREATE TABLE @schema@.parked_wait (

@@ -127,7 +127,8 @@ BEGIN
     SELECT a.consumer, a.key FROM @schema@.action a WHERE a.action = 'doubt' AND a.at >= c_found_at) m;
   WITH undone AS (
     SELECT p.consumer, p.key, p.state FROM @schema@.gap g JOIN @schema@.gap_key k ON k.gap = g.id
-    JOIN @schema@.consumer c ON c.name = k.consumer JOIN @schema@.parked p ON p.consumer = c.id AND p.key = k.key
+    JOIN @schema@.consumer c ON c.name = k.consumer,
+      LATERAL (SELECT x.consumer, x.key, x.state FROM @schema@.parked x WHERE x.consumer = c.id AND x.key = k.key @FENCE@) p
     WHERE g.resolved_at IS NULL AND k.ran_at IS NOT NULL AND p.state IN ('waiting', 'failed', 'unresolved')),
   named AS (
     INSERT INTO @schema@.action (person, action, consumer, key, detail)

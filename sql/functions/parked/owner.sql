@@ -320,7 +320,11 @@ BEGIN
   WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND @IS_IN_ORDER@ AND p.place >= OLD.place AND
     (p.debounce_until IS NOT NULL AND p.next_at = p.not_before) IS NOT TRUE
   ORDER BY p.place LIMIT 1 FOR NO KEY UPDATE;
-  IF v_place IS NOT NULL AND ( -- An older message that was roused is next.
+  -- An older message that was roused is next.  The first lookup keeps the second from passing all rows that have just left.
+  IF v_place IS NOT NULL AND (
+    @LOOKUP@ FROM @schema@.parked p
+    WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND p.place < OLD.place AND p.waits_since IS NOT NULL AND
+      NOT p.is_asleep AND p.state <> 'discarded' ORDER BY p.place LIMIT 1) IS NOT NULL AND (
     SELECT p.waits_since IS NOT NULL FROM @schema@.parked p
     WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND @IS_IN_ORDER@ AND p.place < OLD.place ORDER BY p.place LIMIT 1) THEN
     v_place := CASE WHEN NOT @schema@.will_be_woken(OLD.consumer, OLD.entity, OLD.place) THEN v_place END;
