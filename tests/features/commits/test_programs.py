@@ -500,5 +500,5 @@ class Operators(Case):
         self.handle(nothing="end('reject')", k="commit()\nif len(sql('TABLE t')) == 1: end('error')")
         self.command("resolve", "again", key="k")
         self.assertEqual(self.fate("k"), ("done", ["1", "1"]))
-        self.assertIn("retry or discard",
+        self.assertIn("it is failed, not unresolved",
                       self.site.value("SELECT messaging.parked_resolve(id, true) FROM messaging.parked"))

@@ -11,7 +11,7 @@ from harness import ROOT, Site, present
 
 # These send statements past src/db/context.c.  Elsewhere only statements with a mark do without it.
 BYPASSING = (r"relay/(?!sql/)|handlers/(sql|exec/)|"
-             r"db/(context|guard|link|pipeline|session_reset|settings|transaction)\.")
+             r"db/(context|guard|link|pipeline|queue|session_reset|settings|statements|transaction)\.")
 MARK = r"/\*(qualified|taking over)\*/"
 LOOKS_LIKE_SQL = r"pg_catalog\.|^(\w+=)?(SELECT|WITH|DO|INSERT INTO) ."
 TOKEN = re.compile(r"""'[^']*'|/\*.*?\*/|%(?:\d\$)?[a-z]+|OPERATOR\(pg_catalog\.[^)]+\)|\.\.|::|:=|[\w$@.]+|\S""")
