@@ -374,15 +374,13 @@ static bool claim(struct once *o)
 		db_result_free(o->claimed);
 		o->claimed = NULL;
 		db_queue_begin_at(db, (enum db_isolation)o->loan.isolation);
-		db_queue(db,
-			db_sql(db,
-				"SELECT @.claim($1, $2, $3), extract(epoch FROM pg_catalog.now())"),
+		db_queue(db, db_sql(db, "SELECT @.claim($1, $2, $3), pg_catalog.now()"),
 			VALUES(value_text(o->consumer), value_text(o->key),
 				value_text(o->fingerprint)),
-			false, &o->claimed);
+			true, &o->claimed);
 		db_queue_handler_limits(db);
 		if (db_exec(db, guard, 0, NULL, false, NULL, &err) == RC_OK)
-			return ctl_text(o->claimed, 0, 0)[0] == 't';
+			return db_result_int(o->claimed, 0, 0) != 0;
 		/* Another start has committed the key, and the snapshot is older than that. */
 		if (db_error_cause(err.sqlstate) != DB_CAUSE_SERIALIZATION)
 			meet_attempt(o, &err);
@@ -458,7 +456,7 @@ static void commit(struct once *o)
 {
 	struct db_conn *db = o->ctl.db;
 	struct err err;
-	inbox_queue_gate(db, ctl_text(o->claimed, 0, 1), o->login.synchronous_commit);
+	inbox_queue_gate(db, db_result_int(o->claimed, 0, 1), o->login.synchronous_commit);
 	db_queue(db, "CLOSE ALL", 0, NULL, false, NULL);
 	db_queue_commit(db);
 	enum rc rc = db_run(db, &err);

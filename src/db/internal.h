@@ -55,6 +55,8 @@ struct db_statement {
 	bool is_refused;    /* The server could not parse it the last time. */
 	uint64_t parsed_in; /* the transaction in which it was sent to be parsed; 0: it was not */
 
+	struct db_statement *follower; /* It came next the last time; may be NULL. */
+
 	uint64_t uses;         /* Counts how often handlers have used it before it was covered. */
 	bool is_covered;       /* The guard was made for it. */
 	bool is_excepted;      /* It is parsed each time all the same. */
@@ -193,6 +195,7 @@ struct db_leftovers {
 
 	/* Each of these stays, once it is set. */
 	bool has_names;   /* Handlers leave prepared statements behind. */
+	bool has_failed;  /* A cleaning has. */
 	bool may_outlast; /* One of their statements may leave what a rollback does not undo. */
 	bool are_kept;    /* See db_conn_keep_state. */
 	bool has_limits;  /* See db_conn_changed_limits. */

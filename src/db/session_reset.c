@@ -37,6 +37,8 @@ static void add_cleaning(struct buf *sql, struct db_conn *c, bool is_inside)
 	buf_addf(sql, "SELECT pg_catalog.concat(%s.%s, ' '%s", buf_str(&c->schema),
 		has_found ? "restore_session($1, $2, $3)" : "clean_session($1, $2)",
 		is_inside || has_found ? "" : ", pg_catalog.pg_advisory_unlock_all()");
+	if (!is_inside && !has_found)
+		buf_add_str(sql, DB_RESET_ROLE);
 	db_add_restoring(sql, c, is_inside);
 	buf_add_str(sql, ")");
 }
@@ -54,11 +56,20 @@ static enum rc note_cleaning(
 	if (rc == RC_OK) {
 		c->left.has_names |= PQgetvalue(res, 0, 0)[0] == '1';
 		c->left.is_used = false;
+	} else if (PQresultErrorField(res, PG_DIAG_SQLSTATE) != NULL) { /* It was not skipped. */
+		c->left.has_failed = true;
 	}
 	return rc;
 }
 
-/* The role of a handler may not call the function, so another statement resets that first. */
+/* The role or the time limit of a handler may make the cleaning fail. */
+static void queue_take_back(struct db_conn *c, enum db_awaited kind)
+{
+	db_queue_as(c, kind,
+		DB_SET_BEGIN DB_RESET_ROLE
+		", pg_catalog.set_config('statement_timeout', '0', true)" DB_SET_END);
+}
+
 static void queue_cleaning(struct db_conn *c, enum db_awaited kind, bool seeks_names)
 {
 	AUTO(buf) struct buf restoring = {0};
@@ -70,9 +81,6 @@ static void queue_cleaning(struct db_conn *c, enum db_awaited kind, bool seeks_n
 		value_of(has_found ? is_inside : seeks_names), {.data = buf_str(&c->left.found)}};
 	if (sql->size == 0)
 		add_cleaning(sql, c, is_inside);
-	db_queue_as(c, kind,
-		DB_SET_BEGIN DB_RESET_ROLE
-		", pg_catalog.set_config('statement_timeout', '0', true)" DB_SET_END);
 	db_queue_with(c, (struct db_pending){kind, .note = is_inside ? NULL : note_cleaning},
 		buf_str(sql), has_found ? 3 : 2, args);
 }
@@ -109,6 +117,7 @@ void db_queue_clean(struct db_conn *c)
 		return;
 	db_hand_back(c);
 	c->left.is_used = true; /* The session needs our settings again after the transaction. */
+	queue_take_back(c, AWAIT_QUERY);
 	queue_cleaning(c, AWAIT_QUERY, c->left.has_names);
 	c->times = c->handlers.times;
 }
@@ -133,6 +142,7 @@ void db_queue_forget_numbers(struct db_conn *c)
 /* The search for names costs more than all the rest, so it is left out after statements that have
  * run before and left none, unless a function may prepare one.  If one has done so all the same,
  * its next PREPARE fails.  That counts as a failure of the guard, and the rollback searches.
+ * queue_take_back is left out then, too, until a cleaning has failed and must be repeated.
  *
  * Behind a pooler the cleaning is a transaction block, so that its failure keeps the session from
  * other clients.  In a series it is one, so that it is not rolled back with the next message.  A
@@ -147,6 +157,8 @@ void db_queue_clean_session(struct db_conn *c, bool is_in_series)
 		return;
 	if (is_block)
 		db_queue_as(c, AWAIT_CLEAN, "BEGIN");
+	if (!is_routine || c->left.has_failed || c->left.found.size != 0)
+		queue_take_back(c, AWAIT_CLEAN);
 	queue_cleaning(c, AWAIT_CLEAN, !is_routine);
 	if (is_block) /* The word tells it from the commit of a message, in logs and tests. */
 		db_queue_as(c, AWAIT_CLEAN, "END");

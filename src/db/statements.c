@@ -11,23 +11,38 @@
 enum { MOST_STATEMENTS = 256 };
 enum { SHORT_TEXT = 50 };
 
-struct db_statement *db_know_statement(struct db_conn *c, const char *sql)
+static bool has_text(const struct db_statement *s, const char *sql)
 {
-	struct db_statements *all = &c->statements;
-	struct db_statement *s = all->last;
-	if (all->state != STATEMENTS_KEPT || db_is_lost(c))
-		return NULL;
-	if (s != NULL && strcmp(s->text, sql) == 0)
-		return s;
+	return s != NULL && strcmp(s->text, sql) == 0;
+}
+
+static struct db_statement *find_or_add(struct db_statements *all, const char *sql)
+{
+	struct db_statement *s;
 	HASH_FIND_STR(all->all, sql, s);
 	if (s == NULL && HASH_COUNT(all->all) < MOST_STATEMENTS) {
 		s = xcalloc(1, sizeof *s);
 		s->text = xstrdup(sql);
 		HASH_ADD_KEYPTR(hh, all->all, s->text, strlen(s->text), s);
 	}
-	if (s != NULL)
-		all->last = s;
 	return s;
+}
+
+/* Statements mostly come in the same order, and to compare a long text is quicker than to hash it.
+ */
+struct db_statement *db_know_statement(struct db_conn *c, const char *sql)
+{
+	struct db_statements *all = &c->statements;
+	struct db_statement *last = all->last;
+	if (all->state != STATEMENTS_KEPT || db_is_lost(c))
+		return NULL;
+	if (has_text(last, sql))
+		return last;
+	all->last = last != NULL && has_text(last->follower, sql) ? last->follower
+								  : find_or_add(all, sql);
+	if (last != NULL)
+		last->follower = all->last;
+	return all->last;
 }
 
 void db_statements_clear(struct db_statements *all)

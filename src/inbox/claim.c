@@ -6,6 +6,7 @@
 #include "inbox/part.h"
 
 #include <assert.h>
+#include <endian.h>
 
 /* What one round trip returns. */
 struct results {
@@ -90,33 +91,35 @@ void inbox_cancel(struct inbox *x, struct tx *tx)
 /* Fails unless the transaction that claimed is still open, and db_cancel has not cancelled one
  * of its statements.  Then PostgreSQL does not execute the COMMIT behind it.  If the user or the
  * handler has set remote_apply, the levels on and off do not replace it. */
-#define GATE_SQL                                                                                  \
-	"SELECT pg_catalog.int4div(1, (pg_catalog.numeric_eq(extract(epoch FROM "                 \
-	"pg_catalog.now()), $1) AND pg_catalog.pg_try_advisory_xact_lock_shared($3))::integer), " \
-	"pg_catalog.clock_timestamp(), "                                                          \
-	"pg_catalog.set_config('synchronous_commit', CASE WHEN "                                  \
-	"pg_catalog.texteq(pg_catalog.current_setting('synchronous_commit'), 'remote_apply') "    \
-	"AND pg_catalog.starts_with($2, 'o') THEN 'remote_apply' ELSE $2 END, true), "            \
-	"pg_catalog.set_config('statement_timeout', '0', true), "                                 \
+#define GATE_SQL                                                                               \
+	"SELECT pg_catalog.int4div(1, CASE WHEN pg_catalog.now()" SQL_EQ "$1 AND "             \
+	"pg_catalog.pg_try_advisory_xact_lock_shared($3) THEN 1 ELSE 0 END), "                 \
+	"pg_catalog.clock_timestamp(), "                                                       \
+	"pg_catalog.set_config('synchronous_commit', CASE WHEN "                               \
+	"pg_catalog.texteq(pg_catalog.current_setting('synchronous_commit'), 'remote_apply') " \
+	"AND pg_catalog.starts_with($2, 'o') THEN 'remote_apply' ELSE $2 END, true), "         \
+	"pg_catalog.set_config('statement_timeout', '0', true), "                              \
 	"pg_catalog.set_config('client_min_messages', 'warning', true)"
 
-static void queue_gate(struct db_conn *db, const char *sql, const char *began_at, const char *level)
+static void queue_gate(struct db_conn *db, const char *sql, int64_t began_us, const char *level)
 {
+	const uint64_t began = htobe64((uint64_t)began_us);
 	db_queue(db, sql,
-		VALUES(value_text(began_at), value_text(level), value_text(db_gate_key(db))), true,
-		NULL);
+		VALUES(value_bytea(bytes_of(&began, sizeof began)), value_text(level),
+			value_text(db_gate_key(db))),
+		true, NULL);
 }
 
-void inbox_queue_gate(struct db_conn *db, const char *began_at, const char *level)
+void inbox_queue_gate(struct db_conn *db, int64_t began_us, const char *level)
 {
-	queue_gate(db, DB_QUALIFIED GATE_SQL, began_at, level);
+	queue_gate(db, DB_QUALIFIED GATE_SQL, began_us, level);
 }
 
 /* takes_over: a statement follows that needs our search path and role. */
 static void queue_due_gate(struct inbox *x, bool takes_over)
 {
 	queue_gate(x->db, takes_over ? DB_TAKING_OVER GATE_SQL : DB_QUALIFIED GATE_SQL,
-		x->gate.began_at, x->gate.level);
+		x->gate.began_us, x->gate.level);
 	x->gate = (struct inbox_gate){.has_taken_over = takes_over};
 	if (takes_over)
 		db_queue_suspend_lock_limit(x->db);
@@ -127,7 +130,7 @@ static void queue_due_gate(struct inbox *x, bool takes_over)
 static void queue_commit(struct inbox *x, struct tx *tx, struct results *ret)
 {
 	const char *level = tx->is_async ? "off" : x->consumer->database->synchronous_commit;
-	x->gate = (struct inbox_gate){queue_due_gate, tx->began_at, level};
+	x->gate = (struct inbox_gate){queue_due_gate, tx->sign.now_us, level};
 	for (size_t i = 0; x->parts[i] != NULL; i++)
 		if (x->parts[i]->queue_commit != NULL)
 			x->parts[i]->queue_commit(x, tx, &ret->of_part[i]);

@@ -12,17 +12,18 @@
 
 /* ---- dedup: inbox ---------------------------------------------------------------------------- */
 
+#define HELD "pg_catalog.current_setting('inboxd.held')"
+
 /* The insert decides which keys are new.  A delivery does not claim a key that is parked with the
  * same content.  Mostly nothing of the consumer is parked, and one lookup shows that for all
  * keys. */
 static const char insert_one_sql[] = DB_QUALIFIED
 	"INSERT INTO @.inbox (consumer, key, fingerprint, labels) "
 	"SELECT $1::integer, $2::pg_catalog.bytea, $3::pg_catalog.bytea, $5::pg_catalog.bytea "
-	"WHERE pg_catalog.current_setting('inboxd.held')::boolean AND ($4::boolean OR "
+	"WHERE " HELD SQL_EQ "'1' AND ($4::boolean OR "
 	"NOT EXISTS (SELECT FROM @.parked p WHERE p.consumer" SQL_EQ "$1::integer AND "
 	"p.key" SQL_EQ "$2::pg_catalog.bytea AND p.fingerprint" SQL_EQ "$3::pg_catalog.bytea)) "
 	"ON CONFLICT (consumer, key) DO NOTHING RETURNING key";
-#define HELD "pg_catalog.current_setting('inboxd.held')"
 #define CLAIMS_SQL                                                        \
 	"ROWS FROM (pg_catalog.unnest((SELECT $2::pg_catalog.bytea[])), " \
 	"pg_catalog.unnest((SELECT $3::pg_catalog.bytea[])), "            \

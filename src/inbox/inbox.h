@@ -19,7 +19,8 @@ enum { TX_PARTS_MAX = 17 };
 struct inbox;
 struct inbox_gate {
 	void (*queue)(struct inbox *x, bool takes_over); /* NULL: the gate is not due. */
-	const char *began_at, *level;
+	int64_t began_us;
+	const char *level;
 	bool has_taken_over;
 };
 

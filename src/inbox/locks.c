@@ -8,20 +8,17 @@
 #include "inbox/sql.h"
 
 #include <assert.h>
-#include <stdio.h>
 
-/* now() identifies the transaction for the check in front of COMMIT.  The setting inboxd.held tells
- * the next statement which keys were locked.  That statement has a younger snapshot, so it sees
- * what was committed before the lock was free. */
-static const char lock_one_sql[] =
-	DB_QUALIFIED "SELECT extract(epoch FROM pg_catalog.now())::pg_catalog.text, "
-		     "pg_catalog.set_config('inboxd.held', "
-		     "pg_catalog.pg_try_advisory_xact_lock($1::bigint)::integer::pg_catalog.text, "
-		     "true), " LINEAGE_SIGN_SQL;
+/* The setting inboxd.held tells the next statement which keys were locked.  That statement has a
+ * younger snapshot, so it sees what was committed before the lock was free.
+ *
+ * The server sets up each call, cast and column anew for each execution, so there are few. */
+static const char lock_one_sql[] = DB_QUALIFIED
+	"SELECT pg_catalog.set_config('inboxd.held', CASE WHEN "
+	"pg_catalog.pg_try_advisory_xact_lock($1) THEN '1' ELSE '0' END, true), " LINEAGE_SIGN_SQL;
 /* inboxd.held becomes '*' if all keys are locked, and otherwise a digit 0 or 1 for each key. */
 static const char lock_many_sql[] = DB_QUALIFIED
-	"SELECT extract(epoch FROM pg_catalog.now())::pg_catalog.text, "
-	"pg_catalog.set_config('inboxd.held', CASE WHEN pg_catalog.bool_and(l.is_locked) "
+	"SELECT pg_catalog.set_config('inboxd.held', CASE WHEN pg_catalog.bool_and(l.is_locked) "
 	"THEN '*' ELSE pg_catalog.string_agg(l.is_locked::integer::pg_catalog.text, '') END, "
 	"true), " LINEAGE_SIGN_SQL
 	" FROM (SELECT pg_catalog.pg_try_advisory_xact_lock(t.id) AS is_locked "
@@ -46,11 +43,10 @@ static void queue_locks(struct inbox *x, struct tx *tx, struct db_result **ret)
 
 static void read_locks(struct inbox *x, struct tx *tx, const struct db_result *res)
 {
-	const char *locked = db_result_text(res, 0, 1);
+	const char *locked = db_result_text(res, 0, 0);
 	const size_t unkeyed = tx_count_unkeyed(tx);
 	(void)x;
-	(void)snprintf(tx->began_at, sizeof tx->began_at, "%s", db_result_text(res, 0, 0));
-	tx->sign = sign_of(res, 2);
+	tx->sign = sign_of(res, 1);
 	for (size_t i = unkeyed; i < tx->n; i++)
 		if (locked[0] == '*' || locked[i - unkeyed] == '1')
 			tx->claims[i].state = CLAIM_EXISTS;

@@ -139,8 +139,7 @@ struct tx {
 	uint64_t work_us; /* inbox_commit sets the server's time from BEGIN to the gate. */
 
 	/* Only src/inbox/ uses the following members. */
-	char began_at[40]; /* The value of now(), in seconds, identifies the transaction. */
-	struct sign sign;
+	struct sign sign;    /* Its now_us identifies the transaction. */
 	int64_t proof;       /* Names the row of `witness` that the commit writes, or is 0. */
 	int64_t known_at_us; /* Says when the oldest key of its duplicates was committed. */
 	struct {
@@ -175,8 +174,8 @@ void inbox_cancel(struct inbox *x, struct tx *tx);
 enum rc inbox_flush(struct inbox *x, struct err *err) MUST_CHECK;
 
 /* Queues the statement that inbox_commit uses to verify the transaction.  The statement fails
- * unless the transaction began at began_at.  It also sets synchronous_commit. */
-void inbox_queue_gate(struct db_conn *db, const char *began_at, const char *level);
+ * unless began_us is the binary value of now().  It also sets synchronous_commit. */
+void inbox_queue_gate(struct db_conn *db, int64_t began_us, const char *level);
 
 /* ---- effects outside the transaction --------------------------------------------------------- */
 

@@ -1,8 +1,12 @@
 # SPDX-License-Identifier: MIT
 """A handler may take the role of an end user, who has no right on inboxd's schema."""
+import itertools
+import os
+import signal
 import unittest
 
 from harness import administer
+from harness.poolers import pgbouncer, start_pgbouncer
 from steps import DEFERRED, EXEC, Steps
 
 WAYS = ["SET LOCAL ROLE {}", "SET ROLE {}", "SELECT set_config('role', '{}', true)", "SELECT become('{}')",
@@ -17,6 +21,12 @@ FUNCTIONS = {"exec": (1, 0), "queue": (1, 0), "execute": (1, 0), "prepare": (0, 
 OF_PROGRAMS = {"exec": (1, 0), "publish": (0, 1), "set_result": (0, 0)}
 ALL_PARTS = {"history": {"keep": "1d"}, "order": {"entity": "header:entity", "version": "header:version"}}
 PATH = "public, pg_temp"
+# Each tenth commit leaves a role and a path.  With another path, the server looks up inboxd's functions again.
+SURPRISE = """CREATE FUNCTION surprise() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+        PERFORM set_config('role', '{}', false), set_config('search_path', '{}', false)
+        WHERE (SELECT count(*) FROM plain) % 10 = 0;
+        RETURN NULL; END $$;
+    CREATE CONSTRAINT TRIGGER surprise AFTER INSERT ON plain INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION surprise()"""
 
 
 class Roles(unittest.TestCase):
@@ -74,3 +84,25 @@ class Roles(unittest.TestCase):
 
     def test_a_program_has_real_commits(self):
         self.check({**EXEC, "commit": "real", **ALL_PARTS}, OF_PROGRAMS)
+
+    def test_a_role_that_a_trigger_leaves_now_and_then_is_reset_in_the_same_session(self):
+        for path, is_pooled, at_once in itertools.product(("public", "pg_catalog"), (False, True), (1, 7)):
+            with self.subTest(path=path, is_pooled=is_pooled, at_once=at_once), Steps("surprise") as site:
+                user = site.role("_user")
+                administer(f"GRANT {user} TO {site.name}")
+                site.sql(SURPRISE.format(user, path))
+                conninfo = site.conninfo(port=start_pgbouncer(
+                    site, pgbouncer("1.24"), pool_mode="transaction").port) if is_pooled else site.conninfo()
+                site.prepare({"work": {"handler": "steps"}}, database={"conninfo": conninfo})
+                site.ctl("migrate")
+                daemon = site.start().wait_until_ready()
+                worker, = daemon.pids("worker")
+                for _ in range(21 // at_once):
+                    os.kill(worker, signal.SIGSTOP)
+                    for _ in range(at_once):
+                        site.send("work", "exec", "INSERT INTO plain (id) SELECT 'row'")
+                    os.kill(worker, signal.SIGCONT)
+                    site.settle(daemon, "work")
+                self.assertEqual(site.sql("SELECT who, path, count(*) FROM effect GROUP BY 1, 2"),
+                                 [(site.name, '"$user", public', 21)])
+                self.assertNotRegex(daemon.log(), "level=(warning|error)")
