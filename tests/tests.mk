@@ -89,7 +89,7 @@ $(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/speed/bench/%.o $(B)/obj/tests/spee
 
 $(B)/tests/bench/bench.so: tests/speed/bench/bench_handler.c $(B)/flags | $(B)/.libraries
 	$(plugin)
-$(B)/tests/bench/small.so: tests/speed/bench/small.c tests/speed/bench/small.h $(B)/flags | $(B)/.libraries
+$(B)/tests/bench/%.so: tests/speed/bench/%.c tests/speed/bench/%.h $(B)/flags | $(B)/.libraries
 	$(plugin)
 
 $(B)/tests/bench/inbox_rows: $(B)/obj/tests/speed/bench/inbox_rows.o $(LIB)
@@ -97,7 +97,7 @@ $(B)/tests/bench/inbox_rows: $(B)/obj/tests/speed/bench/inbox_rows.o $(LIB)
 	$(call say,LD)
 	$(LINK) $(PKG_LIBS) -ldl
 
-bench-programs: all $(BENCH) $(addprefix $(B)/tests/bench/,inbox_rows bench.so small.so)
+bench-programs: all $(BENCH) $(addprefix $(B)/tests/bench/,inbox_rows bench.so small.so orders.so)
 
 $(B)/tests/neighbours: $(call obj,$(INSTRUCTIONS_SRC)) $(LIB)
 	@mkdir -p $(@D)
@@ -455,12 +455,14 @@ bench-search: BENCH_OPTIONS := --search 10000000
 bench-large: BENCH_OPTIONS := --large 30000000
 bench-sized: BENCH_OPTIONS := --large 30000000 --sized
 bench-sized: export BENCH_SETTINGS ?= shared_buffers=2560MB max_wal_size=7168MB
+bench_with = $(PYTHON_RUN) $(addprefix --set ,track_commit_timestamp=on wal_level=logical $(BENCH_SETTINGS)) $(B) \
+  tests/speed/bench/$(1).py $(B)/bench/$(2).json $(BENCH_OPTIONS) $(if $(QUICK),--quick)
 .PHONY: bench-all
 bench bench-all bench-retention bench-large bench-sized bench-search:
 	$(call prepare,bench poolers,bench-programs)
-	$(Q)tests/speed/bench/peers/install.sh $(B)
-	$(PYTHON_RUN) $(addprefix --set ,track_commit_timestamp=on wal_level=logical $(BENCH_SETTINGS)) $(B) \
-	  tests/speed/bench/$(if $(filter bench,$@),targets,bench).py $(B)/bench/$@.json $(BENCH_OPTIONS) $(if $(QUICK),--quick)
+	$(Q)$(if $(filter bench,$@),mkdir -p $(B)/bench,tests/speed/bench/peers/install.sh $(B))
+	$(call bench_with,$(if $(filter bench,$@),targets,bench),$@)
+	$(if $(filter bench-all,$@),$(call bench_with,others,others))
 
 .PHONY: bench-width
 bench-width:

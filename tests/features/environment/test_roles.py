@@ -26,7 +26,8 @@ SURPRISE = """CREATE FUNCTION surprise() RETURNS trigger LANGUAGE plpgsql AS $$ 
         PERFORM set_config('role', '{}', false), set_config('search_path', '{}', false)
         WHERE (SELECT count(*) FROM plain) % 10 = 0;
         RETURN NULL; END $$;
-    CREATE CONSTRAINT TRIGGER surprise AFTER INSERT ON plain INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION surprise()"""
+    CREATE CONSTRAINT TRIGGER surprise AFTER INSERT ON plain INITIALLY DEFERRED
+    FOR EACH ROW EXECUTE FUNCTION surprise()"""
 
 
 class Roles(unittest.TestCase):

@@ -640,7 +640,7 @@ def turns(fast):
 
 
 def comparisons():
-    """Yields section, who, against the best of whom, and by which figure.  targets.py has the targets."""
+    """Yields section, who, against the best of whom, and by which figure.  others.py has the targets."""
     for section in "classic", "quorum":
         yield section, "inboxd", ["floor"], "rate"
         yield section, "inboxd, sql", ["floor"], "rate"

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-/* Does the work of the example wholesale.c, or of small.c, without inboxd:
+/* Does the work of the example wholesale.c, of orders.c or of small.c, without inboxd:
  *
- *   plain URI QUEUE CONNINFO wholesale|small
+ *   plain URI QUEUE CONNINFO wholesale|orders|small
  *
  * It has one connection to each server, and waits for each of its prepared statements.  A message
  * gets one transaction that begins with its inbox row, and is acknowledged after the commit.  An
  * invalid message is rolled back and rejected.  Any other failure ends the program. */
 #include "amqp.h"
 #include "base/json.h"
+#include "orders.h"
 #include "small.h"
 
 /* NOLINTNEXTLINE(bugprone-suspicious-include): both sides must have the same statements. */
@@ -64,6 +65,14 @@ static struct text field(struct object *object, const char *pointer)
 	const struct json value = member(object, pointer);
 	const size_t quote = value.kind == JSON_STRING;
 	return text_of(value.raw.data + quote, value.raw.size - 2 * quote);
+}
+
+static struct text length_of(const struct json *array)
+{
+	int n = 0;
+	for (struct json_each e = json_each_of(array); json_each_next(&e);)
+		n++;
+	return decimal(n);
 }
 
 /* ---- statements ------------------------------------------------------------------------------ */
@@ -132,15 +141,13 @@ static bool write_line(struct session *db, const struct buyer *b, const char *or
 static bool write_order(struct session *db, const struct buyer *b, struct object *order)
 {
 	const struct json lines = member(order, "/lines");
-	int n_lines = 0, number = 0;
-	for (struct json_each e = json_each_of(&lines); json_each_next(&e);)
-		n_lines++;
+	int number = 0;
 	const struct row warehouse = RUN(db, get_warehouse, b->warehouse.s);
 	const struct row district = RUN(db, lock_district, b->warehouse.s, b->district.s);
 	const char *order_id = district.column[1].s;
 	RUN(db, count_order, b->warehouse.s, b->district.s);
 	RUN(db, add_order, b->warehouse.s, b->district.s, order_id, b->id.s,
-		field(order, "/reference").s, decimal(n_lines).s, b->row.column[0].s,
+		field(order, "/reference").s, length_of(&lines).s, b->row.column[0].s,
 		warehouse.column[1].s, district.column[0].s);
 	RUN(db, add_new_order, b->warehouse.s, b->district.s, order_id);
 	for (struct json_each e = json_each_of(&lines); json_each_next(&e);)
@@ -168,19 +175,60 @@ static void write_payment(struct session *db, const struct buyer *b, struct obje
 		amount.s, place);
 }
 
-static bool write_message(struct session *db, amqp_bytes_t body)
+static struct buyer buyer_of(struct object *message)
+{
+	return (struct buyer){field(message, "/warehouse"), field(message, "/district"),
+		field(message, "/customer")};
+}
+
+static bool write_wholesale(struct session *db, amqp_bytes_t body)
 {
 	struct object message = {.raw = {.data = body.bytes, .size = body.len}};
-	struct buyer b;
-	b.warehouse = field(&message, "/warehouse");
-	b.district = field(&message, "/district");
-	b.id = field(&message, "/customer");
+	struct buyer b = buyer_of(&message);
 	b.row = RUN(db, get_customer, b.warehouse.s, b.district.s, b.id.s);
 	if (!b.row.exists)
 		return false;
 	if (strcmp(field(&message, "/kind").s, "order") == 0)
 		return write_order(db, &b, &message);
 	write_payment(db, &b, &message);
+	return true;
+}
+
+static bool write_other_order(struct session *db, const struct buyer *b, struct object *order)
+{
+	const struct json lines = member(order, "/lines");
+	const struct row numbered = RUN(db, orders_number, b->warehouse.s, b->district.s);
+	const char *id = numbered.column[0].s;
+	int number = 0;
+	RUN(db, orders_add, b->warehouse.s, b->district.s, b->id.s, id,
+		field(order, "/reference").s, length_of(&lines).s, numbered.column[1].s);
+	for (struct json_each e = json_each_of(&lines); json_each_next(&e);) {
+		struct object line = {.raw = e.value.raw};
+		const struct text item = field(&line, "/item"),
+				  quantity = field(&line, "/quantity");
+		const struct row taken = RUN(db, orders_take, b->warehouse.s, item.s, quantity.s);
+		if (!taken.exists)
+			return false;
+		RUN(db, orders_add_line, b->warehouse.s, b->district.s, id, decimal(++number).s,
+			item.s, quantity.s, taken.column[0].s, taken.column[1].s);
+	}
+	return RUN(db, orders_add_new, b->warehouse.s, b->district.s, id).exists;
+}
+
+static bool write_orders(struct session *db, amqp_bytes_t body)
+{
+	struct object message = {.raw = {.data = body.bytes, .size = body.len}};
+	const struct buyer b = buyer_of(&message);
+	if (strcmp(field(&message, "/kind").s, "order") == 0)
+		return write_other_order(db, &b, &message);
+	const struct text amount = field(&message, "/amount");
+	const struct row warehouse = RUN(db, orders_pay_warehouse, b.warehouse.s, amount.s);
+	const struct row district =
+		RUN(db, orders_pay_district, b.warehouse.s, b.district.s, amount.s);
+	RUN(db, orders_credit, b.warehouse.s, b.district.s, b.id.s, amount.s);
+	RUN(db, orders_add_payment, b.warehouse.s, b.district.s, b.id.s,
+		field(&message, "/reference").s, amount.s, warehouse.column[0].s,
+		district.column[0].s);
 	return true;
 }
 
@@ -196,7 +244,8 @@ static bool write_small(struct session *db, amqp_bytes_t body)
 
 /* ---- the consumer ---------------------------------------------------------------------------- */
 
-static void consume_one(amqp_connection_state_t broker, struct session *db, bool is_small)
+static void consume_one(amqp_connection_state_t broker, struct session *db,
+	bool (*write)(struct session *db, amqp_bytes_t body))
 {
 	amqp_envelope_t e;
 	amqp_maybe_release_buffers(broker);
@@ -206,8 +255,7 @@ static void consume_one(amqp_connection_state_t broker, struct session *db, bool
 
 	RUN(db, begin);
 	const bool is_new = RUN(db, claim, text_of(key.bytes, key.len).s).exists;
-	const bool is_done =
-		!is_new || (is_small ? write_small : write_message)(db, e.message.body);
+	const bool is_done = !is_new || write(db, e.message.body);
 	RUN(db, is_done ? commit : rollback);
 
 	if ((is_done ? amqp_basic_ack : amqp_basic_reject)(broker, 1, e.delivery_tag, 0) != 0)
@@ -218,7 +266,7 @@ static void consume_one(amqp_connection_state_t broker, struct session *db, bool
 int main(int argc, char **argv)
 {
 	if (argc != 5)
-		give_up("usage", "plain URI QUEUE CONNINFO wholesale|small");
+		give_up("usage", "plain URI QUEUE CONNINFO wholesale|orders|small");
 	struct session db = {.pg = PQconnectdb(argv[3])};
 	if (PQstatus(db.pg) != CONNECTION_OK)
 		give_up("database", PQerrorMessage(db.pg));
@@ -229,5 +277,8 @@ int main(int argc, char **argv)
 		amqp_empty_table);
 	bench_expect(broker, "basic.consume");
 	for (;;)
-		consume_one(broker, &db, strcmp(argv[4], "small") == 0);
+		consume_one(broker, &db,
+			strcmp(argv[4], "small") == 0            ? write_small
+				: strcmp(argv[4], "orders") == 0 ? write_orders
+								 : write_wholesale);
 }

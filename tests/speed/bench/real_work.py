@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Measures the plugins wholesale.c and small.c, and the plain consumer.  Each turn has new tables, and checks them."""
+"""Measures the plugin wholesale.c and the plain consumer.  Each turn has new tables, and checks them."""
 import contextlib
 import itertools
 import statistics
@@ -10,7 +10,6 @@ from pathlib import Path
 
 import bench
 import harness
-from harness import poolers
 from harness.wholesale import SCHEMA, WAREHOUSES, Sales, kill_workers
 
 CONNECTIONS = 4
@@ -27,7 +26,6 @@ class Plain(bench.Contestant):
 
 
 PLUGIN, PLAIN = bench.Defaults(CONNECTIONS, handler="wholesale"), Plain("wholesale")
-SMALL = bench.Defaults(CONNECTIONS, handler="small"), Plain("small")
 
 
 def create_tables(stage):
@@ -130,48 +128,6 @@ def steady(stage, contestant, count, rate):
         used = postgres_seconds(stage) - used
     seconds = [at - sales.sent_at[reference] for reference, at in commit_times(stage).items() if at > begun]
     return percentiles_ms(seconds) | {"postgres": used * 1e6 / count}
-
-
-@contextlib.contextmanager
-def small_accounts(stage):
-    stage.sql("TRUNCATE small_account; INSERT INTO small_account SELECT generate_series(0, 9999), 0")
-    yield
-    if not stage.row("SELECT (SELECT sum(balance) FROM small_account) = (SELECT sum(amount) FROM small_entry)")[0]:
-        raise RuntimeError("the balances are not the sum of the entries")
-
-
-def small_backlog(stage, contestant, count):
-    with small_accounts(stage):
-        return bench.run(stage, contestant, "classic", count, checkpoints=False, percent=0)
-
-
-def small_steady(stage, contestant, count, rate):
-    """Measures PostgreSQL's microseconds for a message, at a fixed rate, after the same warm-up as in steady()."""
-    def work(count, rate):
-        done = stage.rows()
-        bench.until_done(stage, processes, done + stage.fill(count, percent=0, rate=rate, first=done))
-
-    contestant.prepare(stage)
-    stage.begin("classic")
-    with small_accounts(stage), running(stage, contestant) as processes:
-        work(400, 0)
-        work(60, 100)
-        used = postgres_seconds(stage)
-        work(count, rate)
-        return {"postgres": (postgres_seconds(stage) - used) * 1e6 / count}
-
-
-def pooled(measure):
-    """Returns a measurement that runs behind a new PgBouncer 1.24 in transaction mode, with its default settings."""
-    def measure_pooled(stage, **options):
-        pooler = poolers.start_pgbouncer(stage, poolers.pgbouncer("1.24"), pool_mode="transaction")
-        port, stage.peer_env["PGPORT"] = stage.peer_env["PGPORT"], str(pooler.port)
-        try:
-            return measure(stage, **options)
-        finally:
-            stage.peer_env["PGPORT"] = port
-            pooler.kill()
-    return measure_pooled
 
 
 def after_a_backlog(stage, count):

@@ -1,185 +1,241 @@
 # SPDX-License-Identifier: MIT
-"""`make bench`: decides for each target whether it is met, in a fixed time.
+"""`make bench`: inboxd, with and without share_flush, against a plain consumer in C.  Each has four connections.
 
-The two sides of a ratio take short turns, in the order A B, B A.  Each ratio gets PAIRS pairs of turns, spread over the
-run.  The remaining time goes to the control, which has the same program on both sides, and to undecided ratios.
-real_work.py and bench.py say how a turn is measured and checked.
+All sides of a race keep running, each with its own queue.  In its turn, a side is stopped while its queue is filled.
+So a turn takes less than a second, and what disturbs the machine mostly disturbs all sides of a round.
 """
-import argparse
-import dataclasses
+import contextlib
 import functools
-import json
-import re
-import statistics
-import sys
+import os
+import signal
 import time
-from pathlib import Path
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager
+from typing import NamedTuple
 
 import bench
 import harness
+import races
 import real_work
-from bench import Defaults, Floor
-from intervals import interval
-from real_work import SMALL, pooled
+from bench import Stage
+from harness import poolers
+from harness.processes import Process
+from harness.wholesale import Sales
+from races import Figures, Race, Ratio, Turns
+from real_work import CONNECTIONS
 
-PAIRS = 6  # Fewer pairs give no interval at 95 %.
-CONTROL_WIDTH, MEMORY_MIB = 0.1, 30
-QUICK_TURN = 16000  # A contestant that only inserts gets so many messages.
-OTHERS = ("auto after a backlog", real_work.after_a_backlog, 4000), ("kills", real_work.under_kills, 800)
+TURN_S = 0.6
+WARM_UP = 300  # messages
 
-
-@dataclasses.dataclass
-class Ratio:
-    name: str
-    target: float
-    sides: tuple
-    figures: tuple = ("rate",)
-    pairs: list = dataclasses.field(default_factory=list)
-    seconds: float = 0
-    is_control: bool = False
-
-    def play(self, stage):
-        begun, step = time.monotonic(), -1 if len(self.pairs) % 2 else 1
-        self.pairs.append([side(stage) for side in self.sides[::step]][::step])
-        self.seconds += time.monotonic() - begun
-        last = " and ".join(f"{self.ratios(figure)[-1]:.2f}" for figure in self.figures)
-        print(f"  {self.name}: {last}, in {time.monotonic() - begun:.1f} s", file=sys.stderr)
-
-    def ratios(self, figure):
-        return [ours[figure] / theirs[figure] for ours, theirs in self.pairs]
-
-    def verdict(self, figure, confidence=0.95):
-        found = interval(self.ratios(figure), confidence)
-        if not self.is_control:
-            return found.verdict(self.target, is_upper_limit=figure != "rate")
-        return "missed" if not found.low <= 1 <= found.high else \
-            "met" if found.high - found.low <= CONTROL_WIDTH else "undecided"
-
-    def needs_more(self):
-        """Repeated looks would sooner or later find a decision by chance, so an early end needs a stricter level."""
-        if self.is_control:
-            return self.verdict("rate") != "met"
-        return any(self.verdict(figure, 0.99) == "undecided" for figure in self.figures)
-
-    def line(self, figure):
-        low, value, high = interval(self.ratios(figure))
-        medians = (statistics.median(turn[figure] for turn in side) for side in zip(*self.pairs))
-        sign = "=" if self.is_control else ">=" if figure == "rate" else "<="
-        name = f"{self.name}, {figure}" if len(self.figures) > 1 else self.name
-        return (f"{name:52}{value:5.2f}  {low:4.2f} to {high:4.2f}  {sign:>2} {self.target:<5}{self.verdict(figure):10}"
-                f"{len(self.pairs):5}" + "".join(f"{median:9.{0 if median > 99 else 2}f}" for median in medians))
+# ---- the work
 
 
-def away_after_ten_seconds(stage, contestant):
-    """The backlog must last longer than that on this machine, so a first turn finds its size."""
-    if not hasattr(stage, "rate_away"):
-        stage.rate_away = real_work.backlog(stage, Defaults(16, handler="wholesale"), 1500, 1000)["rate"]
-    return real_work.backlog(stage, contestant, int(16 * stage.rate_away), 1000, after_s=10)
+class Small:
+    """Sends messages for small.c."""
+    table = "small_entry"
+
+    def __init__(self, stage: Stage) -> None:
+        self.stage, self.sent, self.expected = stage, 0, 0
+
+    def clear(self) -> None:
+        self.check()
+        self.stage.sql("TRUNCATE small_entry")
+        self.expected = 0
+
+    def send(self, queue: str, count: int, rate: int = 0) -> None:
+        self.expected += self.stage.fill(count, percent=0, rate=rate, first=self.sent, queue=queue)
+        self.sent += count
+
+    def check(self) -> None:
+        """Takes the entries off the balances, which must leave none."""
+        self.stage.sql("UPDATE small_account a SET balance = balance - e.sum FROM (SELECT account::integer % 10000, "
+                       "sum(amount) FROM small_entry GROUP BY 1) e (id) WHERE a.id = e.id")
+        if self.stage.count("small_entry") != self.expected or self.stage.count("small_account WHERE balance <> 0"):
+            raise RuntimeError("the balances are not the sum of one entry for each message")
 
 
-def ratios(scale):
-    def turns(measure, count, contestants=(real_work.PLUGIN, real_work.PLAIN), **options):
-        return tuple(functools.partial(measure, contestant=contestant, count=int(count * scale), **options)
-                     for contestant in contestants)
+class Orders:
+    """Sends messages for wholesale.c and orders.c."""
+    table = "booked"
 
-    def inserts(other, queue_type):
-        return turns(bench.run, QUICK_TURN, (Defaults(), other), queue_type=queue_type, checkpoints=False)
+    def __init__(self, stage: Stage) -> None:
+        self.sales = Sales(stage, "")
 
-    yield Ratio("wholesale / plain: rate, four connections", 1.15, turns(real_work.backlog, 2000))
-    yield Ratio("wholesale / plain: rate, database 1 ms away", 1.8, turns(real_work.backlog, 700, distance_us=1000))
-    yield Ratio("wholesale / plain: PostgreSQL's time at 40/s", 1, turns(real_work.steady, 120, rate=40), ("postgres",))
-    yield Ratio("wholesale / plain: UPDATE of a busy row", 1.2, turns(real_work.busy_row, 2000), ("mean",))
-    yield Ratio("wholesale / plain: latency at 200/s", 1.2, turns(real_work.steady, 700, rate=200), ("p50", "p99"))
-    yield Ratio("wholesale / plain: rate, behind a pooler", 1.15, turns(pooled(real_work.backlog), 2000))
-    yield Ratio("small / plain: rate", 2.1, turns(real_work.small_backlog, 12000, SMALL))
-    yield Ratio("small / plain: rate, behind a pooler", 1.5, turns(pooled(real_work.small_backlog), 8000, SMALL))
-    yield Ratio("small / plain: PostgreSQL's time at 100/s", 1.1, turns(real_work.small_steady, 200, SMALL, rate=100),
-                ("postgres",))
-    auto, sixteen = (Defaults(workers, handler="wholesale") for workers in ("auto", 16))
-    yield Ratio("auto / 4 workers: rate", 0.85, turns(real_work.backlog, 4000, (auto, real_work.PLUGIN)))
-    yield Ratio("auto / 16 workers: rate after 10 s, 1 ms away", 0.85,
-                (functools.partial(away_after_ten_seconds, contestant=auto),
-                 *turns(real_work.backlog, 2000, [sixteen], distance_us=1000)))
-    for kind in "classic", "quorum":
-        yield Ratio(f"a handler in C / the floor, {kind}", 1, inserts(Floor(), kind))
-    yield Ratio("control: a handler in C / the same", 1, inserts(Defaults(), "classic"), is_control=True)
+    def clear(self) -> None:
+        self.sales.messages.clear()  # Another side would not know copies of them as duplicates.
+
+    def send(self, queue: str, count: int, rate: int = 0) -> None:
+        self.sales.queue = queue
+        self.sales.send(count, rate)
+
+    def check(self) -> None:
+        if violations := self.sales.violations():
+            raise RuntimeError(f"these conditions do not hold: {'; '.join(violations)}")
 
 
-def against(build, ratio):
-    """Returns a ratio that has inboxd on both sides, the second one from another build."""
-    def other_side(stage):
-        ours, stage.build = stage.build, build
-        try:
-            return ratio.sides[0](stage)
-        finally:
-            stage.build = ours
-    name = re.sub("/ [^:,]*", "/ other build", ratio.name)
-    return Ratio(name, 1, (ratio.sides[0], other_side), ratio.figures)
+# ---- the sides
 
 
-def play(stage, chosen, end_at):
-    def has_time(ratio):
-        return not ratio.pairs or time.monotonic() + 1.5 * ratio.seconds / len(ratio.pairs) < end_at
-
-    for ratio in filter(has_time, chosen * PAIRS):
-        ratio.play(stage)
-    while waiting := [ratio for ratio in chosen if ratio.needs_more() and has_time(ratio)]:
-        min(waiting, key=lambda ratio: ratio.seconds / (5 if ratio.is_control else 1)).play(stage)
+class Daemon(NamedTuple):
+    build: harness.Build
+    options: dict[str, object]
 
 
-def report(chosen):
-    print(bench.machine())
-    print(f"{'':52}ratio  95 % interval  target  verdict   pairs  medians of the sides")
-    print(*(ratio.line(figure) for ratio in chosen for figure in ratio.figures), sep="\n")
-    if used := [ours["memory"] for ratio in chosen if "a handler in C" in ratio.name for ours, _ in ratio.pairs]:
-        print(f"memory: at most {max(used):.1f} MiB  <= {MEMORY_MIB}  {'met' if max(used) <= MEMORY_MIB else 'missed'}")
+class Side:
+    """Is the plain consumer, unless it has a daemon."""
 
-
-def parse_arguments():
-    def build(directory):
-        return harness.Build(harness.ROOT, Path(directory).resolve())
-
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("out", type=Path, help="the file that gets all measurements as JSON")
-    parser.add_argument("--only", default="", help='a regular expression for the ratios, "kills" and "after a backlog"')
-    parser.add_argument("--seconds", type=int, default=540, help="the time limit of the ratios")
-    parser.add_argument("--pairs", type=int, help="so many pairs for each ratio, without a time limit")
-    parser.add_argument("--scale", type=float, default=1, help="multiplies the number of messages in a turn")
-    parser.add_argument("--side", type=int, choices=(1, 2), help="only one turn of this side, for a profiler")
-    parser.add_argument("--daemon", type=build, metavar="BUILD", help="takes inboxd and inboxctl from this directory")
-    parser.add_argument("--against", type=build, metavar="BUILD", help="the second side is the inboxd of that build")
-    parser.add_argument("--quick", action="store_true", help="only the first ratio and the control, in two minutes")
-    options = parser.parse_args()
-    if options.quick:
-        options.only, options.seconds = options.only or "four connections|control", 110
-    return options
-
-
-def main():
-    options, begun, steal = parse_arguments(), time.monotonic(), bench.steal_meter()
-    chosen = [ratio for ratio in ratios(options.scale) if re.search(options.only, ratio.name)]
-    others = [(measure, count) for name, measure, count in OTHERS if re.search(options.only, name)]
-    if not chosen and not others:
-        sys.exit(f"no ratio matches {options.only}")
-    if options.against:
-        chosen = [ratio if ratio.is_control else against(options.against, ratio) for ratio in chosen]
-    with bench.Stage() as stage:
-        stage.build = options.daemon or stage.build
-        real_work.create_tables(stage)
-        if options.side:
-            for ratio in chosen:
-                print(f"{ratio.name}: {ratio.sides[options.side - 1](stage)}")
+    def __init__(self, stage: Stage, name: str, handler: str, daemon: Daemon | None) -> None:
+        self.stage, self.queue = stage, name
+        conninfo = stage.conninfo(port=stage.peer_env["PGPORT"])
+        self.processes: list[Process]
+        if daemon is None:
+            self.processes = [stage.spawn(stage.programs / "plain", stage.uri, name, conninfo, handler)
+                              for _ in range(CONNECTIONS)]
             return
-        if options.pairs:
-            for ratio in chosen * options.pairs:
-                ratio.play(stage)
-        else:
-            play(stage, chosen, begun + options.seconds)
-        report(chosen)
-        options.out.write_text(json.dumps({ratio.name: ratio.pairs for ratio in chosen}, indent=1))
-        for measure, count in others:
-            print(measure(stage, int(count * options.scale)))
-    print(f"took {time.monotonic() - begun:.0f} s; steal time {steal():.0f} %")
+        consumer = {"queue": name, "handler": handler, "workers": CONNECTIONS} | daemon.options
+        config = stage.configure({"database": {"schema": f"of_{name}", "conninfo": conninfo},
+                                  "handlers": {"directory": [harness.present().handlers, stage.programs]},
+                                  "consumers": {"bench": consumer}}, name=name)
+        stage.drop_inbox(f"of_{name}")
+        stage.ctl("migrate", build=daemon.build, config=config)
+        self.processes = [stage.start(daemon.build, config)]
+
+    @contextlib.contextmanager
+    def stopped(self) -> Iterator[None]:
+        pids = [pid for process in self.processes for pid in bench.tree_of(process.pid)]
+        try:
+            for pid in pids:
+                os.kill(pid, signal.SIGSTOP)
+            yield
+        finally:
+            for pid in pids:
+                os.kill(pid, signal.SIGCONT)
+
+    def wait(self) -> None:
+        bench.until(lambda: self.stage.queued(self.queue) == 0, 0.1)
+
+
+def rate_of(side: Side, work: Small | Orders, count: int) -> float:
+    """Measures a backlog by the times of its commits, without the first and the last fifth."""
+    work.clear()
+    with side.stopped():
+        work.send(side.queue, count)
+        begun = time.time()
+    side.wait()
+    times: list[float] = [at for at, in side.stage.sql(
+        f"SELECT at FROM (SELECT extract(epoch FROM pg_xact_commit_timestamp(xmin))::float FROM {work.table}) t (at) "
+        "WHERE at > %s ORDER BY at", begun)]
+    first, *between, last = times[len(times) // 5:-len(times) // 5]
+    return (len(between) + 1) / (last - first) * count / len(times)
+
+
+def backlogs(side: Side, work: Small | Orders) -> Callable[[], Figures]:
+    """A first turn finds how many messages a side needs for TURN_S."""
+    count = max(WARM_UP // 2, int(TURN_S * rate_of(side, work, WARM_UP)))
+    return lambda: {"rate": rate_of(side, work, count)}
+
+
+def hundred_a_second(side: Side, work: Small | Orders) -> Callable[[], Figures]:
+    """Measures PostgreSQL's microseconds for a message.  A first one makes the plans that TRUNCATE has discarded."""
+    def turn() -> Figures:
+        work.clear()
+        work.send(side.queue, 1)
+        side.wait()
+        used = real_work.postgres_seconds(side.stage)
+        work.send(side.queue, 100, rate=100)
+        side.wait()
+        return {"postgres": (real_work.postgres_seconds(side.stage) - used) * 1e6 / 100}
+    rate_of(side, work, WARM_UP)
+    turn()
+    return turn
+
+
+# ---- where the database is
+
+
+def nearby(_: Stage) -> AbstractContextManager[None]:
+    return contextlib.nullcontext()
+
+
+def away(stage: Stage) -> AbstractContextManager[None]:
+    return bench.distant(stage, 1000)
+
+
+@contextlib.contextmanager
+def pooled(stage: Stage) -> Iterator[None]:
+    """PgBouncer 1.24 is in transaction mode, and otherwise has its default settings."""
+    pooler = poolers.start_pgbouncer(stage, poolers.pgbouncer("1.24"), pool_mode="transaction")
+    port, stage.peer_env["PGPORT"] = stage.peer_env["PGPORT"], str(pooler.port)
+    try:
+        yield
+    finally:
+        stage.peer_env["PGPORT"] = port
+        pooler.kill()
+
+
+@contextlib.contextmanager
+def slow_flush(stage: Stage) -> Iterator[None]:
+    """The server waits 1 ms before each flush."""
+    stage.sql(f"ALTER ROLE {stage.name} SET commit_delay = 1000; ALTER ROLE {stage.name} SET commit_siblings = 0")
+    try:
+        yield
+    finally:
+        stage.sql(f"ALTER ROLE {stage.name} RESET ALL")
+
+
+# ---- the races
+
+
+class Row(NamedTuple):
+    name: str
+    handler: str
+    place: Callable[[Stage], AbstractContextManager[None]]
+    targets: tuple[float, ...] = ()  # for the default, and for share_flush
+    figure: str = "rate"
+
+
+ROWS = (Row("an UPDATE and an INSERT, 1 ms away", "small", away, (3.3, 3.3)),
+        Row("orders and payments, 1 ms away", "wholesale", away, (1.9, 1.6)),
+        Row("the second plugin for them, 1 ms away", "orders", away, (1.9, 1.6)),
+        Row("an UPDATE and an INSERT, at 100 a second", "small", nearby, (1.15,), "postgres"),
+        Row("an UPDATE and an INSERT, with a flush of 1 ms", "small", slow_flush, (1, 1.8)),
+        Row("an UPDATE and an INSERT, behind PgBouncer", "small", pooled, (1.15, 1.4)),
+        Row("an UPDATE and an INSERT, on one host", "small", nearby, (1.1, 1.8)),
+        Row("orders and payments, on one host", "wholesale", nearby, (1.05, 1)),
+        Row("the second plugin for them, on one host", "orders", nearby, (1.05, 1)))
+
+
+@contextlib.contextmanager
+def running(row: Row, daemons: dict[str, Daemon | None], stage: Stage) -> Iterator[Turns]:
+    stage.begin("classic", daemons, is_for_backlog=row.figure == "rate")
+    stage.sql("TRUNCATE small_account; INSERT INTO small_account SELECT generate_series(0, 9999), 0")
+    work = Small(stage) if row.handler == "small" else Orders(stage)
+    with row.place(stage), contextlib.ExitStack() as cleanup:
+        sides = {name: Side(stage, name, row.handler, daemon) for name, daemon in daemons.items()}
+        cleanup.callback(bench.end, [process for side in sides.values() for process in side.processes])
+        stage.with_channel(lambda channel: bench.until(lambda: all(
+            channel.queue_declare(name, passive=True).method.consumer_count for name in sides)))
+        turn_of = backlogs if row.figure == "rate" else hundred_a_second
+        yield {name: turn_of(side, work) for name, side in sides.items()}
+        work.check()
+
+
+def all_races(build: harness.Build, other: harness.Build | None) -> Iterator[Race]:
+    ours = {"default": Daemon(build, {}), "share_flush": Daemon(build, {"batch": {"share_flush": True}})}
+    for row in ROWS:
+        theirs, targets = ("other", (1,)) if other else ("plain", row.targets)
+        ratios = [Ratio(side, theirs, target, row.figure) for side, target in zip(ours, targets)]
+        daemons = {ratio.ours: ours[ratio.ours] for ratio in ratios} | {theirs: Daemon(other, {}) if other else None}
+        yield Race(row.name, functools.partial(running, row, daemons), ratios)
+    same: dict[str, Daemon | None] = {"one": ours["default"], "two": ours["default"]}
+    yield Race("control: the same on both sides", functools.partial(running, Row("", "small", nearby), same),
+               [Ratio("one", "two", None)])
+
+
+def main() -> None:
+    options = races.parse_arguments(540, quick="INSERT, on one host|control")
+    with Stage() as stage:
+        races.run(all_races(options.daemon or stage.build, options.against), options, stage)
 
 
 if __name__ == "__main__":
