@@ -724,6 +724,7 @@ CREATE TABLE parked (
   CHECK (state IN ('waiting', 'failed', 'mismatch', 'unresolved', 'discarded'))
 ) WITH (vacuum_truncate=false, toast.vacuum_truncate=false);
 CREATE INDEX parked_asleep ON parked (consumer, entity, place) WHERE is_asleep AND entity IS NOT NULL;
+CREATE INDEX parked_behind ON parked (consumer) WHERE state = 'waiting' AND next_at IS NULL;
 CREATE INDEX parked_contents ON parked (consumer, key, id)
   WHERE key IS NOT NULL AND (state NOT IN ('mismatch', 'discarded'));
 CREATE INDEX parked_counted ON parked (consumer, state)

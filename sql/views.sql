@@ -9,8 +9,8 @@ CREATE OR REPLACE VIEW @schema@.inbox_view AS
 -- Any stored detail may quote the message, and the route may be a value for which there is no route.  Roles that may
 -- not read messages therefore see only the SQLSTATE or a fixed beginning of the detail, and only configured routes.
 -- A message that waits for its first attempt, or for its group, has the state "delayed" here; waits_for says what for.
--- phase is the state of the function transitions.  A lease is that of a row if their
--- fingerprints begin alike; fingerprints_differ is not granted to every reader.
+-- is_current repeats the conditions of the indexes parked_counted and parked_behind.  phase is the state of the function
+-- transitions.  A lease is that of a row if their fingerprints begin alike; fingerprints_differ is not granted to every reader.
 CREATE OR REPLACE VIEW @schema@.parked_view AS
   SELECT p.id, c.name AS consumer, @schema@.key_text(p.key) AS key,
          CASE WHEN p.state = 'waiting' AND p.lane NOT IN ('urgent', 'retry') THEN 'delayed' ELSE p.state END AS state,
@@ -65,7 +65,9 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
            WHEN p.not_before > statement_timestamp() AND NOT p.is_released THEN 'time'
            WHEN p.replaced_by IS NOT NULL THEN 'newer' WHEN p.next_at IS NULL THEN 'older' WHEN p.is_asleep THEN 'wake'
            WHEN p.lane IN ('urgent', 'retry') THEN 'attempt' ELSE 'turn' END AS waits_for, p.replaced_by,
-         nullif(p.not_after, 'infinity') AS not_after, p.key AS stored_key
+         nullif(p.not_after, 'infinity') AS not_after, p.key AS stored_key,
+         p.state <> 'discarded' AND (p.state <> 'waiting' OR p.lane IN ('urgent', 'retry')) OR
+           p.state = 'waiting' AND p.next_at IS NULL AS is_current
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- Parked messages whose details differ only in values, as one row.

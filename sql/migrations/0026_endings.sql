@@ -17,6 +17,7 @@ CREATE INDEX parked_delayed ON @schema@.parked (consumer) INCLUDE (not_before, i
 CREATE INDEX parked_asleep ON @schema@.parked (consumer, entity, place) WHERE is_asleep AND entity IS NOT NULL;
 CREATE INDEX parked_roused ON @schema@.parked (consumer, entity, place)
   WHERE waits_since IS NOT NULL AND NOT is_asleep AND entity IS NOT NULL AND state <> 'discarded';
+CREATE INDEX parked_behind ON @schema@.parked (consumer) WHERE state = 'waiting' AND next_at IS NULL;
 CREATE INDEX parked_on_failure ON @schema@.parked (consumer, on_failure_at) WHERE on_failure_at IS NOT NULL;
 
 CREATE TABLE @schema@.parked_wait (

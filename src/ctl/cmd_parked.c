@@ -36,6 +36,7 @@ static const char *const reasons[] = {PARK_REASONS(NAME_OF) NULL};
 	"WHEN $2 IN ('queued', 'scheduled', 'asleep') THEN state = 'delayed' AND " \
 	"$2 = " PARKED_DELAY_SQL " ELSE state = $2 END AND " \
 	"($5::text IS NULL OR " PARKED_KEY_SQL("$5") ") AND " \
+	PARKED_CURRENT_SQL("$2", "$4::text[] && '{delayed,discarded}' OR $5 IS NOT NULL") " AND " \
 	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND " \
 	"($8::text IS NULL OR route = $8) AND " \
 	"($9::boolean OR waits_for IS DISTINCT FROM 'older' OR state = 'delayed' AND $2 = 'behind') AND " \
@@ -139,14 +140,19 @@ static bool has_any(struct ctl *ctl, const char *state, const struct db_value se
 	return db_result_rows(res) != 0;
 }
 
+/* The counts come from an index, and spare the search for a kind that is not there. */
 static void mention_delayed(struct ctl *ctl, const struct db_value selected[N_SELECTED])
 {
-	if (has_any(ctl, "queued", selected))
-		(void)fputs("other messages wait for their turn: see --state queued\n", stderr);
-	if (has_any(ctl, "scheduled", selected))
-		(void)fputs("other messages are delayed: see --state scheduled\n", stderr);
-	if (has_any(ctl, "asleep", selected))
-		(void)fputs("other messages wait for a wake: see --state asleep\n", stderr);
+	static const char *const kinds[][2] = {{"queued", "wait for their turn"},
+		{"scheduled", "are delayed"}, {"asleep", "wait for a wake"}};
+	AUTO(result) struct db_result *counts = ctl_query(ctl,
+		"SELECT sum(queued) > 0, sum(delayed - queued - asleep) > 0, sum(asleep) > 0 "
+		"FROM @.parked_count_view",
+		0, NULL, true);
+	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++)
+		if (db_result_int(counts, 0, i) != 0 && has_any(ctl, kinds[i][0], selected))
+			(void)fprintf(stderr, "other messages %s: see --state %s\n", kinds[i][1],
+				kinds[i][0]);
 }
 
 static int list(struct ctl *ctl)

@@ -224,7 +224,7 @@ static const char trace_sql[] =
 	"CASE WHEN p.last_attempts #>> '{0, statement}' IS NULL "
 	"THEN p.last_attempts #>> '{0, error}' END, p.reason = 'mismatch' "
 	"FROM (SELECT) one LEFT JOIN LATERAL (SELECT * FROM @.parked x "
-	"WHERE x.consumer = $1::integer AND x.key IS NOT DISTINCT FROM $2::bytea "
+	"WHERE x.consumer = $1::integer AND (x.key = $2::bytea OR x.key IS NULL AND $2 IS NULL) "
 	"ORDER BY x.changed_at DESC LIMIT 1) p ON true";
 
 enum rc inbox_trace(struct inbox *x, struct bytes key, struct inbox_trace *ret, struct err *err)

@@ -13,6 +13,12 @@
 #define PARKED_KEY_SQL(text) \
 	"stored_key = ANY (ARRAY[@.key_in_form(" text ", 1), @.key_in_form(" text ", 2)])"
 
+/* Lets indexes pass over delayed and discarded rows of parked_view, unless the selected state may
+ * have them.  If that is NULL, the condition `has_others` decides. */
+#define PARKED_CURRENT_SQL(state, has_others)             \
+	"(is_current OR coalesce(" state "::text NOT IN " \
+	"('waiting', 'failed', 'mismatch', 'unresolved', 'behind'), " has_others "))"
+
 /* `story` is the answer of the SQL function parked_story.  Returns a static text, or NULL if the
  * message needs nobody. */
 const char *parked_next_step(struct bytes story);

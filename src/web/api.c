@@ -153,6 +153,7 @@ static enum rc prepare_search(struct running *r, struct err *err)
 	"(state <> 'delayed' OR waits_for = 'older' OR coalesce($3::text, $4::text) IS NOT NULL) " \
 	"WHEN $2 IN ('late', 'behind') THEN phase = $2 WHEN $2 IN ('queued', 'scheduled', 'asleep') THEN " \
 	"state = 'delayed' AND $2 = " PARKED_DELAY_SQL " ELSE state = $2 END AND " \
+	PARKED_CURRENT_SQL("$2", "coalesce($3::text, $4::text) IS NOT NULL") " AND " \
 	"($3 IS NULL OR " PARKED_KEY_SQL("$3") ") AND ($4 IS NULL OR reason = $4) AND " \
 	"($5::text IS NULL OR route = $5) AND ($6::text IS NULL OR $6 IN (build, version)) AND " \
 	"parked_at >= coalesce($7::timestamptz, '-infinity') AND " \

@@ -194,7 +194,7 @@ END $$;
 -- p_may_be_early lets a delayed message run before its time.  A caller that has selected no delayed messages passes
 -- false, because a daemon may have delayed this message since.
 CREATE OR REPLACE FUNCTION @schema@.retry_message(p_id bigint, p_may_be_early boolean) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 DECLARE
   r         @schema@.parked;
   v_refused text;

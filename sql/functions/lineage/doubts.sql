@@ -131,7 +131,7 @@ $$;
 
 -- Returns when the message of a cause (src/message/cause.h) had run in an unresolved gap, or NULL if it runs for the first time.
 CREATE OR REPLACE FUNCTION @schema@.first_run_at(p_cause jsonb) RETURNS timestamptz
-LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
 BEGIN
   RETURN (
     SELECT min(k.ran_at) FROM @schema@.gap g, @schema@.consumer c, LATERAL (

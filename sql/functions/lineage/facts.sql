@@ -3,11 +3,13 @@
 
 -- Returns a number that changes whenever commits may have been lost: with each start of a server, and with each restore.
 CREATE OR REPLACE FUNCTION @schema@.incarnation() RETURNS bigint
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT hashtextextended(
-    concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), d.oid, pg_relation_filenode('@schema@.lineage')), 0)
-  FROM pg_database d WHERE d.datname = current_database()
-$$;
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN (
+    SELECT hashtextextended(
+      concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), d.oid, pg_relation_filenode('@schema@.lineage')), 0)
+    FROM pg_database d WHERE d.datname = current_database());
+END $$;
 
 -- Leaves a proof of the caller's transaction, which daemons see and note.  It is for changes that no daemon makes, and whose
 -- loss lets something happen: a cancelled timeout is sent, or a discarded message runs.  A new shard gets its keys before its

@@ -119,7 +119,7 @@ CREATE OR REPLACE FUNCTION @schema@.why_incomplete(p_is_new boolean) RETURNS tex
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
   SELECT coalesce((
     SELECT format('table %s lacks %s', t.name, f.lacks) FROM (VALUES
-      ('inbox', 1, 1, 0, 0), ('parked', 2, 21, 11, 1), ('action', 1, 4, 0, 0), ('commit_mark', 1, 1, 0, 0),
+      ('inbox', 1, 1, 0, 0), ('parked', 2, 22, 11, 1), ('action', 1, 4, 0, 0), ('commit_mark', 1, 1, 0, 0),
       ('consumer', 2, 2, 1, 0), ('consumer_entry', 1, 1, 0, 1), ('daemon', 1, 1, 0, 0), ('due_batch', 1, 2, 0, 0),
       ('entity', 1, 1, 0, 0), ('gap', 1, 1, 0, 0), ('gap_key', 1, 1, 0, 0), ('group_limit', 1, 1, 0, 0),
       ('group_turn', 0, 2, 0, 0), ('history', 1, 3, 0, 0), ('history_count', 1, 2, 0, 0), ('history_cursor', 1, 1, 0, 0),

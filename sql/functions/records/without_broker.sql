@@ -89,10 +89,14 @@ END $$;
 -- The stored result; NULL: there is none.  Volatile, so that it sees the commit that a claim in the same statement has
 -- waited for.
 CREATE OR REPLACE FUNCTION @schema@.result(consumer text, key text) RETURNS text
-LANGUAGE sql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-  SELECT convert_from(r.data, 'UTF8') FROM @schema@.consumer c JOIN @schema@.result r ON r.consumer = c.id
-  WHERE c.name = $1 AND r.key = @schema@.key_of($2)
-$$;
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  c_key CONSTANT bytea := @schema@.key_of($2);
+BEGIN
+  RETURN (
+    SELECT convert_from(r.data, 'UTF8') FROM @schema@.result r
+    WHERE r.consumer = (SELECT c.id FROM @schema@.consumer c WHERE c.name = $1) AND r.key = c_key);
+END $$;
 
 -- For operators: how long the keys of a consumer without a queue are known; NULL: for ever.
 CREATE OR REPLACE FUNCTION @schema@.keep_keys(consumer text, keep interval) RETURNS void

@@ -61,7 +61,7 @@ static void check_missing_indexes(const struct visit *v)
 		"parked_held,outbox_delayed_held,outbox_broker_pkey,recovery_step_pkey,"
 		"recovery_step_order,recovery_step_id,outside_call_pkey,action_parked,"
 		"parked_asleep,parked_roused,parked_on_failure,parked_wait_pkey,parked_wait_name,"
-		"wakeup_after,"
+		"wakeup_after,parked_behind,"
 		"parked_never_run,parked_pkey,result_pkey,started_pkey,stream_pkey}'::text[]) name "
 		"WHERE to_regclass('@.' || name) IS NULL";
 	AUTO(result) struct db_result *res = query(v, "index", sql, 0, NULL);

@@ -40,7 +40,7 @@ def filled(count):
     stage.send([{"n": 1, "order": 0}, {"n": 0, "order": 0}, {"n": 1, "order": 0, "at": in_ms(86400)}])
     stage.drain()
     stage.ctl("pause", "c")
-    own = {"id": "nextval('messaging.history_id')", "uid": "t.uid / 2 + i",
+    own = {"id": "nextval('messaging.history_id')", "uid": "t.uid / 2 + i", "at": "t.at - i * interval '1 ms'",
            "token": "nextval('messaging.parked_token')", "place": "nextval('messaging.parked_token')"}
     for table, where, share, name in (("inbox", "true", 1, "done"), ("history", "true", 1, "done"),
                                       ("parked", "state = 'failed'", FAILED, "failed"),
