@@ -196,6 +196,7 @@ struct park {
 	uint64_t not_before_ms;   /* since 1970; 0: it names no time */
 	uint64_t not_after_ms;    /* likewise, or DEADLINE_LIFTED */
 	const char *wait_name;    /* with PARK_WAIT; NULL: none */
+	uint64_t longest_ms;      /* with PARK_WAIT: the longest delay that its options allow */
 	uint64_t claimed_at_ms;   /* with PARK_WAIT; see struct job */
 	struct bytes preliminary; /* the key that it would have without a route */
 	struct array *former;     /* its fingerprints by earlier rules; or NULL */

@@ -167,7 +167,7 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		p->former != NULL ? array_value(p->former) : value_text(NULL),
 		[N_PARK_ARGS] = waits ? value_text(p->wait_name) : inbox_host_name(),
 		waits ? VALUE_INT(clock_ms() - p->claimed_at_ms) : value_text(a->output),
-		value_text(a->statement),
+		waits ? VALUE_INT(p->longest_ms) : value_text(a->statement),
 		value_text(a->error),
 		value_text(a->backtrace),
 		value_text(a->build),
@@ -175,8 +175,9 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 	};
 	calls_queue_steps(x, p->key, a->steps);
 	if (waits)
-		inbox_queue(x, "SELECT p.*, @.note_wait(p.id, p.outcome, $8, $9) FROM " PARK_SQL,
-			N_PARK_ARGS + 2, args, ret);
+		inbox_queue(x,
+			"SELECT p.*, @.note_wait(p.id, p.outcome, $8, $9, $10) FROM " PARK_SQL,
+			N_PARK_ARGS + 3, args, ret);
 	else if (p->attached != NULL)
 		inbox_queue(x, attempt_sql, sizeof args / sizeof args[0], args, ret);
 	else

@@ -47,9 +47,12 @@ END $$;
 
 -- Notes what a message waits for, behind park_row and in its transaction.  p_outcome is its answer.  p_name may be NULL.
 -- Its attempt has begun p_took_ms ago, or later.
-CREATE OR REPLACE FUNCTION @schema@.note_wait(p_parked bigint, p_outcome text, p_name text, p_took_ms bigint) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+--
+-- The timer of one message rouses all of its entity.  So behind many others, a message sleeps for p_longest_ms at once.
+CREATE OR REPLACE FUNCTION @schema@.note_wait(p_parked bigint, p_outcome text, p_name text, p_took_ms bigint, p_longest_ms bigint)
+RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
 DECLARE
+  c_many   CONSTANT integer := 100;
   c_name   CONSTANT bytea := @schema@.hash_of_name(p_name);
   r        @schema@.parked;
   v_is_new boolean;
@@ -69,6 +72,10 @@ BEGIN
     INSERT INTO @schema@.wakeup (after, parked) SELECT CASE WHEN p_name IS NULL THEN 0 ELSE -2 END, p_parked
     WHERE NOT @schema@.joins_sleeper(r, c_name, now() - p_took_ms * interval '1 ms');
   END IF;
+  PERFORM @schema@.postpone_parked(ARRAY[p_parked], least(clock_timestamp() + p_longest_ms * interval '1 ms', r.not_after))
+  WHERE r.is_asleep AND (
+    @LOOKUP@ FROM @schema@.parked x WHERE x.consumer = r.consumer AND x.entity = r.entity AND x.is_asleep AND x.place < r.place
+    ORDER BY x.place OFFSET c_many - 1 LIMIT 1);
 END $$;
 
 -- Forgets the name of a message that waits no longer.

@@ -108,6 +108,8 @@ bool wait_conclude(struct worker *w, struct job *job)
 	park.detail = buf_str(&detail);
 	park.attempts = job->attempts - 1;
 	park.delay_ms = next_look_ms(job);
+	park.longest_ms =
+		MIN(job->route->wait.interval_ms, job->route->wait.limit_ms - job->waited_ms);
 	park.is_delay_asked = true;
 	park.claimed_at_ms = job->claimed_at_ms;
 	park.wait_name = name.size != 0 ? buf_str(&name) : nullptr;

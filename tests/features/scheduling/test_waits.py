@@ -68,6 +68,14 @@ class Waits(Shop):
         self.site.sql("INSERT INTO orders VALUES (1); SELECT messaging.wake('order 1')")
         self.await_done(*keys)
 
+    def test_behind_many_others_the_timer_of_a_message_is_the_longest(self):
+        self.start(order=ORDER)
+        for i in range(110):
+            self.tell(f"p{i}", "payment")
+        self.daemon.wait_for(lambda: self.site.sql(
+            "SELECT next_at > now() + '9 min', count(*) FROM messaging.parked WHERE is_asleep GROUP BY 1 ORDER BY 1") ==
+            [(False, 100), (True, 10)], "ten long timers")
+
     def test_a_message_that_waits_rewrites_no_other(self):
         self.site.sql("CREATE SEQUENCE changes; GRANT ALL ON changes TO PUBLIC; "
                       "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'; "

@@ -315,7 +315,7 @@ INSERT INTO cases (name, statement) VALUES
   ('end_wait', $$DELETE FROM parked WHERE id = 1000006$$),
   ('joins_sleeper', $$SELECT joins_sleeper(p, '', now()) FROM parked p WHERE p.id = 1000006$$),
   ('next_wakeup', $$SELECT next_wakeup(1), next_wakeup(2)$$),
-  ('note_wait', $$SELECT note_wait(1000006, 'parked', 'new', 1), note_wait(1000006, 'parked', NULL, 1)$$),
+  ('note_wait', $$SELECT note_wait(1000006, 'parked', 'new', 1, 1), note_wait(1000006, 'parked', NULL, 1, 1)$$),
   ('pass_wakeups', $$SELECT wake('rare'); SELECT pass_wakeups()$$),
   ('renew_deadline', $$SELECT renew_deadline(1000001, now())$$),
   ('rouse', $$SELECT rouse(1000006, 1, 'rare')$$),
