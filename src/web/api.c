@@ -180,12 +180,13 @@ static const struct api_call calls[] = {
 		"min(parked_at) AS oldest, max(changed_at) AS newest, count(*) OVER () AS groups, route "
 		"FROM " SELECTED " GROUP BY 1, 2, 3, 4, 5, route ORDER BY 6 DESC, 7 LIMIT 200")},
 	{"group", false, {FILTERS, "/kind", "/after"},
-		"WITH g AS (SELECT * FROM " SELECTED " WHERE kind = coalesce($9, kind)) "
+		"WITH g AS (SELECT id, consumer, state, phase, reason, pattern, attempts, parked_at, "
+		"stored_key, detail FROM " SELECTED " WHERE kind = coalesce($9, kind)) "
 		"SELECT json_build_object('count', count(*), 'last', max(id), 'pattern', "
 		"min(pattern), 'reason', min(reason), 'seen', " SEEN ", "
 		"'all', (" ROWS("SELECT id, state, phase FROM g ORDER BY id LIMIT 10000") "), "
-		"'messages', (" ROWS("SELECT id, consumer, state, key, attempts, parked_at, detail FROM g "
-		"WHERE id > coalesce($10::bigint, 0) ORDER BY id LIMIT 50") ")) FROM g"},
+		"'messages', (" ROWS("SELECT id, consumer, state, @.key_text(stored_key) AS key, attempts, "
+		"parked_at, detail FROM g WHERE id > coalesce($10::bigint, 0) ORDER BY id LIMIT 50") ")) FROM g"},
 	{"message", false, {"/id", "/step"},
 		"SELECT to_jsonb(v) || jsonb_build_object('original', p.original, "
 		"'last_attempts', p.last_attempts, 'seen', " SEEN "), "
