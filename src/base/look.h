@@ -32,4 +32,10 @@ struct db_sight {
 /* Says why inboxd cancels a statement. */
 enum db_interruption { DB_NOT_INTERRUPTED, DB_INTERRUPTED_LOCK, DB_INTERRUPTED_TIME };
 
+enum db_cancellation {
+	DB_CANCEL_FAILED,   /* A COMMIT that waits for a lock is then ended with its session. */
+	DB_CANCEL_NEEDLESS, /* The transaction is at its end, and waits for no lock that matters. */
+	DB_CANCELLED,
+};
+
 #endif

@@ -90,11 +90,10 @@ struct db_session_id db_session_id(const struct db_conn *c);
 /* Finds out what another session of the same server and role is doing. */
 enum rc db_look_at(struct db_conn *c, const struct db_session_id *id, struct db_sight *ret,
 	struct err *err) MUST_CHECK;
-/* Cancels its running statement, and sets *ret unless it is too late for that.  A wait for a lock
- * is then ended with the session.  c may hold its gate afterwards, until db_release_gates has seen
+/* Cancels its running statement.  c may hold its gate afterwards, until db_release_gates has seen
  * the end of all cancelled transactions. */
 enum rc db_cancel(struct db_conn *c, const struct db_session_id *id, enum db_interruption why,
-	bool *ret, struct err *err) MUST_CHECK;
+	enum db_cancellation *ret, struct err *err) MUST_CHECK;
 bool db_holds_gates(const struct db_conn *c);
 enum rc db_release_gates(struct db_conn *c, struct err *err) MUST_CHECK;
 /* Must follow each db_cancel, in the other session.  With a reason, its transaction cannot commit.

@@ -39,12 +39,13 @@ static const char holder_sql[] =
 	"ORDER BY pg_blocking_pids(pid) <> '{}', pid LIMIT 1) holder "
 	"LEFT JOIN pg_stat_activity USING (pid)";
 
-/* Also returns the cancelled transaction, which needs its gate for as long as it has locks. */
+/* Also returns the cancelled transaction, which needs its gate for as long as it has locks.  A
+ * session that has passed its gate may just have got the lock that it was seen to wait for. */
 static const char cancel_sql[] =
 	"SELECT (SELECT virtualtransaction FROM pg_locks l WHERE l.pid = pg_stat_activity.pid "
 	"LIMIT 1), CASE WHEN $3::bigint = 0 OR pg_try_advisory_xact_lock($3::bigint) "
-	"THEN pg_cancel_backend(pid) WHEN $4::boolean THEN NOT pg_terminate_backend(pid) "
-	"END" WHERE_IS_SESSION;
+	"THEN pg_cancel_backend(pid) WHEN $4::boolean AND pg_blocking_pids(pid) <> '{}' "
+	"THEN NOT pg_terminate_backend(pid) END" WHERE_IS_SESSION;
 
 enum {
 	MOST_GATES = 1000
@@ -93,9 +94,10 @@ enum rc db_look_at(
 
 /* A COMMIT that is not sent yet needs no gate, because db_queue_commit asks c->tx.interruption. */
 enum rc db_cancel(struct db_conn *c, const struct db_session_id *id, enum db_interruption why,
-	bool *ret, struct err *err)
+	enum db_cancellation *ret, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
+	*ret = DB_CANCEL_FAILED;
 	if (id->gate != 0 && c->gates.n_held >= MOST_GATES)
 		return RC_OK;
 	if (id->gate != 0 && c->gates.n_held++ == 0)
@@ -103,8 +105,11 @@ enum rc db_cancel(struct db_conn *c, const struct db_session_id *id, enum db_int
 	if (exec_about(c, cancel_sql, id, why == DB_INTERRUPTED_LOCK ? "t" : "f", &res, err) !=
 		RC_OK)
 		return err->rc;
-	*ret = bytes_equal(db_result_value(res, 0, 1), bytes_str("t"));
-	if (*ret && id->gate != 0 && db_result_text(res, 0, 0) != NULL)
+	const char *answer = db_result_text(res, 0, 1);
+	*ret = answer == NULL      ? DB_CANCEL_NEEDLESS
+		: answer[0] == 't' ? DB_CANCELLED
+				   : DB_CANCEL_FAILED;
+	if (*ret == DB_CANCELLED && id->gate != 0 && db_result_text(res, 0, 0) != NULL)
 		buf_addf(&c->gates.cancelled, " %s", db_result_text(res, 0, 0));
 	return RC_OK;
 }

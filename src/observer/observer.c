@@ -77,7 +77,7 @@ static enum rc serve(struct observer *o, struct stats_look *l, struct err *err)
 		return err->rc;
 	if (l->cancels == DB_NOT_INTERRUPTED)
 		return db_look_at(o->db, &id, &l->sight, err);
-	if (db_cancel(o->db, &id, l->cancels, &l->is_cancelled, err) != RC_OK)
+	if (db_cancel(o->db, &id, l->cancels, &l->cancellation, err) != RC_OK)
 		return err->rc;
 	l->sight.seen = DB_SEEN_RUNNING;
 	return RC_OK;

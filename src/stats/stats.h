@@ -283,7 +283,7 @@ struct stats_look {
 	struct db_session_id session;
 	enum db_interruption cancels;
 	struct db_sight sight; /* These two are the answer. */
-	bool is_cancelled;
+	enum db_cancellation cancellation;
 };
 
 struct stats_slot {

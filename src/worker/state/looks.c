@@ -37,7 +37,7 @@ static bool ask(struct worker *w, enum db_interruption cancels)
 	if (l->state == LOOK_TAKEN)
 		return false;
 	l->sight = unseen;
-	l->is_cancelled = false;
+	l->cancellation = DB_CANCEL_FAILED;
 	l->session = db_session_id(w->session.db);
 	l->cancels = cancels;
 	l->asked_ms = clock_ms();
@@ -66,8 +66,9 @@ bool looks_interrupt(struct worker *w, enum db_interruption why)
 {
 	const struct stats_look *l = &w->slot->look;
 	const bool is_known = ask(w, why) && l->sight.seen != DB_SEEN_NOTHING;
-	const bool is_cancelled = is_known && l->is_cancelled;
-	const bool gives_up = !is_cancelled && (why == DB_INTERRUPTED_LOCK || !is_known);
+	const bool is_cancelled = is_known && l->cancellation == DB_CANCELLED;
+	const bool gives_up =
+		!is_known || (why == DB_INTERRUPTED_LOCK && l->cancellation == DB_CANCEL_FAILED);
 	db_note_interruption(w->session.db, is_cancelled || gives_up ? why : DB_NOT_INTERRUPTED);
 	if (gives_up)
 		db_give_up(w->session.db, 0);

@@ -328,6 +328,14 @@ static int64_t count_plans(const char *work)
 	return db_result_int(res, 0, 0);
 }
 
+/* A few transactions keep their plans longer. */
+static int64_t count_plans_after_many(const char *work)
+{
+	for (int i = 0; i < 100; i++)
+		(void)count_plans("SELECT");
+	return count_plans(work);
+}
+
 START_TEST(plans_are_renewed_after_work_and_not_after_idle_time)
 {
 	inbox_world_begin("");
@@ -335,11 +343,11 @@ START_TEST(plans_are_renewed_after_work_and_not_after_idle_time)
 	exec(&world.a, "CREATE TEMPORARY SEQUENCE n");
 	exec(&world.a,
 		"CREATE FUNCTION pg_temp.plans() RETURNS bigint IMMUTABLE RETURN nextval('n')");
-	const int64_t first = count_plans("SELECT pg_sleep(1)");
+	const int64_t first = count_plans_after_many("SELECT pg_sleep(1)");
 	ck_assert_int_gt(count_plans("SELECT"), first);
 	bool is_kept = false; /* Commands in other databases may also invalidate a plan. */
 	for (int i = 0; i < 20 && !is_kept; i++) {
-		const int64_t before = count_plans("SELECT");
+		const int64_t before = count_plans_after_many("SELECT");
 		sleep_past_time_limit(1000);
 		is_kept = count_plans("SELECT") == before;
 	}
@@ -735,7 +743,8 @@ static uint32_t interrupt_lock(void *arg, uint32_t waited_ms, bool is_answered)
 		look.state = LOOK_ASKED;
 		look.cancels = DB_INTERRUPTED_LOCK;
 		observer_answer(&observer, &look);
-		x->was_in_time = look.is_cancelled;
+		x->was_in_time = look.cancellation == DB_CANCELLED;
+		ck_assert_int_ne(look.cancellation, DB_CANCEL_NEEDLESS);
 		db_note_interruption(db, DB_INTERRUPTED_LOCK);
 	}
 	(void)observer_tidy(&observer);
@@ -769,6 +778,29 @@ START_TEST(a_cancelled_transaction_does_not_commit_whatever_catches_the_error)
 	}
 	(void)admin("SELECT pg_advisory_unlock(7); BEGIN; LOCK effect; COMMIT");
 	ck_assert_int_eq(world_effects(), 0);
+	inbox_world_end();
+}
+END_TEST
+
+/* The lock has become free between the observer's look and its cancellation. */
+START_TEST(a_transaction_that_has_passed_its_gate_and_waits_no_longer_commits)
+{
+	struct claim c = claim_of("\001k", 'x');
+	inbox_world_begin("");
+	MUST_OK(begin(&world.a, &c, 1));
+	work(&world.a, &c);
+	struct stats_look look = {
+		LOOK_ASKED, .session = db_session_id(world.a.db), .cancels = DB_INTERRUPTED_LOCK};
+	AUTO(free) char *pass =
+		xasprintf("SELECT pg_advisory_xact_lock_shared(%s)", db_gate_key(world.a.db));
+	exec(&world.a, pass);
+	MUST_OK(db_run(world.a.db, &world.err));
+	look.session.gate = strtoll(db_gate_key(world.a.db), NULL, 10);
+	observer.database = world.a.consumer->database;
+	observer_answer(&observer, &look);
+	ck_assert_int_eq(look.cancellation, DB_CANCEL_NEEDLESS);
+	MUST_OK(commit(&world.a, &c, 1, 0, NULL));
+	ck_assert_int_eq(world_effects(), 1);
 	inbox_world_end();
 }
 END_TEST
@@ -1248,6 +1280,7 @@ UNIT_SUITE_TIMEOUT(120, "inbox/claim", a_new_key_commits_with_its_work,
 	an_error_of_the_work_takes_the_claims_with_it,
 	a_constraint_that_fails_at_commit_takes_everything_back,
 	a_cancelled_transaction_does_not_commit_whatever_catches_the_error,
+	a_transaction_that_has_passed_its_gate_and_waits_no_longer_commits,
 	a_lock_is_seen_while_a_statement_is_described,
 	a_commit_is_synchronous_whatever_the_handler_has_set,
 	a_commit_is_as_synchronous_as_it_is_configured,
