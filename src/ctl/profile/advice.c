@@ -8,7 +8,9 @@
 
 #include <ctype.h>
 
-#define BUSY 0.7 /* More workers can help only if this share of their time is used. */
+#define BUSY 0.7    /* More workers can help only if this share of their time is used. */
+#define SEVERAL 3.5 /* So many workers share most of their flushes. */
+#define LITTLE 0.25 /* Work for this share of one worker does not explain a backlog. */
 
 static bool is_literal(struct bytes word)
 {
@@ -48,12 +50,16 @@ const struct usage *profile_heaviest(const struct usages *list, enum part part)
 	return most;
 }
 
-static const char *handler_of(const struct profile *p, enum part part)
+static const struct config_route *route_of(const struct profile *p, enum part part)
 {
 	const struct usage *route = profile_heaviest(&p->routes, part);
 	const char *name = route != NULL ? route->name : NULL;
-	const char *handler =
-		route_named(p->consumer, bytes_str(name != NULL ? name : ""))->handler;
+	return route_named(p->consumer, bytes_str(name != NULL ? name : ""));
+}
+
+static const char *handler_of(const struct profile *p, enum part part)
+{
+	const char *handler = route_of(p, part)->handler;
 	return handler != NULL ? handler : "";
 }
 
@@ -81,7 +87,9 @@ static const char *add_workers(const struct profile *p, const char *why, struct 
 	if (p->workers < c->workers - 0.5) {
 		if (config_least_workers(c) < c->workers)
 			buf_addf(out,
-				"More workers have not helped yet%s, or have got no connections.",
+				"inboxd adds workers while they help, so look again in a minute.  "
+				"If their "
+				"number stays, more have not helped%s, or have got no connections.",
 				config_is_ordered(c) ? ", as with few entities under `order`" : "");
 		else
 			buf_add_str(out, "Some workers have got no connections.");
@@ -114,6 +122,18 @@ static const char *save_round_trips(const struct profile *p, struct buf *out)
 	return "queue";
 }
 
+static const char *save_flushes(const struct profile *p, struct buf *out)
+{
+	if (p->workers < SEVERAL || p->busy < BUSY || route_of(p, PART_DISK)->batch_asked != 0 ||
+		p->consumer->shares_flush)
+		return add_workers(p, "commits, which several workers can flush together", out);
+	buf_add_str(out,
+		"Most time goes to commits.  Consider `batch.max` or `batch.share_flush`; the "
+		"manual "
+		"says what they change.");
+	return "batch";
+}
+
 static const char *speed_up_calls(const struct profile *p, struct buf *out)
 {
 	const struct config_consumer *c = p->consumer;
@@ -134,8 +154,11 @@ static const char *avoid_locks(const struct profile *p, const struct usage *s, s
 	const char *statement = s->name != NULL ? s->name : "inboxd's own statements";
 	if (s->holder != NULL && strcmp(s->holder, own_name) == 0) {
 		buf_addf(out,
-			"The workers wait for each other's locks.  Let each message change the "
+			"The workers wait for each other's locks.  %sLet each message change the "
 			"row that they share last, or use fewer workers.  They wait in: %s",
+			config_is_ordered(p->consumer)
+				? ""
+				: "If each row belongs to one entity, set `order`.  ",
 			statement);
 		return "contention";
 	}
@@ -165,7 +188,8 @@ const char *profile_advise(const struct profile *p, struct buf *out)
 	}
 	for (enum part other = 0; other < PART_COUNT; other++)
 		part = p->total.seconds[other] > p->total.seconds[part] ? other : part;
-	if (p->total.seconds[part] == 0 || (p->busy < IDLE && part != PART_OUTSIDE))
+	const bool is_held_up = p->has_backlog && p->busy * p->workers < LITTLE;
+	if (p->total.seconds[part] == 0 || ((p->busy < IDLE || is_held_up) && part != PART_OUTSIDE))
 		return keep_up(p, out);
 	const struct usage *s = profile_heaviest(&p->statements, part);
 	if (part == PART_HANDLER && p->consumer->has_real_commits) {
@@ -181,7 +205,7 @@ const char *profile_advise(const struct profile *p, struct buf *out)
 	if (part == PART_LOCKS && s != NULL)
 		return avoid_locks(p, s, out);
 	if (part == PART_DISK && (s == NULL || s->name == NULL || strcmp(s->name, "COMMIT") == 0))
-		return add_workers(p, "commits, which several workers can flush together", out);
+		return save_flushes(p, out);
 	if (s != NULL && s->name != NULL)
 		return speed_up_statement(s->name, out);
 	return add_workers(
