@@ -109,14 +109,17 @@ class Case(unittest.TestCase):
     def until(self, condition):
         self.daemon.wait_for(lambda: self.site.value("SELECT " + condition), condition)
 
-    def come_due(self):
-        """Moves the time of all stored messages into the past, in the order of their arrival."""
+    def come_due(self, order="id"):
+        """Moves the time of all stored messages into the past, by default in the order of their arrival."""
         self.stored()
         try:
-            self.site.sql("UPDATE messaging.parked SET next_at = now() - interval '10 s' + id * interval '1 us', "
-                          "is_released = true WHERE next_at IS NOT NULL")
+            self.site.sql(f"""
+                UPDATE messaging.parked p SET next_at = now() - interval '10 s' + n * interval '1 us',
+                  is_released = true
+                FROM (SELECT id, row_number() OVER (ORDER BY {order}) AS n FROM messaging.parked) x
+                WHERE p.id = x.id AND next_at IS NOT NULL""")
         except psycopg2.errors.DeadlockDetected:  # A worker locks the rows in another order.
-            self.come_due()
+            self.come_due(order)
 
     def done(self):
         return [row[0] for row in self.site.sql("SELECT id FROM t ORDER BY serial")]

@@ -41,11 +41,26 @@ static enum outcome finish(struct worker *w, struct job *job)
 	return report_retry(w, job);
 }
 
+/* A take is limited in due rows, and debounce folds several of them into one message. */
+static size_t rows_finished(const struct job *job)
+{
+	struct reader keys = reader_of(buf_bytes(&job->row.superseded));
+	size_t n = 1;
+	for (; reader_left(&keys) != 0; n++)
+		short_decode(&keys);
+	return n;
+}
+
+static void adapt_take(struct worker *w, size_t n_rows, bool has_failed)
+{
+	batch_size_adapt(w, &w->size.of_retries, MIN(n_rows, w->size.of_retries), has_failed);
+}
+
 enum outcome retry_end_one(struct worker *w, struct job *job)
 {
 	struct err err;
 	const enum outcome outcome = finish(w, job);
-	batch_size_adapt(w, &w->size.of_retries, 1, !outcome_traits[job->outcome].is_key_done);
+	adapt_take(w, rows_finished(job), !outcome_traits[job->outcome].is_key_done);
 	retry_end(w, job, &w->pending.retry);
 	job_done(job);
 	if (w->session.db != NULL &&
@@ -68,18 +83,18 @@ static enum outcome end_batch(struct worker *w, struct job *jobs, size_t n)
 {
 	AUTO(array) struct array alone = {.type = ARRAY_INT8};
 	struct err err;
-	size_t n_settled = 0;
+	size_t n_rows = 0;
 	bool has_done = false, has_conflict = false;
 	for (struct job *job = jobs; job < jobs + n; job++) {
 		const struct outcome_traits *traits = &outcome_traits[job->outcome];
 		has_done |= finish(w, job) == OUTCOME_DONE;
 		has_conflict |= traits->is_conflict;
-		n_settled += traits->settles;
+		n_rows += traits->settles ? rows_finished(job) : 0;
 		if (!traits->settles && job->outcome != OUTCOME_AGAIN)
 			array_add_int8(&alone, job->row.id);
 		job_done(job);
 	}
-	batch_size_adapt(w, &w->size.of_retries, n_settled, alone.n != 0);
+	adapt_take(w, n_rows, alone.n != 0);
 	if (w->session.db != NULL &&
 		inbox_end_batch(w->session.inbox, w->retry.request.batch, &alone, &err) != RC_OK)
 		session_lost(w, &err);

@@ -25,10 +25,12 @@ class Debounce(Case):
         self.assertEqual((self.status()["superseded"], self.status()["duplicates"]), (98, 100))
 
     def test_the_winners_of_many_entities_run_in_batches(self):
+        """The messages of an entity come due side by side, so a take has fewer winners than rows."""
         tenants = [f"t{n}" for n in range(300)]
         self.start(workers=2, batch={"max": 100, "time": "5s"}, history={"keep": "1d"})
         self.send(tenants, range(3))
-        self.end_quiet_time()
+        self.come_due(order="entity, id")
+        self.drained()
         self.assertCountEqual(self.done(), [f"{tenant}:2" for tenant in tenants])
         self.assertLess(self.site.value("SELECT count(DISTINCT tx) FROM t"), 100)
         self.assertEqual((self.status()["superseded"], self.site.count("messaging.inbox"),
