@@ -11,13 +11,15 @@
  * the batch fails, and the message runs alone.  $1 is NULL if the functions must be read again. */
 /* clang-format off */
 static const char watched_triggers[] =
-	"WITH t AS (SELECT tgrelid, tgtype, " CATALOG_IS_USER_TRIGGER " AS is_of_user "
+	"WITH t AS (SELECT tgrelid, tgtype, tgfoid, " CATALOG_IS_USER_TRIGGER " AS is_of_user "
 	"FROM pg_catalog.pg_trigger WHERE tgdeferrable AND tgenabled <> 'D'), "
 	"f AS MATERIALIZED (SELECT coalesce($1::boolean, EXISTS (SELECT FROM pg_catalog.pg_proc p "
 	"WHERE oid >= 16384 AND prosrc ~* '\\m(when|or)\\s+(sqlstate\\s+''23|"
 	"(foreign_key|unique|exclusion|integrity_constraint)_violation)' "
 	"AND NOT (" CATALOG_IS_OWN_FUNCTION "))) AS catches) "
-	"SELECT (TABLE f), pg_catalog.array_agg(tgrelid)::text, pg_catalog.array_agg(tgtype)::text "
+	"SELECT (TABLE f), pg_catalog.array_agg(tgrelid)::text, pg_catalog.array_agg(tgtype)::text, "
+	"coalesce(pg_catalog.bool_or((SELECT prosrc ~* 'advisory_lock|\\mprepare\\M' "
+	"FROM pg_catalog.pg_proc p WHERE p.oid = tgfoid)), false) "
 	"FROM t WHERE (is_of_user OR $2 OR (TABLE f)) AND EXISTS (SELECT FROM t WHERE is_of_user)";
 
 /* A function may run PREPARE if it has that word, or executes a text whose first word is unknown. */
@@ -43,6 +45,7 @@ static enum rc read_triggers(struct db_conn *c, bool reads_functions, struct err
 	struct db_catalog *known = &c->catalog;
 	AUTO(result) struct db_result *res = NULL;
 	buf_clear(&known->watched_check);
+	known->trigger_may_leave = false;
 	if (!known->has_deferrable)
 		return RC_OK;
 	const char *catches = known->catches_violations ? "true" : "false";
@@ -52,6 +55,7 @@ static enum rc read_triggers(struct db_conn *c, bool reads_functions, struct err
 	if (db_exec(c, watched_triggers, 2, args, true, &res, err) != RC_OK)
 		return err->rc;
 	known->catches_violations = db_result_int(res, 0, 0) != 0;
+	known->trigger_may_leave = db_result_int(res, 0, 3) != 0;
 	if (db_result_text(res, 0, 1) != NULL)
 		buf_addf(&known->watched_check, WATCHED_CHECK, db_result_text(res, 0, 1),
 			db_result_text(res, 0, 2));

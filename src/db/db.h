@@ -375,6 +375,7 @@ struct db_catalog {
 	char functions[64];        /* stands for the versions of those that were read */
 	uint64_t asked_us, took_us;
 	bool catches_violations; /* A function names the error of a deferrable constraint. */
+	bool trigger_may_leave;  /* A deferrable trigger names a session's lock, or PREPARE. */
 	/* Replaces SET CONSTRAINTS ALL IMMEDIATE; it is empty without deferrable triggers. */
 	struct buf watched_check;
 };

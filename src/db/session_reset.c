@@ -165,13 +165,19 @@ void db_queue_clean_session(struct db_conn *c, bool is_in_series)
 }
 
 /* After a COMMIT that fails, the server skips the cleaning.  The rollback undoes everything but
- * advisory locks and prepared statements. */
+ * advisory locks and prepared statements.  Deferred triggers that make those run first, because
+ * their failure then keeps the session ours.  Others do not: that would reorder their cascades. */
 void db_queue_bind_session(struct db_conn *c)
 {
 	const struct db_value found = {
 		.data = c->left.found.size != 0 ? buf_str(&c->left.found) : NULL};
-	if (c->link.is_shared && !c->left.is_foreign && db_is_used(c) &&
-		(c->left.may_outlast || c->catalog.may_lock || c->catalog.may_prepare) &&
-		(c->catalog.has_deferrable || c->tx.isolation == DB_SERIALIZABLE))
-		db_queue_in_context(c, db_sql(c, "SELECT @.bind_session($1)"), 1, &found);
+	const bool may_leave = c->left.may_outlast || c->catalog.may_lock || c->catalog.may_prepare;
+	const bool may_fail = c->catalog.has_deferrable || c->tx.isolation == DB_SERIALIZABLE;
+	if (!c->link.is_shared || c->left.is_foreign || !db_is_used(c) || !may_leave || !may_fail)
+		return;
+	if (c->catalog.trigger_may_leave) {
+		db_hand_back(c);
+		db_queue_as(c, AWAIT_QUERY, "SET CONSTRAINTS ALL IMMEDIATE");
+	}
+	db_queue_in_context(c, db_sql(c, "SELECT @.bind_session($1)"), 1, &found);
 }

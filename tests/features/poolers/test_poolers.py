@@ -154,6 +154,18 @@ class Everywhere:
         here = "database = (SELECT oid FROM pg_database WHERE datname = current_database())"
         self.assertEqual(self.site.count(f"pg_locks WHERE locktype = 'advisory' AND objid IN (7, 8) AND {here}"), 0)
 
+    def test_a_deferred_trigger_that_fails_leaves_no_lock_in_the_pool(self):
+        self.site.sql("CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+                      "PERFORM pg_advisory_lock(4711); RAISE check_violation; END $$;"
+                      "CREATE CONSTRAINT TRIGGER refuse AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW "
+                      "EXECUTE FUNCTION refuse()")
+        self.configure(retry={"immediate": 0, "delays": []})
+        self.send([[INSERT, 1]])
+        self.site.settle(self.site.start(), "q")
+        self.assertEqual(self.site.count("messaging.parked WHERE detail LIKE '%%check_violation%%'"), 1)
+        here = "database = (SELECT oid FROM pg_database WHERE datname = current_database())"
+        self.assertEqual(self.site.count(f"pg_locks WHERE locktype = 'advisory' AND objid = 4711 AND {here}"), 0)
+
     def test_nothing_that_another_client_leaves_reaches_a_handler(self):
         def leave():
             """Each session of the pool gets the settings."""
