@@ -12,7 +12,7 @@
 /* The setting inboxd.held tells the next statement which keys were locked.  That statement has a
  * younger snapshot, so it sees what was committed before the lock was free.
  *
- * The server sets up each call, cast and column anew for each execution, so there are few. */
+ * The server sets up each call, cast and column again for each execution, so there are few. */
 static const char lock_one_sql[] = DB_QUALIFIED
 	"SELECT pg_catalog.set_config('inboxd.held', CASE WHEN "
 	"pg_catalog.pg_try_advisory_xact_lock($1) THEN '1' ELSE '0' END, true), " LINEAGE_SIGN_SQL;

@@ -88,8 +88,8 @@ static const char *add_workers(const struct profile *p, const char *why, struct 
 		if (config_least_workers(c) < c->workers)
 			buf_addf(out,
 				"inboxd adds workers while they help, so look again in a minute.  "
-				"If their "
-				"number stays, more have not helped%s, or have got no connections.",
+				"If their number stays, more have not helped%s, or have got no "
+				"connections.",
 				config_is_ordered(c) ? ", as with few entities under `order`" : "");
 		else
 			buf_add_str(out, "Some workers have got no connections.");
@@ -129,8 +129,7 @@ static const char *save_flushes(const struct profile *p, struct buf *out)
 		return add_workers(p, "commits, which several workers can flush together", out);
 	buf_add_str(out,
 		"Most time goes to commits.  Consider `batch.max` or `batch.share_flush`; the "
-		"manual "
-		"says what they change.");
+		"manual says what they change.");
 	return "batch";
 }
 

@@ -5,6 +5,7 @@
 #include "ctl/profile/profile.h"
 
 #include "base/backoff.h"
+#include "base/catalog.h"
 #include "base/clock.h"
 #include "base/fd.h"
 #include "config/route.h"
@@ -95,9 +96,14 @@ static enum part part_of_wait(const char *type, const char *event)
 /* inboxd always quotes its schema, and names that of each built-in function. */
 static bool is_own_statement(struct watching *w, const char *sql)
 {
-	return strstr(sql, db_sql(w->ctl->db, "@.")) != NULL || strncmp(sql, "BEGIN", 5) == 0 ||
-		strncmp(sql, "SELECT pg_catalog.", 18) == 0 ||
-		strncmp(sql, "SELECT WHERE pg_catalog.", 24) == 0 || strncmp(sql, "RESET", 5) == 0;
+	static const char *const starts[] = {
+		"BEGIN", "END", "RESET", "SELECT pg_catalog.", "SELECT WHERE pg_catalog."};
+	if (strncmp(sql, SQL_FOR_PRIMARY, strlen(SQL_FOR_PRIMARY)) == 0)
+		sql += strlen(SQL_FOR_PRIMARY);
+	for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
+		if (strncmp(sql, starts[i], strlen(starts[i])) == 0)
+			return true;
+	return strstr(sql, db_sql(w->ctl->db, "@.")) != NULL;
 }
 
 static struct usage *statement_of(struct watching *w, const char *sql)

@@ -41,7 +41,6 @@ static void warn_of_time(struct worker *w)
 		AUTO(free) char *reason = xasprintf(HOST_TIME_USE, use);
 		log_event(L_WARNING, "batch_shares_time", LS("reason", reason),
 			LS("next", HOST_TIME_USE_NEXT));
-		stats_set_error(w->slot, "%s: " HOST_TIME_USE_NEXT, reason);
 	}
 	if (rc == RC_UNAVAILABLE && !db_conn_is_alive(w->session.db, false))
 		session_lost(w, &err);

@@ -111,6 +111,12 @@ class Profile(Case):
         self.start({"handler": "sql", "options": {"statement": "UPDATE counter SET n = n + 1"}}, 3000, self.far(5))
         self.expect("workers", "round trips", "round_trips")
 
+    def test_only_statements_of_the_handler_are_listed(self):
+        self.start(plugin(statement="SELECT $1::integer"), 30000, self.site.start_pooler())
+        profile = json.loads(self.daemon.ctl("profile", "c", "--seconds", "3", "--json").stdout)
+        listed = {row["statement"] for row in profile["statements"]}
+        self.assertLessEqual(listed, {"(inboxd's own)", "COMMIT", "SELECT $1::integer"})
+
     def test_no_index(self):
         self.start(plugin(statement="SELECT * FROM event WHERE reference = $1"), 3000)
         self.expect("statement", "EXPLAIN.*FROM event WHERE reference", "server")

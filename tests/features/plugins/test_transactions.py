@@ -172,7 +172,7 @@ class Warnings(Case):
         first, second = self.events("batch_shares_time")
         self.assertIn(ENTRY, first)
         self.assertRegex(second, "public.moment.*set batch.max to 1")
-        self.assertIn("public.moment", self.status()["last_error"])
+        self.assertFalse(self.status()["last_error"])
         self.assertNotIn("private", self.daemon.log())
 
     def test_a_worker_examines_a_limited_number_of_texts(self):
