@@ -91,6 +91,8 @@ libpython3-dev  -
 rustc           command -v rustc
 cargo           command -v cargo
 rust-clippy     cargo clippy --version
+librust-serde-derive-dev -
+librust-serde-json-dev -
 golang-go       command -v go
 golang-github-jackc-pgx-v4-dev -
 golang-github-lib-pq-dev -

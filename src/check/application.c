@@ -44,8 +44,7 @@ void application_check_routes(struct findings *f, struct bytes description,
 		for (size_t i = 0; strcmp(source, c->route.text) == 0 && i < c->n_exact_routes;
 			i++) {
 			const struct config_route *r = c->routes[i];
-			if (!r->is_ignored &&
-				handlers->hosts[handlers->places[r->plugin].host] == host &&
+			if (!r->is_ignored && handlers_host(handlers, r) == host &&
 				!contains(e.value, r->name))
 				findings_add(f, FINDING_WARNING, "routes",
 					"the application has no handler for \"%s\", so that route "

@@ -20,7 +20,7 @@ void host_note_failure(const struct host *h)
 {
 	const struct failure *f = &h->queue.failure;
 	const struct inboxd_call *call = h->calls.each;
-	if (h->entry.kind != ENTRY_HANDLE || h->calls.n != 1 || h->plugin->traits.has_perform)
+	if (h->entry.kind != ENTRY_HANDLE || h->calls.n != 1 || h->traits->has_perform)
 		return;
 	if (call->mark != HOST_DONE)
 		crash_note_failure(

@@ -120,7 +120,7 @@ enum rc handlers_load(const struct config_consumer *c, struct handler_copies *co
 		else
 			host_add(ret->hosts[k], handler, route);
 		shared = can_share ? k : shared;
-		ret->places[route->plugin] = (struct handler_place){k, host_traits(ret->hosts[k])};
+		ret->places[route->plugin] = k;
 	}
 	return RC_OK;
 }
@@ -128,8 +128,7 @@ enum rc handlers_load(const struct config_consumer *c, struct handler_copies *co
 bool handlers_have_calls(const struct handlers *h, const struct config_consumer *c)
 {
 	for (size_t i = 0; i < c->n_routes; i++)
-		if (c->routes[i]->owns_plugin &&
-			h->places[c->routes[i]->plugin].traits->has_perform)
+		if (handlers_traits(h, c->routes[i])->has_perform)
 			return true;
 	return false;
 }
@@ -179,7 +178,7 @@ void handlers_done(struct handlers *h)
 
 struct host *handlers_choose(const struct handlers *h, const struct config_route *route)
 {
-	struct host *host = h->hosts[h->places[route->plugin].host];
+	struct host *host = handlers_host(h, route);
 	host_choose(host, route);
 	return host;
 }

@@ -35,10 +35,7 @@ struct handlers {
 	struct inboxd_handler *loaded; /* config_route.file is the index into `loaded`. */
 	struct host **hosts;           /* Each host needs a session of its own. */
 	size_t n_hosts;
-	struct handler_place {
-		size_t host;
-		const struct handler_traits *traits;
-	} *places; /* config_route.plugin is the index into `places`. */
+	size_t *places; /* Has the index of the host for each config_route.plugin. */
 };
 
 /* Loads the copies, and creates the hosts.  Call handlers_done even after an error. */
@@ -54,6 +51,26 @@ bool handlers_check_concurrency(
 /* Raises the soft limit of open files, for a consumer with `concurrency`. */
 void handlers_allow_files(const struct config_consumer *c);
 void handlers_done(struct handlers *h);
+
+static inline struct host *handlers_host(const struct handlers *h, const struct config_route *route)
+{
+	return h->hosts[h->places[route->plugin]];
+}
+
+static inline const struct handler_traits *handlers_traits(
+	const struct handlers *h, const struct config_route *route)
+{
+	return host_traits_of(handlers_host(h, route), route);
+}
+
+/* Returns whether two routes run the same function with the same options. */
+static inline bool handlers_are_same(
+	const struct handlers *h, const struct config_route *a, const struct config_route *b)
+{
+	return a == b ||
+		(a->plugin == b->plugin &&
+			handlers_traits(h, a)->entry == handlers_traits(h, b)->entry);
+}
 
 /* Returns the host of a route, and selects the route in it.  The route must not be ignored. */
 struct host *handlers_choose(const struct handlers *h, const struct config_route *route);

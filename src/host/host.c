@@ -2,7 +2,6 @@
 /* Makes a handler's host, and runs its entries for setup and for messages. */
 #include "host/internal.h"
 
-#include "plugin/symbols.h"
 #include "plugin/tools.h"
 
 #include <assert.h>
@@ -36,25 +35,6 @@ _Static_assert(sizeof host_table ==
 static const struct message nothing;
 static const struct source_message no_message = {.message = &nothing};
 
-static struct handler_traits traits_of(
-	const struct inboxd_handler *handler, const struct config_consumer *consumer)
-{
-	bool keeps_order =
-		!config_is_ordered(consumer) || (handler->flags & INBOXD_BATCH_IN_ORDER) != 0;
-	return (struct handler_traits){
-		.has_batch = handler->handle_batch != NULL && keeps_order,
-		.has_perform = handler->perform != NULL,
-		.has_reconcile = handler->reconcile != NULL,
-		.has_collect = handler->collect != NULL,
-		.has_after_commit = handler->after_commit != NULL,
-		.uses_conn = (handler->flags & (INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION)) != 0,
-		.holds_transaction = (handler->flags & INBOXD_HOLDS_TRANSACTION) != 0,
-		.may_bypass = (handler->flags & INBOXD_HOLDS_TRANSACTION) != 0 ||
-			((handler->flags & INBOXD_USES_CONN) == 0 &&
-				symbols_are_linked((uintptr_t)handler->handle, "PQconnectdb")),
-	};
-}
-
 bool host_can_share(const struct inboxd_handler *handler)
 {
 	return (handler->flags & INBOXD_HOLDS_TRANSACTION) == 0 && handler->idle == NULL;
@@ -71,7 +51,7 @@ void host_add(
 	struct plugin *p = h->plugins[n - 1] = xcalloc(1, sizeof *p);
 	*p = (struct plugin){.handler = handler, .route = route};
 	choose_route(h, route);
-	p->traits = traits_of(p->handler, route->consumer);
+	routes_describe(h);
 }
 
 void host_choose(struct host *h, const struct config_route *route)
@@ -89,6 +69,7 @@ struct host *host_new(const struct inboxd_handler *handler, const struct config_
 	struct host *h = xcalloc(1, sizeof *h);
 	h->table = &host_table;
 	h->consumer = route->consumer;
+	h->of_routes = xcalloc(h->consumer->n_routes, sizeof *h->of_routes);
 	h->entry.arena.is_checked = h->entry.bytes.is_checked = tools_check_memory();
 	host_add(h, handler, route);
 	h->calls.no_item.message = &no_message;
@@ -130,6 +111,7 @@ void host_free(struct host *h)
 		free(h->plugins[i]);
 	}
 	free(h->plugins);
+	free(h->of_routes);
 	free(h);
 }
 
@@ -140,7 +122,12 @@ struct host_hooks *host_hooks(struct host *h)
 
 const struct handler_traits *host_traits(const struct host *h)
 {
-	return &h->plugin->traits;
+	return h->traits;
+}
+
+const struct handler_traits *host_traits_of(const struct host *h, const struct config_route *route)
+{
+	return traits_of_route(h, route);
 }
 
 /* ---- entries outside a transaction ----------------------------------------------------------- */
@@ -159,7 +146,7 @@ static enum rc run_setup(struct host *h, enum entry_kind kind, entry_fn *functio
 
 static bool needs_own_session(const struct host *h)
 {
-	return h->plugin->traits.holds_transaction && commits_of(h) != INBOXD_COMMIT_REAL;
+	return h->traits->holds_transaction && commits_of(h) != INBOXD_COMMIT_REAL;
 }
 
 #define NEEDS_OWN_SESSION                                                                   \
@@ -184,13 +171,14 @@ static enum rc in_route(const struct host *h, enum rc rc, struct err *err)
 }
 
 /* A consumer with `concurrency` may have routes whose handlers make no outside calls. */
-static enum rc check_concurrency(const struct host *h, struct buf *errors)
+static enum rc check_concurrency(
+	const struct host *h, const struct config_route *route, struct buf *errors)
 {
-	const struct handler_traits *traits = &h->plugin->traits;
+	const struct handler_traits *traits = traits_of_route(h, route);
 	if (!config_is_concurrent(h->consumer) ||
-		(traits->has_perform ? traits->has_collect : h->route->name != NULL))
+		(traits->has_perform ? traits->has_collect : route->name != NULL))
 		return RC_OK;
-	config_option_error(h->route, "",
+	config_option_error(route, "",
 		traits->has_perform
 			? "this handler waits for each of its calls, so it cannot have "
 			  "`concurrency`: use `workers`, or `long_running` for a program"
@@ -203,7 +191,7 @@ static enum rc check_concurrency(const struct host *h, struct buf *errors)
 enum rc host_check(struct host *h, struct buf *errors)
 {
 	struct err err;
-	if (!host_read_options(h, errors) || !counters_check(h, errors))
+	if (!host_read_options(h, errors) || !counters_check(h, errors) || !routes_check(h, errors))
 		return RC_FATAL;
 	if ((h->plugin->handler->flags & INBOXD_PUBLISHES) != 0 && !h->consumer->outbox) {
 		config_option_error(h->route, "",
@@ -215,11 +203,16 @@ enum rc host_check(struct host *h, struct buf *errors)
 		config_option_error(h->route, "", NEEDS_OWN_SESSION, errors);
 		return RC_FATAL;
 	}
-	if (run_setup(h, ENTRY_CHECK, h->plugin->handler->check, errors, &err) == RC_OK)
-		return check_concurrency(h, errors);
-	if (h->entry.wrong_options == 0)
-		config_option_error(h->route, "", h->calls.no_item.err.text, errors);
-	return RC_FATAL;
+	if (run_setup(h, ENTRY_CHECK, h->plugin->handler->check, errors, &err) != RC_OK) {
+		if (h->entry.wrong_options == 0)
+			config_option_error(h->route, "", h->calls.no_item.err.text, errors);
+		return RC_FATAL;
+	}
+	for (size_t i = 0; i < h->consumer->n_routes; i++)
+		if (is_of_plugin(h, h->consumer->routes[i]) &&
+			check_concurrency(h, h->consumer->routes[i], errors) != RC_OK)
+			return RC_FATAL;
+	return RC_OK;
 }
 
 static int32_t prepare_statements(const struct inboxd_host *host, struct inboxd_call *call)
@@ -360,7 +353,7 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 	if (how->follows_calls)
 		pass_on_effects(items, n);
 	h->calls.how.only_joins &= n > 1;
-	if (!h->plugin->traits.uses_conn)
+	if (!h->traits->uses_conn)
 		db_guard_begin(h->db);
 	join_buffer_enable(h);
 	(void)entry_announce(h);

@@ -120,9 +120,10 @@ struct host_hooks {
 	struct buf *warnings;    /* It also receives those of open, each with a NUL behind it. */
 };
 
-/* What the handler can do, and what it needs.  Constant after host_check, which may omit entries.
- */
+/* What the handler of a route can do, and what it needs.  Constant after host_check, which may omit
+ * entries. */
 struct handler_traits {
+	uint32_t entry; /* Is the route's index in the handler's `routes`, or 0. */
 	bool has_batch; /* it has handle_batch, and the consumer's order allows calling it */
 	bool has_perform, has_reconcile, has_collect, has_after_commit;
 	/* It uses the raw connection: the caller makes a COMMIT of its own fail. */
@@ -173,6 +174,7 @@ void host_free(struct host *h);
 struct host_hooks *host_hooks(struct host *h);
 /* Valid for the host's life. */
 const struct handler_traits *host_traits(const struct host *h);
+const struct handler_traits *host_traits_of(const struct host *h, const struct config_route *route);
 
 /* Reads the options by the handler's table and runs `check`.  Errors are added to errors in the
  * form of config_load.  RC_OK or RC_FATAL. */

@@ -241,7 +241,6 @@ struct time_use {
 struct plugin {
 	const struct inboxd_handler *handler;
 	const struct config_route *route; /* the first that has it */
-	struct handler_traits traits;
 	struct handler_data data;
 	struct time_use time_use;
 	struct inboxd_tree option_tree; /* in `memory`, after the first use */
@@ -268,9 +267,11 @@ struct host {
 	const struct config_consumer *consumer;
 	struct plugin **plugins; /* owned; by their number, NULL for those of other hosts */
 	size_t n_plugins;
+	struct handler_traits *of_routes; /* owned; config_route.index is the index */
 	/* Those that run, or are to run next: see host_choose. */
 	struct plugin *plugin;
 	const struct config_route *route;
+	const struct handler_traits *traits;
 	const struct config_route *opened; /* the last one that host_open has tried */
 	struct host_hooks hooks;
 	struct db_conn *db; /* borrowed; NULL before host_open and after host_close */
@@ -307,10 +308,25 @@ static inline bool call_has_failed(const struct inboxd_call *call)
 	return call->mark != HOST_DONE || (f->is_set && (f->is_final || f->index == call->index));
 }
 
+/* The defaults of a consumer with routes, and an ignored route, stand for the first route. */
+static inline struct handler_traits *traits_of_route(
+	const struct host *h, const struct config_route *route)
+{
+	const bool has_own = route->name != NULL && !route->is_ignored;
+	return &h->of_routes[(has_own ? route : h->plugins[route->plugin]->route)->index];
+}
+
+/* Returns whether the route runs the chosen handler with its options. */
+static inline bool is_of_plugin(const struct host *h, const struct config_route *route)
+{
+	return !route->is_ignored && route->plugin == h->route->plugin;
+}
+
 static inline void choose_route(struct host *h, const struct config_route *route)
 {
 	h->route = route;
 	h->plugin = h->plugins[route->plugin];
+	h->traits = traits_of_route(h, route);
 }
 
 /* An entry that serves no message, such as open, has the longest time of all routes. */
@@ -358,7 +374,7 @@ static inline int commits_of(const struct host *h)
 	int kinds = 0;
 	for (size_t i = 0; i < h->consumer->n_routes; i++) {
 		const struct config_route *route = h->consumer->routes[i];
-		if (!route->is_ignored && route->plugin == h->route->plugin)
+		if (is_of_plugin(h, route))
 			kinds |= route->commit == COMMIT_REAL ? INBOXD_COMMIT_REAL
 							      : INBOXD_COMMIT_AT_END;
 	}
@@ -409,7 +425,8 @@ enum rc entry_fail_call(struct inboxd_call *call, enum host_outcome outcome, con
 	X(alloc) X(json_tree) X(rows_tree) X(option_tree) X(unexpected) X(misuse) X(sqlstate) \
 	X(count) X(backtrace) X(blame_handler) \
 	X(header_tree) X(read) X(execute) X(json_text) X(publish_value) X(set_result_value) \
-	X(waited) X(get_node) X(exec_values) X(bypassed) X(acknowledge) X(wait)
+	X(waited) X(get_node) X(exec_values) X(bypassed) X(acknowledge) X(wait) \
+	X(route) X(misfit)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)
@@ -449,6 +466,13 @@ bool conn_take_back(struct inboxd_call *call);
 
 /* Logs what the process has written, and attaches it to the message of the call. */
 void call_take_output(struct inboxd_call *call);
+
+/* ---- api/routes.c ---------------------------------------------------------------------------- */
+
+/* Sets the traits of all routes of the chosen handler. */
+void routes_describe(struct host *h);
+/* Adds an error for each of them that the handler has no callback for, and returns false then. */
+bool routes_check(const struct host *h, struct buf *errors);
 
 /* ---- api/counters.c -------------------------------------------------------------------------- */
 

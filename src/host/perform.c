@@ -58,7 +58,7 @@ static enum rc run_perform(struct host *h, struct effect *effect, struct err *er
 static enum rc run_reconcile(struct host *h, struct effect *effect, struct err *err)
 {
 	struct inboxd_call *call = &h->calls.each[0];
-	if (!h->plugin->traits.has_reconcile)
+	if (!h->traits->has_reconcile)
 		return fail_unasked(call, err);
 	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->reconcile, call, err);
 	note_reconciled(call, effect);
@@ -151,9 +151,9 @@ bool host_call_begin(struct host *h, struct tickets *all, struct host_call *c,
 {
 	const struct inboxd_handler *handler = h->plugin->handler;
 	effect->is_called = effect->state == EFFECT_NONE;
-	entry_fn *function = effect->is_called    ? handler->perform
-		: h->plugin->traits.has_reconcile ? handler->reconcile
-						  : NULL;
+	entry_fn *function = effect->is_called ? handler->perform
+		: h->traits->has_reconcile     ? handler->reconcile
+					       : NULL;
 	ticket_begin(all, &c->ticket, owner, effect->kill_at_ms);
 	h->entry.lease_until_ms = effect->until_ms;
 	enum rc rc = run_without_session(h, function, c, effect);

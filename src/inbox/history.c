@@ -90,7 +90,7 @@ void history_add_traits(struct buf *out, const struct config_consumer *c, const 
 			continue;
 		}
 		buf_add_str(out, r->debounce.quiet_ms != 0 ? ", \"debounces\": true" : "");
-		const struct handler_traits *t = h->places[r->plugin].traits;
+		const struct handler_traits *t = handlers_traits(h, r);
 		buf_add_str(out, t->has_after_commit ? ", \"after_commit\": true" : "");
 		if (handler_acts_outside(t))
 			buf_addf(out, ", \"effect\": \"%s\"", r->handler);

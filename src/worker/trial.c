@@ -139,7 +139,7 @@ bool trial_has_programs(const struct trial *t)
 		const struct config_route *route = c->routes[i];
 		if (route->owns_plugin &&
 			(strcmp(route->handler, "exec") == 0 ||
-				t->worker.handlers.places[route->plugin].traits->holds_transaction))
+				handlers_traits(&t->worker.handlers, route)->holds_transaction))
 			return true;
 	}
 	return false;

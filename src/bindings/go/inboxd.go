@@ -34,7 +34,7 @@ typedef struct inboxd_ticket ticket;
 	static inline type call_##name parameters { return h->name(__VA_ARGS__); }
 #define ASK(type, name) LEND(type, name, (host *h, call *c), c)
 ASK(value, key) ASK(uint32_t, attempt) ASK(uint64_t, time_left) ASK(value, result)
-ASK(int32_t, again) ASK(int32_t, duplicate) ASK(int32_t, mismatch) ASK(int32_t, is_failed)
+ASK(uint32_t, route) ASK(int32_t, again) ASK(int32_t, duplicate) ASK(int32_t, mismatch) ASK(int32_t, is_failed)
 ASK(tree *, header_tree) ASK(tree *, option_tree) ASK(const char *, sqlstate) ASK(void *, deferred)
 LEND(void *, alloc, (host *h, call *c, size_t n), c, n)
 LEND(value, get, (host *h, call *c, char *source), c, source)
@@ -52,6 +52,7 @@ LEND(void, count, (host *h, call *c, char *name, uint64_t n), c, name, n)
 LEND(ticket *, defer, (host *h, call *c, uintptr_t data), c, (void *)data)
 LEND(void, complete, (host *h, ticket *t), t)
 LEND(tree *, json_tree, (host *h, call *c, value v), c, v)
+LEND(void, misfit, (host *h, call *c, char *f, tree *t, size_t at, char *why), c, f, t, at, why)
 LEND(value, json_text, (host *h, call *c, tree *t), c, t)
 LEND(int32_t, execute, (host *h, call *c, char *sql, uint32_t n, tree *t, int32_t how, reading *r), c, sql, n, t, how, r)
 LEND(int32_t, publish_value, (host *h, call *c, char *to, char *key, tree *t, tree *more), c, to, key, t, more)
@@ -68,7 +69,8 @@ static inline found call_read(uintptr_t h, uintptr_t c, _GoString_ f, uintptr_t 
 	return all;
 }
 
-enum { CHECK, OPEN, HANDLE, PERFORM, RECONCILE, AFTER_COMMIT, COLLECT, CLOSE };
+// The first five are in the order of INBOXD_HAS_HANDLE and the following.
+enum { HANDLE, PERFORM, RECONCILE, AFTER_COMMIT, COLLECT, CHECK, OPEN, CLOSE };
 extern int32_t inboxdRun(void *h, call *c, int which);
 extern unsigned inboxdDescribe(struct inboxd_handler *h);
 
@@ -91,6 +93,7 @@ __attribute__((weak)) INBOXD_EXPORT void inboxd_describe(struct inboxd_handler *
 import "C"
 
 import (
+	"bytes"
 	"database/sql/driver"
 	"encoding"
 	"encoding/json"
@@ -110,34 +113,53 @@ import (
 // ---- outcomes
 
 type outcome struct {
-	kind, reason string
-	delay        time.Duration
+	kind   *outcome // One of the variables below has nil.
+	reason error
+	delay  time.Duration
 }
 
-func (o *outcome) Error() string { return o.reason }
+func (o *outcome) Error() string        { return o.reason.Error() }
+func (o *outcome) Unwrap() error        { return o.reason }
+func (o *outcome) Is(target error) bool { return o.kind != nil && target == o.kind }
 
-// Reject parks the message for a person.  The reason is logged, so put no personal data into it.
-func Reject(format string, a ...any) error { return &outcome{"reject", fmt.Sprintf(format, a...), 0} }
+// errors.Is finds these in what the functions of their names return.  A callback may also return or wrap them.
+var (
+	ErrReject   error = &outcome{reason: errors.New("the message is rejected")}
+	ErrRetry    error = &outcome{reason: errors.New("the message must run again")}
+	ErrHoldBack error = &outcome{reason: errors.New("another system is busy")}
+	ErrWait     error = &outcome{reason: errors.New("the message waits")}
+	ErrUnknown  error = &outcome{reason: errors.New("the effect may have happened")}
+)
+
+// Reject parks the message for a person.  The reason is logged, so put no personal data into it.  As for
+// fmt.Errorf, %w wraps an error.
+func Reject(format string, a ...any) error {
+	return &outcome{ErrReject.(*outcome), fmt.Errorf(format, a...), 0}
+}
 
 // Retry lets the message run again later.  So does any other error, whose text is not logged.
 func Retry(format string, a ...any) error { return RetryIn(0, format, a...) }
 
 // RetryIn does so after this delay, instead of the configured one.
 func RetryIn(delay time.Duration, format string, a ...any) error {
-	return &outcome{"retry", fmt.Sprintf(format, a...), delay}
+	return &outcome{ErrRetry.(*outcome), fmt.Errorf(format, a...), delay}
 }
 
 // HoldBack says that another system is busy.  The consumer waits at least so long, and no attempt is used.
 func HoldBack(least time.Duration, format string, a ...any) error {
-	return &outcome{"hold", fmt.Sprintf(format, a...), least}
+	return &outcome{ErrHoldBack.(*outcome), fmt.Errorf(format, a...), least}
 }
 
 // Wait lets the message run again when its entity has a success, or when the SQL function wake is called with
 // this name, which may be empty.  No attempt is used.
-func Wait(format string, a ...any) error { return &outcome{"wait", fmt.Sprintf(format, a...), 0} }
+func Wait(format string, a ...any) error {
+	return &outcome{ErrWait.(*outcome), fmt.Errorf(format, a...), 0}
+}
 
 // Unknown says in Perform that the effect may have happened.
-func Unknown(format string, a ...any) error { return &outcome{"unknown", fmt.Sprintf(format, a...), 0} }
+func Unknown(format string, a ...any) error {
+	return &outcome{ErrUnknown.(*outcome), fmt.Errorf(format, a...), 0}
+}
 
 // ErrAgain says in Reconcile that the effect has not happened.
 var ErrAgain = errors.New("the effect has not happened")
@@ -239,6 +261,117 @@ func (n Node) MarshalJSON() ([]byte, error) {
 	return nil, n.in.Err()
 }
 
+// Decode fills a type of yours as encoding/json does, also from a row: in.Body().Decode(&order).  If the node
+// does not fit, the message is rejected with the place.  A missing or null value fits only a pointer, slice, map or
+// interface, and a field with omitempty or omitzero.  So it cannot become an amount of 0.
+func (n Node) Decode(target any) error {
+	in := n.in
+	if r := reflect.ValueOf(target); r.Kind() != reflect.Pointer || r.IsNil() {
+		return in.misuse("Decode: it needs a pointer, and not %T", target)
+	}
+	if err := in.Err(); err != nil {
+		return err
+	}
+	text, err := n.MarshalJSON()
+	if err != nil {
+		return err
+	}
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber() // A float64 would round ids.
+	var wrong *json.UnmarshalTypeError
+	if err = decoder.Decode(target); errors.As(err, &wrong) {
+		n.misfit(wrong.Offset-1, "%s cannot hold this %s", wrong.Type, wrong.Value)
+	} else if err != nil {
+		n.misfit(0, "%v", err)
+	} else {
+		n.demand(reflect.TypeOf(target).Elem())
+	}
+	return in.Err()
+}
+
+func (n Node) misfit(offset int64, format string, a ...any) {
+	in := n.in
+	C.call_misfit(in.host, in.call, in.text("Decode"), n.tree, C.size_t(offset), in.copy(fmt.Sprintf(format, a...)).data)
+	in.attach("backtrace", backtrace())
+}
+
+var (
+	jsonReader = reflect.TypeOf((*json.Unmarshaler)(nil)).Elem()
+	textReader = reflect.TypeOf((*encoding.TextUnmarshaler)(nil)).Elem()
+)
+
+func mayBeNil(t reflect.Type) bool {
+	kind := t.Kind()
+	return kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Map || kind == reflect.Interface
+}
+
+// demand returns false, and fails the message, if encoding/json has left a zero value in place of a missing one.
+func (n Node) demand(t reflect.Type) bool {
+	switch kind := t.Kind(); {
+	case n.Kind() == Null:
+		if !mayBeNil(t) {
+			n.misfit(0, "%s cannot hold null", t)
+		}
+		return mayBeNil(t)
+	case reflect.PointerTo(t).Implements(jsonReader) || reflect.PointerTo(t).Implements(textReader):
+		return true
+	case kind == reflect.Pointer:
+		return n.demand(t.Elem())
+	case kind == reflect.Struct:
+		return n.demandFields(t, n.Members())
+	case kind == reflect.Array && n.Kind() == Array && len(n.Items()) != t.Len():
+		n.misfit(0, "%s cannot hold %d elements", t, len(n.Items()))
+		return false
+	case kind == reflect.Map || n.Kind() == Array && kind != reflect.Interface:
+		items := n.Items
+		if kind == reflect.Map {
+			items = n.Members
+		}
+		for _, item := range items() {
+			if !item.demand(t.Elem()) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func (n Node) demandFields(t reflect.Type, members []Node) bool {
+	for i := 0; i < t.NumField(); i++ {
+		field := t.Field(i)
+		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
+		if field.Anonymous && name == "" && field.Type.Kind() == reflect.Struct {
+			if !n.demandFields(field.Type, members) {
+				return false
+			}
+			continue
+		} else if !field.IsExported() || field.Tag.Get("json") == "-" {
+			continue
+		} else if name == "" {
+			name = field.Name
+		}
+		isOptional := mayBeNil(field.Type) || strings.Contains(options, "omit")
+		member, isThere := lastNamed(members, name)
+		if !isThere && !isOptional {
+			n.misfit(0, "it has no member %q", name)
+			return false
+		} else if isThere && !(isOptional && member.Kind() == Null) && !member.demand(field.Type) {
+			return false
+		}
+	}
+	return true
+}
+
+// encoding/json ignores the case of names.
+func lastNamed(members []Node, name string) (Node, bool) {
+	for i := len(members) - 1; i >= 0; i-- {
+		if bytes.EqualFold(view(members[i].tree.name), []byte(name)) {
+			return members[i], true
+		}
+	}
+	return Node{}, false
+}
+
 func address[T any](pointer *T) C.uintptr_t { return C.uintptr_t(uintptr(unsafe.Pointer(pointer))) }
 
 func (n Node) read(function, name string, as C.int32_t, number int) C.reading {
@@ -323,8 +456,12 @@ func (in *Context) addMembers(tree *C.tree, r reflect.Value) {
 	})
 }
 
-// value is for a body or a result.
-func (in *Context) value(x any) C.tree { return in.convert(x, in.value) }
+// value is for a body or a result, where a struct can only mean JSON.
+func (in *Context) value(x any) C.tree {
+	in.bodies++
+	defer func() { in.bodies-- }()
+	return in.convert(x, in.value)
+}
 
 // The text of the error may quote the message, so it is stored and not logged.
 func (in *Context) valueOf(x driver.Valuer, inner func(any) C.tree) C.tree {
@@ -415,16 +552,16 @@ func (in *Context) composite(x any, inner func(any) C.tree) C.tree {
 		return in.value(JSON{x})
 	case r.Kind() == reflect.Slice || r.Kind() == reflect.Array:
 		if r.Type().Elem().Kind() == reflect.Uint8 {
-			bytes := make([]byte, r.Len())
-			for i := range bytes {
-				bytes[i] = byte(r.Index(i).Uint())
+			content := make([]byte, r.Len())
+			for i := range content {
+				content[i] = byte(r.Index(i).Uint())
 			}
-			return in.value(bytes)
+			return in.value(content)
 		}
 		items := in.trees(r.Len(), func(i int) C.tree { return inner(r.Index(i).Interface()) })
 		return C.tree{kind: C.INBOXD_OWN_ARRAY, items: items, count: C.uint32_t(r.Len())}
 	}
-	if in.maps != 0 {
+	if in.maps != 0 || in.bodies != 0 && reflect.TypeOf(x).Kind() == reflect.Struct {
 		return in.value(JSON{x})
 	}
 	in.misuse("a value of the type %T cannot be sent; for JSON, wrap it in inboxd.JSON{Value: ...}", x)
@@ -461,6 +598,7 @@ type Context struct {
 	isMisled   bool    // The plugin has read a value that a failure has left.
 	savepoints int
 	maps       int // So many are around the value that is being converted.
+	bodies     int // So many calls of value are.
 }
 
 // Err returns an error if the message has failed.  Ask it before anything that a rollback cannot undo.
@@ -550,7 +688,7 @@ func (in *Context) Catching(sqlstate string, work func() error) (bool, error) {
 	return isCaught && err == nil, err
 }
 
-// Publish sends a message after the commit.  JSON gets its content type.
+// Publish sends a message after the commit.  A struct, map or slice is sent as JSON, with that content type.
 func (in *Context) Publish(exchange, routingKey string, body any) error {
 	return in.PublishWith(exchange, routingKey, body, nil)
 }
@@ -739,18 +877,25 @@ func (in *Context) end(err error, isPerform bool) C.int32_t {
 	case !errors.As(err, &own):
 		return in.fail("the plugin returned an error", err, isPerform)
 	}
-	reason, ms := in.copy(own.reason).data, C.uint64_t(0)
+	kind, reason, ms := own.kind, in.copy(own.Error()).data, C.uint64_t(0)
+	if kind == nil { // The text around the variable may quote the message.
+		in.attach("error", err.Error())
+		kind = own
+	}
+	if own == ErrWait {
+		reason = nil
+	}
 	if own.delay > 0 {
 		ms = C.uint64_t(own.delay.Milliseconds())
 	}
-	switch own.kind {
-	case "reject":
+	switch kind {
+	case ErrReject:
 		return C.call_reject(in.host, in.call, reason)
-	case "retry":
+	case ErrRetry:
 		return C.call_retry(in.host, in.call, reason, ms)
-	case "wait":
+	case ErrWait:
 		return C.call_wait(in.host, in.call, reason)
-	case "hold":
+	case ErrHoldBack:
 		return C.call_hold_back(in.host, in.call, reason, ms)
 	}
 	return C.call_unknown(in.host, in.call, reason)
@@ -780,7 +925,12 @@ type Option struct {
 	Min, Max            uint64
 }
 
-// Plugin needs only Handle.  inboxd/plugin.h describes the callbacks.
+// A Route has the callbacks for one route of the configuration.  It needs Handle or Perform.
+type Route struct {
+	Handle, Perform, Reconcile, AfterCommit func(*Context) error
+}
+
+// Plugin needs only Handle or Routes.  inboxd/plugin.h describes the callbacks.
 type Plugin struct {
 	Version    string
 	Options    []Option
@@ -793,6 +943,10 @@ type Plugin struct {
 
 	// Messages that only queue plain INSERTs share a transaction: see INBOXD_JOIN_INSERTS in inboxd/handler.h.
 	JoinInserts bool
+
+	// A name may also be that of a consumer without routes, or CONSUMER/ROUTE.  Other routes use the callbacks
+	// above, or are refused.
+	Routes map[string]Route
 }
 
 var registered Plugin
@@ -800,13 +954,32 @@ var registered Plugin
 // Register must be called by a function init.
 func Register(p Plugin) { registered = p }
 
-func callbacks() [8]func(*Context) error {
+// routes has the callbacks for each entry of the table of routes.
+var routes [][8]func(*Context) error
+
+// addRoute returns a bit for each of its callbacks.
+func addRoute(r Route) (offered C.uint64_t) {
 	p := &registered
-	all := [...]func(*Context) error{p.Check, p.Open, p.Handle, p.Perform, p.Reconcile, p.AfterCommit, nil, closeState}
+	all := [...]func(*Context) error{r.Handle, r.Perform, r.Reconcile, r.AfterCommit, nil, p.Check, p.Open, closeState}
 	if p.Concurrent {
 		all[C.COLLECT] = collect
 	}
-	return all
+	routes = append(routes, all)
+	for i, callback := range all {
+		offered |= C.uint64_t(flag(callback != nil, 1<<i))
+	}
+	return offered
+}
+
+func (in *Context) run(which C.int) error {
+	index := C.uint32_t(0)
+	if len(routes) > 1 {
+		index = C.call_route(in.host, in.call)
+	}
+	if routes[index][which] == nil {
+		return nil
+	}
+	return routes[index][which](in)
 }
 
 func closeState(in *Context) error {
@@ -829,7 +1002,7 @@ func inboxdRun(functions unsafe.Pointer, handle *C.call, which C.int) (result C.
 			result = in.fail("panic", cause, isPerform)
 		}
 	}()
-	return in.end(callbacks()[which](in), isPerform)
+	return in.end(in.run(which), isPerform)
 }
 
 // table returns n elements and an empty one in the memory of C, where they stay.
@@ -872,10 +1045,16 @@ func inboxdDescribe(h *C.struct_inboxd_handler) (offered C.unsigned) {
 		counters = append(counters, C.struct_inboxd_counter{name: C.CString(name), help: C.CString(help)})
 	}
 	h.version, h.flags = textOrNil(p.Version), C.uint64_t(flag(p.Publishes, C.INBOXD_PUBLISHES)|
-		flag(p.JoinInserts, C.INBOXD_JOIN_INSERTS))
+		flag(p.JoinInserts, C.INBOXD_JOIN_INSERTS)|flag(len(p.Routes) != 0, C.INBOXD_HAS_ROUTES))
 	h.options, h.statements, h.counters = &options[0], &statements[0], &counters[:1][0]
-	for i, callback := range callbacks() {
-		offered |= C.unsigned(flag(callback != nil, 1<<i))
+	entries := table[C.struct_inboxd_route_entry](len(p.Routes))
+	routes, h.routes = nil, &entries[0]
+	for name, route := range p.Routes {
+		entry := &entries[len(routes)]
+		entry.name, entry.callbacks = C.CString(name), addRoute(route)
+		offered |= C.unsigned(entry.callbacks) | C.INBOXD_HAS_HANDLE
 	}
+	entries[len(p.Routes)].callbacks = addRoute(Route{p.Handle, p.Perform, p.Reconcile, p.AfterCommit})
+	offered |= C.unsigned(entries[len(p.Routes)].callbacks)
 	return offered
 }

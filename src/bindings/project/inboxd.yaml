@@ -13,13 +13,9 @@ consumers:
     order: {entity: json:/customer}  # the messages of one customer run one after the other
     outbox: true                     # the plugin publishes
     history: {keep: 7d}              # to find and replay what a bad build has handled
+    handler: orders
+    options: {max_lines: 100, follow_ups: orders, provider: https://payments.invalid}
     route: json:/type
-    routes:
-      order.placed:
-        handler: orders
-        key: json:/id                # deliveries with the same id are one message
-        options: {max_lines: 100, follow_ups: orders}
-      order.booked:
-        handler: orders
-        key: json:/id
-        options: {provider: https://payments.invalid}
+    routes:                          # the plugin has a function for each
+      order.placed: {key: json:/id}  # deliveries with the same id are one message
+      order.booked: {key: json:/id}

@@ -19,7 +19,11 @@
 //!
 //! `Ok` commits.  After a missing value or a failed statement, the message has failed even if the
 //! error is ignored.  A panic fails the attempt with its backtrace, and the message is retried.
+//!
+//! With the crate's feature `serde`, `Context::body_as` and `Node::to` fill your own types, and
+//! `Json::from_serde` writes them.
 #![allow(dead_code)] // No plugin uses all of it.
+#![allow(unknown_lints, unexpected_cfgs)] // A crate need not declare that feature.
 
 use std::any::Any;
 use std::cell::Cell;
@@ -28,7 +32,7 @@ use std::ptr::{null, null_mut};
 use std::sync::atomic::{AtomicPtr, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use std::{panic, thread};
+use std::{fmt, panic, thread};
 
 // ---- the tables of inboxd/handler.h
 
@@ -70,6 +74,12 @@ pub mod abi {
     pub struct Counter {
         pub name: Text,
         pub help: Text,
+    }
+
+    #[repr(C)]
+    pub struct RouteEntry {
+        pub name: Text,
+        pub callbacks: u64,
     }
 
     #[repr(C)]
@@ -141,6 +151,8 @@ pub mod abi {
         pub set_result_value: unsafe extern "C" fn(Call, *const Tree) -> i32,
         _from_waited: [usize; 5],
         pub wait: unsafe extern "C" fn(Call, Text) -> i32,
+        pub route: unsafe extern "C" fn(Call) -> u32,
+        pub misfit: unsafe extern "C" fn(Call, Text, *const Tree, usize, Text),
     }
 
     #[repr(C)]
@@ -164,12 +176,14 @@ pub mod abi {
         pub collect: Callback,
         pub statements: *const Text,
         pub counters: *const Counter,
+        pub routes: *const RouteEntry,
     }
 }
 
 const DONE: i32 = 0;
 const REJECT: i32 = 2;
 const OWN_TEXT: u32 = 16;
+const OWN_JSON: u32 = 17;
 const OWN_DECIMAL: u32 = 18;
 const OWN_ARRAY: u32 = 20;
 const OWN_OBJECT: u32 = 21;
@@ -221,13 +235,28 @@ pub enum Error {
     Again,
     /// inboxd knows the reason already.  `sqlstate` is that of a failed statement, or empty.
     Failed { result: i32, sqlstate: String },
-    /// `?` makes this of any other error.  It counts like a panic, and its text is not logged.
+    /// `?` makes this of any other error.  It counts like a panic, and its text is not logged.  But in `handle`, JSON
+    /// that serde_json refuses rejects the message.
     Other(Box<dyn std::error::Error>),
 }
 
-impl<E: std::error::Error + 'static> From<E> for Error {
+impl<E: Into<Box<dyn std::error::Error>>> From<E> for Error {
     fn from(error: E) -> Self {
-        Error::Other(Box::new(error))
+        Error::Other(error.into())
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        match self {
+            Error::Reject(why) | Error::Retry(why) | Error::Unknown(why) => f.write_str(why),
+            Error::RetryIn(_, why) | Error::HoldBack(_, why) => f.write_str(why),
+            Error::Wait(name) => f.write_str(format!("the message waits: {name}").trim_end_matches([':', ' '])),
+            Error::Mismatch => f.write_str("the key is known with other content"),
+            Error::Again => f.write_str("the effect has not happened"),
+            Error::Failed { sqlstate, .. } => f.write_str(format!("the message has failed {sqlstate}").trim_end()),
+            Error::Other(other) => other.fmt(f),
+        }
     }
 }
 
@@ -487,7 +516,7 @@ impl Json {
         self.add(OWN_ARRAY, value.to_value()?)
     }
 
-    /// inboxd writes the text, so this panics before the first callback.
+    /// Except after `from_serde`, inboxd writes the text.  So this panics before the first callback, as in `cargo test`.
     pub fn text(&self) -> &str {
         let mut text = self.1.lock().unwrap();
         if text.is_empty() {
@@ -507,6 +536,66 @@ impl Json {
         self.0.items.push(value);
         Ok(Json(self.0, Arc::default()))
     }
+}
+
+// ---- serde
+
+#[cfg(feature = "serde")]
+impl<'a> Node<'a> {
+    /// Fills a type of yours, also from a row.  If the node does not fit, the message is rejected with the place.
+    pub fn to<T: serde::Deserialize<'a>>(self) -> Result<T> {
+        self.deserialize("to")
+    }
+
+    fn deserialize<T: serde::Deserialize<'a>>(self, function: &str) -> Result<T> {
+        let Context { host, call, .. } = self.cx;
+        let refused = || Error::Failed { result: REJECT, sqlstate: String::new() };
+        let text = unsafe { slice((host.json_text)(*call, self.tree)) }.ok_or_else(refused)?;
+        serde_json::from_slice(text).map_err(|error| {
+            let (why, place) = (error.to_string(), format!(" at line {} column {}", error.line(), error.column()));
+            let why = why.strip_suffix(&place).unwrap_or(&why);
+            // serde_json stops behind a value, but in front of an array or object of the wrong kind.
+            let lines = text.split_inclusive(|&byte| byte == b'\n').take(error.line().saturating_sub(1));
+            let read = lines.map(<[u8]>::len).sum::<usize>() + error.column();
+            let offset = if matches!(text.get(read), Some(b'[' | b'{')) { read } else { read.saturating_sub(1) };
+            unsafe { (host.misfit)(*call, c(function).as_ptr(), self.tree, offset, c(why).as_ptr()) };
+            refused()
+        })
+    }
+}
+
+#[cfg(feature = "serde")]
+impl Context {
+    /// Fills a type of yours from the body, which may be compressed or in another character set.
+    pub fn body_as<'a, T: serde::Deserialize<'a>>(&'a self) -> Result<T> {
+        self.body()?.deserialize("body_as")
+    }
+
+    /// Publishes a type of yours as JSON, with that content type.
+    pub fn publish_json(&self, exchange: &str, routing_key: &str, body: &impl serde::Serialize) -> Result<()> {
+        self.publish(exchange, routing_key, Json::from_serde(body)?)
+    }
+}
+
+#[cfg(feature = "serde")]
+impl Json {
+    /// Makes a body, a result or a parameter of a type of yours.  It takes no `set` or `push`.
+    pub fn from_serde(value: &impl serde::Serialize) -> Result<Json> {
+        let text = serde_json::to_string(value)?;
+        Ok(Json(Value::new(OWN_JSON, text.as_str()), Arc::new(Mutex::new(text))))
+    }
+}
+
+#[cfg(feature = "serde")]
+to_value!([] serde_json::Value: |x| Json::from_serde(x)?.0);
+
+/// Returns whether the error would come again in each attempt.
+fn is_bad_json(_error: &(dyn std::error::Error + 'static)) -> bool {
+    #[cfg(feature = "serde")]
+    if let Some(error) = _error.downcast_ref::<serde_json::Error>() {
+        return !error.is_io();
+    }
+    false
 }
 
 // ---- what a callback gets
@@ -751,7 +840,7 @@ impl Context {
         unsafe { (self.host.attach)(self.call, name.as_ptr(), raw(text.as_bytes())) }
     }
 
-    fn end(&self, error: Error, is_perform: bool) -> i32 {
+    fn end(&self, error: Error, which: usize) -> i32 {
         let (host, call) = (self.host, self.call);
         let reason = c(match &error {
             Error::Reject(reason) | Error::Retry(reason) | Error::Unknown(reason) => reason,
@@ -770,16 +859,19 @@ impl Context {
             Error::Failed { result, .. } => result,
             Error::Other(other) => {
                 self.attach_error(&other.to_string());
-                self.fail("the plugin returned an error".into(), is_perform)
+                if which == On::Handle as usize && is_bad_json(&*other) && !self.has_failed() {
+                    return self.end(Error::Reject("the plugin returned an error of serde_json".into()), which);
+                }
+                self.fail("the plugin returned an error".into(), which)
             }
         }
     }
 
-    fn fail(&self, reason: String, is_perform: bool) -> i32 {
-        match is_perform {
+    fn fail(&self, reason: String, which: usize) -> i32 {
+        match which == On::Perform as usize || which == On::Collect as usize {
             _ if self.has_failed() => DONE, // The first error decides.
-            true => self.end(Error::Unknown(reason), true),
-            false => self.end(Error::Retry(reason), false),
+            true => self.end(Error::Unknown(reason), which),
+            false => self.end(Error::Retry(reason), which),
         }
     }
 }
@@ -846,18 +938,51 @@ impl Opt {
 
 pub type Callback = fn(&Context) -> Result<()>;
 
+/// The first five are in the order of `INBOXD_HAS_HANDLE` and the following.
 #[derive(Clone, Copy)]
 enum On {
-    Check,
-    Open,
     Handle,
     Perform,
     Reconcile,
     AfterCommit,
     Collect,
+    Check,
+    Open,
     Close,
 }
 
+macro_rules! callbacks {
+    ($($name:ident: $which:ident),*) => {
+        $(
+            /// inboxd/plugin.h describes this callback.
+            pub fn $name(self, callback: Callback) -> Self {
+                self.on(On::$which, callback)
+            }
+        )*
+
+        fn on(mut self, which: On, callback: Callback) -> Self {
+            self.callbacks[which as usize] = Some(callback);
+            self
+        }
+    };
+}
+
+/// Gives a route of the configuration its own callbacks: `Route::new("order.booked", record).perform(charge)`.
+/// The name may also be that of a consumer without routes, or CONSUMER/ROUTE.
+pub struct Route {
+    name: abi::Text,
+    callbacks: [Option<Callback>; 8],
+}
+
+impl Route {
+    pub fn new(name: &str, handle: Callback) -> Route {
+        Route { name: c(name).into_raw(), callbacks: Default::default() }.on(On::Handle, handle)
+    }
+
+    callbacks! { perform: Perform, reconcile: Reconcile, after_commit: AfterCommit }
+}
+
+/// `Plugin::new(handle)` has one function for all routes, and `Plugin::default().route(...)` one for each.
 #[derive(Default)]
 pub struct Plugin {
     version: Option<CString>,
@@ -865,16 +990,9 @@ pub struct Plugin {
     options: Vec<abi::Opt>,
     statements: Vec<abi::Text>,
     counters: Vec<abi::Counter>,
+    routes: Vec<Route>,
+    entries: Vec<abi::RouteEntry>,
     callbacks: [Option<Callback>; 8],
-}
-
-macro_rules! callbacks {
-    ($($name:ident: $which:ident),*) => {$(
-        /// inboxd/plugin.h describes this callback.
-        pub fn $name(self, callback: Callback) -> Plugin {
-            self.on(On::$which, callback)
-        }
-    )*};
 }
 
 impl Plugin {
@@ -882,11 +1000,21 @@ impl Plugin {
         Plugin::default().on(On::Handle, handle)
     }
 
-    callbacks!(check: Check, open: Open, close: Close, perform: Perform, reconcile: Reconcile, after_commit: AfterCommit);
+    callbacks! { check: Check, open: Open, close: Close, perform: Perform, reconcile: Reconcile, after_commit: AfterCommit }
 
-    fn on(mut self, which: On, callback: Callback) -> Plugin {
-        self.callbacks[which as usize] = Some(callback);
-        self
+    /// Routes that the plugin does not name use its own callbacks, or are refused.
+    pub fn route(mut self, route: Route) -> Plugin {
+        self.routes.push(route);
+        Plugin { flags: self.flags | 256, ..self }
+    }
+
+    fn describe_routes(&mut self) {
+        self.routes.push(Route { name: null(), callbacks: self.callbacks });
+        for route in &mut self.routes {
+            route.callbacks[On::Collect as usize] = self.callbacks[On::Collect as usize];
+            let bits = (0..=On::Collect as usize).map(|which| u64::from(route.callbacks[which].is_some()) << which);
+            self.entries.push(abi::RouteEntry { name: route.name, callbacks: bits.sum() });
+        }
     }
 
     pub fn version(self, text: &str) -> Plugin {
@@ -954,16 +1082,17 @@ fn watch_panics() {
 
 unsafe extern "C" fn run<const WHICH: usize>(host: &'static abi::Host, call: abi::Call) -> i32 {
     let cx = Context { host, call, savepoints: Cell::new(0) };
-    let callback = (*PLUGIN.load(Ordering::Relaxed)).callbacks[WHICH];
-    let is_perform = WHICH == On::Perform as usize || WHICH == On::Collect as usize;
+    let routes = &(*PLUGIN.load(Ordering::Relaxed)).routes;
+    let is_routed = WHICH <= On::Collect as usize && routes.len() > 1;
+    let callback = routes[if is_routed { (host.route)(call) as usize } else { routes.len() - 1 }].callbacks[WHICH];
     HOST.store(host as *const _ as *mut _, Ordering::Relaxed);
     RUNNING.with(|running| running.set(&cx));
     let result = panic::catch_unwind(panic::AssertUnwindSafe(|| callback.map_or(Ok(()), |callback| callback(&cx))));
     RUNNING.with(|running| running.set(null()));
     match result {
         Ok(Ok(())) => DONE,
-        Ok(Err(error)) => cx.end(error, is_perform),
-        Err(_) => cx.fail(format!("panic{}", PANICKED_AT.with(Cell::take)), is_perform),
+        Ok(Err(error)) => cx.end(error, WHICH),
+        Err(_) => cx.fail(format!("panic{}", PANICKED_AT.with(Cell::take)), WHICH),
     }
 }
 
@@ -974,7 +1103,7 @@ unsafe extern "C" fn close(host: &'static abi::Host, call: abi::Call) {
 }
 
 fn offer<const WHICH: usize>(plugin: &Plugin) -> abi::Callback {
-    plugin.callbacks[WHICH].map(|_| run::<WHICH> as _)
+    plugin.routes.iter().find_map(|route| route.callbacks[WHICH]).map(|_| run::<WHICH> as _)
 }
 
 #[no_mangle]
@@ -999,6 +1128,7 @@ static mut inboxd_handler: abi::Handler = abi::Handler {
     collect: None,
     statements: null(),
     counters: null(),
+    routes: null(),
 };
 
 #[no_mangle]
@@ -1007,6 +1137,8 @@ unsafe extern "C" fn inboxd_describe(h: &mut abi::Handler) {
     plugin.options.push(std::mem::zeroed());
     plugin.statements.push(null());
     plugin.counters.push(std::mem::zeroed());
+    plugin.describe_routes();
+    h.routes = plugin.entries.as_ptr();
     h.version = plugin.version.as_ref().map_or(null(), |version| version.as_ptr());
     h.flags = plugin.flags;
     h.options = plugin.options.as_ptr();

@@ -34,6 +34,7 @@ EMBED(rust_package, PROJECT "rust/Cargo.toml");
 EMBED(rust_binding, "src/bindings/rust/inboxd.rs");
 EMBED(go_build, PROJECT "go/build.mk");
 EMBED(go_source, PROJECT "go/main.go");
+EMBED(go_test, PROJECT "go/main_test.go");
 EMBED(go_module, PROJECT "go/go.mod");
 EMBED(go_binding, "src/bindings/go/inboxd.go");
 
@@ -53,6 +54,7 @@ static const struct file {
 	{"rust", "Cargo.toml", rust_package},
 	{"rust", "Makefile", rust_build, project_targets, true},
 	{"go", "main.go", go_source},
+	{"go", "main_test.go", go_test},
 	{"go", "inboxd/inboxd.go", go_binding},
 	{"go", "go.mod", go_module},
 	{"go", "Makefile", go_build, project_targets, true},

@@ -9,9 +9,9 @@
 struct pg_conn *lend_conn(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	if (!h->plugin->traits.uses_conn || h->db == NULL ||
+	if (!h->traits->uses_conn || h->db == NULL ||
 		(h->entry.kind != ENTRY_HANDLE &&
-			!(is_outside_transaction(h) && h->plugin->traits.holds_transaction))) {
+			!(is_outside_transaction(h) && h->traits->holds_transaction))) {
 		(void)call_refuse(call,
 			"the raw connection is available only to handlers with the flag "
 			"INBOXD_USES_CONN, in handle, and with INBOXD_HOLDS_TRANSACTION, in open "
@@ -33,7 +33,7 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 		db_raw_watch(h->db);
 	call->statements++;
 	/* A plugin may prepare and deallocate anything.  A program keeps its statements. */
-	if (!h->plugin->traits.holds_transaction) {
+	if (!h->traits->holds_transaction) {
 		h->use.is_dirty = true;
 		db_drop_statements(h->db);
 	}
@@ -74,7 +74,7 @@ uint64_t lend_transaction(struct inboxd_call *call)
 
 void lend_keep_session(struct inboxd_call *call)
 {
-	if (call->host->entry.kind == ENTRY_OPEN && call->host->plugin->traits.holds_transaction)
+	if (call->host->entry.kind == ENTRY_OPEN && call->host->traits->holds_transaction)
 		db_conn_keep_state(call->host->db);
 	else
 		(void)call_refuse(call,

@@ -51,8 +51,7 @@ void lend_count(struct inboxd_call *call, const char *name, uint64_t n)
 	while (c != NULL && c->name != NULL && (name == NULL || strcmp(c->name, name) != 0))
 		c++;
 	const bool may_run_again = h->entry.kind == ENTRY_BATCH ||
-		(h->entry.kind == ENTRY_HANDLE &&
-			(h->calls.n > 1 || !h->plugin->traits.has_perform));
+		(h->entry.kind == ENTRY_HANDLE && (h->calls.n > 1 || !h->traits->has_perform));
 	if (c == NULL || c->name == NULL)
 		(void)call_misuse(call, "count: the handler's table has no counter \"%s\"",
 			name != NULL ? name : "");

@@ -28,21 +28,6 @@ void *lend_alloc(struct inboxd_call *call, size_t size)
 	return arena_zalloc(&call->host->entry.arena, size);
 }
 
-void lend_omit_entry(struct inboxd_call *call, const char *name)
-{
-	struct host *h = call->host;
-	if (h->entry.kind == ENTRY_CHECK && strcmp(name, "perform") == 0)
-		h->plugin->traits.has_perform = false;
-	else if (h->entry.kind == ENTRY_CHECK && strcmp(name, "reconcile") == 0)
-		h->plugin->traits.has_reconcile = false;
-	else if (h->entry.kind == ENTRY_CHECK && strcmp(name, "collect") == 0)
-		h->plugin->traits.has_collect = false;
-	else
-		(void)call_refuse(call,
-			"omit_entry can be called only in check, and omits perform, reconcile or "
-			"collect");
-}
-
 int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 {
 	const struct host *h = call->host;

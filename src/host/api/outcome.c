@@ -94,7 +94,7 @@ int32_t lend_unknown(struct inboxd_call *call, const char *reason)
 int32_t lend_again(struct inboxd_call *call)
 {
 	const bool is_real = call->host->real.is_on;
-	call->item->is_again = call->host->plugin->traits.has_perform || is_real;
+	call->item->is_again = call->host->traits->has_perform || is_real;
 	return mark_own(call, HOST_RETRY, is_real ? NULL : "the effect has not happened");
 }
 
@@ -252,10 +252,10 @@ void host_check_protection(struct inboxd_call *call)
 {
 	const struct host *h = call->host;
 	const struct host_item *item = call->item;
-	if (!h->plugin->traits.may_bypass && h->consumer->unprotected != UNPROTECTED_FAIL)
+	if (!h->traits->may_bypass && h->consumer->unprotected != UNPROTECTED_FAIL)
 		return;
 	if (call->statements == 0 && h->calls.whole.statements == 0 && call->mark == HOST_DONE &&
-		!h->plugin->traits.has_perform && item->result.data == NULL && !item->is_duplicate)
+		!h->traits->has_perform && item->result.data == NULL && !item->is_duplicate)
 		(void)lend_unprotected(call,
 			"the handler was done without a statement through inboxd: what it did "
 			"elsewhere may be done twice");

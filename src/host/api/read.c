@@ -4,6 +4,7 @@
 
 #include "base/decimal.h"
 #include "base/fd.h"
+#include "base/json.h"
 #include "base/utf8.h"
 #include "host/values/column.h"
 #include "host/values/convert.h"
@@ -133,6 +134,14 @@ static bool is_left_by_failure(const struct inboxd_tree *node, bool is_in_a_tree
 		(node->kind == INBOXD_IS_ARRAY || !is_in_a_tree);
 }
 
+static void refuse_for(struct inboxd_call *call, struct reason *r)
+{
+	struct err why;
+	(void)err_set(&why, RC_REJECT, "%s", buf_str(&r->logged));
+	utf8_clean(buf_bytes(&r->stored), why.said, sizeof why.said);
+	(void)call_refuse_value(call, &why);
+}
+
 /* Describes one call of a plugin that reads a node. */
 struct request {
 	struct inboxd_call *call;
@@ -146,7 +155,6 @@ static int32_t refuse(const struct request *q, const struct inboxd_tree *node, s
 {
 	struct inboxd_call *call = q->call;
 	AUTO(reason) struct reason r = {0};
-	struct err why;
 	if (call->later_refusal != NULL || call->mark != HOST_DONE)
 		return INBOXD_REJECT;
 	add_to_both(&r, call_copy(call, bytes_or_empty(bytes_of_value(q->function))).data);
@@ -164,9 +172,7 @@ static int32_t refuse(const struct request *q, const struct inboxd_tree *node, s
 		else
 			describe_kind(&r, node, wanted);
 	}
-	(void)err_set(&why, RC_REJECT, "%s", buf_str(&r.logged));
-	utf8_clean(buf_bytes(&r.stored), why.said, sizeof why.said);
-	(void)call_refuse_value(call, &why);
+	refuse_for(call, &r);
 	return INBOXD_REJECT;
 }
 
@@ -180,6 +186,35 @@ void lend_unexpected(struct inboxd_call *call, const char *function, const struc
 	const char *name, const char *wanted)
 {
 	(void)refuse(&(struct request){call, inboxd_text(function)}, node, bytes_str(name), wanted);
+}
+
+/* `text` is the JSON of the node.  A column has no items before the plugin has read them. */
+static const struct inboxd_tree *node_at(
+	const struct inboxd_tree *node, const struct json *text, const uint8_t *at)
+{
+	uint32_t i = 0;
+	for (struct json_each e = json_each_of(text); i < node->count && json_each_next(&e); i++)
+		if (at >= e.value.raw.data && at < e.value.raw.data + e.value.raw.size)
+			return node_at(&node->items[i], &e.value, at);
+	return node;
+}
+
+void lend_misfit(struct inboxd_call *call, const char *function, const struct inboxd_tree *node,
+	size_t offset, const char *why)
+{
+	AUTO(reason) struct reason r = {0};
+	struct json whole;
+	const struct bytes text = bytes_of_value(lend_json_text(call, node));
+	if (text.data == NULL)
+		return;
+	if (offset < text.size && json_find(text, "", &whole))
+		node = node_at(node, &whole, text.data + offset);
+	add_to_both(&r, function);
+	add_to_both(&r, ": ");
+	(void)describe_place(call->host, node, &r);
+	add_to_both(&r, " does not fit");
+	buf_addf(&r.stored, ": %s", why);
+	refuse_for(call, &r);
 }
 
 /* ---- arrays and objects ---------------------------------------------------------------------- */

@@ -28,7 +28,7 @@ static bool may_queue(struct inboxd_call *call, const char *what)
 	}
 	if (!conn_take_back(call) || h->raw.has_left_transaction)
 		return false;
-	if (is_outside_transaction(h) && !h->plugin->traits.holds_transaction)
+	if (is_outside_transaction(h) && !h->traits->holds_transaction)
 		db_queue_wrap(h->db);
 	return true;
 }

@@ -13,17 +13,18 @@ struct db_limits host_limits(const struct host *h, uint32_t own_ms)
 	const struct config_consumer *c = h->consumer;
 	uint32_t entries = 1; /* Counts the handler callbacks that may run for one message. */
 	bool has_user_forms = false, has_plain_forms = false;
+	for (size_t i = 0; i < c->n_routes; i++)
+		entries = h->of_routes[i].has_perform ? 2 : entries;
 	for (size_t i = 0; i < h->n_plugins; i++) {
 		const struct plugin *p = h->plugins[i];
 		if (p == NULL)
 			continue;
-		entries = p->traits.has_perform ? 2 : entries;
 		has_user_forms |= (p->handler->flags & INBOXD_USER_FORMS) != 0;
 		has_plain_forms |= (p->handler->flags & INBOXD_USER_FORMS) == 0;
 	}
 	return (struct db_limits){.statement_ms = own_ms,
 		.idle_ms = entries * c->handler_timeout_ms + c->batch_time_ms + IDLE_MARGIN_MS,
-		.is_for_programs = h->plugin->traits.holds_transaction,
+		.is_for_programs = h->traits->holds_transaction,
 		.is_for_handlers = true,
 		.has_user_forms = has_user_forms,
 		.has_both_forms = has_user_forms && has_plain_forms,
@@ -41,7 +42,7 @@ int32_t lend_isolation(struct inboxd_call *call)
 int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
 {
 	struct host *h = call->host;
-	if (h->entry.kind != ENTRY_HANDLE || !h->plugin->traits.holds_transaction)
+	if (h->entry.kind != ENTRY_HANDLE || !h->traits->holds_transaction)
 		return call_refuse(call,
 			"repeat can be called only in handle, with the flag "
 			"INBOXD_HOLDS_TRANSACTION");
@@ -49,7 +50,7 @@ int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
 		return call_refuse(call, "repeat got %d, which is not an isolation level", level);
 	h->transactions.has_isolation = true;
 	h->transactions.isolation = (enum db_isolation)level;
-	call->item->is_repeated = !h->plugin->traits.has_perform;
+	call->item->is_repeated = !h->traits->has_perform;
 	/* Unlike retry, repeat does not declare that the outside effect has not happened. */
 	bool is_own_mark = call->is_own_mark;
 	int32_t result = lend_retry(call, reason, 0);
@@ -66,7 +67,7 @@ int32_t lend_is_batched(struct inboxd_call *call)
 uint32_t lend_short_wait(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	if (!lend_is_batched(call) || !h->plugin->traits.holds_transaction)
+	if (!lend_is_batched(call) || !h->traits->holds_transaction)
 		return 0;
 	return call->index != 0 ? (db_harmless_wait_ms(h->db) + 1) / 2 : 0;
 }

@@ -32,8 +32,8 @@ void join_buffer_reset(struct join_buffer *buffer)
 void join_buffer_enable(struct host *h)
 {
 	struct join_buffer *buffer = &h->join;
-	if ((h->calls.how.is_one_by_one && !h->calls.how.only_joins) ||
-		h->plugin->traits.uses_conn || h->hooks.trace != NULL)
+	if ((h->calls.how.is_one_by_one && !h->calls.how.only_joins) || h->traits->uses_conn ||
+		h->hooks.trace != NULL)
 		return;
 	if (db_isolation(h->db) != DB_READ_COMMITTED)
 		return; /* The transaction's snapshot would hide an ALTER TABLE from the join. */

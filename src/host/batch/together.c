@@ -115,7 +115,7 @@ bool host_has_declared(const struct host *h, const struct config_route *route)
 
 const char *host_why_alone(const struct host *h)
 {
-	if (h->plugin->traits.holds_transaction)
+	if (h->traits->holds_transaction)
 		return NULL;
 	if (db_catalog(h->db)->is_ambiguous)
 		return "a constraint that is DEFERRABLE INITIALLY IMMEDIATE has the name of one "
@@ -130,15 +130,16 @@ enum sharing_rule host_sharing_allowed(
 	const struct host *h, const struct config_route *route, bool follows_calls)
 {
 	const struct plugin *p = h->plugins[route->plugin];
-	if (route->batch_max == 1 || (p->traits.has_perform && !follows_calls) ||
-		(p->traits.uses_conn && !p->traits.holds_transaction) ||
+	const struct handler_traits *traits = traits_of_route(h, route);
+	if (route->batch_max == 1 || (traits->has_perform && !follows_calls) ||
+		(traits->uses_conn && !traits->holds_transaction) ||
 		host_isolation(h) != DB_READ_COMMITTED)
 		return SHARING_NONE;
 	if (route->batch_asked != 0 ||
-		(p->traits.has_batch && (p->handler->flags & INBOXD_BATCH_IF_ASKED) == 0))
+		(traits->has_batch && (p->handler->flags & INBOXD_BATCH_IF_ASKED) == 0))
 		return SHARING_ALL;
 	return (p->handler->flags & INBOXD_JOIN_INSERTS) != 0 &&
-			(!p->traits.uses_conn || p->traits.has_perform)
+			(!traits->uses_conn || traits->has_perform)
 		? SHARING_JOINS
 		: SHARING_NONE;
 }
@@ -155,9 +156,9 @@ enum sharing_rule host_sharing(
 
 bool host_could_batch(const struct host *h, const struct config_route *route)
 {
-	const struct plugin *p = h->plugins[route->plugin];
-	return route->batch_asked == 0 && route->commit != COMMIT_REAL && !p->traits.has_perform &&
-		p->traits.uses_conn == p->traits.holds_transaction &&
+	const struct handler_traits *traits = traits_of_route(h, route);
+	return route->batch_asked == 0 && route->commit != COMMIT_REAL && !traits->has_perform &&
+		traits->uses_conn == traits->holds_transaction &&
 		host_isolation(h) == DB_READ_COMMITTED && host_why_alone(h) == NULL &&
 		host_sharing(h, route, false) == SHARING_NONE;
 }
@@ -165,9 +166,8 @@ bool host_could_batch(const struct host *h, const struct config_route *route)
 bool together_is_one_call(const struct host *h)
 {
 	const struct host_try *how = &h->calls.how;
-	return h->calls.n > 1 && h->plugin->traits.has_batch && !how->is_one_by_one &&
-		!how->is_mixed && !how->only_joins &&
-		(!h->sharing.interleaves || !h->sharing.checks_constraints);
+	return h->calls.n > 1 && h->traits->has_batch && !how->is_one_by_one && !how->is_mixed &&
+		!how->only_joins && (!h->sharing.interleaves || !h->sharing.checks_constraints);
 }
 
 /* A message may leave session state that db_queue_clean cannot undo, or do more than SHARING_JOINS
@@ -186,11 +186,10 @@ bool together_is_over(const struct host *h)
 bool series_takes_both(
 	const struct handlers *all, const struct config_route *a, const struct config_route *b)
 {
-	const struct handler_place *x = &all->places[a->plugin], *y = &all->places[b->plugin];
-	return x->host == y->host && a->batch_max == b->batch_max && a->commit == b->commit &&
-		a->interrupted == b->interrupted &&
+	return handlers_host(all, a) == handlers_host(all, b) && a->batch_max == b->batch_max &&
+		a->commit == b->commit && a->interrupted == b->interrupted &&
 		a->handler_timeout_ms == b->handler_timeout_ms &&
-		x->traits->uses_conn == y->traits->uses_conn;
+		handlers_traits(all, a)->uses_conn == handlers_traits(all, b)->uses_conn;
 }
 
 /* The offset of a stream shows what is committed, unless the program commits by itself. */
@@ -260,12 +259,11 @@ enum batching frame_batching(
 		const struct config_route *route = c->routes[i];
 		if (route->is_ignored)
 			continue;
-		const struct handler_place *place = &all->places[route->plugin];
 		const struct series_facts facts = {.consumer = c,
 			.has_real_commits = route->commit == COMMIT_REAL && !is_trial,
-			.traits = place->traits};
+			.traits = handlers_traits(all, route)};
 		if (!facts.has_real_commits &&
-			host_sharing(all->hosts[place->host], route, false) != SHARING_NONE)
+			host_sharing(handlers_host(all, route), route, false) != SHARING_NONE)
 			return BATCHING_TOGETHER;
 		has_series |= series_end_of(&facts) == SERIES_GOES_ON;
 	}

@@ -33,6 +33,10 @@ AT(counter, name, 0);
 AT(counter, help, 8);
 SIZE(counter, 16);
 
+AT(route_entry, name, 0);
+AT(route_entry, callbacks, 8);
+SIZE(route_entry, 16);
+
 AT(tree, name, 0);
 AT(tree, text, 16);
 AT(tree, items, 32);
@@ -152,7 +156,9 @@ AT(host, exec_values, 824);
 AT(host, bypassed, 832);
 AT(host, acknowledge, 840);
 AT(host, wait, 848);
-SIZE(host, 856);
+AT(host, route, 856);
+AT(host, misfit, 864);
+SIZE(host, 872);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);
@@ -173,4 +179,5 @@ AT(handler, resume, 112);
 AT(handler, collect, 120);
 AT(handler, statements, 128);
 AT(handler, counters, 136);
-SIZE(handler, 144);
+AT(handler, routes, 144);
+SIZE(handler, 152);

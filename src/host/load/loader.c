@@ -393,12 +393,14 @@ static enum rc copy_entries(
 			err, RC_FATAL, "its inboxd_handler has no `handle`, which is required");
 	const uint64_t known = INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION | INBOXD_BATCH_IN_ORDER |
 		INBOXD_USER_FORMS | INBOXD_PUBLISHES | INBOXD_BATCH_IF_ASKED | INBOXD_NEEDS_VALUES |
-		INBOXD_JOIN_INSERTS;
+		INBOXD_JOIN_INSERTS | INBOXD_HAS_ROUTES;
 	if ((h.flags & ~known) != 0)
 		return err_set(err, RC_FATAL,
 			"its flags 0x%llx ask for something that this inboxd (ABI %u.%u) does not "
 			"know: it needs a later one",
 			(unsigned long long)h.flags, INBOXD_ABI_MAJOR, INBOXD_ABI_MINOR);
+	if ((h.flags & INBOXD_HAS_ROUTES) == 0)
+		h.routes = NULL;
 	*ret = h;
 	return RC_OK;
 }

@@ -14,7 +14,7 @@ void sharing_begin(struct host *h)
 	struct sharing *s = &h->sharing;
 	*s = (struct sharing){.interleaves = s->interleaves,
 		.alone_until_ms = s->alone_until_ms,
-		.is_on = h->calls.n > 1 && !h->plugin->traits.holds_transaction};
+		.is_on = h->calls.n > 1 && !h->traits->holds_transaction};
 	s->checks_constraints = s->is_on && db_catalog(h->db)->has_deferrable;
 }
 

@@ -67,7 +67,7 @@ enum rc leftovers_check(struct host *h, struct err *err)
 	AUTO(result) struct db_result *after = NULL;
 	h->opening = (struct buf){0};
 	if (texts.size == 0 || !db_is_used(h->db) || config_is_shipped(h->route->handler) ||
-		h->plugin->traits.holds_transaction)
+		h->traits->holds_transaction)
 		return RC_OK;
 	const struct db_value names = {.data = buf_str(&texts), .size = texts.size};
 	db_queue_wrap(h->db);

@@ -51,7 +51,7 @@
  * only appends fields.  A handler that also works with an older inboxd asks INBOXD_HAS(host, field)
  * before it calls a newer function.
  *
- * 1.15 bypassed, acknowledge and wait.
+ * 1.15 bypassed, acknowledge, wait, route, misfit, and the routes of a handler.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -129,6 +129,21 @@ struct inboxd_option {
  * name.  A name has lower-case letters, digits and underscores. */
 struct inboxd_counter {
 	const char *name, *help;
+};
+
+/* An entry of a handler's table of routes.  Its name is that of a route, or of a consumer without
+ * routes; CONSUMER/ROUTE goes before ROUTE.  The last entry has no name, and stands for all other
+ * routes.  A route is refused if its entry has no callbacks. */
+struct inboxd_route_entry {
+	const char *name;
+	uint64_t callbacks; /* Of the handler's callbacks for messages, it has only these. */
+};
+enum {
+	INBOXD_HAS_HANDLE = 1,
+	INBOXD_HAS_PERFORM = 2,
+	INBOXD_HAS_RECONCILE = 4,
+	INBOXD_HAS_AFTER_COMMIT = 8,
+	INBOXD_HAS_COLLECT = 16,
 };
 
 /* Kinds of the nodes of a tree. */
@@ -314,6 +329,9 @@ typedef int32_t inboxd_redelivered_fn(struct inboxd_call *call);
 typedef uint32_t inboxd_batch_size_fn(struct inboxd_call *call);
 typedef struct inboxd_call *inboxd_batch_item_fn(struct inboxd_call *call, uint32_t i);
 
+/* Returns the index of the message's entry in the handler's `routes`.  Since 1.15. */
+typedef uint32_t inboxd_route_fn(struct inboxd_call *call);
+
 /* ---- trees: JSON, rows and options ----------------------------------------------------------- */
 
 /* These return a tree, and never NULL: of a JSON text, or of the decoded body if text.data is NULL;
@@ -330,6 +348,11 @@ typedef const struct inboxd_tree *inboxd_option_tree_fn(struct inboxd_call *call
  * `wanted` says, such as "a string".  `function` is the one that the author has called. */
 typedef void inboxd_unexpected_fn(struct inboxd_call *call, const char *function,
 	const struct inboxd_tree *node, const char *name, const char *wanted);
+
+/* Does the same after a library has refused the json_text of a node.  The reason names the
+ * innermost value that has the byte at `offset`.  `why` is stored, and not logged.  Since 1.15. */
+typedef void inboxd_misfit_fn(struct inboxd_call *call, const char *function,
+	const struct inboxd_tree *node, size_t offset, const char *why);
 
 /* ---- values that are converted by their types: see docs/values.md ---------------------------- */
 
@@ -885,6 +908,8 @@ struct inboxd_host {
 	inboxd_bypassed_fn *bypassed;
 	inboxd_acknowledge_fn *acknowledge;
 	inboxd_wait_fn *wait;
+	inboxd_route_fn *route;
+	inboxd_misfit_fn *misfit;
 };
 
 enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
@@ -934,6 +959,9 @@ enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
  * runs as usual and is the last one of its transaction.  Its statements can then fail because of an
  * earlier message's row, and it runs again.  See inboxd-handler(7), Joined statements. */
 #define INBOXD_JOIN_INSERTS UINT64_C(128)
+
+/* flags: the handler has `routes`. */
+#define INBOXD_HAS_ROUTES UINT64_C(256)
 
 /*
  * A handler.  check and open return INBOXD_DONE, or INBOXD_REJECT if the configuration must be
@@ -1024,6 +1052,11 @@ struct inboxd_handler {
 
 	/* The function count takes the names of these counters. */
 	const struct inboxd_counter *counters;
+
+	/* With INBOXD_HAS_ROUTES: says which callbacks each route has.  Those ask the function
+	 * route what to do.  handle is called for every entry, and handle_batch only for the last.
+	 */
+	const struct inboxd_route_entry *routes;
 };
 
 /* A language that cannot fill in a constant may also export `void inboxd_describe(struct

@@ -31,7 +31,14 @@
 /* A callback returns INBOXD_DONE, or the result of inboxd_reject, inboxd_retry or a statement. */
 typedef int inboxd_callback(inboxd_context *in);
 
-/* INBOXD_PLUGIN(.handle = handle, ...) defines this struct, once.  Only handle is required. */
+/* Gives a route of the configuration its own callbacks, as in {"paid", .handle = book}.  It needs
+ * handle or perform.  The name may also be that of a consumer without routes, or CONSUMER/ROUTE. */
+struct inboxd_route {
+	const char *name;
+	inboxd_callback *handle, *perform, *reconcile, *after_commit, *collect;
+};
+
+/* INBOXD_PLUGIN(.handle = handle, ...) defines this struct, once.  It needs handle or routes. */
 struct inboxd_plugin {
 	const char *version;                 /* It appears in status, metrics and the history. */
 	inboxd_callback *handle;             /* It runs for each new message, in its transaction. */
@@ -45,6 +52,8 @@ struct inboxd_plugin {
 	inboxd_callback *after_commit;         /* It runs at most once, without a database. */
 	inboxd_callback *handle_batch; /* It takes several messages: see the example bulk.c. */
 	inboxd_callback *collect;      /* It allows `concurrency`: see inboxd_defer. */
+	const struct inboxd_route
+		*routes; /* Other routes use the callbacks above, or are refused. */
 };
 
 /* ---- reading: JSON, rows and options are all trees of nodes ---------------------------------- */

@@ -824,16 +824,52 @@ inline int32_t run(
 	}
 }
 
+/* The first five are in the order of INBOXD_HAS_HANDLE and the following. */
+enum Which { HANDLE, PERFORM, RECONCILE, AFTER_COMMIT, COLLECT, CHECK, OPEN, CLOSE, COUNT };
+using Callbacks = std::array<Callback, COUNT>;
+
 } // namespace detail
+
+/* Gives a route of the configuration its own callbacks.  It needs handle or perform.  The name may
+ * also be that of a consumer without routes, or CONSUMER/ROUTE. */
+class Route
+{
+      public:
+	explicit Route(const char *name, Callback handle = nullptr)
+	    : name_(name), callbacks_{handle}
+	{
+	}
+	Route &perform(Callback c)
+	{
+		return callbacks_[detail::PERFORM] = c, *this;
+	}
+	Route &reconcile(Callback c)
+	{
+		return callbacks_[detail::RECONCILE] = c, *this;
+	}
+	Route &after_commit(Callback c)
+	{
+		return callbacks_[detail::AFTER_COMMIT] = c, *this;
+	}
+
+      private:
+	friend class Plugin;
+	const char *name_;
+	detail::Callbacks callbacks_;
+};
 
 /* INBOXD_PLUGIN takes one of these.  inboxd/plugin.h describes the callbacks.  All texts must be
  * literals. */
 class Plugin
 {
       public:
-	explicit Plugin(Callback handle)
+	/* Routes that the plugin does not name use its own callbacks, or are refused. */
+	explicit Plugin(Callback handle = nullptr) : callbacks_{handle}
 	{
-		callbacks_[HANDLE] = handle;
+	}
+	Plugin &route(const Route &r)
+	{
+		return routes_.push_back(r), flags_ |= INBOXD_HAS_ROUTES, *this;
 	}
 	Plugin &version(const char *text)
 	{
@@ -863,7 +899,7 @@ class Plugin
 	/* Allows the option `concurrency`, for a perform that uses background. */
 	Plugin &concurrent()
 	{
-		callbacks_[COLLECT] = [](Context &in) {
+		callbacks_[detail::COLLECT] = [](Context &in) {
 			using End = std::future<Value>;
 			in.finish(*std::unique_ptr<End>(
 				static_cast<End *>(in.host->deferred(in.call))));
@@ -872,27 +908,27 @@ class Plugin
 	}
 	Plugin &check(Callback c)
 	{
-		return callbacks_[CHECK] = c, *this;
+		return callbacks_[detail::CHECK] = c, *this;
 	}
 	Plugin &open(Callback c)
 	{
-		return callbacks_[OPEN] = c, *this;
+		return callbacks_[detail::OPEN] = c, *this;
 	}
 	Plugin &close(Callback c)
 	{
-		return callbacks_[CLOSE] = c, *this;
+		return callbacks_[detail::CLOSE] = c, *this;
 	}
 	Plugin &perform(Callback c)
 	{
-		return callbacks_[PERFORM] = c, *this;
+		return callbacks_[detail::PERFORM] = c, *this;
 	}
 	Plugin &reconcile(Callback c)
 	{
-		return callbacks_[RECONCILE] = c, *this;
+		return callbacks_[detail::RECONCILE] = c, *this;
 	}
 	Plugin &after_commit(Callback c)
 	{
-		return callbacks_[AFTER_COMMIT] = c, *this;
+		return callbacks_[detail::AFTER_COMMIT] = c, *this;
 	}
 
 	void describe(inboxd_handler *h) const
@@ -901,36 +937,56 @@ class Plugin
 		p.options_.push_back({});
 		p.statements_.push_back(nullptr);
 		p.counters_.push_back({});
+		p.describe_routes();
+		h->routes = p.entries_.data();
 		h->version = p.version_;
 		h->flags = p.flags_;
 		h->options = p.options_.data();
 		h->statements = p.statements_.data();
 		h->counters = p.counters_.data();
-		h->check = offer<CHECK>();
-		h->open = offer<OPEN>();
-		h->handle = offer<HANDLE>();
-		h->perform = offer<PERFORM>();
-		h->reconcile = offer<RECONCILE>();
-		h->after_commit = offer<AFTER_COMMIT>();
-		h->collect = offer<COLLECT>();
+		h->check = p.offer<detail::CHECK>();
+		h->open = p.offer<detail::OPEN>();
+		h->handle = p.offer<detail::HANDLE>();
+		h->perform = p.offer<detail::PERFORM>();
+		h->reconcile = p.offer<detail::RECONCILE>();
+		h->after_commit = p.offer<detail::AFTER_COMMIT>();
+		h->collect = p.offer<detail::COLLECT>();
 		h->close = [](const inboxd_host *host, inboxd_call *call) {
-			if (described->callbacks_[CLOSE] != nullptr)
-				run<CLOSE>(host, call);
+			if (described->callbacks_[detail::CLOSE] != nullptr)
+				run<detail::CLOSE>(host, call);
 			Context(host, call).held().reset();
 		};
 	}
 
       private:
-	enum Which { CHECK, OPEN, HANDLE, PERFORM, RECONCILE, AFTER_COMMIT, COLLECT, CLOSE, COUNT };
-
-	template <Which which> static int32_t run(const inboxd_host *host, inboxd_call *call)
+	void describe_routes()
 	{
-		return detail::run(described->callbacks_[which],
-			which == PERFORM || which == COLLECT, host, call);
+		routes_.emplace_back(nullptr).callbacks_ = callbacks_;
+		for (Route &r : routes_) {
+			uint64_t has = 0;
+			r.callbacks_[detail::COLLECT] = callbacks_[detail::COLLECT];
+			for (unsigned which = detail::HANDLE; which <= detail::COLLECT; which++)
+				has |= r.callbacks_[which] != nullptr ? 1u << which : 0u;
+			entries_.push_back({r.name_, has});
+		}
 	}
-	template <Which which> decltype(inboxd_handler::handle) offer() const
+	template <detail::Which which>
+	static int32_t run(const inboxd_host *host, inboxd_call *call)
 	{
-		return callbacks_[which] != nullptr ? run<which> : nullptr;
+		const std::vector<Route> &all = described->routes_;
+		const Route &r = which <= detail::COLLECT && all.size() > 1 ? all[host->route(call)]
+									    : all.back();
+		return r.callbacks_[which] == nullptr
+			? INBOXD_DONE
+			: detail::run(r.callbacks_[which],
+				  which == detail::PERFORM || which == detail::COLLECT, host, call);
+	}
+	template <detail::Which which> decltype(inboxd_handler::handle) offer() const
+	{
+		bool has = which == detail::HANDLE && routes_.size() > 1;
+		for (const Route &r : routes_)
+			has |= r.callbacks_[which] != nullptr;
+		return has ? run<which> : nullptr;
 	}
 
 	static inline Plugin *described; /* It stays until the process ends. */
@@ -939,7 +995,9 @@ class Plugin
 	std::vector<inboxd_option> options_;
 	std::vector<const char *> statements_;
 	std::vector<inboxd_counter> counters_;
-	std::array<Callback, COUNT> callbacks_{};
+	std::vector<Route> routes_;
+	std::vector<inboxd_route_entry> entries_;
+	detail::Callbacks callbacks_;
 };
 
 } // namespace inboxd

@@ -620,19 +620,58 @@ INBOXD_API int32_t inboxd_run_(
 	return inboxd_is_misled_(&in) ? in.failure_ : result;
 }
 
+/* The plugin's own callbacks are those of all routes that it does not name. */
+INBOXD_API struct inboxd_route inboxd_route_at_(const struct inboxd_plugin *p, size_t index)
+{
+	const struct inboxd_route others = {
+		NULL, p->handle, p->perform, p->reconcile, p->after_commit, p->collect};
+	return p->routes != NULL && p->routes[index].name != NULL ? p->routes[index] : others;
+}
+
+/* Returns the callbacks that any route has.  The table stays until the process ends. */
+INBOXD_API uint64_t inboxd_describe_routes_(const struct inboxd_plugin *p, struct inboxd_handler *h)
+{
+	size_t n = 0;
+	uint64_t all = 0;
+	while (inboxd_route_at_(p, n++).name != NULL)
+		continue;
+	struct inboxd_route_entry *table = calloc(n, sizeof *table);
+	for (size_t i = 0; table != NULL && i < n; i++) {
+		const struct inboxd_route r = inboxd_route_at_(p, i);
+		table[i].name = r.name;
+		table[i].callbacks = (r.handle != NULL ? INBOXD_HAS_HANDLE : 0u) |
+			(r.perform != NULL ? INBOXD_HAS_PERFORM : 0u) |
+			(r.reconcile != NULL ? INBOXD_HAS_RECONCILE : 0u) |
+			(r.after_commit != NULL ? INBOXD_HAS_AFTER_COMMIT : 0u) |
+			(r.collect != NULL ? INBOXD_HAS_COLLECT : 0u);
+		all |= table[i].callbacks | (r.name != NULL ? INBOXD_HAS_HANDLE : 0u);
+	}
+	h->routes = table;
+	h->flags |= n > 1 ? INBOXD_HAS_ROUTES : 0;
+	return all;
+}
+
 #define INBOXD_CALLBACK_(name)                                                                    \
 	static int32_t inboxd_##name##_(const struct inboxd_host *host, struct inboxd_call *call) \
 	{                                                                                         \
 		return inboxd_run_(inboxd_plugin_.name, host, call);                              \
 	}
+#define INBOXD_OF_ROUTE_(name)                                                                    \
+	static int32_t inboxd_##name##_(const struct inboxd_host *host, struct inboxd_call *call) \
+	{                                                                                         \
+		const size_t index = inboxd_plugin_.routes != NULL ? host->route(call) : 0;       \
+		return inboxd_run_(inboxd_route_at_(&inboxd_plugin_, index).name, host, call);    \
+	}
 #define INBOXD_OFFER_(name) h->name = inboxd_plugin_.name != NULL ? inboxd_##name##_ : NULL
+#define INBOXD_OFFER_IF_(name, bit) \
+	h->name = (any & INBOXD_HAS_##bit) != 0 ? inboxd_##name##_ : NULL
 
 /* clang-format off */
 #define INBOXD_PLUGIN(...) \
 	static const struct inboxd_plugin inboxd_plugin_ = {__VA_ARGS__}; \
-	INBOXD_CALLBACK_(check) INBOXD_CALLBACK_(open) INBOXD_CALLBACK_(handle) \
-	INBOXD_CALLBACK_(handle_batch) INBOXD_CALLBACK_(after_commit) INBOXD_CALLBACK_(perform) \
-	INBOXD_CALLBACK_(reconcile) INBOXD_CALLBACK_(collect) \
+	INBOXD_CALLBACK_(check) INBOXD_CALLBACK_(open) INBOXD_CALLBACK_(handle_batch) \
+	INBOXD_OF_ROUTE_(handle) INBOXD_OF_ROUTE_(perform) INBOXD_OF_ROUTE_(reconcile) \
+	INBOXD_OF_ROUTE_(after_commit) INBOXD_OF_ROUTE_(collect) \
 	inboxd_complete_fn *inboxd_complete_; \
 	static void inboxd_close_(const struct inboxd_host *host, struct inboxd_call *call) \
 	{ \
@@ -649,9 +688,11 @@ INBOXD_API int32_t inboxd_run_(
 		h->options = inboxd_plugin_.options; \
 		h->statements = inboxd_plugin_.statements; \
 		h->counters = inboxd_plugin_.counters; \
-		INBOXD_OFFER_(check); INBOXD_OFFER_(open); INBOXD_OFFER_(handle); \
-		INBOXD_OFFER_(handle_batch); INBOXD_OFFER_(after_commit); INBOXD_OFFER_(perform); \
-		INBOXD_OFFER_(reconcile); INBOXD_OFFER_(collect); INBOXD_OFFER_(close); \
+		const uint64_t any = inboxd_describe_routes_(&inboxd_plugin_, h); \
+		INBOXD_OFFER_(check); INBOXD_OFFER_(open); INBOXD_OFFER_(close); \
+		INBOXD_OFFER_(handle_batch); INBOXD_OFFER_IF_(handle, HANDLE); \
+		INBOXD_OFFER_IF_(perform, PERFORM); INBOXD_OFFER_IF_(reconcile, RECONCILE); \
+		INBOXD_OFFER_IF_(after_commit, AFTER_COMMIT); INBOXD_OFFER_IF_(collect, COLLECT); \
 	}
 /* clang-format on */
 

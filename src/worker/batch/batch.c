@@ -235,7 +235,7 @@ static struct series first_series(const struct worker *w, struct job **jobs, siz
 			s = series_of(w, jobs, s.n, job->route);
 		else if (!series_takes_both(&w->handlers, s.route, job->route))
 			break;
-		s.is_mixed |= job->route->plugin != s.route->plugin;
+		s.is_mixed |= !handlers_are_same(&w->handlers, job->route, s.route);
 	}
 	return s;
 }

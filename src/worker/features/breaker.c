@@ -123,7 +123,7 @@ static bool saves_attempts(const struct worker *w, const struct config_route *ro
 /* The route of an unknown message is the consumer's defaults, which may have no handler. */
 bool breaker_excuses_crash(const struct worker *w, const struct config_route *route)
 {
-	const struct handler_traits *traits = w->handlers.places[route->plugin].traits;
+	const struct handler_traits *traits = handlers_traits(&w->handlers, route);
 	if (route->commit == COMMIT_REAL || traits == NULL || traits->has_perform)
 		return false; /* The attempt may have left an effect. */
 	return saves_attempts(w, route);

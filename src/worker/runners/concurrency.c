@@ -54,12 +54,13 @@ static bool differs_from_all(const struct job *job, struct job **others, size_t 
 	return true;
 }
 
-typedef bool call_fits_fn(const struct job *first, const struct job *job);
+typedef bool call_fits_fn(const struct worker *w, const struct job *first, const struct job *job);
 
 /* Takes the first job out of a queue, and up to most - 1 others.  With `fits`, these are all
  * deliveries or all retries, with different keys and entities that may share a transaction.  The
  * caller frees the array. */
-static struct job **calls_take(struct job **queue, size_t most, call_fits_fn *fits, size_t *ret_n)
+static struct job **calls_take(
+	const struct worker *w, struct job **queue, size_t most, call_fits_fn *fits, size_t *ret_n)
 {
 	struct job *first = *queue, *job, *next;
 	size_t n = 0, n_queued;
@@ -69,7 +70,7 @@ static struct job **calls_take(struct job **queue, size_t most, call_fits_fn *fi
 	for (job = first; job != NULL && n < most; job = next) {
 		next = job->next;
 		if (job != first && fits != NULL &&
-			((job->row.id != 0) != (first->row.id != 0) || !fits(first, job) ||
+			((job->row.id != 0) != (first->row.id != 0) || !fits(w, first, job) ||
 				!differs_from_all(job, jobs, n)))
 			continue;
 		DL_DELETE(*queue, job);
@@ -228,7 +229,7 @@ static bool lease(struct worker *w, struct job **jobs, size_t n)
 	return rc == RC_OK;
 }
 
-static bool fits_any(const struct job *first, const struct job *job)
+static bool fits_any(const struct worker *, const struct job *first, const struct job *job)
 {
 	(void)first, (void)job;
 	return true;
@@ -239,7 +240,7 @@ static void call_start_some(struct worker *w)
 	struct calls *all = &w->calls;
 	size_t n;
 	AUTO(free) struct job **jobs =
-		calls_take(&all->to_lease, w->consumer->defaults.batch_max, fits_any, &n);
+		calls_take(w, &all->to_lease, w->consumer->defaults.batch_max, fits_any, &n);
 	const bool is_leased = lease(w, jobs, n);
 	call_collect_all(w); /* A call may have ended with hold_back meanwhile. */
 	JOBS_EACH (job, jobs, n) {
@@ -290,9 +291,9 @@ static const struct runner concurrent_runner = {
 	.call = handle_effects,
 };
 
-static bool fits_batch(const struct job *first, const struct job *job)
+static bool fits_batch(const struct worker *w, const struct job *first, const struct job *job)
 {
-	return first->route->plugin == job->route->plugin &&
+	return handlers_are_same(&w->handlers, first->route, job->route) &&
 		first->route->batch_asked == job->route->batch_asked &&
 		((first->item.flags | job->item.flags) & ITEM_ALONE) == 0;
 }
@@ -324,7 +325,7 @@ static void commit_some(struct worker *w)
 	/* The commit of an outside effect must not wait for a flush. */
 	const bool is_series = rule == SHARING_NONE && !w->traits->has_perform;
 	size_t n = rule != SHARING_NONE || is_series ? batch_size_beside_calls(w) : 1;
-	AUTO(free) struct job **jobs = calls_take(&all->to_commit, n, fits_batch, &n);
+	AUTO(free) struct job **jobs = calls_take(w, &all->to_commit, n, fits_batch, &n);
 	const uint64_t begun_us = clock_us();
 	if (is_series)
 		batch_run_jobs(w, jobs, n);
@@ -345,7 +346,7 @@ static void park_some(struct worker *w)
 	struct calls *all = &w->calls;
 	struct err err;
 	size_t n;
-	AUTO(free) struct job **jobs = calls_take(&all->to_park, PARK_AT_ONCE, NULL, &n);
+	AUTO(free) struct job **jobs = calls_take(w, &all->to_park, PARK_AT_ONCE, NULL, &n);
 	if (lease_end(w, jobs, n, &err) != RC_OK)
 		session_lost(w, &err);
 	JOBS_EACH (job, jobs, n) {
@@ -387,7 +388,7 @@ static void answer_all(struct worker *w)
 {
 	struct calls *all = &w->calls;
 	size_t n, n_deliveries = 0;
-	AUTO(free) struct job **jobs = calls_take(&all->to_answer, SIZE_MAX, NULL, &n);
+	AUTO(free) struct job **jobs = calls_take(w, &all->to_answer, SIZE_MAX, NULL, &n);
 	store(w, jobs, n);
 	JOBS_EACH (job, jobs, n) {
 		if (job_holds_lease(job) || job->call->retry.parked != 0) {

@@ -6,8 +6,7 @@
 
 static bool has_perform(const struct worker *w, const struct config_route *route)
 {
-	const struct handler_traits *traits = w->handlers.places[route->plugin].traits;
-	return traits != NULL && traits->has_perform;
+	return handlers_traits(&w->handlers, route)->has_perform;
 }
 
 /* The first row that applies gives the runner.  Without one, it is transaction_runner. */

@@ -33,11 +33,10 @@ static void use(struct worker *w, size_t host)
 
 void session_choose(struct worker *w, const struct config_route *route)
 {
-	const struct handler_place *place = &w->handlers.places[route->plugin];
-	use(w, place->host);
+	use(w, w->handlers.places[route->plugin]);
 	host_choose(w->host, route);
 	w->route = route;
-	w->traits = place->traits;
+	w->traits = host_traits(w->host);
 	stats_set(w->slot, STATS_handler_timeout_ms, route->handler_timeout_ms);
 	if (w->session.db != NULL)
 		inbox_choose_parts(w->session.inbox, w->traits);
@@ -405,8 +404,7 @@ void session_set_witness(struct worker *w, struct witness *witness)
 	const struct config_consumer *c = w->consumer;
 	bool acts_outside = c->has_real_commits || worker_has_calls(w);
 	for (size_t i = 0; i < c->n_routes; i++)
-		acts_outside |= c->routes[i]->owns_plugin &&
-			w->handlers.places[c->routes[i]->plugin].traits->has_after_commit;
+		acts_outside |= handlers_traits(&w->handlers, c->routes[i])->has_after_commit;
 	w->session.lineage = (struct lineage){
 		witness, w->stats, c->database, acts_outside ? LINEAGE_CALLER : LINEAGE_WORKER};
 }

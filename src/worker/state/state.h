@@ -254,7 +254,7 @@ static inline bool job_is_delivery(const struct worker *w, const struct job *job
 static inline const struct handler_traits *traits_of(const struct worker *w, const struct job *job)
 {
 	static const struct handler_traits none;
-	return job->has_handler ? w->handlers.places[job->route->plugin].traits : &none;
+	return job->has_handler ? handlers_traits(&w->handlers, job->route) : &none;
 }
 
 /* Returns a value of the consumer's process, or 0 if there is none. */

@@ -13,6 +13,7 @@ HERE = Path(__file__).parent
 SOURCES = {"c": ("{}.c", "{}.c"), "c++": ("{}.cc", "{}.cc"), "rust": ("{}.rs", "src/lib.rs"),
            "go": ("{}.go", "main.go")}
 BUILD_S = 600
+DEBIANS_CRATES = 'source.crates-io.replace-with = "debian"\nsource.debian.directory = "/usr/share/cargo/registry"\n'
 
 
 def environment():
@@ -20,8 +21,10 @@ def environment():
     def fill(directory):
         text = (ROOT / "conf/inboxd.pc.in").read_text().replace("@INCLUDEDIR@", str(ROOT / "src/include"))
         (directory / "inboxd.pc").write_text(text.replace("@VERSION@", "0"))
+        (directory / "config.toml").write_text(DEBIANS_CRATES)
     inherited = {name: value for name, value in os.environ.items() if not name.startswith(("MAKE", "MFLAGS"))}
     return inherited | {"PKG_CONFIG_PATH": str(shared("pkg-config", fill)),
+                        "CARGO_HOME": str(shared("pkg-config", fill)),
                         "PATH": f"{present().directory}:{os.environ['PATH']}"}
 
 
@@ -37,6 +40,10 @@ def built(name, language, *variables):
         source, place = source_of(name, language)
         run([present().inboxctl, "init", language, directory / name])
         shutil.copy(source, directory / name / place)
+        (directory / name / "main_test.go").unlink(missing_ok=True)
+        if language == "rust" and "serde" not in source.read_text():
+            package = directory / name / "Cargo.toml"
+            package.write_text(package.read_text().replace('default = ["serde"]', ""))
         run(["make", "-C", directory / name, *variables], env=environment(), timeout=BUILD_S)
     return shared(re.sub(r"[^\w+]", "_", f"{name} {language} {variables}"), build) / name / f"{name}.so"
 

@@ -181,6 +181,8 @@ class Language:
         options = {"env": environment() | {"TMPDIR": self.site.environment["TMPDIR"]}, "timeout": BUILD_S}
         done = run(["make", "-C", project, "test", *self.variables], **options)
         self.assertNotIn("warning", done.stderr)
+        self.assertEqual(bool(re.search(r"(?m)^ok\s|^test result: ok. 1 ", done.stdout)),
+                         self.language in ("rust", "go"))
         self.assertEqual(re.findall(r"(?m)^outcome +(\w+)", done.stdout),
                          ["done", "duplicate", "reject", "reject", "done"])
         unknown = {"body": {"type": "order.placed", "id": "o-9", "customer": "zoe", "lines": []}}
@@ -238,7 +240,7 @@ class Rust(Language, Author):
 
     def test_clippy_finds_nothing(self):
         run(["cargo", "clippy", "--target-dir", self.site.directory / "target", "--", "-D", "warnings"],
-            cwd=probe("rust").parent, timeout=BUILD_S)
+            cwd=built("routed", "rust").parent, env=environment(), timeout=BUILD_S)
 
     def test_its_tables_are_those_of_the_header(self):
         """The other languages include the header."""
@@ -246,7 +248,7 @@ class Rust(Language, Author):
         module = re.search(r"(?ms)^pub mod abi \{.*?^\}", binding)[0]
         in_c, in_rust = [], []
         for name, fields in re.findall(r"(?s)pub struct (\w+) \{(.*?)\}", module):
-            struct = "struct inboxd_" + {"Opt": "option"}.get(name, name.lower())
+            struct = "struct inboxd_" + {"Opt": "option", "RouteEntry": "route_entry"}.get(name, name.lower())
             in_c.append(f'printf("{name} %zu\\n", sizeof({struct}));')
             in_rust.append(f'println!("{name} {{}}", std::mem::size_of::<abi::{name}>());')
             for field in re.findall(r"pub ([\w#]+):", fields):

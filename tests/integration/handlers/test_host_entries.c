@@ -137,6 +137,8 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(exec_values,     "2000022", h->exec_values(c, "SELECT $1::jsonb", 1, &string, NULL)) \
 	X(json_text,       "3333333", h->json_text(c, &string).size) \
 	X(publish_value,   "2220222", h->publish_value(c, "", "q", &string, NULL)) \
+	X(route,           "0000000", h->route(c)) \
+	X(misfit,          "1111111", FAILS(h->misfit(c, "f", &string, 0, "why"))) \
 	X(set_result_value, "2220202", h->set_result_value(c, &string))
 /* clang-format on */
 

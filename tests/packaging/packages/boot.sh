@@ -15,7 +15,7 @@ nspawn='' init='' compiler='' cgroups=()
 make_root() {
 	local packages
 	packages="$(tests/deps.sh list deb) lintian systemd systemd-sysv dbus procps postgresql rabbitmq-server"
-	packages+=" python3 python3-psycopg2 gdb cargo golang-go"
+	packages+=" python3 python3-psycopg2 gdb cargo librust-serde-derive-dev librust-serde-json-dev golang-go"
 	[ "$(cat "$out/packages" 2>/dev/null)" != "$packages" ] || return 0
 	echo "installing Debian $release (see $out/root.log)"
 	rm -rf --one-file-system "$out"

@@ -10,7 +10,8 @@ cp -R Makefile ./*.md LICENSE conf docs sql src systemd tests /usr/src/
 cd /usr/src
 
 as_author() { runuser -u author -- "$@"; }
-order() { quietly inboxctl publish "$1" -m "{\"id\": \"$2\", \"customer\": \"$3\", \"lines\": []}"; }
+order() { quietly inboxctl publish "$1" \
+	-m "{\"type\": \"order.placed\", \"id\": \"$2\", \"customer\": \"$3\", \"lines\": []}"; }
 purchases() { sql "SELECT count(*) FROM purchase WHERE id = '$1'"; }
 parked_id() { sql "SELECT id FROM messaging.parked_view WHERE key = '$1' AND state = 'failed'" | grep .; }
 runs() { says "^$1 +$1 +[0-9a-f]{12} +$2 +$3" inboxctl status; }
@@ -29,6 +30,9 @@ install_and_start() {
 	useradd --create-home author
 	chmod 700 /home/author
 	cd /home/author
+	as_author mkdir .cargo
+	printf '%s\n' 'source.crates-io.replace-with = "debian"' 'source.debian.directory = "/usr/share/cargo/registry"' \
+		>.cargo/config.toml
 	set_up_service
 	quietly sql "$(cat /usr/src/src/bindings/project/schema.sql); INSERT INTO customer VALUES ('ann', 9), ('bob', 9)"
 	systemctl start inboxd
@@ -42,6 +46,7 @@ author() {
 	quietly as_author make -C "$name" test
 	echo "    $1: tested after $((SECONDS - began)) s"
 	echo "consumers: {$name: {queue: $name, topology: {}, handler: $name, key: json:/id, outbox: true," \
+		"options: {provider: none}, route: json:/type, routes: {order.placed: {}}," \
 		"history: {keep: 1d}, crash_limit: 1, retry: {immediate: 0, delays: []}}}" >"/etc/inboxd/conf.d/$name.yaml"
 	ship "$name"
 	within 30 runs "$name" '1[.0]*' current

@@ -33,41 +33,31 @@ static int book(inboxd_context *in)
 }
 
 /* No transaction can undo an outside call, so inboxd records it, and does not repeat it. */
-static int perform(inboxd_context *in)
+static int charge(inboxd_context *in)
 {
 	const char *provider = inboxd_string(inboxd_options(in), "provider");
 	const long long cents = inboxd_int(inboxd_body(in), "cents");
 	if (inboxd_failed(in))
 		return INBOXD_REJECT;
-	/* Call the provider here, with inboxd_idempotency_key.  Without an answer, inboxd_unknown.
-	 */
+	/* Call the provider with inboxd_idempotency_key.  If no answer comes: inboxd_unknown. */
 	inboxd_log(in, INBOXD_LOG_INFO, "this would charge %lld cents at %s", cents, provider);
 	return inboxd_set_result(in, "a receipt");
 }
 
-static int handle(inboxd_context *in)
+static int record(inboxd_context *in)
 {
-	if (!inboxd_has(inboxd_options(in), "provider"))
-		return book(in);
 	return inboxd_queue(
 		in, add_payment, inboxd_string(inboxd_body(in), "id"), inboxd_result(in).data);
 }
 
-/* This runs for each route, with its options. */
-static int check(inboxd_context *in)
-{
-	if (!inboxd_has(inboxd_options(in), "provider"))
-		inboxd_omit_perform(in);
-	return INBOXD_DONE;
-}
-
+static const struct inboxd_route routes[] = {{"order.placed", .handle = book},
+	{"order.booked", .perform = charge, .handle = record}, {0}};
 static const struct inboxd_option options[] = {
 	{.name = "max_lines", .type = INBOXD_NUMBER, .def = "1000", .help = "the longest order"},
 	{.name = "follow_ups", .type = INBOXD_TEXT, .def = "booked", .help = "their queue"},
-	{.name = "provider", .type = INBOXD_TEXT, .help = "where this route charges orders"}, {0}};
+	{.name = "provider", .flags = INBOXD_REQUIRED, .help = "where orders are charged"}, {0}};
 static const char *const statements[] = {find_customer, add_purchase, add_line, add_payment, NULL};
 static const struct inboxd_counter counters[] = {{"lines", "Lines of orders that were read."}, {0}};
 
-INBOXD_PLUGIN(.version = "1", .check = check, .perform = perform, .handle = handle,
-	.options = options, .statements = statements, .counters = counters,
-	.flags = INBOXD_PUBLISHES)
+INBOXD_PLUGIN(.version = "1", .routes = routes, .options = options, .statements = statements,
+	.counters = counters, .flags = INBOXD_PUBLISHES)

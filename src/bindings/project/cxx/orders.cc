@@ -38,7 +38,7 @@ static void book(inboxd::Context &in)
 }
 
 /* No transaction can undo an outside call, so inboxd records it, and does not repeat it. */
-static void perform(inboxd::Context &in)
+static void charge(inboxd::Context &in)
 {
 	const std::string provider(in.options()["provider"].str());
 	const std::string cents = std::to_string(in.body()["cents"].integer());
@@ -47,30 +47,21 @@ static void perform(inboxd::Context &in)
 	in.set_result("a receipt");
 }
 
-static void handle(inboxd::Context &in)
+static void record(inboxd::Context &in)
 {
-	if (in.options().find("provider"))
-		in.queue(add_payment, in.body()["id"].str(), in.result());
-	else
-		book(in);
+	in.queue(add_payment, in.body()["id"].str(), in.result());
 }
 
-/* This runs for each route, with its options. */
-static void check(inboxd::Context &in)
-{
-	if (!in.options().find("provider"))
-		in.omit_perform();
-}
-
-INBOXD_PLUGIN(inboxd::Plugin(handle)
-		.check(check)
-		.perform(perform)
+INBOXD_PLUGIN(inboxd::Plugin()
+		.route(inboxd::Route("order.placed", book))
+		.route(inboxd::Route("order.booked", record).perform(charge))
 		.version("1")
 		.option(inboxd::Option("max_lines", INBOXD_NUMBER, "the longest order")
 				.otherwise("1000"))
 		.option(inboxd::Option("follow_ups", INBOXD_TEXT, "their queue")
 				.otherwise("booked"))
-		.option(inboxd::Option("provider", INBOXD_TEXT, "where this route charges orders"))
+		.option(inboxd::Option("provider", INBOXD_TEXT, "where orders are charged")
+				.required())
 		.statement(find_customer)
 		.statement(add_purchase)
 		.statement(add_line)

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: MIT
+
+// Does what routed.rs does.
+package main
+
+import (
+	"errors"
+	"fmt"
+
+	"example.invalid/plugin/inboxd"
+)
+
+const insert = "INSERT INTO booked VALUES ($1, $2)"
+
+type order struct {
+	ID    uint64  `json:"id"`
+	Note  *string `json:"note"`
+	Lines []line  `json:"lines"`
+}
+
+type line struct {
+	Cents int32 `json:"cents"`
+}
+
+func typed(in *inboxd.Context) error {
+	var o order
+	var more []line
+	if err := in.Body().Decode(&o); err != nil {
+		return err
+	}
+	rows, _ := in.Query("SELECT 5 AS cents")
+	if err := rows.Decode(&more); err != nil {
+		return err
+	}
+	o.Lines = append(o.Lines, more...)
+	return in.Publish("", "out", &o)
+}
+
+func usual(in *inboxd.Context) error {
+	switch in.Body().Member("do").Text() {
+	case "other":
+		return errors.New("private")
+	case "wrapped":
+		cause := errors.New("inner")
+		err := inboxd.Reject("outer: %w", cause)
+		if errors.Is(err, cause) && errors.Is(err, inboxd.ErrReject) && !errors.Is(err, inboxd.ErrRetry) {
+			return err
+		}
+		return nil
+	}
+	return fmt.Errorf("private: %w", inboxd.ErrReject)
+}
+
+func book(n int) func(*inboxd.Context) error {
+	return func(in *inboxd.Context) error { return in.Queue(insert, in.Key(), n) }
+}
+
+func call(in *inboxd.Context) error { return in.Background(func() (any, error) { return 3, nil }) }
+
+func record(in *inboxd.Context) error { return in.Queue(insert, in.Key(), in.Result()) }
+
+func say(in *inboxd.Context) error {
+	in.Logf(inboxd.Info, "said")
+	return nil
+}
+
+func init() {
+	inboxd.Register(inboxd.Plugin{Open: say, Concurrent: true, Routes: map[string]inboxd.Route{
+		"one":   {Handle: book(1)},
+		"d/one": {Handle: book(2)},
+		"two":   {Handle: book(2), AfterCommit: say},
+		"call":  {Handle: record, Perform: call},
+		"typed": {Handle: typed},
+		"usual": {Handle: usual},
+	}})
+}
+
+func main() {}

@@ -1,0 +1,124 @@
+# SPDX-License-Identifier: MIT
+"""A plugin has a function for each route.  In Rust and Go, it reads and sends its own types."""
+import base64
+import gzip
+import json
+import os
+import random
+import shutil
+
+from author import Author, booking, built, documents
+from harness import run
+
+VALUES = {"one": 1, "two": 2, "call": 3}
+
+
+class Routed:
+    def setUp(self):
+        super().setUp()
+        shutil.copy(built("routed", self.language), self.handlers / "p.so")
+
+    def route(self, *names, **options):
+        self.configure(route="property:type", routes={name: {} for name in names} | {"ping": "ignore"}, **options)
+
+    def test_each_message_of_a_mixed_backlog_runs_the_function_of_its_route(self):
+        chance = random.Random(1)
+        for options in {}, {"batch": {"max": 20}}, {"concurrency": 8}, {"order": {"entity": "json:/entity"}}:
+            self.site.sql("TRUNCATE booked")
+            self.route(*VALUES, workers=1, **options)
+            sent = {f"{options}{n}": chance.choice(list(VALUES)) for n in range(60)}
+            for key, name in sent.items():
+                self.site.publish("c", {"entity": chance.randrange(3)}, message_id=key, type=name)
+            self.start()
+            self.site.settle(self.daemon, "c")
+            self.daemon.stop()
+            self.assertEqual(dict(self.site.sql("SELECT * FROM booked")), {k: VALUES[v] for k, v in sent.items()})
+            said = [line for line in self.daemon.log().splitlines() if "text=said" in line]
+            self.assertEqual(len([line for line in said if " key=" in line]), list(sent.values()).count("two"))
+            self.assertEqual(len([line for line in said if " key=" not in line]), 1, "one instance is opened")
+
+    def test_a_name_may_have_its_consumer_or_be_one(self):
+        self.route("one", more={"d": {"queue": "d", "handler": "p", "route": "json:/t", "routes": {"one": {}}},
+                                "call": {"queue": "call", "handler": "p"}})
+        self.start()
+        self.send({"t": "one"}, queue="d")
+        self.send(queue="call")
+        self.assertEqual(self.site.sql("SELECT * FROM booked ORDER BY 1"), [("m1", 2), ("m2", 3)])
+
+    def test_a_route_without_a_function_is_refused(self):
+        for names, hint in (("one", "cal"), 'for "cal".*did you mean "call"'), (("#",), 'for "#".*add that name'):
+            self.route(*names)
+            said = run([self.site.build.inboxd, "-c", self.site.config, "--check"], os.EX_CONFIG).stderr
+            self.assertRegex(said, "(?s)has no function " + hint)
+
+
+class Typed(Routed):
+    def run_all(self, route, messages):
+        self.route(route, outbox=True, retry={"immediate": 0, "delays": ["1m"]})
+        tests = [m | {"properties": {"message_id": str(n), "type": route} | m.get("properties", {})}
+                 for n, m in enumerate(messages)]
+        done = self.site.ctl("try", "--json", "c", self.message(tests), status=None)
+        return documents(done.stdout)
+
+    def test_a_body_goes_into_a_struct_and_on_as_json(self):
+        order = {"id": 2**64 - 1, "lines": [{"cents": 1}], "unknown": 1}
+        text = json.dumps(order, indent=1)
+        packed = {"body_base64": base64.b64encode(gzip.compress(text.encode())).decode(),
+                  "properties": {"content_encoding": "gzip"}}
+        for report in self.run_all("typed", [{"body": order}, packed, {"body": "\ufeff" + text}]):
+            sent, = report["sent"]
+            self.assertEqual(sent["body"], {"id": 2**64 - 1, "note": None, "lines": [{"cents": 1}, {"cents": 5}]})
+            self.assertEqual(sent["properties"]["content_type"], "application/json")
+
+    def test_a_body_that_does_not_fit_is_rejected_with_the_place(self):
+        cases = [({"id": 1, "lines": [{"cents": 1}, {"cents": wrong}]}, "/lines/1/cents of the body does not fit")
+                 for wrong in ("7", None, 1.5, 2**31, True, [], [[1]], {}, {"a": {}})]
+        cases += [({"lines": [{"cents": 1}, {}], "id": 1}, "/lines/1 of the body does not fit: .*cents"),
+                  ({"id": 1, "lines": [None]}, "/lines/0 of the body does not fit"),
+                  ({"id": 1, "lines": {"cents": 1}}, "/lines of the body does not fit"),
+                  ({"id": -1, "lines": []}, "/id of the body does not fit"),
+                  ({"lines": []}, ": the body does not fit: .*id"), (7, ": the body does not fit")]
+        texts = [(json.dumps(body, **form), reason) for body, reason in cases
+                 for form in ({}, {"indent": 2}, {"separators": (",", ":")})] + [("{", "the body is not JSON")]
+        reports = self.run_all("typed", [{"body": text} for text, _ in texts])
+        for (text, reason), report in zip(texts, reports, strict=True):
+            self.assertRegex(f"{report['outcome']} {report.get('reason')}", "^reject .*" + reason, text)
+
+    def test_usual_errors_have_their_outcomes(self):
+        reports = self.run_all("usual", [{"body": {"do": what}} for what in ("other", "wrapped", "refused")])
+        self.assertEqual([report["outcome"] for report in reports], ["retry", "reject", "reject"])
+        self.assertEqual(reports[1]["reason"], "outer: inner")
+
+    def test_the_log_has_nothing_of_a_body(self):
+        self.route("typed", "usual", outbox=True)
+        self.start()
+        self.site.publish("c", {"id": "private"}, message_id="1", type="typed")
+        self.site.publish("c", {"do": "refused"}, message_id="2", type="usual")
+        self.assertIn("/id of the body", self.parked("1")["detail"])
+        self.assertIn("private", self.parked("2")["last_attempts"][0]["error"])
+        self.assertNotIn("private", self.daemon.log())
+
+
+class C(Routed, Author):
+    language = "c"
+
+    def test_the_plugins_own_handle_takes_the_other_routes(self):
+        self.compile(booking(7, "1", "static int none(inboxd_context *in) { return inboxd_reject(in, \"own\"); }"
+                                     'static const struct inboxd_route routes[] = {{"one", none}, {0}};',
+                             ".routes = routes"))
+        self.route("one", "#")
+        self.start()
+        self.site.publish("c", {}, message_id="first", type="one")
+        self.assertEqual((self.booked(), self.parked("first")["detail"]), (7, "own"))
+
+
+class Cxx(Routed, Author):
+    language = "c++"
+
+
+class Rust(Typed, Author):
+    language = "rust"
+
+
+class Go(Typed, Author):
+    language = "go"
