@@ -218,6 +218,13 @@ $(call obj,src/db/migrations.c): $(SQL)
 $(call obj,src/web/web.c): $(wildcard src/web/page/*)
 $(call obj,src/ctl/init/plugin.c): $(wildcard src/bindings/*/* src/bindings/*/*/*)
 
+# This library travels inside inboxctl.  PostgreSQL loads it, so it must not get the sanitizers of CFLAGS.
+$(B)/wall_clock.so: src/preload/wall_clock.c src/base/clock.h $(B)/flags | $(B)/.libraries
+	$(call say,SO)
+	$(Q)$(CC) -D_GNU_SOURCE -Isrc -std=gnu23 $(WARNINGS) $(CPPFLAGS) -O2 -s -shared -fPIC -o $@ $<
+$(call obj,src/ctl/try/database.c): $(B)/wall_clock.so
+$(call obj,src/ctl/try/database.c): private OUR_CPPFLAGS += -Wa,-I$(B)
+
 # The Makefile itself decides what is compiled how.
 $(B)/flags $(B)/places $(B)/sources: Makefile
 	@touch $@

@@ -6,6 +6,13 @@
 #include <stdint.h>
 #include <time.h>
 
+/* A test of a process moves the clocks of its workers, and the wall clock of its PostgreSQL. */
+struct clock_shift {
+	volatile int64_t skipped_us, wall_us;
+};
+/* It is NULL otherwise.  The definition is weak, so that this header needs no library. */
+__attribute__((weak, visibility("hidden"))) struct clock_shift *clock_shift;
+
 static inline uint64_t clock_read_us(clockid_t clock)
 {
 	struct timespec ts;
@@ -16,13 +23,22 @@ static inline uint64_t clock_read_us(clockid_t clock)
 /* CLOCK_MONOTONIC, as in sd-event */
 static inline uint64_t clock_us(void)
 {
-	return clock_read_us(CLOCK_MONOTONIC);
+	return clock_read_us(CLOCK_MONOTONIC) +
+		(clock_shift != NULL ? (uint64_t)clock_shift->skipped_us : 0);
+}
+
+/* Returns a time of clock_ms as the kernel knows it.  0 stays 0. */
+static inline struct timespec clock_for_kernel(uint64_t at_ms)
+{
+	at_ms -= clock_shift != NULL && at_ms != 0 ? (uint64_t)clock_shift->skipped_us / 1000 : 0;
+	return (struct timespec){(time_t)(at_ms / 1000), (long)(at_ms % 1000) * 1000000};
 }
 
 /* For other hosts only: it may jump. */
 static inline uint64_t clock_unix_us(void)
 {
-	return clock_read_us(CLOCK_REALTIME);
+	return clock_read_us(CLOCK_REALTIME) +
+		(clock_shift != NULL ? (uint64_t)clock_shift->wall_us : 0);
 }
 
 static inline uint64_t clock_ms(void)

@@ -21,7 +21,7 @@ enum { DEBUG_TIMEOUT_MS = 7 * 24 * 3600 * 1000 };
 struct trying {
 	struct ctl ctl; /* its draft wins over the file */
 	const struct config_consumer *consumer;
-	bool is_body, is_outside, is_private, wants_gdb;
+	bool is_body, is_outside, is_private, is_process, wants_gdb;
 	const char *routing_key, *expect;
 	const char *handler, *build, *options;
 	bool has_no_config;
@@ -256,10 +256,10 @@ static void run_message(const struct trying *t, struct run *r, struct try_test *
 	try_test_check_reason(test, buf_str(&telling->reason), failed);
 	if (t->consumer->outbox || test->sent.kind != JSON_ABSENT)
 		try_test_check_sent(test, r->trial, &r->seen, script, failed);
-	try_test_ask(test, r->trial, script, failed);
+	try_test_ask(test, try_session_of(r->trial), script, failed);
 	for (size_t i = 0; test == &t->tests[t->n - 1] && i < t->queries.n; i++)
-		try_ask(r->trial, script, t->queries.items[i].sql, t->queries.items[i].value,
-			JSON_STRING, failed);
+		try_ask(try_session_of(r->trial), script, t->queries.items[i].sql,
+			t->queries.items[i].value, JSON_STRING, failed);
 }
 
 /* Whether all is as expected. */
@@ -282,7 +282,7 @@ static bool try_message(const struct trying *t, struct run *r, struct try_test *
 			.output = r->output});
 	if (test->setup.kind != JSON_ABSENT && trial_connect(r->trial, &m, &err) != RC_OK)
 		try_fail(&failed, "setup: %s", err_words(&err));
-	else if (try_test_set_up(test, r->trial, &failed))
+	else if (try_test_set_up(test, try_session_of(r->trial), &failed))
 		run_message(t, r, test, &telling, &failed);
 	trial_trace(r->trial, &(struct host_hooks){.output = r->output});
 	if (failed.size != 0)
@@ -404,14 +404,33 @@ static void check_options(struct trying *t)
 			ctl, EX_USAGE, "gdb needs the standard input: put the message into a file");
 }
 
-static void use_private_database(struct trying *t)
+/* All databases of the configuration become the same one.  `shift` is that of try_database_start.
+ */
+static void use_private_database(struct trying *t, const struct clock_shift *shift)
 {
-	struct config_database *database = UNCONST(t->consumer->database);
-	config_replace_login(database, try_database_start(&t->ctl));
-	AUTO(free) char *schema = try_database_migrate(&t->ctl, database);
+	const struct config *config = t->ctl.config;
+	char *conninfo = try_database_start(&t->ctl, shift);
+	const struct config_database *first =
+		t->consumer != NULL ? t->consumer->database : config->databases[0];
+	AUTO(free) char *schema = NULL;
+	for (size_t i = 0; i < config->n_databases; i++) {
+		struct config_database *database = config->databases[i];
+		config_replace_login(database, conninfo);
+		if (database == first)
+			schema = try_database_migrate(&t->ctl, database);
+		else if (t->is_process)
+			free(try_database_migrate(&t->ctl, database));
+	}
 	for (size_t i = 0; i < t->scripts.n; i++)
-		try_database_run(&t->ctl, database, schema, t->scripts.items[i].path,
+		try_database_run(&t->ctl, first, schema, t->scripts.items[i].path,
 			buf_bytes(&t->scripts.items[i].content));
+}
+
+static void read_scripts(struct trying *t)
+{
+	for (size_t i = 0; i < t->scripts.n; i++)
+		ctl_read_file(
+			&t->ctl, t->scripts.items[i].path, FILE_MAX, &t->scripts.items[i].content);
 }
 
 /* The user's files come first, for the reason in read_messages. */
@@ -421,9 +440,7 @@ static void read_all(struct trying *t)
 	struct handler_file named;
 	struct handler_copy copy;
 	const char *replaced = NULL;
-	for (size_t i = 0; i < t->scripts.n; i++)
-		ctl_read_file(
-			ctl, t->scripts.items[i].path, FILE_MAX, &t->scripts.items[i].content);
+	read_scripts(t);
 	struct build build = {0};
 	if (t->handler != NULL)
 		try_read_file(ctl, t->handler, &named, &build);
@@ -453,11 +470,45 @@ static int run_here(struct trying *t)
 	return try_all(t, &slot, NULL);
 }
 
+static int run_process(struct trying *t)
+{
+	struct ctl *ctl = &t->ctl;
+	struct try_steps steps = {ctl, .is_outside = t->is_outside};
+	struct try_end end;
+	struct err err;
+	if (ctl->n_operands != 1 || t->parked_id != 0 || t->build != NULL || t->options != NULL ||
+		ctl->conninfo != NULL || t->is_body || t->wants_gdb || t->routing_key != NULL ||
+		t->expect != NULL || t->queries.n != 0)
+		ctl_fail(ctl, EX_USAGE,
+			"--process takes one file, and of this command's options only --setup, "
+			"--handler and --outside");
+	try_restart_for_sanitizers(ctl, t->handler, NULL, NULL);
+	read_scripts(t);
+	ctl_read_file(ctl, ctl->operands[0], FILE_MAX, &t->file);
+	steps.copies = try_copy_for_all(ctl, t->handler);
+	if (try_steps_read(&steps, buf_bytes(&t->file), &err) != RC_OK)
+		ctl_fail(ctl, EX_DATAERR, "%s: %s", ctl->operands[0], err.text);
+	const struct clock_shift start = try_steps_start(&steps);
+	use_private_database(t, &start);
+	try_in_process(ctl, false, try_steps_run, &steps, &end);
+	if (end.exit < 0)
+		ctl_fail(ctl, EX_SOFTWARE, "%s", end.reason);
+	for (size_t i = 0; i < ctl->config->n_consumers; i++)
+		handler_copies_done(&steps.copies[i]);
+	for (size_t i = 0; i < steps.n; i++)
+		draft_done(&steps.all[i].draft);
+	free(steps.copies);
+	free(steps.all);
+	return end.exit;
+}
+
 static int run(struct ctl *ctl)
 {
 	struct trying *t = (struct trying *)ctl;
 	const bool is_debugged = tools_has_debugger();
 	struct try_end end;
+	if (t->is_process)
+		return run_process(t);
 	check_options(t);
 	if (t->wants_gdb && !is_debugged)
 		try_start_gdb(ctl);
@@ -466,7 +517,7 @@ static int run(struct ctl *ctl)
 	read_all(t);
 	log_init(ctl->config->log_level, LOG_LOGFMT); /* the handler's log: to standard error */
 	if (t->is_private)
-		use_private_database(t);
+		use_private_database(t, NULL);
 	t->running = mmap(NULL, sizeof *t->running, PROT_READ | PROT_WRITE,
 		MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (t->running == MAP_FAILED)
@@ -523,6 +574,8 @@ static const struct ctl_option options[] = {
 	{0, "private", NULL, "start an empty PostgreSQL for this run", TO(is_private)},
 	{0, "setup", "FILE", "the same, and run this SQL there first; repeatable", TO(scripts),
 		take_script},
+	{0, "process", NULL, "without CONSUMER: FILE has steps for all consumers, and a clock",
+		TO(is_process)},
 	{0, "options", "YAML", "without CONSUMER: the handler's options, as in '{limit: 5}'",
 		TO(options)},
 	{0, "conninfo", "TEXT", "without CONSUMER: this database instead of a private one",
@@ -553,7 +606,15 @@ const struct ctl_command ctl_try = {.name = "try",
 		"wait, expired, duplicate, mismatch, stale, behind, unresolved, parked, busy,\n"
 		"crashed, timed_out, lost, ignored, no_route.\n"
 		"Statements and their results are shown as the handler runs them; effects\n"
-		"outside the database are not undone.",
+		"outside the database are not undone.\n"
+		"\n"
+		"With --process, follow-ups, retries and timeouts run as in the daemon, in a\n"
+		"private database.  FILE is a list of steps, such as:\n"
+		"\n"
+		"  [{\"to\": \"billing\", \"message\": {...}, \"performed\": {\"charge\": "
+		"\"declined\"}},\n"
+		"   {\"after\": \"3d\", \"expect\": [\"remind done\"], \"sent\": [...], "
+		"\"queries\": {...}}]",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_MESSAGE,

@@ -27,9 +27,7 @@ static void *watch(void *arg)
 {
 	struct db_conn *c = arg;
 	for (uint64_t noted_ms = clock_ms();;) {
-		const uint64_t until_ms = clock_ms() + WATCH_EVERY_MS;
-		const struct timespec until = {
-			(time_t)(until_ms / 1000), (long)(until_ms % 1000) * 1000000};
+		const struct timespec until = clock_for_kernel(clock_ms() + WATCH_EVERY_MS);
 		if (sem_clockwait(&c->raw_watch->end, CLOCK_MONOTONIC, &until) == 0)
 			break;
 		const uint64_t now_ms = clock_ms();

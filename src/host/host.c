@@ -290,8 +290,9 @@ enum rc host_after_commit(struct host *h, struct host_item *item, struct err *er
 	h->entry.errors = NULL;
 	h->entry.wrong_options = 0;
 	entry_begin_calls(h, item, 1);
-	return entry_run(
-		h, ENTRY_AFTER_COMMIT, h->plugin->handler->after_commit, &h->calls.each[0], err);
+	return entry_run(h, ENTRY_AFTER_COMMIT,
+		entry_outside(h, h->plugin->handler->after_commit, INBOXD_HAS_AFTER_COMMIT),
+		&h->calls.each[0], err);
 }
 
 static int32_t close_session(const struct inboxd_host *host, struct inboxd_call *call)

@@ -98,8 +98,13 @@ struct host_try {
 	bool only_joins;    /* The messages share the transaction by SHARING_JOINS. */
 };
 
+typedef int32_t host_entry_fn(const struct inboxd_host *host, struct inboxd_call *call);
+
 /* Functions of the caller.  All may be 0 and may change between two calls. */
 struct host_hooks {
+	/* In a test: returns what runs in place of a callback with an outside effect, or NULL.
+	 * `which` is INBOXD_HAS_PERFORM, _RECONCILE or _AFTER_COMMIT. */
+	host_entry_fn *(*stand_in)(const struct config_route *route, int which);
 	/* Called after each entry, before the session is used again. */
 	void (*after_entry)(void *arg);
 	/* Called before the host sends statements that it has kept back, also during an entry. */

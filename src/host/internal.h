@@ -383,7 +383,13 @@ static inline int commits_of(const struct host *h)
 
 /* ---- entry.c --------------------------------------------------------------------------------- */
 
-typedef int32_t entry_fn(const struct inboxd_host *host, struct inboxd_call *call);
+typedef host_entry_fn entry_fn;
+
+static inline entry_fn *entry_outside(const struct host *h, entry_fn *own, int which)
+{
+	entry_fn *other = h->hooks.stand_in != NULL ? h->hooks.stand_in(h->route, which) : NULL;
+	return other != NULL ? other : own;
+}
 
 /* Makes a call for each of n items, and one for all of them together.  With a session it also
  * forgets the last transaction, and counts the statements that the caller has queued. */

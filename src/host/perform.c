@@ -48,7 +48,8 @@ static enum rc run_perform(struct host *h, struct effect *effect, struct err *er
 	timer_t timer = kill_timer_new(effect->kill_at_ms);
 	effect->is_called = true;
 	h->entry.lease_until_ms = effect->until_ms;
-	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->perform, call, err);
+	enum rc rc = entry_run(h, ENTRY_HANDLE,
+		entry_outside(h, h->plugin->handler->perform, INBOXD_HAS_PERFORM), call, err);
 	h->entry.lease_until_ms = 0;
 	(void)timer_delete(timer);
 	note_performed(call, effect);
@@ -60,7 +61,8 @@ static enum rc run_reconcile(struct host *h, struct effect *effect, struct err *
 	struct inboxd_call *call = &h->calls.each[0];
 	if (!h->traits->has_reconcile)
 		return fail_unasked(call, err);
-	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->reconcile, call, err);
+	enum rc rc = entry_run(h, ENTRY_HANDLE,
+		entry_outside(h, h->plugin->handler->reconcile, INBOXD_HAS_RECONCILE), call, err);
 	note_reconciled(call, effect);
 	return rc;
 }

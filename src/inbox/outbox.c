@@ -3,6 +3,9 @@
 #include "inbox/outbox.h"
 
 #include "base/clock.h"
+#include "message/draft.h"
+
+#include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/utf8.h"
@@ -187,6 +190,25 @@ void outbox_read(const struct db_result *rows, size_t row, struct outbox_message
 	if (mandatory.data != NULL)
 		ret->mandatory = mandatory.data[0] != 0 ? MANDATORY_YES : MANDATORY_NO;
 	ret->routing_key = routing_key.data != NULL ? routing_key : ret->dead_letter.routing_key;
+}
+
+enum rc outbox_encode_properties(const struct outbox_message *m, struct buf *out, struct err *err)
+{
+	AUTO(draft) struct draft draft = {0};
+	if (m->properties.data == NULL) {
+		struct dead_letter letter = m->dead_letter;
+		letter.now_s = clock_unix_us() / 1000000;
+		dead_letter_encode(&letter, out);
+		return RC_OK;
+	}
+	enum rc rc = draft_properties(&draft, m->properties, err);
+	if (rc != RC_OK)
+		return rc;
+	if (m->is_answer)
+		draft.props.value[PROP_CORRELATION_ID] = m->correlation_id;
+	const struct message message = draft_message(&draft);
+	buf_add(out, message.properties.data, message.properties.size);
+	return RC_OK;
 }
 
 /* ---- schedules ------------------------------------------------------------------------------- */

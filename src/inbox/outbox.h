@@ -88,6 +88,9 @@ struct outbox_message {
 	struct dead_letter dead_letter;
 };
 void outbox_read(const struct db_result *rows, size_t row, struct outbox_message *ret);
+/* Appends its properties as AMQP has them. */
+enum rc outbox_encode_properties(
+	const struct outbox_message *m, struct buf *out, struct err *err) MUST_CHECK;
 
 /* ---- schedules: see sql/functions/records/schedules.sql -------------------------------------- */
 

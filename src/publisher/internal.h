@@ -8,6 +8,7 @@
 #include "mq/mq.h"
 #include "publisher/confirms.h"
 #include "publisher/errors.h"
+#include "publisher/schedules.h"
 
 enum {
 	WINDOW_MAX = 2048, /* Limits the number of unconfirmed messages. */
@@ -60,8 +61,7 @@ struct publisher {
 	uint64_t declared_ms, declare_at_ms;
 	struct buf bound; /* Lists the exchanges bound on this channel, each with a NUL. */
 
-	struct schedule *schedules; /* The publisher owns the array. */
-	size_t n_schedules;
+	struct schedules schedules;
 
 	struct confirms confirms;
 	int64_t incarnation; /* The ids in `confirms` belong to this incarnation of the database. */
@@ -87,12 +87,6 @@ void topology_declare_if_due(struct publisher *p);
 enum rc topology_bind_ahead(struct publisher *p, struct bytes exchange, struct err *err) MUST_CHECK;
 /* Notes that a message has failed, perhaps because the broker has forgotten something. */
 void topology_doubt(struct publisher *p);
-
-/* ---- schedules.c ----------------------------------------------------------------------------- */
-
-void schedules_init(struct publisher *p, const struct config *config);
-/* Writes the due ticks to the outbox, and moves poll_at_ms forward to the next one. */
-enum rc schedules_advance(struct publisher *p, struct err *err) MUST_CHECK;
 
 /* ---- send.c ---------------------------------------------------------------------------------- */
 

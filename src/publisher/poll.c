@@ -218,7 +218,7 @@ void publisher_poll(struct publisher *p)
 	if (rc == RC_OK && lineage_takes_watch(&p->outbox.lineage))
 		rc = lineage_watch(&p->outbox.lineage, p->outbox.db, &err);
 	if (rc == RC_OK)
-		rc = schedules_advance(p, &err);
+		rc = schedules_advance(&p->schedules, &p->poll_at_ms, &err);
 	if (rc == RC_OK && now >= p->next_count_ms) {
 		p->next_count_ms = now + POLL_EVERY_MS;
 		rc = count_refused(p, &err);

@@ -93,10 +93,10 @@ int publisher_main(const struct config *config, int wake_fd, struct spans spans,
 	publisher_watch(&p, p.stop_fd, EPOLLIN);
 	/* Edge-triggered: each write wakes all publishers, and none of them has to read. */
 	publisher_watch(&p, wake_fd, EPOLLIN | EPOLLET);
-	schedules_init(&p, config);
+	p.schedules = schedules_of(config, &p.outbox, slot->name);
 	run(&p);
 	finish(&p);
-	free(p.schedules);
+	free(p.schedules.all);
 	buf_done(&p.bound);
 	db_conn_close(p.outbox.db);
 	lineage_done(&p.outbox.lineage);

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* Writes the ticks of schedules to the outbox, by the clock of the database.  All daemons try each
  * tick, and sql/functions/records/schedules.sql decides. */
-#include "publisher/internal.h"
+#include "publisher/schedules.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/json.h"
+
+#include <inttypes.h>
 
 enum {
 	MISSED_AFTER_S = 60,
@@ -18,17 +21,22 @@ struct schedule {
 	const struct config_schedule *config;
 	struct stats_schedule *shown;
 	uint64_t read_at_ms;
+	int64_t next_s;
 	bool was_read;
 };
 
-void schedules_init(struct publisher *p, const struct config *config)
+struct schedules schedules_of(const struct config *config, struct outbox *outbox, const char *owner)
 {
-	stats_schedules_clear(p->stats, p->slot->name);
-	p->n_schedules = config->n_schedules;
-	p->schedules = xcalloc(p->n_schedules + 1, sizeof *p->schedules);
-	for (size_t i = 0; i < p->n_schedules; i++)
-		p->schedules[i] = (struct schedule){config->schedules[i],
-			stats_schedule_take(p->stats, p->slot->name, config->schedules[i]->name)};
+	struct stats *stats = outbox->lineage.stats;
+	struct schedules found = {outbox, xcalloc(config->n_schedules + 1, sizeof *found.all)};
+	stats_schedules_clear(stats, owner);
+	for (size_t i = 0; i < config->n_schedules; i++) {
+		const struct config_schedule *c = config->schedules[i];
+		if (c->database == outbox->database && strcmp(c->broker->name, outbox->broker) == 0)
+			found.all[found.n++] =
+				(struct schedule){c, stats_schedule_take(stats, owner, c->name)};
+	}
+	return found;
 }
 
 /* ---- the message of a tick ------------------------------------------------------------------- */
@@ -97,7 +105,7 @@ static int64_t skipped_until_s(const struct config_schedule *c, int64_t now_s)
 
 /* Publishes the first tick after done_s, or leaves it out together with the following ones. */
 static enum rc pass(
-	struct publisher *p, struct schedule *s, int64_t done_s, int64_t now_s, struct err *err)
+	struct outbox *x, struct schedule *s, int64_t done_s, int64_t now_s, struct err *err)
 {
 	const struct config_schedule *c = s->config;
 	const int64_t first_s = cron_next(&c->cron, done_s), until_s = skipped_until_s(c, now_s);
@@ -108,7 +116,7 @@ static enum rc pass(
 	bool is_ours = false;
 	add_properties(&properties, c, tick_s);
 	const struct outbox_tick tick = {c, done_s, tick_s, body, buf_str(&properties)};
-	if (outbox_pass_tick(&p->outbox, &tick, &is_ours, err) != RC_OK)
+	if (outbox_pass_tick(x, &tick, &is_ours, err) != RC_OK)
 		return err->rc;
 	if (!is_ours)
 		s->read_at_ms = clock_ms() + LOCKED_MS;
@@ -131,10 +139,10 @@ static const char *use_zone(const char *name)
 	return former;
 }
 
-static enum rc advance(struct publisher *p, struct schedule *s, struct err *err)
+static enum rc advance(struct outbox *x, struct schedule *s, struct err *err)
 {
 	struct outbox_schedule stored;
-	if (outbox_open_schedule(&p->outbox, s->config, &stored, err) != RC_OK)
+	if (outbox_open_schedule(x, s->config, &stored, err) != RC_OK)
 		return err->rc;
 	/* Ticks that a wrong clock has sent early would be missing at their real time. */
 	const int64_t host_ms = (int64_t)clock_unix_us() / 1000,
@@ -165,37 +173,46 @@ static enum rc advance(struct publisher *p, struct schedule *s, struct err *err)
 		log_event(L_WARNING, "schedule_ambiguous", LS("schedule", s->config->name),
 			LS("reason", CRON_QUARTZ_WARNING), LS("next", CRON_QUARTZ_NEXT));
 	s->was_read = true;
+	s->next_s = next_s;
 	if (s->shown != NULL)
 		s->shown->next_s = (uint64_t)next_s;
 	if (left_ms <= 0)
-		return pass(p, s, done_s, now_ms / 1000, err);
+		return pass(x, s, done_s, now_ms / 1000, err);
 	s->read_at_ms =
 		clock_ms() + (uint64_t)(left_ms < READ_EVERY_MS ? left_ms + 1 : READ_EVERY_MS);
 	return RC_OK;
 }
 
 /* An error that leaves the session usable holds back neither other schedules nor the outbox. */
-static enum rc try_advance(struct publisher *p, struct schedule *s, struct err *err)
+static enum rc try_advance(struct outbox *x, struct schedule *s, struct err *err)
 {
 	const char *usual_zone = use_zone(s->config->time_zone);
-	const enum rc rc = advance(p, s, err);
+	const enum rc rc = advance(x, s, err);
 	(void)use_zone(usual_zone);
 	if (rc != RC_RETRY && rc != RC_REJECT)
 		return rc;
 	log_event(L_ERROR, "schedule_failed", LS("schedule", s->config->name),
 		LS("error", err->text), LS("next", "trying again; no tick is sent meanwhile"));
 	s->read_at_ms = clock_ms() + FAILED_MS;
-	db_queue_rollback(p->outbox.db);
-	return db_run(p->outbox.db, err);
+	db_queue_rollback(x->db);
+	return db_run(x->db, err);
 }
 
-enum rc schedules_advance(struct publisher *p, struct err *err)
+enum rc schedules_advance(const struct schedules *all, uint64_t *again_at_ms, struct err *err)
 {
-	for (struct schedule *s = p->schedules; s < p->schedules + p->n_schedules; s++) {
+	for (struct schedule *s = all->all; s < all->all + all->n; s++) {
 		for (int i = 0; i < TICKS_AT_ONCE && clock_ms() >= s->read_at_ms; i++)
-			if (try_advance(p, s, err) != RC_OK)
+			if (try_advance(all->outbox, s, err) != RC_OK)
 				return err_ctx(err, "schedule %s", s->config->name);
-		p->poll_at_ms = s->read_at_ms < p->poll_at_ms ? s->read_at_ms : p->poll_at_ms;
+		*again_at_ms = s->read_at_ms < *again_at_ms ? s->read_at_ms : *again_at_ms;
 	}
 	return RC_OK;
+}
+
+int64_t schedules_next_s(const struct schedules *all)
+{
+	int64_t next_s = INT64_MAX;
+	for (const struct schedule *s = all->all; s < all->all + all->n; s++)
+		next_s = s->next_s < next_s ? s->next_s : next_s;
+	return next_s;
 }

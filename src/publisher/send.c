@@ -5,7 +5,6 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
-#include "message/draft.h"
 #include "publisher/publisher.h"
 
 enum {
@@ -14,25 +13,6 @@ enum {
 	ALONE_MS = 100,
 	ALONE_LEAST = 4, /* A poll may send ALONE_LEAST messages alone even after ALONE_MS. */
 };
-
-static enum rc encode_properties(const struct outbox_message *m, struct buf *out, struct err *err)
-{
-	AUTO(draft) struct draft draft = {0};
-	if (m->properties.data == NULL) {
-		struct dead_letter letter = m->dead_letter;
-		letter.now_s = (uint64_t)time(NULL);
-		dead_letter_encode(&letter, out);
-		return RC_OK;
-	}
-	enum rc rc = draft_properties(&draft, m->properties, err);
-	if (rc != RC_OK)
-		return rc;
-	if (m->is_answer)
-		draft.props.value[PROP_CORRELATION_ID] = m->correlation_id;
-	const struct message message = draft_message(&draft);
-	buf_add(out, message.properties.data, message.properties.size);
-	return RC_OK;
-}
 
 /* Begins a span, and writes it into the properties as the trace context of the message. */
 static struct open_span *begin_span(
@@ -82,7 +62,7 @@ static bool publish(struct publisher *p, const struct outbox_message *m)
 	AUTO(buf) struct buf properties = {0};
 	struct err err;
 	FAULT("before-publish");
-	enum rc rc = encode_properties(m, &properties, &err);
+	enum rc rc = outbox_encode_properties(m, &properties, &err);
 	struct open_span *span = rc == RC_OK ? begin_span(p, m, &properties) : NULL;
 	if (rc == RC_OK)
 		rc = topology_bind_ahead(p, m->exchange, &err);

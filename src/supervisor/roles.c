@@ -79,7 +79,7 @@ static int run_worker(const struct role_start *s)
 	struct capture *output = take_report(&room);
 	struct handler_copies copies = role_handlers(s->consumer, s->handler);
 	const int code = worker_main(s->consumer, &copies, output, ROLE_CHANNEL_FD, ROLE_WAKE_FD,
-		spans_of(s), s->stats, s->slot, take_witness());
+		spans_of(s), s->stats, s->slot, take_witness(), NULL);
 	crash_expect_exit();
 	return code;
 }

@@ -262,11 +262,12 @@ const char *trial_outcome_name(enum trial_outcome outcome)
 		[TRIAL_CRASHED] = "crashed",
 		[TRIAL_IGNORED] = "ignored",
 		[TRIAL_NO_ROUTE] = "no_route",
+		[TRIAL_DELAYED] = "delayed",
 	};
 	return names[outcome];
 }
 
-static enum trial_outcome outcome_of(enum outcome v, const struct inbox_trace *trace)
+enum trial_outcome trial_outcome_of(enum outcome v, const struct inbox_trace *trace)
 {
 	static const enum trial_outcome unless_lost[OUTCOME_COUNT] = {
 		[OUTCOME_DONE] = TRIAL_DONE,
@@ -283,8 +284,13 @@ static enum trial_outcome outcome_of(enum outcome v, const struct inbox_trace *t
 		[OUTCOME_CRASHED] = TRIAL_CRASHED,
 		[OUTCOME_IGNORED] = TRIAL_IGNORED,
 		[OUTCOME_UNROUTED] = TRIAL_NO_ROUTE,
+		[OUTCOME_DELAYED] = TRIAL_DELAYED,
+		[OUTCOME_QUEUED] = TRIAL_DELAYED,
+		[OUTCOME_REFUSED] = TRIAL_BUSY,
+		[OUTCOME_SET_BACK] = TRIAL_BUSY,
+		[OUTCOME_UNCOUNTED] = TRIAL_BUSY,
 	};
-	if (v != OUTCOME_PARKED)
+	if (!outcome_traits[v].is_failure && v != OUTCOME_OWN_FAILURE)
 		return unless_lost[v];
 	if (trace->state == PARK_STATE_WAITING)
 		return TRIAL_RETRY;
@@ -338,7 +344,7 @@ enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say
 		v = OUTCOME_LOST;
 	bool is_unprotected = v == OUTCOME_DONE && trial_was_unprotected(t);
 	const enum trial_outcome outcome =
-		is_unprotected ? TRIAL_UNPROTECTED : outcome_of(v, &trace);
+		is_unprotected ? TRIAL_UNPROTECTED : trial_outcome_of(v, &trace);
 	say(arg, "outcome", bytes_str(trial_outcome_name(outcome)));
 	if (is_unprotected)
 		say(arg, "reason", bytes_str(w->trial.unprotected));
@@ -387,6 +393,12 @@ static void add_row(struct buf *out, const struct db_result *rows, size_t row)
 	}
 }
 
+void trial_add_rows(struct buf *out, const struct db_result *rows)
+{
+	for (size_t i = 0; i < db_result_rows(rows); i++)
+		add_row(out, rows, i);
+}
+
 enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct err *err)
 {
 	struct worker *w = &t->worker;
@@ -401,8 +413,8 @@ enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct er
 	AUTO(free) char *as_it_is = xasprintf(DB_QUALIFIED "%s", sql); /* It is the user's. */
 	enum rc rc = db_exec(w->session.db, as_it_is, 0, NULL, false, &rows, err);
 	(void)!inbox_rollback(w->session.inbox, &later);
-	for (size_t i = 0; rc == RC_OK && i < db_result_rows(rows); i++)
-		add_row(ret, rows, i);
+	if (rc == RC_OK)
+		trial_add_rows(ret, rows);
 	return rc;
 }
 

@@ -6,6 +6,8 @@
 
 #include "stats/stats.h"
 #include "host/handlers.h"
+#include "inbox/inbox.h"
+#include "ipc/outcome.h"
 #include "message/message.h"
 
 struct trial;
@@ -52,7 +54,9 @@ enum trial_outcome {
 	TRIAL_CRASHED,
 	TRIAL_IGNORED,
 	TRIAL_NO_ROUTE,
+	TRIAL_DELAYED,
 };
+enum trial_outcome trial_outcome_of(enum outcome v, const struct inbox_trace *trace);
 /* As users see it and expect it. */
 const char *trial_outcome_name(enum trial_outcome outcome);
 
@@ -84,8 +88,9 @@ bool trial_was_unprotected(const struct trial *t);
 /* Returns whether the last message, which is done, may have worked outside of its transaction. */
 bool trial_may_have_bypassed(const struct trial *t, bool has_statements);
 
-/* Runs a query after the messages and appends its values, with "|" between columns and a line feed
- * between rows. */
+/* Appends values with "|" between columns, and a line feed between rows. */
+void trial_add_rows(struct buf *out, const struct db_result *rows);
+/* Runs a query after the messages, and appends its values so. */
 enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct err *err) MUST_CHECK;
 /* Runs a query of our own, with the schema in place of "@".  The caller frees the result. */
 enum rc trial_inspect(struct trial *t, const char *sql, size_t n, const struct db_value *args,

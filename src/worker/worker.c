@@ -148,7 +148,9 @@ static const struct pollfd *wait_for_input(
 	stats_set(w->slot, STATS_doing, DOING_NOTHING);
 	stats_set(w->slot, STATS_route, 0);
 	(void)poll(fds, room->size / sizeof *fds,
-		has_work ? 0 : w->session.db != NULL ? tidy_ms : session_wait_ms(&w->session));
+		has_work                        ? 0
+			: w->session.db != NULL ? tidy_ms
+						: session_wait_ms(&w->session));
 	stats_set(w->slot, STATS_doing, DOING_OWN_WORK);
 	const struct pollfd *fd = fds + SESSIONS + n_hosts;
 	for (size_t i = 0; i < n_hosts; i++) {
@@ -204,7 +206,8 @@ static int loop(struct worker *w)
 
 int worker_main(const struct config_consumer *consumer, struct handler_copies *copies,
 	struct capture *output, int channel_fd, int wake_fd, struct spans spans,
-	struct stats *stats, struct stats_slot *slot, struct witness *witness)
+	struct stats *stats, struct stats_slot *slot, struct witness *witness,
+	const struct worker_hooks *hooks)
 {
 	struct worker w;
 	struct err err;
@@ -226,6 +229,7 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 	if (rc == RC_OK) {
 		process_state_set_wake(&w.process.state, wake_fd);
 		w.stats = stats;
+		w.hooks = hooks;
 		plugins_begin(&w, output);
 		session_set_witness(&w, witness);
 		w.jobs.spans = spans;

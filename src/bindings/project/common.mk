@@ -5,12 +5,13 @@ export PKG_CONFIG_PATH := $(PKG_CONFIG_PATH):$(PREFIX)/lib/pkgconfig
 export PATH := $(PATH):$(PREFIX)/sbin
 
 # Starts a private PostgreSQL, and needs neither a broker nor root.
-TRY = inboxctl -c inboxd.yaml try --handler orders.so --setup schema.sql orders test.json
+TRY = inboxctl -c inboxd.yaml try --handler orders.so --setup schema.sql
 test: orders.so
-	$(TRY)
+	$(TRY) orders test.json
+	$(TRY) --process process.json
 
 debug: orders.so
-	$(TRY) --gdb
+	$(TRY) orders test.json --gdb
 
 # Runs the service with private servers, until Ctrl-C.  It loads each new build.
 run: orders.so

@@ -22,6 +22,7 @@
 EMBED(project_schema, PROJECT "schema.sql");
 EMBED(project_config, PROJECT "inboxd.yaml");
 EMBED(project_test, PROJECT "test.json");
+EMBED(project_process, PROJECT "process.json");
 EMBED(project_targets, PROJECT "common.mk");
 EMBED(project_run, PROJECT "run.sh");
 EMBED(c_build, PROJECT "c/build.mk");
@@ -61,6 +62,7 @@ static const struct file {
 	{NULL, "inboxd.yaml", project_config, NULL, true},
 	{NULL, "schema.sql", project_schema},
 	{NULL, "test.json", project_test},
+	{NULL, "process.json", project_process},
 	{NULL, "run.sh", project_run, NULL, true},
 	{NULL, "web-tokens", "developer:", .is_secret = true},
 };

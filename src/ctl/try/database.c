@@ -4,6 +4,7 @@
 #include "ctl/try/try.h"
 
 #include "base/clock.h"
+#include "base/embed.h"
 #include "base/fd.h"
 #include "config/text.h"
 #include "db/migrate.h"
@@ -17,11 +18,14 @@
 #include <poll.h>
 #include <pwd.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 
 enum { POLL_MS = 10, LOG_MAX = 1 << 20, LOG_SHOWN = 1500, SOCKET_DIRECTORY_MAX = 60 };
+
+EMBED(wall_clock_library, "wall_clock.so");
 
 /* ---- the programs ---------------------------------------------------------------------------- */
 
@@ -56,10 +60,13 @@ static char *find_programs(void)
 
 /* ---- the keeper ------------------------------------------------------------------------------ */
 
-static pid_t spawn(const char *programs, const char *const argv[])
+static pid_t spawn(const char *programs, const char *directory, const char *const argv[])
 {
 	AUTO(free) char *path = xasprintf("%s/%s", programs, argv[0]);
-	const char *const environment[] = {"LC_ALL=C", NULL};
+	AUTO(free) char *library = xasprintf("LD_PRELOAD=%s/wall_clock.so", directory);
+	AUTO(free) char *shift = xasprintf("INBOXD_CLOCK=%s/clock", directory);
+	const char *const environment[] = {
+		"LC_ALL=C", clock_shift != NULL ? library : NULL, shift, NULL};
 	const char *arguments[16] = {path};
 	const pid_t pid = fork();
 	if (pid != 0)
@@ -89,12 +96,12 @@ static bool is_ready(void)
 static pid_t start_server(const char *programs, const char *directory)
 {
 	int status = 1;
-	const pid_t initdb = spawn(programs,
+	const pid_t initdb = spawn(programs, directory,
 		(const char *[]){"initdb", "-D", "data", "-U", "inboxd", "--auth=trust",
 			"--no-sync", "--encoding=UTF8", "--no-locale", NULL});
 	if (!has_ended(initdb, 0, &status) || status != 0)
 		return 0;
-	const pid_t server = spawn(programs,
+	const pid_t server = spawn(programs, directory,
 		(const char *[]){"postgres", "-D", "data", "-k", directory, "-F",
 			"--listen_addresses=", "--shared_buffers=16MB", "--autovacuum=off",
 			"--timezone=UTC", NULL});
@@ -152,11 +159,34 @@ _Noreturn static void keep(int socket, const char *programs, const char *directo
 
 /* ---- the command ----------------------------------------------------------------------------- */
 
-char *try_database_start(struct ctl *ctl)
+static int write_file(
+	const struct ctl *ctl, const char *directory, const char *name, struct bytes content)
+{
+	AUTO(free) char *path = xasprintf("%s/%s", directory, name);
+	const int fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (fd < 0 || !fd_write_all(fd, content.data, content.size) || fchmod(fd, 0444) != 0)
+		ctl_fail(ctl, EX_OSERR, "cannot write %s: %s", path, strerror(errno));
+	return fd;
+}
+
+static void share_clock(
+	const struct ctl *ctl, const char *directory, const struct clock_shift *shift)
+{
+	AUTO(fd) int file = write_file(ctl, directory, "clock", bytes_of(shift, sizeof *shift));
+	(void)close(write_file(ctl, directory, "wall_clock.so",
+		bytes_of(wall_clock_library,
+			(size_t)(wall_clock_library_end - &wall_clock_library[0]))));
+	void *shared = mmap(NULL, sizeof *shift, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+	if (shared == MAP_FAILED)
+		ctl_fail(ctl, EX_OSERR, "cannot map the clock: %s", strerror(errno));
+	clock_shift = shared;
+}
+
+char *try_database_start(struct ctl *ctl, const struct clock_shift *shift)
 {
 	const char *given = getenv("TMPDIR");
 	const bool fits = given != NULL && given[0] == '/' &&
-		strlen(given) <= SOCKET_DIRECTORY_MAX && strpbrk(given, " ,'\"\\") == NULL &&
+		strlen(given) <= SOCKET_DIRECTORY_MAX && strpbrk(given, " :,'\"\\") == NULL &&
 		geteuid() != 0;
 	AUTO(free) char *directory = xasprintf("%s/inboxd-try-XXXXXX", fits ? given : "/tmp");
 	AUTO(free) char *programs = find_programs();
@@ -169,6 +199,8 @@ char *try_database_start(struct ctl *ctl)
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0 ||
 		mkdtemp(directory) == NULL)
 		ctl_fail(ctl, EX_OSERR, "cannot make %s: %s", directory, strerror(errno));
+	if (shift != NULL)
+		share_clock(ctl, directory, shift);
 	(void)fflush(NULL);
 	const pid_t middle = fork();
 	if (middle == 0 && fork() == 0)
@@ -214,7 +246,7 @@ static void drop_dumped_schema(struct buf *script, const char *schema)
 	}
 }
 
-static struct db_conn *log_in(
+struct db_conn *try_database_log_in(
 	const struct ctl *ctl, const struct config_database *database, bool is_bare)
 {
 	struct db_conn *db = NULL;
@@ -227,7 +259,7 @@ static struct db_conn *log_in(
 
 char *try_database_migrate(const struct ctl *ctl, const struct config_database *database)
 {
-	struct db_conn *db = log_in(ctl, database, false);
+	struct db_conn *db = try_database_log_in(ctl, database, false);
 	char *schema = xstrdup(db_conn_schema_name(db));
 	struct err err;
 	struct migrate_result applied;
@@ -242,7 +274,7 @@ void try_database_run(const struct ctl *ctl, const struct config_database *datab
 {
 	AUTO(buf) struct buf script = {0};
 	struct script_progress quiet = {.since_ms = clock_ms()};
-	struct db_conn *db = log_in(ctl, database, true);
+	struct db_conn *db = try_database_log_in(ctl, database, true);
 	struct err err;
 	if (!text_decode(content, &script) || memchr(script.data, '\0', script.size) != NULL)
 		ctl_fail(ctl, EX_DATAERR, "%s is not a text file in UTF-8", path);

@@ -11,6 +11,7 @@
 #include "plugin/tools.h"
 
 #include <errno.h>
+#include <fcntl.h>
 
 /* ---- tools ----------------------------------------------------------------------------------- */
 
@@ -153,6 +154,37 @@ void try_copy_all(const struct ctl *ctl, const struct config_consumer *c, const 
 	source.runtime_directory = ctl->config->runtime_directory;
 	if (handler_copies_read(ctl->config, c, &source, name, replacement, ret, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
+}
+
+struct handler_copies *try_copy_for_all(struct ctl *ctl, const char *file)
+{
+	AUTO(free) char *name = file != NULL ? try_name_of(file) : NULL;
+	struct handler_file named;
+	struct build build = {0};
+	struct handler_copy copy = {.fd = -1};
+	bool is_used = file == NULL;
+	if (file != NULL)
+		try_read_file(ctl, file, &named, &build);
+	const struct config *config = ctl_config(ctl);
+	struct handler_copies *all = xcalloc(config->n_consumers + 1, sizeof *all);
+	if (file != NULL)
+		copy = try_copy_file(ctl, &named, &build);
+	for (size_t i = 0; i < config->n_consumers; i++) {
+		try_copy_all(ctl, config->consumers[i], name, &copy, &all[i]);
+		for (size_t k = 0; k < all[i].n; k++) {
+			if (all[i].each[k].fd != copy.fd)
+				continue;
+			all[i].each[k].fd = fcntl(copy.fd, F_DUPFD_CLOEXEC, 0);
+			is_used = true;
+		}
+	}
+	if (!is_used)
+		ctl_fail(ctl, EX_USAGE,
+			"--handler: no consumer has the handler \"%s\": name the file after the "
+			"handler that it replaces",
+			name);
+	handler_copy_done(&copy);
+	return all;
 }
 
 /* ---- without a configuration ----------------------------------------------------------------- */

@@ -83,6 +83,15 @@ static void prefer_failure(struct try_end *end, const struct crash_report *repor
 	(void)snprintf(end->reason, sizeof end->reason, "%s", err_words(&failure));
 }
 
+void try_describe_loss(struct try_end *ret, struct crash_report *report, int status, bool is_late,
+	bool has_finished)
+{
+	describe_loss(ret, status, is_late, has_finished);
+	prefer_failure(ret, report);
+	crash_describe(report);
+	ret->report = *report;
+}
+
 /* What the process writes goes to our standard error, so that it cannot damage the JSON. */
 static void begin_capture(struct capture *output, int writer, struct crash_report *report)
 {
@@ -131,11 +140,7 @@ void try_in_process(
 	const bool is_late = watch(pid, &shared->slot, output, &status);
 	(void)sigprocmask(SIG_SETMASK, &before, NULL); /* a pending signal ends us here */
 	*ret = (struct try_end){.exit = shared->exit};
-	if (ret->exit < 0 || !WIFEXITED(status) || WEXITSTATUS(status) != ret->exit) {
-		describe_loss(ret, status, is_late, shared->exit >= 0);
-		prefer_failure(ret, &shared->report);
-		crash_describe(&shared->report);
-		ret->report = shared->report;
-	}
+	if (ret->exit < 0 || !WIFEXITED(status) || WEXITSTATUS(status) != ret->exit)
+		try_describe_loss(ret, &shared->report, status, is_late, shared->exit >= 0);
 	(void)munmap(shared, sizeof *shared);
 }

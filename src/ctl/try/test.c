@@ -5,14 +5,19 @@
 #include "base/fd.h"
 #include "base/nearest.h"
 #include "base/sql.h"
+#include "config/scalar.h"
 #include "message/canonical_json.h"
+
+#include <sys/param.h>
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
 static const char *const test_members[] = {"message", "setup", "expect", "reason", "sent",
 	"queries", "performed", "name", "comment", "description"};
+static const char *const step_members[] = {"message", "to", "after", "at", "setup", "performed",
+	"fails", "expect", "reason", "sent", "queries", "name", "comment"};
 static const char *const sent_members[] = {
-	"exchange", "routing_key", "body", "properties", "headers", "timeout"};
+	"exchange", "routing_key", "body", "properties", "headers", "timeout", "delay"};
 #define N_OF(array) (sizeof(array) / sizeof(array)[0])
 
 static bool has_member(struct bytes object, const char *pointer)
@@ -85,11 +90,24 @@ static enum rc check_lists(const struct try_test *test, struct err *err)
 	return RC_OK;
 }
 
+enum { STRING = 1u << JSON_STRING, ARRAY = 1u << JSON_ARRAY, OBJECT = 1u << JSON_OBJECT };
+
+static enum rc read_common(struct try_test *test, struct bytes text, struct err *err)
+{
+	if (read_member(text, "/name", STRING, "string", &test->name, err) != RC_OK ||
+		read_member(text, "/setup", STRING | ARRAY, "statement or list", &test->setup,
+			err) != RC_OK ||
+		read_member(text, "/sent", ARRAY, "list of messages", &test->sent, err) != RC_OK ||
+		read_member(text, "/queries", OBJECT, "object of statements and their values",
+			&test->queries, err) != RC_OK)
+		return err->rc;
+	return check_lists(test, err);
+}
+
 /* What is expected of the message stands beside its member "message". */
 enum rc try_test_read(
 	struct try_test *test, struct bytes text, const char *record_members, struct err *err)
 {
-	const unsigned string = 1u << JSON_STRING, array = 1u << JSON_ARRAY;
 	struct json whole;
 	if (draft_json(&test->draft, text, err) != RC_OK)
 		return err->rc;
@@ -98,21 +116,38 @@ enum rc try_test_read(
 	const bool is_record = has_member(text, "/id") && has_member(text, "/consumer");
 	if (check_names(&whole, test_members, N_OF(test_members), is_record ? record_members : NULL,
 		    err) != RC_OK ||
-		read_member(text, "/expect", string, "string", &test->expect, err) != RC_OK ||
-		read_member(text, "/performed", string | array | 1u << JSON_OBJECT,
-			"string, list or object", &test->performed, err) != RC_OK ||
-		read_member(text, "/name", string, "string", &test->name, err) != RC_OK ||
-		read_member(text, "/setup", string | array, "statement or list", &test->setup,
-			err) != RC_OK ||
-		read_member(text, "/sent", array, "list of messages", &test->sent, err) != RC_OK ||
-		read_member(text, "/queries", 1u << JSON_OBJECT,
-			"object of statements and their values", &test->queries, err) != RC_OK)
+		read_member(text, "/expect", STRING, "string", &test->expect, err) != RC_OK ||
+		read_member(text, "/performed", STRING | ARRAY | OBJECT, "string, list or object",
+			&test->performed, err) != RC_OK)
 		return err->rc;
 	/* The reason in a record says why its message was parked, and is no expectation. */
 	if (!is_record &&
-		read_member(text, "/reason", string, "string", &test->reason, err) != RC_OK)
+		read_member(text, "/reason", STRING, "string", &test->reason, err) != RC_OK)
 		return err->rc;
-	return check_lists(test, err);
+	return read_common(test, text, err);
+}
+
+enum rc try_step_read(struct try_test *step, const struct json *object, struct err *err)
+{
+	const struct bytes text = object->raw;
+	if (object->kind != JSON_OBJECT)
+		return err_set(err, RC_REJECT, "it is no object");
+	if (check_names(object, step_members, N_OF(step_members), NULL, err) != RC_OK ||
+		read_member(text, "/message", OBJECT, "object", &step->message, err) != RC_OK ||
+		read_member(text, "/to", STRING, "name of a consumer", &step->to, err) != RC_OK ||
+		read_member(text, "/after", STRING, "duration, such as \"3d\"", &step->after,
+			err) != RC_OK ||
+		read_member(text, "/at", STRING, "string", &step->at, err) != RC_OK ||
+		read_member(text, "/performed", OBJECT, "object of routes and results",
+			&step->performed, err) != RC_OK ||
+		read_member(text, "/fails", OBJECT, "object of routes and outcomes", &step->fails,
+			err) != RC_OK ||
+		read_member(text, "/expect", STRING | ARRAY, "string or list", &step->expect,
+			err) != RC_OK ||
+		read_member(text, "/reason", STRING, "string", &step->reason, err) != RC_OK ||
+		(step->message.kind != JSON_ABSENT && draft_json(&step->draft, text, err) != RC_OK))
+		return err->rc;
+	return read_common(step, text, err);
 }
 
 bool try_test_has_expectations(const struct try_test *test)
@@ -194,14 +229,29 @@ void try_fail(struct buf *failed, const char *fmt, ...)
 	buf_addf(failed, "%s%s", failed->size != 0 ? "; " : "", text);
 }
 
-static bool set_up(struct trial *trial, const struct json *script, struct buf *failed)
+static enum rc change_in_trial(void *trial, const char *sql, struct err *err)
+{
+	return trial_change(trial, sql, err);
+}
+
+static enum rc query_in_trial(void *trial, const char *sql, struct buf *ret, struct err *err)
+{
+	return trial_query(trial, sql, ret, err);
+}
+
+struct try_session try_session_of(struct trial *trial)
+{
+	return (struct try_session){change_in_trial, query_in_trial, trial};
+}
+
+static bool set_up(struct try_session session, const struct json *script, struct buf *failed)
 {
 	AUTO(free) char *text = json_new_text(script);
 	struct sql_cursor c = {.text = bytes_str(text), .is_standard = true};
 	struct err err;
 	for (struct sql_statement s; sql_next(&c, &s);) {
 		AUTO(free) char *sql = xstrndup(text + s.begin, s.end - s.begin);
-		if (trial_change(trial, sql, &err) != RC_OK) {
+		if (session.change(session.arg, sql, &err) != RC_OK) {
 			try_fail(
 				failed, "setup: %s: %s", sql + strspn(sql, " \n"), err_words(&err));
 			return false;
@@ -210,21 +260,21 @@ static bool set_up(struct trial *trial, const struct json *script, struct buf *f
 	return true;
 }
 
-bool try_test_set_up(const struct try_test *test, struct trial *trial, struct buf *failed)
+bool try_test_set_up(const struct try_test *test, struct try_session session, struct buf *failed)
 {
-	bool is_good = test->setup.kind != JSON_STRING || set_up(trial, &test->setup, failed);
+	bool is_good = test->setup.kind != JSON_STRING || set_up(session, &test->setup, failed);
 	for (struct json_each e = json_each_of(&test->setup); is_good && json_each_next(&e);)
-		is_good = set_up(trial, &e.value, failed);
+		is_good = set_up(session, &e.value, failed);
 	return is_good;
 }
 
-void try_ask(struct trial *trial, struct transcript *t, const char *sql, const char *value,
+void try_ask(struct try_session session, struct transcript *t, const char *sql, const char *value,
 	enum json_kind kind, struct buf *failed)
 {
 	AUTO(buf) struct buf found = {0};
 	struct err err;
 	transcript_sql(t, sql, 0, NULL);
-	bool is_fine = trial_query(trial, sql, &found, &err) == RC_OK;
+	bool is_fine = session.query(session.arg, sql, &found, &err) == RC_OK;
 	const char *text = is_fine ? buf_str(&found) : err_words(&err);
 	transcript_result(t, text);
 	if (!is_fine || (value != NULL && !is_expected(text, value, kind)))
@@ -233,8 +283,8 @@ void try_ask(struct trial *trial, struct transcript *t, const char *sql, const c
 }
 
 /* Values are as PostgreSQL writes them, so true is t. */
-void try_test_ask(
-	const struct try_test *test, struct trial *trial, struct transcript *t, struct buf *failed)
+void try_test_ask(const struct try_test *test, struct try_session session, struct transcript *t,
+	struct buf *failed)
 {
 	for (struct json_each e = json_each_of(&test->queries); json_each_next(&e);) {
 		AUTO(buf) struct buf sql = {0}, value = {0};
@@ -245,7 +295,7 @@ void try_test_ask(
 			buf_add_byte(&value, e.value.raw.data[0]);
 		else
 			json_text(&e.value, &value);
-		try_ask(trial, t, buf_str(&sql), buf_str(&value), e.value.kind, failed);
+		try_ask(session, t, buf_str(&sql), buf_str(&value), e.value.kind, failed);
 	}
 }
 
@@ -262,10 +312,13 @@ void try_test_check_reason(const struct try_test *test, const char *reason, stru
 /* clang-format off */
 static const char sent_sql[] =
 	"SELECT o.id, o.is_delayed::integer::bigint, o.exchange, o.routing_key, "
-	"(o.properties - 'headers')::text, coalesce(o.properties -> 'headers', '{}')::text, o.name, o.body "
-	"FROM (SELECT id, false AS is_delayed, exchange, routing_key, properties, NULL::text AS name, body, xmin "
+	"(o.properties - 'headers')::text, coalesce(o.properties -> 'headers', '{}')::text, o.name, o.body, "
+	"ceil(1000 * extract(epoch FROM o.due_at - clock_timestamp()))::bigint, "
+	"ceil(1000 * extract(epoch FROM o.due_at - now()))::bigint "
+	"FROM (SELECT id, false AS is_delayed, exchange, routing_key, properties, NULL::text AS name, body, xmin, "
+	"NULL::timestamptz AS due_at "
 	"FROM @.outbox WHERE id > $1::bigint AND body IS NOT NULL UNION ALL "
-	"SELECT id, true, exchange, routing_key, properties, name, body, xmin "
+	"SELECT id, true, exchange, routing_key, properties, name, body, xmin, nullif(due_at, 'infinity') "
 	"FROM @.outbox_delayed WHERE id > $2::bigint) o, CAST(pg_current_xact_id()::text AS bigint) x (own) "
 	"WHERE CASE WHEN (o.xmin::text::bigint - x.own) & 4294967295 < 10000000 THEN pg_xact_status("
 	"(x.own + ((o.xmin::text::bigint - x.own) & 4294967295))::text::xid8) = 'in progress' END ORDER BY 2, 1";
@@ -276,28 +329,66 @@ enum {
 	COLUMN_PROPERTIES,
 	COLUMN_HEADERS,
 	COLUMN_NAME,
-	COLUMN_BODY
+	COLUMN_BODY,
+	COLUMN_LEAST_DELAY,
+	COLUMN_MOST_DELAY,
 };
 
-static void add_sent(struct buf *out, const struct db_result *rows, size_t i)
+void try_add_sent(struct buf *list, const struct try_sent *m)
 {
-	const struct bytes body = db_result_value(rows, i, COLUMN_BODY);
 	struct json v;
-	buf_add_str(out, "{\"exchange\": ");
-	json_add_string(out, db_result_value(rows, i, COLUMN_EXCHANGE));
-	buf_add_str(out, ", \"routing_key\": ");
-	json_add_string(out, db_result_value(rows, i, COLUMN_KEY));
-	buf_add_str(out, ", \"body\": ");
-	if (json_find(body, "", &v) && v.kind >= JSON_ARRAY)
-		buf_add(out, v.raw.data, v.raw.size);
+	buf_add_str(list, list->size != 0 ? ", {\"exchange\": " : "{\"exchange\": ");
+	json_add_string(list, m->exchange);
+	buf_add_str(list, ", \"routing_key\": ");
+	json_add_string(list, m->routing_key);
+	buf_add_str(list, ", \"body\": ");
+	if (json_find(m->body, "", &v) && v.kind >= JSON_ARRAY)
+		buf_add(list, v.raw.data, v.raw.size);
 	else
-		json_add_string(out, body);
-	if (db_result_value(rows, i, COLUMN_NAME).data != NULL) {
-		buf_add_str(out, ", \"timeout\": ");
-		json_add_string(out, db_result_value(rows, i, COLUMN_NAME));
+		json_add_string(list, m->body);
+	if (m->timeout.data != NULL) {
+		buf_add_str(list, ", \"timeout\": ");
+		json_add_string(list, m->timeout);
 	}
-	buf_addf(out, ", \"properties\": %s, \"headers\": %s}",
-		ctl_text(rows, i, COLUMN_PROPERTIES), ctl_text(rows, i, COLUMN_HEADERS));
+	if (m->delay_ms != 0) {
+		buf_add_str(list, ", \"delay\": \"");
+		scalar_add(list, SCALAR_DURATION, m->delay_ms);
+		buf_add_byte(list, '"');
+	}
+	buf_addf(list, ", \"properties\": %.*s, \"headers\": %.*s}", (int)m->properties.size,
+		(const char *)m->properties.data, (int)m->headers.size,
+		(const char *)m->headers.data);
+}
+
+/* Only the time is stored at which a message is due.  Of the delays that may have given it since
+ * the trial began, this returns the roundest one. */
+static uint64_t roundest_ms(int64_t least_ms, int64_t most_ms)
+{
+	static const int64_t units_ms[] = {60000, 1000, 100};
+	for (size_t i = 0; most_ms > 0 && i < N_OF(units_ms); i++)
+		if (most_ms / units_ms[i] * units_ms[i] >= MAX(least_ms, 1))
+			return (uint64_t)(most_ms / units_ms[i] * units_ms[i]);
+	return (uint64_t)MAX(least_ms, 0);
+}
+
+static void add_sent(struct buf *list, const struct db_result *rows, size_t i)
+{
+	try_add_sent(list,
+		&(struct try_sent){db_result_value(rows, i, COLUMN_EXCHANGE),
+			db_result_value(rows, i, COLUMN_KEY), db_result_value(rows, i, COLUMN_BODY),
+			db_result_value(rows, i, COLUMN_PROPERTIES),
+			db_result_value(rows, i, COLUMN_HEADERS),
+			db_result_value(rows, i, COLUMN_NAME),
+			roundest_ms(db_result_int(rows, i, COLUMN_LEAST_DELAY),
+				db_result_int(rows, i, COLUMN_MOST_DELAY))});
+}
+
+static bool is_same_duration(const struct json *a, const struct json *b)
+{
+	AUTO(free) char *first = json_new_text(a), *second = json_new_text(b);
+	uint64_t first_ms, second_ms;
+	return scalar_read(SCALAR_DURATION, first, &first_ms) == NULL &&
+		scalar_read(SCALAR_DURATION, second, &second_ms) == NULL && first_ms == second_ms;
 }
 
 /* Of properties and headers, only the expected ones count. */
@@ -310,11 +401,13 @@ static bool has_all(const struct json *found, const struct json *wanted, bool is
 		const bool is_part = is_top &&
 			(strcmp(buf_str(&name), "properties") == 0 ||
 				strcmp(buf_str(&name), "headers") == 0);
+		const bool is_delay = is_top && strcmp(buf_str(&name), "delay") == 0;
 		for (struct json_each f = json_each_of(found); !has_it && json_each_next(&f);)
 			has_it = is_same(&(struct json){JSON_STRING, f.name},
 					 &(struct json){JSON_STRING, w.name}) &&
 				(is_part ? has_all(&f.value, &w.value, false)
-					 : is_same(&f.value, &w.value));
+					 : (is_delay ? is_same_duration : is_same)(
+						   &f.value, &w.value));
 		if (!has_it)
 			return false;
 	}
@@ -339,6 +432,19 @@ static void compare_sent(const struct json *wanted, struct bytes all, struct buf
 	}
 }
 
+void try_test_compare_sent(
+	const struct try_test *test, struct bytes list, struct transcript *t, struct buf *failed)
+{
+	AUTO(buf) struct buf all = {0};
+	buf_add_byte(&all, '[');
+	buf_add(&all, list.data, list.size);
+	buf_add_byte(&all, ']');
+	if (list.size != 0)
+		transcript_list(t, "sent", buf_bytes(&all));
+	if (test->sent.kind != JSON_ABSENT)
+		compare_sent(&test->sent, buf_bytes(&all), failed);
+}
+
 void try_test_check_sent(const struct try_test *test, struct trial *trial, struct try_outbox *seen,
 	struct transcript *t, struct buf *failed)
 {
@@ -351,15 +457,9 @@ void try_test_check_sent(const struct try_test *test, struct trial *trial, struc
 			try_fail(failed, "sent: %s", err_words(&err));
 		return;
 	}
-	buf_add_byte(&all, '[');
 	for (size_t i = 0; i < db_result_rows(rows); i++) {
 		seen->id[db_result_int(rows, i, 1)] = db_result_int(rows, i, 0);
-		buf_add_str(&all, i != 0 ? ", " : "");
 		add_sent(&all, rows, i);
 	}
-	buf_add_byte(&all, ']');
-	if (db_result_rows(rows) != 0)
-		transcript_list(t, "sent", buf_bytes(&all));
-	if (test->sent.kind != JSON_ABSENT)
-		compare_sent(&test->sent, buf_bytes(&all), failed);
+	try_test_compare_sent(test, buf_bytes(&all), t, failed);
 }

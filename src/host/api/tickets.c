@@ -4,6 +4,7 @@
 #include "host/api/tickets.h"
 
 #include "base/buf.h"
+#include "base/clock.h"
 #include "base/log.h"
 
 #include <errno.h>
@@ -24,8 +25,7 @@ struct tickets {
 
 static void arm(timer_t timer, uint64_t at_ms)
 {
-	const struct itimerspec at = {
-		.it_value = {(time_t)(at_ms / 1000), (long)(at_ms % 1000) * 1000000}};
+	const struct itimerspec at = {.it_value = clock_for_kernel(at_ms)};
 	if (timer_settime(timer, TIMER_ABSTIME, &at, NULL) != 0)
 		abort(); /* No call may begin without its deadline. */
 }

@@ -62,10 +62,11 @@ enum outcome retry_end_one(struct worker *w, struct job *job)
 	const enum outcome outcome = finish(w, job);
 	adapt_take(w, rows_finished(job), !outcome_traits[job->outcome].is_key_done);
 	retry_end(w, job, &w->pending.retry);
-	job_done(job);
 	if (w->session.db != NULL &&
 		pending_write_retry(&w->pending.retry, w->session.inbox, &err) != RC_OK)
 		session_lost(w, &err);
+	report_to_hooks(w, job->route, job->item.key, job->outcome);
+	job_done(job);
 	return outcome;
 }
 
@@ -150,6 +151,7 @@ static void note_ended(struct worker *w, const struct due *d)
 	}
 	worker_log(L_WARNING, is_unresolved ? "unresolved" : "parked", d->key, &d->message,
 		d->attempts, buf_str(&reason), buf_str(&detail));
+	report_to_hooks(w, route, d->key, OUTCOME_PARKED);
 }
 
 static void take(struct worker *w)

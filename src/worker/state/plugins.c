@@ -36,6 +36,7 @@ void plugins_begin(struct worker *w, struct capture *output)
 		hooks->count = count;
 		hooks->count_arg = w;
 		hooks->output = output;
+		hooks->stand_in = w->hooks != NULL ? w->hooks->stand_in : NULL;
 	}
 }
 

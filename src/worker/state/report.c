@@ -99,12 +99,29 @@ void report_rest_unstarted(struct worker *w)
 	(void)!channel_flush(&w->report.channel);
 }
 
+void report_to_hooks(
+	struct worker *w, const struct config_route *route, struct bytes key, enum outcome v)
+{
+	struct inbox_trace trace;
+	struct err err;
+	if (w->hooks == NULL || w->session.db == NULL)
+		return;
+	if (inbox_trace(w->session.inbox, key, &trace, &err) != RC_OK) {
+		report_down(w, &err);
+		return;
+	}
+	w->hooks->ended(route, key, v, &trace);
+	db_result_free(trace.result);
+}
+
 void answer_outcomes(struct worker *w, struct job **jobs, size_t n)
 {
 	leaving_consider(w);
 	FAULT("before-outcomes");
-	for (size_t i = 0; i < n; i++)
-		job_end(&w->jobs, jobs[i]);
+	JOBS_EACH (job, jobs, n) {
+		job_end(&w->jobs, job);
+		report_to_hooks(w, job->route, job->item.key, job->outcome);
+	}
 	report_outcomes(w, FROM_OUTCOMES, jobs, n);
 }
 

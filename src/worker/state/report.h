@@ -23,4 +23,8 @@ void report_down(struct worker *w, const struct err *err);
 /* Sends FROM_LEAVING if the worker should be replaced.  Call it before answering a command. */
 void leaving_consider(struct worker *w);
 
+/* Calls the hook `ended`, if the worker has hooks. */
+void report_to_hooks(
+	struct worker *w, const struct config_route *route, struct bytes key, enum outcome v);
+
 #endif

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "observer/observer.h"
 #include "stats/activity.h"
+#include "worker/state/hooks.h"
 #include "worker/state/job.h"
 #include "worker/state/points.h"
 
@@ -151,6 +152,7 @@ struct worker {
 	const struct config_consumer *consumer;
 	struct stats_slot *slot;
 	struct stats *stats; /* `inboxctl try` has no shared counters, so stats is NULL there. */
+	const struct worker_hooks *hooks; /* NULL in service */
 	struct handlers handlers;
 	const struct runner **runners; /* owned; config_route.index is the index */
 	struct stages stages;
