@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# Gives a new shard what it needs of an old one: see docs/shards.md.  With --check it changes nothing.
+# Gives a new shard what it needs of an old one: see docs/speed.md.  With --check it changes nothing.
 # usage: copy-keys.sh [--check] OLD-CONNINFO OLD-CONSUMER NEW-CONNINFO NEW-CONSUMER NEW-QUEUE
 #
 # Each table of sql/schema.sql has one of these treatments; a test compares the names.
@@ -208,7 +208,7 @@ CREATE TEMP VIEW owners AS
 ANALYZE taken, taken_timeouts;
 
 SELECT format('%s: the shard of %s timeouts is unknown, such as %s.  They stay here and are sent at their time, but the new '
-    'shard cannot cancel or move them.  To assign them, see "Timeouts without a routing key" in shards.md.',
+    'shard cannot cancel or move them.  To assign them, see "Timeouts without a routing key" in speed.md.',
     :'old_name', count(*), array_to_string((array_agg(quote_literal(name) ORDER BY name))[:5], ', '))
 FROM owners WHERE owner IS NULL HAVING count(*) > 0;
 SELECT format('%s: the shard of %s parked messages is unknown, because they were sent directly to the queue.  They stay here.',

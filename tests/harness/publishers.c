@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* Finds rows, sections and blocks of code in docs/publishers.md, and the sample messages. */
+/* Finds rows, sections and blocks of code in docs/keys.md, and the sample messages. */
 #include "publishers.h"
 
 #include "base/buf.h"
 #include "base/fd.h"
 
-#define PAGE "../docs/publishers.md"
+#define PAGE "../docs/keys.md"
 #define SAMPLES "clients/publishers/samples.txt"
 
 /* Returns a copy of the page's text from behind `begin` up to `end`, or up to the end of the
@@ -25,10 +25,10 @@ static char *page_part(const char *file, const char *begin, const char *end)
 
 char *publisher_block(const char *publisher, const char *language)
 {
-	AUTO(free) char *heading = xasprintf("\n## %s\n", publisher);
+	AUTO(free) char *heading = xasprintf("\n### %s\n", publisher);
 	AUTO(free) char *fence = xasprintf("\n```%s\n", language);
 	AUTO(free) char *section =
-		page_part(strcmp(language, "text") == 0 ? SAMPLES : PAGE, heading, "\n## ");
+		page_part(strcmp(language, "text") == 0 ? SAMPLES : PAGE, heading, "\n##");
 	const char *from = section != NULL ? strstr(section, fence) : NULL;
 	if (from == NULL)
 		return NULL;

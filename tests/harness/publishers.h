@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads docs/publishers.md, so that tests run what the page says. */
+/* Reads docs/keys.md, so that tests run what the page says. */
 #ifndef INBOXD_TESTS_HARNESS_PUBLISHERS_H
 #define INBOXD_TESTS_HARNESS_PUBLISHERS_H
 

@@ -50,9 +50,9 @@ def of_page(root, sources):
     rules = (("a function of the kernel", functions.__contains__),
              ("a switch of a model", lambda name: re.search(rf"\b{name}\b", mistakes)),
              ("a test of the kernel", lambda path: is_test(root, path)))
-    for row in re.findall(r"(?m)^\| \d.*", texts(root, "docs/kernel.md")):
+    for row in re.findall(r"(?m)^\| \d.*", texts(root, "docs/internals.md")):
         for cell, (kind, exists) in zip(row.split("|")[2:5], rules, strict=True):
-            yield from (f"docs/kernel.md: {name} is not {kind}" for name in NAME.findall(cell) if not exists(name))
+            yield from (f"docs/internals.md: {name} is not {kind}" for name in NAME.findall(cell) if not exists(name))
 
 
 def findings(root):

@@ -11,7 +11,7 @@ import kernel
 CODE = 'void f(void)\n{\n\tFAULT("here");\n\tjob->outcome = 1;\n}\n'
 GOOD = {"tests/kernel/files.txt": "src/a.c f", "tests/kernel/tests.txt": "room/a", "src/a.c": CODE,
         "tests/crashes/faults/points.c": '{.point = "here"}', "tests/generated/model/a.pml": "BUG_A",
-        "docs/kernel.md": "| 1. It holds. | `f` | `BUG_A` | [a](../tests/a.c) |", "tests/a.c": '"room/a"'}
+        "docs/internals.md": "| 1. It holds. | `f` | `BUG_A` | [a](../tests/a.c) |", "tests/a.c": '"room/a"'}
 
 
 class Kernel(unittest.TestCase):
@@ -30,8 +30,8 @@ class Kernel(unittest.TestCase):
                 ("sql/functions/base/b.sql", "DELETE FROM @schema@.inbox", "lacks this part of sql"),
                 ("src/b.c", 'FAULT(a ? "here" : "there");', "there is not in"),
                 ("tests/crashes/faults/b.c", '{.point = "gone"}', "gone, but the source"),
-                ("docs/kernel.md", "| 1 | `g` | | |", "g is not a function"),
-                ("docs/kernel.md", "| 1 | | `BUG_B` | |", "BUG_B is not a switch"),
+                ("docs/internals.md", "| 1 | `g` | | |", "g is not a function"),
+                ("docs/internals.md", "| 1 | | `BUG_B` | |", "BUG_B is not a switch"),
                 ("tests/a.c", '"room/b"', "a.c is not a test")):
             with self.subTest(text=text):
                 finding, = kernel_rules.findings(self.tree(GOOD | {path: text}))

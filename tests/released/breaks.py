@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Reads breaks.txt: what works in the last release, and is broken on purpose.  docs/releases.md has its format."""
+"""Reads breaks.txt: what works in the last release, and is broken on purpose.  docs/testing.md has its format."""
 import fnmatch
 import hashlib
 import re

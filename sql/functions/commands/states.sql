@@ -7,7 +7,7 @@
 
 -- Lists the allowed transitions from each phase of parked_view, by a daemon or by a command.  All others are refused,
 -- except that resolve treats a message as unresolved if it has failed after a real commit, or after a call without an outcome.
--- docs/states.md has the same table, and tests/generated/histories checks the daemon against it.
+-- docs/retries.md has the same table, and tests/generated/histories checks the daemon against it.
 CREATE OR REPLACE FUNCTION @schema@.transitions() RETURNS TABLE (state text, event text, next text[])
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

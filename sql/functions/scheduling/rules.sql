@@ -2,7 +2,7 @@
 -- These functions decide which daemon runs a parked message when the configurations of daemons differ.
 --
 -- A daemon runs only messages that are stored under its own rules.  The daemon with the newest rules reads the other
--- messages again, and stores their facts under its rules.  docs/states.md says when it may.
+-- messages again, and stores their facts under its rules.  docs/retries.md says when it may.
 
 -- A daemon says which rules it has, and gets their id.  Rules that are known become the newest again only if this daemon
 -- had others before, or if an operator has accepted them.  So the restart of an outdated daemon changes nothing.

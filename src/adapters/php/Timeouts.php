@@ -6,7 +6,7 @@ declare(strict_types=1);
 
 namespace Inboxd;
 
-/** Sets and cancels timeouts in the current transaction of a connection: see docs/timeouts.md. */
+/** Sets and cancels timeouts in the current transaction of a connection: see docs/scheduling.md. */
 final class Timeouts
 {
     private readonly string $schema;

@@ -499,7 +499,7 @@ typedef int32_t inboxd_publish_fn(struct inboxd_call *call, const char *exchange
 
 /* Cancels as cancel_timeout does, and publishes a message with this name after delay_ms.  The other
  * parameters are those of publish, but properties must have no message_id.  See
- * docs/timeouts.md. */
+ * docs/scheduling.md. */
 typedef int32_t inboxd_set_timeout_fn(struct inboxd_call *call, struct inboxd_value name,
 	uint64_t delay_ms, const char *exchange, const char *routing_key, struct inboxd_value body,
 	const char *properties, const char *order_key, int32_t *ret_was_waiting);
@@ -613,7 +613,7 @@ typedef int32_t inboxd_hold_back_fn(
 
 /* `return host->wait(call, "order 17");`  Like retry, but the message needs something that is not
  * there yet.  It uses no attempt, and runs again when its entity has a success, or when the SQL
- * function wake is called with this name; see docs/early.md.  NULL stands for the option wait.name.
+ * function wake is called with this name; see docs/order.md.  NULL stands for the option wait.name.
  */
 typedef int32_t inboxd_wait_fn(struct inboxd_call *call, const char *name);
 

@@ -4,7 +4,7 @@
  *
  * A check that guards against doubtful input applies only while a message is new.  A message that
  * was_accepted fails only if it lacks what it needs to run, because an earlier release may have
- * stored it without that check.  See docs/releases.md. */
+ * stored it without that check.  See docs/testing.md. */
 #include "worker/batch/batch.h"
 
 #include "base/utf8.h"

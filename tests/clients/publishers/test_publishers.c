@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Messages of clients and plugins that know nothing of inboxd: with the options that
- * docs/publishers.md names for each, every message has one effect, and nothing stumbles
+ * docs/keys.md names for each, every message has one effect, and nothing stumbles
  * over its headers. */
 #include "publishers.h"
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Follows docs/shards.md under load.
+"""Follows "Shards" in docs/speed.md under load.
 
 A block whose first line is "# NAME" is the content of that file.  The other blocks of sh are commands.
 """
@@ -63,7 +63,7 @@ class Shards(unittest.TestCase):
         """Each of `changes` is a text of the page and its replacement."""
         self.cluster = cluster = Cluster(self, name, "--plugins", PLUGINS)
         self.host = cluster.directory
-        self.steps = [block for block in blocks(ROOT / "docs/shards.md") if block.language in ("sh", "yaml")]
+        self.steps = [block for block in blocks(ROOT / "docs/speed.md", "Shards") if block.language in ("sh", "yaml")]
         # The three hosts are three databases of one server.
         self.changes = [("/etc/inboxd/", f"{self.host}/"),
                         ("@localhost", f"@127.0.0.1:{os.environ['INBOXD_TEST_AMQP_PORT']}"),
@@ -331,7 +331,7 @@ class Shards(unittest.TestCase):
                          sum(map(int, re.findall(r"and (\d+) timeouts would move", said))))
         self.assertEqual(before, self.everywhere("SELECT d::text FROM messaging.outbox_delayed d"))
         self.assertEqual([], self.sql("03", "SELECT FROM messaging.consumer"))
-        self.shell(re.search(r"^psql [^`]*", (ROOT / "docs/shards.md").read_text(), re.M)[0]
+        self.shell(re.search(r"^psql [^`]*", (ROOT / "docs/speed.md").read_text(), re.M)[0]
                    .replace("host=pg-01 dbname=shop", "dbname=shard_01").replace("remind %", "night%"))
         self.assertNotIn("is unknown", self.shell(self.command("--check")).stdout)
 

@@ -16,7 +16,7 @@ cut                         all later commits will be lost
 failover [FATE]             the standby is promoted
 restore [FATE] place=P      the backup or dump is restored, at the same address or "elsewhere"
 resolve                     the operator closes the gap too early
-recover [slowly]            the operator follows docs/recovery.md; with "slowly", all timeouts become due meanwhile
+recover [slowly]            the operator follows docs/backup.md; with "slowly", all timeouts become due meanwhile
 
 Without a FATE, the daemon keeps running.  With "crash", it is killed, and starts again.  With "vanish", its host is
 lost: the bystander or the spare daemon goes on, or else one on a new host.

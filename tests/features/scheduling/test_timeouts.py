@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Tests the rules of docs/timeouts.md."""
+"""Tests the rules of docs/scheduling.md."""
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 

@@ -12,9 +12,10 @@ import yaml
 
 from harness import ROOT, HttpServer, run
 from harness.http_server import Answer
+from manual.docs.pages import blocks
 from shop import HISTORY, Shop
 
-GUIDE = re.findall(r"^```(\w+)\n(.*?)^```$", (ROOT / "docs/payments.md").read_text(), re.MULTILINE | re.DOTALL)
+GUIDE = [block[:2] for block in blocks(ROOT / "docs/outside.md", "A payment from charge to verdict") if block.language]
 NO_RETRIES = {"immediate": 0, "delays": []}
 
 

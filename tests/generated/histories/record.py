@@ -16,7 +16,7 @@ class Row:
     reason: str
     next_at: float | None
     changed_at: float
-    phase: str  # docs/states.md lists the phases
+    phase: str  # docs/retries.md lists the phases
     effect: str
     committed_at: float | None
     waits_for: str | None

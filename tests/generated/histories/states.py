@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Reads the table of states and transitions, as docs/states.md and the schema have it."""
+"""Reads the table of states and transitions, as docs/retries.md and the schema have it."""
 import re
 
 from harness import ROOT, Site
@@ -8,7 +8,7 @@ Table = dict[tuple[str, str], set[str]]  # maps a state and an event to the next
 
 
 def of_manual() -> Table:
-    page = (ROOT / "docs/states.md").read_text()
+    page = (ROOT / "docs/retries.md").read_text()
     lines = re.search(r"^\| state \|.*retry.*(\n\|.*)+", page, re.M)[0].splitlines()
     header, _, *rows = ([re.findall(r"\w+", cell) for cell in line.strip("|").split("|")] for line in lines)
     return {(row[0][0], event[0]): set(cell) for row in rows for event, cell in zip(header[1:], row[1:]) if cell}
@@ -19,7 +19,7 @@ def table(site: Site) -> Table:
     manual, rows = of_manual(), site.sql("SELECT state, event, next FROM messaging.transitions()")
     schema = {(state, event): set(states) for state, event, states in rows}
     differing = [cell for cell in manual | schema if manual.get(cell) != schema.get(cell)]
-    assert not differing, f"docs/states.md and transitions() differ in {differing}"
+    assert not differing, f"docs/retries.md and transitions() differ in {differing}"
     return schema
 
 

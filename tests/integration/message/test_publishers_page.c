@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Sends the messages of docs/publishers.md, with the options that the page gives for them.  Each
+/* Sends the messages of docs/keys.md, with the options that the page gives for them.  Each
  * test has only the routes that it expects, so a message with another one would be parked. */
 #include "publishers.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Tests what docs/states.md promises beyond the rules of tests/generated/histories: which daemon
+/* Tests what docs/retries.md promises beyond the rules of tests/generated/histories: which daemon
  * runs a message, which one goes first, and what operators are told. */
 #include "endpoint.h"
 

@@ -13,12 +13,16 @@ class Block(NamedTuple):
     language: str
     text: str
     place: str
+    section: str  # the heading of the second level above it
 
 
-def blocks(page):
-    text = page.read_text()
-    return [Block(found[1], found[2], f"{page.relative_to(ROOT)}:{len(text[:found.end(1)].splitlines())}")
-            for found in FENCE.finditer(text)]
+def blocks(page, section=None):
+    text, result = page.read_text(), []
+    for found in FENCE.finditer(text):
+        above = text[:found.end(1)]
+        heading = re.findall(r"^##? (.*)", FENCE.sub("", above), re.M)[-1]
+        result.append(Block(found[1], found[2], f"{page.relative_to(ROOT)}:{len(above.splitlines())}", heading))
+    return [block for block in result if section in (None, block.section)]
 
 
 def prose(page):

@@ -24,7 +24,6 @@ from pages import ROOT, blocks
 
 HOST = os.environ.get("INBOXD_TEST_HOST", "")
 DEADLINE_S = 60
-SEQUELS = ["history.md", "rehearsal.md", "replay.md", "erase.md"]  # each goes on where the one before it has ended
 README_FRAGMENTS = "handler:|import"  # These blocks are no files, so test_examples.py runs them.
 # The service works by itself, so commands that only look at its work are repeated until they print what the page shows.
 LOOKS = re.compile(r"(?:(?:inboxctl (?:status|parked list|find .*)|.* psql .* -c .SELECT .*)\n)+")
@@ -73,8 +72,7 @@ class Commands(unittest.TestCase):
         self.follow(blocks(ROOT / "docs/tutorial.md"))
         self.follow([block for block in blocks(ROOT / "README.md")
                      if not re.match(f"make |{README_FRAGMENTS}", block.text)])
-        for page in SEQUELS:
-            self.follow([block for block in blocks(ROOT / "docs" / page) if block.language != "sql"])
+        self.follow([block for block in blocks(ROOT / "docs/history.md") if block.language != "sql"])
 
     def test_a_new_plugin_is_tested_deployed_and_rolled_back(self):
         """It needs the host that the tutorial has left.  Version 2 books a cent too much, and crashes for bob."""

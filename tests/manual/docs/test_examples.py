@@ -22,22 +22,23 @@ from pathlib import Path
 import yaml
 
 from pages import PAGES, ROOT, blocks
-from test_commands import DEADLINE_S, HOST, README_FRAGMENTS, SEQUELS, placed
+from test_commands import DEADLINE_S, HOST, README_FRAGMENTS, placed
 
 sys.path.append(str(ROOT / "tests"))
 from harness import HttpServer  # noqa: E402
 
-# Each entry has a page, a pattern for the beginning of its blocks, and the test that reads them from the page.
+# Each entry has a page or a section of one, a pattern for the beginning of its blocks, and the test that reads them.
 ELSEWHERE = [
     ("README.md", f"(?!{README_FRAGMENTS})", "test_commands.py"),
     ("tutorial.md", "", "test_commands.py"),
-    *((page, "(?!SELECT)", "test_commands.py") for page in SEQUELS),
+    ("history.md", "(?!SELECT)", "test_commands.py"),
     ("plugins.md", "", "test_commands.py"),
-    ("recipes.md", "", "test_recipes.py"),
+    ("outbox.md#Split and join", "", "test_recipes.py"),
     ("switching.md", "", "test_recipes.py"),
     ("install.md", "apiVersion", "test_recipes.py"),
-    ("payments.md", "", "make check-timeline"),
-    ("shards.md", "", "make check-cluster"),
+    ("outside.md#A payment from charge to verdict", "", "make check-timeline"),
+    ("processes.md", "", "make check-plugins"),
+    ("speed.md#Shards", "", "make check-cluster"),
     ("inboxd-claim.7.md", "echo|for file|import", "tests/integration/inbox/test_claim.c"),
     ("testing.md", "import unittest", "make check-runners"),
 ]
@@ -48,7 +49,7 @@ NOT_RUN = [
     ("celery.md", "inboxctl init", "needs the reader's application"),
     ("nestjs.md", "inboxctl init|import|node", "needs the reader's application"),
     ("symfony.md", "mkdir|Inboxd|inboxctl init|use", "needs the reader's application"),
-    ("publishers.md", "debezium", "configures another product"),
+    ("keys.md", "debezium", "configures another product"),
     ("protocol.md", '{"inboxd"', "is a single line of the protocol"),
 ]
 
@@ -69,7 +70,7 @@ TOP_LEVEL = {"broker", "database", "databases", "consumers", "schedules", "web",
 INTERPRETERS = {"python": "/usr/bin/python3", "js": "node", "php": "php"}
 LIBRARIES = {"PYTHONPATH": f"{INSTALLED}/share/inboxd/python",
              "NODE_PATH": f"{INSTALLED}/share/nodejs:{os.environ.get('NODE_PATH')}"}
-# These programs surround the fragments of timeouts.md, and fail unless the timeout was cancelled.
+# These programs surround the fragments of the section Timeouts, and fail unless the timeout was cancelled.
 AROUND_TIMEOUTS = {
     "python": "import inboxd, psycopg2\ndb, in_time = psycopg2.connect(''), None\n%s\n"
               "assert in_time or in_time is None and inboxd.Timeouts(db).cancel('remind 17')",
@@ -156,7 +157,7 @@ def call_partner(command):
 
 
 def run_program(page, block):
-    is_fragment = page.name == "timeouts.md"
+    is_fragment = block.section == "Timeouts"
     text = AROUND_TIMEOUTS[block.language] % block.text if is_fragment else block.text
     command = [INTERPRETERS[block.language], write(SHOP / f"example.{block.language}", text)]
     if is_fragment:
@@ -164,7 +165,7 @@ def run_program(page, block):
     elif "PARTNER" in text:
         call_partner(command)
     else:
-        is_long_running = page.name not in ("README.md", "programs.md")
+        is_long_running = page.name != "README.md" and (page.name, block.section) != ("programs.md", "Example")
         options = {"command": command, "long_running": is_long_running, "environment": LIBRARIES}
         try_handler({"outbox": True, "unprotected": "fail", "options": options}, *IS_BOOKED)
 
@@ -172,8 +173,12 @@ def run_program(page, block):
 RUNNERS = {"sh": run_sh, "sql": run_sql, "yaml": run_yaml, "json": run_json, "c": run_c}
 
 
+def is_named(page, block, place, start):
+    return place in (page.name, f"{page.name}#{block.section}") and re.match(start, block.text.lstrip())
+
+
 def is_exception(page, block):
-    return any(page.name == name and re.match(start, block.text.lstrip()) for name, start, _ in ELSEWHERE + NOT_RUN)
+    return any(is_named(page, block, place, start) for place, start, _ in ELSEWHERE + NOT_RUN)
 
 
 class Examples(unittest.TestCase):
@@ -202,6 +207,6 @@ class Examples(unittest.TestCase):
                               if block.language not in known and not is_exception(page, block)])
 
     def test_each_exception_is_still_needed(self):
-        for name, start, _ in ELSEWHERE + NOT_RUN:
-            page = ROOT / name if (ROOT / name).exists() else ROOT / "docs" / name
-            self.assertTrue(any(re.match(start, block.text.lstrip()) for block in blocks(page)), name)
+        examples = [(page, block) for page in PAGES for block in blocks(page)]
+        for place, start, _ in ELSEWHERE + NOT_RUN:
+            self.assertTrue(any(is_named(page, block, place, start) for page, block in examples), place)

@@ -61,7 +61,7 @@ class Links(unittest.TestCase):
             return "".join(re.findall(rf"^\w[^\n;(]*\b{place}\([^;{{]*\{{.*?^\}}", code, re.M | re.S))
 
         files = [*sources(), ROOT / "Makefile", ROOT / ".ci/run", *(ROOT / "tests").glob("*.*"),
-                 *(path for suffix in ("c", "h", "py") for path in (ROOT / "tests").rglob(f"*.{suffix}"))]
+                 *(path for suffix in ("c", "h", "py", "pml") for path in (ROOT / "tests").rglob(f"*.{suffix}"))]
         texts = {path: path.read_text(errors="replace") for path in files
                  if path.suffix != ".md" and not {"recordings", "node_modules"} & set(path.parts)}
         code = "".join(text for path, text in texts.items() if path.suffix == ".c")

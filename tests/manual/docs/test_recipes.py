@@ -17,7 +17,7 @@ from harness import Site, run  # noqa: E402
 class Recipes(unittest.TestCase):
     def test_a_list_is_split_and_its_end_is_announced_once(self):
         site, consumers = self.enterContext(Site("recipes")), {}
-        for block in blocks(ROOT / "docs/recipes.md"):
+        for block in blocks(ROOT / "docs/outbox.md", "Split and join"):
             if block.language == "sql":
                 site.sql(block.text)
             else:

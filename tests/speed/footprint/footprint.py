@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""`make check-footprint`: counts what a message costs PostgreSQL, and compares that with docs/footprint.md.
+"""`make check-footprint`: counts what a message costs PostgreSQL, and compares that with docs/speed.md.
 
 A backlog is counted whole.  Single messages are counted in several slices, and the cheapest slice is the result, so
 that what a daemon does by the clock does not count.  That is measured on an idle daemon.  The relay's look at the
@@ -137,7 +137,7 @@ class Report:
 
     def __init__(self, is_verbose):
         self.is_verbose, self.failures = is_verbose, []
-        self.page = (ROOT / "docs/footprint.md").read_text()
+        self.page = (ROOT / "docs/speed.md").read_text()
 
     def explain(self, meter):
         if self.is_verbose:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// Sets and cancels timeouts through the application's connection: see docs/timeouts.md.
+// Sets and cancels timeouts through the application's connection: see docs/scheduling.md.
 'use strict';
 const { writeProperties } = require('./amqp.js');
 const { Reject } = require('./message.js');
