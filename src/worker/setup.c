@@ -35,7 +35,7 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 		.jobs = {.consumer = consumer, .slot = slot},
 		.report = {.next_due_ms = UINT64_MAX},
 		.trial = {.is_on = is_trial},
-		.size = {.most = UINT16_MAX, .of_deliveries = 1, .of_retries = 1},
+		.size = {.most = UINT16_MAX, .of_deliveries = 1},
 	};
 	channel_init(&w->report.channel, channel_fd);
 	process_check_enter(w); /* A plugin's constructor may hang. */

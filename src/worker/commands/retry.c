@@ -53,7 +53,8 @@ static size_t rows_finished(const struct job *job)
 
 static void adapt_take(struct worker *w, size_t n_rows, bool has_failed)
 {
-	batch_size_adapt(w, &w->size.of_retries, MIN(n_rows, w->size.of_retries), has_failed);
+	const size_t n_taken = MIN(n_rows, MAX(1, w->size.of_retries));
+	batch_size_adapt(w, &w->size.of_retries, n_taken, has_failed);
 }
 
 enum outcome retry_end_one(struct worker *w, struct job *job)
