@@ -5,7 +5,7 @@
 static const char *advice_for(const char *name)
 {
 	static const char forms[] =
-		"a handler with the flag INBOXD_USER_FORMS gets your value; see inboxd-handler(7)";
+		"a handler with the flag INBOXD_USER_FORMS gets your value; see transactions.md";
 	static const char limits[] = "inboxd's value follows from handler_timeout";
 	static const struct {
 		const char *name, *advice;

@@ -20,6 +20,7 @@ __attribute__((constructor)) static void map_shift(void)
 	(void)close(fd);
 }
 
+/* NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name): libc's are reserved */
 int gettimeofday(struct timeval *restrict ret, void *restrict)
 {
 	const uint64_t us = clock_unix_us();
@@ -27,6 +28,7 @@ int gettimeofday(struct timeval *restrict ret, void *restrict)
 	return 0;
 }
 
+/* NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name): libc's are reserved */
 time_t time(time_t *ret)
 {
 	const time_t now = (time_t)(clock_unix_us() / 1000000);

@@ -12,6 +12,7 @@ import kernel  # noqa: E402
 # A function that matches decides on an acknowledgement, or deletes what inboxd remembers.
 DECISIVE = re.compile(r"job\w*(\[\w+\])?->outcome\s*=[^=]|\b(connection_ack|outbox_record)\([^;{]*;|"
                       r"(INSERT INTO|DELETE FROM) @(schema@)?\.(inbox|parked)\b")
+ON_PRIVATE_DATABASES = {"src/ctl/try/service.c"}  # These never see a database that is kept.
 NAME = re.compile(r"(?:`|\(\.\./)([\w./]+)[`)]")  # It stands in backquotes, or is the target of a link.
 
 
@@ -24,7 +25,7 @@ def of_list(root, sources):
         yield from (f"files.txt: {source.path} has no function {name}" for name in source.chosen
                     if name not in source.functions)
     files = *root.glob("src/**/*.c"), *root.glob("sql/functions/*/*")
-    for path in sorted(str(file.relative_to(root)) for file in files):
+    for path in sorted({str(file.relative_to(root)) for file in files} - ON_PRIVATE_DATABASES):
         for found in DECISIVE.finditer((root / path).read_text()):
             if path not in sources or not sources[path].is_kernel(found.start()):
                 yield f"files.txt lacks this part of {path}: {found[0]}"

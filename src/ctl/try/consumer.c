@@ -24,7 +24,7 @@ _Noreturn static void be_worker(const struct try_service *s, struct try_consumer
 	(void)signal(SIGPIPE, SIG_IGN);
 	(void)dup2(STDERR_FILENO, STDOUT_FILENO);
 	crash_watch(c->report);
-	const int code = worker_main(c->config, c->copies, NULL, channel_fd, -1, (struct spans){},
+	const int code = worker_main(c->config, c->copies, NULL, channel_fd, -1, (struct spans){0},
 		s->stats, c->slot, s->witness, &s->hooks);
 	(void)fflush(NULL);
 	_exit(code);
@@ -110,7 +110,7 @@ static enum rc await(struct try_service *s, struct try_consumer *c, enum notice_
 
 enum rc try_consumer_start(struct try_service *s, struct try_consumer *c, struct err *err)
 {
-	struct notice ready;
+	struct notice ready = {};
 	int ends[2];
 	if (channel_pair(SOCK_STREAM, ends, err) != RC_OK)
 		return err->rc;
@@ -154,7 +154,7 @@ static enum rc deliver(
 {
 	const struct item item = window_item(&c->window, d);
 	const char *detail = d->park_detail != NULL ? d->park_detail : "";
-	struct notice answer;
+	struct notice answer = {};
 	if (d->is_large)
 		return err_set(err, RC_FATAL, "%s: %s", c->config->name, detail);
 	const size_t at = command_encode(&c->channel,
@@ -178,7 +178,7 @@ static enum rc deliver(
 static enum rc retry(
 	struct try_service *s, struct try_consumer *c, bool *ret_has_run, struct err *err)
 {
-	struct notice m;
+	struct notice m = {};
 	command_encode(&c->channel, (struct command){TO_RETRY, .retry = {LANE_DELAYED, 1}});
 	if (await(s, c, FROM_SUMMARY, &m, err) != RC_OK)
 		return err->rc;

@@ -186,10 +186,11 @@ bool together_is_over(const struct host *h)
 bool series_takes_both(
 	const struct handlers *all, const struct config_route *a, const struct config_route *b)
 {
-	return handlers_host(all, a) == handlers_host(all, b) && a->batch_max == b->batch_max &&
+	const struct host *h = handlers_host(all, a);
+	return h == handlers_host(all, b) && a->batch_max == b->batch_max &&
 		a->commit == b->commit && a->interrupted == b->interrupted &&
 		a->handler_timeout_ms == b->handler_timeout_ms &&
-		handlers_traits(all, a)->uses_conn == handlers_traits(all, b)->uses_conn;
+		traits_of_route(h, a)->uses_conn == traits_of_route(h, b)->uses_conn;
 }
 
 /* The offset of a stream shows what is committed, unless the program commits by itself. */
@@ -261,7 +262,7 @@ enum batching frame_batching(
 			continue;
 		const struct series_facts facts = {.consumer = c,
 			.has_real_commits = route->commit == COMMIT_REAL && !is_trial,
-			.traits = handlers_traits(all, route)};
+			.traits = traits_of_route(handlers_host(all, route), route)};
 		if (!facts.has_real_commits &&
 			host_sharing(handlers_host(all, route), route, false) != SHARING_NONE)
 			return BATCHING_TOGETHER;

@@ -24,8 +24,7 @@
  * isolation level is the user's default_transaction_isolation.  What a handler leaves in the
  * session (SET, temporary tables, advisory locks) does not reach the next message, neither does
  * what open leaves there: settings for all messages belong into `conninfo`
- * (options='-c search_path=shop') or to the role.  See inboxd-handler(7), SETTINGS AND ISOLATION,
- * and WHAT A BATCH SHARES.
+ * (options='-c search_path=shop') or to the role.  See docs/transactions.md.
  *
  * Programs.  A handler may start programs, best with posix_spawn.  They inherit no descriptor of
  * inboxd and have the default signal actions; open your own descriptors with O_CLOEXEC, too.  A

@@ -52,11 +52,11 @@ class Process(Author):
 
     def test_random_delays_run_at_their_times_whatever_the_steps_are(self):
         """A delay is a timeout, a not_before, or the delay of a retry."""
-        chance = random.Random(int(os.environ.get("INBOXD_TEST_TURN", 0)))
+        chance = random.Random(int(os.environ.get("SEED", 0)))
         hours = chance.sample(range(1, 500), 12)
         self.consumers(
-            timer=logging("SELECT messaging.set_timeout($1, $1::interval, '', 'note', json_build_object('id', $1)::text)",
-                          outbox=True),
+            timer=logging("SELECT messaging.set_timeout($1::text, $1::text::interval, '', 'note', "
+                          "json_build_object('id', $1::text)::text)", outbox=True),
             note=logging(), later=logging(not_before="json:/at"),
             retried=logging("INSERT INTO log SELECT $1 WHERE now() > '2030-01-01 00:30'", {"on_no_rows": "retry"},
                             retry={"immediate": 0, "delays": [f"{hours[0]}h"]}, retention={"keep": "30d"}))
