@@ -173,13 +173,18 @@ static bool parse(int argc, char **argv, struct options *o)
 		{"help", no_argument, NULL, 'h'},
 		{NULL, 0, NULL, 0},
 	};
-	int option, index = 0;
+	int option, index = 0, n_configs = 0;
 	while ((option = getopt_long(argc, argv, "c:hV", options, &index)) != -1) {
 		switch (option) {
 		case 0:
 			break;
 		case 'c':
-			o->config = optarg;
+			if (n_configs++ == 0) {
+				o->config = optarg;
+			} else if (!config_add_later_file(optarg)) {
+				(void)fputs("inboxd: -c is given too often\n", stderr);
+				return false;
+			}
 			break;
 		case 'p':
 			if (strcmp(options[index].name, "print-config") == 0)

@@ -40,7 +40,6 @@ static const char *why_never_shared(const struct visit *v)
 	return v->route->batch_max == 1 ? "batch.max is 1" : NULL;
 }
 
-/* A plugin need not declare its statements, and may use any of them for a message. */
 static void explain_none(const struct visit *v)
 {
 	const char *why = why_never_shared(v);
@@ -48,14 +47,8 @@ static void explain_none(const struct visit *v)
 		buf_addf(v->line, EACH ", because %s", why);
 	else if ((why = host_why_not_joined(v->host, v->route)) != NULL)
 		buf_addf(v->line, EACH " by default, because %s", why);
-	else if (!host_has_declared(v->host, v->route))
-		buf_add_str(v->line,
-			EACH " by default; if most messages only queue an INSERT, the flag "
-			     "INBOXD_JOIN_INSERTS may make the plugin faster" UNDECLARED);
 	else
-		buf_add_str(v->line,
-			EACH " by default; if most messages only queue a plain INSERT, the flag "
-			     "INBOXD_JOIN_INSERTS makes the plugin faster");
+		buf_add_str(v->line, EACH " by default");
 }
 
 static void explain_joins(const struct visit *v)

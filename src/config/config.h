@@ -41,6 +41,7 @@ struct config_broker {
 	uint32_t consumer_timeout_ms; /* the broker's own setting */
 	uint32_t connect_timeout_ms;
 	struct string_list not_mandatory; /* exchanges */
+	const char *unset;                /* Says why it cannot be used: see config_load_lazily. */
 	char *management;                 /* URL; NULL: none */
 	struct {
 		char *ca; /* absolute paths; NULL: the system's */
@@ -63,6 +64,7 @@ struct config_database {
 	enum { POOL_TRANSACTION, POOL_SESSION } pool_mode;
 	bool outbox; /* is published, whether a consumer needs that or not */
 	uint32_t connect_timeout_ms;
+	const char *unset;        /* Says why it cannot be used: see config_load_lazily. */
 	uint32_t max_connections; /* of the daemon; 0: only the server limits them */
 };
 
@@ -70,6 +72,7 @@ struct config_database {
 static inline void config_replace_login(struct config_database *database, char *conninfo)
 {
 	database->conninfo = conninfo;
+	database->unset = NULL;
 	database->password_file = NULL;
 	database->password_command.n = 0;
 }
@@ -167,6 +170,7 @@ struct config_consumer {
 	char *identity;      /* the name that its keys have in the database */
 	char *other_entries; /* other consumers with that identity, with spaces; NULL: none */
 	char *queue;
+	bool is_enabled;                   /* It is always true: see prune_disabled. */
 	char *broker_name, *database_name; /* NULL where broker and database are */
 	struct config_broker *broker;      /* borrowed; NULL in a worker's own copy */
 	struct config_database *database;  /* borrowed; NULL in a consumer process's own copy */
@@ -328,6 +332,7 @@ enum { CONFIG_SCHEDULES_MAX = 256 };
 struct config_schedule {
 	struct config_origin *origin;
 	char *name;
+	bool is_enabled; /* It is always true: see prune_disabled. */
 	char *cron_text, *time_zone;
 	struct cron cron;
 	enum { MISSED_LAST, MISSED_ALL, MISSED_SKIP } missed;
@@ -380,10 +385,18 @@ struct config {
 	struct yaml_pool *source;    /* owns everything here; has the files, for errors */
 };
 
-/* Reads path and the *.yaml files of conf.d beside it, in order of name; maps merge, a scalar set
- * twice is an error.  NULL if there is any error; *errors has all of them, each as `file:line:col:
- * text`, the line, a caret and a hint. */
+/* Reads path, the *.yaml files of conf.d beside it in order of name, and the later files.  Each
+ * overrides those before it.  NULL if there is any error; *errors has all of them, each as
+ * `file:line:col: text`, the line, a caret and a hint. */
 struct config *config_load(const char *path, struct buf *errors);
+/* The same for a command, which may need only some of the environment's variables.  If one is not
+ * set, only the use of its broker, database or handler fails. */
+struct config *config_load_lazily(const char *path, struct buf *errors);
+
+/* Each further -c of the command line is a later file.  Returns false if there are too many. */
+enum { CONFIG_LATER_FILES_MAX = 15 };
+bool config_add_later_file(const char *path) MUST_CHECK;
+const char *const *config_later_files(void); /* The list ends with NULL. */
 
 /* The same from a text as config_print(…, secrets shown) wrote it; for the roles. */
 struct config *config_parse(const char *name, struct bytes text, struct buf *errors);

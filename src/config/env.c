@@ -96,6 +96,8 @@ struct expansion {
 	struct yaml_pool *pool;
 	struct string_list *used;
 	struct diags *diags;
+	bool is_lazy;
+	bool may_wait; /* A variable that is not set is only noted in the node. */
 };
 
 /* A variable at the beginning of a command line is the command itself, and a default is written by
@@ -114,7 +116,13 @@ static void expand_scalar(const struct expansion *e, struct yaml_node *node, boo
 		} else {
 			buf_add_byte(&value, (uint8_t)*p++);
 		}
-		if (error != NULL) {
+		if (error != NULL && e->may_wait &&
+			bytes_match(bytes_str(error), "environment variable * is not set\n*")) {
+			node->unset = arena_printf(&e->pool->memory, "%s:%u: %.*s",
+				node->place.file->name, node->place.line, (int)strcspn(error, "\n"),
+				error);
+			return;
+		} else if (error != NULL) {
 			diag_add(e->diags, yaml_place_in(node, (size_t)(at - node->text)), "%s",
 				error);
 			node->is_broken = true;
@@ -129,29 +137,46 @@ static void expand_scalar(const struct expansion *e, struct yaml_node *node, boo
 	node->text = arena_printf(&e->pool->memory, "%s%s", buf_str(&assignments), buf_str(&out));
 }
 
-/* The shell runs the password_command of a broker or database if that is a single string. */
-static void expand(
-	const struct expansion *e, struct yaml_node *node, bool is_in_login, bool is_command)
+/* Returns whether few commands need a member of a map in this top-level section. */
+static bool is_for_some(struct bytes section, struct bytes name)
 {
-	if (node->kind == NODE_SCALAR && !node->is_broken && strstr(node->text, "${") != NULL)
-		expand_scalar(e, node, is_command);
-	for (size_t i = 0; i < node->n; i++)
-		expand(e, node->items[i], is_in_login,
-			node->kind == NODE_MAP ? is_in_login &&
-					strcmp(node->keys[i]->text, "password_command") == 0
-					       : is_command && node->n == 1);
+	if (bytes_match(section, "database*"))
+		return bytes_match(name, "conninfo") || bytes_match(name, "password_*");
+	if (bytes_match(section, "consumers") || bytes_match(section, "defaults"))
+		return bytes_match(name, "options");
+	return bytes_match(section, "broker*") || bytes_match(section, "web") ||
+		bytes_match(section, "traces");
 }
 
-void env_expand(
-	struct yaml_pool *pool, struct yaml_node *root, struct string_list *used, struct diags *d)
+/* The shell runs the password_command of a broker or database if that is a single string. */
+static void expand(
+	const struct expansion *e, struct yaml_node *node, struct bytes section, bool is_command)
 {
-	const struct expansion e = {pool, used, d};
-	for (size_t i = 0; i < root->n; i++) {
+	const bool is_in_login =
+		bytes_match(section, "broker*") || bytes_match(section, "database*");
+	if (node->kind == NODE_SCALAR && !node->is_broken && node->written == NULL &&
+		strstr(node->text, "${") != NULL)
+		expand_scalar(e, node, is_command);
+	for (size_t i = 0; i < node->n; i++) {
 		const struct bytes name =
-			bytes_str(root->kind == NODE_MAP ? root->keys[i]->text : "");
-		expand(&e, root->items[i],
-			bytes_match(name, "broker*") || bytes_match(name, "database*"), false);
+			bytes_str(node->kind == NODE_MAP ? node->keys[i]->text : "");
+		struct expansion inner = *e;
+		inner.may_wait |= e->is_lazy && is_for_some(section, name);
+		expand(&inner, node->items[i], section,
+			node->kind == NODE_MAP
+				? is_in_login && bytes_match(name, "password_command")
+				: is_command && node->n == 1);
 	}
+}
+
+void env_expand(struct yaml_pool *pool, struct yaml_node *root, bool is_lazy,
+	struct string_list *used, struct diags *d)
+{
+	const struct expansion e = {pool, used, d, is_lazy};
+	if (root->kind != NODE_MAP)
+		expand(&e, root, bytes_str(""), false);
+	for (size_t i = 0; root->kind == NODE_MAP && i < root->n; i++)
+		expand(&e, root->items[i], bytes_str(root->keys[i]->text), false);
 }
 
 void env_escape(const char *text, struct buf *out)

@@ -8,8 +8,8 @@
 
 /* In all values below root, never in names; what a variable holds is not expanded again.  Adds the
  * names of the variables to *used.  In a command line for the shell, their values stay text. */
-void env_expand(
-	struct yaml_pool *pool, struct yaml_node *root, struct string_list *used, struct diags *d);
+void env_expand(struct yaml_pool *pool, struct yaml_node *root, bool is_lazy,
+	struct string_list *used, struct diags *d);
 
 /* Appends text so that env_expand gives it back: "${" as "$${". */
 void env_escape(const char *text, struct buf *out);

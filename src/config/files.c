@@ -3,14 +3,39 @@
 #include "config/files.h"
 
 #include "base/fd.h"
+#include "config/config.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <libgen.h>
 #include <sys/stat.h>
 
 #define DROP_INS "conf.d" /* beside the main file */
+
+static const char *later_files[CONFIG_LATER_FILES_MAX + 1];
+
+bool config_add_later_file(const char *path)
+{
+	size_t n = 0;
+	while (later_files[n] != NULL)
+		n++;
+	if (n < CONFIG_LATER_FILES_MAX)
+		later_files[n] = path;
+	return n < CONFIG_LATER_FILES_MAX;
+}
+
+const char *const *config_later_files(void)
+{
+	return later_files;
+}
+
+char *files_absolute(const char *path)
+{
+	AUTO(free) char *here = path[0] != '/' ? getcwd(NULL, 0) : NULL;
+	return xasprintf("%s%s%s", here != NULL ? here : "", path[0] != '/' ? "/" : "", path);
+}
 
 static const char *read_text(const char *path, struct buf *ret)
 {
@@ -67,10 +92,17 @@ struct yaml_node *files_read(
 		AUTO(free) char *name = xasprintf("%s/%s", shown, entries[i]->d_name);
 		const struct yaml_node *node = read_file(pool, name, drop_ins, d);
 		if (node != NULL && root != NULL)
-			yaml_merge(pool, root, node, d);
+			yaml_override(pool, root, node);
 		is_whole = is_whole && node != NULL;
 		free(entries[i]);
 	}
 	free(entries);
+	for (const char *const *later = later_files; *later != NULL; later++) {
+		AUTO(free) char *whole = files_absolute(*later);
+		const struct yaml_node *node = read_file(pool, *later, dirname(whole), d);
+		if (node != NULL && root != NULL)
+			yaml_override(pool, root, node);
+		is_whole = is_whole && node != NULL;
+	}
 	return is_whole ? root : NULL;
 }

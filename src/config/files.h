@@ -5,7 +5,10 @@
 
 #include "config/yaml.h"
 
-/* Reads path and the *.yaml files of conf.d beside it, in order of name, and merges them.
+/* The caller frees the result. */
+char *files_absolute(const char *path);
+
+/* Reads and merges the files that config_load describes.
  * directory: that of path, absolute.  NULL if one of them cannot be read or is not YAML; all errors
  * go to d. */
 struct yaml_node *files_read(

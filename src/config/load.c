@@ -6,6 +6,7 @@
 #include "config/env.h"
 #include "config/files.h"
 #include "config/mask.h"
+#include "config/prune.h"
 #include "config/uri_query.h"
 #include "config/read.h"
 #include "config/service.h"
@@ -95,10 +96,14 @@ static void add_section(
 		list.items[i] = list.items[i - 1];
 	list.items[i] = new;
 	memcpy(field, &list, sizeof list);
-	if (id == SECTION_BROKER)
+	if (id == SECTION_BROKER) {
 		check_broker(r, (struct config_broker *)new);
-	if (id == SECTION_DATABASE)
+		((struct config_broker *)new)->unset = yaml_find_unset(at->own);
+	}
+	if (id == SECTION_DATABASE) {
 		check_database(r, (struct config_database *)new);
+		((struct config_database *)new)->unset = yaml_find_unset(at->own);
+	}
 	if (id == SECTION_SCHEDULE)
 		check_schedule(r, (struct config_schedule *)new);
 	if (id == SECTION_CONSUMER)
@@ -173,7 +178,9 @@ static void build_config(struct reading *r, struct yaml_node *root)
 	struct level at = {root, NULL, root->place};
 	const struct yaml_node *schedules = yaml_find(root, "schedules");
 	const uint64_t memory = r->is_role ? UINT64_MAX : proc_memory_limit();
-	bool has_work = r->is_role || consumers != NULL || (schedules != NULL && schedules->n != 0);
+	const bool has_consumers = consumers != NULL &&
+		(consumers->n != 0 || consumers->kind == NODE_SCALAR || consumers->is_broken);
+	bool has_work = r->is_role || has_consumers || (schedules != NULL && schedules->n != 0);
 	read_origin(r, SECTION_TOP, "", &at, r->config);
 	AUTO(free) char *service = service_name(root->place.file->directory);
 	AUTO(free) char *runtime = service_runtime_directory(service != NULL ? service : "inboxd");
@@ -188,7 +195,7 @@ static void build_config(struct reading *r, struct yaml_node *root)
 	if (defaults != NULL)
 		check_defaults(r, defaults);
 	size_t mark = read_enter(r, "consumers");
-	if (consumers != NULL)
+	if (has_consumers)
 		read_many(r, consumers, defaults, SECTION_CONSUMER);
 	check_identities(r);
 	for (size_t i = 0; i < c->n_consumers; i++) {
@@ -200,7 +207,11 @@ static void build_config(struct reading *r, struct yaml_node *root)
 	for (size_t i = 0; i < c->n_databases; i++)
 		/* Publishing an outbox is work, even without consumers. */
 		has_work = has_work || c->databases[i]->outbox;
-	if (!has_work)
+	if (!has_work && consumers != NULL)
+		read_error(r, consumers->place,
+			"is empty, or none is enabled\nwrite a name, and its options indented "
+			"below it");
+	else if (!has_work)
 		read_error(r, root->place,
 			"is missing\nconsumers: the consumers, by name; at least one");
 	read_leave(r, mark);
@@ -210,13 +221,18 @@ static void build_config(struct reading *r, struct yaml_node *root)
 	read_leave(r, mark);
 }
 
+enum reader_kind { FOR_DAEMON, FOR_COMMAND, FOR_ROLE };
+
 /* Makes the configuration from its tree, or returns NULL and all errors. */
-static struct config *finish(
-	struct config *c, struct yaml_node *root, bool is_role, struct diags *d, struct buf *errors)
+static struct config *finish(struct config *c, struct yaml_node *root, enum reader_kind kind,
+	struct diags *d, struct buf *errors)
 {
+	const bool is_role = kind == FOR_ROLE;
 	struct reading r = {.config = c, .pool = c->source, .diags = d, .is_role = is_role};
 	if (root != NULL) {
-		env_expand(c->source, root, &c->env_used, d);
+		prune_disabled(c, root, d);
+		env_expand(c->source, root, kind == FOR_COMMAND, &c->env_used, d);
+		prune_unset(root);
 		uri_query_to_options(c->source, root, d);
 		struct bytes names[YAML_DEPTH_MAX + 1];
 		mark_privacy(root, names, 0, true);
@@ -240,19 +256,28 @@ static struct config *config_new(void)
 	return c;
 }
 
-struct config *config_load(const char *path, struct buf *errors)
+static struct config *load(const char *path, enum reader_kind kind, struct buf *errors)
 {
 	struct diags d = {0};
 	struct config *c = config_new();
-	AUTO(free) char *here = path[0] != '/' ? getcwd(NULL, 0) : NULL;
-	c->path = arena_printf(&c->source->memory, "%s%s%s", here != NULL ? here : "",
-		path[0] != '/' ? "/" : "", path);
+	AUTO(free) char *whole = files_absolute(path);
+	c->path = arena_printf(&c->source->memory, "%s", whole);
 	AUTO(free) char *directory = xstrndup(c->path, (size_t)(strrchr(c->path, '/') - c->path));
 	struct yaml_node *root = files_read(c->source, path, directory, &d);
-	c = finish(c, root, false, &d, errors);
+	c = finish(c, root, kind, &d, errors);
 	if (c != NULL)
 		config_dev_apply(c, yaml_find(yaml_find(root, "handlers"), "directory") == NULL);
 	return c;
+}
+
+struct config *config_load(const char *path, struct buf *errors)
+{
+	return load(path, FOR_DAEMON, errors);
+}
+
+struct config *config_load_lazily(const char *path, struct buf *errors)
+{
+	return load(path, FOR_COMMAND, errors);
 }
 
 struct config *config_parse(const char *name, struct bytes text, struct buf *errors)
@@ -262,5 +287,5 @@ struct config *config_parse(const char *name, struct bytes text, struct buf *err
 	const struct diag_file *file = yaml_add_file(c->source, name, "", text);
 	c->path = file->name;
 	struct yaml_node *root = yaml_alias_expand(c->source, yaml_parse(c->source, file, &d), &d);
-	return finish(c, root, true, &d, errors);
+	return finish(c, root, FOR_ROLE, &d, errors);
 }

@@ -28,7 +28,7 @@ static void complete_handler(
 	}
 	if (c->defaults.options != NULL &&
 		(c->defaults.handler == NULL || strcmp(c->defaults.handler, route->handler) == 0))
-		yaml_merge(r->pool, route->options, c->defaults.options, NULL);
+		yaml_merge(r->pool, route->options, c->defaults.options);
 	complete_options(route);
 	route->batch_max = MIN(usual_batch_max(route), c->defaults.batch_max);
 	refuse_if(r, at, route->batch_asked > c->defaults.batch_max, "batch.max",
@@ -185,6 +185,16 @@ static bool can_be_shared(const char *handler)
 		strcmp(handler, "http") == 0;
 }
 
+/* A handler does not know the file that names a directory. */
+static void locate_directory(struct reading *r, const struct config_route *route)
+{
+	struct yaml_node *node = yaml_find(route->options, "directory");
+	if (route->handler != NULL && strcmp(route->handler, "exec") == 0 && node != NULL &&
+		node->kind == NODE_SCALAR && node->text[0] != '/' && node->text[0] != '\0')
+		node->text = arena_printf(
+			&r->pool->memory, "%s/%s", node->place.file->directory, node->text);
+}
+
 static void number_handlers(struct reading *r, struct config_consumer *c)
 {
 	uint32_t n_plugins = 0, n_files = 0;
@@ -244,6 +254,7 @@ static void read_all(struct reading *r, struct config_consumer *c, const struct 
 	for (size_t i = 0; i < c->n_routes; i++) {
 		struct config_route *route = c->routes[i];
 		route->index = (uint32_t)i;
+		locate_directory(r, route);
 		c->n_exact_routes +=
 			!route_is_pattern(route->name, source_has(&c->route, SOURCE_IS_TOPIC));
 		c->has_keys_by_route |= route->key.scope != NULL ||
@@ -264,14 +275,14 @@ void read_routes(struct reading *r, struct config_consumer *c)
 		"needs routes\nwrite each value of route below `routes:`, with a handler");
 	refuse_if(r, at, !has_source && map != NULL, "routes",
 		"needs route\nname the source that selects a route, as in `route: routing_key`");
-	refuse_if(r, at, source_has(&c->route, SOURCE_IS_PAIR), "route",
-		"cannot be %s, which differs for each event\n"
-		"name the source of the event type, such as json:/type",
-		c->route.type.name);
+	refuse_if(r, at, source_has(&c->route, SOURCE_HAS_PAIR), "route",
+		"cannot be cloudevents, which differs for each event\n"
+		"name the source of the event type, such as json:/type");
 	c->defaults.owns_plugin = c->defaults.owns_file = map == NULL;
 	if (map == NULL) {
 		check_commit(r, c, &c->defaults);
 		complete_labels(r, &c->defaults);
+		locate_directory(r, &c->defaults);
 	}
 	if (map == NULL || map->is_broken)
 		return;

@@ -325,7 +325,7 @@ static struct yaml_node *merge_options(
 		own = yaml_new(r->pool, NODE_MAP, place);
 	own->place = place;
 	if (defaults != NULL && defaults->kind == NODE_MAP)
-		yaml_merge(r->pool, own, defaults, NULL);
+		yaml_merge(r->pool, own, defaults);
 	return own;
 }
 

@@ -150,6 +150,7 @@ static const struct option database[] = {
 static const struct option consumer[] = {
 	{"queue", "the queue to take messages from", OPTION_TEXT, CONSUMER(queue), NULL, 1, 255,
 		OPTION_REQUIRED | OPTION_OWN},
+	{"enabled", "false leaves the consumer out", OPTION_BOOL, CONSUMER(is_enabled), "true"},
 	{"handler", "the name of the handler, such as sql", OPTION_HANDLER,
 		CONSUMER(defaults.handler), .computed = "none (required unless routes is set)"},
 	{"route", "the source whose value selects a route", OPTION_SOURCE, CONSUMER(route_source),
@@ -391,6 +392,7 @@ static const struct option schedule[] = {
 	{"cron", "minute, hour, day, month and weekday, as for cron", OPTION_TEXT,
 		SCHEDULE(cron_text), NULL, 1, 255, OPTION_REQUIRED,
 		.others = " schedule crontab every at interval "},
+	{"enabled", "false leaves the schedule out", OPTION_BOOL, SCHEDULE(is_enabled), "true"},
 	{"time_zone", "the time zone of cron, such as Europe/Berlin", OPTION_TEXT,
 		SCHEDULE(time_zone), "UTC", 1, 255, .others = " tz zone "},
 	{"missed", "which ticks are sent after a time without a daemon", OPTION_WORD,

@@ -334,26 +334,42 @@ static struct yaml_node *copy_of(struct yaml_pool *pool, const struct yaml_node 
 	return copy;
 }
 
-void yaml_merge(struct yaml_pool *pool, struct yaml_node *into, const struct yaml_node *from,
-	struct diags *d)
+void yaml_merge(struct yaml_pool *pool, struct yaml_node *into, const struct yaml_node *from)
 {
-	size_t n = into->n; /* what `from` adds cannot clash with itself */
+	for (size_t i = 0; i < from->n; i++) {
+		struct yaml_node *old = yaml_find(into, from->keys[i]->text);
+		if (old == NULL)
+			yaml_append(pool, into, from->keys[i], copy_of(pool, from->items[i]));
+		else if (old->kind == NODE_MAP && from->items[i]->kind == NODE_MAP)
+			yaml_merge(pool, old, from->items[i]);
+	}
+}
+
+void yaml_remove(struct yaml_node *map, size_t index)
+{
+	for (map->n--; index < map->n; index++) {
+		map->keys[index] = map->keys[index + 1];
+		map->items[index] = map->items[index + 1];
+	}
+}
+
+void yaml_override(struct yaml_pool *pool, struct yaml_node *into, const struct yaml_node *from)
+{
 	for (size_t i = 0; i < from->n; i++) {
 		struct yaml_node *key = from->keys[i], *item = from->items[i];
-		size_t at = index_of(into, key->text);
-		struct yaml_node *old = at < n ? into->items[at] : NULL;
-		if (old == NULL)
+		const size_t at = index_of(into, key->text);
+		struct yaml_node *old = at < into->n ? into->items[at] : NULL;
+		if (old == NULL) {
 			yaml_append(pool, into, key, copy_of(pool, item));
-		else if (old->kind == NODE_MAP && item->kind == NODE_MAP)
-			yaml_merge(pool, old, item, d);
-		else if (d != NULL && old->kind == NODE_NULL && item->kind == NODE_MAP)
-			into->items[at] = item;
-		else if (d != NULL && (old->kind != NODE_MAP || item->kind != NODE_NULL))
-			diag_add(d, key->place,
-				"\"%s\" is set already\n"
-				"it was set in %s:%u; only maps of several files are merged",
-				diag_quoted(&pool->memory, key->text),
-				into->keys[at]->place.file->name, into->keys[at]->place.line);
+		} else if (item->kind == NODE_NULL && item->text[0] != '\0') {
+			yaml_remove(into, at);
+		} else if (old->kind == NODE_MAP &&
+			(item->kind == NODE_MAP || item->kind == NODE_NULL)) {
+			yaml_override(pool, old, item);
+		} else {
+			into->keys[at] = key;
+			into->items[at] = copy_of(pool, item);
+		}
 	}
 }
 
@@ -376,6 +392,14 @@ struct place yaml_place_in(const struct yaml_node *scalar, size_t offset)
 	for (place.column += quote; p < stop; place.column++)
 		p += diag_step(p, (size_t)(stop - p), &code);
 	return place;
+}
+
+const char *yaml_find_unset(const struct yaml_node *node)
+{
+	const char *unset = node != NULL ? node->unset : NULL;
+	for (size_t i = 0; node != NULL && unset == NULL && i < node->n; i++)
+		unset = yaml_find_unset(node->items[i]);
+	return unset;
 }
 
 bool yaml_equal(const struct yaml_node *a, const struct yaml_node *b)

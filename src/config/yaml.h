@@ -21,11 +21,13 @@ struct yaml_node {
 	bool is_literal; /* a number, true or false by the option's type: never printed in quotes */
 	enum privacy privacy; /* scalar: see mark_privacy */
 	struct place place;
-	char *text;       /* scalar (and null: as written): UTF-8 without NUL; else empty */
-	char *written;    /* the text before environment variables were replaced; NULL: the same */
-	int64_t number;   /* what the option's type makes of a scalar's text */
-	char *secret;     /* the content of the file that an option INBOXD_SECRET names */
+	char *text;     /* scalar (and null: as written): UTF-8 without NUL; else empty */
+	char *written;  /* the text before environment variables were replaced; NULL: the same */
+	int64_t number; /* what the option's type makes of a scalar's text */
+	char *secret;   /* the content of the file that an option INBOXD_SECRET names */
 	char *secret_file;
+	const char
+		*unset; /* Names a variable that it needs, and its place: see config_load_lazily. */
 	struct yaml_node **keys;  /* map: n scalars, in order of the file */
 	struct yaml_node **items; /* map, list: n nodes */
 	size_t n;
@@ -38,7 +40,7 @@ struct yaml_node {
 /* Owns nodes, files and texts, so that trees may share parts. */
 struct yaml_pool {
 	struct arena memory;
-	struct diag_file *files; /* the last one first */
+	struct diag_file *files;        /* the last one first */
 	struct credential *credentials; /* as config_become_service has kept them */
 	uint64_t secrets_stamp;         /* see config_secrets_stamp */
 };
@@ -67,6 +69,9 @@ struct yaml_node *yaml_find(const struct yaml_node *map, const char *key);
 struct yaml_node *yaml_at(
 	struct yaml_node *root, const char *path, char separator, struct place *ret_place);
 
+/* Returns the first `unset` of the node or below it.  The node may be NULL. */
+const char *yaml_find_unset(const struct yaml_node *node);
+
 /* The order of a map does not count.  b may be NULL. */
 bool yaml_equal(const struct yaml_node *a, const struct yaml_node *b);
 
@@ -79,10 +84,13 @@ struct yaml_node *yaml_new_scalar(struct yaml_pool *pool, struct place place, st
 void yaml_append(struct yaml_pool *pool, struct yaml_node *to, struct yaml_node *key,
 	struct yaml_node *item);
 
-/* Merges the map `from` into `into`: maps merge, anything else set twice is an error at its second
- * place; with d == NULL what `into` has counts, and it shares no value with `from`. */
-void yaml_merge(struct yaml_pool *pool, struct yaml_node *into, const struct yaml_node *from,
-	struct diags *d);
+void yaml_remove(struct yaml_node *map, size_t index);
+
+/* Both merge two maps and the maps inside them, and share no value with `from`.  If both have
+ * another value, the first keeps that of `into`.  The second takes that of `from`, where ~ or null
+ * removes the name. */
+void yaml_merge(struct yaml_pool *pool, struct yaml_node *into, const struct yaml_node *from);
+void yaml_override(struct yaml_pool *pool, struct yaml_node *into, const struct yaml_node *from);
 
 /* The place `offset` bytes into a scalar's text as written, if the file has that text unchanged on
  * one line; else the scalar's beginning. */

@@ -25,6 +25,17 @@ static enum rc take_draft(void *to, const char *option, const char *argument, st
 	return draft_set(to, p, bytes_str(argument), err);
 }
 
+static enum rc take_config(void *to, const char *, const char *argument, struct err *err)
+{
+	const char **first = to;
+	const struct ctl *ctl = (const void *)((char *)to - offsetof(struct ctl, config_path));
+	if (*first == ctl->default_config_path)
+		*first = argument;
+	else if (!config_add_later_file(argument))
+		return err_set(err, RC_REJECT, "-c is given too often");
+	return RC_OK;
+}
+
 #define TO(member) offsetof(struct ctl, member)
 
 static const struct ctl_option shared[] = {
@@ -41,7 +52,8 @@ static const struct ctl_option shared[] = {
 		TO(conninfo), .shared = CTL_LOGIN},
 	{0, "schema", "NAME", "use this schema instead of the configured one", TO(schema),
 		.shared = CTL_LOGIN},
-	{'c', "config", "FILE", "configuration (default " DEFAULT_CONFIG ")", TO(config_path)},
+	{'c', "config", "FILE", "configuration (default " DEFAULT_CONFIG "); repeatable",
+		TO(config_path), take_config},
 	{0, "json", NULL, "print data as JSON", TO(json)},
 	{'h', "help", NULL, "print this help", TO(help)},
 };

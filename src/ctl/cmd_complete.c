@@ -72,7 +72,7 @@ static void offer_options(const struct line *l, const char *begun)
 static void offer_configured(const struct line *l, const char *begun, const char *what)
 {
 	AUTO(buf) struct buf ignored = {0};
-	struct config *c = config_load(l->config_path, &ignored);
+	struct config *c = config_load_lazily(l->config_path, &ignored);
 	if (c == NULL)
 		return;
 	for (size_t i = 0; strcmp(what, "consumer") == 0 && i < c->n_consumers; i++)

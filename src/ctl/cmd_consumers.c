@@ -33,6 +33,8 @@ static void identify(const struct ctl *ctl, const struct config_consumer *c,
 {
 	const struct config_broker *b = c->broker;
 	struct err err;
+	if (b->unset != NULL)
+		ctl_fail(ctl, EX_CONFIG, "%s", b->unset);
 	if (b->vhost == NULL && mq_uri_parse(b->uris.items[0], &ret->uri, &err) != RC_OK) {
 		(void)err_ctx(&err, "broker \"%s\"", b->name);
 		ctl_fail_err(ctl, &err);

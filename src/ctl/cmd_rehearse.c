@@ -29,7 +29,7 @@ struct rehearsal {
 static const struct config *load_new_config(const struct rehearsal *r)
 {
 	AUTO(buf) struct buf errors = {0};
-	const struct config *config = config_load(r->new_config, &errors);
+	const struct config *config = config_load_lazily(r->new_config, &errors);
 	if (config != NULL)
 		return config;
 	(void)fputs(buf_str(&errors), stderr);

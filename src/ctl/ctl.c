@@ -128,7 +128,7 @@ const struct config *ctl_config(struct ctl *ctl)
 	struct err err;
 	if (ctl->config != NULL)
 		return ctl->config;
-	ctl->config = config_load(ctl->config_path, &errors);
+	ctl->config = config_load_lazily(ctl->config_path, &errors);
 	if (ctl->config == NULL) {
 		(void)fputs(buf_str(&errors), stderr);
 		ctl_exit(ctl, EX_CONFIG);
@@ -199,6 +199,8 @@ const struct config_consumer *ctl_find_consumer(struct ctl *ctl, const char *nam
 enum rc ctl_open_broker(const struct config_broker *broker, const char *name, struct mq_conn **ret,
 	struct mq_place *ret_place, struct err *err)
 {
+	if (broker->unset != NULL)
+		return err_set(err, RC_FATAL, "%s", broker->unset);
 	for (size_t i = 0; i < broker->uris.n; i++) {
 		if (mq_conn_open(broker, i, name, -1, ret, ret_place, err) == RC_OK)
 			return RC_OK;
@@ -243,8 +245,8 @@ static const struct config *optional_config(const struct ctl *ctl)
 	static const struct config *config;
 	AUTO(buf) struct buf ignored = {0};
 	if (config == NULL)
-		config =
-			ctl->config != NULL ? ctl->config : config_load(ctl->config_path, &ignored);
+		config = ctl->config != NULL ? ctl->config
+					     : config_load_lazily(ctl->config_path, &ignored);
 	return config;
 }
 

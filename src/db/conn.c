@@ -83,6 +83,8 @@ static enum rc log_in(struct db_conn *c, const struct config_database *database,
 enum rc db_conn_open(const struct config_database *database, const char *application_name,
 	struct db_limits limits, struct db_conn **ret, struct err *err)
 {
+	if (database->unset != NULL)
+		return err_set(err, RC_FATAL, "%s", database->unset);
 	struct db_conn *c = xcalloc(1, sizeof *c);
 	c->limits = limits;
 	c->left.has_names = limits.is_for_programs;

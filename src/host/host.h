@@ -102,9 +102,6 @@ typedef int32_t host_entry_fn(const struct inboxd_host *host, struct inboxd_call
 
 /* Functions of the caller.  All may be 0 and may change between two calls. */
 struct host_hooks {
-	/* In a test: returns what runs in place of a callback with an outside effect, or NULL.
-	 * `which` is INBOXD_HAS_PERFORM, _RECONCILE or _AFTER_COMMIT. */
-	host_entry_fn *(*stand_in)(const struct config_route *route, int which);
 	/* Called after each entry, before the session is used again. */
 	void (*after_entry)(void *arg);
 	/* Called before the host sends statements that it has kept back, also during an entry. */
@@ -123,6 +120,9 @@ struct host_hooks {
 	uint32_t worker;         /* The workers of a consumer are numbered from 0. */
 	struct buf *application; /* A check receives here what a program says about itself. */
 	struct buf *warnings;    /* It also receives those of open, each with a NUL behind it. */
+	/* In a test: returns what runs in place of a callback with an outside effect, or NULL.
+	 * `which` is INBOXD_HAS_PERFORM, _RECONCILE or _AFTER_COMMIT. */
+	host_entry_fn *(*stand_in)(const struct config_route *route, int which);
 };
 
 /* What the handler of a route can do, and what it needs.  Constant after host_check, which may omit

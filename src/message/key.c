@@ -60,6 +60,8 @@ static enum rc parse_sources(const char *const *texts, size_t n, bool needs_labe
 		}
 	for (size_t i = 0; i < n; i++) {
 		rule->sources[i].needs_label = needs_label;
+		for (size_t k = 0; k < rule->sources[i].n_choices; k++)
+			rule->sources[i].choices[k].needs_label = needs_label;
 		rule->needs_body |= source_has(&rule->sources[i], SOURCE_NEEDS_BODY);
 		rule->reads_routing_key |= source_reads_routing_key(&rule->sources[i]);
 	}

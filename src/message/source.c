@@ -77,8 +77,9 @@ static enum rc parse_choice(const char *text, struct source *first, struct err *
 	if (source_parse(text, s, err) != RC_OK)
 		return RC_FATAL;
 	first->n_choices++;
-	first->type.flags |= s->type.flags & (SOURCE_NEEDS_BODY | SOURCE_NEEDS_ROUTING_KEY);
-	if (source_has(s, SOURCE_IS_BODY) || source_has(s, SOURCE_IS_PAIR) || s->is_required)
+	first->type.flags |=
+		s->type.flags & (SOURCE_NEEDS_BODY | SOURCE_NEEDS_ROUTING_KEY | SOURCE_HAS_PAIR);
+	if (source_has(s, SOURCE_IS_BODY) || s->is_required)
 		return err_set(err, RC_FATAL, "%s cannot stand behind first:", text);
 	return RC_OK;
 }

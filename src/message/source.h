@@ -55,6 +55,7 @@ enum source_flag {
 	SOURCE_IS_AS_SENT = 64,       /* The option body.decode does not change this body. */
 	/* Handlers get this body without AMQP 1.0 sections.  Fingerprints also hash it decoded. */
 	SOURCE_IS_CONTENT = 128,
+	SOURCE_HAS_PAIR = 256, /* It is a pair, or one of its choices is. */
 };
 
 struct source;
@@ -84,14 +85,14 @@ extern const size_t n_source_types;
 struct source {
 	struct source_type type; /* `first:` also has the needs of its choices among its flags. */
 	enum prop property;      /* PROP_COUNT unless TAKES_PROPERTY */
-	char *text;           /* owned; as source_parse reads it, the same for equal sources */
-	const char *argument; /* within text: the header's name, the pointer */
-	bool is_required;     /* required:SOURCE: a missing value is unusable */
-	bool is_unique;       /* unique:correlation_id: the user says that it is fit for a key */
+	char *text;              /* owned; as source_parse reads it, the same for equal sources */
+	const char *argument;    /* within text: the header's name, the pointer */
+	bool is_required;        /* required:SOURCE: a missing value is unusable */
+	bool is_unique;          /* unique:correlation_id: the user says that it is fit for a key */
 	/* A Protobuf field that is absent is missing, and not zero: see source_assumes_zero. */
 	bool needs_presence;
-	bool means_zero;      /* protobuf:1:implicit_int64; its text has the plain type. */
-	bool is_nested;       /* its pointer leads into a string */
+	bool means_zero; /* protobuf:1:implicit_int64; its text has the plain type. */
+	bool is_nested;  /* its pointer leads into a string */
 	/* Of cloudevents: specversion alone is not enough.  Stored keys and fingerprints were made
 	 * of such messages as of those that are no events. */
 	bool needs_label;
@@ -141,11 +142,11 @@ struct source_index {
 struct source_message {
 	const struct message *message;
 	struct props props;
-	bool has_props;         /* false: the property list is malformed */
+	bool has_props; /* false: the property list is malformed */
 	struct body body;
-	struct body_rule rule;  /* by which the body was decoded */
+	struct body_rule rule;                 /* by which the body was decoded */
 	const struct source_message *original; /* of a decoded copy, or NULL */
-	struct json_index json; /* a cache, which the first json: source fills */
+	struct json_index json;                /* a cache, which the first json: source fills */
 	struct source_index *index; /* NULL, unless source_message_indexed has made this copy */
 };
 void source_message_init(struct source_message *sm, const struct message *m);

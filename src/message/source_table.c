@@ -265,6 +265,28 @@ static enum source_result read_routing_key(const struct source *s, const struct 
 	return SOURCE_PRESENT;
 }
 
+static const char *word_error(const char *number)
+{
+	const size_t n = strlen(number);
+	return n >= 1 && n <= 3 && number[0] != '0' && strspn(number, "0123456789") == n
+		? NULL
+		: "write the number of a word, from 1, as in routing_key:2";
+}
+
+/* Dots separate the words, as for a topic exchange. */
+static enum source_result read_word(const struct source *s, const struct source_message *sm,
+	enum source_use, struct buf *out, struct err *)
+{
+	const struct bytes key = sm->message->routing_key;
+	long to_skip = strtol(s->argument, NULL, 10) - 1;
+	for (size_t i = 0; i < key.size && to_skip >= 0; i++)
+		if (key.data[i] == '.')
+			to_skip--;
+		else if (to_skip == 0)
+			buf_add_byte(out, key.data[i]);
+	return to_skip <= 0 && key.size != 0 ? SOURCE_PRESENT : SOURCE_MISSING;
+}
+
 /* Reads the first choice that has a value.  JSON of a wrong shape is reported only if none has. */
 static enum source_result read_first(const struct source *s, const struct source_message *sm,
 	enum source_use use, struct buf *out, struct err *err)
@@ -423,8 +445,9 @@ const struct source_type source_types[] = {
 	{"protobuf:", read_protobuf, SOURCE_NEEDS_BODY, TAKES_PATH, source_protobuf_error},
 	{"routing_key", read_routing_key,
 		SOURCE_NEEDS_ROUTING_KEY | SOURCE_NEEDS_NO_PROPS | SOURCE_IS_TOPIC},
+	{"routing_key:", read_word, SOURCE_NEEDS_ROUTING_KEY | SOURCE_NEEDS_NO_PROPS, TAKES_PATH, word_error},
 	{BODY},
-	{"cloudevents", read_event, SOURCE_NEEDS_BODY | SOURCE_IS_PAIR},
+	{"cloudevents", read_event, SOURCE_NEEDS_BODY | SOURCE_IS_PAIR | SOURCE_HAS_PAIR},
 	{SENT_BODY},
 	{DECODED_BODY},
 	{"first:", read_first, 0, TAKES_SOURCES},

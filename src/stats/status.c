@@ -234,8 +234,8 @@ static void add_publisher(struct table *t, struct buf *notes, const struct stats
 	} else if (next[0] != '\0') {
 		buf_addf(notes, "\npublisher %s: %s", slot->name, name);
 		if (state == PUBLISHER_WELL)
-			buf_addf(
-				notes, ", but %" PRIu64 " messages or more are refused\n", refused);
+			buf_addf(notes, ", but at least %" PRIu64 " %s refused\n", refused,
+				refused == 1 ? "message is" : "messages are");
 		else if (state == PUBLISHER_NOT_RUNNING)
 			buf_add_byte(notes, '\n');
 		else

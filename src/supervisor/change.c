@@ -37,12 +37,29 @@ bool change_is_stop_pending(void)
 		(sigismember(&pending, SIGTERM) == 1 || sigismember(&pending, SIGINT) == 1);
 }
 
+/* Runs this program with the options in `front`, and with the files of the configuration. */
+static int run_with_files(const char *const *front, const char *config_path, unsigned timeout_s,
+	struct buf *ret_output)
+{
+	enum { MOST_IN_FRONT = 5 };
+	const char *argv[MOST_IN_FRONT + 2 * (1 + CONFIG_LATER_FILES_MAX) + 1] = {};
+	const char *const *later = config_later_files();
+	size_t n = 0;
+	while (*front != NULL)
+		argv[n++] = *front++;
+	for (const char *path = config_path; path != NULL; path = *later++) {
+		argv[n++] = "-c";
+		argv[n++] = path;
+	}
+	return child_run(argv, timeout_s, change_is_stop_pending, ret_output);
+}
+
 /* Checks handlers and their options in another process, because a handler may crash it. */
 static int check_handlers(const char *config_path, bool is_first, struct buf *errors)
 {
-	const char *const argv[] = {"inboxd", "--check", "--quiet", "--starting", "-c", config_path,
-		is_first ? "--first" : NULL, NULL};
-	int code = child_run(argv, CHECK_TIMEOUT_S, change_is_stop_pending, errors);
+	const char *const front[] = {
+		"inboxd", "--check", "--quiet", "--starting", is_first ? "--first" : NULL, NULL};
+	int code = run_with_files(front, config_path, CHECK_TIMEOUT_S, errors);
 	if (code < 0 && !change_is_stop_pending())
 		buf_addf(errors,
 			"%s: the check of the handlers was lost, or took more than %d s and was "
@@ -54,8 +71,8 @@ static int check_handlers(const char *config_path, bool is_first, struct buf *er
 /* Runs dev_prepare in another process, because the supervisor opens no connection. */
 static int prepare_for_dev(const char *config_path)
 {
-	const char *const argv[] = {"inboxd", "--dev", "--starting", "-c", config_path, NULL};
-	const int code = child_run(argv, DEV_PREPARE_S, change_is_stop_pending, NULL);
+	const char *const front[] = {"inboxd", "--dev", "--starting", NULL};
+	const int code = run_with_files(front, config_path, DEV_PREPARE_S, NULL);
 	return code < 0 ? EX_TEMPFAIL : code;
 }
 

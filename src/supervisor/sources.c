@@ -118,4 +118,6 @@ void sources_scan_config(const struct config *config, struct sources *ret)
 	*ret = (struct sources){0};
 	(void)add_path(ret, config->path);
 	add_tree(ret, drop_ins, "");
+	for (const char *const *later = config_later_files(); *later != NULL; later++)
+		(void)add_path(ret, *later);
 }

@@ -112,8 +112,8 @@ BEGIN
   v_text := regexp_replace(v_text, '[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){4}[0-9a-fA-F]{8}|0x[0-9a-fA-F]+', 'N', 'g');
   v_text := regexp_replace(v_text, '^(work was committed), first at [^;]*', '\1');
   -- Every match gets an N, and codes lose it again.
-  v_text := regexp_replace(v_text, '((?:status|code|HTTP|SQLSTATE) [0-9][0-9A-Z]*)|[0-9]+', '\1N', 'g');
-  RETURN regexp_replace(v_text, '((?:status|code|HTTP|SQLSTATE) [0-9][0-9A-Z]*)N', '\1', 'g');
+  v_text := regexp_replace(v_text, '((?:status|code|HTTP|SQLSTATE|answered) [0-9][0-9A-Z]*)|[0-9]+', '\1N', 'g');
+  RETURN regexp_replace(v_text, '((?:status|code|HTTP|SQLSTATE|answered) [0-9][0-9A-Z]*)N', '\1', 'g');
 END $$;
 
 -- Returns the term for a named value, as src/message/terms.c writes it.  The names of history.search have no colon.  The

@@ -33,7 +33,7 @@ static void find_directory(struct ctl *ctl, struct daemon_place *place)
 		return;
 	AUTO(free) char *path = xstrdup(ctl->config_path);
 	AUTO(free) char *service = service_name(dirname(path));
-	ctl->config = config_load(ctl->config_path, &ignored);
+	ctl->config = config_load_lazily(ctl->config_path, &ignored);
 	place->is_configured = true;
 	place->directory = ctl->config == NULL && service != NULL
 		? service_runtime_directory(service)

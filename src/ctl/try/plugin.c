@@ -56,7 +56,7 @@ void try_restart_for_sanitizers(
 	struct ctl *ctl, const char *file, const char *build, const char *consumer)
 {
 	AUTO(buf) struct buf errors = {0}, sanitizers = {0};
-	struct config *config = file == NULL ? config_load(ctl->config_path, &errors) : NULL;
+	struct config *config = file == NULL ? config_load_lazily(ctl->config_path, &errors) : NULL;
 	AUTO(free) char *path = file != NULL      ? realpath(file, NULL)
 		: config != NULL && build != NULL ? find_kept(ctl, config, build)
 						  : NULL;

@@ -105,8 +105,6 @@ static int32_t check_directory(const struct inboxd_host *host, struct inboxd_cal
 	struct stat st;
 	if (directory.data == NULL)
 		return INBOXD_DONE;
-	if (directory.data[0] != '/')
-		return host->bad_option(call, "directory", "write an absolute path");
 	if (stat(directory.data, &st) != 0 || !S_ISDIR(st.st_mode))
 		return host->bad_option(call, "directory", "there is no such directory");
 	return INBOXD_DONE;

@@ -53,10 +53,9 @@ static bool is_source(const char *text, struct err *err)
 	if (strcmp(text, ALL_HEADERS) == 0)
 		return true;
 	enum rc rc = source_parse(text, &source, err);
-	if (rc == RC_OK && source_has(&source, SOURCE_IS_PAIR))
+	if (rc == RC_OK && source_has(&source, SOURCE_HAS_PAIR))
 		rc = err_set(err, RC_FATAL,
-			"%s is two values; take them one by one, by json: or header:",
-			source.type.name);
+			"cloudevents is two values; take them one by one, by json: or header:");
 	source_done(&source);
 	return rc == RC_OK;
 }
@@ -179,6 +178,11 @@ bool host_read_options(struct host *h, struct buf *errors)
 {
 	struct diags diags = {0};
 	struct reading r = {.pool = h->route->origin->pool, .diags = &diags};
+	const char *unset = yaml_find_unset(h->route->options);
+	if (unset != NULL) {
+		buf_addf(errors, "%s\n", unset);
+		return false;
+	}
 	buf_addf(&r.path, "%s.options", h->route->origin->path);
 	check_map(&r, h->plugin->handler->options, h->route->options);
 	return read_end(&r, errors);

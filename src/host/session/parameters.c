@@ -12,6 +12,7 @@
 #include "host/internal.h"
 
 #include "base/fd.h"
+#include "base/utf8.h"
 #include "host/values/convert.h"
 #include "host/values/times.h"
 
@@ -164,6 +165,12 @@ int32_t parameters_convert(struct inboxd_call *call, const struct arguments *a,
 		if (c.error == NULL)
 			continue;
 		(void)err_set(ret_refusal, RC_REJECT, "parameter $%u: %s", i + 1, c.error);
+		if (c.member.data != NULL) /* A name may be personal data, so it is only stored. */
+			utf8_clean(
+				bytes_str(arena_printf(c.memory, "%s: \"%.*s\"", ret_refusal->text,
+					(int)utf8_cut(bytes_of_value(c.member), 100),
+					c.member.data)),
+				ret_refusal->said, sizeof ret_refusal->said);
 		break;
 	}
 	return INBOXD_DONE;

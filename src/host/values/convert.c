@@ -449,9 +449,11 @@ static bool add_row(struct conversion *c, struct buf *out, const struct inboxd_t
 {
 	const uint32_t *index = tree_index(v, c->memory);
 	for (uint32_t i = 0; i < v->count; i++)
-		if (!has_field(type, v->items[i].name))
+		if (!has_field(type, v->items[i].name)) {
+			c->member = v->items[i].name;
 			return refuse(
 				c, "an object has a member that is no field of the composite type");
+		}
 	buf_add_byte(out, '(');
 	for (uint32_t i = 0; i < type->n_fields; i++) {
 		const struct bytes name = bytes_str(type->fields[i].name);

@@ -15,7 +15,8 @@ struct conversion {
 	/* The strings in this list of struct bytes are bytes, although they look hexadecimal.  It
 	 * may be NULL. */
 	const struct buf *raw;
-	const char *error; /* Says why a value is refused, and quotes nothing of it. */
+	const char *error;          /* Says why a value is refused, and quotes nothing of it. */
+	struct inboxd_value member; /* Names the member that the error is about, or is absent. */
 	unsigned depth;
 	/* If a value depends on one that is unknown, `error` is times_need_zone or _order. */
 	struct db_time_settings settings;

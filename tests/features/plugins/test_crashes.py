@@ -22,7 +22,7 @@ volatile int zero = 0, one = 1;
 if (!strcmp(what, "write")) *(volatile int *)null = 1; // at: write
 if (!strcmp(what, "call")) ((void (*)(void))null)(); // at: call
 if (!strcmp(what, "libc")) one = strlen(null); // at: libc
-if (!strcmp(what, "divide")) one = raise(SIGFPE); // at: divide
+if (!strcmp(what, "divide")) { one = 7 / zero; raise(SIGFPE); } // at: divide
 assert(strcmp(what, "assert")); // at: assert
 if (!strcmp(what, "exit")) exit(3); // at: exit
 if (!strcmp(what, "sleep")) sleep(600); // at: sleep

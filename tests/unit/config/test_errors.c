@@ -453,7 +453,7 @@ START_TEST(tells_what_is_missing_at_the_name_that_lacks_it)
 		"    ^\n"
 		"  hint: handler: the name of the handler, such as sql\n");
 	expect_errors("consumers: {}\n",
-		"inboxd.yaml:1:12: consumers is empty\n"
+		"inboxd.yaml:1:12: consumers is empty, or none is enabled\n"
 		"  consumers: {}\n"
 		"             ^\n"
 		"  hint: write a name, and its options indented below it\n");

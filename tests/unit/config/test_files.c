@@ -42,27 +42,24 @@ START_TEST(merges_maps_of_drop_ins_in_order_of_their_names)
 }
 END_TEST
 
-START_TEST(refuses_what_two_files_set_and_names_both)
+START_TEST(lets_a_later_file_override_and_remove)
 {
 	struct fixture f;
 	fixture_init(&f);
 	add(&f, "inboxd.yaml",
-		"log: {level: info}\nconsumers:\n  a: {queue: a, handler: sql, key: [body]}\n");
-	add(&f, "conf.d/a.yaml", "consumers:\n  a:\n    queue: b\n    key: [message_id]\n");
-	add(&f, "conf.d/b.yaml", "consumers: {a: {queue: c}}\nlog: x\n");
-	load(&f,
-		"conf.d/a.yaml:3:5: \"queue\" is set already\n"
-		"      queue: b\n      ^\n"
-		"  hint: it was set in inboxd.yaml:3; only maps of several files are merged\n"
-		"conf.d/a.yaml:4:5: \"key\" is set already\n"
-		"      key: [message_id]\n      ^\n"
-		"  hint: it was set in inboxd.yaml:3; only maps of several files are merged\n"
-		"conf.d/b.yaml:1:17: \"queue\" is set already\n"
-		"  consumers: {a: {queue: c}}\n                  ^\n"
-		"  hint: it was set in inboxd.yaml:3; only maps of several files are merged\n"
-		"conf.d/b.yaml:2:1: \"log\" is set already\n"
-		"  log: x\n  ^\n"
-		"  hint: it was set in inboxd.yaml:1; only maps of several files are merged\n");
+		"log: {level: debug}\nconsumers:\n"
+		"  a: {queue: a, handler: sql, key: [body, routing_key], order: {entity: "
+		"json:/a}}\n"
+		"  b: {queue: \"${UNSET}\", handler: sql}\n  c: {queue: c, handler: sql}\n");
+	add(&f, "conf.d/a.yaml",
+		"log:\nconsumers:\n  a:\n    queue: b\n    key: [message_id]\n    order: ~\n");
+	add(&f, "conf.d/b.yaml", "consumers: {a: {queue: c}, b: {enabled: false}, c: null}\n");
+	load(&f, "");
+	ck_assert_uint_eq(f.config->n_consumers, 1);
+	ck_assert_str_eq(f.config->consumers[0]->queue, "c");
+	ck_assert_str_eq(f.config->consumers[0]->defaults.key.text, "message_id");
+	ck_assert(!config_is_ordered(f.config->consumers[0]));
+	ck_assert_int_eq(f.config->log_level, L_DEBUG);
 	fixture_done(&f);
 }
 END_TEST
@@ -239,7 +236,7 @@ START_TEST(finds_everything_from_a_relative_path_too)
 END_TEST
 
 UNIT_SUITE("config/files", merges_maps_of_drop_ins_in_order_of_their_names,
-	refuses_what_two_files_set_and_names_both, tells_the_errors_of_all_files_sorted_by_file,
+	lets_a_later_file_override_and_remove, tells_the_errors_of_all_files_sorted_by_file,
 	tells_the_syntax_errors_of_all_files_and_nothing_that_follows_from_them,
 	reads_no_other_files_of_the_directory, tells_a_file_that_cannot_be_read,
 	refuses_a_file_beyond_its_limit, makes_paths_absolute_to_the_file_they_stand_in,

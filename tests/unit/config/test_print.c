@@ -312,7 +312,7 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"database:\n  conninfo: \"\"\n  synchronous_commit: \"on\"\n"
 		"  prepared_statements: true\n  pool_mode: transaction\n  connect_timeout: 10s\n"
 		"  outbox: false\n"
-		"consumers:\n  orders:\n    queue: orders\n    handler: sql\n"
+		"consumers:\n  orders:\n    queue: orders\n    enabled: true\n    handler: sql\n"
 		"    broker: default\n    database: default\n    key: message_id\n"
 		"    on_missing_key: park\n    fingerprint: auto\n    dedup: inbox\n"
 		"    wait:\n      limit: 1d\n      interval: 10m\n"
