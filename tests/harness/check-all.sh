@@ -4,13 +4,16 @@
 #
 #   tests/harness/check-all.sh MAKE-COMMAND...
 #
+# With PART=2/3 in the environment, it runs the second of every three targets.
+#
 # make itself names the targets, so that a new one cannot be forgotten.  Each gets a make of its own: one make builds a
 # shared prerequisite once, with the variables of the target that asks first.
 set -u
 
-# These targets are left out: check-all is this script, and check-programs only builds.  So is a target that only joins
-# others, which shows in its first prerequisite.
-NO_RUN=" check-all check-programs "
+# These targets are left out: check-all is this script, check-programs only builds, and the others only run their
+# parts.  So is a target whose first prerequisite is another one.
+NO_RUN=" check-all check-programs check-features check-crashes check-generated check-clients check-manual"
+NO_RUN+=" check-packaging check-speed check-harness "
 NEEDS_ROOT=" check-deb check-image "
 OTHERS=(lint demo fuzz coverage bench-programs "VARIANT=asan check")
 
@@ -22,8 +25,11 @@ make=
 trap '[ -z "$make" ] || kill -TERM "$make" 2>/dev/null; wait; exit 143' INT TERM HUP
 results=()
 failed=0
+IFS=/ read -r part parts <<<"${PART:-1/1}"
+n=0
 for target in "${targets[@]}" "${OTHERS[@]}"; do
 	[[ $NO_RUN != *" $target "* ]] || continue
+	[ $((n++ % parts + 1)) -eq "$part" ] || continue
 	if [[ $NEEDS_ROOT = *" $target "* ]] && [ "$(id -u)" -ne 0 ]; then
 		results+=("skipped  $target (needs root)")
 		continue
