@@ -1,29 +1,49 @@
 # SPDX-License-Identifier: MIT
-# inboxd - build, test, install.  GNU make and pkg-config, no configure.  `make help` lists everything.
+# inboxd - build, test, install.  GNU make and pkg-config, no configure.  `make help` and `make help-all`
+# print the comments that begin with two and with three number signs.
 #
 # CFLAGS, CPPFLAGS and LDFLAGS belong to the user: ours stand apart and in front of them.
 
+### VARIANT=release: release debug asan tsan cov kernel faults fuzz
 VARIANT ?= release
+### PREFIX=/usr/local: beneath it BINDIR, SBINDIR, LIBDIR, INCLUDEDIR, MANDIR, DOCDIR
 PREFIX ?= /usr/local
+### SYSCONFDIR=/etc: holds inboxd/inboxd.yaml
 SYSCONFDIR ?= /etc
+### BINDIR=PREFIX/bin: inboxctl
 BINDIR ?= $(PREFIX)/bin
+### SBINDIR=PREFIX/sbin: inboxd
 SBINDIR ?= $(PREFIX)/sbin
+### LIBDIR=PREFIX/lib: beneath it HANDLERDIR and PKGCONFIGDIR
 LIBDIR ?= $(PREFIX)/lib
+### INCLUDEDIR=PREFIX/include: inboxd/plugin.h and the other headers
 INCLUDEDIR ?= $(PREFIX)/include
+### MANDIR=PREFIX/share/man: manual pages
 MANDIR ?= $(PREFIX)/share/man
+### DOCDIR=PREFIX/share/doc/inboxd: the README, docs/ and the examples
 DOCDIR ?= $(PREFIX)/share/doc/inboxd
+### PKGCONFIGDIR=LIBDIR/pkgconfig: inboxd.pc
 PKGCONFIGDIR ?= $(LIBDIR)/pkgconfig
+### HANDLERDIR=LIBDIR/inboxd/handlers: where handlers are looked for unless configured
 HANDLERDIR ?= $(LIBDIR)/inboxd/handlers
+### BINDINGDIR=PREFIX/share/inboxd/bindings: for plugins in Rust and Go
 BINDINGDIR ?= $(PREFIX)/share/inboxd/bindings
+### UNITDIR=PREFIX/lib/systemd/system: units
 UNITDIR ?= $(PREFIX)/lib/systemd/system
+### SYSUSERSDIR=PREFIX/lib/sysusers.d: the user inboxd
 SYSUSERSDIR ?= $(PREFIX)/lib/sysusers.d
+### TMPFILESDIR=PREFIX/lib/tmpfiles.d: directories
 TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
+### BASHCOMPDIR=PREFIX/share/bash-completion/completions: completion for bash
 BASHCOMPDIR ?= $(PREFIX)/share/bash-completion/completions
+### ZSHCOMPDIR=PREFIX/share/zsh/site-functions: completion for zsh
 ZSHCOMPDIR ?= $(PREFIX)/share/zsh/site-functions
 
 B := build/$(VARIANT)
+### PKG_CONFIG INSTALL: programs used
 PKG_CONFIG ?= pkg-config
 INSTALL ?= install
+### LOWDOWN=lowdown: makes the man pages from docs/; without it install leaves them out
 LOWDOWN ?= lowdown
 
 # V=1 shows whole commands; otherwise a short line for each file made.
@@ -43,6 +63,7 @@ VERSION := $(patsubst "%",%,$(filter "%",$(file <src/base/version.h)))
 once = $(eval $(1) = $$(eval $(1) := $$(shell $(2)))$$($(1)))
 
 # ---- flags -----------------------------------------------------------------------------------
+### CFLAGS= CPPFLAGS= LDFLAGS=: yours, behind ours
 CFLAGS ?=
 CPPFLAGS ?=
 LDFLAGS ?=
@@ -163,6 +184,7 @@ $(eval $(call remember,$(B)/sources,$$(LIB_SRC) $$(ROLE_SRC) $$(CTL_SRC) $$(EXEC
 $(call obj,$(PLACES_IN)) $(EXEC_PLACES_IN:%.c=$(B)/pic/%.o): $(B)/places
 $(call obj,$(PLACES_IN)) $(EXEC_PLACES_IN:%.c=$(B)/pic/%.o): OUR_CPPFLAGS += $(PLACES)
 
+## all: programs and handlers, in build/VARIANT/ (the default)
 all: $(B)/inboxd $(B)/inboxctl $(HANDLERS)
 
 $(LIB): $(call obj,$(LIB_SRC))
@@ -273,8 +295,12 @@ put_man = $(PLACED) docs/$(1).md | LOWDOWN='$(LOWDOWN)' conf/manpage.sh $(1) $(V
 # Each adapter adds to install-adapters, uninstall-adapters and adapter-packages.
 ADAPTER_PACKAGES = $(B)/adapters
 include $(sort $(wildcard src/adapters/*/adapter.mk))
+### install-adapters uninstall-adapters: only the libraries for Python, Node and PHP
+### adapter-packages: these as a wheel and as archives for npm and Composer, in build/VARIANT/adapters/; needs
+###  python3-pip, python3-setuptools, python3-wheel and npm
 .PHONY: install-adapters uninstall-adapters adapter-packages
 
+## install: programs, handlers, header, units, manual; never overwrites a configuration
 install: all install-adapters
 	$(Q)$(INSTALL) -d -m 0755 $(addprefix $(D),$(BINDIR) $(SBINDIR) $(HANDLERDIR) $(INCLUDEDIR)/inboxd \
 	  $(BINDINGDIR) $(PKGCONFIGDIR) $(UNITDIR) $(SYSUSERSDIR) $(TMPFILESDIR) $(DOCDIR)/examples $(DOCDIR)/monitoring \
@@ -309,6 +335,7 @@ install: all install-adapters
 
 # Leaves the configuration, and handlers that are not ours.  Without its unit a service could neither be
 # stopped nor disabled in order.
+### uninstall: removes what install put, but for the configuration
 uninstall:
 	@test -n "$(D)" || ! systemctl is-active --quiet 'inboxd*' 2>/dev/null || { \
 	  echo "inboxd still runs; first: systemctl disable --now inboxd, and each inboxd@NAME" >&2; exit 1; }
@@ -328,56 +355,28 @@ uninstall:
 	  $(addprefix $(DOCDIR)/,docs examples monitoring) $(DOCDIR); do \
 	  rmdir "$(D)$$d" 2>/dev/null || true; done
 
+### clean: removes build/
 clean:
 	rm -rf build
 
 # ---- help ------------------------------------------------------------------------------------
-define HELP_START
-Start here
-  all                 programs and handlers, in build/VARIANT/ (the default)
-  install             programs, handlers, header, units, manual; never overwrites a configuration
-endef
+# Further variables.
+### WERROR=1: warnings are errors
+### V=1: shows the commands
+### CC=cc: compiler
+### B=build/VARIANT: where everything is built
+### DESTDIR=: put in front of every path by install and uninstall
+### PYTHONDIR=PREFIX/lib/python3.N/dist-packages: a link to the adapter for Python; below /usr without .N
+### NODEDIR=PREFIX/share/nodejs: the adapter for Node
 
-define HELP_BUILD
-
-Building and installing
-  uninstall           removes what install put, but for the configuration
-  install-adapters uninstall-adapters   only the libraries for Python, Node and PHP
-  adapter-packages    these as a wheel and as archives for npm and Composer, in build/VARIANT/adapters/; needs
-                      python3-pip, python3-setuptools, python3-wheel and npm
-  clean               removes build/
-  help                this text
-with the variables
-  VARIANT=release     release debug asan tsan cov kernel faults fuzz
-  WERROR=1            warnings are errors
-  V=1                 shows the commands
-  CC=cc               compiler
-  CFLAGS= CPPFLAGS= LDFLAGS=   yours, behind ours
-  PKG_CONFIG INSTALL  programs used
-  LOWDOWN=lowdown     makes the man pages from docs/; without it install leaves them out
-  B=build/VARIANT     where everything is built
-  DESTDIR=            put in front of every path by install and uninstall
-  PREFIX=/usr/local   beneath it BINDIR, SBINDIR, LIBDIR, INCLUDEDIR, MANDIR, DOCDIR
-  SYSCONFDIR=/etc     holds inboxd/inboxd.yaml
-  BINDIR=PREFIX/bin   inboxctl
-  SBINDIR=PREFIX/sbin inboxd
-  LIBDIR=PREFIX/lib   beneath it HANDLERDIR and PKGCONFIGDIR
-  INCLUDEDIR=PREFIX/include   inboxd/plugin.h and the other headers
-  BINDINGDIR=PREFIX/share/inboxd/bindings   for plugins in Rust and Go
-  MANDIR=PREFIX/share/man     manual pages
-  DOCDIR=PREFIX/share/doc/inboxd   the README, docs/ and the examples
-  PKGCONFIGDIR=LIBDIR/pkgconfig    inboxd.pc
-  HANDLERDIR=LIBDIR/inboxd/handlers   where handlers are looked for unless configured
-  UNITDIR=PREFIX/lib/systemd/system   units
-  SYSUSERSDIR=PREFIX/lib/sysusers.d   the user inboxd
-  TMPFILESDIR=PREFIX/lib/tmpfiles.d   directories
-  BASHCOMPDIR=PREFIX/share/bash-completion/completions   completion for bash
-  ZSHCOMPDIR=PREFIX/share/zsh/site-functions             completion for zsh
-  PYTHONDIR=PREFIX/lib/python3.N/dist-packages   a link to the adapter for Python; below /usr without .N
-  NODEDIR=PREFIX/share/nodejs         the adapter for Node
-endef
-help:
-	@: $(foreach part,START KINDS BUILD PACKAGES TESTS LINT,$(if $(HELP_$(part)),$(info $(HELP_$(part)))))
+# The targets come before the variables, each in alphabetical order.  A comment that is indented goes on with the one before.
+## help-all: all targets and variables; help has the usual ones
+help help-all:
+	@awk -v marks='$(if $(filter help,$@),##,###?)' '$$0 ~ "^" marks "  " { sub(/^#+ +/, ""); printf "\f%22s%s", "", $$0 } \
+	  $$0 ~ "^" marks " [^ ]" { sub(/^#+ /, ""); n = index($$0, ": "); \
+	    printf "\n%d  %-19s %s", $$0 !~ /^[a-z]/, substr($$0, 1, n - 1), substr($$0, n + 2) }' \
+	  $(filter Makefile %.mk,$(MAKEFILE_LIST)) | LC_ALL=C sort | sed -n 's/^.//p' | tr '\f' '\n'
+.PHONY: help-all
 
 # The source of the Debian packages has no tests/.
 -include conf/packages.mk tests/tests.mk

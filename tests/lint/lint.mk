@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Defines the targets that run the linters.  The Makefile includes this file.
 
+### CLANG_FORMAT CLANG_TIDY CPPCHECK SHELLCHECK NM: programs used
 CLANG_FORMAT ?= clang-format-22
 CLANG_TIDY ?= clang-tidy-22
 CPPCHECK ?= cppcheck
@@ -15,51 +16,62 @@ SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh tests/*/*/*.sh conf
   conf/completion/*.bash conf/debian/inboxd.p*))
 PLAIN_FLAGS = $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu23 $(PKG_CFLAGS)
 
+### lint: all linters
 lint:
 	$(call prepare,lint,all)
 	$(Q)$(MAKE) --no-print-directory lint-new lint-licence lint-scripts lint-includes lint-calls lint-rules \
 	  lint-kernel lint-headers lint-cppcheck lint-tidy
 
+### lint-tools: the packages that lint needs
 lint-tools:
 	$(call prepare,lint)
 
 # The shell asks pkg-config here, since the first line may have to install it.
 lint-new lint-rules lint-kernel check-lint: export PYTHONDONTWRITEBYTECODE := 1
+### lint-new: the linters of its language on each file that is new since d704742, committed or not
 lint-new:
 	$(call prepare,lint-new)
 	$(Q)CLANG_FORMAT="$(CLANG_FORMAT)" CLANG_TIDY="$(CLANG_TIDY)" CPPCHECK="$(CPPCHECK)" SHELLCHECK="$(SHELLCHECK)" \
 	  tests/lint/new.py $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) $$($(PKG_CONFIG) --cflags $(PKGS))
 
+## check-lint: the scripts that run the linters find each kind of error
 check-lint:
 	$(call prepare,lint-new)
 	$(Q)cd tests/lint && CC="$(CC)" python3 -m unittest $(addprefix -k ,$(SUITES))
 
+### lint-licence: every file says its licence
 lint-licence:
 	$(Q)tests/lint/licence.sh
 
+### lint-includes: files include each other in no circle
 lint-includes:
 	$(Q)tests/lint/includes.sh
 
 # Lists the objects of inboxd, of inboxctl and of the two handlers that have several files.
 CALLS_GROUPS = $(call obj,src/main.c $(ROLE_SRC) $(LIB_SRC)) -- $(call obj,$(CTL_SRC) $(ROLE_SRC) $(LIB_SRC)) \
   -- $(EXEC_SRC:%.c=$(B)/pic/%.o) -- $(HTTP_SRC:%.c=$(B)/pic/%.o)
+### lint-calls: files and folders call each other in no circle, and folders only downwards, in C and in SQL
 lint-calls:
 	$(call prepare,lint-new,all)
 	$(Q)NM="$(NM)" tests/lint/calls.py --layers src/README.md $(B) $(CALLS_GROUPS)
 	$(Q)tests/lint/sql_calls.py sql
 
+### lint-rules: who may use libpq and rabbitmq-c, or assign an outcome; each file begins with its job
 lint-rules:
 	$(call prepare,lint-new)
 	$(Q)tests/lint/rules.py
 
+### lint-kernel: the kernel's list and page agree with the source, and each fault point is in the grid
 lint-kernel:
 	$(call prepare,lint-new)
 	$(Q)tests/lint/kernel_rules.py
 
+### lint-scripts: shellcheck over the scripts
 lint-scripts:
 	$(Q)$(SHELLCHECK) $(SCRIPTS)
 
 # Each header compiles alone; the public ones also as C99 and as C++.
+### lint-headers: every header compiles alone, the public ones also strictly
 lint-headers: | $(B)/.libraries
 	@for h in $(HEADERS); do \
 	  echo "#include \"$$h\"" | $(CC) $(PLAIN_FLAGS) $(WARNINGS) -Wno-unused-function -Werror -I. -fsyntax-only -x c - || exit 1; done
@@ -72,6 +84,7 @@ lint-headers: | $(B)/.libraries
 
 # uninitvar is left to gcc and the analyzer of clang: cppcheck takes out-parameters and the loops of
 # uthash for uses of what is not set.
+### lint-cppcheck: cppcheck over src/
 lint-cppcheck: | $(B)/.libraries
 	$(Q)$(call say,LINT)
 	@mkdir -p $(B)/lint/cppcheck
@@ -81,6 +94,7 @@ lint-cppcheck: | $(B)/.libraries
 	  $(filter -I% -D%,$(OUR_CPPFLAGS) $(PLACES)) $(filter src/%,$(SOURCES))
 
 # A file is looked at again when it, a header of its own or the list of checks has changed.
+### lint-tidy: clang-tidy, file by file
 lint-tidy: $(patsubst %.c,$(B)/lint/%.tidy,$(filter-out src/handlers/%,$(filter src/%,$(SOURCES))))
 $(B)/lint/%.tidy: %.c $(B)/obj/%.o .clang-tidy
 	@mkdir -p $(@D)
@@ -88,37 +102,15 @@ $(B)/lint/%.tidy: %.c $(B)/obj/%.o .clang-tidy
 	$(Q)$(CLANG_TIDY) --quiet $< -- $(PLAIN_FLAGS) 2>$@.log || { cat $@.log >&2; exit 1; }
 	@touch $@
 
+### COMPILE_COMMANDS=compile_commands.json: the file that this target writes
 COMPILE_COMMANDS ?= compile_commands.json
+### compile_commands.json: the compiler's command for each file, for clangd and other editors' tools
 compile_commands.json: | $(B)/.libraries
 	$(Q)tests/lint/compile_commands.py $(CC) $(PLAIN_FLAGS) $(WARNINGS) -- $(SOURCES) >$(COMPILE_COMMANDS)
 
+### format: clang-format all sources in place
 format:
 	$(Q)$(CLANG_FORMAT) -i $(SOURCES) $(HEADERS)
-
-define HELP_LINT
-
-Linters
-  lint                lint-tools lint-new lint-licence lint-scripts lint-includes lint-calls lint-rules lint-headers
-                      lint-kernel lint-cppcheck lint-tidy
-  lint-tools          the packages that lint needs
-  lint-new            the linters of its language on each file that is new since d704742, committed or not
-  check-lint          lint-new finds an error in each language, and leaves older and moved files alone;
-                      lint-calls finds each kind of circle
-  lint-licence        every file says its licence
-  lint-scripts        shellcheck over the scripts
-  lint-includes       files include each other in no circle
-  lint-calls          files and folders call each other in no circle, and folders only downwards, in C and in SQL
-  lint-rules          who may use libpq and rabbitmq-c, or assign an outcome; each file begins with its job
-  lint-kernel         the kernel's list and page agree with the source, and each fault point is in the grid
-  lint-headers        every header compiles alone, the public ones also strictly
-  lint-cppcheck       cppcheck over src/
-  lint-tidy           clang-tidy, file by file
-  format              clang-format all sources in place
-  compile_commands.json   the compiler's command for each file, for clangd and other editors' tools
-with the variables
-  CLANG_FORMAT CLANG_TIDY CPPCHECK SHELLCHECK NM   programs used
-  COMPILE_COMMANDS=compile_commands.json   the file that this target writes
-endef
 
 .PHONY: lint lint-tools lint-new check-lint lint-licence lint-scripts lint-includes lint-calls lint-headers
 .PHONY: lint-rules lint-kernel lint-cppcheck lint-tidy format compile_commands.json

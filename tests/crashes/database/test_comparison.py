@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Compares a history in which commits are lost and recovered with an undisturbed run.  losses.py has the histories.
 
-LOSSES_SEED and LOSSES_COUNT choose the generated histories.  LOSSES_HISTORY gives the steps of one more.
+SEED and COUNT choose the generated histories.  LOSSES_HISTORY gives the steps of one more.
 """
 import os
 import unittest
@@ -9,6 +9,7 @@ from collections import Counter
 
 from administrator import Result
 from firm import LETTERS
+from harness import seeds
 from losses import FIXED, Generator, Step, parse, text_of
 from trader import Trader
 
@@ -99,6 +100,5 @@ def add(name: str, steps: list[Step]) -> None:
 for name, text in (FIXED | {"given": os.environ.get("LOSSES_HISTORY", "")}).items():
     if text:
         add(name, parse(text))
-first_seed = int(os.environ.get("LOSSES_SEED", 0))
-for seed in range(first_seed, first_seed + int(os.environ.get("LOSSES_COUNT", 4))):
+for seed in seeds(4):
     add(f"seed_{seed}", Generator(seed).steps())

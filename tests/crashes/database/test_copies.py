@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: MIT
 """A copy of the database has no effect outside, and none on production's virtual host.  staging.py makes the copies.
 
-COPIES_SEED and COPIES_COUNT choose the generated cases.  COPIES_HISTORY gives one more: steps of firm.py, and as the
+SEED and COUNT choose the generated cases.  COPIES_HISTORY gives one more: steps of firm.py, and as the
 last step "copy FIELD=VALUE...", with the fields of staging.Copy.  Without other steps, production only publishes.
 """
 import os
 import unittest
 
+from harness import seeds
 from losses import COMMANDS, FIRM, MESSAGES, Business, Step, parse, step, text_of
 from staging import Copy, Production, Staging
 
@@ -51,6 +52,5 @@ def add(name: str, steps: list[Step]) -> None:
 for name, text in (FIXED | {"given": os.environ.get("COPIES_HISTORY", "")}).items():
     if text:
         add(name, parse(text))
-first_seed = int(os.environ.get("COPIES_SEED", 0))
-for seed in range(first_seed, first_seed + int(os.environ.get("COPIES_COUNT", 4))):
+for seed in seeds(4):
     add(f"seed_{seed}", generate(seed))

@@ -8,7 +8,7 @@
 
 struct chance chance_begin(void)
 {
-	const char *v = getenv("INBOXD_FAULT_SEED");
+	const char *v = getenv("SEED");
 	uint64_t seed = v != NULL ? strtoull(v, NULL, 10)
 				  : (uint64_t)now_ms() * 7919 % 1000003 + (uint64_t)getpid();
 	return (struct chance){.seed = seed, .state = seed};

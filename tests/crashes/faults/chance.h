@@ -10,7 +10,7 @@ struct chance {
 	uint64_t seed, state;
 };
 
-/* From INBOXD_FAULT_SEED, or one of its own; printed by whoever uses it. */
+/* From SEED, or one of its own; printed by whoever uses it. */
 struct chance chance_begin(void);
 unsigned chance_below(struct chance *c, unsigned n);
 bool chance_percent(struct chance *c, unsigned percent);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Two daemons on one queue, a publisher that repeats itself, and everything that can go wrong, in
- * an order that a seed decides: INBOXD_FAULT_SEED, INBOXD_FAULT_SECONDS. */
+ * an order that a seed decides: SEED, INBOXD_FAULT_SECONDS. */
 #include "chance.h"
 #include "field.h"
 #include "points.h"
@@ -179,8 +179,7 @@ START_TEST(two_daemons_in_a_storm_of_every_fault_lose_nothing_and_double_nothing
 {
 	struct storm s = {.c = chance_begin()};
 	int seconds = chance_setting("INBOXD_FAULT_SECONDS", SECONDS);
-	(void)printf("random run of %d s, INBOXD_FAULT_SEED=%llu\n", seconds,
-		(unsigned long long)s.c.seed);
+	(void)printf("random run of %d s, SEED=%llu\n", seconds, (unsigned long long)s.c.seed);
 	(void)fflush(stdout);
 	field_begin(&s.f, "storm", 2, "    workers: 2\n    batch: {max: 20}\n");
 	int64_t until = now_ms() + seconds * 1000;

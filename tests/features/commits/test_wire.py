@@ -12,6 +12,7 @@ import struct
 import subprocess
 import unittest
 
+from harness import seeds
 from harness.servers import administer, connect, query
 from harness.sites import Site
 
@@ -122,7 +123,7 @@ class Wire(unittest.TestCase):
 
     def test_generated_messages_get_the_answers_of_the_server_and_leave_marks(self):
         with_rows = 0
-        for seed in range(int(os.environ.get("COMMITS_COUNT", "600"))):
+        for seed in seeds(600):
             rng = random.Random(seed)
             steps = [make_step(rng, self.guest) for _ in range(rng.randrange(2, 8))]
             copied = rng.choice([b"11\n", b"11\n", b"x\n"])

@@ -20,7 +20,7 @@ import traces
 from harness import ROOT, Site, administer, connect, poolers, query, run, shared
 
 SCHEMA = "CREATE TABLE done (place bigserial, queue text, entity integer, n integer)"
-SEED = int(os.environ.get("INBOXD_TEST_TURN", 0))
+SEED = int(os.environ.get("SEED") or 0)
 CONSUMERS = int(os.environ.get("INSTALLATION_CONSUMERS", 40))
 
 

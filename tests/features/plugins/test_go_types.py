@@ -47,7 +47,7 @@ class GoTypes(Author):
             compared += len(expected)
             if arrived != expected and (expected or "broken" in label):
                 wrong.append(f"{label}: {stored} {reasons.get(str(n), '')}")
-        self.assertEqual(len(wrong), 0, f"of {count} values with VALUES_SEED={values.SEED}:\n" + "\n".join(wrong))
+        self.assertEqual(len(wrong), 0, f"of {count} values with SEED={values.SEED}:\n" + "\n".join(wrong))
         self.assertGreater(compared, max(300, 0.9 * count))
 
     def test_a_map_fills_a_composite_type_with_its_values(self):

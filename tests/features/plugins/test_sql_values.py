@@ -76,7 +76,7 @@ class SqlValues(Author):
                                   for row in self.site.sql(f"SELECT id, v::text FROM {queue}_{n}")) for queue in "cs")
         wrong = [f"{case}: {by_sql.get(id, 'refused')!r:.100} instead of {by_plugin.get(id, 'refused')!r:.100}"
                  for id, case in enumerate(cases) if by_sql.get(id, False) != by_plugin.get(id, False)]
-        self.assertEqual(len(wrong), 0, f"of {len(cases)} values with VALUES_SEED={values.SEED}:\n" + "\n".join(wrong))
+        self.assertEqual(len(wrong), 0, f"of {len(cases)} values with SEED={values.SEED}:\n" + "\n".join(wrong))
         self.assertGreater(len(by_sql), len(cases) / 2)
         self.assertEqual(self.site.count("messaging.parked"), 2 * (len(cases) - len(by_sql)))
 

@@ -169,7 +169,7 @@ class Times:
         self.start()
         self.site.settle(self.daemon, "c")
         wrong = sorted(self.wrong_cases(), reverse=True)
-        self.assertEqual(len(wrong), 0, f"of {len(self.cases)} with VALUES_SEED={values.SEED}:\n" + "\n".join(wrong))
+        self.assertEqual(len(wrong), 0, f"of {len(self.cases)} with SEED={values.SEED}:\n" + "\n".join(wrong))
 
 
 class Sql(Times, Author):

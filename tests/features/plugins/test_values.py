@@ -97,7 +97,7 @@ class RoundTrip:
         wrong = [*self.wrong_trips(),
                  *(f"raw {body!r:.100} arrived as {stored.get(name)!r:.100}" for name, body in bodies.items()
                    if stored.get(name) != body)]
-        self.assertEqual(len(wrong), 0, f"of {len(self.trips) + len(bodies)} trips with VALUES_SEED={SEED}:\n" +
+        self.assertEqual(len(wrong), 0, f"of {len(self.trips) + len(bodies)} trips with SEED={SEED}:\n" +
                          "\n".join(wrong))
 
 

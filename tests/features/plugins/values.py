@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from harness import run
 
-SEED = int(os.environ.get("VALUES_SEED", os.environ.get("INBOXD_TEST_TURN", 0)))
+SEED = int(os.environ.get("SEED", 0))
 SHARE = 0.2 if os.environ.get("INBOXD_TEST_QUICK") == "1" else 1
 # The test's own session gets the first ones, too, because to_jsonb depends on them.  The zone once had an offset with
 # seconds.

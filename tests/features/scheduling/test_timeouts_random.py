@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Lets clients race with two daemons that are killed.  INBOXD_TEST_SEED chooses other steps."""
+"""Lets clients race with two daemons that are killed.  SEED chooses other steps."""
 import collections
 import contextlib
 import os
@@ -13,7 +13,7 @@ from psycopg2 import errors
 from harness import Daemon, query
 from timeouts_case import OUTBOX, Connection, TimeoutsCase, cancel, set_timeout
 
-SEED = os.environ.get("INBOXD_TEST_SEED", "1")
+SEED = os.environ.get("SEED", "1")
 FAULTS = 6 if os.environ.get("INBOXD_TEST_QUICK") == "1" else 15
 
 

@@ -13,7 +13,7 @@ from unittest import mock
 from harness import ROOT, present, run, wait_for
 
 ENV = {name: value for name, value in os.environ.items() if name not in (
-    "MAKEFLAGS", "MAKELEVEL", "VARIANT", "INBOXD_TEST_SHARE", "INBOXD_TEST_TURN", "INBOXD_TEST_REPEAT")}
+    "MAKEFLAGS", "MAKELEVEL", "PART", "VARIANT", "INBOXD_TEST_SHARE", "INBOXD_TEST_TURN", "INBOXD_TEST_REPEAT")}
 OTHERS = ["lint", "demo", "fuzz", "coverage", "bench-programs"]
 # Like the servers of the tests, this server runs in a session of its own.  It also ignores SIGTERM.
 SERVER = "setsid sh -c 'trap \"\" TERM; echo $$$$ >pid.new; mv pid.new pid; exec sleep 300' >/dev/null 2>&1 &"
@@ -26,8 +26,8 @@ def is_running(pid):
         return False
 
 
-def help_text():
-    return run(["make", "--no-print-directory", "-C", ROOT, "help"], env=ENV).stdout
+def help_text(target="help-all"):
+    return run(["make", "--no-print-directory", "-C", ROOT, target], env=ENV).stdout
 
 
 def targets_in(text):
@@ -36,8 +36,10 @@ def targets_in(text):
 
 def joined_targets():
     """Maps each target that only runs other targets to these."""
-    return {name: parts.split() for name, parts in re.findall(
-        r"^(check-[a-z]+): (check-.*)", (ROOT / "tests/tests.mk").read_text(), re.M)}
+    kinds = re.findall(r"^PARTS_(\w+) := (.*)", (ROOT / "tests/tests.mk").read_text(), re.M)
+    return {"check-packages": ["check-deb", "check-image"]} | {
+        f"check-{kind}": [part if part in ("demo", "fuzz") else f"check-{part}" for part in parts.split()]
+        for kind, parts in kinds}
 
 
 class Scratch(unittest.TestCase):
@@ -71,6 +73,12 @@ class CheckAll(Scratch):
         self.assertEqual(self.ran(), ["small", "full", *OTHERS, "small"])
         self.assertRegex(self.said, r"passed +check .*\nFAILED +check-broken .*\npassed +check-new ")
 
+    def test_the_parts_have_each_target_once(self):
+        for part in "1/2", "2/2":
+            with mock.patch.dict(ENV, PART=part):
+                self.assertEqual(self.check_all("check: ; @echo $@ >>ran\n"), 0, self.said)
+        self.assertCountEqual(self.ran(), ["check", *OTHERS, "check"])
+
     def test_it_passes_if_all_pass(self):
         self.assertEqual(self.check_all("check: ; @true\n"), 0, self.said)
 
@@ -90,7 +98,8 @@ class Order(unittest.TestCase):
     FOLDERS = [path for path in (ROOT / "tests").iterdir() if path.is_dir() and path.name != "__pycache__"]
 
     def test_the_first_screen_of_the_help_has_a_target_for_each_folder(self):
-        screen = help_text().splitlines()[:24]
+        screen = help_text("help").splitlines()
+        self.assertLessEqual(len(screen), 24)
         self.assertEqual([line for line in screen if len(line) > 100], [])
         self.assertEqual({f"check-{folder.name}" for folder in self.FOLDERS} - targets_in("\n".join(screen)), set())
 

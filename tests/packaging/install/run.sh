@@ -176,11 +176,11 @@ env -u MAKEFLAGS "$make" -n B="$root/build" DESTDIR="$root" PREFIX=/opt/inboxd S
 	grep -F '/usr/local' && fail "PREFIX does not move everything"
 
 # Every target and every variable that may be set is in the help.
-help=$(env -u MAKEFLAGS "$make" --no-print-directory help)
+help=$(env -u MAKEFLAGS "$make" --no-print-directory help-all)
 makefiles=(Makefile conf/packages.mk tests/tests.mk tests/lint/lint.mk)
 # shellcheck disable=SC2013 # a line of .PHONY has several names
 for name in $(sed -n 's/^\.PHONY: //p; s/^\([A-Z_]*\) ?=.*/\1/p' "${makefiles[@]}"); do
-	grep -qw -e "$name" <<<"$help" || fail "make help says nothing about $name"
+	grep -qw -e "$name" <<<"$help" || fail "make help-all says nothing about $name"
 done
 
 [ "$failed" = 0 ] && echo "check-install: ok"

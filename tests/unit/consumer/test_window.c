@@ -1154,9 +1154,9 @@ static void do_step(void)
 
 START_TEST(does_what_the_model_does_whatever_happens)
 {
-	const char *given = getenv("INBOXD_TEST_SEED");
+	const char *given = getenv("SEED");
 	uint64_t seed = given != NULL ? strtoull(given, NULL, 10) : (uint64_t)time(NULL);
-	(void)printf("consumer/window: INBOXD_TEST_SEED=%llu\n", (unsigned long long)seed);
+	(void)printf("consumer/window: SEED=%llu\n", (unsigned long long)seed);
 	(void)fflush(stdout);
 	setup();
 	m.random = seed;

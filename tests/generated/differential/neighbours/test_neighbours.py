@@ -6,7 +6,7 @@ import os
 import unittest
 
 import cases
-from harness import Site, administer, poolers
+from harness import Site, administer, poolers, seeds
 from sides import Inboxd, Plain, has_setting, tested_build
 
 # A good message may wait so much longer than under the plain consumer, and more on a loaded machine.  Only inboxd
@@ -114,10 +114,9 @@ def as_test(name, case, selection):
     return test
 
 
-FIRST, COUNT = int(os.environ.get("NEIGHBOURS_SEED", 0)), int(os.environ.get("NEIGHBOURS_COUNT", 30))
 Fixed = type("Fixed", (unittest.TestCase,), {
     f"test_{name}": as_test(name, case, f"INBOXD_TEST_ONLY=test_{name}") for name, case in cases.fixed().items()})
 Seeds = type("Seeds", (unittest.TestCase,), {
     f"test_seed_{seed}": as_test(f"seed_{seed}", cases.generated(seed),
-                                 f"INBOXD_TEST_ONLY=seed NEIGHBOURS_SEED={seed} NEIGHBOURS_COUNT=1")
-    for seed in range(FIRST, FIRST + COUNT)})
+                                 f"INBOXD_TEST_ONLY=seed SEED={seed} COUNT=1")
+    for seed in seeds(30)})
