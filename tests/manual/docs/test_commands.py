@@ -97,10 +97,10 @@ class Commands(unittest.TestCase):
             shell(f"inboxctl publish purchases -m '{json.dumps(body)}'")
 
         tested = shell(start.text)
-        self.assertRegex(tested, r"(\d+) of \1 tests passed\n\Z")
+        self.assertRegex(tested, r"(?s)(\d+) of \1 tests passed\n.*(\d+) of \2 steps passed\n\Z")
         self.assertNotIn("backtrace", tested)
         shell(deploy.text)
-        self.assertRegex(shell(dump.text + "make -C purchases test"), r"tests passed\n\Z")
+        self.assertRegex(shell(dump.text + "make -C purchases test"), r"steps passed\n\Z")
         self.assertIn("CREATE SCHEMA messaging", (home / "purchases/schema.sql").read_text())
         sql("INSERT INTO customer VALUES ('ann', 1000), ('bob', 1000)")
         order("good", "ann")
