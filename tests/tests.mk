@@ -161,7 +161,7 @@ part_in = $(firstword $(subst /, ,$(1)))
 part = $(if $(filter $(call part_in,$(1)),$(PARTS_$*)),,$(error $@ has no part $(1), only: $(PARTS_$*))) \
   $(MAKE) --no-print-directory $(addprefix $(if $(filter demo fuzz,$(1)),,check-),$(call part_in,$(1))) \
   SUITES='$(patsubst /%,%,$(patsubst $(call part_in,$(1))%,%,$(1)))'
-.PHONY: $(KINDS:%=check-%)
+.PHONY: check-features check-crashes check-generated check-clients check-manual check-packaging check-speed check-harness
 ## check-features: plugins poolers installation commits environment scheduling timeline page
 ##  monitoring
 ## check-crashes: faults kills program-kills cluster database incidents

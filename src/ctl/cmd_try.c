@@ -608,7 +608,7 @@ const struct ctl_command ctl_try = {.name = "try",
 		"Statements and their results are shown as the handler runs them; effects\n"
 		"outside the database are not undone.\n"
 		"\n"
-		"Under --process, follow-ups, retries and timeouts run as in the daemon, in a\n"
+		"With --process, follow-ups, retries and timeouts run as in the daemon, in a\n"
 		"private database.  FILE is a list of steps, such as:\n"
 		"\n"
 		"  [{\"to\": \"billing\", \"message\": {...}, \"performed\": {\"charge\": "

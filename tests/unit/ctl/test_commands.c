@@ -18,7 +18,7 @@ static char *help_of(const struct ctl_command *command)
 static const char *next_option(const char *at)
 {
 	while ((at = strchr(at, '\n')) != NULL)
-		if (strlen(++at) > 8 && strncmp(at + 5, " --", 3) == 0)
+		if (strlen(++at) > 8 && at[0] == ' ' && strncmp(at + 5, " --", 3) == 0)
 			return at;
 	return NULL;
 }
