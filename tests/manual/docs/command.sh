@@ -57,6 +57,8 @@ stop_service() {
 	rm "$host/pid"
 }
 
+config=(-c "$host/etc/inboxd/inboxd.yaml")
+[[ " $* " != *" -c "* ]] || config=()
 case "${0##*/} $*" in
 "make demo") INBOXD_DEMO_COUNT=200 run_make demo ;;
 "make check") run_make help | grep '^  check ' ;; # the real target would run this test again
@@ -70,8 +72,8 @@ case "${0##*/} $*" in
 "apt-get install -y --no-install-recommends "*) dpkg-query --status "${@:4}" ;;
 "runuser -u "*" -- "*) PGUSER=$2 exec "${@:4}" ;;
 "rabbitmqctl "*) exec "$INBOXD_TEST_RABBITMQCTL" "$@" ;;
-"inboxd "*) enter_service && exec "$host/usr/local/sbin/inboxd" -c "$host/etc/inboxd/inboxd.yaml" "$@" ;;
-"inboxctl "*) enter_service && exec "$host/usr/local/bin/inboxctl" -c "$host/etc/inboxd/inboxd.yaml" "$@" ;;
+"inboxd "*) enter_service && exec "$host/usr/local/sbin/inboxd" "${config[@]}" "$@" ;;
+"inboxctl "*) enter_service && exec "$host/usr/local/bin/inboxctl" "${config[@]}" "$@" ;;
 "systemctl enable --now inboxd") start_service ;;
 "systemctl restart inboxd") stop_service && start_service ;;
 "journalctl -u inboxd "*) cat "$host/journal" ;;
