@@ -27,3 +27,18 @@ prefix_of() {
 	fi
 	echo "$prefix"
 }
+
+# offer_gcc ROOT PREFIX NAME...: puts the compilers of PREFIX into /usr/local/bin of the Debian in ROOT.  They use its
+# headers, libraries and linker, but Debian 12's assembler is too old.  The built-in specs add no run path to programs.
+offer_gcc() {
+	local name
+	mkdir -p "$1/usr/local/libexec/gcc"
+	ln -sf "$2/bin/x86_64-conda-linux-gnu-as" "$1/usr/local/libexec/gcc/as"
+	for name in "${@:3}"; do
+		install -m 0755 /dev/stdin "$1/usr/local/bin/$name" <<-END
+			#!/bin/sh
+			exec $2/bin/x86_64-conda-linux-gnu-$name --sysroot=/ -B/usr/local/libexec/gcc/ -B/usr/bin/ \\
+				-specs=builtin.specs "\$@"
+		END
+	done
+}

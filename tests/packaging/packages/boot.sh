@@ -27,16 +27,6 @@ make_root() {
 	echo "$packages" >"$out/packages"
 }
 
-# Debian's compiler is too old.  This one is mounted at /opt/gcc, and uses Debian's headers, libraries and linker.
-# The built-in specs add no run path to the programs.
-offer_compiler() {
-	compiler=$(prefix_of gcc_impl_linux-64=16)
-	install -m 0755 /dev/stdin "$out/root/usr/local/bin/cc" <<-'END'
-		#!/bin/sh
-		exec /opt/gcc/bin/x86_64-conda-linux-gnu-gcc --sysroot=/ -B/usr/bin/ -specs=builtin.specs "$@"
-	END
-}
-
 # The container's systemd takes over the control group that it is started in, so it gets a new one.
 make_cgroups() {
 	local top own
@@ -81,7 +71,9 @@ clean_up() {
 [ "$(id -u)" = 0 ] || fail "a container needs root"
 trap clean_up EXIT
 make_root
-offer_compiler
+# Debian's compiler is too old.  This one is mounted at /opt/gcc.
+compiler=$(prefix_of gcc_impl_linux-64=16)
+offer_gcc "$out/root" /opt/gcc cc
 make_cgroups
 echo "booting Debian $release (see $out/boot.log and journal.log)"
 boot </dev/null >"$out/boot.log" 2>&1 &
