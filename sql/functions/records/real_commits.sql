@@ -327,7 +327,8 @@ BEGIN
 END $$;
 
 -- For a claim: returns review_attempt for each locked key that has an attempt, with its position n.  A key is also busy if
--- another one has leased its entity.  p_has_real_commits: an outside call that has left a row counts, too.
+-- another one has leased its entity.  p_has_real_commits: an outside call that has left a row counts, too.  One
+-- with an unknown effect always does, because only a handler without calls asks, and that cannot reconcile it.
 CREATE OR REPLACE FUNCTION @schema@.review_attempts(
   p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_entities bytea[], p_repeats boolean, p_has_real_commits boolean,
   p_labels bytea[] DEFAULT NULL)
@@ -342,7 +343,8 @@ BEGIN
       RETURN QUERY SELECT 'busy', false, NULL, NULL::bytea, NULL, i::bigint;
     ELSIF EXISTS (
       SELECT FROM @schema@.in_progress x
-      WHERE x.consumer = p_consumer AND x.key = p_keys[i] AND (p_has_real_commits OR x.kind <> 'call')) AND
+      WHERE x.consumer = p_consumer AND x.key = p_keys[i] AND
+        (p_has_real_commits OR x.kind <> 'call' OR x.effect IN ('none', 'unknown'))) AND
       pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, p_keys[i])) THEN
       RETURN QUERY SELECT *, i::bigint
       FROM @schema@.review_attempt(p_consumer, p_keys[i], p_fingerprints[i], p_repeats, p_labels[i]);
