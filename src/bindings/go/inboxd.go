@@ -175,6 +175,11 @@ type Failed struct {
 
 func (f *Failed) Error() string { return strings.TrimSpace("the message has failed " + f.SQLState) }
 
+// Is finds ErrReject if a value of the message is missing or does not fit.
+func (f *Failed) Is(target error) bool {
+	return target == ErrReject && f.result == C.INBOXD_REJECT && f.SQLState == ""
+}
+
 // ---- reading: JSON, rows and options are all trees of nodes
 
 // Kind says what a node is.  A Record is a row, or a map of options.
@@ -318,7 +323,7 @@ func (n Node) demand(t reflect.Type) bool {
 	case kind == reflect.Pointer:
 		return n.demand(t.Elem())
 	case kind == reflect.Struct:
-		return n.demandFields(t, n.Members())
+		return n.demandFields(fieldsOf(t))
 	case kind == reflect.Array && n.Kind() == Array && len(n.Items()) != t.Len():
 		n.misfit(0, "%s cannot hold %d elements", t, len(n.Items()))
 		return false
@@ -336,40 +341,99 @@ func (n Node) demand(t reflect.Type) bool {
 	return true
 }
 
-func (n Node) demandFields(t reflect.Type, members []Node) bool {
-	for i := 0; i < t.NumField(); i++ {
-		field := t.Field(i)
-		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
-		if field.Anonymous && name == "" && field.Type.Kind() == reflect.Struct {
-			if !n.demandFields(field.Type, members) {
-				return false
-			}
-			continue
-		} else if !field.IsExported() || field.Tag.Get("json") == "-" {
-			continue
-		} else if name == "" {
-			name = field.Name
+type field struct {
+	name                 string
+	t                    reflect.Type
+	rank                 int // Of the fields with one name, a single one with the lowest rank counts.
+	isOptional, isQuoted bool
+}
+
+var fieldsByType = map[reflect.Type][]field{}
+
+// fieldsOf returns the fields that encoding/json fills, with those of embedded structs.
+func fieldsOf(t reflect.Type) []field {
+	if fields, isKnown := fieldsByType[t]; isKnown {
+		return fields
+	}
+	fieldsByType[t] = nil
+	all := collectFields(t, []reflect.Type{t})
+	for i, f := range all {
+		isHidden := false
+		for k, other := range all {
+			isHidden = isHidden || k != i && other.name == f.name && other.rank <= f.rank
 		}
-		isOptional := mayBeNil(field.Type) || strings.Contains(options, "omit")
-		member, isThere := lastNamed(members, name)
-		if !isThere && !isOptional {
-			n.misfit(0, "it has no member %q", name)
+		if !isHidden {
+			fieldsByType[t] = append(fieldsByType[t], f)
+		}
+	}
+	return fieldsByType[t]
+}
+
+func collectFields(t reflect.Type, outer []reflect.Type) (all []field) {
+next:
+	for i := 0; i < t.NumField(); i++ {
+		f, inner := t.Field(i), t.Field(i).Type
+		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
+		if inner.Kind() == reflect.Pointer {
+			inner = inner.Elem()
+		}
+		isEmbedded, rank := f.Anonymous && inner.Kind() == reflect.Struct, 2*len(outer)
+		switch {
+		case f.Tag.Get("json") == "-" || !f.IsExported() && !isEmbedded:
+			continue
+		case isEmbedded && name == "":
+			for _, seen := range outer {
+				if seen == inner {
+					continue next
+				}
+			}
+			all = append(all, collectFields(inner, append(outer, inner))...)
+			continue
+		case name == "":
+			name, rank = f.Name, rank+1
+		}
+		isOptional := mayBeNil(f.Type) || strings.Contains(options, "omit")
+		all = append(all, field{name, f.Type, rank, isOptional, strings.Contains(options, "string")})
+	}
+	return all
+}
+
+// fieldNamed returns an index, or -1.  encoding/json ignores the case of a name unless a field has exactly that one.
+func fieldNamed(fields []field, name string) int {
+	found := -1
+	for i := range fields {
+		if fields[i].name == name {
+			return i
+		} else if found < 0 && strings.EqualFold(fields[i].name, name) {
+			found = i
+		}
+	}
+	return found
+}
+
+func (n Node) demandFields(fields []field) bool {
+	isThere := make([]bool, len(fields))
+	for _, member := range n.Members() {
+		i := fieldNamed(fields, string(view(member.tree.name)))
+		if i < 0 {
+			continue
+		}
+		isThere[i] = true
+		isNull := member.Kind() == Null || fields[i].isQuoted && member.Kind() == String && member.Text() == "null"
+		if isNull && !fields[i].isOptional {
+			member.misfit(0, "%s cannot hold null", fields[i].t)
 			return false
-		} else if isThere && !(isOptional && member.Kind() == Null) && !member.demand(field.Type) {
+		} else if !isNull && !member.demand(fields[i].t) {
+			return false
+		}
+	}
+	for i, f := range fields {
+		if !isThere[i] && !f.isOptional {
+			n.misfit(0, "it has no member %q", f.name)
 			return false
 		}
 	}
 	return true
-}
-
-// encoding/json ignores the case of names.
-func lastNamed(members []Node, name string) (Node, bool) {
-	for i := len(members) - 1; i >= 0; i-- {
-		if bytes.EqualFold(view(members[i].tree.name), []byte(name)) {
-			return members[i], true
-		}
-	}
-	return Node{}, false
 }
 
 func address[T any](pointer *T) C.uintptr_t { return C.uintptr_t(uintptr(unsafe.Pointer(pointer))) }
@@ -542,7 +606,12 @@ func (in *Context) composite(x any, inner func(any) C.tree) C.tree {
 		if text, err := x.MarshalText(); err == nil {
 			return in.value(string(text))
 		}
-	case json.Marshaler:
+	case json.Marshaler: // A string reaches a column without its quotes.
+		var plain string
+		if text, err := x.MarshalJSON(); in.bodies == 0 && err == nil && json.Unmarshal(text, &plain) == nil &&
+			bytes.HasPrefix(text, []byte(`"`)) {
+			return in.value(plain)
+		}
 		return in.value(JSON{x})
 	}
 	switch r := reflect.ValueOf(x); {

@@ -573,16 +573,22 @@ impl Context {
 
     /// Publishes a type of yours as JSON, with that content type.
     pub fn publish_json(&self, exchange: &str, routing_key: &str, body: &impl serde::Serialize) -> Result<()> {
-        self.publish(exchange, routing_key, Json::from_serde(body)?)
+        let text = serde_json::to_string(body)?;
+        self.publish(exchange, routing_key, Json(Value::new(OWN_JSON, text), Arc::default()))
     }
 }
 
 #[cfg(feature = "serde")]
 impl Json {
-    /// Makes a body, a result or a parameter of a type of yours.  It takes no `set` or `push`.
+    /// Makes a body, a result or a parameter of a type of yours.  It takes no `set` or `push`.  What serde writes as a
+    /// string or as null is passed as that, so an enum reaches a column without quotes.
     pub fn from_serde(value: &impl serde::Serialize) -> Result<Json> {
         let text = serde_json::to_string(value)?;
-        Ok(Json(Value::new(OWN_JSON, text.as_str()), Arc::new(Mutex::new(text))))
+        let value = match serde_json::from_str::<Option<String>>(&text) {
+            Ok(plain) => plain.to_value()?,
+            Err(_) => Value::new(OWN_JSON, text.as_str()),
+        };
+        Ok(Json(value, Arc::new(Mutex::new(text))))
     }
 }
 

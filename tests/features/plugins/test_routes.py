@@ -84,6 +84,11 @@ class Typed(Routed):
         for (text, reason), report in zip(texts, reports, strict=True):
             self.assertRegex(f"{report['outcome']} {report.get('reason')}", "^reject .*" + reason, text)
 
+    def test_a_type_that_is_written_as_a_string_reaches_a_column_without_quotes(self):
+        self.route("plain")
+        self.site.ctl("try", "c", self.message({"message": {"properties": {"message_id": "m", "type": "plain"}},
+                                                "queries": {"SELECT * FROM booked": "express|7"}}))
+
     def test_usual_errors_have_their_outcomes(self):
         reports = self.run_all("usual", [{"body": {"do": what}} for what in ("other", "wrapped", "refused")])
         self.assertEqual([report["outcome"] for report in reports], ["retry", "reject", "reject"])
@@ -122,3 +127,11 @@ class Rust(Typed, Author):
 
 class Go(Typed, Author):
     language = "go"
+
+    def test_no_way_to_name_a_field_lets_a_missing_value_become_zero(self):
+        whole = {"cents": 1, "t": 2, "T": 3, "q": "4"}
+        good = [whole, whole | {"note": None}, {"CENTS": 1, "t": 2, "T": 3, "Q": "4"}]
+        bad = [whole | {"q": "null"}, *(whole | {name: None} for name in whole),
+               *({other: whole[other] for other in whole if other != name} for name in whole)]
+        reports = self.run_all("fields", [{"body": body} for body in good + bad])
+        self.assertEqual([report["outcome"] for report in reports], ["done"] * len(good) + ["reject"] * len(bad))

@@ -36,6 +36,36 @@ func typed(in *inboxd.Context) error {
 	return in.Publish("", "out", &o)
 }
 
+type money struct {
+	Cents int64 `json:"cents"`
+	Note  int   `json:"note"`
+}
+
+type kind struct{}
+
+func (kind) MarshalJSON() ([]byte, error) { return []byte(`"express"`), nil }
+
+// Go alone has the route "fields", with the rules of encoding/json for names.
+func fields(in *inboxd.Context) error {
+	var body struct {
+		*money
+		Note   *string `json:"note"`
+		Lower  int     `json:"t"`
+		Upper  int     `json:"T"`
+		Quoted int     `json:"q,string"`
+	}
+	body.money = &money{}
+	err := in.Body().Decode(&body)
+	if err != nil && !errors.Is(err, inboxd.ErrReject) {
+		panic(err)
+	}
+	return err
+}
+
+func plain(in *inboxd.Context) error {
+	return in.Queue("INSERT INTO booked SELECT $1::text, length($1) WHERE $2::text IS NULL", kind{}, nil)
+}
+
 func usual(in *inboxd.Context) error {
 	switch in.Body().Member("do").Text() {
 	case "other":
@@ -66,12 +96,14 @@ func say(in *inboxd.Context) error {
 
 func init() {
 	inboxd.Register(inboxd.Plugin{Open: say, Concurrent: true, Routes: map[string]inboxd.Route{
-		"one":   {Handle: book(1)},
-		"d/one": {Handle: book(2)},
-		"two":   {Handle: book(2), AfterCommit: say},
-		"call":  {Handle: record, Perform: call},
-		"typed": {Handle: typed},
-		"usual": {Handle: usual},
+		"one":    {Handle: book(1)},
+		"d/one":  {Handle: book(2)},
+		"two":    {Handle: book(2), AfterCommit: say},
+		"call":   {Handle: record, Perform: call},
+		"typed":  {Handle: typed},
+		"plain":  {Handle: plain},
+		"fields": {Handle: fields},
+		"usual":  {Handle: usual},
 	}})
 }
 

@@ -3,7 +3,7 @@
 #[rustfmt::skip]
 mod inboxd;
 
-use inboxd::{Context, Error, Level, Plugin, Result, Route};
+use inboxd::{Context, Error, Json, Level, Plugin, Result, Route};
 use serde::{Deserialize, Serialize};
 
 const INSERT: &str = "INSERT INTO booked VALUES ($1, $2)";
@@ -24,6 +24,17 @@ fn typed(cx: &Context) -> Result<()> {
     let mut order: Order = cx.body_as()?;
     order.lines.extend(cx.query("SELECT 5 AS cents", &[])?.to::<Vec<Line>>()?);
     cx.publish_json("", "out", &order)
+}
+
+#[derive(Serialize)]
+enum Kind {
+    #[serde(rename = "express")]
+    Express,
+}
+
+fn plain(cx: &Context) -> Result<()> {
+    let (kind, none) = (Json::from_serde(&Kind::Express)?, Json::from_serde(&None::<Kind>)?);
+    cx.queue("INSERT INTO booked SELECT $1::text, length($1) WHERE $2::text IS NULL", &[&kind, &none])
 }
 
 fn usual(cx: &Context) -> Result<()> {
@@ -49,6 +60,7 @@ fn plugin() -> Plugin {
         .route(Route::new("two", two).after_commit(say))
         .route(Route::new("call", record).perform(|cx| cx.background(|| Ok(3))))
         .route(Route::new("typed", typed))
+        .route(Route::new("plain", plain))
         .route(Route::new("usual", usual))
         .open(say)
         .concurrent()
