@@ -101,7 +101,8 @@ static enum rc await(struct try_service *s, struct try_consumer *c, enum notice_
 								    : (struct bytes){};
 		if (trouble.size != 0)
 			return err_set(err, RC_FATAL, "%s: %.*s", c->config->name,
-				(int)trouble.size, (const char *)trouble.data);
+				(int)trouble.size - (trouble.data[trouble.size - 1] == '\n'),
+				(const char *)trouble.data);
 		if (ret->type == FROM_HELD_BACK)
 			c->held_until_ms = clock_ms() + MAX(ret->held_back.least_ms, LEAST_HOLD_MS);
 	} while (ret->type != type);

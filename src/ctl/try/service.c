@@ -81,16 +81,19 @@ void try_service_end(struct try_service *s)
 /* ---- the broker ------------------------------------------------------------------------------ */
 
 /* The configuration does not name the type of an exchange.  A binding without a key is that of a
- * fanout, and any other matches as a topic, which includes equal keys. */
+ * fanout, unless the exchange's name tells otherwise.  Any other matches as a topic, which includes
+ * equal keys. */
 static bool is_bound(const struct config_consumer *c, const struct message *m)
 {
 	if (m->exchange.size == 0)
 		return bytes_equal(m->routing_key, bytes_str(c->queue));
+	const bool may_fan_out =
+		!bytes_match(m->exchange, "amq.topic") && !bytes_match(m->exchange, "amq.direct");
 	for (size_t i = 0; i < c->topology.n_bindings; i++) {
 		const struct config_binding *b = &c->topology.bindings[i];
 		const struct bytes key = bytes_str(b->routing_key);
 		if (bytes_equal(m->exchange, bytes_str(b->exchange)) &&
-			(key.size == 0 || topic_matches(key, m->routing_key)))
+			((key.size == 0 && may_fan_out) || topic_matches(key, m->routing_key)))
 			return true;
 	}
 	return false;

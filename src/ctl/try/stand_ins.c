@@ -123,6 +123,38 @@ void stand_ins_begin(struct stand_ins *shared)
 	all = shared;
 }
 
+void stand_ins_note_call(const struct config_route *route)
+{
+	size_t i = 0;
+	while (i < all->n_calling && all->calling[i] != route)
+		i++;
+	if (i == all->n_calling && i < STATS_ROUTES)
+		all->calling[all->n_calling++] = route;
+}
+
+static enum rc check_calls(const struct json *object, struct err *err)
+{
+	for (struct json_each e = json_each_of(object); json_each_next(&e);) {
+		AUTO(free) char *name = name_of(&e);
+		size_t i = 0;
+		while (i < all->n_calling && !try_names_route(name, all->calling[i]))
+			i++;
+		if (i == all->n_calling)
+			return err_set(err, RC_REJECT,
+				"\"%.100s\" makes no outside call, so its handler would really "
+				"run: "
+				"remove it from \"performed\" and \"fails\"",
+				name);
+	}
+	return RC_OK;
+}
+
+enum rc stand_ins_check_calls(const struct try_test *step, struct err *err)
+{
+	return check_calls(&step->performed, err) == RC_OK ? check_calls(&step->fails, err)
+							   : err->rc;
+}
+
 host_entry_fn *stand_ins_find(const struct config_route *route, int which)
 {
 	if (which == INBOXD_HAS_AFTER_COMMIT)

@@ -360,6 +360,9 @@ static size_t run_steps(struct running *r)
 	struct err err;
 	if (try_service_begin(&r->service, steps->copies, &err) != RC_OK)
 		ctl_fail_err(steps->ctl, &err);
+	for (size_t k = 0; k < steps->n; k++)
+		if (stand_ins_check_calls(&steps->all[k], &err) != RC_OK)
+			ctl_fail(steps->ctl, EX_DATAERR, "step %zu: %s", k + 1, err.text);
 	r->db = try_database_log_in(steps->ctl, steps->ctl->config->databases[0], true);
 	if (change(r->db, "SET default_transaction_read_only = off", &err) != RC_OK)
 		ctl_fail_err(steps->ctl, &err);
@@ -379,8 +382,8 @@ int try_steps_run(void *arg, struct stats_slot *, struct capture *)
 	shared->stand_ins.steps = r->steps = steps;
 	stand_ins_begin(&shared->stand_ins);
 	log_init(steps->ctl->config->log_level, LOG_LOGFMT);
-	r->service = (struct try_service){
-		steps->ctl, {note_ended, stand_ins_find}, take_runs, note_sent, r};
+	r->service = (struct try_service){steps->ctl,
+		{stand_ins_note_call, note_ended, stand_ins_find}, take_runs, note_sent, r};
 	const size_t n_passed = run_steps(r);
 	try_service_end(&r->service);
 	db_conn_close(r->db);

@@ -8,6 +8,8 @@
 #include "ipc/outcome.h"
 
 struct worker_hooks {
+	/* Is called for each route with an outside call, before the worker is ready. */
+	void (*has_call)(const struct config_route *route);
 	/* Is called when the outcome of a message is stored. */
 	void (*ended)(const struct config_route *route, struct bytes key, enum outcome outcome,
 		const struct inbox_trace *trace);

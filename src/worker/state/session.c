@@ -338,6 +338,15 @@ static enum rc prepare_dry_run(struct worker *w, struct err *err)
 	return load_state(w, err);
 }
 
+static void name_calls(const struct worker *w)
+{
+	for (size_t i = 0; w->hooks != NULL && i < w->consumer->n_routes; i++) {
+		const struct config_route *route = w->consumer->routes[i];
+		if (!route->is_ignored && handlers_traits(&w->handlers, route)->has_perform)
+			w->hooks->has_call(route);
+	}
+}
+
 bool session_connect(struct worker *w)
 {
 	struct session *s = &w->session;
@@ -350,6 +359,7 @@ bool session_connect(struct worker *w)
 		FAULT("database-connected");
 		if (w->consumer->stream)
 			REPORT(w, FROM_OFFSET, .position = summary.position);
+		name_calls(w);
 		REPORT(w, FROM_READY, .ready = {report_wish_of(w), report_summary_of(w, &summary)});
 		/* The worker has connected only to finish its calls. */
 		if (w->leaving.is_announced)

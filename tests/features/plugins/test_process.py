@@ -110,6 +110,19 @@ class Process(Author):
                    {"to": "mailer", "message": message("b"), "expect": "duplicate", "sent": []})
         self.assertIn("no consumer gets", self.failure({"message": message("a") | {"exchange": "nowhere"}}))
 
+    def test_a_stand_in_for_a_handler_without_a_call_is_refused_before_anything_runs(self):
+        ran = self.site.directory / "ran"
+        self.consumers(mail={"handler": "exec", "options": {"command": ["touch", str(ran)]}})
+        for member in {"performed": {"mail": None}}, {"fails": {"mail": "reject"}}:
+            self.steps({"message": message("a")}, member, status=os.EX_DATAERR)
+            self.assertIn('step 2: "mail" makes no outside call', self.done.stderr)
+        self.assertFalse(ran.exists())
+
+    def test_a_binding_without_a_key_gets_nothing_from_a_topic(self):
+        self.consumers(c=logging(topology={"bindings": [{"exchange": "amq.topic"}]}))
+        self.assertIn("no consumer gets",
+                      self.failure({"message": message("a") | {"exchange": "amq.topic", "routing_key": "a.b"}}))
+
     def test_stand_ins_take_the_way_of_real_calls(self):
         called = self.site.directory / "called"
         self.compile(plugin('inboxd_queue(in, "INSERT INTO log VALUES ($1)", inboxd_result(in));',
