@@ -175,9 +175,7 @@ static void check_apart(struct findings *f, const struct config *config,
 	if (pid == 0) {
 		(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 		(void)alarm(limit_s);
-		/* A worker does not get these, so its programs and commands must do without. */
-		for (size_t i = 0; i < config->env_used.n; i++)
-			(void)unsetenv(config->env_used.items[i]);
+		config_forget_variables(config);
 		if (crash != NULL)
 			crash_watch(crash);
 		check_consumer(f, config, c, with_connect);

@@ -15,10 +15,14 @@
 /* No variable takes part in the name, because two terminals may have different environments. */
 static char *private_directory(const char *path)
 {
-	AUTO(free) char *real = realpath(path, NULL);
+	AUTO(buf) struct buf all = {0};
 	uint8_t hash[HASH_SIZE];
 	uint64_t id;
-	hash_sha256(bytes_str(real != NULL ? real : path), hash);
+	for (const char *const *later = config_later_files(); path != NULL; path = *later++) {
+		AUTO(free) char *real = realpath(path, NULL);
+		buf_addf(&all, "%s%s", all.size != 0 ? "\n" : "", real != NULL ? real : path);
+	}
+	hash_sha256(buf_bytes(&all), hash);
 	memcpy(&id, hash, sizeof id);
 	return xasprintf("/tmp/inboxd-dev-%u-%016" PRIx64, (unsigned)geteuid(), id);
 }

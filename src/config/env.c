@@ -6,13 +6,56 @@
 #include "base/utf8.h"
 #include "config/scalar.h"
 
+static struct bytes borrowed;
+
+void config_borrow_environment(struct bytes entries)
+{
+	borrowed = entries;
+}
+
+static const char *value_of(const char *name)
+{
+	const size_t n = strlen(name);
+	for (size_t at = 0; at < borrowed.size;) {
+		const char *entry = (const char *)borrowed.data + at;
+		if (strncmp(entry, name, n) == 0 && entry[n] == '=')
+			return entry + n + 1;
+		at += strlen(entry) + 1;
+	}
+	return getenv(name);
+}
+
+static size_t name_length(const char *name)
+{
+	return strspn(name, SCALAR_LETTERS "_0123456789");
+}
+
+void env_note_names(struct yaml_pool *pool, const struct yaml_node *node, struct string_list *names)
+{
+	for (const char *p = node->text; (p = strstr(p, "${")) != NULL; p += 2) {
+		if (p != node->text && p[-1] == '$')
+			continue;
+		names->items = arena_grow(&pool->memory, names->items, names->n);
+		names->items[names->n++] =
+			arena_printf(&pool->memory, "%.*s", (int)name_length(p + 2), p + 2);
+	}
+	for (size_t i = 0; i < node->n; i++)
+		env_note_names(pool, node->items[i], names);
+}
+
+void config_forget_variables(const struct config *c)
+{
+	for (size_t i = 0; i < c->env_used.n; i++)
+		(void)unsetenv(c->env_used.items[i]);
+}
+
 /* Appends the value of the variable at *p, a "${", and moves *p after its "}".  Returns an error
  * with its hint, or NULL. */
 static const char *expand_variable(
-	struct yaml_pool *pool, const char **p, struct string_list *used, struct buf *out)
+	struct yaml_pool *pool, const char **p, bool *ret_is_set, struct buf *out)
 {
 #define SYNTAX "\n${NAME} and ${NAME:-default} are read; for a plain \"${\" write \"$${\""
-	const char *name = *p + 2, *end = name + strspn(name, SCALAR_LETTERS "_0123456789");
+	const char *name = *p + 2, *end = name + name_length(name);
 	const char *close = strchr(end, '}');
 	if (close == NULL)
 		return "\"${\" without its \"}\"" SYNTAX;
@@ -20,7 +63,7 @@ static const char *expand_variable(
 		(*end != '}' && strncmp(end, ":-", 2) != 0))
 		return "no name of an environment variable after \"${\"" SYNTAX;
 	char *variable = arena_printf(&pool->memory, "%.*s", (int)(end - name), name);
-	const char *value = getenv(variable);
+	const char *value = value_of(variable);
 	*p = close + 1;
 	if (*end == ':' && memmem(end, (size_t)(close - end), "${", 2) != NULL)
 		return "a default cannot hold a variable itself" SYNTAX;
@@ -38,8 +81,7 @@ static const char *expand_variable(
 			"environment variable %s is not UTF-8\nset it to a string in UTF-8",
 			variable);
 	buf_add_str(out, value);
-	used->items = arena_grow(&pool->memory, used->items, used->n);
-	used->items[used->n++] = variable;
+	*ret_is_set = true;
 	return NULL;
 }
 
@@ -94,7 +136,6 @@ static void add_as_text(const char *value, struct buf *assignments, struct buf *
 
 struct expansion {
 	struct yaml_pool *pool;
-	struct string_list *used;
 	struct diags *diags;
 	bool is_lazy;
 	bool may_wait; /* A variable that is not set is only noted in the node. */
@@ -106,13 +147,13 @@ static void expand_scalar(const struct expansion *e, struct yaml_node *node, boo
 {
 	AUTO(buf) struct buf out = {0}, assignments = {0}, value = {0};
 	for (const char *p = node->text, *at = p; *p != '\0'; at = p, buf_clear(&value)) {
-		const size_t n_used = e->used->n;
+		bool is_variable = false;
 		const char *error = NULL;
 		if (strncmp(p, "$${", 3) == 0) {
 			buf_add_str(&value, "${");
 			p += 3;
 		} else if (strncmp(p, "${", 2) == 0) {
-			error = expand_variable(e->pool, &p, e->used, &value);
+			error = expand_variable(e->pool, &p, &is_variable, &value);
 		} else {
 			buf_add_byte(&value, (uint8_t)*p++);
 		}
@@ -128,7 +169,7 @@ static void expand_scalar(const struct expansion *e, struct yaml_node *node, boo
 			node->is_broken = true;
 			return;
 		}
-		if (is_command && e->used->n != n_used && at != node->text)
+		if (is_command && is_variable && at != node->text)
 			add_as_text(buf_str(&value), &assignments, &out);
 		else
 			buf_add_str(&out, buf_str(&value));
@@ -169,10 +210,9 @@ static void expand(
 	}
 }
 
-void env_expand(struct yaml_pool *pool, struct yaml_node *root, bool is_lazy,
-	struct string_list *used, struct diags *d)
+void env_expand(struct yaml_pool *pool, struct yaml_node *root, bool is_lazy, struct diags *d)
 {
-	const struct expansion e = {pool, used, d, is_lazy};
+	const struct expansion e = {pool, d, is_lazy};
 	if (root->kind != NODE_MAP)
 		expand(&e, root, bytes_str(""), false);
 	for (size_t i = 0; root->kind == NODE_MAP && i < root->n; i++)

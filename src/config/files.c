@@ -3,7 +3,7 @@
 #include "config/files.h"
 
 #include "base/fd.h"
-#include "config/config.h"
+#include "config/env.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -53,17 +53,26 @@ static const char *read_text(const char *path, struct buf *ret)
 	return errno != 0 ? strerror(errno) : "it is longer than 1 MiB";
 }
 
+/* A variable may be a secret, also if a later file overrides the value that names it. */
+struct yaml_node *files_parse(struct config *c, const struct diag_file *file, struct diags *d)
+{
+	struct yaml_node *root = yaml_alias_expand(c->source, yaml_parse(c->source, file, d), d);
+	if (root != NULL)
+		env_note_names(c->source, root, &c->env_used);
+	return root;
+}
+
 /* Reads and parses one file, which belongs to the pool in any case. */
 static struct yaml_node *read_file(
-	struct yaml_pool *pool, const char *path, const char *directory, struct diags *d)
+	struct config *c, const char *path, const char *directory, struct diags *d)
 {
 	AUTO(buf) struct buf text = {0};
 	const char *error = read_text(path, &text);
 	if (error != NULL)
 		buf_clear(&text);
-	const struct diag_file *file = yaml_add_file(pool, path, directory, buf_bytes(&text));
+	const struct diag_file *file = yaml_add_file(c->source, path, directory, buf_bytes(&text));
 	if (error == NULL)
-		return yaml_alias_expand(pool, yaml_parse(pool, file, d), d);
+		return files_parse(c, file, d);
 	diag_add(d, (struct place){.file = file}, "cannot be read: %s", error);
 	return NULL;
 }
@@ -75,13 +84,14 @@ static int is_drop_in(const struct dirent *entry)
 }
 
 struct yaml_node *files_read(
-	struct yaml_pool *pool, const char *path, const char *directory, struct diags *d)
+	struct config *c, const char *path, const char *directory, struct diags *d)
 {
+	struct yaml_pool *pool = c->source;
 	const char *slash = strrchr(path, '/');
 	AUTO(free) char *shown =
 		xasprintf("%.*s" DROP_INS, slash != NULL ? (int)(slash - path) + 1 : 0, path);
 	AUTO(free) char *drop_ins = xasprintf("%s/" DROP_INS, directory);
-	struct yaml_node *root = read_file(pool, path, directory, d);
+	struct yaml_node *root = read_file(c, path, directory, d);
 	struct dirent **entries = NULL;
 	int n = scandir(drop_ins, &entries, is_drop_in, alphasort);
 	bool is_whole = root != NULL && (n >= 0 || errno == ENOENT);
@@ -90,7 +100,7 @@ struct yaml_node *files_read(
 			strerror(errno));
 	for (int i = 0; i < n; i++) {
 		AUTO(free) char *name = xasprintf("%s/%s", shown, entries[i]->d_name);
-		const struct yaml_node *node = read_file(pool, name, drop_ins, d);
+		const struct yaml_node *node = read_file(c, name, drop_ins, d);
 		if (node != NULL && root != NULL)
 			yaml_override(pool, root, node);
 		is_whole = is_whole && node != NULL;
@@ -99,7 +109,7 @@ struct yaml_node *files_read(
 	free(entries);
 	for (const char *const *later = later_files; *later != NULL; later++) {
 		AUTO(free) char *whole = files_absolute(*later);
-		const struct yaml_node *node = read_file(pool, *later, dirname(whole), d);
+		const struct yaml_node *node = read_file(c, *later, dirname(whole), d);
 		if (node != NULL && root != NULL)
 			yaml_override(pool, root, node);
 		is_whole = is_whole && node != NULL;

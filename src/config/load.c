@@ -231,7 +231,7 @@ static struct config *finish(struct config *c, struct yaml_node *root, enum read
 	struct reading r = {.config = c, .pool = c->source, .diags = d, .is_role = is_role};
 	if (root != NULL) {
 		prune_disabled(c, root, d);
-		env_expand(c->source, root, kind == FOR_COMMAND, &c->env_used, d);
+		env_expand(c->source, root, kind == FOR_COMMAND, d);
 		prune_unset(root);
 		uri_query_to_options(c->source, root, d);
 		struct bytes names[YAML_DEPTH_MAX + 1];
@@ -263,7 +263,7 @@ static struct config *load(const char *path, enum reader_kind kind, struct buf *
 	AUTO(free) char *whole = files_absolute(path);
 	c->path = arena_printf(&c->source->memory, "%s", whole);
 	AUTO(free) char *directory = xstrndup(c->path, (size_t)(strrchr(c->path, '/') - c->path));
-	struct yaml_node *root = files_read(c->source, path, directory, &d);
+	struct yaml_node *root = files_read(c, path, directory, &d);
 	c = finish(c, root, kind, &d, errors);
 	if (c != NULL)
 		config_dev_apply(c, yaml_find(yaml_find(root, "handlers"), "directory") == NULL);
@@ -286,6 +286,5 @@ struct config *config_parse(const char *name, struct bytes text, struct buf *err
 	struct config *c = config_new();
 	const struct diag_file *file = yaml_add_file(c->source, name, "", text);
 	c->path = file->name;
-	struct yaml_node *root = yaml_alias_expand(c->source, yaml_parse(c->source, file, &d), &d);
-	return finish(c, root, FOR_ROLE, &d, errors);
+	return finish(c, files_parse(c, file, &d), FOR_ROLE, &d, errors);
 }

@@ -11,17 +11,24 @@ static bool is_off(struct config *c, struct yaml_node *enabled, struct diags *d)
 	bool is_enabled = true;
 	if (enabled == NULL || enabled->kind != NODE_SCALAR)
 		return false;
-	env_expand(c->source, enabled, false, &c->env_used, d);
+	env_expand(c->source, enabled, false, d);
 	return scalar_boolean(enabled->text, &is_enabled) && !is_enabled;
 }
 
+/* An entry that only turns something off has a misspelt name, so the one that was meant is on. */
 static void prune_section(
 	struct config *c, struct yaml_node *map, struct yaml_node *defaults, struct diags *d)
 {
 	for (size_t i = map != NULL && map->kind == NODE_MAP ? map->n : 0; i-- != 0;) {
 		struct yaml_node *own = yaml_find(map->items[i], "enabled");
-		if (is_off(c, own != NULL ? own : yaml_find(defaults, "enabled"), d))
-			yaml_remove(map, i);
+		if (!is_off(c, own != NULL ? own : yaml_find(defaults, "enabled"), d))
+			continue;
+		if (own != NULL && map->items[i]->n == 1)
+			diag_add(d, map->keys[i]->place,
+				"\"%s\" is turned off, but no file defines it\n"
+				"correct the name, or remove the entry",
+				diag_quoted(&c->source->memory, map->keys[i]->text));
+		yaml_remove(map, i);
 	}
 }
 

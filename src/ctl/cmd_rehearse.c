@@ -93,8 +93,9 @@ static void prepare_sides(struct rehearsal *r)
 		read_new_handler(r, &file, &build);
 	const struct config *config = r->new_config != NULL ? load_new_config(r) : ctl_config(ctl);
 	const struct config_consumer *c = ctl_find_consumer(ctl, r->selection.consumer);
-	*present = (struct side){.name = "present", .consumer = c};
-	*new = (struct side){.name = "new", .consumer = config_find_consumer(config, c->name)};
+	*present = (struct side){.name = "present", .config = ctl->config, .consumer = c};
+	*new = (struct side){
+		.name = "new", .config = config, .consumer = config_find_consumer(config, c->name)};
 	if (new->consumer == NULL)
 		ctl_fail(ctl, EX_CONFIG,
 			"%s has no consumer \"%s\": use the same name in both files", config->path,

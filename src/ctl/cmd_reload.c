@@ -34,6 +34,7 @@ static int run(struct ctl *ctl)
 {
 	const char *directory = ((const struct reload *)ctl)->directory;
 	const struct stats *running = daemon_counters(ctl, directory);
+	daemon_borrow_variables(running);
 	if (directory == NULL)
 		check_against_servers(ctl);
 	AUTO(free) struct daemon_before *before = daemon_look_before(running, true);

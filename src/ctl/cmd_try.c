@@ -467,6 +467,7 @@ static int run_here(struct trying *t)
 	for (size_t i = 0; i < c->n_routes; i++)
 		c->routes[i]->handler_timeout_ms = DEBUG_TIMEOUT_MS;
 	setlinebuf(stdout);
+	config_forget_variables(t->ctl.config);
 	return try_all(t, &slot, NULL);
 }
 

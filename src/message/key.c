@@ -258,6 +258,13 @@ static enum source_result add_pair(const struct key_rule *rule, struct source pa
 	return result == SOURCE_PRESENT ? add_element(rule, &pair, sm, out, err) : result;
 }
 
+/* An event has the same key behind `first:` as without it. */
+static const struct source *choose(const struct source *s, const struct source_message *sm)
+{
+	const struct source *choice = source_has(s, SOURCE_HAS_PAIR) ? source_choice(s, sm) : NULL;
+	return choice != NULL && source_has(choice, SOURCE_IS_PAIR) ? choice : s;
+}
+
 static enum source_result list_key(const struct key_rule *rule, const struct source_message *sm,
 	struct buf *out, const struct source **ret_source, struct err *err)
 {
@@ -269,7 +276,7 @@ static enum source_result list_key(const struct key_rule *rule, const struct sou
 		buf_add_str(out, rule->scope);
 	}
 	for (size_t i = 0; i < rule->n && result == SOURCE_PRESENT; i++) {
-		const struct source *s = *ret_source = &rule->sources[i];
+		const struct source *s = *ret_source = choose(&rule->sources[i], sm);
 		result = source_has(s, SOURCE_IS_PAIR) ? add_pair(rule, *s, sm, out, err)
 						       : add_element(rule, s, sm, out, err);
 	}
@@ -315,7 +322,7 @@ enum key_result key_extract(const struct key_rule *rule, const struct source_mes
 	struct buf *ret_key, struct err *err)
 {
 	size_t at = ret_key->size;
-	const struct source *s = &rule->sources[0];
+	const struct source *s = choose(&rule->sources[0], sm);
 	bool is_single = rule->n == 1 && !source_has(s, SOURCE_IS_PAIR) && rule->scope == NULL;
 	enum source_result result =
 		is_single ? single_key(s, sm, ret_key, err) : list_key(rule, sm, ret_key, &s, err);

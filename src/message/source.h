@@ -149,6 +149,9 @@ struct source_message {
 	struct json_index json;                /* a cache, which the first json: source fills */
 	struct source_index *index; /* NULL, unless source_message_indexed has made this copy */
 };
+/* Returns the choice of `first:` that gives a key its value, or NULL. */
+const struct source *source_choice(const struct source *s, const struct source_message *sm);
+
 void source_message_init(struct source_message *sm, const struct message *m);
 /* Before any source; without it, the body counts as decoded.  Then body_done is due. */
 void source_message_decode(struct source_message *sm, const struct body_rule *rule);

@@ -288,8 +288,8 @@ static enum source_result read_word(const struct source *s, const struct source_
 }
 
 /* Reads the first choice that has a value.  JSON of a wrong shape is reported only if none has. */
-static enum source_result read_first(const struct source *s, const struct source_message *sm,
-	enum source_use use, struct buf *out, struct err *err)
+static enum source_result find_first(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, const struct source **ret_choice, struct err *err)
 {
 	const size_t start = out->size;
 	enum source_result otherwise = SOURCE_MISSING;
@@ -297,12 +297,30 @@ static enum source_result read_first(const struct source *s, const struct source
 		const struct source *choice = &s->choices[i];
 		const enum source_result result = choice->type.read(choice, sm, use, out, err);
 		const bool is_empty = result == SOURCE_PRESENT && out->size == start;
-		if (result == SOURCE_MISSHAPEN)
+		if (result == SOURCE_MISSHAPEN) {
 			otherwise = result;
-		else if (result != SOURCE_MISSING && (!is_empty || use != SOURCE_AS_KEY))
+		} else if (result != SOURCE_MISSING && (!is_empty || use != SOURCE_AS_KEY)) {
+			*ret_choice = choice;
 			return result;
+		}
 	}
 	return otherwise;
+}
+
+static enum source_result read_first(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	const struct source *unused;
+	return find_first(s, sm, use, out, &unused, err);
+}
+
+const struct source *source_choice(const struct source *s, const struct source_message *sm)
+{
+	AUTO(buf) struct buf value = {0};
+	const struct source *choice = NULL;
+	struct err ignored;
+	(void)find_first(s, sm, SOURCE_AS_KEY, &value, &choice, &ignored);
+	return choice;
 }
 
 /* ---- CloudEvents ----------------------------------------------------------------- */

@@ -16,7 +16,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 28
+#define STATS_VERSION 29
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
@@ -367,6 +367,7 @@ struct stats {
 	_Atomic uint32_t
 		alone;     /* number of the slot, from 1, whose worker is to run alone; 0: none */
 	char config[1024]; /* the supervisor's file; written before it has a slot */
+	char later[4096];  /* likewise: its further files, each with a line feed behind it */
 	char store[1024];  /* likewise: where it keeps builds; "": nowhere */
 	_Atomic uint32_t n_slots; /* No later slot was ever taken, so those need no memory. */
 	struct stats_slot slot[STATS_SLOTS];

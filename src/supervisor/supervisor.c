@@ -7,6 +7,7 @@
 #include "base/proc.h"
 #include "ipc/channel.h"
 #include "plugin/accepted.h"
+#include "config/files.h"
 #include "stats/warnings.h"
 #include "supervisor/internal.h"
 #include "tracer/tracer.h"
@@ -280,6 +281,12 @@ static bool set_up_stats(struct supervisor *s, const struct config *config)
 		}
 	}
 	(void)snprintf(s->host.stats->config, sizeof s->host.stats->config, "%s", config->path);
+	AUTO(buf) struct buf later = {0};
+	for (const char *const *file = config_later_files(); *file != NULL; file++) {
+		AUTO(free) char *whole = files_absolute(*file);
+		buf_addf(&later, "%s\n", whole);
+	}
+	(void)snprintf(s->host.stats->later, sizeof s->host.stats->later, "%s", buf_str(&later));
 	(void)snprintf(s->host.stats->store, sizeof s->host.stats->store, "%s",
 		s->host.store != NULL ? s->host.store : "");
 	s->slot = stats_slot_take(s->host.stats, STATS_SUPERVISOR, "", 0);

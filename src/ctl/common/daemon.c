@@ -24,6 +24,18 @@ static bool is_same_file(const char *a, const char *b)
 			first.st_ino == second.st_ino);
 }
 
+/* A command that has only the main file takes the daemon whatever overrides that has. */
+static bool has_same_later_files(const struct stats *s)
+{
+	AUTO(free) char *all = xstrndup(s->later, sizeof s->later);
+	char *rest = all;
+	const char *const *file = config_later_files();
+	for (; *file != NULL; file++)
+		if (rest == NULL || !is_same_file(strsep(&rest, "\n"), *file))
+			return false;
+	return file == config_later_files() || rest == NULL || rest[0] == '\0';
+}
+
 /* A monitoring user may not be able to read the configuration, and the daemon may run on while its
  * file is wrong.  Then we look in the directory of the service. */
 static void find_directory(struct ctl *ctl, struct daemon_place *place)
@@ -54,6 +66,11 @@ static enum rc check_daemon(
 			"the inboxd with runtime directory %s runs with %s: give that by -c, or %s "
 			"a runtime_directory of its own",
 			place->directory, s->config, ctl->config_path);
+	if (place->is_configured && !has_same_later_files(s))
+		return err_set(err, RC_UNAVAILABLE,
+			"the inboxd with runtime directory %s has other files behind %s: give the "
+			"same by -c, or set a runtime_directory of its own in %s",
+			place->directory, s->config, config_later_files()[0]);
 	return RC_OK;
 }
 
@@ -101,6 +118,16 @@ const struct stats *daemon_counters_if_running(const struct ctl *ctl)
 	struct ctl copy = *ctl;
 	struct err ignored;
 	return daemon_map_counters(&copy, &(struct daemon_place){0}, &ignored);
+}
+
+void daemon_borrow_variables(const struct stats *running)
+{
+	static struct buf entries;
+	struct err err;
+	const struct stats_slot *s = stats_slot_find(UNCONST(running), STATS_SUPERVISOR, "", 0);
+	AUTO(free) char *path = xasprintf("/proc/%d/environ", s != NULL ? atomic_load(&s->pid) : 0);
+	if (fd_read_file(path, SIZE_MAX / 2, &entries, &err) == RC_OK)
+		config_borrow_environment(bytes_of(buf_str(&entries), entries.size));
 }
 
 int daemon_connect(const struct ctl *ctl, const char *directory)
@@ -239,6 +266,20 @@ static bool is_first_with_handler(const struct config_consumer *c, size_t route)
 			strcmp(c->routes[i]->handler, c->routes[route]->handler) == 0)
 			return false;
 	return c->routes[route]->owns_file;
+}
+
+const struct stats *daemon_counters_if_readable(const struct ctl *ctl)
+{
+	AUTO(buf) struct buf ignored = {0};
+	struct err err;
+	struct config *config = config_load_lazily(ctl->config_path, &ignored);
+	struct stats *s = config != NULL ? stats_try_map(config->runtime_directory) : NULL;
+	if (s != NULL && check_daemon(ctl, &(struct daemon_place){"", true}, s, &err) != RC_OK) {
+		stats_unmap(s);
+		s = NULL;
+	}
+	config_free(config);
+	return s;
 }
 
 void daemon_warn_of_other_builds(struct ctl *ctl, const struct config_consumer *c,

@@ -349,6 +349,28 @@ static void check_abandoned(const struct visit *v)
 	}
 }
 
+/* Another daemon may publish them, so a message counts only when it is overdue. */
+static void check_unpublished(const struct visit *v)
+{
+	static const char sql[] =
+		"SELECT broker, count(*) FROM (SELECT broker, next_at FROM @.outbox UNION ALL "
+		"SELECT broker, due_at FROM @.outbox_delayed) m WHERE next_at < now() - interval "
+		"'1 minute' AND broker <> ALL (string_to_array($1, ' ')) AND broker IS NOT NULL "
+		"GROUP BY 1 ORDER BY 1";
+	AUTO(buf) struct buf own = {0};
+	for (size_t i = 0; i < v->config->n_brokers; i++)
+		if (publisher_is_wanted(v->config, v->config->brokers[i], v->database))
+			buf_addf(&own, "%s ", v->config->brokers[i]->name);
+	AUTO(result) struct db_result *res =
+		query(v, "abandoned", sql, VALUES(value_text(buf_str(&own))));
+	for (size_t i = 0; res != NULL && i < db_result_rows(res); i++)
+		findings_add(v->f, FINDING_WARNING, "abandoned",
+			"the outbox has messages that are overdue (%lld), but this configuration "
+			"publishes none to the broker \"%s\"" FINDING_NEXT
+			"set `outbox: true` for the database, and keep that broker configured",
+			(long long)db_result_int(res, i, 1), db_result_text(res, i, 0));
+}
+
 /* Whether check_config has logged in to it, and has reported what is wrong. */
 static bool was_checked(const struct visit *v)
 {
@@ -385,6 +407,7 @@ void doctor_check_database(
 			doctor_check_size(f, v.db);
 		doctor_check_lineage(f, config, database, v.db);
 		check_abandoned(&v);
+		check_unpublished(&v);
 		check_snapshot(&v);
 	}
 	if (findings_has_batches(f, database))

@@ -208,6 +208,7 @@ static int run_in_child(void *run, struct stats_slot *slot, struct capture *outp
 	AUTO(buf) struct buf errors = {0};
 	struct err err;
 	(void)dup2(STDERR_FILENO, STDOUT_FILENO); /* A handler must not print into the report. */
+	config_forget_variables(r->side->config);
 	r->trial = trial_load(r->side->consumer, &r->side->copies, slot, &errors, &err);
 	if (r->trial == NULL) {
 		(void)fputs(buf_str(&errors), stderr);

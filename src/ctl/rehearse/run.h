@@ -8,6 +8,7 @@
 
 struct side {
 	const char *name;
+	const struct config *config;
 	const struct config_consumer *consumer;
 	struct handler_copies copies;
 };

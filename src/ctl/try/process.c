@@ -130,6 +130,7 @@ void try_in_process(
 		ctl->db =
 			NULL; /* The session stays with the parent, and so does a private server. */
 		ctl->keeper_fd = 0;
+		config_forget_variables(ctl->config);
 		ctl->ret_exit = &shared->exit;
 		if (has_plugins)
 			begin_capture(output, writer, &shared->report);

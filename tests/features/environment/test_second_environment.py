@@ -3,6 +3,7 @@
 import json
 import os
 import unittest
+from unittest import mock
 
 from harness import Site, run
 
@@ -56,6 +57,62 @@ class Environments(unittest.TestCase):
         self.assertIn("DATABASE is not set", self.site.ctl(*later, "parked", "list", status=os.EX_CONFIG).stderr)
         self.site.ctl(*later, "parked", "list", "--conninfo", self.site.conninfo())
 
+    def test_a_command_with_other_files_does_not_reach_the_daemon(self):
+        staging, other = ("-c", self.write("staging.yaml", {})), ("-c", self.write("other.yaml", {}))
+        for files in (), staging:
+            daemon = self.site.spawn(self.site.build.inboxd, "-c", self.site.config, *files)
+            self.site.wait_for(lambda: self.site.ctl(*files, "status", status=None).returncode == 0, "the daemon")
+            self.site.ctl("status")
+            for wrong in other, staging + other:
+                for command in ["status"], ["reload"], ["rollback", "c"]:
+                    self.assertIn("has other files", self.site.ctl(*wrong, *command, status=os.EX_UNAVAILABLE).stderr)
+            daemon.stop()
+
+    def test_reload_and_doctor_have_the_variables_of_the_daemon(self):
+        self.site.configure({"consumers": {"c": self.consumer | {"options": {"statement": "SELECT FROM ${TABLE}"}}}})
+        self.site.start(TABLE="t").wait_until_ready()
+        self.site.ctl("reload")
+        self.assertNotIn("TABLE", self.site.ctl("doctor", status=None).stdout)
+        with mock.patch.dict(self.site.environment, TABLE="missing"):
+            self.site.ctl("reload")
+
+    def test_no_program_gets_a_variable_that_any_file_names(self):
+        seen, message = self.site.directory / "seen", {"properties": {"message_id": "m"}}
+        program = {"queue": "q", "handler": "exec", "unprotected": "allow",
+                   "options": {"command": ["sh", "-c", f"env >{seen}.new; mv {seen}.new {seen}"]}}
+        self.site.configure({"consumers": {"c": program, **{
+            name: {"queue": name, "handler": "sql", "options": {"statement": f"SELECT '${{{name.upper()}}}'"}}
+            for name in ("used", "gone", "changed")}}})
+        self.site.declare("used", "changed")
+        later = "-c", self.write("later.yaml", {"consumers": {"gone": {"enabled": False},
+                                                              "changed": {"options": {"statement": "SELECT"}}}})
+        self.site.environment.update(USED="secret", GONE="secret", CHANGED="secret", OTHER="plain")
+
+        def by_daemon():
+            self.site.spawn(self.site.build.inboxd, "-c", self.site.config, *later)
+            self.site.publish("q", "", message_id="m")
+
+        for start in (lambda: self.attempt(message, *later), by_daemon, lambda: self.site.ctl(
+                *later, "try", "--process", self.write("p.json", [{"to": "c", "message": message}]))):
+            start()
+            self.site.wait_for(seen.exists, "the program")
+            self.assertIn("OTHER=plain", seen.read_text())
+            self.assertNotIn("=secret", seen.read_text())
+            seen.unlink()
+
+    def test_a_misspelt_name_turns_nothing_off_silently(self):
+        for section in "consumers", "schedules":
+            later = self.write("later.yaml", {section: {"mial": {"enabled": False}}})
+            self.assertIn('"mial" is turned off, but no file defines it',
+                          run([self.site.build.inboxd, "-c", self.site.config, "-c", later, "--check"],
+                              os.EX_CONFIG).stderr)
+
+    def test_doctor_finds_an_outbox_that_nobody_publishes(self):
+        self.site.sql("SELECT messaging.publish('', 'q', 'x'); UPDATE messaging.outbox SET next_at = '2001-01-01'")
+        for outbox in False, True:
+            self.site.configure({"consumers": {"c": self.consumer | {"outbox": outbox}}})
+            self.assertEqual("overdue (1)" in self.site.ctl("doctor", status=None).stdout, not outbox)
+
     def test_an_outbox_needs_no_consumer(self):
         self.site.configure({"consumers": {}, "database": {"conninfo": self.site.conninfo(), "outbox": True}})
         run([self.site.build.inboxd, "-c", self.site.config, "--check"])
@@ -70,7 +127,8 @@ class Environments(unittest.TestCase):
         self.site.configure({"consumers": {"c": self.consumer | {"key": "first:cloudevents|json:/id"}}})
         bodies = [({"specversion": "1.0", "source": source, "id": "1"}, "done") for source in "ab"]
         bodies += [({"id": "1"}, "done"), ({"id": "1"}, "duplicate"), (bodies[0][0], "duplicate")]
-        self.attempt([{"message": {"body": body}, "expect": outcome} for body, outcome in bodies])
+        said = self.attempt([{"message": {"body": body}, "expect": outcome} for body, outcome in bodies]).stdout
+        self.assertRegex(said, r"key +a, 1\n")
 
     def test_a_member_that_is_no_field_is_named(self):
         self.site.configure({"consumers": {"c": self.consumer | {"options": {

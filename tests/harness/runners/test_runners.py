@@ -107,7 +107,7 @@ class Order(unittest.TestCase):
         joined = joined_targets()
         for folder in self.FOLDERS:
             parts = {path.name for path in folder.iterdir() if path.is_dir()}
-            parts -= {"__pycache__", "bench", "handlers", "packages", "width"}  # The parts deb and image share packages/.
+            parts -= {"__pycache__", "bench", "handlers", "packages", "width"}  # deb and image share packages/
             if targets := joined.get(f"check-{folder.name}"):
                 self.assertEqual(parts - {target.removeprefix("check-") for target in targets}, set())
 
