@@ -92,7 +92,8 @@ static struct shape shape_of_execute(const struct link *l, const struct sql_stat
 	if (p != NULL && (p->shape.control != CONTROL_NONE || p->shape.work != WORK_PLAIN))
 		return (struct shape){.control = CONTROL_UNKNOWN, .works_after_end = true};
 	return (struct shape){.work = WORK_PLAIN,
-		.acts_at_commit = p != NULL && mentions(buf_bytes(&p->body), "pg_notify")};
+		.acts_at_commit = p != NULL &&
+			(p->shape.acts_at_commit || mentions(buf_bytes(&p->body), "pg_notify"))};
 }
 
 /* Several statements of a Query form a transaction block, unless they begin or end one themselves.

@@ -57,6 +57,7 @@ void state_note_statement(
 	if (name.size != 0 && p->type != 0 &&
 		(p->shape.control != shape.control || p->shape.work != shape.work))
 		shape.control = CONTROL_UNKNOWN;
+	shape.acts_at_commit |= name.size != 0 && p->shape.acts_at_commit;
 	close_on_other_side(l, p);
 	p->shape = shape;
 	p->type = type;

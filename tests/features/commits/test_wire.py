@@ -121,6 +121,13 @@ class Wire(unittest.TestCase):
                     self.assertFalse(is_marked and not may_mark, f"a mark for reading: {seen}")
         return seen
 
+    def test_a_statement_that_works_at_the_commit_is_known_under_its_name(self):
+        hold = message("P", b"s\0DECLARE h CURSOR WITH HOLD FOR SELECT w(1)" + bytes(3)) + message("S")
+        refused = message("P", b"s\0SELECT 1" + bytes(3)) + message("S")
+        for steps in [message("Q", b"EXECUTE s\0")], [refused, execute(b"s") + message("S")]:
+            seen = self.play([(data, True) for data in (hold, *steps)], b"", host=self.socket)
+            self.assertTrue(seen[-1][2])
+
     def test_generated_messages_get_the_answers_of_the_server_and_leave_marks(self):
         with_rows = 0
         for seed in seeds(600):
