@@ -1063,7 +1063,9 @@ static PLUGIN: AtomicPtr<Plugin> = AtomicPtr::new(null_mut());
 static HOST: AtomicPtr<abi::Host> = AtomicPtr::new(null_mut());
 
 thread_local! {
+    #[allow(clippy::declare_interior_mutable_const)] // Clippy 1.63 sees the inside of the macro.
     static RUNNING: Cell<*const Context> = const { Cell::new(null()) };
+    #[allow(clippy::declare_interior_mutable_const)]
     static PANICKED_AT: Cell<String> = const { Cell::new(String::new()) };
 }
 
