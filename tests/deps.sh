@@ -46,6 +46,7 @@ python3-yaml      -
 "
 CHECK="$UNIT$HARNESS
 git               command -v git
+xz-utils          command -v xz
 pgbouncer         -
 locales           -
 tzdata            -

@@ -11,8 +11,8 @@ NM ?= nm
 HEADERS := $(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h))
 SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(HTTP_SRC) $(UNIT_SRC) \
   $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) $(INSTRUCTIONS_SRC) \
-  $(wildcard tests/harness/handlers/*.c tests/generated/fuzz/*.c))
-SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh tests/*/*/*.sh conf/*.sh conf/*/*.sh \
+  $(wildcard src/preload/*.c tests/harness/handlers/*.c tests/generated/fuzz/*.c))
+SCRIPTS := $(sort $(wildcard .ci/* tests/*.sh tests/*/*.sh tests/*/*/*.sh conf/*.sh conf/*/*.sh \
   conf/completion/*.bash conf/debian/inboxd.p*))
 PLAIN_FLAGS = $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu23 $(PKG_CFLAGS)
 

@@ -100,16 +100,17 @@ START_TEST(puts_nothing_into_names)
 }
 END_TEST
 
-START_TEST(remembers_the_variables_that_were_put_in)
+START_TEST(remembers_the_variables_that_values_name)
 {
 	ck_assert_int_eq(setenv("T_A", "one", 1), 0);
 	ck_assert_int_eq(setenv("T_B", "two", 1), 0);
 	(void)unsetenv("T_NONE");
 	struct config *c = config_of(CONSUMER("    options: {a: \"${T_B}\", b: \"x${T_A}\", "
 					      "c: \"${T_NONE:-}\", d: \"$${T_C}\"}\n"));
-	ck_assert_uint_eq(c->env_used.n, 2);
+	ck_assert_uint_eq(c->env_used.n, 3);
 	ck_assert_str_eq(c->env_used.items[0], "T_B");
 	ck_assert_str_eq(c->env_used.items[1], "T_A");
+	ck_assert_str_eq(c->env_used.items[2], "T_NONE");
 	config_free(c);
 }
 END_TEST
@@ -205,7 +206,7 @@ UNIT_SUITE("config/env", puts_variables_into_values_in_every_style,
 	leaves_everything_else_with_a_dollar_alone,
 	never_reads_what_it_put_in_as_yaml_or_as_a_variable,
 	refuses_what_is_not_set_or_not_well_formed_at_its_very_place, puts_nothing_into_names,
-	remembers_the_variables_that_were_put_in, shows_the_variable_and_not_its_value_in_errors,
+	remembers_the_variables_that_values_name, shows_the_variable_and_not_its_value_in_errors,
 	escapes_so_that_reading_gives_the_text_back,
 	the_shell_does_not_parse_a_variable_of_a_password_command,
 	a_variable_may_hold_a_command_or_its_arguments)

@@ -103,7 +103,7 @@ fn handle(cx: &Context) -> Result<()> {
         "count" => cx.count(v.str()?, 2),
         "throw" => panic!("{}", v.str()?), // at: throw
         "fault" => unsafe { ((ZERO.load(Ordering::Relaxed) + 8) as *mut i32).write_volatile(1) }, // at: fault
-        "spin" => while ZERO.load(Ordering::Relaxed) == 0 {}, // at: spin
+        "spin" => while unsafe { std::ptr::read_volatile(&0) } == 0 {}, // at: spin
         _ => (),
     }
     cx.set_result(answer(cx, what, v)?)
