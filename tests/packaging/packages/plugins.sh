@@ -53,7 +53,7 @@ author() {
 
 	line=$(grep -niE -m1 'count\((in, )?"lines"' "$source" | cut -d: -f1)
 	as_author sed -i "${line}i $4" "$source"
-	as_author sed -i -E 's/(ersion[ =:(]+)"1[.0]*"/\1"2.0.0"/' "$source" "$name"/*.toml 2>/dev/null || true
+	as_author sed -i -E '/^serde/!s/(ersion[ =:(]+)"1[.0]*"/\1"2.0.0"/' "$source" "$name"/*.toml 2>/dev/null || true
 	ship "$name" CFLAGS='-O0 -g' CXXFLAGS='-O0 -g' CARGO_PROFILE_RELEASE_OPT_LEVEL=0
 	within 30 runs "$name" 2.0.0 current
 	order "$name" "$name-1" ann
@@ -74,8 +74,8 @@ author() {
 
 a_plugin_in_c() { author c in_c in_c.c 'if (name[0] == 98) *(volatile int *)inboxd_state(in) = 1;'; }
 a_plugin_in_cxx() { author c++ in_cxx in_cxx.cc 'if (name == "bob") throw std::range_error("bob");' 'catch throw'; }
-a_plugin_in_rust() { author rust in_rust src/lib.rs 'assert!(name != "bob");' 'break rust_panic'; }
-a_plugin_in_go() { author go in_go main.go 'if name == "bob" { panic(name) }' 'break runtime.gopanic'; }
+a_plugin_in_rust() { author rust in_rust src/lib.rs 'assert!(customer != "bob");' 'break rust_panic'; }
+a_plugin_in_go() { author go in_go main.go 'if order.Customer == "bob" { panic(order.Customer) }' 'break runtime.gopanic'; }
 
 a_refused_file_survives_a_restart() {
 	echo broken >/usr/lib/inboxd/handlers/in_c.so
@@ -89,7 +89,7 @@ a_refused_file_survives_a_restart() {
 a_secret_is_a_credential_of_the_service() {
 	sed -i 's/{.name = "max_lines"/{.name = "token", .type = INBOXD_SECRET, .help = "a token"}, &/
 		s/^if (name.*/if (strcmp(inboxd_string(inboxd_options(in), "token"), "sesame")) return INBOXD_REJECT;/' in_c/in_c.c
-	sed -i 's/outbox: true,/& options: {token: partner},/' /etc/inboxd/conf.d/in_c.yaml
+	sed -i 's/provider: none/&, token: partner/' /etc/inboxd/conf.d/in_c.yaml
 	install -m 0600 /dev/stdin /etc/credstore/inboxd.partner <<<sesame
 	install -D -m 0644 /dev/stdin /etc/systemd/system/inboxd.service.d/partner.conf <<-END
 		[Service]
@@ -99,7 +99,7 @@ a_secret_is_a_credential_of_the_service() {
 	quietly make -C in_c install
 	systemctl daemon-reload
 	quietly inboxd --check --connect
-	quietly inboxctl try in_c - --body <<<'{"id": "tried", "customer": "bob", "lines": []}'
+	quietly inboxctl try in_c - --body <<<'{"type": "order.placed", "id": "tried", "customer": "bob", "lines": []}'
 	systemctl restart inboxd
 	quietly systemctl reload inboxd
 	order in_c with-secret bob
