@@ -393,8 +393,6 @@ struct config *config_load(const char *path, struct buf *errors);
  * set, only the use of its broker, database or handler fails. */
 struct config *config_load_lazily(const char *path, struct buf *errors);
 
-/* From now on, variables have the values of these entries, each NAME=VALUE and a NUL. */
-void config_borrow_environment(struct bytes entries);
 /* Removes the variables that the files name from this process.  No handler must get them. */
 void config_forget_variables(const struct config *c);
 

@@ -6,25 +6,6 @@
 #include "base/utf8.h"
 #include "config/scalar.h"
 
-static struct bytes borrowed;
-
-void config_borrow_environment(struct bytes entries)
-{
-	borrowed = entries;
-}
-
-static const char *value_of(const char *name)
-{
-	const size_t n = strlen(name);
-	for (size_t at = 0; at < borrowed.size;) {
-		const char *entry = (const char *)borrowed.data + at;
-		if (strncmp(entry, name, n) == 0 && entry[n] == '=')
-			return entry + n + 1;
-		at += strlen(entry) + 1;
-	}
-	return getenv(name);
-}
-
 static size_t name_length(const char *name)
 {
 	return strspn(name, SCALAR_LETTERS "_0123456789");
@@ -63,7 +44,7 @@ static const char *expand_variable(
 		(*end != '}' && strncmp(end, ":-", 2) != 0))
 		return "no name of an environment variable after \"${\"" SYNTAX;
 	char *variable = arena_printf(&pool->memory, "%.*s", (int)(end - name), name);
-	const char *value = value_of(variable);
+	const char *value = getenv(variable);
 	*p = close + 1;
 	if (*end == ':' && memmem(end, (size_t)(close - end), "${", 2) != NULL)
 		return "a default cannot hold a variable itself" SYNTAX;
@@ -74,7 +55,9 @@ static const char *expand_variable(
 	if (value == NULL)
 		return arena_printf(&pool->memory,
 			"environment variable %s is not set\n"
-			"set it, or write ${%s:-default}; for a plain \"${\" write \"$${\"",
+			"set it for this command, too, if a service has it; or write "
+			"${%s:-default}; "
+			"for a plain \"${\" write \"$${\"",
 			variable, variable);
 	if (!utf8_is_valid(bytes_str(value)))
 		return arena_printf(&pool->memory,

@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* inboxctl doctor. */
-#include "ctl/common/daemon.h"
+#include "ctl/ctl.h"
 
 #include "ctl/doctor/doctor.h"
 
 static int run(struct ctl *ctl)
 {
-	const struct stats *running = daemon_counters_if_readable(ctl);
-	if (running != NULL)
-		daemon_borrow_variables(running);
 	return doctor_main(ctl->config_path, ctl->json) ? EX_OK : CTL_NO;
 }
 

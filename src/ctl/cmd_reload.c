@@ -34,7 +34,6 @@ static int run(struct ctl *ctl)
 {
 	const char *directory = ((const struct reload *)ctl)->directory;
 	const struct stats *running = daemon_counters(ctl, directory);
-	daemon_borrow_variables(running);
 	if (directory == NULL)
 		check_against_servers(ctl);
 	AUTO(free) struct daemon_before *before = daemon_look_before(running, true);
@@ -57,7 +56,8 @@ const struct ctl_command ctl_reload = {.name = "reload",
 	.summary = "Puts a changed configuration or plugin into force, and waits for the result",
 	.details = "\nRun this on each host.  If inboxd refuses the change, nothing changes: the\n"
 		   "command prints the cause, and the exit code is 78.  It is 69 if the change is\n"
-		   "in force, but a consumer cannot work.",
+		   "in force, but a consumer cannot work.  The check needs the variables of the\n"
+		   "configuration; if only the service has them, use systemctl reload.",
 	.options = options,
 	.n_options = 1,
 	.size = sizeof(struct reload),

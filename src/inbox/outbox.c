@@ -3,12 +3,10 @@
 #include "inbox/outbox.h"
 
 #include "base/clock.h"
-#include "message/draft.h"
-
-#include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "message/draft.h"
 
 enum rc outbox_enter_broker(struct outbox *x, const char *cluster, const char *places,
 	const char *vhost, struct buf *ret_refused, struct err *err)

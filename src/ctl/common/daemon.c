@@ -120,16 +120,6 @@ const struct stats *daemon_counters_if_running(const struct ctl *ctl)
 	return daemon_map_counters(&copy, &(struct daemon_place){0}, &ignored);
 }
 
-void daemon_borrow_variables(const struct stats *running)
-{
-	static struct buf entries;
-	struct err err;
-	const struct stats_slot *s = stats_slot_find(UNCONST(running), STATS_SUPERVISOR, "", 0);
-	AUTO(free) char *path = xasprintf("/proc/%d/environ", s != NULL ? atomic_load(&s->pid) : 0);
-	if (fd_read_file(path, SIZE_MAX / 2, &entries, &err) == RC_OK)
-		config_borrow_environment(bytes_of(buf_str(&entries), entries.size));
-}
-
 int daemon_connect(const struct ctl *ctl, const char *directory)
 {
 	struct ctl copy = *ctl;
@@ -266,20 +256,6 @@ static bool is_first_with_handler(const struct config_consumer *c, size_t route)
 			strcmp(c->routes[i]->handler, c->routes[route]->handler) == 0)
 			return false;
 	return c->routes[route]->owns_file;
-}
-
-const struct stats *daemon_counters_if_readable(const struct ctl *ctl)
-{
-	AUTO(buf) struct buf ignored = {0};
-	struct err err;
-	struct config *config = config_load_lazily(ctl->config_path, &ignored);
-	struct stats *s = config != NULL ? stats_try_map(config->runtime_directory) : NULL;
-	if (s != NULL && check_daemon(ctl, &(struct daemon_place){"", true}, s, &err) != RC_OK) {
-		stats_unmap(s);
-		s = NULL;
-	}
-	config_free(config);
-	return s;
 }
 
 void daemon_warn_of_other_builds(struct ctl *ctl, const struct config_consumer *c,

@@ -18,15 +18,10 @@ struct stats *daemon_map_counters(struct ctl *ctl, struct daemon_place *place, s
 /* Does the same, but ends the command instead of returning NULL. */
 const struct stats *daemon_need_counters(struct ctl *ctl, struct daemon_place *place);
 
-/* The next four leave ctl->config alone.  `directory` is --runtime-directory, or NULL.  Counters
+/* The next three leave ctl->config alone.  `directory` is --runtime-directory, or NULL.  Counters
  * stay mapped until the process ends. */
 const struct stats *daemon_counters(const struct ctl *ctl, const char *directory);
 const struct stats *daemon_counters_if_running(const struct ctl *ctl);
-/* Returns NULL also if the configuration has errors, or if this user may not read the counters. */
-const struct stats *daemon_counters_if_readable(const struct ctl *ctl);
-/* Lets the configuration have the values that the daemon's variables have, if this user may read
- * them.  A service has its own, which a shell lacks. */
-void daemon_borrow_variables(const struct stats *running);
 /* Returns a socket for one request. */
 int daemon_connect(const struct ctl *ctl, const char *directory);
 

@@ -3,7 +3,6 @@
 import json
 import os
 import unittest
-from unittest import mock
 
 from harness import Site, run
 
@@ -67,14 +66,6 @@ class Environments(unittest.TestCase):
                 for command in ["status"], ["reload"], ["rollback", "c"]:
                     self.assertIn("has other files", self.site.ctl(*wrong, *command, status=os.EX_UNAVAILABLE).stderr)
             daemon.stop()
-
-    def test_reload_and_doctor_have_the_variables_of_the_daemon(self):
-        self.site.configure({"consumers": {"c": self.consumer | {"options": {"statement": "SELECT FROM ${TABLE}"}}}})
-        self.site.start(TABLE="t").wait_until_ready()
-        self.site.ctl("reload")
-        self.assertNotIn("TABLE", self.site.ctl("doctor", status=None).stdout)
-        with mock.patch.dict(self.site.environment, TABLE="missing"):
-            self.site.ctl("reload")
 
     def test_no_program_gets_a_variable_that_any_file_names(self):
         seen, message = self.site.directory / "seen", {"properties": {"message_id": "m"}}
