@@ -283,15 +283,31 @@ func (n Node) Decode(target any) error {
 	}
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber() // A float64 would round ids.
-	var wrong *json.UnmarshalTypeError
-	if err = decoder.Decode(target); errors.As(err, &wrong) {
-		n.misfit(wrong.Offset-1, "%s cannot hold this %s", wrong.Type, wrong.Value)
-	} else if err != nil {
-		n.misfit(0, "%v", err)
-	} else {
-		n.demand(reflect.TypeOf(target).Elem())
+	err = decoder.Decode(target)
+	if n.demand(reflect.TypeOf(target).Elem(), err != nil) && err != nil {
+		offset, why := explain(err)
+		n.misfit(offset, "%s", why)
 	}
 	return in.Err()
+}
+
+func explain(err error) (offset int64, why string) {
+	var wrong *json.UnmarshalTypeError
+	if errors.As(err, &wrong) {
+		return wrong.Offset - 1, fmt.Sprintf("%s cannot hold this %s", wrong.Type, wrong.Value)
+	}
+	return 0, err.Error()
+}
+
+// readAlone returns false, and fails the message, if a type that reads itself refuses the node.
+func (n Node) readAlone(t reflect.Type) bool {
+	text, _ := n.MarshalJSON()
+	err := json.Unmarshal(text, reflect.New(t).Interface())
+	if err != nil {
+		_, why := explain(err)
+		n.misfit(0, "%s", why)
+	}
+	return err == nil
 }
 
 func (n Node) misfit(offset int64, format string, a ...any) {
@@ -311,7 +327,9 @@ func mayBeNil(t reflect.Type) bool {
 }
 
 // demand returns false, and fails the message, if encoding/json has left a zero value in place of a missing one.
-func (n Node) demand(t reflect.Type) bool {
+// After an error it also asks each type that reads itself, such as time.Time, because their errors have no place.
+func (n Node) demand(t reflect.Type, hasError bool) bool {
+	hasMembers := n.Kind() == Object || n.Kind() == Record
 	switch kind := t.Kind(); {
 	case n.Kind() == Null:
 		if !mayBeNil(t) {
@@ -319,21 +337,21 @@ func (n Node) demand(t reflect.Type) bool {
 		}
 		return mayBeNil(t)
 	case reflect.PointerTo(t).Implements(jsonReader) || reflect.PointerTo(t).Implements(textReader):
-		return true
+		return !hasError || n.readAlone(t)
 	case kind == reflect.Pointer:
-		return n.demand(t.Elem())
-	case kind == reflect.Struct:
-		return n.demandFields(fieldsOf(t))
+		return n.demand(t.Elem(), hasError)
+	case kind == reflect.Struct && hasMembers:
+		return n.demandFields(fieldsOf(t), hasError)
 	case kind == reflect.Array && n.Kind() == Array && len(n.Items()) != t.Len():
 		n.misfit(0, "%s cannot hold %d elements", t, len(n.Items()))
 		return false
-	case kind == reflect.Map || n.Kind() == Array && kind != reflect.Interface:
+	case kind == reflect.Map && hasMembers || (kind == reflect.Slice || kind == reflect.Array) && n.Kind() == Array:
 		items := n.Items
 		if kind == reflect.Map {
 			items = n.Members
 		}
 		for _, item := range items() {
-			if !item.demand(t.Elem()) {
+			if !item.demand(t.Elem(), hasError) {
 				return false
 			}
 		}
@@ -411,7 +429,7 @@ func fieldNamed(fields []field, name string) int {
 	return found
 }
 
-func (n Node) demandFields(fields []field) bool {
+func (n Node) demandFields(fields []field, hasError bool) bool {
 	isThere := make([]bool, len(fields))
 	for _, member := range n.Members() {
 		i := fieldNamed(fields, string(view(member.tree.name)))
@@ -423,7 +441,7 @@ func (n Node) demandFields(fields []field) bool {
 		if isNull && !fields[i].isOptional {
 			member.misfit(0, "%s cannot hold null", fields[i].t)
 			return false
-		} else if !isNull && !member.demand(fields[i].t) {
+		} else if !isNull && !member.demand(fields[i].t, hasError && !fields[i].isQuoted) {
 			return false
 		}
 	}

@@ -135,3 +135,12 @@ class Go(Typed, Author):
                *({other: whole[other] for other in whole if other != name} for name in whole)]
         reports = self.run_all("fields", [{"body": body} for body in good + bad])
         self.assertEqual([report["outcome"] for report in reports], ["done"] * len(good) + ["reject"] * len(bad))
+
+    def test_a_type_that_reads_itself_is_rejected_with_its_place(self):
+        good = {"id": 1234567, "times": ["2030-01-31T08:00:00Z"], "sums": {"a": 1}}
+        cases = [({}, "^done"), ({"times": good["times"] + ["soon"]}, "^reject .*/times/1 of the body"),
+                 ({"sums": {"a": 1, "b": "seven"}}, "^reject .*/sums/b of the body .*int cannot hold this string"),
+                 ({"id": "1"}, "^reject .*/id of the body"), ({"sums": [1]}, "^reject .*/sums of the body")]
+        reports = self.run_all("readers", [{"body": good | change} for change, _ in cases])
+        for (change, reason), report in zip(cases, reports, strict=True):
+            self.assertRegex(f"{report['outcome']} {report.get('reason')}", reason, change)

@@ -4,8 +4,10 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	"example.invalid/plugin/inboxd"
 )
@@ -62,6 +64,20 @@ func fields(in *inboxd.Context) error {
 	return err
 }
 
+type wrapped struct{ cents int }
+
+func (w *wrapped) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &w.cents) }
+
+// Go alone has the route "readers", with types that read themselves.
+func readers(in *inboxd.Context) error {
+	var body struct {
+		ID    int
+		Times []time.Time
+		Sums  map[string]*wrapped
+	}
+	return in.Body().Decode(&body)
+}
+
 func plain(in *inboxd.Context) error {
 	return in.Queue("INSERT INTO booked SELECT $1::text, length($1) WHERE $2::text IS NULL", kind{}, nil)
 }
@@ -96,14 +112,15 @@ func say(in *inboxd.Context) error {
 
 func init() {
 	inboxd.Register(inboxd.Plugin{Open: say, Concurrent: true, Routes: map[string]inboxd.Route{
-		"one":    {Handle: book(1)},
-		"d/one":  {Handle: book(2)},
-		"two":    {Handle: book(2), AfterCommit: say},
-		"call":   {Handle: record, Perform: call},
-		"typed":  {Handle: typed},
-		"plain":  {Handle: plain},
-		"fields": {Handle: fields},
-		"usual":  {Handle: usual},
+		"one":     {Handle: book(1)},
+		"d/one":   {Handle: book(2)},
+		"two":     {Handle: book(2), AfterCommit: say},
+		"call":    {Handle: record, Perform: call},
+		"typed":   {Handle: typed},
+		"plain":   {Handle: plain},
+		"fields":  {Handle: fields},
+		"readers": {Handle: readers},
+		"usual":   {Handle: usual},
 	}})
 }
 
