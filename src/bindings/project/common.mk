@@ -1,4 +1,7 @@
 
+# Only the compiler knows all sources, so each make calls it.
+.PHONY: orders.so
+
 # inboxd may be installed under any prefix.
 PREFIX := $(dir $(shell command -v inboxctl))..
 export PKG_CONFIG_PATH := $(PKG_CONFIG_PATH):$(PREFIX)/lib/pkgconfig
@@ -17,8 +20,10 @@ debug: orders.so
 run: orders.so
 	bash run.sh
 
-# Reload the service afterwards.
+# Reload the service afterwards.  `make install SUDO=sudo` compiles as you, and installs as root.
+# All daemons of a host share that directory, so give a build for staging another HANDLER.
+HANDLER = orders
 install: orders.so
-	install -m 644 orders.so $(DESTDIR)$$(pkg-config --variable=handlerdir inboxd)/
+	$(SUDO) install -m 644 orders.so $(DESTDIR)$$(pkg-config --variable=handlerdir inboxd)/$(HANDLER).so
 
 .PHONY: test debug run install

@@ -20,7 +20,7 @@ def environment():
     """Returns the variables with which the Makefile of a new project finds this inboxd."""
     def fill(directory):
         text = (ROOT / "conf/inboxd.pc.in").read_text().replace("@INCLUDEDIR@", str(ROOT / "src/include"))
-        (directory / "inboxd.pc").write_text(text.replace("@VERSION@", "0"))
+        (directory / "inboxd.pc").write_text(text.replace("@VERSION@", "0").replace("@HANDLERDIR@", ""))
         (directory / "config.toml").write_text(DEBIANS_CRATES)
     inherited = {name: value for name, value in os.environ.items() if not name.startswith(("MAKE", "MFLAGS"))}
     return inherited | {"PKG_CONFIG_PATH": str(shared("pkg-config", fill)),

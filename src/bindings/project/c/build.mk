@@ -1,4 +1,4 @@
-# For sanitizers: make -B test CFLAGS='-g -fsanitize=address,undefined'
+# For sanitizers: make test CFLAGS='-g -fsanitize=address,undefined'
 CFLAGS = -O2 -g -Wall -Wextra
 
 orders.so: orders.c

@@ -1,4 +1,4 @@
-# For sanitizers: make -B test CXXFLAGS='-g -fsanitize=address,undefined'
+# For sanitizers: make test CXXFLAGS='-g -fsanitize=address,undefined'
 CXXFLAGS = -O2 -g -Wall -Wextra
 
 orders.so: orders.cc

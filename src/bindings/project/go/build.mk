@@ -1,8 +1,8 @@
-orders.so: go.mod $(wildcard *.go */*.go)
+orders.so:
 	go build -buildvcs=false -buildmode=c-shared -o $@ .
 	rm -f orders.h
 
 test: unit
 unit:
-	go test -buildvcs=false .
+	go test -buildvcs=false ./...
 .PHONY: unit

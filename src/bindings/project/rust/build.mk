@@ -1,8 +1,8 @@
-orders.so: Cargo.toml $(wildcard src/*.rs)
+orders.so:
 	cargo build --release --target-dir target
 	cp target/release/libplugin.so $@
 
 test: unit
 unit:
-	cargo test --release --target-dir target
+	cargo test --workspace --release --target-dir target
 .PHONY: unit
