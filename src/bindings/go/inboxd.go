@@ -99,8 +99,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"math/big"
 	"reflect"
+	"regexp"
 	"runtime"
 	"runtime/cgo"
 	"strconv"
@@ -200,9 +202,18 @@ const (
 
 // A Node fails the message if a method finds another kind than it needs.
 type Node struct {
-	in   *Context
-	tree *C.tree
+	in     *Context
+	tree   *C.tree
+	origin origin
 }
+
+type origin int
+
+const (
+	ofJSON origin = iota
+	ofRow
+	ofOptions
+)
 
 func view(v C.value) []byte { return unsafe.Slice((*byte)(unsafe.Pointer(v.data)), v.size) }
 
@@ -266,102 +277,202 @@ func (n Node) MarshalJSON() ([]byte, error) {
 	return nil, n.in.Err()
 }
 
-// Decode fills a type of yours as encoding/json does, also from a row: in.Body().Decode(&order).  If the node
-// does not fit, the message is rejected with the place.  A missing or null value fits only a pointer, slice, map or
-// interface, and a field with omitempty or omitzero.  So it cannot become an amount of 0.
+// Decode fills a type of yours as encoding/json does: in.Body().Decode(&order).  If the node does not fit, the
+// message is rejected with the place.  A missing or null value fits only a pointer, slice, map or interface, and a
+// field with omitempty or omitzero.  So it cannot become an amount of 0.
+//
+// It also reads rows and options.  A column may go into an sql.Scanner, a bytea into []byte, a date or timestamp
+// into a time.Time, which is in UTC if it has no zone, and an interval or a DurationOption into a time.Duration.
 func (n Node) Decode(target any) error {
+	r := reflect.ValueOf(target)
+	if r.Kind() != reflect.Pointer || r.IsNil() {
+		return n.in.misuse("Decode: it needs a pointer, and not %T", target)
+	}
+	if n.in.Err() == nil {
+		n.fill(r.Elem())
+	}
+	return n.in.Err()
+}
+
+// misfit fails the message, and returns false.  So do the following functions if the node does not fit.
+func (n Node) misfit(format string, a ...any) bool {
 	in := n.in
-	if r := reflect.ValueOf(target); r.Kind() != reflect.Pointer || r.IsNil() {
-		return in.misuse("Decode: it needs a pointer, and not %T", target)
-	}
-	if err := in.Err(); err != nil {
-		return err
-	}
-	text, err := n.MarshalJSON()
-	if err != nil {
-		return err
-	}
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber() // A float64 would round ids.
-	err = decoder.Decode(target)
-	if n.demand(reflect.TypeOf(target).Elem(), err != nil) && err != nil {
-		offset, why := explain(err)
-		n.misfit(offset, "%s", why)
-	}
-	return in.Err()
-}
-
-func explain(err error) (offset int64, why string) {
-	var wrong *json.UnmarshalTypeError
-	if errors.As(err, &wrong) {
-		return wrong.Offset - 1, fmt.Sprintf("%s cannot hold this %s", wrong.Type, wrong.Value)
-	}
-	return 0, err.Error()
-}
-
-// readAlone returns false, and fails the message, if a type that reads itself refuses the node.
-func (n Node) readAlone(t reflect.Type) bool {
-	text, _ := n.MarshalJSON()
-	err := json.Unmarshal(text, reflect.New(t).Interface())
-	if err != nil {
-		_, why := explain(err)
-		n.misfit(0, "%s", why)
-	}
-	return err == nil
-}
-
-func (n Node) misfit(offset int64, format string, a ...any) {
-	in := n.in
-	C.call_misfit(in.host, in.call, in.text("Decode"), n.tree, C.size_t(offset), in.copy(fmt.Sprintf(format, a...)).data)
+	C.call_misfit(in.host, in.call, in.text("Decode"), n.tree, 0, in.copy(fmt.Sprintf(format, a...)).data)
 	in.attach("backtrace", backtrace())
+	return false
 }
+
+type scanner interface{ Scan(any) error }
 
 var (
-	jsonReader = reflect.TypeOf((*json.Unmarshaler)(nil)).Elem()
-	textReader = reflect.TypeOf((*encoding.TextUnmarshaler)(nil)).Elem()
+	scannerType  = reflect.TypeOf((*scanner)(nil)).Elem()
+	jsonReader   = reflect.TypeOf((*json.Unmarshaler)(nil)).Elem()
+	textReader   = reflect.TypeOf((*encoding.TextUnmarshaler)(nil)).Elem()
+	timeType     = reflect.TypeOf(time.Time{})
+	durationType = reflect.TypeOf(time.Duration(0))
 )
+
+func (n Node) isScannedBy(t reflect.Type) bool {
+	return n.origin == ofRow && reflect.PointerTo(t).Implements(scannerType)
+}
 
 func mayBeNil(t reflect.Type) bool {
 	kind := t.Kind()
 	return kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Map || kind == reflect.Interface
 }
 
-// demand returns false, and fails the message, if encoding/json has left a zero value in place of a missing one.
-// After an error it also asks each type that reads itself, such as time.Time, because their errors have no place.
-func (n Node) demand(t reflect.Type, hasError bool) bool {
-	hasMembers := n.Kind() == Object || n.Kind() == Record
-	switch kind := t.Kind(); {
-	case n.Kind() == Null:
-		if !mayBeNil(t) {
-			n.misfit(0, "%s cannot hold null", t)
-		}
-		return mayBeNil(t)
-	case reflect.PointerTo(t).Implements(jsonReader) || reflect.PointerTo(t).Implements(textReader):
-		return !hasError || n.readAlone(t)
+// fill walks through containers itself, because encoding/json accepts a missing member, and tells no place.
+func (n Node) fill(v reflect.Value) bool {
+	t, kind, is := v.Type(), v.Kind(), n.Kind()
+	pointer, hasMembers := reflect.PointerTo(t), is == Object || is == Record
+	switch {
+	case n.isScannedBy(t):
+		return n.scan(v.Addr().Interface().(scanner))
+	case is == Null && !mayBeNil(t):
+		return n.misfit("%s cannot hold null", t)
+	case is == Null:
 	case kind == reflect.Pointer:
-		return n.demand(t.Elem(), hasError)
+		return n.fill(pointee(v))
+	case t == timeType && n.origin == ofRow:
+		at, isTime := n.time()
+		v.Set(reflect.ValueOf(at))
+		return isTime || n.misfit("time.Time needs a date, a timestamp or a timestamptz")
+	case t == durationType && n.origin == ofRow && is == String:
+		return n.fillInterval(v)
+	case t == durationType && n.origin == ofOptions && is == Number:
+		v.SetInt(n.Int() * int64(time.Millisecond))
+		return true
+	case pointer.Implements(jsonReader) || pointer.Implements(textReader):
+	case kind == reflect.String && is == String && t == reflect.TypeOf(""):
+		v.SetString(n.Text())
+		return true
+	case kind == reflect.Slice && is == Bytes && t.Elem().Kind() == reflect.Uint8:
+		v.SetBytes(n.Bytes())
+		return true
 	case kind == reflect.Struct && hasMembers:
-		return n.demandFields(fieldsOf(t), hasError)
-	case kind == reflect.Array && n.Kind() == Array && len(n.Items()) != t.Len():
-		n.misfit(0, "%s cannot hold %d elements", t, len(n.Items()))
-		return false
-	case kind == reflect.Map && hasMembers || (kind == reflect.Slice || kind == reflect.Array) && n.Kind() == Array:
-		items := n.Items
-		if kind == reflect.Map {
-			items = n.Members
-		}
-		for _, item := range items() {
-			if !item.demand(t.Elem(), hasError) {
-				return false
-			}
+		return n.fillFields(v)
+	case kind == reflect.Map && hasMembers:
+		return n.fillMap(v)
+	case (kind == reflect.Slice || kind == reflect.Array) && is == Array:
+		return n.fillItems(v)
+	}
+	text, err := n.MarshalJSON()
+	return err == nil && n.unmarshal(text, v)
+}
+
+func pointee(v reflect.Value) reflect.Value {
+	if v.IsNil() {
+		v.Set(reflect.New(v.Type().Elem()))
+	}
+	return v.Elem()
+}
+
+func (n Node) unmarshal(text []byte, v reflect.Value) bool {
+	var err error
+	if v.Kind() == reflect.Interface { // A float64 would round ids.
+		decoder := json.NewDecoder(bytes.NewReader(text))
+		decoder.UseNumber()
+		err = decoder.Decode(v.Addr().Interface())
+	} else {
+		err = json.Unmarshal(text, v.Addr().Interface())
+	}
+	var wrong *json.UnmarshalTypeError
+	if err != nil && errors.As(err, &wrong) {
+		return n.misfit("%s cannot hold this %s", wrong.Type, wrong.Value)
+	}
+	return err == nil || n.misfit("%v", err)
+}
+
+func (n Node) fillItems(v reflect.Value) bool {
+	items := n.Items()
+	if v.Kind() == reflect.Slice {
+		v.Set(reflect.MakeSlice(v.Type(), len(items), len(items)))
+	} else if v.Len() != len(items) {
+		return n.misfit("%s cannot hold %d elements", v.Type(), len(items))
+	}
+	for i, item := range items {
+		if !item.fill(v.Index(i)) {
+			return false
 		}
 	}
 	return true
 }
 
+func (n Node) fillMap(v reflect.Value) bool {
+	t := v.Type()
+	if v.IsNil() {
+		v.Set(reflect.MakeMap(t))
+	}
+	for _, member := range n.Members() {
+		key, value := reflect.ValueOf(member.Name()), reflect.New(t.Elem()).Elem()
+		if t.Key() != key.Type() { // encoding/json converts a key only as a part of a map.
+			text, _ := json.Marshal(map[string]bool{member.Name(): true})
+			keys := reflect.New(reflect.MapOf(t.Key(), reflect.TypeOf(true))).Elem()
+			if !member.unmarshal(text, keys) {
+				return false
+			}
+			key = keys.MapKeys()[0]
+		}
+		if !member.fill(value) {
+			return false
+		}
+		v.SetMapIndex(key, value)
+	}
+	return true
+}
+
+// time reads the JSON of a column, which is the same under each DateStyle.
+func (n Node) time() (time.Time, bool) {
+	text, _ := n.MarshalJSON()
+	for _, layout := range [...]string{time.RFC3339, "2006-01-02T15:04:05", "2006-01-02"} {
+		if at, err := time.Parse(`"`+layout+`"`, string(text)); err == nil {
+			return at, true
+		}
+	}
+	return time.Time{}, false
+}
+
+var intervalForm = regexp.MustCompile(`^(?:(-?\d+) days? ?)?(?:([-+]?)(\d+):(\d\d):([\d.]+))?$`)
+
+func (n Node) fillInterval(v reflect.Value) bool {
+	parts := intervalForm.FindStringSubmatch(n.Text())
+	if parts == nil || parts[0] == "" {
+		return n.misfit("time.Duration needs an interval without months, under the IntervalStyle postgres")
+	}
+	days, _ := strconv.ParseFloat(parts[1], 64)
+	rest, err := time.ParseDuration(fmt.Sprintf("%s0%sh0%sm0%ss", parts[2], parts[3], parts[4], parts[5]))
+	v.SetInt(int64(time.Duration(days)*24*time.Hour + rest))
+	return err == nil && math.Abs(days*24)+math.Abs(rest.Hours()) < math.MaxInt64/float64(time.Hour) ||
+		n.misfit("time.Duration holds at most 292 years")
+}
+
+// scan passes what a driver does.  A node does not have the type of its column, so a time is the second choice.
+func (n Node) scan(s scanner) bool {
+	var value any
+	switch n.Kind() {
+	case Null:
+	case Bool:
+		value = n.Bool()
+	case Number, String:
+		value = n.Scalar()
+		if whole, err := strconv.ParseInt(n.Scalar(), 10, 64); err == nil && n.Kind() == Number {
+			value = whole
+		}
+	default:
+		value = n.Bytes()
+	}
+	err := s.Scan(value)
+	if err != nil {
+		if at, isTime := n.time(); isTime {
+			err = s.Scan(at)
+		}
+	}
+	return err == nil || n.misfit("%v", err)
+}
+
 type field struct {
 	name                 string
-	t                    reflect.Type
+	path                 []int
 	rank                 int // Of the fields with one name, a single one with the lowest rank counts.
 	isOptional, isQuoted bool
 }
@@ -374,7 +485,7 @@ func fieldsOf(t reflect.Type) []field {
 		return fields
 	}
 	fieldsByType[t] = nil
-	all := collectFields(t, []reflect.Type{t})
+	all := collectFields(t, []reflect.Type{t}, nil)
 	for i, f := range all {
 		isHidden := false
 		for k, other := range all {
@@ -387,10 +498,10 @@ func fieldsOf(t reflect.Type) []field {
 	return fieldsByType[t]
 }
 
-func collectFields(t reflect.Type, outer []reflect.Type) (all []field) {
+func collectFields(t reflect.Type, outer []reflect.Type, above []int) (all []field) {
 next:
 	for i := 0; i < t.NumField(); i++ {
-		f, inner := t.Field(i), t.Field(i).Type
+		f, inner, path := t.Field(i), t.Field(i).Type, append(above[:len(above):len(above)], i)
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		if inner.Kind() == reflect.Pointer {
 			inner = inner.Elem()
@@ -405,13 +516,15 @@ next:
 					continue next
 				}
 			}
-			all = append(all, collectFields(inner, append(outer, inner))...)
+			all = append(all, collectFields(inner, append(outer, inner), path)...)
 			continue
 		case name == "":
 			name, rank = f.Name, rank+1
 		}
+		isScalar := inner.Kind() <= reflect.Float64 || inner.Kind() == reflect.String
+		isQuoted := isScalar && strings.Contains(options, "string")
 		isOptional := mayBeNil(f.Type) || strings.Contains(options, "omit")
-		all = append(all, field{name, f.Type, rank, isOptional, strings.Contains(options, "string")})
+		all = append(all, field{name, path, rank, isOptional, isQuoted})
 	}
 	return all
 }
@@ -429,26 +542,40 @@ func fieldNamed(fields []field, name string) int {
 	return found
 }
 
-func (n Node) demandFields(fields []field, hasError bool) bool {
+func (n Node) fillField(f field, v reflect.Value) bool {
+	for _, i := range f.path {
+		if v.Kind() == reflect.Pointer {
+			v = pointee(v)
+		}
+		if v = v.Field(i); v.Kind() == reflect.Pointer && v.IsNil() && !v.CanSet() {
+			return n.in.misuse("Decode: it cannot set the embedded %s, which is not exported", v.Type()) == nil
+		}
+	}
+	isQuoted := f.isQuoted && n.Kind() == String
+	isNull := n.Kind() == Null || isQuoted && n.Text() == "null"
+	switch {
+	case isNull && !mayBeNil(v.Type()) && !n.isScannedBy(v.Type()):
+		return f.isOptional || n.misfit("%s cannot hold null", v.Type())
+	case isQuoted:
+		return n.unmarshal(n.Bytes(), v)
+	}
+	return n.fill(v)
+}
+
+func (n Node) fillFields(v reflect.Value) bool {
+	fields := fieldsOf(v.Type())
 	isThere := make([]bool, len(fields))
 	for _, member := range n.Members() {
-		i := fieldNamed(fields, string(view(member.tree.name)))
-		if i < 0 {
-			continue
-		}
-		isThere[i] = true
-		isNull := member.Kind() == Null || fields[i].isQuoted && member.Kind() == String && member.Text() == "null"
-		if isNull && !fields[i].isOptional {
-			member.misfit(0, "%s cannot hold null", fields[i].t)
-			return false
-		} else if !isNull && !member.demand(fields[i].t, hasError && !fields[i].isQuoted) {
-			return false
+		if i := fieldNamed(fields, string(view(member.tree.name))); i >= 0 {
+			isThere[i] = true
+			if !member.fillField(fields[i], v) {
+				return false
+			}
 		}
 	}
 	for i, f := range fields {
 		if !isThere[i] && !f.isOptional {
-			n.misfit(0, "it has no member %q", f.name)
-			return false
+			return n.misfit("it has no member %q", f.name)
 		}
 	}
 	return true
@@ -470,14 +597,22 @@ func (n Node) read(function, name string, as C.int32_t, number int) C.reading {
 }
 
 func (n Node) at(function, name string, as C.int32_t, number int) Node {
-	return Node{n.in, n.read(function, name, as, number).node}
+	return n.inner(n.read(function, name, as, number).node)
+}
+
+// The members of a column of JSON are no columns.
+func (n Node) inner(tree *C.tree) Node {
+	if Kind(n.tree.kind) == Object {
+		n.origin = ofJSON
+	}
+	return Node{n.in, tree, n.origin}
 }
 
 func (n Node) children(function string, as C.int32_t) []Node {
 	all := n.read(function, "", as, 0).node
 	trees, nodes := unsafe.Slice(all.items, all.count), make([]Node, all.count)
 	for i := range nodes {
-		nodes[i] = Node{n.in, &trees[i]}
+		nodes[i] = n.inner(&trees[i])
 	}
 	return nodes
 }
@@ -504,12 +639,12 @@ var valuerType = reflect.TypeOf((*driver.Valuer)(nil)).Elem()
 // parameter follows database/sql and pgx: the method Value comes first, and a nil slice or map is NULL.
 func (in *Context) parameter(x any) C.tree {
 	r := reflect.ValueOf(x)
-	isNil := (r.Kind() == reflect.Pointer || r.Kind() == reflect.Slice || r.Kind() == reflect.Map) && r.IsNil()
 	valuer, isValuer := x.(driver.Valuer)
+	wrapped, isJSON := x.(JSON)
 	switch {
-	case isValuer && !(isNil && r.Kind() == reflect.Pointer && r.Type().Elem().Implements(valuerType)):
+	case isValuer && !(isNil(x) && r.Kind() == reflect.Pointer && r.Type().Elem().Implements(valuerType)):
 		return in.valueOf(valuer, in.parameter)
-	case isNil:
+	case isNil(x) || isJSON && isNil(wrapped.Value):
 		return C.tree{}
 	}
 	tree := in.convert(x, in.parameter)
@@ -518,6 +653,8 @@ func (in *Context) parameter(x any) C.tree {
 	}
 	return tree
 }
+
+func isNil(x any) bool { return x == nil || mayBeNil(reflect.TypeOf(x)) && reflect.ValueOf(x).IsNil() }
 
 // addMembers gives the JSON of a map the values that a composite type needs, such as bytes and durations.
 // A map that writes its own JSON may have other members.
@@ -698,18 +835,20 @@ func (in *Context) Err() error {
 }
 
 // Body returns the body as JSON.
-func (in *Context) Body() Node { return Node{in, C.call_json_tree(in.host, in.call, C.value{})} }
+func (in *Context) Body() Node {
+	return Node{in, C.call_json_tree(in.host, in.call, C.value{}), ofJSON}
+}
 
 // Headers returns the headers as an object.
-func (in *Context) Headers() Node { return Node{in, C.call_header_tree(in.host, in.call)} }
+func (in *Context) Headers() Node { return Node{in, C.call_header_tree(in.host, in.call), ofJSON} }
 
 // Parse reads any other JSON text.
 func (in *Context) Parse(text string) Node {
-	return Node{in, C.call_json_tree(in.host, in.call, in.copy(text))}
+	return Node{in, C.call_json_tree(in.host, in.call, in.copy(text)), ofJSON}
 }
 
 // Options returns the consumer's `options`.
-func (in *Context) Options() Node { return Node{in, C.call_option_tree(in.host, in.call)} }
+func (in *Context) Options() Node { return Node{in, C.call_option_tree(in.host, in.call), ofOptions} }
 
 // Get returns a value by its source: "message_id", "header:tenant", "body" and so on.
 func (in *Context) Get(source string) (value string, isThere bool) {
@@ -743,13 +882,13 @@ func (in *Context) Queue(sql string, values ...any) error {
 // Query returns an array of rows.
 func (in *Context) Query(sql string, values ...any) (Node, error) {
 	r, err := in.send(C.INBOXD_QUERY, sql, values)
-	return Node{in, r.node}, err
+	return Node{in, r.node, ofRow}, err
 }
 
 // QueryRow returns the only row, or a null if there is none.  Several rows fail the message.
 func (in *Context) QueryRow(sql string, values ...any) (Node, error) {
 	r, err := in.send(C.INBOXD_QUERY_ROW, sql, values)
-	return Node{in, r.node}, err
+	return Node{in, r.node, ofRow}, err
 }
 
 // Catching runs work behind a savepoint.  If a statement of it fails with an SQLSTATE that begins
@@ -780,9 +919,17 @@ func (in *Context) Publish(exchange, routingKey string, body any) error {
 	return in.PublishWith(exchange, routingKey, body, nil)
 }
 
-// PublishWith takes properties such as {"type": "paid", "headers": {"shop": 1}}, too.
+// PublishWith takes properties such as {"type": "paid", "headers": {"shop": 1}, "delay": time.Hour}, too.
 func (in *Context) PublishWith(exchange, routingKey string, body any, properties map[string]any) error {
 	var more *C.tree
+	if delay, isDuration := properties["delay"].(time.Duration); isDuration {
+		given := properties
+		properties = map[string]any{}
+		for name, value := range given {
+			properties[name] = value
+		}
+		properties["delay"] = fmt.Sprintf("%dms", delay.Milliseconds())
+	}
 	if properties != nil {
 		more = in.trees(1, func(int) C.tree { return in.value(properties) })
 	}

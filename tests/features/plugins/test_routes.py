@@ -140,7 +140,34 @@ class Go(Typed, Author):
         good = {"id": 1234567, "times": ["2030-01-31T08:00:00Z"], "sums": {"a": 1}}
         cases = [({}, "^done"), ({"times": good["times"] + ["soon"]}, "^reject .*/times/1 of the body"),
                  ({"sums": {"a": 1, "b": "seven"}}, "^reject .*/sums/b of the body .*int cannot hold this string"),
+                 ({"names": {"7": "a"}}, "^done"), ({"names": {"x": "a"}}, "^reject .*/names/x of the body"),
                  ({"id": "1"}, "^reject .*/id of the body"), ({"sums": [1]}, "^reject .*/sums of the body")]
         reports = self.run_all("readers", [{"body": good | change} for change, _ in cases])
         for (change, reason), report in zip(cases, reports, strict=True):
             self.assertRegex(f"{report['outcome']} {report.get('reason')}", reason, change)
+
+    def test_columns_and_options_go_into_the_usual_types(self):
+        hour, noon = 3600 * 10**9, "2030-01-31T12:00:00.5Z"
+        good = [("Time", "date '2030-01-31'", "2030-01-31T00:00:00Z"), ("Time", f"timestamp '{noon}'", noon),
+                ("Time", f"timestamptz '{noon}'", noon), ("Time", "NULL::date", None),
+                ("Days", "ARRAY[date '2030-01-31']", ["2030-01-31T00:00:00Z"]),
+                ("Span", "interval '15 min'", hour // 4), ("Span", "interval '-0.5 s'", -10**9 // 2),
+                ("Span", "interval '2 days'", 48 * hour), ("Span", "interval '-1 day 3 h'", -21 * hour),
+                ("Span", "interval '1 day -100 h'", -76 * hour), ("Bytes", r"bytea '\x00ff'", "AP8="),
+                ("Text", "'x'::text", {"String": "x", "Valid": True}),
+                ("Text", "NULL::text", {"String": "", "Valid": False}),
+                ("Text", "ARRAY[1, 2]", {"String": "{1,2}", "Valid": True}),
+                ("Whole", 2**53 + 1, {"Int64": 2**53 + 1, "Valid": True}),
+                ("Real", "1.5", {"Float64": 1.5, "Valid": True}),
+                ("Moment", f"timestamp '{noon}'", {"Time": noon, "Valid": True}),
+                ("Document", f"""'{{"at": "{noon}"}}'::jsonb""", {"At": noon})]
+        bad = [("Time", "date 'infinity'"), ("Time", "time '12:00'"), ("Span", "interval '1 month'"),
+               ("Span", "interval '200000 days'"), ("Span", "interval '3000000 h'"), ("Span", "''::text"),
+               ("Whole", "1.5"), ("Moment", "'soon'::text"), ("Document", """'{"at": "2030-01-31"}'::jsonb""")]
+        reports = self.run_all("columns", [{"body": {"sql": f"SELECT {c[1]} AS {c[0]}"}} for c in good + bad])
+        for (name, column, *wanted), report in zip(good + bad, reports, strict=True):
+            if wanted:
+                (row, n_nulls), delay = (report["sent"][0][member] for member in ("body", "delay"))
+                self.assertEqual((row[name], n_nulls, delay), (*wanted, 2, "90m"), column)
+            else:
+                self.assertRegex(f"{report['outcome']} {report.get('reason')}", f"^reject .*/{name.lower()}", column)

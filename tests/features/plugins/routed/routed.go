@@ -4,6 +4,7 @@
 package main
 
 import (
+	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -74,8 +75,33 @@ func readers(in *inboxd.Context) error {
 		ID    int
 		Times []time.Time
 		Sums  map[string]*wrapped
+		Names map[int]string
 	}
 	return in.Body().Decode(&body)
+}
+
+// Go alone has the route "columns".  It reads a column into the type that the body names, and prints that.
+func columns(in *inboxd.Context) error {
+	var row struct {
+		Time     *time.Time
+		Span     *time.Duration
+		Bytes    []byte
+		Text     sql.NullString  `json:",omitempty"`
+		Whole    sql.NullInt64   `json:",omitempty"`
+		Real     sql.NullFloat64 `json:",omitempty"`
+		Moment   sql.NullTime    `json:",omitempty"`
+		Days     []time.Time
+		Document *struct{ At time.Time }
+	}
+	var options struct{ Hold time.Duration }
+	found, _ := in.QueryRow(in.Body().Member("sql").Text())
+	if found.Decode(&row) != nil || in.Options().Decode(&options) != nil {
+		return in.Err()
+	}
+	var none *line
+	nulls, _ := in.QueryRow("SELECT num_nulls($1::jsonb, $2::jsonb, $3::jsonb)",
+		inboxd.JSON{Value: none}, inboxd.JSON{}, json.RawMessage("null"))
+	return in.PublishWith("", "out", []any{row, nulls.Item(0)}, map[string]any{"delay": options.Hold})
 }
 
 func plain(in *inboxd.Context) error {
@@ -111,7 +137,8 @@ func say(in *inboxd.Context) error {
 }
 
 func init() {
-	inboxd.Register(inboxd.Plugin{Open: say, Concurrent: true, Routes: map[string]inboxd.Route{
+	hold := []inboxd.Option{{Name: "hold", Type: inboxd.DurationOption, Default: "90m"}}
+	inboxd.Register(inboxd.Plugin{Open: say, Concurrent: true, Options: hold, Routes: map[string]inboxd.Route{
 		"one":     {Handle: book(1)},
 		"d/one":   {Handle: book(2)},
 		"two":     {Handle: book(2), AfterCommit: say},
@@ -120,6 +147,7 @@ func init() {
 		"plain":   {Handle: plain},
 		"fields":  {Handle: fields},
 		"readers": {Handle: readers},
+		"columns": {Handle: columns},
 		"usual":   {Handle: usual},
 	}})
 }
