@@ -30,6 +30,27 @@ static void check_against_servers(const struct ctl *ctl)
 		ctl_fail(ctl, EX_CONFIG, "the old configuration stays in force");
 }
 
+static const struct stats_build *find_build(
+	const struct stats_build *all, const struct stats_build *like)
+{
+	for (const struct stats_build *b = all; b < all + STATS_BUILDS; b++)
+		if (stats_build_is_of(b, like->consumer) && strcmp(b->handler, like->handler) == 0)
+			return b;
+	return NULL;
+}
+
+/* A reload takes each plugin that has been installed since the last one, also by somebody else. */
+static void name_new_builds(const struct stats_build *before, const struct stats *running)
+{
+	for (const struct stats_build *b = running->build; b < running->build + STATS_BUILDS; b++) {
+		const struct stats_build *old =
+			atomic_load(&b->is_taken) ? find_build(before, b) : NULL;
+		if (old != NULL && strcmp(old->id, b->id) != 0)
+			(void)printf("%s: %s has the build %s \"%s\", in place of %s \"%s\"\n",
+				b->consumer, b->handler, b->id, b->version, old->id, old->version);
+	}
+}
+
 static int run(struct ctl *ctl)
 {
 	const char *directory = ((const struct reload *)ctl)->directory;
@@ -37,9 +58,13 @@ static int run(struct ctl *ctl)
 	if (directory == NULL)
 		check_against_servers(ctl);
 	AUTO(free) struct daemon_before *before = daemon_look_before(running, true);
+	AUTO(free) struct stats_build *builds = xcalloc(1, sizeof running->build);
+	memcpy(builds, running->build, sizeof running->build);
 	AUTO(fd) int fd = daemon_connect(ctl, directory);
 	daemon_ask(ctl, fd, REQUEST_RELOAD);
 	const unsigned changed = daemon_await_change(ctl, running, before);
+	if (!ctl->json)
+		name_new_builds(builds, running);
 	(void)printf(ctl->json ? "{\"reloaded\": true, \"started\": %u}\n"
 			       : "reloaded; consumers that were started: %u\n",
 		changed);

@@ -305,15 +305,16 @@ static bool has_effect_outside(const struct trying *t, struct trial *trial)
 	return has_one;
 }
 
-static void say_end(const struct trying *t, const struct run *r, size_t n_failed)
+static void say_end(
+	const struct trying *t, const struct run *r, size_t n_failed, const char *numbers)
 {
 	AUTO(free) char *text =
 		xasprintf("%s was rolled back; it ran outside the service's sandbox\n",
 			t->is_outside         ? "only the database"
 				: r->is_apart ? "all else"
 					      : "all of it");
-	AUTO(free) char *sum = xasprintf("%zu of %zu tests %s\n", n_failed != 0 ? n_failed : t->n,
-		t->n, n_failed != 0 ? "failed" : "passed");
+	AUTO(free) char *sum = xasprintf("%zu of %zu tests %s%s\n", n_failed != 0 ? n_failed : t->n,
+		t->n, n_failed != 0 ? "failed" : "passed", numbers);
 	if (t->ctl.json)
 		return;
 	ctl_write(bytes_str(text));
@@ -325,7 +326,7 @@ static int try_all(void *trying, struct stats_slot *slot, struct capture *output
 {
 	struct trying *t = trying;
 	const struct config_consumer *c = t->consumer;
-	AUTO(buf) struct buf errors = {0};
+	AUTO(buf) struct buf errors = {0}, numbers = {0};
 	struct err err;
 	size_t n_failed = 0;
 	struct run r = {trial_begin(c, &t->copies, slot, &errors, &err), .output = output};
@@ -343,9 +344,10 @@ static int try_all(void *trying, struct stats_slot *slot, struct capture *output
 			"result as \"performed\" instead");
 	}
 	for (*t->running = 0; *t->running < t->n; ++*t->running)
-		n_failed += !try_message(t, &r, &t->tests[*t->running]);
+		if (!try_message(t, &r, &t->tests[*t->running]))
+			buf_addf(&numbers, "%s%zu", n_failed++ == 0 ? ": " : ", ", *t->running + 1);
 	trial_end(r.trial);
-	say_end(t, &r, n_failed);
+	say_end(t, &r, n_failed, buf_str(&numbers));
 	if (tools_count_errors() != 0)
 		ctl_fail(&t->ctl, CTL_NO, "valgrind has reported errors");
 	t->ctl.runs_exit_handlers = config_has_plugins(c) || t->handler != NULL;

@@ -53,7 +53,7 @@ class Alarms(Author):
         for tests, status, last, has_backtrace in [
                 ([good, bad | {"expect": "reject"}], 0, "2 of 2 tests passed", False),
                 (good | {"expect": "done"}, 0, "1 of 1 tests passed", False),
-                ([good, bad | {"expect": "retry"}], 1, "1 of 2 tests failed", True),
+                ([good, bad | {"expect": "retry"}], 1, "1 of 2 tests failed: 2", True),
                 ([good, crash, bad], 1, "test 2 of 3 failed, and no later one has run", True)]:
             with self.subTest(last):
                 said = self.site.ctl("try", "c", self.message(tests), status=status).stdout

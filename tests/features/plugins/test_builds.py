@@ -78,7 +78,7 @@ class Reload(Builds):
         self.assertEqual(self.json("status")["builds"][0]["version"], "2")
         self.assertEqual([(b["version"], b["state"]) for b in self.json("builds")], [("2", "running"), ("1", "kept")])
         self.ship(booking(3, "3"))
-        self.site.ctl("reload")
+        self.assertRegex(self.site.ctl("reload").stdout, r'^c: p has the build \w+ "3", in place of \w+ "2"\n')
         self.assertEqual(self.json("builds")[0]["version"], "3")
         self.site.ctl("rollback", "p")
         self.assertEqual(self.json("status")["builds"][0]["version"], "2")
@@ -89,11 +89,14 @@ class Reload(Builds):
 
         def checks():
             notes.write_text("")
-            run([self.site.build.inboxd, "-c", self.site.config, "--check", "--reload"])
+            run([self.site.build.inboxd, "-c", self.site.config, "--check", "--reload"],
+                env=os.environ | {"NOTES": str(notes)})
             return len(notes.read_text())
 
         def ship(version):
-            self.ship(booking(1, version, f'static int f(inboxd_context *in) {{ FILE *out = fopen("{notes}", "a"); '
+            # The daemon's workers call check, too, and may start after a reload has returned.
+            self.ship(booking(1, version, 'static int f(inboxd_context *in) { if (!getenv("NOTES")) return 0; '
+                                          'FILE *out = fopen(getenv("NOTES"), "a"); '
                                           "fputc('x', out); return fclose(out); }", ".check = f"))
         ship("1")
         self.configure(more)

@@ -191,7 +191,7 @@ class Language:
             "message": {"body": unknown["body"] | {"id": "o-10"}}, "expect": "behind", "reason": "earlier test"}]))
         run(["make", "-C", project, "test", *self.variables], **options)
         (project / "schema.sql").write_text((project / "schema.sql").read_text().replace("cents > 0", "cents > 200"))
-        self.assertIn("tests failed", run(["make", "-C", project, "test", *self.variables], 2, **options).stdout)
+        self.assertIn("tests failed: 1", run(["make", "-C", project, "test", *self.variables], 2, **options).stdout)
 
 
 class C(Language, Author):
