@@ -79,6 +79,17 @@ an_upgrade_restarts_what_runs_and_keeps_the_configuration() {
 	a_message_has_one_effect
 }
 
+an_upgrade_does_not_stop_a_service_whose_configuration_it_refuses() {
+	local pid
+	pid=$(property MainPID)
+	echo 'gone_in_this_version: true' >>"$config"
+	dpkg --install next.deb >apt.log 2>&1
+	quietly grep 'inboxd.service keeps running the old version' apt.log
+	prints "$pid" property MainPID
+	cp edited.yaml "$config"
+	a_message_has_one_effect
+}
+
 an_upgrade_leaves_a_stopped_service_stopped() {
 	quietly systemctl enable inboxd
 	systemctl stop inboxd inboxd@pay
@@ -121,6 +132,7 @@ run_tests the_packages_are_built_without_root_and_lintian_accepts_them \
 test_service
 run_tests an_instance_runs_a_handler_that_is_built_with_the_dev_package \
 	an_upgrade_restarts_what_runs_and_keeps_the_configuration \
+	an_upgrade_does_not_stop_a_service_whose_configuration_it_refuses \
 	an_upgrade_leaves_a_stopped_service_stopped \
 	removal_stops_the_services_and_keeps_the_configuration \
 	a_purge_leaves_only_the_files_of_the_operator
