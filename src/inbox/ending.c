@@ -115,8 +115,8 @@ void inbox_queue_on_failure(struct inbox *x, int64_t parked, enum on_failure_sta
 	static const char *const times[] = {
 		[ON_FAILURE_DROPPED] = "SELECT @.defer_on_failure(ARRAY[$1::bigint], NULL)",
 		[ON_FAILURE_DONE] = "SELECT @.defer_on_failure(ARRAY[$1::bigint], 'infinity')",
-		[ON_FAILURE_LATER] = "SELECT @.defer_on_failure(ARRAY[$1::bigint], "
-				     "pg_catalog.clock_timestamp() + interval '1 min')"};
+		[ON_FAILURE_LATER] = ("SELECT @.defer_on_failure(ARRAY[$1::bigint], "
+				      "pg_catalog.clock_timestamp() + interval '1 min')")};
 	inbox_queue(x, times[state], VALUES(VALUE_INT(parked)), nullptr);
 }
 
