@@ -223,6 +223,9 @@ int32_t sql_queue(struct inboxd_call *call, const char *sql, const struct argume
 	if (is_outside_transaction(call->host))
 		return queue_refuse(
 			call, "queue needs a transaction, which open and idle do not have");
+	/* A handler that has set a savepoint wants to see the error, and to roll back to there. */
+	if (call->host->sql.savepoints.size != 0)
+		return sql_exec(call, sql, a, NULL);
 	call->host->queue.text = sql;
 	int32_t queued = queue_statement(call, false, sql, a, &statement);
 	call->host->queue.text = NULL;

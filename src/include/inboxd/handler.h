@@ -408,7 +408,7 @@ typedef int32_t inboxd_exec_fn(struct inboxd_call *call, const char *sql, uint32
 /* The same without waiting and without a result: the statement is sent together with those that
  * follow and with COMMIT, which saves a round trip.  Its error comes later and fails this message
  * all the same.  With INBOXD_JOIN_INSERTS, the same plain INSERT of several messages becomes one
- * statement. */
+ * statement.  While the message has a savepoint, it waits as exec does. */
 typedef int32_t inboxd_queue_fn(
 	struct inboxd_call *call, const char *sql, uint32_t n, const struct inboxd_value *args);
 

@@ -92,9 +92,12 @@ static int handle(inboxd_context *in)
 	if (IS("scaled") || IS("decimal") || IS("any") || IS("twice") || IS("facts") ||
 		IS("columns") || IS("as_text"))
 		return converting(in, what, v);
-	if (IS("catch")) {
+	if (IS("catch") || IS("catch_queued")) {
 		inboxd_savepoint(in);
-		inboxd_exec(in, "INSERT INTO seen VALUES ($1)", v);
+		if (IS("catch"))
+			inboxd_exec(in, "INSERT INTO seen VALUES ($1)", v);
+		else
+			inboxd_queue(in, "INSERT INTO seen VALUES ($1)", v);
 		return ANSWER(inboxd_catch(in, "23505"));
 	}
 	if (IS("ignore")) {

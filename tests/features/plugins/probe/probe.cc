@@ -104,6 +104,9 @@ static Json answer(Context &in, std::string_view what, const Node &v)
 		return columns(in, what, v);
 	if (what == "catch")
 		return of(in.catching("23505", insert));
+	if (what == "catch_queued")
+		return of(
+			in.catching("23505", [&] { in.queue("INSERT INTO seen VALUES ($1)", v); }));
 	if (what == "ignore") {
 		try {
 			insert();

@@ -97,6 +97,9 @@ func answer(in *inboxd.Context, what string, v inboxd.Node) any {
 	case "catch":
 		isCaught, _ := in.Catching("23505", func() error { _, err := in.Exec(insert, v); return err })
 		return isCaught
+	case "catch_queued":
+		isCaught, _ := in.Catching("23505", func() error { return in.Queue(insert, v) })
+		return isCaught
 	case "ignore":
 		_, _ = in.Exec(insert, v)
 	case "too_few":

@@ -67,6 +67,7 @@ fn answer(cx: &Context, what: &str, v: Node) -> Result<Json> {
             .push(cx.state::<i32>()?),
         "columns" | "as_text" => columns(cx, what, v),
         "catch" => of(cx.catching("23505", || cx.exec(INSERT, &[&v]))?.is_none()),
+        "catch_queued" => of(cx.catching("23505", || cx.queue(INSERT, &[&v]))?.is_none()),
         "ignore" => of(cx.exec(INSERT, &[&v]).is_ok()),
         "too_few" => of(cx.queue("SELECT $1::integer, $2::integer", &[&1]).is_ok()),
         "too_many" => of(cx.exec("SELECT $1::integer", &[&1, &2])?),
