@@ -29,6 +29,37 @@ static void check_secrets(struct findings *f, const struct config *config)
 	findings_warn_of_secrets(f, &warnings);
 }
 
+/* A reload would use the daemon's value, and not the one that is checked here.  A shell that lacks
+ * a variable with a default asks for no change. */
+static void check_variable(struct findings *f, const char *name)
+{
+	const bool is_set = getenv(name) != NULL;
+	AUTO(free) char *text = xasprintf(
+		"%s has another value in the running daemon, and a reload "
+		"does not change it: restart the service, or give this command the same value",
+		name);
+	if (is_set && f->is_for_reload)
+		findings_fail(f, "variables", RC_FATAL, text);
+	else if (is_set || f->is_for_reload)
+		findings_add(f, FINDING_WARNING, "variables", "%s", text);
+}
+
+static void check_variables(struct findings *f, const struct config *config)
+{
+	struct stats *running = stats_try_map(config->runtime_directory);
+	if (running == NULL)
+		return;
+	const struct stats_slot *daemon = stats_slot_find(running, STATS_SUPERVISOR, "", 0);
+	const bool is_ours = daemon != NULL && stats_is_alive(daemon) &&
+		strcmp(running->config, config->path) == 0;
+	for (size_t i = 0; is_ours && i < config->env_used.n; i++) {
+		const char *name = config->env_used.items[i];
+		if (stats_variable_differs(running, name, getenv(name)))
+			check_variable(f, name);
+	}
+	stats_unmap(running);
+}
+
 struct config *check_config(struct findings *f, const char *path, bool with_connect)
 {
 	AUTO(buf) struct buf errors = {0};
@@ -48,6 +79,7 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 		config_free(config);
 		return NULL;
 	}
+	check_variables(f, config);
 	check_options(f, config);
 	check_consumers(f, config, with_connect);
 	check_schedules(f, config, with_connect);

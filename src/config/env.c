@@ -16,9 +16,14 @@ void env_note_names(struct yaml_pool *pool, const struct yaml_node *node, struct
 	for (const char *p = node->text; (p = strstr(p, "${")) != NULL; p += 2) {
 		if (p != node->text && p[-1] == '$')
 			continue;
+		char *name = arena_printf(&pool->memory, "%.*s", (int)name_length(p + 2), p + 2);
+		size_t i = 0;
+		while (i < names->n && strcmp(names->items[i], name) != 0)
+			i++;
+		if (i < names->n)
+			continue;
 		names->items = arena_grow(&pool->memory, names->items, names->n);
-		names->items[names->n++] =
-			arena_printf(&pool->memory, "%.*s", (int)name_length(p + 2), p + 2);
+		names->items[names->n++] = name;
 	}
 	for (size_t i = 0; i < node->n; i++)
 		env_note_names(pool, node->items[i], names);
@@ -56,8 +61,7 @@ static const char *expand_variable(
 		return arena_printf(&pool->memory,
 			"environment variable %s is not set\n"
 			"set it for this command, too, if a service has it; or write "
-			"${%s:-default}; "
-			"for a plain \"${\" write \"$${\"",
+			"${%s:-default}; for a plain \"${\" write \"$${\"",
 			variable, variable);
 	if (!utf8_is_valid(bytes_str(value)))
 		return arena_printf(&pool->memory,

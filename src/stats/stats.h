@@ -16,7 +16,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 29
+#define STATS_VERSION 30
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_BUILDS 512
@@ -360,6 +360,13 @@ static inline void stats_warning_release(struct stats_warning *w)
 	w->owner = 0;
 }
 
+/* Has hashes.  That of the value is too short to give a secret away. */
+struct stats_variable {
+	uint32_t name;
+	uint16_t value;
+};
+enum { STATS_VARIABLES = 1024 };
+
 struct stats {
 	uint32_t magic, version;
 	uint64_t life;            /* random: a daemon that is started again has another one */
@@ -369,6 +376,8 @@ struct stats {
 	char config[1024]; /* the supervisor's file; written before it has a slot */
 	char later[4096];  /* likewise: its further files, each with a line feed behind it */
 	char store[1024];  /* likewise: where it keeps builds; "": nowhere */
+	/* Likewise: its environment, of which only the first entries fit. */
+	struct stats_variable variable[STATS_VARIABLES];
 	_Atomic uint32_t n_slots; /* No later slot was ever taken, so those need no memory. */
 	struct stats_slot slot[STATS_SLOTS];
 	struct stats_route route[STATS_ROUTES];
@@ -419,6 +428,11 @@ static inline bool stats_route_is_of(const struct stats_route *r, const char *co
 {
 	return atomic_load(&r->is_taken) && strcmp(r->consumer, consumer) == 0;
 }
+
+/* Notes the environment of this process. */
+void stats_note_variables(struct stats *s);
+/* Returns whether the noted environment is known to have another value.  NULL stands for none. */
+bool stats_variable_differs(const struct stats *s, const char *name, const char *value);
 
 /* For the supervisor: forgets the builds of a consumer, and adds one of them. */
 void stats_builds_clear(struct stats *s, const char *consumer);

@@ -289,6 +289,7 @@ static bool set_up_stats(struct supervisor *s, const struct config *config)
 	(void)snprintf(s->host.stats->later, sizeof s->host.stats->later, "%s", buf_str(&later));
 	(void)snprintf(s->host.stats->store, sizeof s->host.stats->store, "%s",
 		s->host.store != NULL ? s->host.store : "");
+	stats_note_variables(s->host.stats);
 	s->slot = stats_slot_take(s->host.stats, STATS_SUPERVISOR, "", 0);
 	warnings_begin(s->host.stats, s->slot);
 	if (has_directory)

@@ -2,6 +2,7 @@
 """A later file overrides an earlier one, and a command needs only the variables that it uses."""
 import json
 import os
+import re
 import unittest
 
 from harness import Site, run
@@ -66,6 +67,20 @@ class Environments(unittest.TestCase):
                 for command in ["status"], ["reload"], ["rollback", "c"]:
                     self.assertIn("has other files", self.site.ctl(*wrong, *command, status=os.EX_UNAVAILABLE).stderr)
             daemon.stop()
+
+    def test_a_reload_does_not_pretend_to_change_a_variable(self):
+        statement = "SELECT '${OLD:-a}${OLD:-a}${NEW:-b}'"
+        self.site.configure({"consumers": {"c": self.consumer | {"options": {"statement": statement}}}})
+        self.site.start(OLD="1").wait_until_ready()
+        inboxd, inboxctl = ([program, "-c", self.site.config]
+                            for program in (self.site.build.inboxd, self.site.build.inboxctl))
+        for variables, names in ({"OLD": "1"}, []), ({"OLD": "2"}, ["OLD"]), ({"OLD": "1", "NEW": "1"}, ["NEW"]):
+            for command, is_reload in (([*inboxd, "--check", "--reload"], True), ([*inboxctl, "reload"], True),
+                                       ([*inboxd, "--check"], False), ([*inboxctl, "doctor"], None)):
+                status = None if is_reload is None else os.EX_CONFIG if names and is_reload else 0
+                done = run(command, status, env=self.site.environment | variables)
+                self.assertEqual(re.findall(r"(\w+) has another value", done.stdout + done.stderr), names, command)
+        self.assertIn("OLD has another value", self.site.ctl("reload").stderr)
 
     def test_no_program_gets_a_variable_that_any_file_names(self):
         seen, message = self.site.directory / "seen", {"properties": {"message_id": "m"}}
