@@ -279,7 +279,8 @@ func (n Node) MarshalJSON() ([]byte, error) {
 
 // Decode fills a type of yours as encoding/json does: in.Body().Decode(&order).  If the node does not fit, the
 // message is rejected with the place.  A missing or null value fits only a pointer, slice, map or interface, and a
-// field with omitempty or omitzero.  So it cannot become an amount of 0.
+// field with omitempty or omitzero.  So it cannot become an amount of 0.  A json.RawMessage has the same value, but
+// not the same bytes: check a signature against in.Get("body").
 //
 // It also reads rows and options.  A column may go into an sql.Scanner, a bytea into []byte, a date or timestamp
 // into a time.Time, which is in UTC if it has no zone, and an interval or a DurationOption into a time.Duration.
@@ -333,6 +334,9 @@ func (n Node) fill(v reflect.Value) bool {
 	case is == Null:
 	case kind == reflect.Pointer:
 		return n.fill(pointee(v))
+	case kind == reflect.Interface && v.Elem().Kind() == reflect.Pointer && !v.Elem().IsNil() &&
+		v.Elem().Type().Elem().Kind() != reflect.Interface:
+		return n.fill(v.Elem().Elem())
 	case t == timeType && n.origin == ofRow:
 		at, isTime := n.time()
 		v.Set(reflect.ValueOf(at))
@@ -341,14 +345,15 @@ func (n Node) fill(v reflect.Value) bool {
 		return n.fillInterval(v)
 	case t == durationType && n.origin == ofOptions && is == Number:
 		v.SetInt(n.Int() * int64(time.Millisecond))
-		return true
+		return n.Int() <= math.MaxInt64/int64(time.Millisecond) || n.misfit(tooLong)
 	case pointer.Implements(jsonReader) || pointer.Implements(textReader):
-	case kind == reflect.String && is == String && t == reflect.TypeOf(""):
+	case is == String && n.origin == ofJSON && t == reflect.TypeOf(""):
 		v.SetString(n.Text())
 		return true
-	case kind == reflect.Slice && is == Bytes && t.Elem().Kind() == reflect.Uint8:
+	case kind == reflect.Slice && t.Elem().Kind() == reflect.Uint8 && is != Array && (is == Bytes || n.origin == ofRow):
 		v.SetBytes(n.Bytes())
 		return true
+	case n.origin == ofJSON && (t == reflect.TypeOf([]any{}) || t == reflect.TypeOf(map[string]any{})):
 	case kind == reflect.Struct && hasMembers:
 		return n.fillFields(v)
 	case kind == reflect.Map && hasMembers:
@@ -369,7 +374,9 @@ func pointee(v reflect.Value) reflect.Value {
 
 func (n Node) unmarshal(text []byte, v reflect.Value) bool {
 	var err error
-	if v.Kind() == reflect.Interface { // A float64 would round ids.
+	if !v.CanInterface() { // It is an embedded struct that is not exported.
+		return n.misfit("%s needs an object", v.Type())
+	} else if mayBeNil(v.Type()) { // In an interface, a float64 would round ids.
 		decoder := json.NewDecoder(bytes.NewReader(text))
 		decoder.UseNumber()
 		err = decoder.Decode(v.Addr().Interface())
@@ -421,16 +428,18 @@ func (n Node) fillMap(v reflect.Value) bool {
 	return true
 }
 
-// time reads the JSON of a column, which is the same under each DateStyle.
+// time reads the JSON of a column.  Before time zones, offsets had seconds.
 func (n Node) time() (time.Time, bool) {
 	text, _ := n.MarshalJSON()
-	for _, layout := range [...]string{time.RFC3339, "2006-01-02T15:04:05", "2006-01-02"} {
+	for _, layout := range [...]string{time.RFC3339, time.RFC3339 + ":00", "2006-01-02T15:04:05", "2006-01-02"} {
 		if at, err := time.Parse(`"`+layout+`"`, string(text)); err == nil {
 			return at, true
 		}
 	}
 	return time.Time{}, false
 }
+
+const tooLong = "time.Duration holds at most 292 years"
 
 var intervalForm = regexp.MustCompile(`^(?:(-?\d+) days? ?)?(?:([-+]?)(\d+):(\d\d):([\d.]+))?$`)
 
@@ -443,7 +452,7 @@ func (n Node) fillInterval(v reflect.Value) bool {
 	rest, err := time.ParseDuration(fmt.Sprintf("%s0%sh0%sm0%ss", parts[2], parts[3], parts[4], parts[5]))
 	v.SetInt(int64(time.Duration(days)*24*time.Hour + rest))
 	return err == nil && math.Abs(days*24)+math.Abs(rest.Hours()) < math.MaxInt64/float64(time.Hour) ||
-		n.misfit("time.Duration holds at most 292 years")
+		n.misfit(tooLong)
 }
 
 // scan passes what a driver does.  A node does not have the type of its column, so a time is the second choice.
@@ -551,13 +560,19 @@ func (n Node) fillField(f field, v reflect.Value) bool {
 			return n.in.misuse("Decode: it cannot set the embedded %s, which is not exported", v.Type()) == nil
 		}
 	}
-	isQuoted := f.isQuoted && n.Kind() == String
-	isNull := n.Kind() == Null || isQuoted && n.Text() == "null"
+	t := v.Type()
+	isNull := n.Kind() == Null || f.isQuoted && n.Kind() == String && n.Text() == "null"
 	switch {
-	case isNull && !mayBeNil(v.Type()) && !n.isScannedBy(v.Type()):
-		return f.isOptional || n.misfit("%s cannot hold null", v.Type())
-	case isQuoted:
-		return n.unmarshal(n.Bytes(), v)
+	case n.isScannedBy(t):
+	case isNull && !f.isOptional:
+		return n.misfit("%s cannot hold null", t)
+	case isNull:
+		return n.unmarshal([]byte("null"), v)
+	case f.isQuoted: // encoding/json knows that option only for a field.
+		holder := reflect.New(reflect.StructOf([]reflect.StructField{{Name: "V", Type: t, Tag: `json:",string"`}})).Elem()
+		text, _ := n.MarshalJSON()
+		defer v.Set(holder.Field(0))
+		return n.unmarshal(fmt.Appendf(nil, `{"V":%s}`, text), holder)
 	}
 	return n.fill(v)
 }
@@ -600,9 +615,9 @@ func (n Node) at(function, name string, as C.int32_t, number int) Node {
 	return n.inner(n.read(function, name, as, number).node)
 }
 
-// The members of a column of JSON are no columns.
+// The items of a column of JSON are no columns.  The text of PostgreSQL's own array ends with a brace.
 func (n Node) inner(tree *C.tree) Node {
-	if Kind(n.tree.kind) == Object {
+	if kind := Kind(n.tree.kind); kind == Object || kind == Array && bytes.HasSuffix(view(n.tree.text), []byte("]")) {
 		n.origin = ofJSON
 	}
 	return Node{n.in, tree, n.origin}

@@ -141,10 +141,13 @@ class Go(Typed, Author):
         cases = [({}, "^done"), ({"times": good["times"] + ["soon"]}, "^reject .*/times/1 of the body"),
                  ({"sums": {"a": 1, "b": "seven"}}, "^reject .*/sums/b of the body .*int cannot hold this string"),
                  ({"names": {"7": "a"}}, "^done"), ({"names": {"x": "a"}}, "^reject .*/names/x of the body"),
+                 ({"patch": None, "count": "007", "loose": [2**53 + 1]}, rf"^done .*1 7 \[{2**53 + 1}\]"),
+                 ({"count": 7}, "^reject .*/count of"), ({"held": {}}, "^reject .*/held of"),
+                 ({"line": 1}, "^reject .*/line of"), ({"line": {"cents": 1}, "held": {"cents": 1}}, "^done"),
                  ({"id": "1"}, "^reject .*/id of the body"), ({"sums": [1]}, "^reject .*/sums of the body")]
         reports = self.run_all("readers", [{"body": good | change} for change, _ in cases])
         for (change, reason), report in zip(cases, reports, strict=True):
-            self.assertRegex(f"{report['outcome']} {report.get('reason')}", reason, change)
+            self.assertRegex(f"{report['outcome']} {report.get('reason')} {report.get('stored')}", reason, change)
 
     def test_columns_and_options_go_into_the_usual_types(self):
         hour, noon = 3600 * 10**9, "2030-01-31T12:00:00.5Z"
@@ -154,6 +157,8 @@ class Go(Typed, Author):
                 ("Span", "interval '15 min'", hour // 4), ("Span", "interval '-0.5 s'", -10**9 // 2),
                 ("Span", "interval '2 days'", 48 * hour), ("Span", "interval '-1 day 3 h'", -21 * hour),
                 ("Span", "interval '1 day -100 h'", -76 * hour), ("Bytes", r"bytea '\x00ff'", "AP8="),
+                ("Bytes", "'abcd'::text", "YWJjZA=="), ("Bytes", "'{}'::jsonb", "e30="),
+                ("Plain", """'"abc"'::jsonb""", "abc"),
                 ("Text", "'x'::text", {"String": "x", "Valid": True}),
                 ("Text", "NULL::text", {"String": "", "Valid": False}),
                 ("Text", "ARRAY[1, 2]", {"String": "{1,2}", "Valid": True}),
@@ -163,7 +168,8 @@ class Go(Typed, Author):
                 ("Document", f"""'{{"at": "{noon}"}}'::jsonb""", {"At": noon})]
         bad = [("Time", "date 'infinity'"), ("Time", "time '12:00'"), ("Span", "interval '1 month'"),
                ("Span", "interval '200000 days'"), ("Span", "interval '3000000 h'"), ("Span", "''::text"),
-               ("Whole", "1.5"), ("Moment", "'soon'::text"), ("Document", """'{"at": "2030-01-31"}'::jsonb""")]
+               ("Whole", "1.5"), ("Moment", "'soon'::text"), ("Days", """'["2030-01-31"]'::jsonb"""),
+               ("Document", """'{"at": "2030-01-31"}'::jsonb""")]
         reports = self.run_all("columns", [{"body": {"sql": f"SELECT {c[1]} AS {c[0]}"}} for c in good + bad])
         for (name, column, *wanted), report in zip(good + bad, reports, strict=True):
             if wanted:

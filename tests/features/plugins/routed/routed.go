@@ -65,9 +65,12 @@ func fields(in *inboxd.Context) error {
 	return err
 }
 
-type wrapped struct{ cents int }
+type wrapped struct{ cents, calls int }
 
-func (w *wrapped) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &w.cents) }
+func (w *wrapped) UnmarshalJSON(text []byte) error {
+	w.calls++
+	return json.Unmarshal(text, &w.cents)
+}
 
 // Go alone has the route "readers", with types that read themselves.
 func readers(in *inboxd.Context) error {
@@ -76,8 +79,17 @@ func readers(in *inboxd.Context) error {
 		Times []time.Time
 		Sums  map[string]*wrapped
 		Names map[int]string
+		Patch wrapped `json:",omitempty"`
+		Count int     `json:",omitempty,string"`
+		Held  any
+		Loose []any
+		line  `json:"line,omitempty"`
 	}
-	return in.Body().Decode(&body)
+	body.Held = &line{}
+	if err := in.Body().Decode(&body); err != nil {
+		return err
+	}
+	return in.SetResult(fmt.Sprint(body.Patch.calls, body.Count, body.Loose))
 }
 
 // Go alone has the route "columns".  It reads a column into the type that the body names, and prints that.
@@ -86,6 +98,7 @@ func columns(in *inboxd.Context) error {
 		Time     *time.Time
 		Span     *time.Duration
 		Bytes    []byte
+		Plain    *string
 		Text     sql.NullString  `json:",omitempty"`
 		Whole    sql.NullInt64   `json:",omitempty"`
 		Real     sql.NullFloat64 `json:",omitempty"`
