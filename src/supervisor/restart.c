@@ -74,7 +74,8 @@ static void read_request(struct restart *r, uint64_t now_ms)
 		r->change = xstrdup(text);
 		r->stage = STAGE_CHANGE;
 	} else if (got == 1 && strncmp(text, REQUEST_RESTART, strlen(REQUEST_RESTART)) != 0) {
-		reply(r, EX_UNAVAILABLE, "use the inboxctl that belongs to the running inboxd");
+		reply(r, EX_UNAVAILABLE,
+			"restart the running inboxd, or use the inboxctl that belongs to it");
 	} else if (got == 1) {
 		r->name = xstrdup(text + strlen(REQUEST_RESTART));
 		r->stage = STAGE_WAITING;

@@ -91,7 +91,9 @@ struct stats *daemon_map_counters(struct ctl *ctl, struct daemon_place *place, s
 			"counters_private in its log",
 			place->directory, strerror(errno));
 	else if (stats_map(fd, false, &s, err) != RC_OK)
-		(void)err_ctx(err, "use the inboxctl that belongs to the running inboxd: %s", path);
+		(void)err_ctx(err,
+			"restart the running inboxd, or use the inboxctl that belongs to it: %s",
+			path);
 	else if (check_daemon(ctl, place, s, err) == RC_OK)
 		return s;
 	stats_unmap(s);

@@ -88,6 +88,10 @@ an_upgrade_does_not_stop_a_service_whose_configuration_it_refuses() {
 	prints "$pid" property MainPID
 	cp edited.yaml "$config"
 	a_message_has_one_effect
+	exits 1 systemctl reload inboxd
+	within 10 journal --grep 'has been replaced: restart'
+	systemctl restart inboxd
+	systemctl reload inboxd
 }
 
 an_upgrade_leaves_a_stopped_service_stopped() {
