@@ -391,27 +391,33 @@ static bool is_same_duration(const struct json *a, const struct json *b)
 		scalar_read(SCALAR_DURATION, second, &second_ms) == NULL && first_ms == second_ms;
 }
 
-/* Of properties and headers, only the expected ones count. */
-static bool has_all(const struct json *found, const struct json *wanted, bool is_top)
+/* Gives JSON_ABSENT if the object lacks the member that `wanted` is at. */
+static struct json member_like(const struct json *object, const struct json_each *wanted)
+{
+	for (struct json_each e = json_each_of(object); json_each_next(&e);)
+		if (is_same(&(struct json){JSON_STRING, e.name},
+			    &(struct json){JSON_STRING, wanted->name}))
+			return e.value;
+	return (struct json){JSON_ABSENT, bytes_str("nothing")};
+}
+
+/* Of properties and headers, only the expected ones count.  `place` names the two objects. */
+static void compare_members(const struct json *found, const struct json *wanted, const char *place,
+	bool is_top, struct buf *failed)
 {
 	for (struct json_each w = json_each_of(wanted); json_each_next(&w);) {
-		AUTO(buf) struct buf name = {0};
-		bool has_it = false;
-		json_unescape(w.name, &name);
-		const bool is_part = is_top &&
-			(strcmp(buf_str(&name), "properties") == 0 ||
-				strcmp(buf_str(&name), "headers") == 0);
-		const bool is_delay = is_top && strcmp(buf_str(&name), "delay") == 0;
-		for (struct json_each f = json_each_of(found); !has_it && json_each_next(&f);)
-			has_it = is_same(&(struct json){JSON_STRING, f.name},
-					 &(struct json){JSON_STRING, w.name}) &&
-				(is_part ? has_all(&f.value, &w.value, false)
-					 : (is_delay ? is_same_duration : is_same)(
-						   &f.value, &w.value));
-		if (!has_it)
-			return false;
+		const struct json value = member_like(found, &w);
+		AUTO(free) char *name = json_new_text(&(struct json){JSON_STRING, w.name});
+		AUTO(free) char *inner = xasprintf("%s, %s", place, name);
+		const bool is_delay = is_top && strcmp(name, "delay") == 0;
+		if (is_top && (strcmp(name, "properties") == 0 || strcmp(name, "headers") == 0))
+			compare_members(&value, &w.value, inner, false, failed);
+		else if (value.kind == JSON_ABSENT ||
+			!(is_delay ? is_same_duration : is_same)(&value, &w.value))
+			try_fail(failed, "%s: found %.*s, expected %.*s", inner,
+				(int)value.raw.size, (const char *)value.raw.data,
+				(int)w.value.raw.size, (const char *)w.value.raw.data);
 	}
-	return true;
 }
 
 static void compare_sent(const struct json *wanted, struct bytes all, struct buf *failed)
@@ -423,12 +429,14 @@ static void compare_sent(const struct json *wanted, struct bytes all, struct buf
 		const bool is_sent = json_each_next(&f), is_wanted = json_each_next(&w);
 		const struct bytes found = is_sent ? f.value.raw : bytes_str("nothing");
 		const struct bytes expected = is_wanted ? w.value.raw : bytes_str("nothing");
-		if (is_sent != is_wanted || (is_sent && !has_all(&f.value, &w.value, true)))
-			try_fail(failed, "sent message %zu: found %.*s, expected %.*s", i,
-				(int)found.size, (const char *)found.data, (int)expected.size,
+		AUTO(free) char *place = xasprintf("sent message %zu", i);
+		if (is_sent != is_wanted)
+			try_fail(failed, "%s: found %.*s, expected %.*s", place, (int)found.size,
+				(const char *)found.data, (int)expected.size,
 				(const char *)expected.data);
 		if (!is_sent || !is_wanted)
 			return;
+		compare_members(&f.value, &w.value, place, true, failed);
 	}
 }
 

@@ -153,12 +153,15 @@ class Process(Author):
         self.compile(plugin('if (inboxd_has(inboxd_body(in), "hangs")) for (;;) pause();\n'
                             'return *(volatile int *)0;'))
         self.consumers(c=logging(own={"publish": {"routing_key": "bad"}}, outbox=True),
+                       out=logging(own={"publish": {"routing_key": "away"}}, outbox=True),
                        bad=logging("SELECT $1::integer"), crash={"handler": "p", "handler_timeout": "500ms"})
         for step, said in [
                 ({"to": "c", "message": message("a")}, "outcome of bad: found reject, expected done"),
                 ({"to": "c", "message": message("1"), "expect": ["c done"]}, r'found \["c done", "bad done"\]'),
                 ({"to": "bad", "message": {"body": {}}}, "found reject"),
                 ({"to": "c", "message": message("1"), "sent": [{}]}, "sent message 1: found nothing"),
+                ({"to": "out", "message": message("1"), "sent": [{"routing_key": "away", "headers": {"h": 1}}]},
+                 "^sent message 1, headers, h: found nothing, expected 1$"),
                 ({"setup": "SELECT 1 / 0"}, "division by zero"), ({"at": "2020-01-01"}, "has passed"),
                 ({"to": "crash", "message": message("a")}, "signal 11"),
                 ({"to": "crash", "message": message("a", hangs=1)}, "longer than handler_timeout")]:
