@@ -73,8 +73,9 @@ static void a_savepoint_undoes_only_its_own_errors(void)
 	EXPECT(HANDLE("write; SAVEPOINT s; write; ROLLBACK TO s"), "ok done +a");
 	EXPECT(HANDLE("SAVEPOINT s; COMMIT; ROLLBACK TO s; write"), "ok done<*> +a");
 	EXPECT(HANDLE("COMMIT; SAVEPOINT s; ROLLBACK TO s; write"), "retry@0 reject(" IGNORED "*>");
-	EXPECT(HANDLE("SAVEPOINT s; late 22012; SELECT; ROLLBACK TO s"),
-		"retry@0 reject" INVALID RAISED);
+	EXPECT(HANDLE("SAVEPOINT s; late 22012; SELECT; ROLLBACK TO s"), "ok done" RAISED);
+	EXPECT(HANDLE("SAVEPOINT s; late 22012"), "retry@0 reject" INVALID RAISED);
+	EXPECT(HANDLE("late 22012; SAVEPOINT s; ROLLBACK TO s"), "retry@0 reject" INVALID RAISED);
 	EXPECT(HANDLE("SAVEPOINT s; error 22012; reject; ROLLBACK TO s"),
 		"retry@0 reject" INVALID RAISED);
 	EXPECT(HANDLE("SAVEPOINT s; error 22012; parse {; ROLLBACK TO s"),
