@@ -41,7 +41,7 @@ CASES = [
     ("echo", NESTED, [NESTED]),
     ("types", {"k": [1]}, ["ä'\"", -LARGEST - 1, 0.1, True, False, 3, True, '{"k": [1]}']),
     ("catch", 2, [False]), ("catch", 1, [True]), ("catch", 0, "seen_n_check"),
-    ("catch_queued", 2, [False]), ("catch_queued", 1, [True]), ("catch_queued", 0, "seen_n_check"),
+    ("catch_queued", 3, [False]), ("catch_queued", 1, [True]), ("catch_queued", 0, "seen_n_check"),
     ("ignore", 0, "seen_n_check"),
     ("too_few", 0, "2.* 1|1.* 2"), ("too_many", 0, "2.* 1|1.* 2"),
     ("column", 0, '"b"'),
