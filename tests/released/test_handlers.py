@@ -266,6 +266,15 @@ class Functions(Handlers):
             self.add(f"bypasses_{header.name}", header, SOURCES / "bypasses.c", unprotected="allow")
         self.assert_one_effect_each()
 
+    def test_a_route_can_name_a_value_that_does_not_fit(self):
+        for header in headers_for(SOURCES / "misfits.c"):
+            self.add("misfits", header, SOURCES / "misfits.c")
+            self.install()
+            message = self.site.directory / "message.json"
+            message.write_text('{"properties": {"message_id": "m"}, "body": "[1,2]"}')
+            self.assertIn("decode: /1 of the body does not fit: too large",
+                          self.site.ctl("try", "--expect", "reject", "misfits", message).stdout)
+
     def test_blaming_the_handler_fails_no_message(self):
         for header in headers_for(SOURCES / "blames.c"):
             self.add(f"blames_{header.name}", header, SOURCES / "blames.c")
