@@ -14,7 +14,7 @@ static struct stats_variable hashes_of(struct bytes name, const char *value)
 
 void stats_note_variables(struct stats *s)
 {
-	for (size_t i = 0; environ[i] != NULL && i < STATS_VARIABLES; i++) {
+	for (size_t i = 0; i < STATS_VARIABLES && environ[i] != NULL; i++) {
 		const char *entry = environ[i], *end = strchrnul(entry, '=');
 		s->variable[i] =
 			hashes_of(bytes_of(entry, (size_t)(end - entry)), end + (*end == '='));
