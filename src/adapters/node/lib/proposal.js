@@ -33,7 +33,7 @@ function consumerFor(server) {
 }
 
 /**
- * Returns the members that src/ctl/init/choices.c reads, and refuses what no choice mends.
+ * Returns the members that src/ctl/init/choices.c reads, and refuses what no choice fixes.
  * @param {import('./bootstrap.js').Bootstrap} bootstrap
  * @param {any[]} servers that get a consumer
  */
