@@ -163,6 +163,9 @@ static const char *name_of(struct db_conn *c, struct db_statement *s)
 	need_guard(c);
 	if (s->parsed_in != 0)
 		return s->name;
+	/* Only ROLLBACK TO can run now, and the DEALLOCATE in front of its Parse would fail. */
+	if (db_tx_state(c) == DB_TX_FAILED)
+		return NULL;
 	g->must_look = true;
 	if (s->described_in == c->tx.number && needs_types)
 		return NULL;

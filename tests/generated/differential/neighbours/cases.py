@@ -212,6 +212,7 @@ class Case:
             ("queue", "INSERT INTO entry VALUES ($1)", n) if self.queues else ("run", f"INSERT INTO entry SELECT {n}"),
             place == "block" and ("run", f"DO $$ {self.catching(audit)} $$"),
             place == "savepoint" and ("catch", audit, CODES[condition]),
+            place == "savepoint" and ("catch", f"SELECT 1 / {n % 3}", "22012"),
             self.publishes and ("publish", "")] if step]
 
     def backlogs(self, role):

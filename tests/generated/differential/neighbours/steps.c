@@ -51,7 +51,10 @@ static int handle(inboxd_context *in)
 				return inboxd_retry(in, "the order has not arrived");
 		} else if (strcmp(how, "catch") == 0) {
 			inboxd_savepoint(in);
-			inboxd_exec(in, sql);
+			if (inboxd_int(message, "n") % 2 == 0)
+				inboxd_exec(in, sql);
+			else
+				inboxd_queue(in, sql);
 			(void)inboxd_catch(in, text_at(step, 2));
 		} else if (strcmp(how, "publish") == 0) {
 			inboxd_publish(in, "", "out", "{}");
