@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 LEVELS = ("read committed", "repeatable read", "serializable")
 RUN = "SELECT public.run($1, $2)"
+CAUGHT = "INSERT INTO entry (n, tag) VALUES ($1, $2)"  # a plugin goes on if this violates a constraint
 
 
 @dataclass(frozen=True)
@@ -156,7 +157,8 @@ def operations_of(*nodes):
         elif node.kind == "repeat":
             operations.append(("repeat", operations_of(*node.head, *node.body), operations_of(*node.tail)))
         elif node.kind == "sql":
-            operations += [("pipeline", 0, [(sql, values, False)]) for sql, values in statements_of(node)]
+            operations += [("catching" if sql == CAUGHT else "pipeline", 0, [(sql, values, False)])
+                           for sql, values in statements_of(node)]
         elif steps := steps_of(node):
             operations.append(pipeline_of(steps) if node.kind == "pipeline" else
                               ("query", steps[0].slot, "; ".join(step.sql for step in steps), ""))
@@ -194,7 +196,7 @@ def lines_of_message(work):
     if work.kind != "sql":
         return [line for operation in operations_of(work) for line in lines_of(operation)]
     head, tail = ([f"{step.sql};" + (f"  -- {list(step.values)}" if step.values else "") +
-                   ("  -- queued" if step.how == "queued" else "") for step in steps]
+                   "  -- queued" * (step.how == "queued") + "  -- caught" * (step.sql == CAUGHT) for step in steps]
                   for steps in (work.head, work.tail))
     note = "in the function run()" + (", which catches errors" if "catches" in work.tags else "")
     return head + [f"{step.sql};  -- {note}" for step in work.body] + tail

@@ -9,7 +9,7 @@ import re
 from dataclasses import replace
 
 from applications import JOINED, OF_MEANINGS, OF_TRANSACTIONS
-from case import LEVELS, Case, Group, Message, Setup, Step, as_options
+from case import CAUGHT, LEVELS, Case, Group, Message, Setup, Step, as_options
 from program import LAST_READ
 from statements import COMMON, FEATURES, JOINABLE, READS, SETTINGS, VALUES, Phrase
 
@@ -342,6 +342,7 @@ class Backlogs(Writer):
         self.setup, self.application = setup, application
         self.text_seed = rng.random()
         self.how = "queued" if setup.is_plugin and (application is JOINED or rng.random() < 0.8) else "extended"
+        self.catches = setup.is_plugin and application is not JOINED and rng.random() < 0.3
         # Retries are all due at once, so no other session gets between them.
         by_messages = setup.mode == "backlog-retry" or rng.random() < 0.4
         self.changes = () if by_messages else application.changes
@@ -358,6 +359,8 @@ class Backlogs(Writer):
         usual = self.statements(self.application.usual, random.Random(self.text_seed))
         if not self.setup.is_plugin:
             return Group("sql", (), self.written_out(self.rare * is_rare), usual, tags("run" if self.rare else ""))
+        if self.catches:
+            usual += (Step(0, CAUGHT, self.how, (self.value("signed"), self.value("tag"))),)
         if not is_rare:
             return Group("sql", usual)
         rare = self.statements(self.rng.choice(self.rare)) if self.rare else ()

@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 import pika
 
-from case import RUN, script_of, statements_of
+from case import CAUGHT, RUN, script_of, statements_of
 from databases import Database
 from harness import DEADLINE_S, Site, run, shared
 from program import LAST_READ, MARK
@@ -77,7 +77,7 @@ def body_of(case, index):
     work = case.messages[index].work
     if case.setup.is_plugin:
         return json.dumps([{"sql": step.sql, "values": [None if value == LAST_READ else value for value in step.values],
-                            "is_queued": step.how == "queued"} for step in work.head])
+                            "is_queued": step.how == "queued", "is_caught": step.sql == CAUGHT} for step in work.head])
     return json.dumps([values for _, values in statements_of(work)]) if case.setup.is_sql else f"{MARK}{index}{MARK}"
 
 

@@ -84,6 +84,13 @@ class Program:
                   for sql, values, is_named in statements]
         return self.talk(slot, lambda connection: connection.pipeline(filled))
 
+    def catching(self, slot, statements):
+        """Goes back to a savepoint if the statements violate a constraint."""
+        self.query(slot, "SAVEPOINT own", "")
+        answer = self.pipeline(slot, statements)
+        is_caught = any(error.startswith("23") for error in wire.errors_in(answer))
+        return self.query(slot, "ROLLBACK TO own", "") if is_caught else answer
+
     def finish(self, slot, operation):
         """Ends a transaction as a careful program does: by a rollback if it has caught an error in it."""
         if slot in self.connections and self.connections[slot].status == "E":

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* This plugin runs the statements that a message lists, for tests/generated/differential/.
  *
- * The body is an array of {"sql", "values", "is_queued"}.  A null among the values stands for the
- * value that was read last. */
+ * The body is an array of {"sql", "values", "is_queued", "is_caught"}.  A null among the values
+ * stands for the value that was read last.  A caught statement may violate a constraint. */
 #include <inboxd/plugin.h>
 
 #include <unistd.h>
@@ -58,8 +58,14 @@ static int handle(inboxd_context *in)
 	if (access(obstacle, F_OK) == 0)
 		return inboxd_reject(in, "the file %s exists", obstacle);
 	const char *last_read = NULL;
-	INBOXD_EACH (statement, inboxd_body(in))
+	INBOXD_EACH (statement, inboxd_body(in)) {
+		const bool is_caught = inboxd_bool(statement, "is_caught");
+		if (is_caught)
+			inboxd_savepoint(in);
 		last_read = run(in, statement, last_read);
+		if (is_caught)
+			(void)inboxd_catch(in, "23");
+	}
 	return INBOXD_DONE;
 }
 
