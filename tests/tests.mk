@@ -212,7 +212,6 @@ check-sanitizers:
 ### sanitized-programs: builds what check-sanitizers runs
 sanitized-programs: $(INTEGRATION) $(B)/tests/unit
 
-# Tests publishers in other languages and protocols.
 ### check-publishers: messages of clients in other languages, of MQTT, STOMP and AMQP 1.0
 check-publishers:
 	$(call prepare,publishers,all $(B)/tests/publishers $(TEST_HANDLERS))
@@ -224,7 +223,6 @@ check-drivers:
 	$(call prepare,drivers,$(INTEGRATION))
 	$(Q)tests/clients/drivers/run.sh $(B)/tests/integration
 
-# Runs applications of each framework, under their own workers and under inboxd.
 ### check-applications: the adapters, as installed; applications of each framework under their own workers and under
 ###  inboxd; at full size also check-contest
 check-applications:
@@ -232,7 +230,6 @@ check-applications:
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/clients/applications $(SUITES)
 	$(if $(SUITES)$(filter 1,$(INBOXD_TEST_QUICK)),,$(Q)$(MAKE) --no-print-directory check-contest)
 
-# Compares each framework's own worker with inboxd, on the versions in use.
 ### check-frameworks: Celery, Symfony and NestJS behave as under their own workers, on each supported version
 check-frameworks:
 	$(call prepare,frameworks,all)
@@ -245,7 +242,6 @@ check-contest:
 	$(call prepare,frameworks,all)
 	$(PYTHON_RUN) --lanes 1 $(B) tests/clients/applications $(or $(SUITES),contest)
 
-# Tests failovers in a cluster of both servers, and the steps of docs/speed.md, under load.
 check-cluster: export INBOXD_TEST_DEADLINE ?= 180
 ### check-cluster: three nodes of RabbitMQ, a standby of PostgreSQL and two daemons, with failovers under load; a shard
 ###  is added as the manual says; SUITES=test_failover or test_shards for one
@@ -253,7 +249,6 @@ check-cluster:
 	$(call prepare,harness,all)
 	$(PYTHON_RUN) --lanes 1 --no-servers $(B) tests/crashes/cluster $(SUITES)
 
-# Restores, failovers, copies and moves of a database, each under load with every kind of work.
 check-database: export INBOXD_TEST_DEADLINE ?= 120
 ### check-database: dumps, restores, failovers, copies, moves, outages and clocks of PostgreSQL, under load with each
 ###  kind of work; SUITES=test_operations.Failover for one kind
@@ -281,7 +276,6 @@ check-install check-docs check-examples:
 	$(call prepare,check $(DOCS_PURPOSE),all)
 	$(Q)$(wildcard tests/*/$(@:check-%=%)/run.sh) "$(MAKE_COMMAND)" $(B)
 
-# Compares sql/schema.sql and the list of public SQL names with the catalog.
 ### check-schema: sql/schema.sql is fresh, and docs/sql-reference.md lists the public functions and views
 check-schema:
 	$(call prepare,harness,all)
@@ -292,7 +286,6 @@ schema:
 	$(call prepare,harness,all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/manual/schema/tables.py
 
-# Tests that what was released keeps working.
 ## check-released: the data of each release, and the programs of the last one, still work
 check-released:
 	$(call prepare,check frameworks plugins,all)
@@ -377,7 +370,6 @@ check-kills check-memory:
 	$(call prepare,check,$(INTEGRATION))
 	$(RUN) $(B)/tests/integration -- $(SUITES)
 
-# Programs that inboxd runs, their workers and the daemon are killed; beside it the same program under Celery.
 check-program-kills: INBOXD_TEST_MESSAGES ?= 10000
 ### check-program-kills: programs of the handler exec are killed, their workers, and the daemon; beside it the same
 ###  under Celery; INBOXD_TEST_MESSAGES=2000 is quick
@@ -386,7 +378,6 @@ check-program-kills:
 	$(PYTHON_RUN) $(B) tests/crashes/kills/kills.py $(INBOXD_TEST_MESSAGES)
 	$(PYTHON_RUN) $(B) tests/crashes/kills/real_commits.py $(INBOXD_TEST_MESSAGES)
 
-# Runs generated programs, under inboxd and directly on PostgreSQL.
 ### DIFFERENTIAL_OPTIONS=: such as --keep-going or --mode long; --help lists them
 DIFFERENTIAL_OPTIONS ?=
 ### check-differential: generated programs and statements leave the same tables under inboxd as on PostgreSQL itself; a
@@ -407,7 +398,6 @@ check-neighbours:
 	$(PYTHON_RUN) $(NO_DISK) --set max_connections=800 --set track_commit_timestamp=on $(B) \
 	  tests/generated/differential/neighbours $(SUITES)
 
-# Runs the test suites of other projects, directly and with real commits under inboxd.
 ### SUITES_OPTIONS=: of check-suites, such as --commit at_end; --help lists them
 SUITES_OPTIONS ?=
 ### check-suites: the tests of PostgreSQL, psycopg2, node-postgres and Django give the same results directly and under
@@ -416,7 +406,6 @@ check-suites:
 	$(call prepare,suites,all)
 	$(PYTHON_RUN) --no-servers $(B) tests/clients/suites/main.py $(SUITES_OPTIONS) $(SUITES)
 
-# Checks generated histories of messages that wait, against a reference model.
 ### HISTORIES_OPTIONS=: such as --keep-going; --help lists them, and explains the steps
 HISTORIES_OPTIONS ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),--length 8 --lanes 16 --shrink 0)
 ### HISTORY=: a seed, or steps: check-histories runs only this history
@@ -428,7 +417,6 @@ check-histories:
 	$(PYTHON_RUN) $(NO_DISK) --set max_connections=800 $(B) tests/generated/histories/main.py $(HISTORIES_OPTIONS) \
 	  $(if $(HISTORY),--only '$(HISTORY)',--fixed $(call seeds,4,1000))
 
-# Checks every state of the models in tests/generated/model/.  CHECKS=PATTERN selects some checks.
 CHECKS ?=
 ### check-model: the protocol's models, state by state, in a quarter of an hour; CHECKS=PATTERN for some
 check-model:
@@ -511,7 +499,6 @@ check-commits check-environment check-scheduling check-timeline:
 	$(call prepare,check $(filter environment,$(@:check-%=%)),all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/features/$(@:check-%=%) $(SUITES)
 
-# Tests each kind of pooler.  Then other targets run behind each PgBouncer of POOLERS, in transaction mode.
 ### POOLERS="1.18 1.24": the versions of PgBouncer behind which check-poolers runs other targets
 POOLERS ?= 1.18 1.24
 .PHONY: check-poolers

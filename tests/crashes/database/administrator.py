@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Follows docs/backup.md and docs/backup.md after a trader's loss, and notes what inboxd lists for a person."""
+"""Follows docs/backup.md after a trader's loss, and notes what inboxd lists for a person."""
 import contextlib
 import json
 import re
