@@ -60,7 +60,7 @@ PGresult *PQexec(PGconn *conn, const char *query)
 {
 	char backend[] = {s.is_pooled ? '1' : '0'};
 	PGresult *res = PQmakeEmptyPGresult(conn, PGRES_COMMAND_OK);
-	(void)PQsetResultAttrs(res, 3, (PGresAttDesc[3]){0});
+	(void)PQsetResultAttrs(res, 5, (PGresAttDesc[5]){0});
 	(void)PQsetvalue(res, 0, 0, backend, sizeof backend);
 	s.is_marked |= strstr(query, "mark_commit") != NULL;
 	return res;
