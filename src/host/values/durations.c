@@ -64,13 +64,16 @@ static bool read_field(const char *p, struct amount *f)
 	const char *behind = f->number + f->number_size;
 	if (*behind == '-' && strspn(behind + 1, DIGITS) != 0)
 		f->number_size += 1 + strspn(behind + 1, DIGITS);
-	f->is_clock = memchr(f->number, ':', f->number_size) != NULL;
+	size_t n_colons = 0;
+	for (size_t i = 0; i < f->number_size; i++)
+		n_colons += f->number[i] == ':';
+	f->is_clock = n_colons != 0;
 	f->unit = f->number + f->number_size;
 	f->unit += strspn(f->unit, " ");
 	f->unit_size = strcasecmp(f->unit, "ago") != 0 ? strcspn(f->unit, DIGITS BETWEEN "+-.") : 0;
 	f->end = f->unit + f->unit_size;
 	const char *point = memchr(f->number, '.', f->number_size);
-	return f->number_size != 0 &&
+	return f->number_size != 0 && n_colons <= 2 &&
 		(!f->is_clock ||
 			(f->unit_size == 0 &&
 				(point == NULL || point[1 + strspn(point + 1, DIGITS)] != ':')));

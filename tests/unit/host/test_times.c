@@ -103,6 +103,7 @@ START_TEST(each_field_of_a_duration_gets_its_sign)
 		{"1:02:03:04", "+1 days +02:03:04"},
 		{"-02:03:04", "-02:03:04"},
 		{"1.02:03", "!known form"},
+		{"@ -1:02:03:04", "!known form"},
 		{"-1h2m3.5s", "-1 h -2 m -3.5 s"},
 		{"1.5\xc2\xb5s", "+1.5 us"},
 		{"2500ns", "+2 us"},
