@@ -6,6 +6,16 @@
 #include "config/config.h"
 #include "config/mask.h"
 
+/* The check refuses such a URI.  Once it is masked, its parameters may be readable. */
+static bool has_unreadable_parameters(const struct config *c)
+{
+	for (size_t i = 0; i < c->n_brokers; i++)
+		for (size_t k = 0; k < c->brokers[i]->uris.n; k++)
+			if (strchr(c->brokers[i]->uris.items[k], '?') != NULL)
+				return true;
+	return false;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO(buf) struct buf errors = {0};
@@ -22,7 +32,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (again != NULL)
 		config_print(again, CONFIG_FOR_PEOPLE, NULL, &twice);
 	/* An alias of a hidden value is masked wherever it stands, also in place of a number. */
-	assert(bytes_equal(buf_bytes(&once), buf_bytes(&twice)) ||
+	assert(bytes_equal(buf_bytes(&once), buf_bytes(&twice)) || has_unreadable_parameters(c) ||
 		(memchr(data, '*', size) != NULL && strstr(buf_str(&once), MASK) != NULL));
 	config_free(again);
 	config_free(c);

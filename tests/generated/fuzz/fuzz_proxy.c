@@ -5,6 +5,7 @@
 #include "fuzz.h"
 
 #include "../../unit/relay/talk.h"
+#include "base/catalog.h"
 #include "relay/proxy/proxy.h"
 #include "relay/sql/sql.h"
 #include "relay/wire/socket.h"
@@ -28,7 +29,7 @@ static const char *const answers[] = {"1", "2", "3", "G", "A", "C INSERT 0 1", "
 
 static struct peers {
 	int program, session, own_session, relay;
-	bool is_pooled;
+	bool is_pooled, is_direct;
 
 	/* The following members are the state of the server. */
 	struct wire in;
@@ -58,10 +59,11 @@ static void replace_fd(int *place, int fd)
 /* These two replace the functions of libpq that would wait for the server. */
 PGresult *PQexec(PGconn *conn, const char *query)
 {
-	char backend[] = {s.is_pooled ? '1' : '0'};
+	char backend[] = {s.is_pooled ? '1' : '0'}, port[] = {s.is_direct ? '1' : '2'};
 	PGresult *res = PQmakeEmptyPGresult(conn, PGRES_COMMAND_OK);
 	(void)PQsetResultAttrs(res, 5, (PGresAttDesc[5]){0});
 	(void)PQsetvalue(res, 0, 0, backend, sizeof backend);
+	(void)PQsetvalue(res, 0, 3, port, sizeof port);
 	s.is_marked |= strstr(query, "mark_commit") != NULL;
 	return res;
 }
@@ -130,6 +132,9 @@ static void fail(uint8_t type)
 /* Returns whether the next statement of a Query runs. */
 static bool execute(uint8_t type, struct bytes text, bool fails)
 {
+	const size_t n = strlen(SQL_FOR_PRIMARY);
+	if (text.size >= n && memcmp(text.data, SQL_FOR_PRIMARY, n) == 0)
+		text = bytes_of(text.data + n, text.size - n);
 	const bool commits = bytes_match(text, "COMMIT*");
 	const bool ends = commits || bytes_match(text, "ROLLBACK");
 	const bool chains = bytes_match(text, "COMMIT AND CHAIN");
@@ -175,7 +180,8 @@ static void take(const struct message *m, bool fails)
 				break;
 	} else if (type == 'E') {
 		(void)execute(type, bytes_str(dict_get(&s.portals, first)), fails);
-	} else if (fails || (type == 'B' && dict_get(&s.statements, second) == NULL)) {
+	} else if ((fails && type != 'C') || /* The server refuses no Close. */
+		(type == 'B' && dict_get(&s.statements, second) == NULL)) {
 		fail(type);
 	} else if (type == 'P') {
 		dict_put(&s.statements, first, second);
@@ -304,7 +310,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		.session = -1,
 		.own_session = -1,
 		.relay = -1,
-		.is_pooled = (mode & 1) != 0};
+		.is_pooled = (mode & 1) != 0,
+		.is_direct = (mode & 5) == 4};
 	PGconn *worker = open_session(NULL, (const char *[]){""});
 	struct proxy *p = proxy_new(worker, "m",
 		&(struct proxy_hooks){.open_session = open_session,

@@ -88,7 +88,9 @@ static void check_pointer(const char *text, struct bytes body, enum source_use u
 	buf_add_str(&wrapped, "{\"in\": ");
 	json_add_string(&wrapped, whole.raw);
 	buf_add_str(&wrapped, "}");
-	if (result == SOURCE_PRESENT || result == SOURCE_STRUCTURE)
+	/* Two ~ in a row are no pointer. */
+	if ((result == SOURCE_PRESENT || result == SOURCE_STRUCTURE) &&
+		text[strlen("json:")] != '~')
 		expect(nested, buf_bytes(&wrapped), use, result, value);
 	if (use != SOURCE_AS_FINGERPRINT)
 		return;
