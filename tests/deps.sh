@@ -232,7 +232,7 @@ for purpose in "${@:-}"; do
 	frameworks) wanted+=$HARNESS$(of_applications node php python) ;;
 	applications) wanted+=$HARNESS$'pgbouncer -\n'$(of_applications addresses node php python) ;;
 	plugins) wanted+=$HARNESS$PLUGINS ;;
-	environment) wanted+=$'python3-asyncpg -\npython3-msgpack -\npython3-protobuf -\npython3-psycopg -\n' ;;
+	environment) wanted+=$'libevent-dev -\npython3-asyncpg -\npython3-msgpack -\npython3-protobuf -\npython3-psycopg -\n' ;;
 	pooler) wanted+=$HARNESS$'pgbouncer -\n' ;;
 	poolers) wanted+=$BUILD$CHECK$'haproxy -\nlibevent-dev -\npgpool2 -\n' ;;
 	kills) wanted+=$HARNESS$'python3-celery -\n' ;;
