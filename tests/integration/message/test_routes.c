@@ -405,61 +405,23 @@ START_TEST(the_loss_of_a_session_that_is_not_in_use_is_noticed)
 }
 END_TEST
 
-/* Each case creates the tables a and b, and says whether INSERTs that alternate between them may be
- * joined. */
-static const struct {
-	const char *tables;
-	bool are_joined;
-} pairs[] = {
-	{"CREATE TABLE a (key text, n serial); CREATE TABLE b (key text, n int GENERATED ALWAYS AS "
-	 "IDENTITY)",
-		true},
-	{"CREATE TABLE p (n int PRIMARY KEY); INSERT INTO p VALUES (0); "
-	 "CREATE TABLE a (key text, n int DEFAULT 0 REFERENCES p DEFERRABLE INITIALLY DEFERRED); "
-	 "CREATE TABLE b (key text, n int DEFAULT 0 REFERENCES p)",
-		true},
-	{"CREATE TABLE a (key text, n serial); CREATE TABLE b (LIKE a INCLUDING DEFAULTS)", false},
-	{"CREATE SEQUENCE s; CREATE DOMAIN number int DEFAULT nextval('s'); "
-	 "CREATE TABLE a (key text, n number); CREATE TABLE b (LIKE a)",
-		false},
-	{"CREATE SEQUENCE s; CREATE TABLE a (key text, n int DEFAULT nextval('s'::text)); "
-	 "CREATE TABLE b (key text, n int DEFAULT nextval('s'))",
-		false},
-	{"CREATE TABLE a (key text, n timestamptz DEFAULT clock_timestamp()); "
-	 "CREATE TABLE b (LIKE a INCLUDING DEFAULTS)",
-		false},
-	{"CREATE TABLE a (key text, n serial PRIMARY KEY); "
-	 "CREATE TABLE b (key text, n serial REFERENCES a)",
-		false},
-};
-
-START_TEST(inserts_of_different_routes_are_joined_where_their_order_changes_nothing)
+/* The tables share a sequence, whose numbers show the order of the rows. */
+START_TEST(successive_inserts_of_a_route_are_joined_and_do_not_overtake_those_of_another)
 {
 	enum { N = 600 };
-	static const char *const types[] = {"a", "b"};
-	for (size_t i = 0; i < COUNT(pairs); i++) {
-		begin("a: {" INTO("a") "}, b: {" INTO("b") "}",
-			"    batch: {max: 100, time: 10s}\n");
-		sql(&w,
-			"%s; GRANT ALL ON ALL TABLES IN SCHEMA %s TO inboxd; GRANT ALL ON ALL "
-			"SEQUENCES IN SCHEMA %s TO inboxd",
-			pairs[i].tables, w.name, w.name);
-		send_in_turn(N, types, COUNT(types));
-		daemon_start_main(&w, &d);
-		WAIT_FOR(inbox_rows(&w) == N && is_settled(w.queue), 60);
-		const int64_t joined = metric("inboxd_joined_rows_total{");
-		ck_assert_msg(pairs[i].are_joined ? joined > N / 2 : joined == 0, "%s: %d",
-			pairs[i].tables, (int)joined);
-		ck_assert_int_lt(metric("inboxd_batch_messages_count{"), N / 4);
-		ck_assert_int_eq(sql_int(&w,
-					 "SELECT count(*) FROM (SELECT n < lag(n) OVER (ORDER BY "
-					 "key::int) AS is_late "
-					 "FROM (TABLE a UNION ALL TABLE b) t) e WHERE is_late"),
-			0);
-		ck_assert_int_eq(
-			sql_int(&w, "SELECT count(*) FROM b WHERE key::int %% 2 = 1"), N / 2);
-		world_end(&w);
-	}
+	static const char *const types[] = {"a", "a", "b", "b"};
+	begin("a: {" INTO("a") "}, b: {" INTO("b") "}", "    batch: {max: 100, time: 10s}\n");
+	sql(&w,
+		"CREATE TABLE a (key text, n serial); CREATE TABLE b (LIKE a INCLUDING DEFAULTS); "
+		"GRANT ALL ON a, b, a_n_seq TO inboxd");
+	send_in_turn(N, types, COUNT(types));
+	daemon_start_main(&w, &d);
+	WAIT_FOR(inbox_rows(&w) == N && is_settled(w.queue), 60);
+	ck_assert_int_gt(metric("inboxd_joined_rows_total{"), N / 2);
+	ck_assert_int_lt(metric("inboxd_batch_messages_count{"), N / 4);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM a WHERE n = key::int + 1"), N / 2);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM b WHERE n = key::int + 1"), N / 2);
+	world_end(&w);
 }
 END_TEST
 
@@ -520,6 +482,6 @@ UNIT_SUITE_TIMEOUT(180, "integration/routes",
 	a_stream_passes_messages_that_are_ignored_or_have_no_route,
 	a_failure_or_a_crash_in_a_mixed_batch_is_that_of_one_message,
 	the_loss_of_a_session_that_is_not_in_use_is_noticed,
-	SLOW(inserts_of_different_routes_are_joined_where_their_order_changes_nothing),
+	successive_inserts_of_a_route_are_joined_and_do_not_overtake_those_of_another,
 	each_handler_of_a_session_has_the_forms_of_values_that_it_asks_for,
 	try_runs_each_message_by_its_route)
