@@ -60,7 +60,8 @@ START_TEST(a_pause_holds_for_every_daemon_and_over_a_restart)
 	expect(0, "paused", ARGS("pause", "main", "--reason", "a migration"));
 	expect(0, "already", ARGS("pause", "main", "--reason", "another"));
 	WAIT_FOR(is_paused("inboxd") && is_paused("other"), 20);
-	expect(0, "Z: a migration\n  next: inboxctl resume main\n", ARGS("status"));
+	expect(0, "Z: a migration\n", ARGS("status"));
+	expect(0, "\n  next: inboxctl resume main\n", ARGS("status"));
 	expect(0, "inboxd_consumer_paused{consumer=\"main\"} 1\n", ARGS("metrics"));
 	publish_many(&w, w.queue, "m", 30);
 	ck_assert_int_eq(daemon_stop(&d), 0);

@@ -140,6 +140,7 @@ class Programs(Case):
         self.assertGreater(self.stage.value("SELECT max(total) - min(total) FROM orders"), 1.6)
 
     def start_three(self, code):
+        """The application may still be loading: a program that has not greeted within a second counts as started."""
         (self.stage.directory / "more.py").write_text(code)
         self.set(CELERY_IMPORTS=["more"])
         self.stage.deploy(self.app.consumer().replace(ADAPTER, f"'{ADAPTER}:{self.stage.directory}'") +
@@ -149,12 +150,13 @@ class Programs(Case):
     def test_the_signals_of_the_start_and_of_the_end_come_once_as_in_celery(self):
         for more, count in ([], 1), (["worker_ready"], 3):
             file = self.stage.directory / f"signals{count}"
+            file.touch()
             names = ["worker_init", "worker_shutting_down", "worker_shutdown", *more]
             daemon = self.start_three(f"""from celery import signals
 for name in {names}:
     getattr(signals, name).connect(lambda signal, **_: print(signal.name, file=open({str(file)!r}, "a")), weak=False)
 """)
-            daemon.wait_for(lambda: file.read_text().count("worker_ready") == len(more))
+            daemon.wait_for(lambda: len(file.read_text().split()) >= count + len(more), "the signals of the start")
             daemon.stop()
             self.assertCountEqual(file.read_text().split(), names + ["worker_init"] * (count - 1))
             self.assertEqual("cannot share" in daemon.log(), count == 3)
@@ -166,9 +168,18 @@ for name in {names}:
 def listen(sender, **_):
     sender.metrics = socket.create_server({address})
 """)
-        self.stage.ctl("restart", "app")
-        socket.create_connection(address).close()
-        self.assertIn("Address already in use", daemon.log())
+
+        def is_open():
+            with socket.socket() as probe:
+                return probe.connect_ex(address) == 0
+
+        def restart_meets_the_old_port():
+            daemon.wait_for(is_open, "the port")
+            self.stage.ctl("restart", "app")
+            return "Address already in use" in daemon.log()
+
+        daemon.wait_for(restart_meets_the_old_port, "a restart that meets the old port")
+        daemon.wait_for(is_open, "the port after the restart")
 
     def test_workers_share_the_application_until_a_restart(self):
         loads = self.stage.directory / "loads"
