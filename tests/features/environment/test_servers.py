@@ -170,6 +170,7 @@ class Tokens(Case):
 
     def test_another_login_keeps_the_configured_schema(self):
         self.configure(database={"schema": "other"})
+        self.site.sql("DROP SCHEMA messaging CASCADE")  # Beside an inbox, migrate would ask for --schema.
         self.site.ctl("migrate", "--conninfo", self.site.conninfo())
         self.assertEqual(self.site.count("other.inbox"), 0)
 
