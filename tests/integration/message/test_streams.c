@@ -13,9 +13,11 @@
 static struct world w;
 static struct daemon d;
 
+/* A channel that has used the old stream may confirm a message that the new one never gets. */
 static void renew_stream(void)
 {
 	queue_delete(&w, w.queue);
+	broker_reconnect(&w);
 	queue_declare(&w, w.queue, "stream");
 }
 

@@ -82,7 +82,8 @@ START_TEST(what_is_given_back_to_a_classic_queue_runs_in_its_order_after_the_nex
 END_TEST
 
 /* Two daemons on a quorum queue with a single active consumer, and n messages in it.  The first one
- * reaches the database through the proxy, if there is one. */
+ * reaches the database through the proxy, if there is one.  Then RabbitMQ 4 gets a classic queue,
+ * because a daemon without a database stays subscribed to a quorum queue that may expire. */
 static void begin_pair(
 	struct world *w, const char *name, struct daemon d[2], int n, const struct proxy *database)
 {
@@ -91,8 +92,11 @@ static void begin_pair(
 	(void)snprintf(quick, sizeof quick, "brokers: {quick: {uri: \"%s\", heartbeat: 2s}}\n",
 		environment("INBOXD_TEST_AMQP_URI"));
 	queue_delete(w, w->queue);
+	const bool is_quorum =
+		database == NULL || strncmp(broker_eval("rabbit_misc:version()"), "\"3.", 3) == 0;
 	amqp_table_entry_t arguments[] = {
-		entry_text("x-queue-type", "quorum"), entry_int("x-single-active-consumer", 1)};
+		entry_text("x-queue-type", is_quorum ? "quorum" : "classic"),
+		entry_int("x-single-active-consumer", 1)};
 	arguments[1].value.kind = AMQP_FIELD_KIND_BOOLEAN;
 	arguments[1].value.value.boolean = 1;
 	queue_declare_with(w, w->queue, 2, arguments);
