@@ -97,7 +97,7 @@ class Side:
             self.overload = max(self.overload, (load / os.cpu_count() - 1) / 2)
             if self.sql("SELECT count(DISTINCT n) FROM done")[0][0] >= len(self.sent_at):
                 return True
-            if time.time() > begun + each.seconds + PATIENCE_S * (1 + self.overload / 4):
+            if time.time() > begun + each.seconds + PATIENCE_S * (1 + self.overload):
                 return False
             time.sleep(0.3)
 
