@@ -23,6 +23,7 @@ enum {
 #define CHANGE 1.5  /* If the rate changes by this factor, the load is another one. */
 #define UNEVEN 0.25 /* This relative variance of tasks is assumed until several have ended. */
 #define GAIN 0.1    /* Twice the workers must raise the rate by this share. */
+#define MANY_LOCKED 0.5
 
 void scaling_init(struct scaling *s, uint32_t least, uint32_t most, uint32_t calls_each)
 {
@@ -39,6 +40,7 @@ void scaling_note(struct scaling *s, uint64_t since_us, uint64_t now_us, uint32_
 	s->usual_us = s->usual_us != 0 ? (7 * s->usual_us + us) / 8 : us;
 	s->moved_us = now_us;
 	s->stalls = 0;
+	p->ended += now_us >= p->since_us ? done : 0;
 	if (since_us < p->since_us)
 		return;
 	p->tasks++;
@@ -73,10 +75,8 @@ static bool is_complete(const struct scaling_period *p, const struct scaling_fac
 	return f->working == 0 || (has_enough && p->tasks >= f->working);
 }
 
-/* The rate follows Little's law.  A plain count would depend on where the period cuts long tasks.
- *
- * By Amdahl's law, twice the workers gain less than GAIN if only a share of 2 * GAIN of those
- * beyond the first gets on. */
+/* The rate is the smaller of two.  A plain count is too high if the period begins when long tasks
+ * are nearly done.  Little's law is too high if short tasks overtake others, as at a locked row. */
 static struct scaling_point point_of(const struct scaling_period *p, const struct scaling_facts *f)
 {
 	const double us = (double)(f->now_us - p->since_us), tasks = (double)p->tasks;
@@ -88,10 +88,17 @@ static struct scaling_point point_of(const struct scaling_period *p, const struc
 	const double task_us = (double)p->tasks_us / tasks;
 	const double squares =
 		p->us_us - 2 * each_us * p->us_done + each_us * each_us * p->done_done;
-	point.rate = working / each_us;
+	point.rate = MIN(working / each_us, (double)p->ended / us);
 	point.variance = (squares / (task_us * task_us) + UNEVEN) / (tasks * tasks);
-	point.is_crowded = working > 1.5 && locked > (1 - 2 * GAIN) * (working - 1);
+	point.locked = working > 1.5 ? locked / (working - 1) : 0;
 	return point;
+}
+
+/* By Amdahl's law, twice the workers gain less than GAIN if only a share of 2 * GAIN of those
+ * beyond the first gets on. */
+static bool is_crowded(struct scaling_point point)
+{
+	return point.locked > 1 - 2 * GAIN;
 }
 
 /* ---- deciding -------------------------------------------------------------------------------- */
@@ -110,7 +117,7 @@ static enum verdict judge(struct scaling_point more, struct scaling_point fewer,
 	const bool is_clear = gain * gain > variance, is_exact = full * full > 4 * variance;
 	if (is_clear && gain > 0)
 		return VERDICT_MORE;
-	if (more.is_crowded || (is_clear && is_exact))
+	if (is_crowded(more) || (is_clear && is_exact))
 		return VERDICT_FEWER;
 	if (!is_final)
 		return VERDICT_OPEN;
@@ -127,15 +134,16 @@ static enum verdict judge_experiment(struct scaling_point before, struct scaling
 static void begin_experiment(struct scaling *s, struct scaling_point now)
 {
 	const uint32_t n = MAX(now.workers, s->least);
-	s->tries_fewer = n > s->least && (s->tries_fewer || now.is_crowded || n >= s->most);
-	if (now.is_crowded && !s->tries_fewer)
+	s->tries_fewer = n > s->least && (s->tries_fewer || is_crowded(now) || n >= s->most);
+	if (is_crowded(now) && !s->tries_fewer)
 		return;
 	s->before = now;
 	s->wanted = s->tries_fewer ? MAX(n - (n + 2) / 3, s->least)
 				   : MIN(n + (s->is_near ? (n + 1) / 2 : n), s->most);
 }
 
-/* Returns whether the next experiment follows at once, in the same direction. */
+/* Returns whether the next experiment follows at once, in the same direction.  New sessions may be
+ * too slow to reach a lock, so where many wait already, the next period counts them again. */
 static bool end_experiment(struct scaling *s, struct scaling_point now, enum verdict verdict,
 	uint64_t took_us, uint64_t now_us)
 {
@@ -146,7 +154,8 @@ static bool end_experiment(struct scaling *s, struct scaling_point now, enum ver
 		s->rest_us = 0;
 		s->try_at_us = now.workers < s->most ? 0 : now_us + REST_TIMES * took_us;
 		s->kept_rate = now.rate;
-		return is_more ? now.workers < s->most : now.workers > s->least;
+		return is_more ? now.workers < s->most && now.locked < MANY_LOCKED
+			       : now.workers > s->least;
 	}
 	s->wanted = MAX(before.workers, s->least);
 	s->kept_rate = before.rate;

@@ -21,6 +21,7 @@ struct scaling_period {
 	uint64_t since_us;
 	uint64_t saturated_us, working_us,
 		locked_us;                /* These integrate the facts over that time. */
+	uint64_t ended;                   /* Counts all messages that were done in the period. */
 	uint64_t tasks, done, tasks_us;   /* Only tasks that have begun in the period count. */
 	double us_us, us_done, done_done; /* These sums of products give the error of the rate. */
 };
@@ -34,7 +35,7 @@ struct scaling {
 		uint32_t workers; /* Is 0 unless another number is being tried. */
 		uint64_t tasks;
 		double rate, variance; /* The variance is relative. */
-		bool is_crowded;       /* Hardly more than one worker gets on at a time. */
+		double locked; /* This share of the workers beyond the first waits for locks. */
 	} before;
 	double kept_rate; /* Is that of the number that the last failed experiment has confirmed. */
 	bool tries_fewer; /* The next experiment goes down. */

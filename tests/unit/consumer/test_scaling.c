@@ -74,6 +74,8 @@ struct world {
 	uint64_t now_ms;
 	unsigned short seed[3];
 	uint32_t budget, wanted, most_wanted, locked;
+	uint64_t changed_ms; /* Says when the number of ready workers has last changed. */
+	uint32_t cold_ms; /* For so long after that, a third fewer are seen to wait for a lock. */
 	struct {
 		uint64_t ready_ms; /* Is 0 if the worker does not run. */
 		uint64_t since_ms;
@@ -98,6 +100,8 @@ static double step(struct world *w, const struct load *l, bool is_locked)
 	double rate = 1000, locked = 0, done = 0;
 	const struct trace *t = l != NULL ? trace_at(l, busy, &rate, &locked) : NULL;
 	const double each = rate / busy / 1000;
+	if (w->now_ms < w->changed_ms + w->cold_ms)
+		locked *= 2.0 / 3;
 	if (w->now_ms % 100 == 0) /* The observer takes a sample. */
 		w->locked = is_locked ? busy : (uint32_t)(locked + erand48(w->seed));
 	for (uint32_t i = 0; i < MOST; i++) {
@@ -119,6 +123,8 @@ static double step(struct world *w, const struct load *l, bool is_locked)
 		f.ready += is_ready;
 		f.working += p->size != 0;
 	}
+	if (f.ready != w->scaling.last.ready)
+		w->changed_ms = w->now_ms;
 	f.locked = w->locked;
 	f.is_saturated = l != NULL && f.ready != 0;
 	w->wanted = scaling_decide(&w->scaling, &f);
@@ -167,6 +173,19 @@ START_TEST(on_a_busy_row_it_stays_within_twice_its_least)
 			ck_assert_msg(w.most_wanted <= 2 * least, "seed %u: %u for %u", seed,
 				w.most_wanted, least);
 		}
+}
+END_TEST
+
+/* On a loaded machine, new sessions need seconds until they all wait for the row. */
+START_TEST(slow_sessions_do_not_hide_a_busy_row)
+{
+	const struct load l = load_of("busy_row");
+	for (unsigned seed = 0; seed < 10 * SEEDS; seed++) {
+		struct world w = world_of(seed, 8);
+		w.cold_ms = 1500;
+		(void)run(&w, &l, 20);
+		ck_assert_msg(w.most_wanted <= 16, "seed %u: %u", seed, w.most_wanted);
+	}
 }
 END_TEST
 
@@ -382,6 +401,22 @@ START_TEST(few_tasks_do_not_refute_more_workers)
 }
 END_TEST
 
+/* Both periods end 100 messages in five seconds.  Most of the sixteen workers wait throughout, and
+ * the others finish quickly. */
+START_TEST(tasks_that_overtake_others_do_not_raise_the_rate)
+{
+	struct scaling s = scaling_at(8);
+	for (uint32_t workers = 8; workers <= 16; workers *= 2) {
+		(void)pass(&s, backlog(workers), 0, 0, 0);
+		struct scaling_facts f = backlog(workers);
+		f.now_us = s.last.now_us + 5 * SECOND;
+		for (int i = 0; i < 100; i++)
+			scaling_note(&s, f.now_us - 2 * SECOND / 5, f.now_us, 1);
+		ck_assert_uint_eq(scaling_decide(&s, &f), workers == 8 ? 16 : 8);
+	}
+}
+END_TEST
+
 START_TEST(each_further_worker_for_slow_messages_comes_later)
 {
 	struct scaling s = scaling_at(1);
@@ -433,12 +468,14 @@ START_TEST(a_backlog_fills_most_of_a_period)
 END_TEST
 
 UNIT_SUITE("consumer/scaling", it_nears_the_best_number_and_is_back_in_two_minutes,
-	on_a_busy_row_it_stays_within_twice_its_least, it_follows_a_load_that_changes,
-	a_locked_table_adds_few_workers, it_keeps_asking_for_what_the_budget_withholds,
+	on_a_busy_row_it_stays_within_twice_its_least, slow_sessions_do_not_hide_a_busy_row,
+	it_follows_a_load_that_changes, a_locked_table_adds_few_workers,
+	it_keeps_asking_for_what_the_budget_withholds,
 	experiments_go_on_in_one_direction_and_pause_at_its_end,
 	failed_experiments_alternate_and_become_rarer, another_load_ends_the_rest,
 	spare_workers_are_given_back_by_halves, after_that_the_next_backlog_begins_anew,
 	an_experiment_without_its_workers_or_its_work_is_given_up,
 	workers_that_finish_no_message_are_spare, a_fixed_number_never_changes,
-	few_tasks_do_not_refute_more_workers, each_further_worker_for_slow_messages_comes_later,
+	few_tasks_do_not_refute_more_workers, tasks_that_overtake_others_do_not_raise_the_rate,
+	each_further_worker_for_slow_messages_comes_later,
 	a_period_needs_time_messages_and_a_task_of_each_worker, a_backlog_fills_most_of_a_period)
