@@ -10,8 +10,9 @@ from harness import Site, administer, poolers, seeds
 from sides import Inboxd, Plain, has_setting, tested_build
 
 # A good message may wait so much longer than under the plain consumer, and more on a loaded machine.  Only inboxd
-# stores and retries bad messages, so each of them adds its work.
-SLACK_S, PARKING_S = 10, 0.02
+# stores and retries bad messages, so each of them adds its work.  Behind a pooler, each attempt also examines and
+# restores its session.  A long run then outlasts the first delay of a retry, so most messages get a second attempt.
+SLACK_S, PARKING_S, POOLED_PARKING_S = 10, 0.02, 0.05
 SPARE_LOGINS = 20  # Beyond these, a worker may log in once for each second of a neighbour, to look at the lock.
 
 
@@ -62,7 +63,8 @@ def differences(name, case, backlogs, inboxd, plain):
 
     plain_s = {n: seconds for n, _, seconds in theirs}
     longer_s = {n: seconds - plain_s[n] for n, _, seconds in ours if n in good}
-    bound_s = (SLACK_S + PARKING_S * len(bad)) * (1 + max(inboxd.overload, plain.overload)) + case.pauses_s()
+    parking_s = POOLED_PARKING_S if poolers.under_test() else PARKING_S
+    bound_s = (SLACK_S + parking_s * len(bad)) * (1 + max(inboxd.overload, plain.overload)) + case.pauses_s()
     if case.workers > 1 and poolers.under_test():  # Nobody makes way while all sessions of the pool wait for a lock.
         bound_s += max(each.seconds for each in case.rounds)
     if slow := [n for n in longer_s if longer_s[n] > bound_s]:
