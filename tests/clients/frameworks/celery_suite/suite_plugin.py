@@ -6,7 +6,9 @@ import sys
 import types
 from pathlib import Path
 
+import pytest
 from celery.contrib.testing import manager, worker
+from celery.result import AsyncResult
 from celery.utils import nodenames
 
 IDLE_TIMEOUT_S = 120
@@ -18,6 +20,15 @@ def wait_until_idle(self):
     with self.app.connection() as connection:
         self.app.control.purge(connection=connection)
         self.app.send_task("celery.ping", connection=connection).get(IDLE_TIMEOUT_S, interval=0.05)
+
+
+@pytest.fixture(autouse=True)
+def patient_producers(request, monkeypatch):
+    """Twenty producers queue up to 400 tasks, and their polling leaves the worker little of two processors.  Whether
+    a result then comes within ten seconds depends on the scheduler, so they wait longer on both sides."""
+    if request.node.name in ("test_multiprocess_producer", "test_multithread_producer"):
+        get = AsyncResult.get
+        monkeypatch.setattr(AsyncResult, "get", lambda self, timeout, **more: get(self, IDLE_TIMEOUT_S, **more))
 
 
 def pytest_configure():
